@@ -15,6 +15,7 @@ pub mod marketplace;
 mod newest;
 pub mod partner_central;
 pub mod positions;
+pub mod postgres;
 pub mod push;
 pub mod registry;
 mod settings;
