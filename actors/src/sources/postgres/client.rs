@@ -42,10 +42,7 @@ pub struct Verify {
 }
 
 /// Sets libpq's `sslmode`. `roots` are certificates in PEM, trusted in place of the system's.
-///
-/// # Errors
-/// The fault, with the name of its setting.
-pub fn set_sslmode(config: &mut Config, mode: &str, roots: Option<&str>) -> Result<Verify, String> {
+fn set_sslmode(config: &mut Config, mode: &str, roots: Option<&str>) -> Result<Verify, String> {
     let own = roots.map(read_roots).transpose()?;
     let (tls, roots) = match mode {
         "disable" => (SslMode::Disable, None),
@@ -127,7 +124,7 @@ pub async fn connect(
                 tokio::spawn(connection);
                 return Ok(client);
             }
-            Ok(Err(e)) if e.code().is_some() => return Err(e.into()),
+            Ok(Err(e)) if e.code().is_some() => return Err(failed(e)),
             Ok(Err(e)) => retry(format!("{host}: {}", describe(&e))),
             Err(_) => retry(format!("{host} does not answer within {CONNECT_TIMEOUT:?}")),
         };
@@ -157,14 +154,15 @@ pub fn describe(error: &tokio_postgres::Error) -> String {
     }
 }
 
-impl From<tokio_postgres::Error> for SourceError {
-    fn from(error: tokio_postgres::Error) -> Self {
-        let message = format!("PostgreSQL: {}", describe(&error));
+/// Whether a person has to mend what failed, or another try may do.
+pub(super) fn failed(error: tokio_postgres::Error) -> SourceError {
+    let message = format!("PostgreSQL: {}", describe(&error));
+    match error.code().map(|code| code.code().split_at(2)) {
+        // A table or a column went while it was read: the next try looks what there is.
+        Some(("42", "P01" | "703")) => retry(message),
         // Classes of SQLSTATE: not supported, login, no such database, rights and names.
-        match error.code().and_then(|code| code.code().get(..2)) {
-            Some("0A" | "28" | "3D" | "42") => Self::Fatal(message),
-            _ => retry(message),
-        }
+        Some(("0A" | "28" | "3D" | "42", _)) => SourceError::Fatal(message),
+        _ => retry(message),
     }
 }
 
