@@ -24,6 +24,7 @@ pub mod reprocess;
 pub mod runs;
 pub mod runtime;
 pub mod services;
+pub mod sinks;
 pub mod sources;
 pub mod supervision;
 pub mod testing;

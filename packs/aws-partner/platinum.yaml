@@ -14,6 +14,15 @@ search:
     table: partner_central_opportunity
     text: [project_title, customer_business_problem, customer_use_case, other_solution_description, next_steps, additional_comments]
 
+# Customers whose opportunities are about the same things.
+clusters:
+  - name: customer_clusters
+    description: "groups of customers, by the texts of their opportunities"
+    index: opportunity_text
+    by: customer_company_name
+    count: 8
+    pii: true  # a sole trader is a person
+
 # The knowledge graph: what partners, customers and AWS have to do with each other.
 tables:
   - name: nodes

@@ -10,7 +10,7 @@ use arrow_array::types::Float64Type;
 use arrow_array::{ArrayRef, Date32Array, Int64Array, RecordBatch, TimestampMicrosecondArray};
 use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
 use chrono::NaiveDate;
-use futures::TryStreamExt as _;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_storage::catalog::command::{Command, CommitGold, TableSpec};
 use lakewright_storage::catalog::records::GoldBuild;
@@ -25,6 +25,7 @@ use lakewright_storage::table::evolve::{evolve, widens};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::DataFile;
 
+use super::clusters;
 use super::grain::Grain;
 use super::plan::day;
 use crate::services::Services;
@@ -79,25 +80,35 @@ async fn build_in(
     // another build.
     let (snapshot, inputs) = {
         let view = services.catalog.view();
-        (
-            view.version()?,
-            super::inputs(&view, tenant, &reads)?.into_iter().map(|i| i.input).collect(),
-        )
+        let inputs = match super::embedded(&view, tenant, mart)? {
+            Some(inputs) => inputs,
+            None => super::inputs(&view, tenant, &reads)?.into_iter().map(|i| i.input).collect(),
+        };
+        (view.version()?, inputs)
     };
     let session = engine.open(
         tenant,
         SessionAsk { version: Some(snapshot), partitions, ..SessionAsk::default() },
     )?;
     let planned = session.plan(&mart.sql).await?;
-    let schema =
-        as_before(services, tenant, mart, columns(mart, &session.schema(&planned).await?)?)?;
+    let (answered, mut rows) = match &mart.clustering {
+        None => (session.schema(&planned).await?, session.run(planned).await?.boxed()),
+        Some(clustering) => {
+            let texts = session.run(planned).await?;
+            let rows = Box::pin(clusters::rows(&session, &mart.name, clustering, texts)).await?;
+            (
+                rows.schema(),
+                futures::stream::iter((rows.num_rows() > 0).then_some(Ok(rows))).boxed(),
+            )
+        }
+    };
+    let schema = as_before(services, tenant, mart, columns(mart, &answered)?)?;
     let spec = spec(services, tenant, mart, &schema)?;
     let table = {
         let view = services.catalog.view();
         view.table_by_name(tenant, mart.layer, &mart.name)?.map_or(spec.id, |t| t.id)
     };
     let written = decode_schema(&spec.name, &spec.schema_ipc)?;
-    let mut rows = session.run(planned).await?;
     let mut writer: Option<(FileId, FileWriter)> = None;
     // A table of Platinum has no days.
     let date = if mart.layer == Layer::Platinum { 0 } else { day(now) };

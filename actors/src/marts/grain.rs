@@ -116,6 +116,7 @@ mod tests {
 
     fn mart(grain: &[&str]) -> Mart {
         Mart {
+            clustering: None,
             layer: lakewright_proto::Layer::Gold,
             name: "sums".into(),
             description: String::new(),

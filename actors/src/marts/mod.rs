@@ -8,10 +8,13 @@
 //!   place of the day's rows, unless [`grain`] finds that the grain does not tell the rows apart.
 //!   `apply` refuses a build of an older snapshot, so whoever ends last with less loses.
 //! - [`search`] adds the texts that changed to an index, and [`vectors`] gives them their vectors.
+//!   [`probe`] watches how good and how fresh it is. [`clusters`] groups members by these texts.
 
 mod build;
+mod clusters;
 mod grain;
 mod plan;
+mod probe;
 mod search;
 mod vectors;
 mod watch;
@@ -19,7 +22,9 @@ mod watch;
 use std::time::Duration;
 
 use lakewright_proto::{CommitSeq, Error, Layer, RunId, TableId, TenantId};
-use lakewright_storage::catalog::keyspace::{BronzeCommits, GoldBuilds, OpenRuns, Queue, Runs};
+use lakewright_storage::catalog::keyspace::{
+    BronzeCommits, GoldBuilds, OpenRuns, PackPins, Queue, Runs,
+};
 use lakewright_storage::catalog::records::{GoldBuild, GoldInput, RunMode};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Mart, SearchIndex};
@@ -107,7 +112,9 @@ impl Product {
             Self::Index(index) => {
                 Box::pin(search::build(services, engine, tenant, pack, index)).await
             }
-            Self::Vectors(index) => Box::pin(vectors::build(services, engine, tenant, index)).await,
+            Self::Vectors(index) => {
+                Box::pin(vectors::build(services, engine, tenant, pack, index)).await
+            }
         }
     }
 }
@@ -125,24 +132,24 @@ async fn state(
         Some(reads) => reads.clone(),
         None => kept.reads.insert(product.reads(engine, tenant).await?).clone(),
     };
-    let view = services.catalog.view();
     if let Product::Vectors(index) = product {
-        let of = search::last(&view, tenant, &index.name)?.map(|(_, build)| build);
+        let state = vectors::state(services, engine, tenant, pack, index).await?;
         return Ok(State {
-            changed_at: of.as_ref().map_or(0, |of| of.built_at),
-            pack: of.as_ref().map_or_else(|| pack.to_owned(), |of| of.pack.clone()),
-            inputs: of.map(|of| of.inputs).unwrap_or_default(),
-            last: search::last(&view, tenant, &product.name())?
-                .map(|(_, build)| GoldBuild { date: plan::day(now), ..build }),
-            loading: false,
+            last: state.last.map(|build| GoldBuild { date: plan::day(now), ..build }),
             waiting_since: *kept.waiting_since.get_or_insert(now),
+            ..state
         });
     }
+    let view = services.catalog.view();
     let inputs = inputs(&view, tenant, &reads)?;
     let changed_at = inputs.iter().map(|i| i.changed_at).max();
     let loading = loading(&view, tenant, inputs.iter().map(|i| i.input.table))?;
+    let embedded = match product {
+        Product::Mart(mart) => embedded(&view, tenant, mart)?,
+        _ => None,
+    };
     Ok(State {
-        inputs: inputs.into_iter().map(|i| i.input).collect(),
+        inputs: embedded.unwrap_or_else(|| inputs.into_iter().map(|i| i.input).collect()),
         changed_at: changed_at.unwrap_or_default(),
         pack: pack.to_owned(),
         last: match product {
@@ -160,6 +167,21 @@ async fn state(
         loading,
         waiting_since: *kept.waiting_since.get_or_insert(now),
     })
+}
+
+/// Of clusters by a model's vectors: the state of Silver that has all its vectors. They follow that,
+/// and wait while the vectors are those of an earlier pack version.
+fn embedded(
+    view: &View<'_>,
+    tenant: TenantId,
+    mart: &Mart,
+) -> Result<Option<Vec<GoldInput>>, Error> {
+    let index = mart.clustering.as_ref().map(|clustering| &clustering.index);
+    let Some(index) = index.filter(|index| index.model.is_some()) else { return Ok(None) };
+    let pins = view.scan::<PackPins>(&tenant)?;
+    let build = search::last(view, tenant, &vectors_of(&index.name))?.map(|(_, build)| build);
+    let build = build.filter(|build| pins.iter().any(|(_, pack)| *pack == build.pack));
+    Ok(Some(build.map(|build| build.inputs).unwrap_or_default()))
 }
 
 /// Whether a run that is not endless still reads for one of these tables, or has read what the

@@ -24,6 +24,7 @@ use lakewright_storage::search::index::Index;
 use lakewright_storage::search::segment::{row_id, Chunks};
 use lakewright_storage::table::schemas::search_chunks;
 use lakewright_storage::table::DataFile;
+use uuid::Uuid;
 
 use super::build::Built;
 use crate::runtime::clock::now_us;
@@ -95,6 +96,8 @@ struct Build<'a> {
     /// Rows that this build has something new of.
     rows: HashSet<u64>,
     made: Vec<DataFile>,
+    /// The id of the newest segment.
+    newest: Option<FileId>,
 }
 
 impl Build<'_> {
@@ -203,22 +206,29 @@ impl Build<'_> {
     async fn write(&mut self, chunks: RecordBatch) -> Result<(), Error> {
         let place = (self.index.name.as_str(), self.index.fingerprint());
         let place = (place.0, place.1.as_str());
-        self.made.push(put(self.services, self.engine, self.tenant, place, chunks).await?);
+        let file = put(self.services, self.engine, self.tenant, place, self.newest, chunks).await?;
+        self.newest = Some(file.id);
+        self.made.push(file);
         Ok(())
     }
 }
 
-/// Writes a segment of an index, or of its vectors, into the lake.
+/// Writes a segment of an index, or of its vectors, into the lake. Ids tell the order of segments:
+/// its own is above `after`, whatever the clock of the node that wrote that one.
 pub async fn put(
     services: &Services,
     engine: &QueryEngine,
     tenant: TenantId,
     (index, version): (&str, &str),
+    after: Option<FileId>,
     rows: RecordBatch,
 ) -> Result<DataFile, Error> {
     let count = rows.num_rows() as u64;
     let bytes = engine.segments().write(rows).await?;
+    let next =
+        |id: FileId| FileId(Uuid::from_u128(id.0.as_u128() + rand::random_range(1..1 << 48)));
     let (id, now) = (FileId::generate(), now_us());
+    let id = after.map(next).map_or(id, |next| next.max(id));
     let (index, version) = (index.to_owned(), version.to_owned());
     let key = Key::Segment { tenant, index, version, file: id };
     let (path, size) = (key.to_string(), bytes.len() as u64);
@@ -267,6 +277,7 @@ pub async fn build(
         chunks: Chunks::default(),
         rows: HashSet::new(),
         made: Vec::new(),
+        newest: files.iter().map(|file| file.id).max(),
     };
     build.take_changed(&session, since).await?;
     if let Some(since) = since {

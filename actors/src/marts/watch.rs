@@ -5,9 +5,10 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::join_all;
 use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
 use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{PackPins, Runs, Tenants};
+use lakewright_storage::catalog::keyspace::{PackPins, Runs, Sinks, Tenants};
 use lakewright_storage::catalog::records::{Alert, GoldInput, Status};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::query::QueryEngine;
@@ -15,9 +16,10 @@ use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
 
 use super::plan::{day, Failure, DAY};
-use super::{state, when, Product, When};
+use super::{probe, state, when, Product, When};
 use crate::error::WorkError;
 use crate::services::Services;
+use crate::sinks::Follower;
 
 /// How often it is looked where something changed.
 const EVERY: Duration = Duration::from_secs(1);
@@ -27,7 +29,7 @@ const IDLE: Duration = Duration::from_secs(60);
 const AT_ONCE: usize = 4;
 
 /// What is remembered of a mart between two looks; lost with the process, at the cost of a look.
-#[derive(Clone, Debug, Default)]
+#[derive(Default)]
 pub struct Memory {
     /// Tables that its query reads.
     pub reads: Option<Vec<(Layer, String)>>,
@@ -39,18 +41,33 @@ pub struct Memory {
     next: Option<i64>,
     /// Since when there is something to build.
     pub waiting_since: Option<i64>,
+    /// Of a sink: what its store is known to have.
+    follower: Option<Box<Follower>>,
 }
 
 /// By mart.
 type Memories = HashMap<String, Memory>;
 
-/// What is looked after. Vectors wait for a service, and nothing else waits for them.
+/// What is looked after. Each has turns of its own: no index waits for a heavy mart, and nothing for
+/// another's service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Care {
-    /// Tables and indexes.
+    /// Marts, and tables of Platinum.
     Tables,
+    /// The chunks and words of search indexes.
+    Indexes,
     /// Vectors of texts.
     Vectors,
+    /// Recall and freshness of search indexes.
+    Probes,
+    /// Copies of vectors in other stores.
+    Sinks,
+}
+
+impl Care {
+    /// Every one.
+    pub const ALL: [Self; 5] =
+        [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Sinks];
 }
 
 /// Who builds.
@@ -200,23 +217,67 @@ impl Builder {
 
     /// Builds a tenant's marts that are due, and answers what is to be remembered of all.
     async fn build_due(&self, tenant: TenantId, mut marts: Memories) -> Memories {
-        let wanted = match self.marts(tenant) {
-            Ok(wanted) => wanted,
-            Err(e) => {
-                tracing::warn!(error = %e, "a tenant's marts could not be looked at and will be again");
-                marts.values_mut().for_each(|kept| kept.next = Some((self.clock)()));
-                return marts;
-            }
+        let looked = match self.care {
+            Care::Sinks => Box::pin(self.follow_sinks(tenant, &mut marts)).await,
+            _ => self.build_products(tenant, &mut marts).await,
         };
+        if let Err(e) = looked {
+            tracing::warn!(error = %e, care = ?self.care, "a tenant could not be looked at and will be again");
+            marts.values_mut().for_each(|kept| kept.next = Some((self.clock)()));
+        }
+        marts
+    }
+
+    async fn follow_sinks(
+        &self,
+        tenant: TenantId,
+        memories: &mut Memories,
+    ) -> Result<(), WorkError> {
+        let sinks = self.services.catalog.view().scan::<Sinks>(&tenant)?;
+        let mut before = std::mem::take(memories);
+        let each = sinks.into_iter().map(|(_, sink)| {
+            let mut kept = before.remove(&sink.id.to_string()).unwrap_or_default();
+            async move {
+                let follower = kept.follower.get_or_insert_default();
+                kept.next =
+                    Some(follower.follow(&self.services, &self.engine, &sink, self.clock).await);
+                (sink.id.to_string(), kept)
+            }
+        });
+        let each: Vec<_> = each.collect();
+        memories.extend(join_all(each).await);
+        Ok(())
+    }
+
+    async fn build_products(
+        &self,
+        tenant: TenantId,
+        marts: &mut Memories,
+    ) -> Result<(), WorkError> {
+        let wanted = self.marts(tenant)?;
         marts.retain(|name, _| wanted.iter().any(|(_, product)| product.shown() == *name));
         for (pack, product) in wanted {
             let kept = marts.entry(product.shown()).or_default();
             if kept.pack != pack {
                 *kept = Memory { pack: pack.clone(), ..Memory::default() };
             }
+            let now = (self.clock)();
+            let later = probe::after(&self.engine, now);
+            if let (Care::Probes, Product::Index(index)) = (self.care, &product) {
+                let probed = probe::probe(&self.services, &self.engine, tenant, index, now).await;
+                kept.next = probed.unwrap_or_else(|e| {
+                    tracing::warn!(error = %e, index = index.name, "an index could not be probed");
+                    Some(later)
+                });
+                continue;
+            }
             self.build_if_due(tenant, &pack, &product, kept).await;
+            if self.care == Care::Vectors {
+                // A model is replaced without a change of the catalog.
+                kept.next = kept.next.map(|next| next.min(later));
+            }
         }
-        marts
+        Ok(())
     }
 
     /// What the packs that a tenant uses have made, with the version of each.
@@ -227,10 +288,8 @@ impl Builder {
             let pack = self.services.packs.pack(&self.services.catalog, &hash)?;
             let indexes = pack.search().iter().cloned();
             let products: Vec<Product> = match self.care {
-                Care::Tables => {
-                    let marts = pack.marts().iter().cloned().map(Product::Mart);
-                    marts.chain(indexes.map(Product::Index)).collect()
-                }
+                Care::Tables => pack.marts().iter().cloned().map(Product::Mart).collect(),
+                Care::Indexes | Care::Probes | Care::Sinks => indexes.map(Product::Index).collect(),
                 Care::Vectors => {
                     indexes.filter(|i| i.model.is_some()).map(Product::Vectors).collect()
                 }

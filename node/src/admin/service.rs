@@ -231,6 +231,9 @@ calls! {
         list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse;
         delete_webhook(DeleteWebhookRequest) -> DeleteWebhookResponse;
         test_webhook(TestWebhookRequest) -> TestWebhookResponse;
+        create_sink(CreateSinkRequest) -> Sink;
+        list_sinks(ListSinksRequest) -> ListSinksResponse;
+        delete_sink(DeleteSinkRequest) -> DeleteSinkResponse;
         list_dead_letters(ListDeadLettersRequest) -> ListDeadLettersResponse;
         get_dead_letter(GetDeadLetterRequest) -> DeadLetter;
         replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse;

@@ -110,6 +110,7 @@ async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
         Command::Pack(c) => commands::pack::run(ctx, c).await,
         Command::Table(c) => commands::table::run(ctx, c).await,
         Command::Quality(c) => commands::quality::run(ctx, c).await,
+        Command::Sink(c) => commands::sink::run(ctx, c).await,
         Command::Webhook(c) => commands::webhook::run(ctx, c).await,
         Command::Deadletter(c) => commands::deadletter::run(ctx, c).await,
         Command::Lineage(c) => commands::lineage::run(ctx, c).await,

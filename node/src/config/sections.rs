@@ -239,6 +239,14 @@ sections! {
         /// what only it reaches.
         allow_private: bool = "false",
     }
+    /// Search indexes.
+    search: SearchSection {
+        /// Memory for the open indexes of all tenants; 100,000 vectors of 384 numbers take 55 MiB.
+        cache_bytes: ByteSize = "\"512MiB\"",
+        /// How often recall is measured of an index that has changed. One that is this long behind
+        /// its table raises an alert.
+        probe_every: Duration = "\"5m\"",
+    }
     /// A service that speaks OpenAI's API for embeddings: it makes vectors of texts that packs have
     /// searched by meaning.
     embeddings: EmbeddingsSection {

@@ -61,6 +61,8 @@ pub fn engine(
         spill,
         delete_cache: caches.deletions,
         footer_cache: caches.footers,
+        search_cache: parts.config.search.cache_bytes.as_usize(),
+        probe_every: parts.config.search.probe_every,
         temp_dir,
         timeout: flight.query_timeout,
         threads: Some(threads.queries.clone()),

@@ -106,7 +106,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         stop.clone(),
     ));
     parts.services.work.spawn(backups.keep(parts.config.catalog.backup_every));
-    for care in [Care::Tables, Care::Vectors] {
+    for care in Care::ALL {
         let (services, engine) = (Arc::clone(&parts.services), Arc::clone(&engine));
         parts.services.work.spawn(watch(services, engine, care, cluster_us));
     }

@@ -107,6 +107,8 @@ spaces! {
     Counts = 0x1b "counts": (TenantId, String) => u64;
     /// Tenants that were deleted.
     Erasures = 0x1c "erasures": TenantId => Erasure;
+    /// Stores that follow search indexes, by name.
+    Sinks = 0x1d "sinks": (TenantId, String) => Sink;
     /// Pack versions by content hash.
     Packs = 0x20 "packs": String => Pack;
     /// The pack versions that a tenant uses, by pack name.
@@ -176,6 +178,8 @@ spaces! {
     TableFreshness = 0x54 "arrivals": (TenantId, String) => Arrival;
     /// How good the records of each Silver table are, by the table's name.
     TableQuality = 0x5d "standings": (TenantId, String) => Standing;
+    /// The last probe of each search index, by the table of its chunks.
+    IndexProbes = 0x5e "index_probes": TableId => IndexProbe;
     /// First answers by command id.
     Answers = 0x70 "answers": CommandId => Answer;
     /// Answers by the time they may be forgotten.

@@ -19,6 +19,7 @@ mod keys;
 mod levels;
 mod lineage;
 mod nodes;
+mod probes;
 mod quiet;
 mod random;
 mod rebuilds;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
+use super::clusters::Clustering;
 use super::load::PackFault;
 
 /// The file that lists marts.
@@ -32,6 +33,8 @@ pub struct Mart {
     pub columns: BTreeMap<String, String>,
     /// How long it waits after a change for more of them.
     pub debounce: Duration,
+    /// Its rows are clusters of what the query answers.
+    pub clustering: Option<Box<Clustering>>,
 }
 
 #[derive(Deserialize)]
@@ -118,6 +121,7 @@ pub(super) fn checked(
             grain: m.grain,
             columns: m.columns,
             debounce: Duration::from_secs_f64(m.debounce_seconds.clamp(0.0, 86_400.0)),
+            clustering: None,
         });
     }
     if faults.is_empty() {

@@ -2,6 +2,7 @@
 //! they stand in a record, and the rules they are held to. The engine knows nothing else of them.
 
 mod change;
+mod clusters;
 mod definition;
 mod entity;
 mod fields;
@@ -15,6 +16,7 @@ mod rules;
 mod search;
 
 pub use change::EntityChange;
+pub use clusters::Clustering;
 pub use definition::definition;
 pub use entity::{
     Choice, Comparison, CurrencyRates, Entity, FieldDef, FieldSource, FieldType, FirstOf, KeyScope,

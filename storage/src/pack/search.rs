@@ -1,10 +1,13 @@
 //! `platinum.yaml`: which texts of a pack's tables are searched, how they are cut into chunks, and
 //! tables of Platinum that are made with SQL.
 
+use std::collections::HashSet;
+
 use lakewright_proto::Layer;
 use serde::Deserialize;
 use sha2::{Digest as _, Sha256};
 
+use super::clusters::RawClusters;
 use super::entity::{Entity, FieldType};
 use super::load::PackFault;
 use super::marts::{self, Mart, RawMart};
@@ -121,6 +124,8 @@ struct RawPlatinum {
     search: Vec<RawIndex>,
     #[serde(default)]
     tables: Vec<RawMart>,
+    #[serde(default)]
+    clusters: Vec<RawClusters>,
 }
 
 #[derive(Deserialize)]
@@ -175,21 +180,36 @@ pub(super) fn parse(
         .map_err(|e| vec![fault(e.location().map_or(0, |l| l.line() as u32), e.to_string())])?;
     let mut faults = Vec::new();
     let mut indexes: Vec<SearchIndex> = Vec::new();
+    let of = |what: &str, name: &str, why: &str| {
+        let line = text.lines().position(|l| l.contains("name:") && l.contains(name));
+        fault(line.map_or(0, |n| n as u32 + 1), format!("{what} {name}: {why}"))
+    };
     for index in raw.search {
-        let has_name = |l: &str| l.contains("name:") && l.contains(&index.name);
-        let line = text.lines().position(has_name).map_or(0, |n| n as u32 + 1);
         let name = index.name.clone();
-        if indexes.iter().any(|other| other.name == name) {
-            faults.push(fault(line, format!("index {name} is there twice")));
-        }
         match checked(index, &raw.chunking, entities) {
             Ok(index) => indexes.push(index),
-            Err(why) => faults.push(fault(line, format!("index {name}: {why}"))),
+            Err(why) => faults.push(of("index", &name, &why)),
         }
     }
+    let mut tables = Vec::new();
     match marts::checked(raw.tables, (PLATINUM, text), Layer::Platinum, files) {
-        Ok(tables) if faults.is_empty() => Ok((indexes, tables)),
-        others => Err(faults.into_iter().chain(others.err().into_iter().flatten()).collect()),
+        Ok(checked) => tables = checked,
+        Err(others) => faults.extend(others),
+    }
+    for clusters in raw.clusters {
+        let name = clusters.name.clone();
+        match clusters.checked(&indexes, entities) {
+            Ok(table) => tables.push(table),
+            Err(why) => faults.push(of("clusters", &name, &why)),
+        }
+    }
+    let mut seen = HashSet::new();
+    let names = indexes.iter().map(|i| &i.name).chain(tables.iter().map(|t| &t.name));
+    faults.extend(names.filter(|n| !seen.insert(*n)).map(|n| of("name", n, "it is there twice")));
+    if faults.is_empty() {
+        Ok((indexes, tables))
+    } else {
+        Err(faults)
     }
 }
 

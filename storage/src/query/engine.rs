@@ -124,7 +124,11 @@ impl QueryEngine {
         manifests: Arc<ManifestCache>,
     ) -> Self {
         let embedder = Embedder::new(options.embeddings.clone(), Arc::clone(&store));
-        let segments = Arc::new(Segments::new(options.temp_dir.join("segments"), embedder));
+        let segments = Arc::new(Segments::new(
+            options.temp_dir.join("segments"),
+            options.search_cache,
+            embedder,
+        ));
         let deletes = Arc::new(CachedDeletes::new(deletes, options.delete_cache));
         let node = Node {
             memory: Memory::new(options.memory),
@@ -158,12 +162,15 @@ impl QueryEngine {
     }
 
     /// What queries share on this node.
-    pub fn budgets(&self) -> [Budget; 4] {
+    pub fn budgets(&self) -> [Budget; 6] {
         let budget = |name, (used, limit)| Budget { name, used, limit };
         let cached = |used: usize, limit: usize| (used as u64, limit as u64);
         let footers =
             self.node.footers.list_entries().values().map(|footer| footer.size_bytes).sum();
+        let [search_memory, search_disk] = self.segments.budgets();
         [
+            budget("cache_search", search_memory),
+            budget("search_disk", search_disk),
             budget("query_memory", self.node.memory.used()),
             budget("query_spill", self.node.disk.used()),
             budget("cache_footers", cached(footers, self.options.footer_cache)),

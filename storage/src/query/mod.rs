@@ -30,6 +30,7 @@ pub use failure::query_error;
 pub use options::QueryOptions;
 pub use passport::{BuildPassport, Passport, Requirements, TablePassport};
 pub use planned::Planned;
+pub use search::open::OpenIndex;
 pub use session::{QuerySession, TableListing};
 pub use stream::QueryStream;
 pub use table::deletes::{CachedDeletes, DeletedRows};

@@ -41,6 +41,10 @@ pub struct QueryOptions {
     pub delete_cache: usize,
     /// Bytes of Parquet footers kept in memory, for all tenants.
     pub footer_cache: usize,
+    /// Bytes of open search indexes kept in memory, for all tenants.
+    pub search_cache: usize,
+    /// How often a search index that has changed is probed.
+    pub probe_every: Duration,
     /// What makes vectors of texts that are searched, besides the models of the lake.
     pub embeddings: Embeddings,
     /// This node, as `system.nodes` shows it.
@@ -81,6 +85,8 @@ impl Default for QueryOptions {
             partitions: std::thread::available_parallelism().map_or(2, std::num::NonZeroUsize::get),
             delete_cache: 32 << 20,
             footer_cache: 48 << 20,
+            search_cache: 512 << 20,
+            probe_every: Duration::from_secs(300),
             embeddings: Embeddings::default(),
             node: NodeId(1),
             flight_address: String::new(),

@@ -17,6 +17,7 @@ use super::failure::query_error;
 use super::memory::planning;
 use super::opaque::Opaque;
 use super::rules::set_operations::count_all;
+use super::search::table as searches;
 use super::subqueries::unnest;
 
 /// Rows of parameters that a query is run for at most.
@@ -40,7 +41,7 @@ pub struct Planned {
 /// A query as it was written, with the rows of its parameters.
 #[derive(Clone, Debug)]
 struct Each {
-    written: Opaque<LogicalPlan>,
+    written: Box<Planned>,
     rows: RecordBatch,
 }
 
@@ -76,7 +77,7 @@ impl Planned {
     /// The query for one row of its parameters.
     pub(super) fn run_of(&self, row: usize) -> Result<Self, Error> {
         match &self.each {
-            Some(each) => Ok(Self::new(filled(&each.written, row_of(&each.rows, row)?)?)),
+            Some(each) => each.written.filled(row_of(&each.rows, row)?),
             None => Ok(self.clone()),
         }
     }
@@ -109,8 +110,11 @@ impl Planned {
 
     /// Parameters in order, with their types where the query tells them.
     pub fn parameters(&self) -> Result<Vec<(String, Option<DataType>)>, Error> {
-        let mut found: Vec<_> =
-            self.plan.get_parameter_types().map_err(|e| query_error(&e))?.into_iter().collect();
+        let mut found = self.plan.get_parameter_types().map_err(|e| query_error(&e))?;
+        for (name, of) in searches::parameters(&self.plan).map_err(|e| query_error(&e))? {
+            found.entry(name).or_insert(of);
+        }
+        let mut found: Vec<_> = found.into_iter().collect();
         found.sort_by_key(|(name, _)| {
             name.trim_start_matches('$').parse::<u32>().unwrap_or(u32::MAX)
         });
@@ -129,7 +133,7 @@ impl Planned {
         if values.is_empty() {
             return Ok(self);
         }
-        Ok(Self::new(filled(&self.plan, values)?))
+        self.filled(values)
     }
 
     /// The same query with the columns of a batch in place of its parameters: it is run for each
@@ -163,12 +167,12 @@ impl Planned {
             return Ok(self);
         }
         if rows.num_rows() == 1 {
-            return Ok(Self::new(filled(&self.plan, row_of(rows, 0)?)?));
+            return self.filled(row_of(rows, 0)?);
         }
         // Without a row nothing is run; what the answer would be like is told by nulls.
         let first = if rows.num_rows() == 0 { nulls(rows)? } else { row_of(rows, 0)? };
-        let each = Each { written: self.plan.clone(), rows: rows.clone() };
-        Ok(Self { each: Some(each), ..Self::new(filled(&self.plan, first)?) })
+        let each = Each { written: Box::new(self.clone()), rows: rows.clone() };
+        Ok(Self { each: Some(each), ..self.filled(first)? })
     }
 
     /// The same query with values of a row in place of its parameters, the first column's for `$1`.
@@ -182,10 +186,24 @@ impl Planned {
         let values = columns.iter().map(value).collect::<Result<_, Error>>()?;
         self.bind(values)
     }
-}
 
-fn filled(plan: &LogicalPlan, values: Vec<ScalarValue>) -> Result<LogicalPlan, Error> {
-    plan.clone().with_param_values(ParamValues::from(values)).map_err(|e| query_error(&e))
+    fn filled(&self, values: Vec<ScalarValue>) -> Result<Self, Error> {
+        let failed = |e| query_error(&e);
+        let plan = searches::bind(self.plan().clone(), &values).map_err(failed)?;
+        if !plan.get_parameter_names().map_err(failed)?.is_empty() {
+            return plan
+                .with_param_values(ParamValues::from(values))
+                .map(Self::new)
+                .map_err(failed);
+        }
+        // What a search looks for changes nothing of how its plan is optimized.
+        let filled = Self::new(plan);
+        if let Some(known) = self.known() {
+            let known = searches::bind(known.clone(), &values).map_err(failed)?;
+            filled.optimized.get_or_init(|| Opaque::new(known));
+        }
+        Ok(filled)
+    }
 }
 
 fn row_of(rows: &RecordBatch, row: usize) -> Result<Vec<ScalarValue>, Error> {

@@ -111,29 +111,29 @@ impl QuerySession {
         limits::check_text(sql, spoken.as_ref())?;
         let mut statement =
             self.state.sql_to_statement(sql, &spoken).map_err(|e| query_error(&e))?;
-        match &mut statement {
-            DfStatement::Statement(s) => {
-                limits::check_relations(s)?;
-                refuse_updates(s)?;
-                self.search(s).await?;
-                self.tell_history(s)?;
-                self.rewrite(s, sql)?
-            }
-            DfStatement::Explain(e) => {
-                if let DfStatement::Statement(s) = e.statement.as_mut() {
-                    limits::check_relations(s)?;
-                    refuse_updates(s)?;
-                    self.search(s).await?;
-                    self.tell_history(s)?;
-                    self.rewrite(s, sql)?;
-                }
-            }
+        let written = match &mut statement {
+            DfStatement::Statement(s) => Some(s),
+            DfStatement::Explain(e) => match e.statement.as_mut() {
+                DfStatement::Statement(s) => Some(s),
+                _ => None,
+            },
             DfStatement::CopyTo(_) => return Err(refused("COPY")),
             DfStatement::CreateExternalTable(_) => return Err(refused("CREATE EXTERNAL TABLE")),
             DfStatement::Reset(_) => return Err(refused("RESET")),
+        };
+        let mut with_searches = None;
+        if let Some(s) = written {
+            limits::check_relations(s)?;
+            refuse_updates(s)?;
+            // First: searches take theirs out of the statement.
+            number_placeholders(s);
+            with_searches = self.search(s).await?;
+            self.tell_history(s)?;
+            self.rewrite(s, sql)?;
         }
-        let plan = self
-            .state
+        let plan = with_searches
+            .as_ref()
+            .unwrap_or(&self.state)
             .statement_to_plan(statement)
             .await
             .map_err(|e| with_tables(query_error(&e), || self.table_names()))?;
@@ -161,9 +161,7 @@ impl QuerySession {
         constant_keys::leave_out(statement);
         precedence::mend(statement);
         without_call(statement);
-        self.omit_hidden(statement, sql)?;
-        number_placeholders(statement);
-        Ok(())
+        self.omit_hidden(statement, sql)
     }
 
     fn table_names(&self) -> Vec<(Layer, String)> {

@@ -43,7 +43,20 @@ impl Embedder {
         if let Some(own) = self.models.find(tenant, &model.name).await? {
             return Ok(Knows::Node(own));
         }
-        self.service.as_ref().map(Knows::Service).ok_or_else(|| {
+        self.service(model).map(Knows::Service)
+    }
+
+    /// What vectors of a model are stored under: its fingerprint, and the hash of its files where the
+    /// lake has them. Vectors of two versions are never compared.
+    pub async fn version(&self, tenant: TenantId, model: &Model) -> Result<String, Error> {
+        match self.models.hash(tenant, &model.name).await? {
+            Some(hash) => Ok(format!("{}_{hash}", model.fingerprint())),
+            None => self.service(model).map(|_| model.fingerprint()),
+        }
+    }
+
+    fn service(&self, model: &Model) -> Result<&Service, Error> {
+        self.service.as_ref().ok_or_else(|| {
             let message = format!(
                 "the lake has no model {0}: `lakewright model add OWNER/{0}` brings it from huggingface.co, or name a service in embeddings.url",
                 model.name

@@ -16,10 +16,10 @@ use serde::de::DeserializeOwned;
 use serde::Deserialize;
 use tokenizers::Tokenizer;
 
-use super::service::unit;
+use super::vectors::unit;
 
-/// Tokens that are computed at once, with those that only fill up.
-const AT_ONCE: usize = 4_096;
+/// Tokens that are computed at once, with those that only fill up: more would leave the caches.
+const AT_ONCE: usize = 512;
 /// Added to what is not to be looked at.
 const HIDDEN: f64 = 1e9;
 

@@ -4,19 +4,17 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use arrow::compute::cast;
-use arrow_array::cast::AsArray as _;
-use arrow_array::types::{Float32Type, Int64Type};
-use arrow_array::{Float32Array, RecordBatch};
-use arrow_schema::{DataType, SchemaRef};
-use futures::future::try_join_all;
+use arrow_array::RecordBatch;
+use arrow_schema::SchemaRef;
 use lance::dataset::scanner::{RowAddrMask, RowAddrTreeMap};
 
-use super::segment::{failed, text_id, Segment, COMPARED};
+use super::segment::{failed, text_id, Segment};
+use super::vectors::{TextAt, Vectors};
 use super::words::{self, Found};
-use crate::error::{Result, StorageError};
+use crate::error::Result;
 
-/// The columns of a chunk that an answer needs.
-const FOUND: [&str; 4] = ["_key_scope", "_source_key", "text", "hash"];
+/// Rows that each way brings to a fusion at least: one that both rank fairly may be the best.
+const FUSED: usize = 50;
 /// Ranks of both ways are added up as 1 / (60 + rank), that by vectors weighted more.
 const RANK: f32 = 60.0;
 const WORDS: f32 = 0.3;
@@ -39,8 +37,15 @@ pub struct Hit {
     pub score: f32,
 }
 
-/// A text, and where a chunk with it stands: the segment's number, and the place in it.
-type TextAt = (i64, u32, u32);
+/// A live chunk.
+#[derive(Clone, Copy, Debug)]
+pub struct Chunk {
+    /// The id of its row.
+    pub row: u64,
+    /// The id of its text.
+    pub text: i64,
+    place: (u32, u32),
+}
 
 /// An index as of one catalog version.
 #[derive(Debug)]
@@ -49,16 +54,7 @@ pub struct Index {
     segments: Vec<(Arc<Segment>, Option<Arc<RowAddrMask>>)>,
     /// Texts of all other chunks, in order.
     texts: Vec<TextAt>,
-    /// Each with the vectors of texts that there still are.
-    vectors: Vec<Vectors>,
-}
-
-/// A segment of vectors, and those that count.
-#[derive(Clone, Debug)]
-struct Vectors {
-    segment: Arc<Segment>,
-    live: RowAddrMask,
-    count: usize,
+    vectors: Vectors,
 }
 
 impl Index {
@@ -82,20 +78,21 @@ impl Index {
         }
         out.reverse();
         texts.sort_unstable();
-        Self { segments: out, texts, vectors: Vec::new() }.with_vectors(vectors)
+        Self { segments: out, vectors: Vectors::new(vectors, &texts), texts }
     }
 
-    /// With the vectors of its texts.
-    fn with_vectors(self, vectors: impl IntoIterator<Item = Arc<Segment>>) -> Self {
-        let with_texts = |segment: Arc<Segment>| {
-            let ids = segment.texts.iter().enumerate();
-            let live = ids.filter(|(_, id)| !self.chunks_with(**id).is_empty());
-            let live: Vec<u64> = live.map(|(at, _)| at as u64).collect();
-            let (count, live) = (live.len(), RowAddrTreeMap::from_iter(live));
-            Vectors { segment, live: RowAddrMask::from_allowed(live), count }
-        };
-        let vectors = vectors.into_iter().map(with_texts).collect();
-        Self { vectors, ..self }
+    /// The vectors of its texts.
+    pub fn vectors(&self) -> &Vectors {
+        &self.vectors
+    }
+
+    /// Its chunks, by the ids of their texts.
+    pub fn live(&self) -> impl Iterator<Item = Chunk> + '_ {
+        self.texts.iter().map(|&(text, of, at)| Chunk {
+            row: self.row(of, at),
+            text,
+            place: (of, at),
+        })
     }
 
     /// The same with some rows alone, so that the best of these are found, however few they are.
@@ -109,9 +106,7 @@ impl Index {
             let mask = RowAddrMask::from_allowed(RowAddrTreeMap::from_iter(places));
             (Arc::clone(segment), Some(Arc::new(mask)))
         });
-        let segments = segments.collect();
-        let vectors = self.vectors.iter().map(|v| Arc::clone(&v.segment));
-        Self { segments, texts, vectors: Vec::new() }.with_vectors(vectors)
+        Self { segments: segments.collect(), vectors: self.vectors.only(&texts), texts }
     }
 
     /// The chunks that have a text.
@@ -128,14 +123,24 @@ impl Index {
         sizes
     }
 
-    /// The rows that fit best, each once, the best first. `vector` is that of the words, if there
-    /// is one.
-    pub async fn find(&self, words: &str, vector: Option<&[f32]>, most: usize) -> Result<Vec<Hit>> {
-        let by_words = self.by_words(words, most).await?;
-        let Some(vector) = vector.filter(|_| !self.vectors.is_empty()) else {
-            return self.read(&by_words).await;
-        };
-        let by_vector = self.by_vector(vector, most).await?;
+    /// The rows that fit best, each once, the best first: by words, by a vector, or by both.
+    pub async fn find(
+        &self,
+        words: Option<&str>,
+        vector: Option<&[f32]>,
+        most: usize,
+    ) -> Result<Vec<Hit>> {
+        self.read(&match (words, vector) {
+            (Some(words), Some(vector)) => self.by_both(words, vector, most).await?,
+            (Some(words), None) => self.by_words(words, most).await?,
+            (None, Some(vector)) => self.by_vector(vector, most)?,
+            (None, None) => Vec::new(),
+        })
+    }
+
+    async fn by_both(&self, words: &str, vector: &[f32], most: usize) -> Result<Vec<Found>> {
+        let by_words = self.by_words(words, most.max(FUSED)).await?;
+        let by_vector = self.by_vector(vector, most.max(FUSED))?;
         let mut fused: HashMap<u64, Found> = HashMap::new();
         for (weight, found) in [(WORDS, by_words), (VECTORS, by_vector)] {
             for (rank, (_, segment, at)) in found.into_iter().enumerate() {
@@ -144,7 +149,7 @@ impl Index {
                 fused.insert(row, (before + weight / (RANK + 1.0 + rank as f32), segment, at));
             }
         }
-        self.read(&self.best(fused.into_values().collect(), most)).await
+        Ok(self.best(fused.into_values().collect(), most))
     }
 
     fn row(&self, segment: u32, at: u32) -> u64 {
@@ -177,15 +182,14 @@ impl Index {
     }
 
     /// The rows whose texts have the nearest vectors. A score is the cosine.
-    async fn by_vector(&self, vector: &[f32], most: usize) -> Result<Vec<Found>> {
-        let mut chunks = most * CHUNKS;
+    fn by_vector(&self, vector: &[f32], most: usize) -> Result<Vec<Found>> {
+        let mut chunks = most;
         loop {
-            let near = self.vectors.iter().map(|v| near(v, vector, chunks));
-            let near: Vec<(f32, i64)> = try_join_all(near).await?.into_iter().flatten().collect();
+            let near = self.vectors.nearest(vector, chunks)?;
             let is_all = near.len() < chunks || chunks >= MOST_CHUNKS;
-            let chunks_of = |(distance, text): (f32, i64)| {
+            let chunks_of = |(cosine, text): (f32, i64)| {
                 let with = self.chunks_with(text).iter().take(most);
-                with.map(move |(_, segment, at)| (1.0 - distance / 2.0, *segment, *at))
+                with.map(move |(_, segment, at)| (cosine, *segment, *at))
             };
             let best = self.best(near.into_iter().flat_map(chunks_of).collect(), most);
             if best.len() == most || is_all {
@@ -196,43 +200,30 @@ impl Index {
     }
 
     /// What stands at these places, in their order.
-    async fn read(&self, found: &[Found]) -> Result<Vec<Hit>> {
-        let wrong = failed("a search segment");
-        let mut hits: Vec<(usize, Hit)> = Vec::with_capacity(found.len());
-        for (number, (segment, _)) in self.segments.iter().enumerate() {
-            let here = found.iter().enumerate().filter(|(_, (_, of, _))| *of as usize == number);
-            let mut here: Vec<(u64, usize)> =
-                here.map(|(order, (_, _, at))| (u64::from(*at), order)).collect();
-            if here.is_empty() {
-                continue;
+    fn read(&self, found: &[Found]) -> Result<Vec<Hit>> {
+        let mut hits = Vec::with_capacity(found.len());
+        for run in found.chunk_by(|a, b| a.1 == b.1) {
+            let chunks = self.segments[run[0].1 as usize].0.chunks()?;
+            let rows = chunks.read(run.iter().map(|(_, _, at)| *at))?;
+            for ([scope, key, passage, hash], &(score, ..)) in rows.into_iter().zip(run) {
+                hits.push(Hit { row: (scope, key), passage, hash, score });
             }
-            here.sort_unstable();
-            let places: Vec<u64> = here.iter().map(|(at, _)| *at).collect();
-            let columns = segment.dataset.schema().project(&FOUND).map_err(&wrong)?;
-            let batch = segment.dataset.take(&places, columns).await.map_err(&wrong)?;
-            let orders = here.into_iter().map(|(_, order)| order);
-            hits.extend(
-                orders
-                    .zip(texts_of(&batch)?)
-                    .map(|(order, hit)| (order, Hit { score: found[order].0, ..hit })),
-            );
         }
-        hits.sort_unstable_by_key(|(order, _)| *order);
-        Ok(hits.into_iter().map(|(_, hit)| hit).collect())
+        Ok(hits)
     }
 
-    /// Some texts that have no vector yet, each once.
-    pub async fn without_vector(&self, most: usize) -> Result<Vec<String>> {
-        let known: HashSet<i64> =
-            self.vectors.iter().flat_map(|v| v.segment.texts.iter().copied()).collect();
-        let mut missing: Vec<TextAt> =
-            self.texts.iter().filter(|(id, ..)| !known.contains(id)).copied().collect();
-        missing.dedup_by_key(|(id, ..)| *id);
-        // What changed last is looked for first.
-        missing.sort_unstable_by_key(|(_, segment, at)| (std::cmp::Reverse(*segment), *at));
-        missing.truncate(most);
-        let missing: Vec<Found> = missing.into_iter().map(|(_, s, at)| (0.0, s, at)).collect();
-        Ok(self.read(&missing).await?.into_iter().map(|hit| hit.passage).collect())
+    /// The rows and texts of some of its chunks, in their order.
+    pub fn passages(&self, chunks: &[Chunk]) -> Result<Vec<Hit>> {
+        self.read(&chunks.iter().map(|c| (0.0, c.place.0, c.place.1)).collect::<Vec<_>>())
+    }
+
+    /// A chunk of each text that has no vector yet. What changed last comes first, as it is looked
+    /// for first.
+    pub fn without_vector(&self) -> Vec<Chunk> {
+        let mut missing: Vec<Chunk> = self.live().filter(|c| !self.vectors.has(c.text)).collect();
+        missing.dedup_by_key(|chunk| chunk.text);
+        missing.sort_unstable_by_key(|chunk| std::cmp::Reverse(chunk.place));
+        missing
     }
 
     /// What one segment holds, in these columns, without what newer ones replaced. A row of which
@@ -246,92 +237,23 @@ impl Index {
         let Some((segment, replaced)) = self.segments.get(at) else {
             return Ok(RecordBatch::new_empty(Arc::clone(columns)));
         };
-        let filter = if with_gone { None } else { Some("text IS NOT NULL") };
-        read_all(segment, replaced.as_deref(), filter, columns).await
-    }
-
-    /// How many vectors each segment of them has.
-    pub fn vector_sizes(&self) -> impl Iterator<Item = usize> + '_ {
-        self.vectors.iter().map(|v| v.segment.texts.len())
-    }
-
-    /// How many numbers a vector has; none: there is no vector.
-    pub fn width(&self) -> Option<i32> {
-        match self.vectors.first()?.segment.dataset.schema().field("vector")?.data_type() {
-            DataType::FixedSizeList(_, width) => Some(width),
-            _ => None,
+        let wrong = failed("a search segment");
+        let mut scan = segment.dataset.scan();
+        if let Some(rows) = replaced {
+            scan.with_row_id_prefilter(rows.as_ref().clone());
         }
-    }
-
-    /// The vectors of one segment that are still of use, in these columns.
-    pub async fn vectors(&self, at: usize, columns: &SchemaRef) -> Result<RecordBatch> {
-        let Some(Vectors { segment, live, .. }) = self.vectors.get(at) else {
-            return Ok(RecordBatch::new_empty(Arc::clone(columns)));
-        };
-        read_all(segment, Some(live), None, columns).await
+        if !with_gone {
+            scan.filter("text IS NOT NULL").map_err(&wrong)?;
+        }
+        let names: Vec<&str> = columns.fields().iter().map(|f| f.name().as_str()).collect();
+        let found = scan.project(&names).map_err(&wrong)?.try_into_batch().await.map_err(&wrong)?;
+        cast_to(&found, columns)
     }
 }
 
-async fn read_all(
-    segment: &Segment,
-    rows: Option<&RowAddrMask>,
-    filter: Option<&str>,
-    columns: &SchemaRef,
-) -> Result<RecordBatch> {
-    let wrong = failed("a search segment");
-    let mut scan = segment.dataset.scan();
-    if let Some(rows) = rows {
-        scan.with_row_id_prefilter(rows.clone());
-    }
-    if let Some(filter) = filter {
-        scan.filter(filter).map_err(&wrong)?;
-    }
-    let names: Vec<&str> = columns.fields().iter().map(|f| f.name().as_str()).collect();
-    let found = scan.project(&names).map_err(&wrong)?.try_into_batch().await.map_err(&wrong)?;
-    let values = found.columns().iter().zip(columns.fields());
+/// The same values in the types of these columns.
+pub(crate) fn cast_to(batch: &RecordBatch, columns: &SchemaRef) -> Result<RecordBatch> {
+    let values = batch.columns().iter().zip(columns.fields());
     let values = values.map(|(column, field)| cast(column, field.data_type()));
     Ok(RecordBatch::try_new(Arc::clone(columns), values.collect::<std::result::Result<_, _>>()?)?)
-}
-
-fn texts_of(found: &RecordBatch) -> Result<Vec<Hit>> {
-    let text = |name: &str| {
-        let column = found.column_by_name(name).and_then(|c| c.as_string_opt::<i32>());
-        column.ok_or_else(|| StorageError::corrupt("a search segment", format!("it has no {name}")))
-    };
-    let (scopes, keys) = (text("_key_scope")?, text("_source_key")?);
-    let (texts, hashes) = (text("text")?, text("hash")?);
-    let hit = |i: usize| Hit {
-        row: (scopes.value(i).to_owned(), keys.value(i).to_owned()),
-        passage: texts.value(i).to_owned(),
-        hash: hashes.value(i).to_owned(),
-        score: 0.0,
-    };
-    Ok((0..found.num_rows()).map(hit).collect())
-}
-
-/// The nearest vectors of a segment: their distances and texts.
-async fn near(
-    Vectors { segment, live, count }: &Vectors,
-    vector: &[f32],
-    most: usize,
-) -> Result<Vec<(f32, i64)>> {
-    let wrong = failed("a segment of vectors");
-    let mut scan = segment.dataset.scan();
-    let vector = Float32Array::from(vector.to_vec());
-    scan.nearest("vector", &vector, most).map_err(&wrong)?;
-    if segment.is_indexed && *count < COMPARED {
-        // An index looks where most are, and these may be elsewhere.
-        scan.use_index(false);
-    } else if segment.is_indexed {
-        // Twice as many are compared exactly: without that some of the nearest are missed.
-        scan.refine(2);
-    }
-    scan.prefilter(true).with_row_id_prefilter(live.clone());
-    scan.project(&["text_id", "_distance"]).map_err(&wrong)?;
-    let found = scan.try_into_batch().await.map_err(&wrong)?;
-    let texts = found.column_by_name("text_id").and_then(|c| c.as_primitive_opt::<Int64Type>());
-    let distances =
-        found.column_by_name("_distance").and_then(|c| c.as_primitive_opt::<Float32Type>());
-    let (Some(texts), Some(distances)) = (texts, distances) else { return Ok(Vec::new()) };
-    Ok(distances.values().iter().copied().zip(texts.values().iter().copied()).collect())
 }

@@ -12,13 +12,16 @@ use lakewright_proto::{Error, ErrorCode, TenantId};
 use object_store::path::Path;
 use object_store::{ObjectStore, ObjectStoreExt as _};
 use parking_lot::Mutex;
+use sha2::{Digest as _, Sha256};
 use tokio::sync::OnceCell;
 
-use super::encoder::{Encoder, CONFIG};
+use super::encoder::{Encoder, CONFIG, OPTIONAL, TOKENIZER, WEIGHTS};
 use crate::paths;
 
 /// Models that stay in memory.
 const KEPT: usize = 2;
+/// Models whose hash is remembered.
+const HASHES: usize = 4_096;
 /// Bytes of the files of one.
 pub const MOST_BYTES: u64 = 1 << 30;
 /// For how long it is remembered that the files of a model are no model.
@@ -44,6 +47,8 @@ pub struct Models {
     known: Mutex<Vec<(Place, Opened)>>,
     /// Where the models are that tenants name.
     places: Mutex<Places>,
+    /// By folder: the tag, and the hash of the files.
+    hashes: Mutex<HashMap<String, (String, String)>>,
     /// Why a model cannot be run, and since when that is known.
     unfit: Mutex<Vec<(Place, Instant, Error)>>,
     /// Files of models are large: one is opened at a time.
@@ -74,6 +79,7 @@ impl Models {
             common,
             known: Mutex::default(),
             places: Mutex::default(),
+            hashes: Mutex::default(),
             unfit: Mutex::default(),
             opening: tokio::sync::Mutex::default(),
         }
@@ -84,17 +90,42 @@ impl Models {
     /// # Errors
     /// `Unavailable` where the lake does not answer, `InvalidArgument` where the files are no model.
     pub async fn find(&self, tenant: TenantId, name: &str) -> Result<Option<Arc<Encoder>>, Error> {
-        if !is_name(name) {
-            return Ok(None);
-        }
         match self.place(tenant, name).await? {
             Some(place) => self.open(place).await.map(Some),
             None => Ok(None),
         }
     }
 
+    /// The first digits of the SHA-256 of a model's files; none: there is no such model.
+    pub async fn hash(&self, tenant: TenantId, name: &str) -> Result<Option<String>, Error> {
+        let Some(Place { folder, tag }) = self.place(tenant, name).await? else { return Ok(None) };
+        if let Some((_, hash)) = self.hashes.lock().get(&folder).filter(|known| known.0 == tag) {
+            return Ok(Some(hash.clone()));
+        }
+        let mut sha = Sha256::new();
+        for file in [CONFIG, TOKENIZER, WEIGHTS].into_iter().chain(OPTIONAL) {
+            let mut parts = match self.store.get(&Path::from(format!("{folder}/{file}"))).await {
+                Err(object_store::Error::NotFound { .. }) if OPTIONAL.contains(&file) => continue,
+                got => got.map_err(|e| failed(&e))?.into_stream(),
+            };
+            sha.update(file);
+            while let Some(part) = parts.try_next().await.map_err(|e| failed(&e))? {
+                sha.update(part);
+            }
+        }
+        let (hash, mut hashes) = (hex::encode(&sha.finalize()[..8]), self.hashes.lock());
+        if hashes.len() >= HASHES {
+            hashes.clear();
+        }
+        hashes.insert(folder, (tag, hash.clone()));
+        Ok(Some(hash))
+    }
+
     /// Where a model lies. The tenant's own goes before everybody's.
     async fn place(&self, tenant: TenantId, name: &str) -> Result<Option<Place>, Error> {
+        if !is_name(name) {
+            return Ok(None);
+        }
         let asked = (tenant, name.to_owned());
         if let Some((at, place)) = self.places.lock().get(&asked) {
             if at.elapsed() < BELIEVED {

@@ -1,4 +1,4 @@
-//! One segment: chunks of texts with an index of their words.
+//! One segment: chunks of texts with an index of their words, or the vectors of texts.
 
 use std::fs;
 use std::io::{Cursor, Read as _, Write as _};
@@ -7,13 +7,12 @@ use std::sync::Arc;
 
 use arrow_array::builder::{Int32Builder, Int64Builder, StringBuilder};
 use arrow_array::cast::AsArray as _;
-use arrow_array::types::Int64Type;
+use arrow_array::types::{Float32Type, Int64Type};
 use arrow_array::{Array as _, RecordBatch, RecordBatchIterator};
 use arrow_schema::SchemaRef;
 use bytes::Bytes;
 use lance::dataset::builder::DatasetBuilder;
 use lance::dataset::WriteParams;
-use lance::index::vector::VectorIndexParams;
 use lance::index::DatasetIndexExt as _;
 use lance::session::Session;
 use lance::Dataset;
@@ -24,13 +23,13 @@ use xxhash_rust::xxh3::{xxh3_64, Xxh3};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
+use super::flat::FlatRows;
+use super::vectors::quantized::Quantized;
 use crate::error::{Result, StorageError};
 use crate::table::schemas;
 
 /// Memory that indexing the words of a segment may take, MiB.
 const INDEX_MEMORY: u64 = 128;
-/// Fewer vectors than these are all compared.
-pub(super) const COMPARED: usize = 10_000;
 
 pub(super) fn failed(what: &str) -> impl Fn(lance::Error) -> StorageError + '_ {
     move |e| StorageError::corrupt(what, e.to_string())
@@ -109,7 +108,10 @@ impl Drop for Place {
     }
 }
 
-async fn blocking<T: Send + 'static>(f: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+/// Does work that computes for long, or reads much of the disk, on a thread of its own.
+pub async fn blocking<T: Send + 'static>(
+    f: impl FnOnce() -> Result<T> + Send + 'static,
+) -> Result<T> {
     let done = tokio::task::spawn_blocking(f).await;
     done.unwrap_or_else(|e| Err(StorageError::corrupt("a search segment", e.to_string())))
 }
@@ -119,8 +121,7 @@ pub async fn write(below: &Path, rows: RecordBatch) -> Result<Bytes> {
     let below = below.to_owned();
     let place = blocking(move || Place::new(&below)).await?;
     let has_text = rows.column_by_name("text").is_some_and(|c| c.null_count() < rows.num_rows());
-    let has_vectors = rows.column_by_name("vector").is_some();
-    let (schema, count): (SchemaRef, usize) = (rows.schema(), rows.num_rows());
+    let schema: SchemaRef = rows.schema();
     let rows = RecordBatchIterator::new([Ok(rows)], schema);
     // One file, so that a row's address is its place.
     let params = WriteParams { max_rows_per_file: usize::MAX >> 8, ..WriteParams::default() };
@@ -130,12 +131,6 @@ pub async fn write(below: &Path, rows: RecordBatch) -> Result<Bytes> {
     if has_text {
         let words = InvertedIndexParams::default().memory_limit_mb(INDEX_MEMORY).num_workers(1);
         let made = dataset.create_index(&["text"], IndexType::Inverted, None, &words, true).await;
-        made.map_err(&wrong)?;
-    }
-    if has_vectors && count >= COMPARED {
-        let distance = "l2".try_into()?;
-        let near = VectorIndexParams::ivf_rq(count / 1_000, 1, distance);
-        let made = dataset.create_index(&["vector"], IndexType::Vector, None, &near, true).await;
         made.map_err(&wrong)?;
     }
     blocking(move || packed(&place.0)).await
@@ -176,7 +171,7 @@ fn unpacked(bytes: &Bytes, dir: &Path) -> Result<()> {
         let path = dir.join(name);
         let failed = |e| StorageError::io(format!("writing {}", path.display()), e);
         path.parent().map_or(Ok(()), fs::create_dir_all).map_err(failed)?;
-        let mut content = Vec::new();
+        let mut content = Vec::with_capacity(bytes.len().min(file.size() as usize));
         file.read_to_end(&mut content)
             .map_err(|e| StorageError::corrupt("a search segment", e.to_string()))?;
         fs::write(&path, content).map_err(failed)?;
@@ -198,27 +193,59 @@ pub fn row_id(scope: &str, key: &str) -> u64 {
     hash.digest()
 }
 
+/// What answers are made of.
+enum Content {
+    /// Scope, key, text and hash of each chunk.
+    Chunks(FlatRows<4>),
+    Vectors(Quantized),
+}
+
 /// An open segment. Its files are on this node's disk as long as it is used.
-#[derive(Debug)]
 pub struct Segment {
     pub(super) dataset: Arc<Dataset>,
     /// Of each chunk, the row that it belongs to; none in one of vectors.
     pub(super) rows: Vec<u64>,
     /// Of each chunk or vector, the text.
     pub(super) texts: Vec<i64>,
-    /// Its words or vectors have an index.
-    pub(super) is_indexed: bool,
     /// The index of its words.
     pub(super) words: Option<Uuid>,
-    /// Its bytes on disk.
-    pub(super) bytes: u64,
-    _place: Place,
+    content: Content,
+    /// The bytes of its object.
+    bytes: usize,
+    place: Place,
+}
+
+impl std::fmt::Debug for Segment {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "a segment of {} texts in {}", self.texts.len(), self.place.uri())
+    }
+}
+
+fn lacks(column: &str) -> StorageError {
+    StorageError::corrupt("a search segment", format!("it has no column {column}"))
+}
+
+/// The rows that a segment's chunks belong to, and its content.
+fn content(dir: &Path, all: &RecordBatch) -> Result<(Vec<u64>, Content)> {
+    if let Some(lists) = all.column_by_name("vector").and_then(|c| c.as_fixed_size_list_opt()) {
+        let numbers = lists.values().as_primitive_opt::<Float32Type>();
+        let numbers = numbers.ok_or_else(|| lacks("vector"))?.values();
+        let width = lists.value_length().max(1) as usize;
+        return Ok((Vec::new(), Content::Vectors(Quantized::new(dir, numbers, width)?)));
+    }
+    let text = |name: &str| {
+        all.column_by_name(name).and_then(|c| c.as_string_opt::<i32>()).ok_or_else(|| lacks(name))
+    };
+    let (scopes, keys) = (text("_key_scope")?, text("_source_key")?);
+    let rows = (0..all.num_rows()).map(|i| row_id(scopes.value(i), keys.value(i))).collect();
+    let columns = [scopes, keys, text("text")?, text("hash")?];
+    Ok((rows, Content::Chunks(FlatRows::write(dir, all.num_rows(), columns)?)))
 }
 
 impl Segment {
     /// Opens the segment with these bytes.
     pub(super) async fn open(below: &Path, bytes: Bytes, session: Arc<Session>) -> Result<Self> {
-        let (below, size) = (below.to_owned(), bytes.len() as u64);
+        let (below, size) = (below.to_owned(), bytes.len());
         let place = blocking(move || {
             let place = Place::new(&below)?;
             unpacked(&bytes, &place.0)?;
@@ -229,23 +256,37 @@ impl Segment {
         let opened = DatasetBuilder::from_uri(place.uri()).with_session(session).load().await;
         let dataset = Arc::new(opened.map_err(&wrong)?);
         let index = dataset.load_indices().await.map_err(&wrong)?.first().map(|index| index.uuid);
-        let columns: Vec<&str> = ["text_id", "_key_scope", "_source_key"]
-            .into_iter()
-            .filter(|name| dataset.schema().field(name).is_some())
-            .collect();
-        let mut scan = dataset.scan();
-        scan.project(&columns).map_err(&wrong)?.scan_in_order(true);
-        let keys = scan.try_into_batch().await.map_err(&wrong)?;
-        let texts = keys.column(0).as_primitive::<Int64Type>().values().to_vec();
-        let rows = match keys.num_columns() {
-            3 => {
-                let ids = keys.column(1).as_string::<i32>().iter();
-                let ids = ids.zip(keys.column(2).as_string::<i32>());
-                ids.map(|(s, k)| row_id(s.unwrap_or_default(), k.unwrap_or_default())).collect()
-            }
-            _ => Vec::new(),
+        let all = dataset.scan().scan_in_order(true).try_into_batch().await.map_err(&wrong)?;
+        blocking(move || {
+            let ids = all.column_by_name("text_id").and_then(|c| c.as_primitive_opt::<Int64Type>());
+            let texts = ids.ok_or_else(|| lacks("text_id"))?.values().to_vec();
+            let (rows, content) = content(&place.0, &all)?;
+            let words = index.filter(|_| !rows.is_empty());
+            Ok(Self { dataset, rows, texts, words, content, bytes: size, place })
+        })
+        .await
+    }
+
+    pub(super) fn chunks(&self) -> Result<&FlatRows<4>> {
+        match &self.content {
+            Content::Chunks(chunks) => Ok(chunks),
+            Content::Vectors(_) => Err(lacks("text")),
+        }
+    }
+
+    pub(super) fn vectors(&self) -> Result<&Quantized> {
+        match &self.content {
+            Content::Vectors(vectors) => Ok(vectors),
+            Content::Chunks(_) => Err(lacks("vector")),
+        }
+    }
+
+    /// Its bytes in memory, with what an index holds for each of its texts, and on disk.
+    pub(super) fn sizes(&self) -> (usize, usize) {
+        let (memory, disk) = match &self.content {
+            Content::Chunks(chunks) => chunks.sizes(),
+            Content::Vectors(vectors) => (vectors.memory(), self.bytes),
         };
-        let (is_indexed, words) = (index.is_some(), index.filter(|_| !rows.is_empty()));
-        Ok(Self { dataset, rows, texts, is_indexed, words, bytes: size, _place: place })
+        (memory + size_of::<u64>() * (self.rows.len() + 3 * self.texts.len()), disk + self.bytes)
     }
 }

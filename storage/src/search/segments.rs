@@ -1,13 +1,13 @@
-//! The segments that this node uses. Opening one fetches its object once; it stays on disk until
-//! others need the room.
+//! The indexes that this node has open. A segment is fetched once, and stays for as long as an open
+//! index or a query uses it. Indexes that were used least lately make room for others.
 
+use std::collections::{HashMap, HashSet};
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use arrow_array::RecordBatch;
 use bytes::Bytes;
-use futures::future::try_join_all;
 use lakewright_proto::FileId;
 use lance::session::Session;
 use object_store::path::Path;
@@ -17,29 +17,36 @@ use tokio::sync::OnceCell;
 
 use super::embed::Embedder;
 use super::index::Index;
-use super::segment::{self, Segment};
-use crate::error::{Result, StorageError};
+use super::segment::{self, blocking, Segment};
+use crate::error::Result;
 use crate::table::DataFile;
 
-/// Memory for what is read of segments, for all tenants: of indexes, and of their descriptions.
-const MEMORY: (usize, usize) = (96 << 20, 16 << 20);
-/// Disk for segments that nobody uses now, bytes.
-const DISK: u64 = 4 << 30;
-/// Indexes that are kept open, each in one version.
-const INDEXES: usize = 64;
+/// Disk for open indexes, bytes.
+const DISK: usize = 8 << 30;
+/// Indexes that are kept open.
+const INDEXES: usize = 512;
 
-type Opened = Arc<OnceCell<Arc<Segment>>>;
-/// An open index, and the files that make it.
-type Version = (Vec<FileId>, Arc<Index>);
+type Cell = OnceCell<Arc<Segment>>;
 
-/// The segments of this node; the least lately used come first.
+/// One version of an index.
+struct Open {
+    /// The folders of its chunks and of its vectors: another version takes its place.
+    folders: [String; 2],
+    ids: Vec<FileId>,
+    segments: Vec<Arc<Cell>>,
+    index: Arc<Index>,
+}
+
+/// The segments of this node.
 pub struct Segments {
     dir: PathBuf,
     embedder: Embedder,
     session: Arc<Session>,
-    known: Mutex<Vec<(FileId, Opened)>>,
-    /// By where their files lie.
-    indexes: Mutex<Vec<(String, Version)>>,
+    /// Bytes of memory for what Lance keeps of word indexes, and for open segments.
+    memory: (usize, usize),
+    known: Mutex<HashMap<FileId, Weak<Cell>>>,
+    /// The least lately used come first.
+    indexes: Mutex<Vec<Open>>,
 }
 
 impl fmt::Debug for Segments {
@@ -48,22 +55,26 @@ impl fmt::Debug for Segments {
     }
 }
 
-/// Takes what has this key to the end of the list, or puts it there.
-fn used<K: PartialEq, V: Clone>(list: &mut Vec<(K, V)>, key: K, new: impl FnOnce() -> V) -> V {
-    let entry = match list.iter().position(|(k, _)| *k == key) {
-        Some(at) => list.remove(at),
-        None => (key, new()),
-    };
-    let value = entry.1.clone();
-    list.push(entry);
-    value
+/// The bytes that indexes take in memory and on disk.
+fn sizes(indexes: &[Open]) -> (usize, usize) {
+    let mut seen = HashSet::new();
+    let all = indexes.iter().flat_map(|open| open.ids.iter().zip(&open.segments));
+    let each = all.filter(|(id, _)| seen.insert(**id)).filter_map(|(_, s)| Some(s.get()?.sizes()));
+    each.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
 }
 
 impl Segments {
-    /// They are unpacked below `dir`, which is emptied when the node starts.
-    pub fn new(dir: PathBuf, embedder: Embedder) -> Self {
-        let session = Arc::new(Session::new(MEMORY.0, MEMORY.1, Arc::default()));
-        Self { dir, embedder, session, known: Mutex::default(), indexes: Mutex::default() }
+    /// They share `memory` bytes, and are unpacked below `dir`, which a starting node empties.
+    pub fn new(dir: PathBuf, memory: usize, embedder: Embedder) -> Self {
+        let (words, descriptions) = (memory / 8, memory / 64);
+        Self {
+            dir,
+            embedder,
+            session: Arc::new(Session::new(words, descriptions, Arc::default())),
+            memory: (words + descriptions, memory - words - descriptions),
+            known: Mutex::default(),
+            indexes: Mutex::default(),
+        }
     }
 
     /// The index that these files make, the second ones with its vectors.
@@ -73,35 +84,75 @@ impl Segments {
         mut files: Vec<DataFile>,
         mut vectors: Vec<DataFile>,
     ) -> Result<Arc<Index>> {
-        // Ids grow with time.
+        // A newer segment has a higher id.
         files.sort_by_key(|f| f.id);
         vectors.sort_by_key(|f| f.id);
         let ids: Vec<FileId> = files.iter().chain(&vectors).map(|f| f.id).collect();
-        let root = files.first().and_then(|file| file.path.split_once("/version="));
-        let root = root.map(|(root, _)| root.to_owned()).unwrap_or_default();
-        let known = {
-            let indexes = self.indexes.lock();
-            let known = indexes.iter().find(|(of, (version, _))| *of == root && *version == ids);
-            known.map(|(_, (_, index))| Arc::clone(index))
-        };
-        if let Some(known) = known {
-            let mut segments = self.known.lock();
-            ids.into_iter().for_each(|id| {
-                used(&mut segments, id, Opened::default);
-            });
+        if let Some(known) = self.touch(&ids) {
             return Ok(known);
         }
-        let segments = try_join_all(files.iter().map(|file| self.segment(store, file))).await?;
-        let vectors = try_join_all(vectors.iter().map(|file| self.segment(store, file))).await?;
-        let made = tokio::task::spawn_blocking(move || Arc::new(Index::new(segments, vectors)));
-        let index = made.await.map_err(|e| StorageError::corrupt("an index", e.to_string()))?;
-        let mut indexes = self.indexes.lock();
-        indexes.retain(|(of, _)| *of != root);
-        indexes.push((root, (ids, Arc::clone(&index))));
-        if indexes.len() > INDEXES {
-            indexes.remove(0);
+        let (cells, mut opened) = (self.cells(&ids), Vec::with_capacity(ids.len()));
+        // One at a time: a segment is in memory whole while it is opened.
+        for (file, cell) in files.iter().chain(&vectors).zip(&cells) {
+            opened.push(Arc::clone(cell.get_or_try_init(|| self.fetch(store, file)).await?));
         }
+        let of_vectors = opened.split_off(files.len());
+        let index = blocking(move || Ok(Arc::new(Index::new(opened, of_vectors)))).await?;
+        let folders = [&files, &vectors].map(|files| {
+            let folder = files.first().and_then(|file| file.path.rsplit_once('/'));
+            folder.map_or("", |(folder, _)| folder).to_owned()
+        });
+        let closed = self.keep(Open { folders, ids, segments: cells, index: Arc::clone(&index) });
+        // Closing deletes files.
+        tokio::task::spawn_blocking(move || drop(closed));
         Ok(index)
+    }
+
+    fn touch(&self, ids: &[FileId]) -> Option<Arc<Index>> {
+        let mut indexes = self.indexes.lock();
+        let at = indexes.iter().rposition(|open| open.ids == ids)?;
+        indexes[at..].rotate_left(1);
+        indexes.last().map(|open| Arc::clone(&open.index))
+    }
+
+    fn cells(&self, ids: &[FileId]) -> Vec<Arc<Cell>> {
+        let mut known = self.known.lock();
+        known.retain(|_, cell| cell.strong_count() > 0);
+        let cell = |id: &FileId| {
+            let cell = known.get(id).and_then(Weak::upgrade).unwrap_or_default();
+            known.insert(*id, Arc::downgrade(&cell));
+            cell
+        };
+        ids.iter().map(cell).collect()
+    }
+
+    async fn fetch(&self, store: &dyn ObjectStore, file: &DataFile) -> Result<Arc<Segment>> {
+        let bytes = store.get(&Path::from(file.path.as_str())).await?.bytes().await?;
+        Ok(Arc::new(Box::pin(Segment::open(&self.dir, bytes, Arc::clone(&self.session))).await?))
+    }
+
+    /// Keeps an index open, and answers those that go for it. It stays even if it alone is too large:
+    /// each query would fetch it again.
+    fn keep(&self, open: Open) -> Vec<Open> {
+        let mut indexes = self.indexes.lock();
+        let mut closed: Vec<Open> = indexes.extract_if(.., |o| o.folders == open.folders).collect();
+        let own = open.folders[0].clone();
+        indexes.push(open);
+        while let Some(oldest) = indexes.iter().position(|other| other.folders[0] != own) {
+            let (memory, disk) = sizes(&indexes);
+            if memory <= self.memory.1 && disk <= DISK && indexes.len() <= INDEXES {
+                break;
+            }
+            closed.push(indexes.remove(oldest));
+        }
+        closed
+    }
+
+    /// Bytes in use and their limit: of memory, and of disk.
+    pub fn budgets(&self) -> [(u64, u64); 2] {
+        let (memory, disk) = sizes(&self.indexes.lock());
+        let limit = (self.memory.0 + self.memory.1) as u64;
+        [(memory as u64 + self.session.size_bytes(), limit), (disk as u64, DISK as u64)]
     }
 
     /// What makes vectors of texts.
@@ -109,37 +160,8 @@ impl Segments {
         &self.embedder
     }
 
-    async fn segment(&self, store: &dyn ObjectStore, file: &DataFile) -> Result<Arc<Segment>> {
-        let cell = used(&mut self.known.lock(), file.id, Opened::default);
-        let open = || async {
-            let bytes = store.get(&Path::from(file.path.as_str())).await?.bytes().await?;
-            Ok::<_, StorageError>(Arc::new(
-                Segment::open(&self.dir, bytes, Arc::clone(&self.session)).await?,
-            ))
-        };
-        let segment = Arc::clone(cell.get_or_try_init(open).await?);
-        self.make_room();
-        Ok(segment)
-    }
-
-    /// Forgets the least lately used segments while all take more than their room.
-    fn make_room(&self) {
-        let size = |cell: &Opened| cell.get().map_or(0, |s| s.bytes);
-        let mut known = self.known.lock();
-        let mut total: u64 = known.iter().map(|(_, cell)| size(cell)).sum();
-        let mut gone = Vec::new();
-        while total > DISK && known.len() > 1 {
-            let (id, cell) = known.remove(0);
-            total -= size(&cell);
-            gone.push(id);
-        }
-        if !gone.is_empty() {
-            self.indexes.lock().retain(|(_, (ids, _))| !ids.iter().any(|id| gone.contains(id)));
-        }
-    }
-
     /// The object of a segment with these chunks, or vectors.
     pub async fn write(&self, rows: RecordBatch) -> Result<Bytes> {
-        segment::write(&self.dir, rows).await
+        Box::pin(segment::write(&self.dir, rows)).await
     }
 }

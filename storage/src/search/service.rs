@@ -10,6 +10,7 @@ use lakewright_proto::{Error, ErrorCode};
 use reqwest::redirect::Policy;
 use serde::Deserialize;
 
+use super::vectors::unit;
 use crate::pack::Model;
 
 /// How long the service may take for one request.
@@ -155,13 +156,6 @@ impl Service {
             .map_err(|e| failed(format!("its answer cannot be read: {e}")))?;
         in_order(answer, texts.len())
     }
-}
-
-/// The vector with the length 1; none if it has no direction.
-pub(super) fn unit(vector: Vec<f32>) -> Option<Vec<f32>> {
-    let length = vector.iter().map(|x| x * x).sum::<f32>().sqrt();
-    let has_direction = length.is_finite() && length > 0.0;
-    has_direction.then(|| vector.into_iter().map(|x| x / length).collect())
 }
 
 /// One vector for each text, all of one length and not empty.

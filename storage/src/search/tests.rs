@@ -1,20 +1,25 @@
 //! Indexes over segments in a store.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
+use arrow_array::RecordBatch;
 use bytes::Bytes;
 use lakewright_proto::{FileId, TenantId};
 use object_store::memory::InMemory;
 use object_store::path::Path;
 use object_store::{ObjectStore, ObjectStoreExt as _};
+use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
 
 use super::embed::{Embedder, Embeddings};
 use super::encoder::{CONFIG, TOKENIZER, WEIGHTS};
 use super::index::Index;
 use super::models::Models;
-use super::segment::Chunks;
+use super::segment::{row_id, text_id, Chunks};
 use super::segments::Segments;
+use super::vectors::{self, dot, unit};
 use crate::paths;
 use crate::table::schemas::search_chunks;
 use crate::table::DataFile;
@@ -30,7 +35,7 @@ impl Lake {
     fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let embedder = Embedder::new(Embeddings::default(), Arc::new(InMemory::new()));
-        let segments = Segments::new(dir.path().to_owned(), embedder);
+        let segments = Segments::new(dir.path().to_owned(), 64 << 20, embedder);
         Self { store: InMemory::new(), segments, files: Vec::new(), _dir: dir }
     }
 
@@ -42,11 +47,16 @@ impl Lake {
     }
 
     async fn put(&mut self, mut chunks: Chunks) {
-        let bytes = self.segments.write(chunks.take().unwrap()).await.unwrap();
+        let file = self.store(chunks.take().unwrap()).await;
+        self.files.push(file);
+    }
+
+    async fn store(&self, rows: RecordBatch) -> DataFile {
+        let bytes = self.segments.write(rows).await.unwrap();
         let (id, size) = (FileId::generate(), bytes.len() as u64);
         let path = format!("{id}.lance.zip");
         self.store.put(&Path::from(path.as_str()), bytes.into()).await.unwrap();
-        self.files.push(DataFile {
+        DataFile {
             id,
             path,
             size,
@@ -55,7 +65,7 @@ impl Lake {
             time_range: (0, 0),
             created_at: 0,
             hidden: None,
-        });
+        }
     }
 
     async fn index(&self) -> Arc<Index> {
@@ -66,7 +76,7 @@ impl Lake {
     }
 
     async fn find(&self, words: &str) -> Vec<String> {
-        let hits = self.index().await.find(words, None, 10).await.unwrap();
+        let hits = self.index().await.find(Some(words), None, 10).await.unwrap();
         hits.into_iter().map(|hit| hit.row.1).collect()
     }
 }
@@ -142,6 +152,38 @@ async fn a_long_text_does_not_hide_others() {
     chunks.push(("s", "short"), 0, Some("a lake among many other words that say little"), "h");
     lake.put(chunks).await;
     assert_eq!(lake.find("lake").await, ["long", "short"]);
+}
+
+#[tokio::test]
+async fn neighbours_are_those_of_an_exact_scan_among_live_and_chosen_rows() {
+    const WIDTH: usize = 96;
+    let (mut lake, mut random) = (Lake::new(), StdRng::seed_from_u64(1));
+    // Without any structure, and all to one side, as the vectors of some models are.
+    let mut vector = || unit((0..WIDTH).map(|_| random.random_range(0.0..1.0)).collect()).unwrap();
+    let all: Vec<(String, Vec<f32>)> = (0..3_000).map(|n| (n.to_string(), vector())).collect();
+    let mut files = Vec::new();
+    for some in all.chunks(1_900) {
+        lake.add(&some.iter().map(|(key, _)| (&**key, Some(&**key))).collect::<Vec<_>>()).await;
+        let texts = some.iter().map(|(key, _)| text_id(key)).collect();
+        let numbers = some.iter().flat_map(|(_, vector)| vector.clone()).collect();
+        files.push(lake.store(vectors::batch(texts, numbers, WIDTH).unwrap()).await);
+    }
+    let (gone, live) = all.split_at(1_200);
+    lake.add(&gone.iter().map(|(key, _)| (&**key, None)).collect::<Vec<_>>()).await;
+    let index = lake.segments.open(&lake.store, lake.files.clone(), files).await.unwrap();
+    assert_eq!(index.vectors().count(), live.len());
+    let chosen: HashSet<u64> = live[..30].iter().map(|(key, _)| row_id("s", key)).collect();
+    for (index, rows) in [(&*index, live), (&index.only(&chosen), &live[..30])] {
+        let mut found = 0;
+        for _ in 0..20 {
+            let (query, mut exact) = (vector(), rows.iter().collect::<Vec<_>>());
+            exact.sort_by(|a, b| dot(&b.1, &query).total_cmp(&dot(&a.1, &query)));
+            let hits = index.find(None, Some(&query), 10).await.unwrap();
+            found += hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();
+        }
+        assert!(found >= 198, "{found} of 200");
+    }
+    assert!(matches!(index.vectors().recall(1).unwrap(), (198.., 200)));
 }
 
 #[tokio::test]

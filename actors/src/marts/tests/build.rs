@@ -18,6 +18,7 @@ const FOR_NONE: usize = 5 << 20;
 
 fn mart(sql: &str) -> Mart {
     Mart {
+        clustering: None,
         layer: lakewright_proto::Layer::Gold,
         name: "ranks".into(),
         description: String::new(),

@@ -67,7 +67,12 @@ impl Job<'_> {
         moved: &BTreeSet<&str>,
     ) -> Result<Vec<MartDiff>, WorkError> {
         let by_name = |marts: &[Mart]| -> BTreeMap<String, Mart> {
-            marts.iter().map(|m| (m.name.clone(), m.clone())).collect()
+            // Clusters depend on the build before them, which a trial has not.
+            marts
+                .iter()
+                .filter(|m| m.clustering.is_none())
+                .map(|m| (m.name.clone(), m.clone()))
+                .collect()
         };
         let (old, new) = (
             self.old.as_ref().map(|p| by_name(p.marts())).unwrap_or_default(),

@@ -3,7 +3,7 @@
 //! [`Crm`] is how a vendor answers; [`reader`] decides what it is asked.
 
 mod connector;
-mod http;
+pub(crate) mod http;
 mod hubspot;
 mod position;
 mod reader;

@@ -2,6 +2,7 @@
 
 use lakewright_proto::{admin as pb, Error, ErrorCode, Layer};
 use lakewright_storage::catalog::command::Deletion;
+use lakewright_storage::search::index_of;
 
 use crate::admin::access::Caller;
 use crate::admin::delete::Doomed;
@@ -17,7 +18,7 @@ impl AdminService {
             let pack = self.services().packs.pack(&self.services().catalog, &record.hash);
             let pack = pack.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
             // What is made of Silver is made again as soon as it is missing.
-            let name = table.name.strip_suffix("__vectors").unwrap_or(&table.name);
+            let name = index_of(&table.name).unwrap_or(&table.name);
             let is_made =
                 pack.marts().iter().any(|m| (m.layer, &m.name) == (table.layer, &table.name))
                     || table.layer == Layer::Platinum

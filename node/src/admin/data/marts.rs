@@ -96,7 +96,7 @@ fn message(
         stale: *stale.as_ref().unwrap_or(&true),
         error: stale.err().map(|e| e.message).unwrap_or_default(),
         built_at: last.map(|b| convert::time(b.built_at)),
-        as_of_date: last.map(|b| day_text(b.date)).unwrap_or_default(),
+        as_of_date: last.filter(|b| b.date > 0).map(|b| day_text(b.date)).unwrap_or_default(),
         rows: last.map_or(0, |b| b.rows),
         snapshot: last.map_or(0, |b| b.snapshot),
         took,

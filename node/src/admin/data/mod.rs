@@ -7,6 +7,7 @@ pub(crate) mod marts;
 pub(crate) mod models;
 pub(crate) mod packs;
 pub(crate) mod rebuild;
+pub(crate) mod sinks;
 pub(crate) mod sql;
 pub(crate) mod tables;
 pub(crate) mod verify;

@@ -6,7 +6,7 @@ use clap::{Args, Parser, Subcommand};
 
 use crate::cli::commands::{
     audit, backup, cluster, connector, deadletter, explain, lineage, load, mart, model, pack,
-    quality, run, schedule, sql, table, tenant, token, user, webhook,
+    quality, run, schedule, sink, sql, table, tenant, token, user, webhook,
 };
 use crate::cli::output::{Format, Output};
 use crate::config::{Sources, DEFAULT_FILE};
@@ -115,6 +115,9 @@ pub(crate) enum Command {
     /// Where alerts are sent.
     #[command(subcommand)]
     Webhook(webhook::Cmd),
+    /// Other stores that follow the vectors of a search index.
+    #[command(subcommand)]
+    Sink(sink::Cmd),
     /// Rejected records.
     #[command(subcommand)]
     Deadletter(deadletter::Cmd),

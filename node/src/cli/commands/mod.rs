@@ -24,6 +24,7 @@ pub(crate) mod quality;
 pub(crate) mod rebuild;
 pub(crate) mod run;
 pub(crate) mod schedule;
+pub(crate) mod sink;
 pub(crate) mod sql;
 pub(crate) mod table;
 pub(crate) mod tenant;

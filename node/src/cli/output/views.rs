@@ -209,6 +209,15 @@ pub(crate) fn webhook(w: &api::Webhook) -> Value {
     })
 }
 
+pub(crate) fn sink(s: &api::Sink) -> Value {
+    let kind = s.kind().as_str_name().trim_start_matches("SINK_KIND_").to_lowercase();
+    json!({
+        "name": s.name, "index": s.index, "kind": kind, "url": s.url, "target": s.target,
+        "rows": s.rows, "synced_at": time(&s.synced_at), "last_error": text(&s.last_error),
+        "created_at": time(&s.created_at),
+    })
+}
+
 pub(crate) fn dead_letter(d: &api::DeadLetter) -> Value {
     json!({
         "address": d.address, "entity": text(&d.entity), "reason": d.reason, "detail": d.detail, "rule": text(&d.rule), "location": text(&d.location),

@@ -23,6 +23,7 @@ mod repack;
 mod restore;
 mod runs;
 mod schedules;
+mod search;
 mod silver;
 mod tables;
 mod webhooks;
@@ -197,6 +198,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::MoveSchedule { tenant, connector, due, fired } => {
             schedules::fired(tx, *tenant, *connector, *due, fired)
         }
+        Command::CreateSink(sink, secret) => search::create_sink(tx, sink, secret.as_ref()),
+        Command::DeleteSink(tenant, name) => search::delete_sink(tx, *tenant, name),
+        Command::SettleSink(settled) => search::settle_sink(tx, settled),
+        Command::NoteProbe(table, probe) => search::note_probe(tx, *table, probe),
         Command::CreateWebhook(webhook) => webhooks::create(tx, webhook),
         Command::DeleteWebhook { tenant, name } => webhooks::delete(tx, *tenant, name),
         Command::SettleAlerts { tenant, webhook, from, to, delivery } => {

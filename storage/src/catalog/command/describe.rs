@@ -81,6 +81,10 @@ impl fmt::Display for Command {
             }
             Self::CreateWebhook(w) => write!(f, "create webhook {}", w.name),
             Self::DeleteWebhook { name, .. } => write!(f, "delete webhook {name}"),
+            Self::CreateSink(s, _) => write!(f, "create sink {} of index {}", s.name, s.index),
+            Self::DeleteSink(_, name) => write!(f, "delete sink {name}"),
+            Self::SettleSink(s) => write!(f, "settle sink {}", s.name),
+            Self::NoteProbe(table, _) => write!(f, "note a probe of index {table}"),
             Self::CommitGold(c) => {
                 write!(f, "commit {}.{} of day {}", c.spec.layer, c.spec.name, c.build.date)
             }
@@ -161,6 +165,8 @@ impl Command {
                 | Self::ReplaceAppended(_)
                 | Self::RaiseAlert(_)
                 | Self::SettleAlerts { .. }
+                | Self::SettleSink(_)
+                | Self::NoteProbe(..)
                 | Self::TakeQuota(_)
                 | Self::CommitGold(_)
                 | Self::CommitLookups(_)
@@ -193,12 +199,14 @@ impl Command {
             | Self::PinPack { tenant, .. }
             | Self::StartRun { tenant, .. }
             | Self::DeleteWebhook { tenant, .. }
+            | Self::DeleteSink(tenant, _)
             | Self::Delete { tenant, .. }
             | Self::ClearSchedule { tenant, .. }
             | Self::RequestRebuild { tenant, .. }
             | Self::FinishRun { tenant, .. } => Some(*tenant),
             Self::AdoptRun(a) => Some(a.tenant),
             Self::SetSchedule(s) => Some(s.tenant_id),
+            Self::CreateSink(s, _) => Some(s.tenant_id),
             Self::CreateWebhook(w) => Some(w.tenant_id),
             _ => None,
         }

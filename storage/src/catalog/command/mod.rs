@@ -8,6 +8,7 @@ mod keys;
 mod reply;
 mod request;
 mod restore;
+mod sinks;
 mod table_spec;
 
 use lakewright_proto::{
@@ -22,6 +23,7 @@ pub use keys::*;
 pub use reply::*;
 pub use request::*;
 pub use restore::*;
+pub use sinks::SettleSink;
 pub use table_spec::TableSpec;
 
 use super::records::*;
@@ -446,6 +448,14 @@ pub enum Command {
         /// Their bytes.
         bytes: u64,
     },
+    /// A store follows an index from now on, with this password or key.
+    CreateSink(Sink, Option<SealedSecret>),
+    /// The tenant's sink of this name follows no more.
+    DeleteSink(TenantId, String),
+    /// A sink is up to date, or fails.
+    SettleSink(SettleSink),
+    /// The search index with this table was probed.
+    NoteProbe(TableId, IndexProbe),
 }
 
 impl Command {
@@ -475,6 +485,8 @@ impl Command {
             {
                 5
             }
+            Self::CreateSink(..) | Self::DeleteSink(..) | Self::SettleSink(_) => 6,
+            Self::NoteProbe(..) => 6,
             _ => 0,
         }
     }

@@ -53,6 +53,7 @@ impl Command {
             Self::CreateConnector { connector, .. } => connector.id.to_string(),
             Self::StartRun { run, .. } => run.to_string(),
             Self::CreateWebhook(webhook) => webhook.name.clone(),
+            Self::CreateSink(sink, _) => sink.id.to_string(),
             Self::PutPack(pack) => pack.hash.clone(),
             // Only its hash tells a join token from others.
             Self::CreateJoinToken { hash, .. } => hash

@@ -51,6 +51,7 @@ pub(crate) fn remains(catalog: &impl Read, tenant: TenantId, limit: usize) -> Re
         Secrets,
         Schedules,
         Webhooks,
+        Sinks,
         PackPins,
         OpenRuns,
         QuietRuns,
@@ -129,6 +130,7 @@ impl<R: Read> Remains<'_, R> {
             Queue,
             SilverCommits,
             GoldBuilds,
+            IndexProbes,
             LookupCommits
         );
         Ok(())

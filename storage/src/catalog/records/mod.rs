@@ -10,6 +10,7 @@ mod profile;
 mod quota;
 mod schedule;
 pub mod sealed;
+mod search;
 mod standing;
 mod tables;
 mod webhook;
@@ -34,6 +35,7 @@ pub use profile::{
 };
 pub use quota::{Quota, QuotaAsk, QuotaClass, QuotaGrant, QuotaLimit, QuotaSlot};
 pub use schedule::{Fired, Schedule};
+pub use search::{IndexProbe, Sink, SinkKind};
 pub use standing::{valid_of, Standing};
 pub use tables::{
     Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,

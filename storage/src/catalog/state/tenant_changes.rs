@@ -9,17 +9,18 @@ use parking_lot::Mutex;
 use uuid::Uuid;
 
 use crate::catalog::keyspace::{
-    Connectors, KeySpace, Nodes, OpenRuns, PackPins, Runs, Tables, Tenants,
+    Connectors, KeySpace, Nodes, OpenRuns, PackPins, Runs, Sinks, Tables, Tenants,
 };
 
 /// Spaces whose keys begin with a tenant, and that say what there is to do for it.
-const OF_TENANTS: [u8; 6] = [
+const OF_TENANTS: [u8; 7] = [
     Tenants::PREFIX,
     Connectors::PREFIX,
     PackPins::PREFIX,
     Runs::PREFIX,
     OpenRuns::PREFIX,
     Tables::PREFIX,
+    Sinks::PREFIX,
 ];
 
 /// The last change of each tenant.

@@ -21,7 +21,8 @@ use lakewright_proto::*;
 
 /// Versions that must decode, and the catalog's level that their commands ask for; today's encoding
 /// equals the last one of each value.
-const VERSIONS: &[(&str, u32)] = &[("v001", 0), ("v002", 1), ("v003", 2), ("v004", 3), ("v005", 5)];
+const VERSIONS: &[(&str, u32)] =
+    &[("v001", 0), ("v002", 1), ("v003", 2), ("v004", 3), ("v005", 5), ("v006", 6)];
 
 fn dir(version: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/compat").join(version)
@@ -153,6 +154,24 @@ fn everything() -> (World, Vec<(String, Vec<u8>)>) {
     w.done(Command::PinPack { tenant: tenant(), hash: "p2".into(), tables: silver_specs() });
     w.done(Command::Delete { tenant: tenant(), what: Deletion::Table(mart) });
     w.done(Command::Delete { tenant: TenantId(id(0x99)), what: Deletion::Tenant });
+    let sink = Sink {
+        tenant_id: tenant(),
+        id: ConnectorId(id(0x51)),
+        name: "copy".into(),
+        index: "i".into(),
+        kind: SinkKind::Pgvector,
+        url: "u".into(),
+        target: "t".into(),
+        created_at: 0,
+        synced: None,
+        last_error: None,
+    };
+    let (name, outcome) = (sink.name.clone(), Ok(3));
+    let settled = SettleSink { tenant: tenant(), name, id: sink.id, outcome };
+    w.done(Command::CreateSink(sink, None));
+    w.done(Command::SettleSink(settled));
+    let probe = IndexProbe { snapshot: 9, found: 199, wanted: 200, ..IndexProbe::default() };
+    w.done(Command::NoteProbe(silver(), probe));
     w.next_id = next_id;
     assert!(w.now > base);
     (w, vec![("manifest".to_owned(), bytes)])
@@ -274,6 +293,7 @@ fn further_commands() -> Vec<Command> {
             why: Some("w".into()),
         },
         Command::NoteRead { what: "w".into() },
+        Command::DeleteSink(t, "copy".into()),
         Command::Erase(t),
         Command::EraseTable { table: silver(), is_gone: true },
         Command::Erased { tenant: t, found: 2, objects: 1, bytes: 3 },
@@ -376,7 +396,7 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
         Some(("space", space)) => round_trip!(space.split('-').next().unwrap(), bytes;
             Cluster, Nodes, JoinTokens, ShardsRead, QuietRuns, PastRuns, Tenants, TenantSlugs, Users, UserEmails, Tokens, TokenIds, Connectors, ConnectorNames, Secrets, Packs, PackPins,
             Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
-            BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits),
+            BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes),
         _ => panic!("{name} is not known"),
     }
 }

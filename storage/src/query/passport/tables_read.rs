@@ -16,6 +16,8 @@ use crate::catalog::records::{valid_of, GoldBuild, Table};
 use crate::catalog::{Read, View};
 use crate::error::Result;
 use crate::query::failure::query_error;
+use crate::query::search::table::SearchTable;
+use crate::query::table::chunks::SegmentTable;
 use crate::query::table::resolve::Scope;
 use crate::query::table::scan::SnapshotTable;
 
@@ -29,10 +31,10 @@ pub(crate) fn tables_read(plan: &LogicalPlan) -> std::result::Result<Vec<(Layer,
         if let LogicalPlan::TableScan(scan) = node {
             // What is no provider of ours, such as a table function, is no table either.
             if let Ok(provider) = source_as_provider(&scan.source) {
-                if let Some(table) = (provider.as_ref() as &dyn Any).downcast_ref::<SnapshotTable>()
-                {
-                    found.push(table.name());
-                }
+                let provider = provider.as_ref() as &dyn Any;
+                found.extend(provider.downcast_ref().map(SnapshotTable::name));
+                found.extend(provider.downcast_ref().map(SegmentTable::name));
+                found.extend(provider.downcast_ref().into_iter().flat_map(SearchTable::reads));
             }
         }
         Ok(TreeNodeRecursion::Continue)

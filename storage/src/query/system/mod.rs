@@ -153,6 +153,10 @@ impl SystemTable {
                 ("bytes", Number),
                 ("built_at", Time),
                 ("stale", Flag),
+                ("age_seconds", Real),
+                ("vectors_stale", Flag),
+                ("recall", Real),
+                ("probed_at", Time),
             ],
             Self::Lineage => lineage::COLUMNS,
             Self::Alerts => &[

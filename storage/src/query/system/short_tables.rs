@@ -114,18 +114,20 @@ pub(crate) fn tables(s: &Scope) -> Rows {
 
 /// Search indexes; tables of Platinum that are made with SQL are none.
 pub(crate) fn indexes(s: &Scope) -> Rows {
-    let view = s.catalog.view();
+    let tables = s.catalog.view().scan::<Tables>(&(s.tenant, Layer::Platinum))?;
     let mut rows = Vec::new();
-    for table in view.tables(s.tenant)?.into_iter().filter(|t| t.layer == Layer::Platinum) {
-        let Some(build) = view.get::<GoldBuilds>(&(table.id, 0))? else { continue };
-        if s.keys.search(&s.catalog, &build.pack, &table.name)?.is_none() {
-            continue;
-        }
+    for (_, table) in tables {
+        let Some(build) = s.catalog.view().get::<GoldBuilds>(&(table.id, 0))? else { continue };
+        let Some(index) = s.keys.search(&s.catalog, &build.pack, &table.name)? else { continue };
+        let view = s.catalog.view();
+        let silver = view.table_by_name(s.tenant, Layer::Silver, &index.table)?;
+        let input = silver.map(|silver| view.gold_input(&silver)).transpose()?;
+        let is_stale = |of: &GoldBuild| of.inputs != input.as_slice() || of.pack != build.pack;
         let vectors = view.table_by_name(s.tenant, Layer::Platinum, &vectors_of(&table.name))?;
-        let mut is_stale = false;
-        for input in &build.inputs {
-            is_stale |= view.gold_input(&view.table(input.table)?)? != *input;
-        }
+        let embedded = vectors.as_ref().map(|v| view.get::<GoldBuilds>(&(v.id, 0)));
+        let embedded = embedded.transpose()?.flatten();
+        let probe = view.get::<IndexProbes>(&table.id)?;
+        let age = chrono::Utc::now().timestamp_micros() - build.built_at;
         rows.push(vec![
             text(&table.name),
             text(&table.subject),
@@ -134,7 +136,11 @@ pub(crate) fn indexes(s: &Scope) -> Rows {
             number(vectors.as_ref().map_or(0, |v| v.rows)),
             number(table.bytes + vectors.map_or(0, |v| v.bytes)),
             number(build.built_at),
-            Cell::Flag(is_stale),
+            Cell::Flag(is_stale(&build)),
+            Cell::Real(age.max(0) as f64 / 1e6),
+            index.model.map_or(Cell::Null, |_| Cell::Flag(embedded.as_ref().is_none_or(is_stale))),
+            probe.as_ref().and_then(IndexProbe::recall).map_or(Cell::Null, Cell::Real),
+            maybe_number(probe.map(|probe| probe.at)),
         ]);
     }
     Ok(rows)

@@ -1,6 +1,6 @@
 //! Tables as DataFusion reads them: names, files, deleted rows, schemas.
 
-mod chunks;
+pub(crate) mod chunks;
 pub(crate) mod deletes;
 pub(crate) mod keys;
 pub(crate) mod prune;

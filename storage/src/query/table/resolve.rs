@@ -11,7 +11,7 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use lakewright_proto::{Layer, TenantId};
 use object_store::ObjectStore;
 
-use super::chunks::chunks_table;
+use super::chunks::SegmentTable;
 use super::deletes::DeletedRows;
 use super::keys::KeyCache;
 use super::scan::SnapshotTable;
@@ -26,7 +26,6 @@ use crate::query::system::pages::in_catalog;
 use crate::query::system::SystemTable;
 use crate::query::QueryOptions;
 use crate::search::segments::Segments;
-use crate::table::stored_schema::{decode_schema, query_schema};
 
 /// The schema behind bare names; it is not listed.
 pub(crate) const SEARCH_PATH: &str = "lakewright_search_path";
@@ -156,10 +155,7 @@ impl Scope {
         let Some(snapshot) = snapshot else { return Ok(None) };
         let is_segment = |path: &str| matches!(path.parse(), Ok(Key::Segment { .. }));
         if snapshot.files.first().is_some_and(|f| is_segment(&f.file.path)) {
-            let schema = query_schema(decode_schema(&table.name, &table.schema_ipc)?.as_ref());
-            let files = snapshot.files.into_iter().map(|f| f.file).collect();
-            let index = self.segments.open(self.store.as_ref(), files, Vec::new()).await?;
-            return Ok(Some(chunks_table(index, schema)?));
+            return Ok(Some(Arc::new(SegmentTable::open(self, snapshot).await?)));
         }
         let snapshot = snapshot.with_folded(self.store.as_ref(), &self.manifests).await?;
         let table = Arc::new(SnapshotTable::new(snapshot, self.tenant, self.deletes.clone())?);

@@ -3,7 +3,7 @@
 
 use arrow_array::RecordBatch;
 use futures::TryStreamExt as _;
-use lakewright_proto::{admin as pb, Error, ErrorCode, TenantId};
+use lakewright_proto::{admin as pb, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::catalog::keyspace::GoldBuilds;
 use lakewright_storage::catalog::records::{GoldBuild, Table};
 use lakewright_storage::catalog::Read as _;
@@ -29,25 +29,31 @@ impl AdminService {
         let columns = all_columns(&session, table)?;
         wanted(table, &columns, &r.column)?;
         let place = grain(&mart, &r.key)?;
+        let (layer, day) = (table.layer, day_text(build.date));
+        // A table of Platinum has no days.
+        let (place, as_of) = match layer {
+            Layer::Gold => {
+                (format!("as_of_date = DATE {} AND {place}", quote(&day)), format!(" as of {day}"))
+            }
+            _ => (place, String::new()),
+        };
         let sql = format!(
-            "SELECT {} FROM gold.{} WHERE as_of_date = DATE {} AND {place} LIMIT 2",
+            "SELECT {} FROM {layer}.{} WHERE {place} LIMIT 2",
             list(&columns),
-            name(&table.name),
-            quote(&day_text(build.date))
+            name(&table.name)
         );
         let row = one_batch(session.collect(&sql).await?)?;
         if row.num_rows() != 1 {
+            let key = r.key.join(" ");
             return Err(not_found(format_args!(
-                "one row of gold.{} as of {} with {}",
-                table.name,
-                day_text(build.date),
-                r.key.join(" ")
+                "one row of {layer}.{}{as_of} with {key}",
+                table.name
             )));
         }
         let (contributing, truncated, contributing_now) =
             self.contributing(tenant, &session, &mart, &build, &row, r.limit as usize).await?;
         Ok(pb::ExplainResponse {
-            table: format!("gold.{}", table.name),
+            table: format!("{layer}.{}", table.name),
             row_json: text(json(&row)?.first())?,
             column: r.column.clone(),
             value_json: cell(&row, &r.column)?,
@@ -75,7 +81,8 @@ impl AdminService {
         };
         found.map(|(_, b)| b).ok_or_else(|| {
             not_found(format_args!(
-                "rows of gold.{} as of {}",
+                "rows of {}.{} as of {}",
+                table.layer,
                 table.name,
                 if date.is_empty() { "any day" } else { date }
             ))
@@ -138,7 +145,8 @@ fn grain(mart: &Mart, key: &[String]) -> Result<String, Error> {
         Error::new(
             ErrorCode::InvalidArgument,
             format!(
-                "a row of gold.{} is named by {}; nothing after = is null",
+                "a row of {}.{} is named by {}; nothing after = is null",
+                mart.layer,
                 mart.name,
                 columns.join(" ")
             ),

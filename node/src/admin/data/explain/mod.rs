@@ -42,11 +42,16 @@ impl AdminService {
         let table = self.table(caller.tenant.id, &r.table)?;
         match table.layer {
             Layer::Silver => self.explain_silver(caller.tenant.id, &table, &r).await,
-            Layer::Gold => self.explain_gold(caller.tenant.id, &table, &r).await,
+            // A chunk or a vector is made of one row of Silver.
+            Layer::Platinum if self.mart(caller.tenant.id, &table.name).is_err() => {
+                let rows = self.table(caller.tenant.id, &format!("silver.{}", table.subject))?;
+                self.explain_silver(caller.tenant.id, &rows, &r).await
+            }
+            Layer::Gold | Layer::Platinum => self.explain_gold(caller.tenant.id, &table, &r).await,
             other => Err(Error::new(
                 ErrorCode::InvalidArgument,
                 format!(
-                    "rows of Silver and Gold are explained; {other}.{} holds records as they came",
+                    "rows of Silver, Gold and Platinum are explained; {other}.{} holds records as they came",
                     table.name
                 ),
             )),

@@ -1,0 +1,116 @@
+//! Sinks: other stores that follow the vectors of a search index.
+
+use lakewright_actors::sinks;
+use lakewright_proto::ids::validate_slug;
+use lakewright_proto::{admin as pb, ConnectorId, Error, ErrorCode, TenantId};
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::keyspace::Sinks;
+use lakewright_storage::catalog::records::{Sink, SinkKind};
+use lakewright_storage::catalog::Read as _;
+use tonic::Request;
+
+use crate::admin::access::not_found;
+use crate::admin::convert::time;
+use crate::admin::service::AdminService;
+use crate::auth::{authorize, Action};
+
+/// Bytes of an address or a secret.
+const MAX_TEXT: usize = 2_048;
+
+fn invalid(why: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, why)
+}
+
+impl AdminService {
+    pub(crate) async fn create_sink(
+        &self,
+        request: Request<pb::CreateSinkRequest>,
+    ) -> Result<pb::Sink, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        // Who chooses the store reads what is sent there.
+        authorize(&caller.principal, Action::QueryData, tenant)?;
+        let (by, services) = (self.asker(&caller, &r.request_id, &r)?, self.services());
+        let made = match services.catalog.made_before(&by)? {
+            Some(made) => made,
+            None => {
+                let sink = record(tenant, &r)?;
+                Box::pin(sinks::check(services, &sink, &r.secret)).await?;
+                let seal = || self.seal(tenant, sink.id, Sink::SECRET, 1, &r.secret);
+                let secret = (!r.secret.is_empty()).then(seal).transpose()?;
+                self.make(&by, Command::CreateSink(sink, secret)).await?
+            }
+        };
+        let sink = services.catalog.view().get::<Sinks>(&(tenant, r.name.clone()))?;
+        let sink = sink.filter(|sink| sink.id.to_string() == made.id).map(message);
+        sink.ok_or_else(|| not_found(format_args!("the sink {:?} that this request made", r.name)))
+    }
+
+    pub(crate) async fn list_sinks(
+        &self,
+        request: Request<pb::ListSinksRequest>,
+    ) -> Result<pb::ListSinksResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let all = self.services().catalog.view().scan::<Sinks>(&caller.tenant.id)?;
+        Ok(pb::ListSinksResponse {
+            sinks: all.into_iter().map(|(_, sink)| message(sink)).collect(),
+        })
+    }
+
+    pub(crate) async fn delete_sink(
+        &self,
+        request: Request<pb::DeleteSinkRequest>,
+    ) -> Result<pb::DeleteSinkResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        let command = Command::DeleteSink(caller.tenant.id, r.name);
+        self.propose(&caller.principal, &r.request_id, command).await?;
+        Ok(pb::DeleteSinkResponse {})
+    }
+}
+
+fn record(tenant_id: TenantId, r: &pb::CreateSinkRequest) -> Result<Sink, Error> {
+    validate_slug("sink name", &r.name)?;
+    if r.url.len().max(r.secret.len()) > MAX_TEXT {
+        return Err(invalid(format!("a sink's url and secret have at most {MAX_TEXT} bytes")));
+    }
+    let kind = match r.kind() {
+        pb::SinkKind::Pgvector => SinkKind::Pgvector,
+        pb::SinkKind::Opensearch => SinkKind::OpenSearch,
+        pb::SinkKind::Pinecone => SinkKind::Pinecone,
+        pb::SinkKind::Unspecified => {
+            return Err(invalid("kind: is pgvector, opensearch or pinecone"))
+        }
+    };
+    Ok(Sink {
+        tenant_id,
+        id: ConnectorId::generate(),
+        name: r.name.clone(),
+        index: r.index.clone(),
+        kind,
+        url: r.url.clone(),
+        target: if r.target.is_empty() { r.index.clone() } else { r.target.clone() },
+        created_at: 0,
+        synced: None,
+        last_error: None,
+    })
+}
+
+fn message(sink: Sink) -> pb::Sink {
+    let kind = match sink.kind {
+        SinkKind::Pgvector => pb::SinkKind::Pgvector,
+        SinkKind::OpenSearch => pb::SinkKind::Opensearch,
+        SinkKind::Pinecone => pb::SinkKind::Pinecone,
+    };
+    pb::Sink {
+        name: sink.name,
+        index: sink.index,
+        kind: kind.into(),
+        url: sink.url,
+        target: sink.target,
+        created_at: Some(time(sink.created_at)),
+        synced_at: sink.synced.map(|(at, _)| time(at)),
+        rows: sink.synced.map_or(0, |(_, rows)| rows),
+        last_error: sink.last_error.unwrap_or_default(),
+    }
+}

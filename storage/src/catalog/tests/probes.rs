@@ -1,0 +1,19 @@
+//! Probes of search indexes raise an alert when their verdict changes, and at no other time.
+
+use super::world::*;
+use crate::catalog::command::Command;
+use crate::catalog::keyspace::Alerts;
+use crate::catalog::records::IndexProbe;
+use crate::catalog::Read as _;
+
+#[test]
+fn low_recall_and_lateness_are_told_once_and_so_are_their_ends() {
+    let mut w = World::new();
+    for (found, is_late) in [(200, false), (180, false), (170, true), (170, true), (199, false)] {
+        let probe = IndexProbe { found, wanted: 200, is_late, ..IndexProbe::default() };
+        w.done(Command::NoteProbe(silver(), probe));
+    }
+    let alerts = w.store.view().scan::<Alerts>(&tenant()).unwrap();
+    let kinds: Vec<&str> = alerts.iter().map(|(_, alert)| alert.kind.as_str()).collect();
+    assert_eq!(kinds, ["index_recall", "index_late", "index_recall_restored", "index_caught_up"]);
+}
