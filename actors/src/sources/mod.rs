@@ -19,6 +19,7 @@ pub mod postgres;
 pub mod push;
 pub mod registry;
 mod settings;
+pub mod sitemap;
 pub mod sqs;
 pub mod taps;
 

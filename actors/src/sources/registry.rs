@@ -8,6 +8,7 @@ use super::kinesis::KinesisKind;
 use super::marketplace::MarketplaceKind;
 use super::partner_central::PartnerCentralKind;
 use super::push::PushKind;
+use super::sitemap::SitemapKind;
 use super::sqs::SqsKind;
 use super::taps::TapKind;
 use super::ConnectorKind;
@@ -25,6 +26,7 @@ pub fn kinds() -> Vec<Arc<dyn ConnectorKind>> {
         Arc::new(KinesisKind::default()),
         Arc::new(TapKind::SINGER),
         Arc::new(TapKind::AIRBYTE),
+        Arc::new(SitemapKind::default()),
     ]
 }
 

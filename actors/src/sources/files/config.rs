@@ -419,7 +419,7 @@ pub fn is_upload_name(name: &str) -> bool {
     !name.is_empty() && sanitize(name) == name
 }
 
-pub(super) fn sanitize(s: &str) -> String {
+pub(in crate::sources) fn sanitize(s: &str) -> String {
     let ok = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "_.-".contains(c);
     s.chars().flat_map(char::to_lowercase).map(|c| if ok(c) { c } else { '_' }).collect()
 }

@@ -114,6 +114,8 @@ pub(crate) enum Kind {
     Singer,
     /// A source that speaks Airbyte's protocol, run by the node.
     Airbyte,
+    /// The pages that a site map lists, as documents.
+    Sitemap,
 }
 
 /// Reads `--config`. What is refused is not shown, unlike clap does by itself: it may hold secrets.
@@ -168,6 +170,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 Kind::Push => api::ConnectorKind::Push,
                 Kind::Sqs => api::ConnectorKind::Sqs,
                 Kind::Kinesis => api::ConnectorKind::Kinesis,
+                Kind::Sitemap => api::ConnectorKind::Sitemap,
                 Kind::Singer => api::ConnectorKind::Singer,
                 Kind::Airbyte => api::ConnectorKind::Airbyte,
             };

@@ -13,8 +13,11 @@ pub const MOST: u64 = 64 << 20;
 /// So wide that no line is broken.
 const WIDTH: usize = 100_000;
 
-fn bad(why: impl std::fmt::Display) -> FileFault {
-    FileFault::Bad("bad_document", format!("it cannot be read as a document: {why}"))
+/// The notice's word for a document that cannot be read.
+pub const BAD_DOCUMENT: &str = "bad_document";
+
+fn bad(why: impl std::fmt::Display) -> String {
+    format!("it cannot be read as a document: {why}")
 }
 
 /// What a document says.
@@ -31,6 +34,15 @@ pub fn is_pdf(head: &[u8]) -> bool {
 
 /// The record of a document. `bytes`: a PDF file as it is, else its text.
 pub fn record(name: &str, bytes: &[u8]) -> Result<RecordBatch, FileFault> {
+    let column = |text: String| -> ArrayRef { Arc::new(StringArray::from(vec![text])) };
+    let record = fields(name, bytes).and_then(|fields| {
+        RecordBatch::try_from_iter(fields.map(|(name, text)| (name, column(text)))).map_err(bad)
+    });
+    record.map_err(|why| FileFault::Bad(BAD_DOCUMENT, why))
+}
+
+/// The same as names and values, or why it cannot be read.
+pub fn fields(name: &str, bytes: &[u8]) -> Result<[(&'static str, String); 3], String> {
     let path = Path::new(name);
     let ends = |known: &[&str]| {
         path.extension()
@@ -45,9 +57,7 @@ pub fn record(name: &str, bytes: &[u8]) -> Result<RecordBatch, FileFault> {
     };
     let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned());
     let title = said.title.filter(|title| !title.is_empty()).or(stem).unwrap_or_default();
-    let column = |text: &str| -> ArrayRef { Arc::new(StringArray::from(vec![text])) };
-    let columns = [("path", name), ("title", &title), ("text", said.text.trim())];
-    RecordBatch::try_from_iter(columns.map(|(name, text)| (name, column(text)))).map_err(bad)
+    Ok([("path", name.to_owned()), ("title", title), ("text", said.text.trim().to_owned())])
 }
 
 /// A text, and what stands above it between lines of three dashes.
@@ -61,7 +71,7 @@ fn markdown(text: &str) -> Said {
     Said { title, text: text.to_owned() }
 }
 
-fn html(bytes: &[u8]) -> Result<Said, FileFault> {
+fn html(bytes: &[u8]) -> Result<Said, String> {
     let plain = |bytes: &[u8]| {
         html2text::config::plain_no_decorate().string_from_read(bytes, WIDTH).map_err(bad)
     };
@@ -81,7 +91,7 @@ fn html(bytes: &[u8]) -> Result<Said, FileFault> {
     Ok(Said { title: title.or_else(heading), text })
 }
 
-fn pdf(bytes: &[u8]) -> Result<Said, FileFault> {
+fn pdf(bytes: &[u8]) -> Result<Said, String> {
     // The library gives up on some files by a panic.
     let read = std::panic::catch_unwind(|| pdf_extract::extract_text_from_mem(bytes));
     let text = read.map_err(|_| bad("its PDF is damaged, or of an unusual kind"))?.map_err(bad)?;

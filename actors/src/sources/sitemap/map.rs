@@ -1,0 +1,102 @@
+//! The formats of sitemaps.org: a set of URLs or an index of further maps in XML, or one URL a line.
+
+use std::io::Read as _;
+
+use flate2::read::MultiGzDecoder;
+use quick_xml::escape::unescape;
+use quick_xml::events::Event;
+use quick_xml::Reader;
+
+/// The protocol's limit for one map, unpacked.
+const MOST_BYTES: u64 = 50 << 20;
+
+/// What a map lists.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Listed {
+    Pages(Vec<String>),
+    Maps(Vec<String>),
+}
+
+/// Reads a map, which may be compressed with gzip; otherwise why it is none.
+pub fn parse(fetched: &[u8]) -> Result<Listed, String> {
+    let (mut bytes, mut unpacked) = (fetched, Vec::new());
+    if bytes.starts_with(&[0x1f, 0x8b]) {
+        let read = MultiGzDecoder::new(bytes).take(MOST_BYTES + 1).read_to_end(&mut unpacked);
+        read.map_err(|e| e.to_string())?;
+        bytes = &unpacked;
+    }
+    if bytes.len() as u64 > MOST_BYTES {
+        return Err(format!("it has more than {} MiB", MOST_BYTES >> 20));
+    }
+    let (text, _, is_damaged) = encoding_rs::UTF_8.decode(bytes);
+    match text.trim() {
+        _ if is_damaged => Err("it is not UTF-8".to_owned()),
+        text if text.starts_with('<') => xml(text).map_err(|e| e.to_string()),
+        text if text.starts_with("http") => {
+            let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+            Ok(Listed::Pages(lines.map(str::to_owned).collect()))
+        }
+        _ => Err("it is neither XML nor a list of URLs".to_owned()),
+    }
+}
+
+fn xml(text: &str) -> Result<Listed, Box<dyn std::error::Error>> {
+    let (mut reader, mut urls) = (Reader::from_str(text), Vec::new());
+    let (mut depth, mut is_index) = (0, false);
+    loop {
+        match reader.read_event()? {
+            Event::Start(root) if depth == 0 => {
+                is_index = root.local_name().as_ref() == b"sitemapindex";
+                if !is_index && root.local_name().as_ref() != b"urlset" {
+                    return Err("it begins with neither <urlset> nor <sitemapindex>".into());
+                }
+                depth = 1;
+            }
+            // Those of images and videos lie deeper.
+            Event::Start(tag) if depth == 2 && tag.local_name().as_ref() == b"loc" => {
+                let written = reader.read_text(tag.name())?;
+                let literal = written.trim().strip_prefix("<![CDATA[");
+                urls.push(match literal.and_then(|rest| rest.strip_suffix("]]>")) {
+                    Some(url) => url.trim().to_owned(),
+                    None => unescape(written.trim())?.into_owned(),
+                });
+            }
+            Event::Start(_) => depth += 1,
+            Event::End(_) if depth > 1 => depth -= 1,
+            Event::Empty(_) if depth > 0 => {}
+            Event::End(_) | Event::Empty(_) => break,
+            // The pages that it lacks would be deleted.
+            Event::Eof => return Err("it is cut short".into()),
+            _ => {}
+        }
+    }
+    Ok(if is_index { Listed::Maps(urls) } else { Listed::Pages(urls) })
+}
+
+#[cfg(test)]
+mod tests {
+    //! Maps as generators write them.
+
+    use super::*;
+
+    #[test]
+    fn urls_are_read_however_they_are_written() {
+        let map = "\u{feff}<?xml version='1.0'?><urlset><url><loc> http://a/?x=1&amp;y=2 </loc>\
+            <image:image><image:loc>http://a/i.png</image:loc></image:image><link/></url>\
+            <url><loc><![CDATA[http://a/b&c]]></loc></url></urlset>";
+        let pages = Ok(Listed::Pages(vec!["http://a/?x=1&y=2".into(), "http://a/b&c".into()]));
+        assert_eq!(parse(map.as_bytes()), pages);
+        assert_eq!(parse(b"http://a/?x=1&y=2\r\n\r\nhttp://a/b&c\r\n"), pages);
+    }
+
+    #[test]
+    fn what_is_no_whole_map_is_refused() {
+        for (text, why) in [
+            ("<urlset><url><loc>http://a/</loc></url>", "cut short"),
+            ("<!DOCTYPE html><html><body>Not found</body></html>", "<urlset>"),
+            ("", "neither XML"),
+        ] {
+            assert!(parse(text.as_bytes()).is_err_and(|told| told.contains(why)), "{text}");
+        }
+    }
+}
