@@ -27,6 +27,8 @@ pub struct Config {
     pub start: Option<DateTime<Utc>>,
     /// How long a shard without news is left alone.
     pub poll: Duration,
+    /// The consumer that records are pushed to; none: they are asked for.
+    pub consumer_arn: Option<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -39,6 +41,7 @@ struct Raw {
     start: String,
     #[serde(default = "poll")]
     poll_seconds: f64,
+    consumer_arn: Option<String>,
     #[expect(dead_code, reason = "the pipeline reads it")]
     key_scope: Option<String>,
 }
@@ -70,11 +73,17 @@ impl Config {
             NEWEST => Ok(Some(Utc::now())),
             at => at.parse().map(Some),
         };
+        // A subscription names no stream: another's consumer would bring that one's records.
+        let of_stream = format!(":stream/{}/consumer/", of.rsplit('/').next().unwrap_or_default());
         let checks = [
             (start.is_err(), "start: oldest, newest, or a time as 2026-03-05T17:00:00Z"),
             (of.is_empty(), "kinesis_stream: the name of the stream in Kinesis, or its ARN"),
             (!is_upload_name(&stream), "stream: of lower-case letters, digits, '_', '.' and '-'"),
             (!(0.2..=60.0).contains(&raw.poll_seconds), "poll_seconds: between 0.2 and 60"),
+            (
+                raw.consumer_arn.as_ref().is_some_and(|arn| !arn.contains(&of_stream)),
+                "consumer_arn: the ConsumerARN that `aws kinesis register-stream-consumer` answers for this stream",
+            ),
         ];
         let wrong = checks.into_iter().filter(|(is_wrong, _)| *is_wrong);
         faults.extend(wrong.map(|(_, why)| why.to_owned()));
@@ -82,7 +91,7 @@ impl Config {
             return Err(faults);
         }
         let (start, poll) = (start.ok().flatten(), Duration::from_secs_f64(raw.poll_seconds));
-        Ok(Self { access, of, stream, start, poll })
+        Ok(Self { access, of, stream, start, poll, consumer_arn: raw.consumer_arn })
     }
 
     /// Why it must not be used by this tenant on a node with these bounds.

@@ -10,6 +10,7 @@ use lakewright_storage::catalog::records::RunScope;
 use serde_json::{json, Value};
 
 use super::config::{Config, NEWEST};
+use super::fan_out::FanOutReader;
 use super::reader::KinesisReader;
 use crate::sources::access::SourceReach;
 use crate::sources::kind::{Configured, Kind};
@@ -123,7 +124,10 @@ impl Connector for Kinesis {
         let (client, config) = (self.client().await, Arc::clone(&self.config));
         // One whose records are all too old is not there any more.
         let is_known = self.list(&client).await?.iter().any(|s| s.shard_id == open.shard.key);
-        Ok(Box::new(KinesisReader::new(client, config, open, is_known)?))
+        Ok(match config.consumer_arn.clone().filter(|_| is_known) {
+            Some(consumer) => Box::new(FanOutReader::new(client, config, consumer, open)?),
+            None => Box::new(KinesisReader::new(client, config, open, is_known)?),
+        })
     }
 
     async fn plan(

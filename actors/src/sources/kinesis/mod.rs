@@ -5,6 +5,7 @@
 mod aggregated;
 mod config;
 mod connector;
+mod fan_out;
 mod reader;
 
 pub use connector::KinesisKind;

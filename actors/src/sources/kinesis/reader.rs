@@ -30,8 +30,29 @@ const RECORDS: i32 = 10_000;
 
 /// How far a shard is read: up to the record of this sequence number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Position {
-    after: String,
+pub struct Position {
+    pub after: String,
+}
+
+/// Where reading begins: how, after which sequence number, and at which time.
+pub fn start(
+    config: &Config,
+    position: Option<&Position>,
+) -> (ShardIteratorType, Option<String>, Option<DateTime>) {
+    match (position, config.start) {
+        (Some(Position { after }), _) => {
+            (ShardIteratorType::AfterSequenceNumber, Some(after.clone()), None)
+        }
+        (None, Some(at)) => {
+            let at = DateTime::from_millis(at.timestamp_millis());
+            (ShardIteratorType::AtTimestamp, None, Some(at))
+        }
+        (None, None) => (ShardIteratorType::TrimHorizon, None, None),
+    }
+}
+
+pub fn failed(config: &Config, shard: &str, why: &str) -> SourceError {
+    SourceError::Retry { message: format!("shard {shard} of {}: {why}", config.of), after: None }
 }
 
 /// What an answer says of the rest of the shard.
@@ -91,22 +112,15 @@ impl KinesisReader {
         let (name, arn) = self.config.named();
         let request = self.client.get_shard_iterator().shard_id(&self.shard.key);
         let request = request.set_stream_name(name).set_stream_arn(arn);
-        let request = match (&self.position, self.config.start) {
-            (Some(Position { after }), _) => request
-                .shard_iterator_type(ShardIteratorType::AfterSequenceNumber)
-                .starting_sequence_number(after),
-            (None, Some(at)) => request
-                .shard_iterator_type(ShardIteratorType::AtTimestamp)
-                .timestamp(DateTime::from_millis(at.timestamp_millis())),
-            (None, None) => request.shard_iterator_type(ShardIteratorType::TrimHorizon),
-        };
+        let (kind, after, at) = start(&self.config, self.position.as_ref());
+        let request =
+            request.shard_iterator_type(kind).set_starting_sequence_number(after).set_timestamp(at);
         let answer = request.send().await.map_err(|e| self.failed(&aws::why(&e)))?;
         answer.shard_iterator.ok_or_else(|| self.failed("there is no iterator"))
     }
 
     fn failed(&self, why: &str) -> SourceError {
-        let message = format!("shard {} of {}: {why}", self.shard.key, self.config.of);
-        SourceError::Retry { message, after: None }
+        failed(&self.config, &self.shard.key, why)
     }
 
     /// One answer of Kinesis.
@@ -148,7 +162,7 @@ impl KinesisReader {
     }
 }
 
-fn batch(records: Vec<Record>, position: SourcePosition) -> RawBatch {
+pub fn batch(records: Vec<Record>, position: SourcePosition) -> RawBatch {
     let (mut payload, mut location) = (BinaryViewBuilder::new(), StringBuilder::new());
     let mut arrived = TimestampMicrosecondBuilder::new();
     for record in records {
