@@ -6,6 +6,7 @@ import decimal
 import adbc_driver_manager as adbc
 import pandas
 import pyarrow as pa
+import pyarrow.flight as flight
 import pytest
 
 DAY = datetime.date(2026, 3, 5)
@@ -68,6 +69,29 @@ def test_pandas_writes_tables(node):
         assert frame.to_sql("weather", connection, index=False) == 2
         assert frame.to_sql("weather", connection, index=False, if_exists="append") == 2
     assert node.sql("SELECT count(*), sum(rain_mm) FROM weather") == [(4, decimal.Decimal("2.5"))]
+
+
+def test_plain_flight_puts_rows_at_a_path(node):
+    node.token = node.tenant("acme")
+    client = flight.connect("grpc://" + node.addresses()["flight"])
+
+    def put(data, *path, token=node.token):
+        options = flight.FlightCallOptions(headers=[(b"authorization", f"Bearer {token}".encode())])
+        writer, _ = client.do_put(flight.FlightDescriptor.for_path(*path), data.schema, options)
+        writer.write_table(data)
+        writer.close()
+
+    put(people("Ann"), "people")
+    put(people("Bob", first=2), "acme", "silver", "people")
+    # The call has returned, so the rows are committed.
+    node.kill()
+    node.start()
+    assert node.sql(SORTED) == [row("Ann", 1), row("Bob", 2)]
+    client = flight.connect("grpc://" + node.addresses()["flight"])
+    with pytest.raises(pa.ArrowInvalid, match="schema silver"):
+        put(people("Eve"), "gold", "people")
+    with pytest.raises(flight.FlightUnauthenticatedError):
+        put(people("Eve"), "people", token="lw_nothing")
 
 
 def test_who_may_only_read_sends_nothing(node):

@@ -1,4 +1,4 @@
-//! Tables that clients send: `adbc_ingest` and what is built on it.
+//! Tables that clients send: `adbc_ingest`, what is built on it, and plain Flight's DoPut.
 
 use arrow_flight::decode::FlightRecordBatchStream;
 use arrow_flight::error::FlightError;
@@ -6,7 +6,11 @@ use arrow_flight::sql::server::PeekableFlightDataStream;
 use arrow_flight::sql::CommandStatementIngest;
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_proto::{Error, ErrorCode};
+use tonic::{Request, Status};
 
+use super::calls::FlightSql;
+use super::service::read_only;
+use crate::session::auth::{credentials, Credentials};
 use crate::state::{Existing, Rows, Target};
 
 fn invalid(message: impl Into<String>) -> Error {
@@ -36,8 +40,36 @@ pub(crate) fn target(asked: CommandStatementIngest, catalog: &str) -> Result<Tar
     Ok(Target { table: asked.table, is_made: missing == 1, existing })
 }
 
+/// The table that a path names, as `[catalog, schema, table]` or the end of that. It is made or grows.
+pub(crate) fn target_at(mut path: Vec<String>, catalog: &str) -> Result<Target, Error> {
+    let (Some(table), schema, named, None) = (path.pop(), path.pop(), path.pop(), path.pop())
+    else {
+        return Err(invalid("DoPut takes a command of Flight SQL, or a path that names a table"));
+    };
+    let asked = CommandStatementIngest { table, schema, catalog: named, ..Default::default() };
+    Ok(Target { is_made: true, existing: Existing::Append, ..target(asked, catalog)? })
+}
+
+impl FlightSql {
+    /// Answers how many rows a request had, once they can be queried.
+    pub(super) async fn ingest(
+        &self,
+        to: Target,
+        r: Request<PeekableFlightDataStream>,
+    ) -> Result<i64, Status> {
+        let Some(tables) = &self.parts.tables else { return read_only() };
+        let token = match credentials(r.metadata())? {
+            Credentials::Basic(_, token) | Credentials::Bearer(token) => token,
+        };
+        // What another node acknowledged a moment ago counts.
+        self.parts.current.catch_up().await?;
+        let taken = tables.take(&token, to, rows(r.into_inner())).await?;
+        Ok(i64::try_from(taken).unwrap_or(i64::MAX))
+    }
+}
+
 /// The rows of a request.
-pub(crate) fn rows(stream: PeekableFlightDataStream) -> Rows {
+fn rows(stream: PeekableFlightDataStream) -> Rows {
     // The first message may hold the command alone.
     let data = stream
         .try_filter(|d| std::future::ready(!d.data_header.is_empty()))

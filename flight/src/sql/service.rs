@@ -8,7 +8,7 @@ use arrow_flight::sql::server::{FlightSqlService, PeekableFlightDataStream};
 use arrow_flight::sql::*;
 use arrow_flight::{
     Action, ActionType, CancelStatus, FlightDescriptor, FlightInfo, HandshakeRequest,
-    HandshakeResponse, Ticket,
+    HandshakeResponse, PutResult, Ticket,
 };
 use futures::{stream, Stream, StreamExt as _};
 use lakewright_proto::{Error, ErrorCode};
@@ -31,7 +31,7 @@ const HANDSHAKE_ENDS: Duration = Duration::from_secs(10);
 
 type Data = Result<Response<<FlightSql as FlightService>::DoGetStream>, Status>;
 
-fn read_only<T>() -> Result<T, Status> {
+pub(super) fn read_only<T>() -> Result<T, Status> {
     let message = "Flight SQL is read-only; tables are written by connectors and packs (see `lakewright connector` and `lakewright pack`)";
     Err(Error::new(ErrorCode::InvalidArgument, message).into())
 }
@@ -290,15 +290,22 @@ impl FlightSqlService for FlightSql {
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
         let caller = self.caller(&r)?;
-        let Some(tables) = &self.parts.tables else { return read_only() };
-        let token = match credentials(r.metadata())? {
-            Credentials::Basic(_, token) | Credentials::Bearer(token) => token,
-        };
-        let to = ingest::target(asked, &caller.slug)?;
-        // What another node acknowledged a moment ago counts.
-        self.parts.current.catch_up().await?;
-        let taken = tables.take(&token, to, ingest::rows(r.into_inner())).await?;
-        Ok(i64::try_from(taken).unwrap_or(i64::MAX))
+        self.ingest(ingest::target(asked, &caller.slug)?, r).await
+    }
+
+    /// Plain Flight: the descriptor's path names a table.
+    async fn do_put_fallback(
+        &self,
+        mut r: Request<PeekableFlightDataStream>,
+        _: Any,
+    ) -> Result<Response<<Self as FlightService>::DoPutStream>, Status> {
+        let caller = self.caller(&r)?;
+        let first = r.get_mut().peek().await.and_then(|first| first.as_ref().ok());
+        let path = first.and_then(|first| Some(first.flight_descriptor.as_ref()?.path.clone()));
+        let to = ingest::target_at(path.unwrap_or_default(), &caller.slug)?;
+        let taken = DoPutUpdateResult { record_count: self.ingest(to, r).await? };
+        let answer = PutResult { app_metadata: taken.encode_to_vec().into() };
+        Ok(Response::new(Box::pin(stream::iter([Ok(answer)]))))
     }
 
     async fn do_put_prepared_statement_update(
