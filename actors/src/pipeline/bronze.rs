@@ -113,6 +113,14 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
     let texts = |a: &StringArray| -> StringArray {
         sources.iter().map(|s| s.filter(|r| a.is_valid(*r)).map(|r| a.value(r))).collect()
     };
+    let keys = |told: &StringArray| -> StringArray {
+        let mut of_large = batch.oversize.iter().map(|o| o.key.as_deref());
+        let key = |source: &Option<usize>| match *source {
+            Some(row) => told.is_valid(row).then(|| told.value(row)),
+            None => of_large.next().flatten(),
+        };
+        sources.iter().map(key).collect()
+    };
     Input {
         shard: shard as i64,
         offsets: Int64Array::from_iter_values((0..total as i64).map(|i| first_offset as i64 + i)),
@@ -120,7 +128,7 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
         payload: payloads(batch),
         format: format.finish(),
         location: Some(location.finish()),
-        keys: batch.key.as_ref().map(texts),
+        keys: batch.key.as_ref().map(keys),
         versions: batch.version.as_ref().map(|v| {
             sources.iter().map(|s| s.filter(|r| v.is_valid(*r)).map(|r| v.value(r))).collect()
         }),

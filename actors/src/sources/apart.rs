@@ -71,6 +71,10 @@ impl Connector for Apart {
         self.ask(move |source| async move { source.plan(&streams, scope).await }).await
     }
 
+    async fn release(&self) -> Result<(), SourceError> {
+        self.ask(|source| async move { source.release().await }).await
+    }
+
     fn streams_share_fate(&self) -> bool {
         self.source.streams_share_fate()
     }

@@ -47,6 +47,8 @@ pub struct Rows<'a> {
 pub trait SourceHost: Send + Sync + 'static {
     /// The tenant whose source it is.
     fn tenant(&self) -> TenantId;
+    /// The connector whose source it is.
+    fn connector(&self) -> ConnectorId;
     /// What its sources may reach.
     fn reach(&self) -> &Arc<SourceReach>;
     /// Asks for calls of a quota.
@@ -81,6 +83,10 @@ pub struct NodeHost {
 impl SourceHost for NodeHost {
     fn tenant(&self) -> TenantId {
         self.tenant
+    }
+
+    fn connector(&self) -> ConnectorId {
+        self.connector
     }
 
     fn reach(&self) -> &Arc<SourceReach> {
@@ -180,7 +186,7 @@ impl SourceHost for NodeHost {
                 }
                 if known.len() > asked.most {
                     let message = format!(
-                        "{} has more than {} known keys: too many to compare with a whole list; raise max_keys",
+                        "{} has more than {} known keys: too many to compare with a whole list; raise max_keys, where the connector has that setting",
                         asked.stream, asked.most
                     );
                     return Err(SourceError::Fatal(message));

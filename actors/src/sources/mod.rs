@@ -92,6 +92,8 @@ pub struct OversizeRecord {
     pub sha256: [u8; 32],
     /// Where it is in the source.
     pub location: String,
+    /// Its key, where the source rather than the payload tells keys.
+    pub key: Option<String>,
 }
 
 /// Something about the source that its people should know, although reading goes on.
@@ -229,8 +231,17 @@ pub struct OpenShard {
     pub position: Option<SourcePosition>,
     /// What the run reads.
     pub scope: RunScope,
-    /// The number that the catalog gave the run: higher for a later one.
+    /// The number that the catalog gave the run: higher for a later one, and 0 where there is no run.
     pub scan: u64,
+    /// How many records the shard has brought. A reset clears the position, and not this.
+    pub offset: u64,
+}
+
+impl OpenShard {
+    /// Whether the records are only looked at: nothing is to be made at the source for that.
+    pub fn is_sample(&self) -> bool {
+        self.scan == 0
+    }
 }
 
 /// What a run would cost.
@@ -283,6 +294,10 @@ pub trait Connector: Send + Sync + 'static {
         streams: &[(String, Option<SourcePosition>)],
         scope: RunScope,
     ) -> Result<RunPlan, SourceError>;
+    /// Frees what the source holds for a connector that is deleted.
+    async fn release(&self) -> Result<(), SourceError> {
+        Ok(())
+    }
     /// Whether a stream that cannot be read says that no other can: then the connector is given up
     /// with it.
     fn streams_share_fate(&self) -> bool {
@@ -309,6 +324,10 @@ pub trait ShardReader: Send {
     }
     /// Whether these are meant to take the place of everything, however little is left of it.
     fn replaces(&self) -> bool {
+        false
+    }
+    /// Whether the source itself says that its export is complete: then even an empty one is.
+    fn vouches(&self) -> bool {
         false
     }
     /// Ends a complete export, whose records come with the position before it: the position behind

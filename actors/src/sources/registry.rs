@@ -7,6 +7,7 @@ use super::files::FilesKind;
 use super::kinesis::KinesisKind;
 use super::marketplace::MarketplaceKind;
 use super::partner_central::PartnerCentralKind;
+use super::postgres::PostgresKind;
 use super::push::PushKind;
 use super::sitemap::SitemapKind;
 use super::sqs::SqsKind;
@@ -26,6 +27,7 @@ pub fn kinds() -> Vec<Arc<dyn ConnectorKind>> {
         Arc::new(KinesisKind::default()),
         Arc::new(TapKind::SINGER),
         Arc::new(TapKind::AIRBYTE),
+        Arc::new(PostgresKind::default()),
         Arc::new(SitemapKind::default()),
     ]
 }

@@ -53,6 +53,7 @@ async fn look(source: &dyn Connector, stream: &str) -> Result<Inference, SourceE
             position: None,
             scope: RunScope::Incremental,
             scan: 0,
+            offset: 0,
         };
         let mut reader = source.open(open).await?;
         while inference.records() < RECORDS {

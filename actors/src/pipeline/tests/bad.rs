@@ -184,6 +184,7 @@ fn values_of_another_kind() {
 fn an_oversize_record_keeps_its_place() {
     let mut batch = raw(&[order(r#"{"id":"a"}"#), order(r#"{"id":"b"}"#)]);
     let large = |before_row| OversizeRecord {
+        key: None,
         before_row,
         head: b"{\"id\":\"hu".to_vec(),
         length: 99_000_000,

@@ -110,6 +110,7 @@ impl BatchBuilder {
             length: o.length,
             sha256: o.sha.finalize().into(),
             location: format!("{label}{place}"),
+            key: o.key,
         });
     }
 
@@ -129,6 +130,8 @@ impl BatchBuilder {
 
 /// A record that is too large, measured as it passes by.
 pub struct Oversize {
+    /// Its key, where the source tells it.
+    pub key: Option<String>,
     head: Vec<u8>,
     length: u64,
     sha: Sha256,
@@ -139,7 +142,8 @@ pub struct Oversize {
 impl Oversize {
     /// Starts with the bytes so far.
     pub fn new(bytes: &[u8]) -> Self {
-        let mut o = Self { head: Vec::new(), length: 0, sha: Sha256::new(), held: false };
+        let mut o =
+            Self { key: None, head: Vec::new(), length: 0, sha: Sha256::new(), held: false };
         o.feed(bytes);
         o
     }

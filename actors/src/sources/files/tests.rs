@@ -86,6 +86,10 @@ impl SourceHost for NoHost {
         TenantId::generate()
     }
 
+    fn connector(&self) -> lakewright_proto::ConnectorId {
+        lakewright_proto::ConnectorId::generate()
+    }
+
     fn reach(&self) -> &Arc<SourceReach> {
         &self.0
     }
@@ -122,6 +126,7 @@ fn at(stream: &str, shard: SourceShard, position: Option<&SourcePosition>) -> Op
         position: position.cloned(),
         scope: RunScope::Incremental,
         scan: 1,
+        offset: 0,
     }
 }
 

@@ -97,7 +97,7 @@ impl Connector for TapConnector {
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
         let stream = self.0.stream(&open.stream).await?;
         let position = positions::decode(open.position.as_ref())?;
-        Ok(Box::new(TapReader::new(Arc::clone(&self.0), stream, position)))
+        Ok(Box::new(TapReader::new(Arc::clone(&self.0), stream, position, open.offset > 0)))
     }
 
     async fn plan(

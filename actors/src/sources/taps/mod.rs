@@ -18,5 +18,6 @@ mod singer;
 mod tap;
 #[cfg(test)]
 mod tests;
+mod version;
 
 pub use connector::TapKind;

@@ -12,4 +12,7 @@ pub struct Position {
     /// How often the tap came to its end.
     #[serde(default)]
     pub passes: u64,
+    /// The version of the table that the tap's records belong to, where it tells one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<i64>,
 }

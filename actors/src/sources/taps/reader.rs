@@ -13,6 +13,7 @@ use super::catalog::TapStream;
 use super::position::Position;
 use super::process::Process;
 use super::tap::{Said, Tap};
+use super::version::Versions;
 use crate::sources::files::batch::{BatchBuilder, Oversize, Span};
 use crate::sources::{positions, Fetch, RawBatch, ShardReader, SourceError, SourceNotice};
 
@@ -39,6 +40,7 @@ struct Pass {
     failure: Option<String>,
     /// A stream of its records that is not the one that is read.
     another: Option<String>,
+    versions: Versions,
 }
 
 /// The reader.
@@ -53,6 +55,10 @@ pub struct TapReader {
     due: Option<Instant>,
     /// The position behind a complete export.
     exported: Option<SourcePosition>,
+    /// The tap activated the version that it has.
+    is_vouched: bool,
+    /// The shard brought records before this reader.
+    has_rows: bool,
 }
 
 impl Pass {
@@ -112,7 +118,8 @@ impl Pass {
             }
             let said = std::str::from_utf8(line).ok();
             let record = match said.and_then(|text| tap.protocol.read(text, stream)) {
-                Some(Said::Record(record)) => {
+                Some(Said::Record(record, version)) => {
+                    self.versions.record(version);
                     let record = record.get();
                     deleted.push(is_deleted(record));
                     let before = record.as_ptr() as usize - block.as_ptr() as usize;
@@ -120,6 +127,10 @@ impl Pass {
                 }
                 Some(Said::State(state)) => {
                     self.state = Some(state.to_owned());
+                    continue;
+                }
+                Some(Said::Activate(version)) => {
+                    self.versions.activate(version);
                     continue;
                 }
                 Some(Said::Failed(why)) => {
@@ -163,8 +174,18 @@ fn is_deleted(record: &str) -> bool {
 
 impl TapReader {
     /// Reads on after a position.
-    pub fn new(tap: Arc<Tap>, stream: TapStream, position: Position) -> Self {
-        Self { tap, stream, position, pass: None, is_over: false, due: None, exported: None }
+    pub fn new(tap: Arc<Tap>, stream: TapStream, position: Position, has_rows: bool) -> Self {
+        Self {
+            tap,
+            stream,
+            position,
+            pass: None,
+            is_over: false,
+            due: None,
+            exported: None,
+            is_vouched: false,
+            has_rows,
+        }
     }
 
     /// Ends the pass: nothing of it is left.
@@ -180,9 +201,10 @@ impl TapReader {
         if pass.state.is_some() {
             self.position.state = pass.state;
         }
-        self.is_over = true;
+        self.position.version = pass.versions.current.or(self.position.version);
+        (self.is_over, self.is_vouched) = (true, pass.versions.is_complete());
         let position = positions::encode(&self.position)?;
-        if self.stream.is_whole {
+        if self.stream.is_whole || pass.versions.is_new && self.is_vouched {
             self.exported = Some(position);
             return Ok((!notices.is_empty()).then_some(Fetch::Progress(before, notices)));
         }
@@ -221,6 +243,8 @@ impl ShardReader for TapReader {
                     // What each pass brings whole has no state to go on from.
                     let state = self.position.state.as_deref().filter(|_| !self.stream.is_whole);
                     let process = self.tap.start(&self.stream, state)?;
+                    let has_strays = self.has_rows && self.position.state.is_none();
+                    let versions = Versions::new(self.position.version, has_strays);
                     self.pass.insert(Pass {
                         process,
                         printed: Vec::new(),
@@ -230,6 +254,7 @@ impl ShardReader for TapReader {
                         state: None,
                         failure: None,
                         another: None,
+                        versions,
                     })
                 }
             };
@@ -260,7 +285,9 @@ impl ShardReader for TapReader {
                 Err(_) => break,
             }
         }
-        if !self.stream.is_whole {
+        // An export begins anew after a crash, so its states wait for its end.
+        if !self.stream.is_whole && !pass.versions.is_new {
+            self.position.version = pass.versions.current.or(self.position.version);
             if let Some(state) = pass.state.take() {
                 self.position.state = Some(state);
             }
@@ -278,7 +305,11 @@ impl ShardReader for TapReader {
     }
 
     fn follows_exports(&self) -> bool {
-        self.stream.is_whole
+        self.stream.is_whole || self.pass.as_ref().is_some_and(|pass| pass.versions.is_new)
+    }
+
+    fn vouches(&self) -> bool {
+        self.is_vouched
     }
 
     fn end_export(&mut self) -> Option<SourcePosition> {

@@ -19,16 +19,20 @@ struct Message<'a> {
     record: Option<&'a RawValue>,
     #[serde(borrow, default)]
     value: Option<&'a RawValue>,
+    #[serde(borrow, default)]
+    version: Option<&'a RawValue>,
 }
 
 /// What a line says; none: it is no message.
 pub fn read<'a>(line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
     let message: Message<'a> = serde_json::from_str(line).ok()?;
     let of = message.stream.unwrap_or_default();
+    let version = message.version.and_then(|version| version.get().parse().ok());
     Some(match (&*message.kind, message.record, message.value) {
-        ("RECORD", Some(record), _) if stream.is_called(&of) => Said::Record(record),
+        ("RECORD", Some(record), _) if stream.is_called(&of) => Said::Record(record, version),
         ("RECORD", Some(_), _) => Said::Another(of),
         ("RECORD", None, _) => return None,
+        ("ACTIVATE_VERSION", ..) if stream.is_called(&of) => Said::Activate(version?),
         ("STATE", _, Some(state)) => Said::State(state),
         // Its records lie in files that the tap alone knows.
         ("BATCH", ..) => Said::Failed(

@@ -35,8 +35,10 @@ pub enum Protocol {
 /// What a line says.
 #[derive(Debug)]
 pub enum Said<'a> {
-    /// A record of the stream that is read.
-    Record(&'a RawValue),
+    /// A record of the stream that is read, and the version of the table that it belongs to.
+    Record(&'a RawValue, Option<i64>),
+    /// The table is the records of this version, and no others.
+    Activate(i64),
     /// Where to go on, once all records before it are durable.
     State(&'a RawValue),
     /// A record of this other stream.

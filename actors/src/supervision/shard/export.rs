@@ -4,16 +4,20 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
-use arrow_array::{BinaryViewArray, StringArray};
-use lakewright_proto::{RecordOperation, SourcePosition};
+use arrow_array::{BinaryViewArray, Int64Array, StringArray};
+use lakewright_proto::{CommitSeq, Layer, RecordOperation, SourcePosition, TableId};
+use lakewright_storage::catalog::keyspace::{Queue, Shards, Tables};
 use lakewright_storage::catalog::records::{Run, Shard};
+use lakewright_storage::catalog::Read as _;
 use parking_lot::Mutex;
 
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
 use crate::services::Services;
 use crate::sources::host::NodeHost;
-use crate::sources::{Known, PayloadFormat, RawBatch, Rows, SourceHost as _, SourceNotice};
+use crate::sources::{
+    Known, PayloadFormat, RawBatch, Rows, ShardReader, SourceHost as _, SourceNotice,
+};
 
 /// Keys of an export and of a table that are compared at most.
 const MOST: usize = 5_000_000;
@@ -22,6 +26,55 @@ const FEW: usize = 20;
 const PERCENT: usize = 20;
 /// What Bronze has in place of the record that is gone.
 const GONE: &[u8] = br#"{"_operation":"absent","_reason":"the newest complete export lacks it"}"#;
+
+/// What a reader says of its export.
+#[derive(Clone, Copy)]
+pub(super) struct Claim {
+    by_file: bool,
+    replaces: bool,
+    pub is_vouched: bool,
+}
+
+impl Claim {
+    pub fn of(reader: &dyn ShardReader) -> Self {
+        let (by_file, replaces) = (reader.keys_places(), reader.replaces());
+        Self { by_file, replaces, is_vouched: reader.vouches() }
+    }
+}
+
+/// The Silver tables that a shard feeds.
+fn tables(services: &Services, shard: &Shard) -> Result<Vec<TableId>, WorkError> {
+    let all = services.catalog.view().scan::<Tables>(&(shard.tenant_id, Layer::Silver))?;
+    let fed = all.into_iter().filter(|(_, table)| table.streams.contains(&shard.stream));
+    Ok(fed.map(|(_, table)| table.id).collect())
+}
+
+/// Waits until Silver has a shard's records before an offset: a row that is still on its way would
+/// outlive an export that lacks it.
+pub(super) async fn merged(
+    services: &Services,
+    shard: &Shard,
+    offset: u64,
+) -> Result<(), WorkError> {
+    let (catalog, mut changed) = (&services.catalog, services.catalog.store().subscribe());
+    let ended = |_| WorkError::Restart("the catalog has stopped".into());
+    let is_committed = || -> Result<bool, WorkError> {
+        Ok(catalog.view().get::<Shards>(&shard.id)?.is_none_or(|now| now.next_offset >= offset))
+    };
+    while !is_committed()? {
+        changed.changed().await.map_err(ended)?;
+    }
+    for table in tables(services, shard)? {
+        let waiting = |upto| -> Result<Option<CommitSeq>, WorkError> {
+            Ok(catalog.view().previous::<Queue>(&table, &(table, upto))?.map(|(key, ())| key.1))
+        };
+        let Some(last) = waiting(CommitSeq(u64::MAX))? else { continue };
+        while waiting(last)?.is_some() {
+            changed.changed().await.map_err(ended)?;
+        }
+    }
+    Ok(())
+}
 
 /// The keys of an export, gathered while its records are checked.
 #[derive(Clone, Default)]
@@ -78,15 +131,23 @@ impl Export {
         shard: &Shard,
         run: &Run,
         position: SourcePosition,
-        (by_file, replaces): (bool, bool),
+        Claim { by_file, replaces, is_vouched }: Claim,
     ) -> Result<RawBatch, WorkError> {
         let Keys { known: listed, unknown } = std::mem::take(&mut *self.0.lock());
         if listed.is_empty() && by_file {
             return Ok(batch(Vec::new(), position, None));
         }
+        if listed.len() > MOST {
+            let why = format!("the export has more than {MOST} keys, too many to compare");
+            return self.refused((shard, position), replaces, &why);
+        }
         if unknown > 0 {
             let why = format!("{unknown} records of the export have no key that can be read");
             return self.refused((shard, position), replaces, &why);
+        }
+        if replaces && is_vouched && tables(services, shard)?.is_empty() {
+            let why = "no pack knows the stream: pin one, and then start a run with --full";
+            return Ok(self.refuse(shard, position, why));
         }
         let host = NodeHost {
             tenant: shard.tenant_id,
@@ -99,7 +160,7 @@ impl Export {
         let (alike, only) = (None, Some(shard.id));
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, most: MOST };
         let known: Known = host.known(rows).await?;
-        if listed.is_empty() && !known.is_empty() {
+        if listed.is_empty() && !known.is_empty() && !is_vouched {
             // More often than not something else went wrong.
             let why = "the export has no record at all";
             return self.refused((shard, position), replaces, why);
@@ -111,7 +172,10 @@ impl Export {
             let file = |key: &str| key.rsplit_once('#').map_or("", |(file, _)| file).to_owned();
             let files: HashSet<String> = listed.iter().map(|key| file(key)).collect();
             gone.retain(|key| files.contains(&file(key)));
-        } else if !replaces && gone.len() > FEW && gone.len() * 100 > known.len() * PERCENT {
+        } else if !(replaces || is_vouched)
+            && gone.len() > FEW
+            && gone.len() * 100 > known.len() * PERCENT
+        {
             let why = format!(
                 "the export lacks {} of {} rows, more than {PERCENT}%: if they are gone indeed, delete the table and read the export again by `run start --full`",
                 gone.len(),
@@ -121,7 +185,10 @@ impl Export {
         }
         gone.sort_unstable();
         tracing::info!(run = %run.id, stream = shard.stream, rows = gone.len(), "an export was read whole, and rows that it lacks are deleted");
-        Ok(batch(gone.into_iter().map(str::to_owned).collect(), position, None))
+        // Such a source may tell versions of its own, which the number of a run is not above.
+        let version = is_vouched.then(|| Int64Array::from_value(i64::MAX, gone.len()));
+        let gone = batch(gone.into_iter().map(str::to_owned).collect(), position, None);
+        Ok(RawBatch { version, ..gone })
     }
 }
 

@@ -14,7 +14,7 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use super::export::Export;
+use super::export::{merged, Claim, Export};
 use super::gather::{commit_loop, Checked, Committer};
 use super::message::ShardEnd;
 use super::waits::Waits;
@@ -98,6 +98,7 @@ async fn read_with_pack(
         position: shard.position.clone(),
         scope: run.scope,
         scan: run.scan,
+        offset: shard.next_offset,
     };
     let reader = source.open(open).await?;
 
@@ -143,6 +144,10 @@ async fn read_with_pack(
         ))),
         Err(e) => Err(WorkError::Restart(e.to_string())),
     }
+}
+
+fn committing_ended() -> WorkError {
+    WorkError::Restart("committing has ended".into())
 }
 
 fn shard_record(services: &Services, id: ShardId) -> Result<Shard, WorkError> {
@@ -248,10 +253,16 @@ impl Reading {
         let ended = if self.pipeline.has_scopes() {
             self.export.refuse(&self.shard, position, "the pack gives keys a scope of their own")
         } else {
-            let by_file = self.reader.keys_places();
-            let replaces = self.reader.replaces();
-            let (services, shard) = (&self.services, &self.shard);
-            self.export.end(services, shard, &self.run, position, (by_file, replaces)).await?
+            let claim = Claim::of(self.reader.as_ref());
+            if claim.is_vouched {
+                self.send(Checked::Flush).await?;
+                tokio::select! {
+                    () = self.stop.cancelled() => return Ok(None),
+                    () = self.checked.closed() => return Err(committing_ended()),
+                    merged = merged(&self.services, &self.shard, offset) => merged?,
+                }
+            }
+            self.export.end(&self.services, &self.shard, &self.run, position, claim).await?
         };
         if ended.records() == 0 {
             self.raise_alerts(&ended.notices).await;
@@ -273,7 +284,7 @@ impl Reading {
                 () = tokio::time::sleep_until(until) => return Ok(false),
                 changed = self.acknowledged.changed() => {
                     if changed.is_err() {
-                        return Err(WorkError::Restart("committing has ended".into()));
+                        return Err(committing_ended());
                     }
                     self.acknowledge().await?;
                 }
@@ -342,8 +353,7 @@ impl Reading {
     }
 
     async fn send(&mut self, checked: Checked) -> Result<(), WorkError> {
-        let closed = |_| WorkError::Restart("committing has ended".into());
-        self.checked.send(checked).await.map_err(closed)
+        self.checked.send(checked).await.map_err(|_| committing_ended())
     }
 
     async fn acknowledge(&mut self) -> Result<(), WorkError> {

@@ -1,5 +1,9 @@
 //! Connectors that are deleted: how they go, and how they are named for what they brought.
 
+use std::time::Duration;
+
+use lakewright_actors::runs::source::build_source;
+use lakewright_actors::sources::{Connector as Source, SourceError};
 use lakewright_proto::{admin as pb, ConnectorId, Error, TenantId};
 use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::keyspace::Connectors;
@@ -10,6 +14,31 @@ use tonic::Request;
 use crate::admin::access::not_found;
 use crate::admin::service::AdminService;
 use crate::auth::Action;
+
+/// How long a source may take to free what it holds, and the pause between two tries.
+const RELEASE: Duration = Duration::from_secs(15);
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// A reader that has just been stopped may hold it for a moment more.
+async fn release(source: &dyn Source) -> Result<(), String> {
+    let mut why = "it does not answer".to_owned();
+    let tries = async {
+        while let Err(e) = source.release().await {
+            why = e.to_string();
+            if matches!(e, SourceError::Fatal(_)) {
+                return false;
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        true
+    };
+    match tokio::time::timeout(RELEASE, tries).await {
+        Ok(true) => Ok(()),
+        _ => {
+            Err(format!("the source may still hold something for it, as replication slots: {why}"))
+        }
+    }
+}
 
 impl AdminService {
     pub(crate) async fn delete_connector(
@@ -22,8 +51,14 @@ impl AdminService {
         // refused by the catalog.
         let record = self.past_connector(caller.tenant.id, &r.connector)?;
         let command = Command::DeleteConnector { tenant: record.tenant_id, connector: record.id };
+        // Its secrets go with it.
+        let source = build_source(self.services(), &record).ok();
         self.propose(&caller.principal, &r.request_id, command).await?;
-        Ok(pb::DeleteConnectorResponse {})
+        let warning = match source.filter(|_| deleted_at(&record).is_none()) {
+            Some(source) => release(source.as_ref()).await.err().unwrap_or_default(),
+            None => String::new(),
+        };
+        Ok(pb::DeleteConnectorResponse { warning })
     }
 
     /// The connector of this name or id; where there is none now, the last one that was deleted.

@@ -114,6 +114,8 @@ pub(crate) enum Kind {
     Singer,
     /// A source that speaks Airbyte's protocol, run by the node.
     Airbyte,
+    /// Tables of PostgreSQL, by logical replication.
+    Postgres,
     /// The pages that a site map lists, as documents.
     Sitemap,
 }
@@ -170,6 +172,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 Kind::Push => api::ConnectorKind::Push,
                 Kind::Sqs => api::ConnectorKind::Sqs,
                 Kind::Kinesis => api::ConnectorKind::Kinesis,
+                Kind::Postgres => api::ConnectorKind::Postgres,
                 Kind::Sitemap => api::ConnectorKind::Sitemap,
                 Kind::Singer => api::ConnectorKind::Singer,
                 Kind::Airbyte => api::ConnectorKind::Airbyte,

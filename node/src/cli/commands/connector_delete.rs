@@ -48,7 +48,9 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
     }
     let request =
         DeleteConnectorRequest { tenant, connector: id.clone(), request_id: String::new() };
-    admin.delete_connector(request).await.map_err(|s| explain(&s))?;
+    let warning =
+        admin.delete_connector(request).await.map_err(|s| explain(&s))?.into_inner().warning;
+    let held = if warning.is_empty() { String::new() } else { format!("\nwarning: {warning}") };
     let config: Value = serde_json::from_str(&config_json).unwrap_or_default();
     // Keys are told apart by the connector's id where nothing else was said.
     let again = match config.get("key_scope") {
@@ -56,7 +58,7 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
         None => format!("; a new connector of the same source goes on with the same rows if its configuration has \"key_scope\": \"{id}\""),
     };
     ctx.out.said(
-        &format!("deleted the connector {name} ({id}); what it brought stays{again}"),
-        &json!({ "id": id, "name": name, "deleted": true }),
+        &format!("deleted the connector {name} ({id}); what it brought stays{again}{held}"),
+        &json!({ "id": id, "name": name, "deleted": true, "warning": warning }),
     )
 }

@@ -18,7 +18,7 @@ use lakewright_actors::sources::{
     SourceShard,
 };
 use lakewright_proto::admin::UploadFileRequest;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
 use lakewright_storage::catalog::records::{QuotaAsk, QuotaGrant, RunScope};
 use lakewright_storage::object::Store;
 use serde_json::{json, Value};
@@ -69,6 +69,10 @@ struct Here(Arc<SourceReach>);
 impl SourceHost for Here {
     fn tenant(&self) -> TenantId {
         TenantId::generate()
+    }
+
+    fn connector(&self) -> ConnectorId {
+        ConnectorId(uuid::Uuid::nil())
     }
 
     fn reach(&self) -> &Arc<SourceReach> {
@@ -278,6 +282,7 @@ async fn read(
         position: None,
         scope: RunScope::Full,
         scan: 0,
+        offset: 0,
     };
     let mut reader = connector(config, url)?.open(open).await.map_err(told)?;
     // The next records are read while these are looked at.
