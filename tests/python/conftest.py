@@ -1,6 +1,7 @@
 """Fixtures: a node with a tenant, its log shown when a test fails."""
 import pytest
 
+import servers
 from lake import Node
 
 
@@ -11,6 +12,25 @@ def node(tmp_path):
     yield n
     if n.process is not None:
         n.kill()
+
+
+@pytest.fixture(scope="session")
+def sqs():
+    """The address of a server that speaks SQS and EventBridge."""
+    with servers.moto() as address:
+        yield address
+
+
+@pytest.fixture(scope="session")
+def kinesis():
+    with servers.kinesalite() as address:
+        yield address
+
+
+@pytest.fixture(scope="session")
+def database():
+    with servers.logical() as server:
+        yield server
 
 
 @pytest.hookimpl(hookwrapper=True)

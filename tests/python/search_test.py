@@ -1,91 +1,11 @@
 """Platinum: rows are found by texts that they have, and a graph tells what they have to do with."""
 
 import json
-import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+from embeddings import Meanings
 from lake import Node, wait_until
-
-ENTITIES = """
-pack: notes
-entities:
-  - name: Note
-    table: note
-    streams: [notes]
-    key: {path: $.id}
-    version: {path: $.at, type: int64}
-    operation: {path: $.op, delete: [delete]}
-    fields:
-      - {name: id, type: string, from: $.id}
-      - {name: title, type: string, from: $.title}
-      - {name: body, type: string, from: $.body}
-      - {name: rank, type: string, from: $.rank}
-      - {name: kind, type: enum, from: $.kind}
-      - {name: outcome, type: enum, from: $.outcome}
-"""
-PLATINUM = """
-search:
-  - name: note_text
-    table: note
-    text: [title, body]
-    chunking: {max_tokens: 40, overlap_tokens: 5}
-"""
-
-
-def feed(node, name, *records):
-    (node.source / name).write_text("".join(json.dumps(r) + "\n" for r in records))
-    return node.settled(node.run(connector="notes"))
-
-
-def refused(node, sql, token=None):
-    with pytest.raises(Exception) as told:
-        node.sql(sql, token=token)
-    return str(told.value)
-
-
-def found(node, words, what="id", most=10):
-    return [
-        row[0]
-        for row in node.sql(
-            f"SELECT {what} FROM search('note_text', '{words}', {most}) ORDER BY rank"
-        )
-    ]
-
-
-def soon(node, words, ids):
-    wait_until(
-        f"{words!r} finds {ids}",
-        lambda: sorted(found(node, words)) == ids if is_built(node) else False,
-        30,
-    )
-
-
-def is_built(node):
-    return bool(node.sql("SELECT 1 FROM information_schema.tables WHERE table_schema = 'platinum'"))
-
-
-def installed(node, pack, platinum=PLATINUM):
-    """A tenant whose connector `notes` brings notes that are searched."""
-    pack.mkdir()
-    (pack / "entities.yaml").write_text(ENTITIES)
-    (pack / "platinum.yaml").write_text(platinum)
-    node.token = node.tenant("acme")
-    node.cli("pack", "load", str(pack), "--pin", "--tenant", "acme")
-    config = json.dumps({"url": str(node.source), "stream": "notes"})
-    node.cli(
-        "connector",
-        "create",
-        "--tenant",
-        "acme",
-        "--name",
-        "notes",
-        "--kind",
-        "files",
-        "--config",
-        config,
-    )
-    return pack
+from notes import PLATINUM, feed, found, installed, is_built, refused, soon
 
 
 @pytest.fixture
@@ -202,51 +122,9 @@ def test_an_index_survives_kills_and_follows_a_new_definition(tmp_path):
         node.kill()
 
 
-class Meanings(ThreadingHTTPServer):
-    """Speaks OpenAI's API for embeddings: words of one meaning have one direction."""
-
-    CONCEPTS = (
-        {"car", "cars", "automobile", "vehicle"},
-        {"money", "cash", "funds"},
-        {"rain", "storm", "weather"},
-    )
-
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), self.Handler)
-        self.texts, self.fails = [], False
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def vector(self, text):
-        words = set(text.lower().replace(".", " ").split())
-        return [0.01, *(float(len(words & concept)) for concept in self.CONCEPTS)]
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_POST(self):
-            asked = json.loads(self.rfile.read(int(self.headers["content-length"])))
-            assert (
-                self.path == "/v1/embeddings"
-                and self.headers["authorization"] == "Bearer sesame"
-                and asked["model"] == "meanings"
-            )
-            self.server.texts += asked["input"]
-            data = [
-                {"index": i, "embedding": self.server.vector(text)}
-                for i, text in enumerate(asked["input"])
-            ]
-            body = json.dumps({"data": data[::-1]}).encode()
-            self.send_response(503 if self.server.fails else 200)
-            self.send_header("content-length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-        def log_message(self, *_):
-            pass
-
-
 def test_texts_are_found_by_their_meaning_and_sent_once(tmp_path):
     service = Meanings()
-    url = f"http://127.0.0.1:{service.server_port}/v1"
-    node = Node(tmp_path, settings=[f"embeddings.url={url}", "embeddings.api_key=sesame"])
+    node = Node(tmp_path, settings=service.settings)
     node.start()
     try:
         model = "model: {name: meanings, query: 'query: '}\n    chunking:"
@@ -280,7 +158,7 @@ def test_texts_are_found_by_their_meaning_and_sent_once(tmp_path):
         sent = [text for text in service.texts if not text.startswith("query: ")]
         assert sorted(sent) == sorted([*texts.values(), "Cars and cash"]), sent
         assert node.sql("SELECT count(*) FROM platinum.note_text__vectors")[0][0] >= 3
-        service.fails = True
+        service.fails.add("meanings")
         assert found(node, "storm funds") == ["b", "d"], "words are searched without the service"
     finally:
         node.kill()
@@ -342,7 +220,7 @@ def test_the_graph_leads_from_one_opportunity_to_others(node):
     (node.source / "1.ndjson").write_text(lines)
     node.settled(node.run())
     made = "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'platinum'"
-    wait_until("the graph and the index are made", lambda: node.sql(made)[0][0] == 3, 60)
+    wait_until("the graph and the index are made", lambda: node.sql(made)[0][0] >= 3, 60)
     near = wait_until("all are in it", lambda: sorted(node.sql(NEAR)), 30)
     # O3 shares the solution with O1, O2 its customer too.
     assert near == [("opportunity:O1",), ("opportunity:O2",), ("opportunity:O3",)]

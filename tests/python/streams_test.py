@@ -1,11 +1,9 @@
 """Queues and streams of AWS: messages and records become rows, each once, whatever dies."""
 
 import json
-import subprocess
 
-import boto3
-import pytest
-from lake import ROOT, Node, free_ports, wait_until
+from lake import Node, wait_until
+from servers import KEYS, client, ministack
 
 PACK = """
 pack: events
@@ -18,56 +16,6 @@ entities:
       - {name: id, type: string, from: $.id}
       - {name: n, type: int64, from: $.detail.n}
 """
-KEYS = {"access_key_id": "test", "secret_access_key": "test"}
-
-
-def client(service, address):
-    return boto3.client(
-        service,
-        endpoint_url=address,
-        region_name="us-east-1",
-        aws_access_key_id="test",
-        aws_secret_access_key="test",
-    )
-
-
-def served(command, address, service, asked):
-    """A server's process, once it answers."""
-    process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-    def answers():
-        assert process.poll() is None, f"{command[0]} ended"
-        try:
-            getattr(client(service, address), asked)()
-        except Exception:
-            return False
-        return True
-
-    wait_until(f"{service} answers", answers, 60)
-    return process
-
-
-@pytest.fixture(scope="module")
-def moto():
-    (port,) = free_ports(1)
-    address = f"http://127.0.0.1:{port}"
-    command = [str(ROOT / ".venv" / "bin" / "moto_server"), "-H", "127.0.0.1", "-p", str(port)]
-    process = served(command, address, "sqs", "list_queues")
-    yield address
-    process.kill()
-    process.wait()
-
-
-@pytest.fixture(scope="module")
-def kinesis():
-    (port,) = free_ports(1)
-    address = f"http://127.0.0.1:{port}"
-    program = ROOT / ".node" / "node_modules" / ".bin" / "kinesalite"
-    flags = ["--port", str(port), "--createStreamMs", "50", "--updateStreamMs", "50"]
-    process = served([str(program), *flags], address, "kinesis", "list_streams")
-    yield address
-    process.kill()
-    process.wait()
 
 
 def connected(node, directory, kind, config):
@@ -90,8 +38,8 @@ def numbers(node):
     return [row[0] for row in node.sql("SELECT n FROM event ORDER BY n")]
 
 
-def test_events_of_a_queue_are_deleted_once_they_are_stored(node, tmp_path, moto):
-    queues, events = client("sqs", moto), client("events", moto)
+def test_events_of_a_queue_are_deleted_once_they_are_stored(node, tmp_path, sqs):
+    queues, events = client("sqs", sqs), client("events", sqs)
     url = queues.create_queue(QueueName="events")["QueueUrl"]
     arn = queues.get_queue_attributes(QueueUrl=url, AttributeNames=["QueueArn"])["Attributes"]
     events.put_rule(Name="all", EventPattern=json.dumps({"source": ["shop"]}))
@@ -191,3 +139,31 @@ def test_a_stream_is_read_once_through_kills_splits_and_merges(tmp_path, kinesis
 def status(streams):
     told = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
     return told["StreamStatus"]
+
+
+def test_records_are_pushed_to_a_consumer_of_enhanced_fan_out(node, tmp_path):
+    with ministack() as address:
+        streams = client("kinesis", address)
+        streams.create_stream(StreamName="Events", ShardCount=2)
+        about = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
+        made = streams.register_stream_consumer(StreamARN=about["StreamARN"], ConsumerName="lake")
+        consumer = made["Consumer"]["ConsumerARN"]
+
+        def put(ns):
+            data = [json.dumps({"id": str(n), "detail": {"n": n}}) for n in ns]
+            records = [{"Data": text, "PartitionKey": text} for text in data]
+            streams.put_records(StreamName="Events", Records=records)
+
+        put(range(50))
+        config = {"kinesis_stream": "Events", "endpoint_url": address, "consumer_arn": consumer}
+        # A reader that asked for records would not ask again within the test.
+        connected(node, tmp_path, "kinesis", {**config, "poll_seconds": 60})
+        follow(node)
+        wait_until("the first records are there", lambda: len(numbers(node)) == 50, 30)
+        put(range(50, 80))
+        wait_until("others are pushed", lambda: len(numbers(node)) == 80, 30)
+        node.kill()
+        put(range(80, 100))
+        node.start()
+        wait_until("it goes on", lambda: numbers(node) == list(range(100)), 30)
+        assert node.sql("SELECT count(*) FROM bronze.kinesis_events") == [(100,)]

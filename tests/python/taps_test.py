@@ -148,3 +148,42 @@ def test_a_database_is_tables_that_follow_it(tmp_path):
             assert node.sql(rows) == [(1, "Eve"), (3, "C")]
         finally:
             node.kill()
+
+
+# Prints the messages of a file.
+REPLAY = """#!/bin/sh
+case "$*" in
+  *--help*) ;;
+  *--discover*) echo '{"streams": [{"stream": "numbers", "replication_method": "INCREMENTAL"}]}' ;;
+  *) cat "$0.out" ;;
+esac
+"""
+
+
+def test_a_version_that_a_tap_activates_is_the_whole_table(tmp_path):
+    tap = tmp_path / "tap-replay"
+    tap.write_text(REPLAY)
+    tap.chmod(0o755)
+    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
+    node.start()
+
+    def after(version, ids, activates=True):
+        about = {"stream": "numbers", "version": version}
+        said = [{"type": "RECORD", "record": {"id": i}, **about} for i in ids]
+        said += [{"type": "ACTIVATE_VERSION", **about}] * activates
+        said.append({"type": "STATE", "value": version})
+        tap.with_suffix(".out").write_text("".join(json.dumps(m) + "\n" for m in said))
+        assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
+        return [row[0] for row in node.sql("SELECT id FROM number ORDER BY id")]
+
+    try:
+        assert created(node, "tap-replay", {}).returncode == 0
+        pinned(node, tmp_path / "numbers", PACK)
+        assert after(1, range(100)) == list(range(100))
+        assert after(1, [100]) == list(range(101)), "the same version grows"
+        assert after(2, [5, 200]) == [5, 200]
+        assert after(3, []) == []
+        assert after(3, [1, 2]) == [1, 2]
+        assert after(4, [7], activates=False) == [1, 2, 7]
+    finally:
+        node.kill()

@@ -68,17 +68,43 @@ kinesalite() {
   fi
 }
 
+# PostgreSQL with pgvector, and OpenSearch, which Debian 12 has not. They refuse to run as root, so they
+# lie where every user reads them.
+stores() {
+  local prefix=/opt/lakewright-tests
+  if [ ! -e "$prefix/.ready" ]; then
+    command -v micromamba >/dev/null || {
+      say "micromamba is missing: it installs pgvector and OpenSearch from conda-forge (https://mamba.readthedocs.io)"
+      exit 1
+    }
+    say "installing pgvector and OpenSearch in $prefix (half a minute, 800 MB)"
+    as_root "$(command -v micromamba)" create --quiet --yes --prefix "$prefix" --override-channels \
+      --channel conda-forge postgresql=18 pgvector=0.8.1 opensearch=3.5.0
+    as_root touch "$prefix/.ready"
+  fi
+}
+
 # Tests and benchmarks need clients; `make bench` alone the server that it is compared with.
 case ${1:-} in
-  python | bench)
+  python | bench | sources)
     environment .venv tests/python/requirements.txt "with the test clients (ADBC, boto3, pyarrow, DuckDB, SeaweedFS, grpcurl: about two minutes)" ;;
 esac
 case ${1:-} in
   python)
     kinesalite
+    stores
     environment .venv-taps tests/python/requirements-taps.txt "with a Singer tap (ten seconds)"
     environment .venv-tap-postgres tests/python/requirements-tap-postgres.txt "with another (half a minute)"
+    environment .venv-ministack tests/python/requirements-ministack.txt "with a server for enhanced fan-out (ten seconds)"
     environment .venv-harlequin tests/python/requirements-harlequin.txt "(about a minute)" ;;
+  search)
+    stores
+    environment .venv-search tests/bench/requirements-search.txt "with LanceDB and FAISS (a minute)" ;;
+  sources)
+    kinesalite
+    environment .venv-singer tests/bench/requirements-singer.txt "with Singer's library (half a minute)"
+    # The versions that it asks for do not install on Python 3.11.
+    .venv-singer/bin/pip install --quiet --no-deps target-parquet==0.0.1 ;;
   load) environment .venv-load tests/bench/requirements-load.txt "with DuckDB and dlt (half a minute)" ;;
   bench) environment .venv-sail tests/bench/requirements-sail.txt "with Sail's Flight SQL server (about a minute)" ;;
 esac

@@ -15,9 +15,9 @@ SETTINGS = {"listen_addresses": "", "timezone": "UTC", "fsync": "off", "max_conn
 
 
 @contextlib.contextmanager
-def postgres(port=5432, **settings):
+def postgres(port=5432, program=None, **settings):
     """Starts a server with further settings; gives a function that connects to it."""
-    found = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres"))
+    found = [program] if program else sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres"))
     assert found, "PostgreSQL is missing: tests/tools/setup.sh python installs it"
     # It refuses to run as root, and the package brings a user for it.
     owner = {"user": "postgres", "group": "postgres"} if os.getuid() == 0 else {}
