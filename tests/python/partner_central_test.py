@@ -6,7 +6,7 @@ import pytest
 
 from lake import ROOT, Node, wait_until
 from partner import Standin
-from streams_test import client, moto  # noqa: F401 - a fixture
+from servers import client
 
 ACCOUNT = "111111111111"
 
@@ -89,8 +89,8 @@ def test_changes_are_followed_and_a_full_run_finds_what_is_gone(acme):
         assert differs(acme, source) == []
 
 
-def test_an_event_brings_a_change_before_its_time(acme, moto):  # noqa: F811
-    queue = client("sqs", moto).create_queue(QueueName="partner-central")["QueueUrl"]
+def test_an_event_brings_a_change_before_its_time(acme, sqs):
+    queue = client("sqs", sqs).create_queue(QueueName="partner-central")["QueueUrl"]
     with standin(generate=20) as source:
         connect(acme, source, poll_seconds=3600, events_queue_url=queue)
         acme.cli("run", "start", "--tenant", "acme", "pc", "--mode", "streaming")
@@ -98,10 +98,10 @@ def test_an_event_brings_a_change_before_its_time(acme, moto):  # noqa: F811
         source.advance(seconds=60, changes=5)
         assert differs(acme, source)
         event = {"detail-type": "Opportunity Updated", "source": "aws.partnercentral-selling", "detail": {}}
-        client("sqs", moto).send_message(QueueUrl=queue, MessageBody=json.dumps(event))
+        client("sqs", sqs).send_message(QueueUrl=queue, MessageBody=json.dumps(event))
         wait_until("what changed is read", lambda: not differs(acme, source), 30)
         left = {"QueueUrl": queue, "AttributeNames": ["ApproximateNumberOfMessages"]}
-        assert client("sqs", moto).get_queue_attributes(**left)["Attributes"] == {"ApproximateNumberOfMessages": "0"}
+        assert client("sqs", sqs).get_queue_attributes(**left)["Attributes"] == {"ApproximateNumberOfMessages": "0"}
 
 
 def test_a_bad_day_of_the_api_loses_and_doubles_nothing(acme):

@@ -114,7 +114,7 @@ impl ShardReader for FanOutReader {
         match tokio::time::timeout(patience, subscription.event_stream.recv()).await {
             Ok(Ok(Some(event))) => match event.as_subscribe_to_shard_event() {
                 Ok(event) => return self.take(event.clone()).map(Some),
-                Err(_) => tracing::debug!("Kinesis sent an event of a kind that is not known"),
+                Err(_) => tracing::debug!("an event of Kinesis is of a kind that is not known"),
             },
             Ok(Err(e)) => return Err(failed(&self.config, &self.shard, &e.to_string())),
             Err(_) if lingers => {

@@ -293,10 +293,10 @@ fn further_commands() -> Vec<Command> {
             why: Some("w".into()),
         },
         Command::NoteRead { what: "w".into() },
-        Command::DeleteSink(t, "copy".into()),
         Command::Erase(t),
         Command::EraseTable { table: silver(), is_gone: true },
         Command::Erased { tenant: t, found: 2, objects: 1, bytes: 3 },
+        Command::DeleteSink(t, "copy".into()),
     ]
 }
 
