@@ -24,7 +24,7 @@ def tables(node, token, made):
     with node.connect(token) as connection, connection.cursor() as cursor:
         cursor.execute("SELECT table_schema, table_name, column_name FROM information_schema.columns ORDER BY 1, 2, 3")
         for schema, table, column in cursor.fetchall():
-            if schema in ("bronze", "silver", "gold") or schema == "system" and table in APPENDED:
+            if schema in ("bronze", "silver", "gold", "platinum") or schema == "system" and table in APPENDED:
                 columns.setdefault((schema, table), []).append(f'"{column}"')
         for (schema, table), names in columns.items():
             name = f"{schema}.{table}"

@@ -2,6 +2,7 @@
 import http.server, json, pathlib, subprocess, sys, threading
 
 from lake import ROOT, wait_until
+from notes import ENTITIES, by_model, current
 
 DEALS = pathlib.Path(__file__).resolve().parent / "deals"
 REGION = "      - {name: region, type: string, from: $.Region}\n"
@@ -27,6 +28,7 @@ def fill(node):
     tokens = {slug: node.tenant(slug) for slug in ("acme", "globex")}
     opportunities(node, tokens["acme"])
     deals(node, tokens["globex"])
+    tokens["initech"] = notes(node)
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
     node.cli("webhook", "test", "ops", token=tokens["globex"])
     admin = (node.data / "admin.token").read_text().strip()
@@ -51,7 +53,7 @@ def opportunities(node, token):
     node.cli("connector", "pause", "bucket")
     node.cli("schedule", "set", "opportunities", "0 3 1 1 *", "--zone", "Europe/Berlin")
     load(node, "acme", "opportunities")
-    wait_until("the mart is built of all rows", lambda: all(m["rows"] and not m["stale"] for m in node.json("mart", "list")), 60)
+    wait_until("the mart is built of all rows", lambda: all(m["rows"] and not m["stale"] for m in node.json("mart", "list")), 180)
 
 
 def deals(node, token):
@@ -69,6 +71,23 @@ def deals(node, token):
     (node.dir / "crm" / "entities.yaml").write_text(pack)
     node.cli("pack", "load", str(node.dir / "crm"), "--pin")
     wait_until("the new column is filled from Bronze", lambda: ("West",) in node.sql("SELECT * FROM (SELECT region FROM silver.deal)"), 60)
+
+
+def notes(node):
+    """A third tenant has an index with vectors, in two segments each."""
+    source = node.source / "notes"
+    source.mkdir()
+    (pack := node.dir / "notes").mkdir()
+    (pack / "entities.yaml").write_text(ENTITIES)
+    (pack / "platinum.yaml").write_text(by_model())
+    node.token = node.tenant("initech")
+    node.cli("pack", "load", str(pack), "--pin")
+    connector(node, "notes", url=str(source), stream="notes")
+    for at, titles in enumerate([[f"Funds of {n}" for n in range(20)], ["A car in the rain"]]):
+        (source / f"{at}.ndjson").write_text("".join(json.dumps({"id": str(n), "at": at, "title": title}) + "\n" for n, title in enumerate(titles)))
+        load(node, "initech", "notes")
+        current(node)
+    return node.token
 
 
 def deletions(node, token, admin):

@@ -12,6 +12,7 @@ import yaml  # noqa: E402
 
 from compat.content import content, today  # noqa: E402
 from compat.fill import fill  # noqa: E402
+from embeddings import Meanings  # noqa: E402
 from lake import Node  # noqa: E402
 from compat.offer import offer  # noqa: E402
 
@@ -25,7 +26,7 @@ def store(archive):
     with tempfile.TemporaryDirectory() as directory:
         directory = pathlib.Path(directory)
         kept = directory / "kept"
-        node = Node(directory / "made", settings=["webhooks.allow_private=true"])
+        node = Node(directory / "made", settings=["webhooks.allow_private=true", *Meanings().settings])
         try:
             node.start()
             made = {"made": today(), "tokens": fill(node)}

@@ -52,6 +52,9 @@ def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
     node, made = open_lake(end)
     before = recorded(release, "lake")
     holds(release, before, content(node, made["tokens"], made["made"]))
+    if searched := made["tokens"].get("initech"):
+        for asked in ("'cars', 1, mode => 'words'", "[0, 1, 0, 1], 1"):
+            assert node.sql(f"SELECT id FROM search('note_text', {asked})", searched) == [("0",)]
 
     node.token = made["tokens"]["globex"]
     config = node.json("connector", "show", "deals")["config_json"]
