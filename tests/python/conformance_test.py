@@ -188,13 +188,10 @@ def test_no_record_is_lost_or_doubled_by_kills(tmp_path, request):
     points = ["fetch.done", "bronze.file.written", "bronze.commit.before", "bronze.commit.after"]
 
     def write(tenant):
+        # Few at a time: moto takes long over a queue of thousands.
         while not is_over.wait(0.3):
-            tenant.send(10)
-            if (
-                hasattr(tenant.source, "reshard")
-                and tenant.sent % 200 == 50
-                and tenant.sent < 4_000
-            ):
+            tenant.send(1)
+            if hasattr(tenant.source, "reshard") and tenant.sent % 20 == 5 and tenant.sent < 500:
                 tenant.source.reshard()
 
     def put():
@@ -208,7 +205,6 @@ def test_no_record_is_lost_or_doubled_by_kills(tmp_path, request):
             tenant.send(1)
         for tenant in tenants:
             tenant.catch_up()
-            tenant.send(9)
         with ThreadPoolExecutor(len(tenants) + 1) as pool:
             writers = [pool.submit(put), *(pool.submit(write, tenant) for tenant in tenants)]
             try:
@@ -218,7 +214,7 @@ def test_no_record_is_lost_or_doubled_by_kills(tmp_path, request):
                     wait_until("the armed node dies", lambda: not node.alive(), 120)
                 node.start()
                 wait_until(
-                    "shards have split and merged", lambda: min(t.sent for t in tenants) > 260, 120
+                    "shards have split and merged", lambda: min(t.sent for t in tenants) > 26, 120
                 )
             finally:
                 is_over.set()
