@@ -3,7 +3,7 @@ SHELL := /bin/bash
 export CARGO_TARGET_DIR ?= $(CURDIR)/target
 VENV := $(CURDIR)/.venv
 
-.PHONY: help setup demo demo-cluster test test-rust test-python sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-rust test-python test-beside test-rest sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
 
 help: ## This list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -36,7 +36,20 @@ test-rust: ## Units, properties, tidy, crash sample
 test-python: ## Real clients against a real node: ADBC, pyarrow, grpcurl
 	@tests/tools/setup.sh python
 	@cargo build -p lakewright-node -p lakewright-tests --bin lakewright --bin faultproxy --bin registers --bin spoiled
-	@time $(VENV)/bin/python -m pytest -q tests/python
+	@time $(PYTEST) $(ALONE)
+	@time $(MAKE) --no-print-directory --jobs=2 --output-sync test-beside test-rest
+
+# Most suites wait more than they compute, so two run at a time. Those that time clusters run alone.
+PYTEST := $(VENV)/bin/python -m pytest -q
+suites = $(wildcard $(patsubst %,tests/python/%_test.py,$(1)))
+ALONE := $(call suites,chaos cluster crash)
+BESIDE := $(call suites,conformance postgres sinks sitemap standin* streams taps tenants tls two_tenants vectors walls webhook)
+
+test-beside:
+	@$(PYTEST) $(BESIDE)
+
+test-rest:
+	@$(PYTEST) tests/python $(addprefix --ignore=,$(ALONE) $(BESIDE))
 
 sql-compare: ## 2,000 generated queries beside PostgreSQL (about 5 minutes; SQL_ARGS="--seed 2 --count 500", or "--only 17" for one of them)
 	@tests/tools/setup.sh python
@@ -90,6 +103,26 @@ bench-load: ## From a CSV file of 100 MB to the first answer, beside DuckDB and 
 	@tests/tools/setup.sh load
 	@cargo build --release -p lakewright-node --bin lakewright
 	@.venv-load/bin/python tests/bench/load.py $(LOAD_ARGS)
+
+bench-search: ## Search beside pgvector, LanceDB and FAISS; a model's speed; how soon changes are found (ten minutes; BEIR=FOLDER: the quality of answers alone)
+	@tests/tools/setup.sh search
+	@cargo build --release -p lakewright-node --bin lakewright
+ifdef BEIR
+	@.venv-search/bin/python tests/bench/search_quality.py $(BEIR)
+else
+	@.venv-search/bin/python tests/bench/search_model.py
+	@.venv-search/bin/python tests/bench/search.py $(SEARCH_ARGS)
+endif
+
+bench-sources: ## From a put into Kinesis to a query, and a Singer tap beside target-parquet (three minutes)
+	@tests/tools/setup.sh sources
+	@cargo build --release -p lakewright-node --bin lakewright
+	@$(VENV)/bin/python tests/bench/sources.py $(SOURCES_ARGS)
+
+soak-sources: ## 20 kills while records come by files, queues, streams, taps, webhooks, Flight and PostgreSQL (three minutes)
+	@tests/tools/setup.sh python
+	@cargo build -p lakewright-node --bin lakewright
+	@LAKEWRIGHT_SOURCE_KILLS=20 $(VENV)/bin/python -m pytest -q -s tests/python/conformance_test.py -k kills
 
 bench-noisy: ## What a noisy tenant does to its neighbour on one node, release build (two minutes)
 	@tests/tools/setup.sh python

@@ -90,3 +90,11 @@ def quiet(read, seconds=5, limit=120):
         if now != last:
             last, since = now, time.monotonic()
     return last
+
+
+def hold_to(limits):
+    """Prints figures as (name, measured, limit, whether it is met), and fails where one is not."""
+    say()
+    table(["", "measured", "limit", ""], [[*x, "ok" if ok else "MISSED"] for *x, ok in limits])
+    if not all(ok for *_, ok in limits):
+        sys.exit("bench: a limit is missed")

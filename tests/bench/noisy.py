@@ -8,7 +8,7 @@ how long an answer takes, and how long until the records are in its table. First
 records, runs heavy queries and a heavy mart, lists a directory of 50,000 files and has a source that stalls. It fails if a median of the
 neighbour grows by 20 % or more.
 """
-import argparse, json, multiprocessing, os, pathlib, shutil, statistics, sys, threading, time
+import argparse, json, multiprocessing, os, pathlib, shutil, socket, statistics, sys, threading, time
 
 from lakewright import BINARY, ROOT, lake as lakes
 from measure import say, table
@@ -85,7 +85,20 @@ def noise(node, token, directory, begun, over, kinds, answered):
     def listing():
         while not over.is_set():
             node.cli("connector", "discover", "--tenant", "noisy", "many", token=token, check=False)
-    threads = {"floods": [floods], "queries": [queries] * 3, "listing": [listing]}
+
+    def marts():
+        while not over.is_set():
+            node.cli("mart", "rebuild", "--tenant", "noisy", "pipeline_mart", token=token, check=False)
+
+    def stall():
+        # It takes calls and answers none.
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            config = json.dumps({"url": f"http://127.0.0.1:{silent.getsockname()[1]}/sitemap.xml"})
+            for name in ("silent1", "silent2", "silent3"):
+                node.cli("connector", "create", "--tenant", "noisy", "--name", name, "--kind", "sitemap", "--config", config, token=token)
+                node.cli("run", "start", "--tenant", "noisy", name, "--mode", "streaming", token=token)
+            over.wait()
+    threads = {"floods": [floods], "queries": [queries] * 3, "marts": [marts], "listing": [listing], "stall": [stall]}
     started = [threading.Thread(target=t, daemon=True) for kind in kinds for t in threads.get(kind, [])]
     for t in started:
         t.start()
@@ -98,7 +111,7 @@ def main():
     ap.add_argument("--seconds", type=float, default=30)
     ap.add_argument("--binary", type=pathlib.Path, default=BINARY)
     ap.add_argument("--rows", type=int, default=100_000, help="of the noisy tenant")
-    ap.add_argument("--only", default="floods,queries,listing")
+    ap.add_argument("--only", default="floods,queries,marts,listing,stall")
     ap.add_argument("--dir", type=pathlib.Path, default=ROOT / "bench-data")
     a = ap.parse_args()
     folder = a.dir.resolve() / "noisy"

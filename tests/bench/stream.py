@@ -12,6 +12,7 @@ generated, one by one, and so are the quality results; the changes that the clie
 It fails unless, of each query, the median of the last third is at most 1.3 times that of the first; the files per partition of
 each table at their most in the last third are at most 1.3 times those of the first, or else few: 16, and of tables that only grow
 those of two minutes besides, since they are packed once a minute, in Bronze from 128 on; and rows and counts equal the truth.
+In a run of two hours or more, caches are full after the first third: the median memory of the last is at most 1.05 times that of the second.
 """
 import argparse, datetime, json, multiprocessing, pathlib, shutil, statistics, sys, time
 
@@ -20,6 +21,7 @@ from lakewright import ROOT, TABLE, Lakewright, lake as lakes
 from measure import memory_mib, p99, say, settle_disk, table
 
 LEVEL = 1.3
+MEMORY_LEVEL = 1.05
 # Small files are packed into one when there are more than these; of all but Silver that is looked for once a minute.
 FEW = {"bronze": 128, "silver": 16, "changes": 16, "quality": 16, "letters": 16}
 SHOWN = {"bronze": "bronze.files_opportunity", "silver": TABLE, "changes": f"{TABLE}__changes", "quality": "system.data_quality_results",
@@ -118,6 +120,10 @@ def verdict(a, samples):
         wrong += [] if ok else [f"files of {name}"]
     say()
     table(["thirds: medians of queries, most files", "first", "last", "ratio", "p99", f"limit {LEVEL}"], lines)
+    memory = [statistics.median(samples.within("memory", i * third, (i + 1) * third) or [0]) for i in range(3)]
+    say("  median memory of the thirds, MiB: " + ", ".join(f"{m:.0f}" for m in memory))
+    if a.minutes >= 120 and memory[2] > MEMORY_LEVEL * memory[1]:
+        wrong.append("memory")
     return wrong
 
 

@@ -1,0 +1,185 @@
+#!/usr/bin/env python3
+"""Search by vectors beside pgvector, LanceDB and FAISS: recall, speed and memory.
+
+The vectors have 384 numbers, and lie around 200 subjects in 48 dimensions, as those of texts do.
+Each product gets the cheapest of its settings whose recall@10 is 0.99, and is asked by one client:
+a query a call, and then 100 a call. FAISS and LanceDB run within the client; Lakewright and
+pgvector are servers. It fails where Lakewright misses a limit that it prints.
+"""
+
+import argparse
+import json
+import pathlib
+import shutil
+import time
+
+import numpy as np
+import pyarrow as pa
+from lakewright import BINARY, ROOT, lake
+from measure import cpu_seconds, hold_to, memory_mib, reset_peak, say, table
+from search_peers import K, faiss_index, lancedb_table, pgvector_table
+
+# isort: split
+from embeddings import Embeddings
+from notes import by_model, current, installed
+
+WIDTH, QUERIES, AT_ONCE = 384, 300, 100
+RECALL, MEMORY_MIB = 0.99, 250
+
+
+def vectors(count, seed):
+    shared, own = np.random.default_rng(0), np.random.default_rng(seed)
+    subjects, axes = shared.normal(size=(200, 48)), shared.normal(size=(48, WIDTH))
+    latent = subjects[own.integers(200, size=count)] + own.normal(size=(count, 48))
+    made = (latent @ axes + 2 * own.normal(size=(count, WIDTH))).astype(np.float32)
+    return made / np.linalg.norm(made, axis=1, keepdims=True)
+
+
+class Numbered(Embeddings):
+    """The text `v7` has the eighth of some vectors."""
+
+    def __init__(self, known):
+        super().__init__()
+        self.known = known
+
+    def vector(self, model, text):
+        return self.known[int(text[1:])]
+
+
+def exact(base, queries, among=None):
+    among = np.arange(len(base)) if among is None else among
+    return among[np.argpartition(-(queries @ base[among].T), K - 1, axis=1)[:, :K]]
+
+
+def recall(found, truth):
+    return np.mean([len({*a} & {*b}) / K for a, b in zip(found, truth.tolist(), strict=True)])
+
+
+class Index:
+    """Lakewright, asked by ADBC with a prepared statement."""
+
+    def __init__(self, node, condition="NULL"):
+        self.connection = node.connect()
+        self.cursor = self.connection.cursor()
+        self.sql = f"SELECT _source_key FROM search('note_text', ?, {K}, {condition})"
+
+    def many(self, queries):
+        lists = pa.FixedSizeListArray.from_arrays(queries.reshape(-1), WIDTH)
+        self.cursor.execute(self.sql, pa.record_batch([lists], names=["query"]))
+        keys = self.cursor.fetch_arrow_table()[0].to_pylist()
+        return np.array(keys, dtype=np.int64).reshape(len(queries), K).tolist()
+
+    def one(self, query):
+        return self.many(query[None])[0]
+
+    def close(self):
+        self.cursor.close()
+        self.connection.close()
+
+
+def rate(work, queries):
+    """Queries a second: the median of three rounds."""
+    rates = []
+    for _ in range(3):
+        begun = time.perf_counter()
+        work()
+        rates.append(len(queries) / (time.perf_counter() - begun))
+    return sorted(rates)[1]
+
+
+def measured(product, settings, queries, truth):
+    """The first setting that is good enough, its recall, and queries a second both ways."""
+    for setting in settings:  # noqa: B007 - the last one is told where none is
+        found = recall([product.one(query) for query in queries], truth)
+        if found >= RECALL:
+            break
+    batches = np.split(queries, len(queries) // AT_ONCE)
+    alone = rate(lambda: [product.one(query) for query in queries], queries)
+    return setting, found, alone, rate(lambda: [product.many(b) for b in batches], queries)
+
+
+def load(node, at, texts):
+    """Rows by their numbers get the vectors of other numbers. One row in 1,000 is rare."""
+    rows = (
+        {"id": str(row), "at": at, "title": f"v{text}", "kind": "usual" if row % 1_000 else "rare"}
+        for row, text in texts.items()
+    )
+    (node.source / f"{at}.ndjson").write_text("".join(json.dumps(row) + "\n" for row in rows))
+    node.settled(node.run(connector="notes"), seconds=600)
+    current(node, seconds=1_800)
+
+
+def lakewright(a, base, queries):
+    """Its line beside the peers, and its other figures with whether each is within its limit."""
+    changed = np.random.default_rng(3).choice(a.rows, a.rows * 2 // 5, replace=False)
+    others = vectors(len(changed), seed=4)
+    service, folder = Numbered(np.concatenate([base, others])), a.dir.resolve() / "search"
+    shutil.rmtree(folder, ignore_errors=True)
+    node = lake.Node(folder, settings=service.settings, binary=a.binary)
+    node.start()
+    try:
+        installed(node, folder / "pack", by_model())
+        load(node, 1, {row: row for row in range(a.rows)})
+        # A new process has nothing of the index in memory.
+        node.stop()
+        node.start()
+        node.sql("SELECT count(*) FROM note")
+        pid = node.process.pid
+        reset_peak(pid)
+        before, index = memory_mib(pid, "VmRSS"), Index(node)
+        line = measured(index, ["none"], queries, exact(base, queries))
+        more = memory_mib(pid, "VmHWM") - before
+        cpu = cpu_seconds(pid)
+        index.many(queries)
+        say(
+            f"  Lakewright's node: {(cpu_seconds(pid) - cpu) / QUERIES * 1e3:.2f} ms of CPU a query"
+        )
+        rare = Index(node, "'kind = ''rare'''")
+        filtered = recall(rare.many(queries), exact(base, queries, np.arange(0, a.rows, 1_000)))
+        load(node, 2, {int(row): a.rows + n for n, row in enumerate(changed)})
+        now = base.copy()
+        now[changed] = others
+        after = recall(index.many(queries), exact(now, queries))
+        index.close()
+        rare.close()
+    finally:
+        node.kill()
+        service.shutdown()
+    shutil.rmtree(folder)
+    return line, [
+        ("recall, 1 row in 1,000 passes", f"{filtered:.3f}", RECALL, filtered >= RECALL),
+        ("recall, 40% of rows changed", f"{after:.3f}", RECALL, after >= RECALL),
+        ("peak memory of searching, MiB", f"{more:.0f}", MEMORY_MIB, more <= MEMORY_MIB),
+    ]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rows", type=int, default=100_000)
+    parser.add_argument("--peers", default="pgvector,LanceDB,FAISS")
+    parser.add_argument("--binary", type=pathlib.Path, default=BINARY)
+    parser.add_argument("--dir", type=pathlib.Path, default=ROOT / "bench-data")
+    a = parser.parse_args()
+    base, queries = vectors(a.rows, seed=1), vectors(QUERIES, seed=2)
+    say(f"search: {a.rows:,} vectors of {WIDTH} numbers")
+    own, limits = lakewright(a, base, queries)
+    lines = {"Lakewright": own}
+    peers = {"pgvector": pgvector_table, "LanceDB": lancedb_table, "FAISS": faiss_index}
+    for name in filter(None, a.peers.split(",")):
+        say(f"  {name} builds its index")
+        with peers[name](base) as (product, settings):
+            lines[name] = measured(product, settings, queries, exact(base, queries))
+    say()
+    table(
+        ["", "setting", "recall@10", "queries/s, one a call", f"{AT_ONCE} a call"],
+        [[name, s, f"{r:.3f}", f"{q:,.0f}", f"{b:,.0f}"] for name, (s, r, q, b) in lines.items()],
+    )
+    limits.append(("recall", f"{own[1]:.3f}", RECALL, own[1] >= RECALL))
+    for name in [name for name in ("pgvector", "LanceDB") if name in lines]:
+        ratio = own[2] / lines[name][2]
+        limits.append((f"speed against {name}, one a call", f"{ratio:.2f}", 1, ratio > 1))
+    hold_to(limits)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,147 @@
+#!/usr/bin/env python3
+"""How soon records of Kinesis can be queried, and how fast those of a Singer tap are taken.
+
+kinesis: 2,000 records a second are put into four shards of kinesalite. A record is timed from
+before its put until a query by Flight SQL counts it.
+singer: a tap prints 200,000 records by `singer-python`: to nobody, to Lakewright, and to
+target-parquet. Lakewright is timed until its tables have all of them.
+"""
+
+import argparse
+import json
+import pathlib
+import statistics
+import subprocess
+import tempfile
+import threading
+import time
+
+from lakewright import BINARY, ROOT, lake
+from measure import hold_to, p99, say
+
+# isort: split
+import servers
+from streams_test import connected, follow
+
+RATE, PUT = 2_000, 200
+TAP = """#!{python}
+import json, sys
+import singer
+text = {{"type": "string"}}
+schema = {{"type": "object", "properties": {{"id": text, "name": text, "text": text,
+    "n": {{"type": "integer"}}, "at": {{"type": "string", "format": "date-time"}}}}}}
+if "--discover" in sys.argv:
+    print(json.dumps({{"streams": [{{"stream": "events", "schema": schema,
+        "replication_method": "INCREMENTAL"}}]}}))
+elif "--help" not in sys.argv:
+    singer.write_schema("events", schema, ["id"])
+    for n in range({records}):
+        singer.write_record("events", {{"id": str(n), "name": f"Person {{n}}", "text": "word " * 40,
+            "n": n, "at": "2026-03-05T17:15:00Z"}})
+    singer.write_state({{"n": n}})
+"""
+# Its release on PyPI uses a name that Python 3.10 removed.
+TARGET = """import collections.abc
+collections.MutableMapping = collections.abc.MutableMapping
+import target_parquet
+target_parquet.main()
+"""
+
+
+def kinesis(a, folder):
+    node, puts, seen = lake.Node(folder, binary=a.binary), [], []
+    with servers.kinesalite() as address:
+        streams = servers.client("kinesis", address)
+        streams.create_stream(StreamName="Events", ShardCount=4)
+        streams.get_waiter("stream_exists").wait(StreamName="Events", WaiterConfig={"Delay": 1})
+
+        def write():
+            begun = time.monotonic()
+            for put in range(a.seconds * RATE // PUT):
+                time.sleep(max(0, begun + put * PUT / RATE - time.monotonic()))
+                data = (json.dumps({"id": f"{put}.{n}", "detail": {"n": put}}) for n in range(PUT))
+                puts.append(time.monotonic())
+                records = [{"Data": text, "PartitionKey": text} for text in data]
+                streams.put_records(StreamName="Events", Records=records)
+
+        node.start()
+        try:
+            connected(
+                node, folder, "kinesis", {"kinesis_stream": "Events", "endpoint_url": address}
+            )
+            follow(node)
+            threading.Thread(target=write, daemon=True).start()
+            counted, until = {}, time.monotonic() + a.seconds + 120
+            while len(seen) < a.seconds * RATE and time.monotonic() < until:
+                for put, count in node.sql("SELECT n, count(*) FROM event GROUP BY n"):
+                    seen += [time.monotonic() - puts[put]] * (count - counted.get(put, 0))
+                    counted[put] = count
+                time.sleep(0.2)
+        finally:
+            node.kill()
+    rate = PUT * (len(puts) - 1) / (puts[-1] - puts[0])
+    median, slowest = statistics.median(seen), p99(seen)
+    return [
+        ("Kinesis: records put a second", f"{rate:,.0f}", RATE, rate >= 0.99 * RATE),
+        ("records that came", len(seen), a.seconds * RATE, len(seen) == a.seconds * RATE),
+        ("from put to query, median, s", f"{median:.1f}", 5, median <= 5),
+        ("p99, s", f"{slowest:.1f}", 15, slowest <= 15),
+    ]
+
+
+def singer(a, folder):
+    tools, tap = ROOT / ".venv-singer" / "bin", folder / "tap-events"
+    tap.write_text(TAP.format(python=tools / "python", records=a.records))
+    tap.chmod(0o755)
+
+    def rate(work):
+        begun = time.perf_counter()
+        work()
+        return a.records / (time.perf_counter() - begun)
+
+    def shell(command):
+        subprocess.run(["bash", "-o", "pipefail", "-c", command], check=True, cwd=folder)
+
+    alone = rate(lambda: shell(f"{tap} | cat >/dev/null"))
+    (folder / "target.py").write_text(TARGET)
+    (folder / "target.json").write_text('{"disable_collection": true}')
+    peer = rate(
+        lambda: shell(f"{tap} | {tools}/python -W ignore target.py -c target.json >/dev/null")
+    )
+    node = lake.Node(folder, settings=[f"sources.taps={tap}"], binary=a.binary)
+    node.start()
+    try:
+        node.token = node.tenant("acme")
+        made = ["--name", "events", "--kind", "singer", "--config", '{"tap": "tap-events"}']
+        node.cli("connector", "create", *made)
+        (folder / "pack").mkdir()
+        inferred = node.cli("pack", "infer", "--connector", "events", as_json=False).stdout
+        (folder / "pack" / "entities.yaml").write_text(inferred)
+        node.cli("pack", "load", str(folder / "pack"), "--pin")
+        own = rate(lambda: node.cli("run", "start", "events", "--follow", timeout=600))
+        assert node.sql("SELECT count(*) FROM events") == [(a.records,)]
+    finally:
+        node.kill()
+    say(f"  records a second: the tap {alone:,.0f}, Lakewright {own:,.0f}, the target {peer:,.0f}")
+    return [
+        ("Singer: against target-parquet", f"{own / peer:.2f}", 3, own >= 3 * peer),
+        ("against the tap alone", f"{own / alone:.2f}", 0.9, own >= 0.9 * alone),
+    ]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--only", choices=["kinesis", "singer"])
+    parser.add_argument("--seconds", type=int, default=40)
+    parser.add_argument("--records", type=int, default=200_000)
+    parser.add_argument("--binary", type=pathlib.Path, default=BINARY)
+    a, limits = parser.parse_args(), []
+    for part in (kinesis, singer):
+        if a.only in (None, part.__name__):
+            with tempfile.TemporaryDirectory() as folder:
+                limits += part(a, pathlib.Path(folder))
+    hold_to(limits)
+
+
+if __name__ == "__main__":
+    main()
