@@ -104,7 +104,7 @@ bench-load: ## From a CSV file of 100 MB to the first answer, beside DuckDB and 
 	@cargo build --release -p lakewright-node --bin lakewright
 	@.venv-load/bin/python tests/bench/load.py $(LOAD_ARGS)
 
-bench-search: ## Search beside pgvector, LanceDB and FAISS; a model's speed; how soon changes are found (ten minutes; BEIR=FOLDER: the quality of answers alone)
+bench-search: ## Search beside pgvector, LanceDB and FAISS; a model's speed; how soon changes are found (BEIR=FOLDER: the quality of answers alone)
 	@tests/tools/setup.sh search
 	@cargo build --release -p lakewright-node --bin lakewright
 ifdef BEIR
@@ -114,7 +114,7 @@ else
 	@.venv-search/bin/python tests/bench/search.py $(SEARCH_ARGS)
 endif
 
-bench-sources: ## From a put into Kinesis to a query, and a Singer tap beside target-parquet (three minutes)
+bench-sources: ## From a put into Kinesis to a query, and a Singer tap beside target-parquet
 	@tests/tools/setup.sh sources
 	@cargo build --release -p lakewright-node --bin lakewright
 	@$(VENV)/bin/python tests/bench/sources.py $(SOURCES_ARGS)

@@ -3,7 +3,7 @@
 
 The folder has corpus.jsonl (_id, title, text), queries.jsonl (_id, text) and qrels/test.tsv. The
 limits that are checked by default are those for SciFact, whose licence keeps it out of this
-repository. With a model, its 5,183 abstracts take about ten minutes on two cores.
+repository.
 """
 
 import argparse
