@@ -6,27 +6,34 @@ use std::time::Duration;
 
 use lakewright_actors::services::Services;
 use lakewright_storage::query::{Budget, QueryEngine};
-use metrics::gauge;
+use metrics::{counter, gauge};
 use tokio_util::sync::CancellationToken;
 
 use crate::backup::Backups;
 use crate::options::MANIFEST_ENTRY;
 use crate::platform::memory::resident_bytes;
-use crate::platform::metric_names::{BUDGET_LIMIT, BUDGET_USED, CATALOG_QUEUE, MEMORY};
+use crate::platform::metric_names::{
+    BUDGET_LIMIT, BUDGET_USED, CATALOG_BACKUP_FAILURES, CATALOG_QUEUE, MEMORY,
+};
+use crate::raft::LogStore;
 
 /// How often it is told.
 const EVERY: Duration = Duration::from_secs(5);
 
-/// Tells metrics how much is in use, until the node stops.
+/// Gives back what is idle and tells metrics how much is in use, until the node stops.
 pub async fn watch(
     services: Arc<Services>,
     engine: Arc<QueryEngine>,
     backups: Arc<Backups>,
+    log: LogStore,
     stop: CancellationToken,
 ) {
     loop {
+        engine.drop_idle();
+        let (used, limit) = log.cached();
+        let of_log = Budget { name: "cache_catalog_log", used, limit };
         for Budget { name, used, limit } in
-            engine.budgets().into_iter().chain(of_ingestion(&services))
+            engine.budgets().into_iter().chain(of_ingestion(&services)).chain([of_log])
         {
             gauge!(BUDGET_USED, "budget" => name).set(used as f64);
             gauge!(BUDGET_LIMIT, "budget" => name).set(limit as f64);
@@ -34,6 +41,7 @@ pub async fn watch(
         gauge!(MEMORY).set(resident_bytes() as f64);
         // These stay although nothing happens for long.
         gauge!(CATALOG_QUEUE).increment(0.0);
+        counter!(CATALOG_BACKUP_FAILURES).increment(0);
         backups.publish_age();
         tokio::select! {
             () = tokio::time::sleep(EVERY) => {}

@@ -103,6 +103,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         Arc::clone(&parts.services),
         Arc::clone(&engine),
         Arc::clone(&backups),
+        parts.raft.log_store(),
         stop.clone(),
     ));
     parts.services.work.spawn(backups.keep(parts.config.catalog.backup_every));

@@ -46,7 +46,7 @@ pub mod types;
 mod tests;
 
 pub use election::restraint::{Promised, Promises, Restraint};
-pub use log_store::LogOptions;
+pub use log_store::{LogOptions, LogStore};
 pub use members::Members;
 pub use meta_log::{Member, MetaLog, Outcome, Proposed};
 pub use proposer::RaftMetaLog;

@@ -284,6 +284,11 @@ impl RaftRuntime {
         Promises(self.log.clone())
     }
 
+    /// Its entries on this node.
+    pub fn log_store(&self) -> LogStore {
+        self.log.clone()
+    }
+
     /// Who belongs to the cluster, and changes of that.
     pub fn members(&self) -> Members {
         Members::new(self.raft.clone(), self.lead.clone())

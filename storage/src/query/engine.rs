@@ -7,8 +7,7 @@ use std::time::{Duration, Instant};
 
 use datafusion::catalog::{CatalogProviderList, MemoryCatalogProviderList};
 use datafusion::common::config::SpillCompression;
-use datafusion::execution::cache::cache_manager::{CacheManagerConfig, FileMetadataCache as _};
-use datafusion::execution::cache::DefaultFilesMetadataCache;
+use datafusion::execution::cache::cache_manager::CacheManagerConfig;
 use datafusion::execution::disk_manager::{DiskManagerBuilder, DiskManagerMode};
 use datafusion::execution::memory_pool::{FairSpillPool, TrackConsumersPool};
 use datafusion::execution::object_store::ObjectStoreUrl;
@@ -27,6 +26,7 @@ use super::options::QueryOptions;
 use super::passport::Passport;
 use super::session::QuerySession;
 use super::table::deletes::{CachedDeletes, DeletedRows};
+use super::table::footers::Footers;
 use super::table::keys::KeyCache;
 use super::table::resolve::{search, Instead, Scope, TenantCatalog, SEARCH_PATH};
 use super::table::scan::STORE_URL;
@@ -92,7 +92,7 @@ pub struct Budget {
 struct Node {
     memory: Arc<Memory>,
     disk: Arc<Disk>,
-    footers: Arc<DefaultFilesMetadataCache>,
+    footers: Arc<Footers>,
     deletes: Arc<CachedDeletes>,
 }
 
@@ -133,7 +133,7 @@ impl QueryEngine {
         let node = Node {
             memory: Memory::new(options.memory),
             disk: Disk::new(options.spill),
-            footers: Arc::new(DefaultFilesMetadataCache::new(options.footer_cache)),
+            footers: Arc::new(Footers::new(options.footer_cache)),
             deletes: Arc::clone(&deletes),
         };
         Self {
@@ -165,17 +165,20 @@ impl QueryEngine {
     pub fn budgets(&self) -> [Budget; 6] {
         let budget = |name, (used, limit)| Budget { name, used, limit };
         let cached = |used: usize, limit: usize| (used as u64, limit as u64);
-        let footers =
-            self.node.footers.list_entries().values().map(|footer| footer.size_bytes).sum();
         let [search_memory, search_disk] = self.segments.budgets();
         [
             budget("cache_search", search_memory),
             budget("search_disk", search_disk),
             budget("query_memory", self.node.memory.used()),
             budget("query_spill", self.node.disk.used()),
-            budget("cache_footers", cached(footers, self.options.footer_cache)),
+            budget("cache_footers", cached(self.node.footers.bytes(), self.options.footer_cache)),
             budget("cache_deletions", cached(self.node.deletes.bytes(), self.options.delete_cache)),
         ]
+    }
+
+    /// Drops what is kept for tenants that have asked nothing for long. The node calls it often.
+    pub fn drop_idle(&self) {
+        self.tenants.lock().retain(|_, base| !base.is_idle());
     }
 
     /// The catalog version that a session made now would read.
@@ -262,7 +265,6 @@ impl QueryEngine {
             base.used = Instant::now();
             return Ok((base.state.deref().clone(), base.disk.clone()));
         }
-        tenants.retain(|_, base| !base.is_idle());
         let share = Share::new(&self.node.memory);
         let runtime = self.runtime(&share).map_err(|e| query_error(&e))?;
         let disk = self.node.disk.share(&runtime.disk_manager);
@@ -318,7 +320,6 @@ impl QueryEngine {
             .with_disk_manager_builder(disk)
             .with_cache_manager(CacheManagerConfig {
                 file_metadata_cache: Some(self.node.footers.clone()),
-                metadata_cache_limit: o.footer_cache,
                 ..CacheManagerConfig::default()
             })
             .build_arc()?;

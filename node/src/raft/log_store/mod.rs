@@ -136,6 +136,12 @@ impl LogStore {
         self.log.lock().log_state().purged().map(LogId::from)
     }
 
+    /// Bytes of entries in memory, and how many may be.
+    pub fn cached(&self) -> (u64, u64) {
+        let stat = self.log.lock().stat();
+        (stat.payload_cache_size, stat.payload_cache_capacity)
+    }
+
     /// Whether nothing was ever written: no vote, no entry.
     pub fn is_pristine(&self) -> bool {
         let log = self.log.lock();

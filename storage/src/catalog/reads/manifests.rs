@@ -2,16 +2,15 @@
 //! some hundred entries a table. Layout: `LWMF`, version, length and CRC-32 of the entries
 //! (big endian), then the entries as MessagePack under zstd.
 
-use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use lakewright_proto::{FileId, TableId, TenantId};
 use object_store::path::Path;
 use object_store::{ObjectStore, ObjectStoreExt, PutMode, PutOptions};
-use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 
 use super::{BronzeLookup, SilverFile, TableSnapshot};
+use crate::cache::Cache;
 use crate::catalog::keyspace::{Files, Tables};
 use crate::catalog::records::{FileEntry, FileRange, Manifest};
 use crate::catalog::state::view::{Read, View};
@@ -118,57 +117,37 @@ pub async fn load(store: &dyn ObjectStore, manifest: &Manifest) -> Result<Vec<Fi
     decode(&manifest.path, &bytes)
 }
 
-/// Loaded manifests, the least recently loaded first out.
-pub struct ManifestCache {
-    max_entries: u64,
-    inner: Mutex<Cached>,
-}
-
-#[derive(Default)]
-struct Cached {
-    entries: u64,
-    order: VecDeque<FileId>,
-    loaded: HashMap<FileId, Arc<Vec<FileEntry>>>,
-}
+/// Loaded manifests.
+pub struct ManifestCache(Cache<FileId, Arc<Vec<FileEntry>>>);
 
 impl ManifestCache {
     /// A cache of at most so many file entries (about 400 bytes each).
     pub fn new(max_entries: u64) -> Self {
-        Self { max_entries, inner: Mutex::default() }
+        Self(Cache::new(max_entries))
     }
 
-    /// A manifest's entries, from the cache or the store. Manifests are immutable: nothing expires.
+    /// A manifest's entries, from the cache or the store.
     pub async fn load(
         &self,
         store: &dyn ObjectStore,
         manifest: &Manifest,
     ) -> Result<Arc<Vec<FileEntry>>> {
-        if let Some(found) = self.inner.lock().loaded.get(&manifest.id) {
-            return Ok(Arc::clone(found));
+        if let Some(found) = self.0.get(&manifest.id) {
+            return Ok(found);
         }
         let entries = Arc::new(load(store, manifest).await?);
-        let mut cached = self.inner.lock();
-        if entries.len() as u64 <= self.max_entries
-            && cached.loaded.insert(manifest.id, Arc::clone(&entries)).is_none()
-        {
-            cached.entries += entries.len() as u64;
-            cached.order.push_back(manifest.id);
-            while cached.entries > self.max_entries {
-                let Some(oldest) = cached.order.pop_front() else { break };
-                cached.entries -= cached.loaded.remove(&oldest).map_or(0, |e| e.len() as u64);
-            }
-        }
+        self.0.put(manifest.id, Arc::clone(&entries), entries.len());
         Ok(entries)
     }
 
     /// File entries that it may hold.
     pub fn max_entries(&self) -> u64 {
-        self.max_entries
+        self.0.budget()
     }
 
     /// File entries held.
     pub fn entries(&self) -> u64 {
-        self.inner.lock().entries
+        self.0.used()
     }
 }
 

@@ -1,14 +1,16 @@
 //! Where the scan learns which rows of a file are deleted, with a bounded cache.
 
-use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use parking_lot::Mutex;
 use roaring::RoaringTreemap;
 
+use crate::cache::Cache;
 use crate::error::{Result, StorageError};
 use crate::table::DeletionVectorRef;
+
+/// Bytes of an entry beside its path and its rows: a node of the map's tree, and the cache's own.
+const ENTRY: usize = 768;
 
 /// Reads deletion vectors.
 #[async_trait]
@@ -17,30 +19,21 @@ pub trait DeletedRows: Send + Sync + 'static {
     async fn deleted(&self, vector: &DeletionVectorRef) -> Result<Arc<RoaringTreemap>>;
 }
 
-/// Keeps vectors that were read, up to a number of bytes; the oldest go first. Vectors are
-/// immutable, so an entry is never wrong.
+/// Keeps vectors that were read, up to a number of bytes.
 pub struct CachedDeletes {
     inner: Arc<dyn DeletedRows>,
-    capacity: usize,
-    kept: Mutex<Kept>,
-}
-
-#[derive(Default)]
-struct Kept {
-    bytes: usize,
-    vectors: HashMap<(String, u64), (Arc<RoaringTreemap>, usize)>,
-    order: VecDeque<(String, u64)>,
+    kept: Cache<(String, u64), Arc<RoaringTreemap>>,
 }
 
 impl CachedDeletes {
     /// A cache of `capacity` bytes before `inner`.
     pub fn new(inner: Arc<dyn DeletedRows>, capacity: usize) -> Self {
-        Self { inner, capacity, kept: Mutex::default() }
+        Self { inner, kept: Cache::new(capacity as u64) }
     }
 
     /// Bytes held.
     pub fn bytes(&self) -> usize {
-        self.kept.lock().bytes
+        self.kept.used() as usize
     }
 }
 
@@ -48,8 +41,8 @@ impl CachedDeletes {
 impl DeletedRows for CachedDeletes {
     async fn deleted(&self, vector: &DeletionVectorRef) -> Result<Arc<RoaringTreemap>> {
         let key = (vector.path.clone(), vector.offset);
-        if let Some((rows, _)) = self.kept.lock().vectors.get(&key) {
-            return Ok(rows.clone());
+        if let Some(rows) = self.kept.get(&key) {
+            return Ok(rows);
         }
         let rows = self.inner.deleted(vector).await?;
         if rows.len() != vector.cardinality {
@@ -60,19 +53,7 @@ impl DeletedRows for CachedDeletes {
             );
             return Err(StorageError::corrupt(&vector.path, why));
         }
-        let size = rows.serialized_size() + 256;
-        let mut kept = self.kept.lock();
-        if size <= self.capacity && !kept.vectors.contains_key(&key) {
-            kept.bytes += size;
-            kept.vectors.insert(key.clone(), (rows.clone(), size));
-            kept.order.push_back(key);
-            while kept.bytes > self.capacity {
-                let Some(oldest) = kept.order.pop_front() else { break };
-                if let Some((_, size)) = kept.vectors.remove(&oldest) {
-                    kept.bytes -= size;
-                }
-            }
-        }
+        self.kept.put(key, Arc::clone(&rows), rows.serialized_size() + vector.path.len() + ENTRY);
         Ok(rows)
     }
 }

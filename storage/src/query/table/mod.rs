@@ -2,6 +2,7 @@
 
 pub(crate) mod chunks;
 pub(crate) mod deletes;
+pub(crate) mod footers;
 pub(crate) mod keys;
 pub(crate) mod prune;
 pub(crate) mod resolve;
