@@ -69,6 +69,8 @@ class Marketplace(Api):
     kind, stream = "marketplace", "marketplace_product"
     key, id, n = "$.EntityId", "$.EntityId", "$.DetailsDocument.Description.ProductTitle"
     wrong, refusal = UNKNOWN_KEYS, "UnrecognizedClient"
+    # AWS's five calls a second read 3.5 records a second. Between kills the reader gets half of it.
+    pause = 1.0
 
     def make(self, _):
         self.server = self.held.enter_context(marketplace.Marketplace())

@@ -21,7 +21,7 @@ pub struct Position {
     /// The list as it was read, by its hash, where each one is complete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub list: Option<u64>,
-    /// When everything was read anew last, seconds since 1970 by this machine's clock.
+    /// When reading last began at the oldest record, seconds since 1970 by this machine's clock.
     #[serde(default)]
     pub whole_at: i64,
 }
@@ -55,8 +55,11 @@ impl Position {
         }
     }
 
-    /// Whether everything is to be read anew. `now`: seconds since 1970.
-    pub fn is_whole_due(&self, every: Option<Duration>, now: i64) -> bool {
-        every.is_some_and(|every| now - self.whole_at >= every.as_secs() as i64)
+    /// Goes back before the oldest record where everything is to be read anew. From there it moves
+    /// as in any pass, so a restart does not begin again. `now`: seconds since 1970.
+    pub fn rewind_if_due(&mut self, every: Option<Duration>, now: i64) {
+        if every.is_some_and(|every| now - self.whole_at >= every.as_secs() as i64) {
+            *self = Self { whole_at: now, ..Self::default() };
+        }
     }
 }

@@ -34,8 +34,6 @@ pub struct MarketplaceReader {
     queue: VecDeque<Listed>,
     /// This pass has been listed.
     is_listed: bool,
-    /// ... whole, whatever changed.
-    is_whole: bool,
     /// The pass is over, and it is still to be told that there is nothing new.
     is_over: bool,
     /// When the next one begins.
@@ -55,7 +53,6 @@ impl MarketplaceReader {
             position,
             queue: VecDeque::new(),
             is_listed: false,
-            is_whole: false,
             is_over: false,
             due: None,
             listed_at: 0,
@@ -65,7 +62,9 @@ impl MarketplaceReader {
 
     async fn list(&mut self) -> Result<(), Ended> {
         self.listed_at = (now_seconds() - SKEW) * 1_000_000;
-        self.is_whole = self.position.is_whole_due(self.config.reconcile, now_seconds());
+        if self.stream != Stream::Entitlement {
+            self.position.rewind_if_due(self.config.reconcile, now_seconds());
+        }
         let parts: Vec<String> = match self.stream {
             Stream::Entitlement => self.config.product_codes.clone(),
             Stream::Agreement => vec![String::new()],
@@ -76,10 +75,8 @@ impl MarketplaceReader {
             let mut token = None;
             loop {
                 let page = self.api.list(self.stream, &part, token).await?;
-                let is_done = !self.is_whole
-                    && page.listed.last().is_some_and(|last| self.position.is_behind(last));
-                let wanted = |l: &Listed| self.is_whole || self.position.is_new(l);
-                found.extend(page.listed.into_iter().filter(wanted));
+                let is_done = page.listed.last().is_some_and(|last| self.position.is_behind(last));
+                found.extend(page.listed.into_iter().filter(|l| self.position.is_new(l)));
                 token = page.token;
                 if token.is_none() || is_done {
                     break;
@@ -162,13 +159,8 @@ impl MarketplaceReader {
             return self.describe().await;
         }
         self.is_listed = false;
-        if !self.is_whole || self.stream == Stream::Entitlement {
-            self.due = Some(now + self.config.poll);
-            return Ok(Fetch::Idle(self.config.poll));
-        }
-        self.is_over = true;
-        self.position.whole_at = now_seconds();
-        Ok(Fetch::Progress(positions::encode(&self.position).map_err(Ended::Failed)?, Vec::new()))
+        self.due = Some(now + self.config.poll);
+        Ok(Fetch::Idle(self.config.poll))
     }
 }
 
