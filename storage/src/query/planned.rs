@@ -82,11 +82,13 @@ impl Planned {
         }
     }
 
-    /// Whether it speaks of the instant at which it is asked, as `now()` does.
+    /// Whether it speaks of the instant at which it is asked, as `now()` does. The condition of a
+    /// search may: it is planned when it runs.
     pub fn tells_time(&self) -> Result<bool, Error> {
         let is_timed = |e: &Expr| matches!(e, Expr::ScalarFunction(f) if f.func.signature().volatility == Volatility::Stable);
         let mut found = false;
         let walk = self.plan.apply_with_subqueries(|node| {
+            found |= searches::has_condition(node);
             node.apply_expressions(|e| {
                 found |= e.exists(|e| Ok(is_timed(e)))?;
                 Ok(if found { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })

@@ -66,6 +66,11 @@ impl QuerySession {
         self.scope.tenant
     }
 
+    /// Tables of the schema `system` that do not exist for its caller.
+    pub fn withheld(&self) -> &[&'static str] {
+        &self.scope.hidden
+    }
+
     /// The SQL catalog: the tenant's slug.
     pub fn catalog_name(&self) -> &str {
         &self.slug
@@ -271,6 +276,13 @@ impl QuerySession {
         wanted: &Watch,
     ) -> Result<SendableRecordBatchStream, Error> {
         let plan = planned.optimized(&self.state)?;
+        // Planning how to run it would take about as long as the search does.
+        if let Some((search, columns)) = super::search::table::alone(plan) {
+            let rows = search.rows(Some(&columns)).await.map_err(|e| query_error(&e))?;
+            let schema = rows.schema();
+            let rows = futures::stream::iter([Ok(rows)]);
+            return Ok(Box::pin(RecordBatchStreamAdapter::new(schema, rows)));
+        }
         check_literals(plan).map_err(|e| query_error(&e))?;
         let plan = wanted.joins(plan.clone()).map_err(|e| query_error(&e))?;
         let plan = self
@@ -324,6 +336,8 @@ impl QuerySession {
         let run = move |row| {
             let (session, planned, watch) = (session.clone(), planned.clone(), watch.clone());
             async move {
+                // A search may never wait: others, and a cancellation, get their turn here.
+                tokio::task::yield_now().await;
                 let failed = |e: Error| DataFusionError::External(Box::new(e));
                 let planned = planned.run_of(row).map_err(failed)?;
                 session.execute(&planned, &watch).await.map_err(failed)

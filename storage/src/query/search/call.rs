@@ -168,6 +168,12 @@ impl Call {
         Ok(call)
     }
 
+    /// Whether it has a condition, or a parameter for one.
+    pub fn has_filter(&self) -> bool {
+        let [_, _, filter, _] = &self.arguments;
+        filter.as_ref().is_some_and(|f| !matches!(f, Argument::Value(value) if value.is_null()))
+    }
+
     /// Checks the values that it has. None: what is looked for is null, which finds nothing.
     pub fn request(&self) -> Result<Option<Request>, Error> {
         let [query, most, filter, mode] =

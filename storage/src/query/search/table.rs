@@ -15,6 +15,7 @@ use datafusion::datasource::memory::MemorySourceConfig;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::{Expr, LogicalPlan, TableType};
 use datafusion::physical_plan::{project_schema, ExecutionPlan};
+use futures::future::{BoxFuture, FutureExt as _};
 use lakewright_proto::{Error, Layer};
 
 use super::answer::{Searcher, ALIKE, KEY, PASSAGE, RANK, SCORE};
@@ -64,11 +65,54 @@ impl SearchTable {
         [(Layer::Silver, index.table.clone()), (Layer::Platinum, index.name.clone())]
     }
 
+    /// Searches, and answers these columns. Boxed, as a search runs queries itself.
+    pub(crate) fn rows<'a>(
+        &'a self,
+        projection: Option<&'a Vec<usize>>,
+    ) -> BoxFuture<'a, DfResult<RecordBatch>> {
+        let rows = async move {
+            let schema = project_schema(&self.schema, projection)?;
+            match self.call.request().map_err(external)? {
+                Some(request) => {
+                    self.searcher.answer(&request, &schema).await.map_err(|e| external(e.into()))
+                }
+                None => Ok(RecordBatch::new_empty(schema)),
+            }
+        };
+        rows.boxed()
+    }
+
     fn scanned_by(node: &LogicalPlan) -> Option<Arc<Self>> {
         let LogicalPlan::TableScan(scan) = node else { return None };
         let provider: Arc<dyn Any + Send + Sync> = source_as_provider(&scan.source).ok()?;
         provider.downcast().ok()
     }
+}
+
+/// The search of a plan that only takes columns of it, and these columns.
+pub(crate) fn alone(plan: &LogicalPlan) -> Option<(Arc<SearchTable>, Vec<usize>)> {
+    match plan {
+        LogicalPlan::SubqueryAlias(alias) => alone(&alias.input),
+        LogicalPlan::Projection(taken) => {
+            let (search, below) = alone(&taken.input)?;
+            let place = |e: &Expr| {
+                below.get(taken.input.schema().maybe_index_of_column(e.try_as_col()?)?).copied()
+            };
+            Some((search, taken.expr.iter().map(place).collect::<Option<_>>()?))
+        }
+        LogicalPlan::TableScan(scan) if scan.filters.is_empty() && scan.fetch.is_none() => {
+            let search = SearchTable::scanned_by(plan)?;
+            let all = || (0..search.schema.fields().len()).collect();
+            let places = scan.projection.clone().unwrap_or_else(all);
+            Some((search, places))
+        }
+        _ => None,
+    }
+}
+
+/// Whether a step of a plan is a search among the rows that fulfil a condition.
+pub(crate) fn has_condition(node: &LogicalPlan) -> bool {
+    SearchTable::scanned_by(node).is_some_and(|search| search.call.has_filter())
 }
 
 /// The parameters of a plan's searches, by name.
@@ -115,12 +159,8 @@ impl TableProvider for SearchTable {
         _: &[Expr],
         _: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
-        let schema = project_schema(&self.schema, projection)?;
-        let answer = match self.call.request().map_err(external)? {
-            Some(request) => self.searcher.answer(&request, &schema).await,
-            None => Ok(RecordBatch::new_empty(Arc::clone(&schema))),
-        };
-        let answer = answer.map_err(|e| external(e.into()))?;
+        let answer = self.rows(projection).await?;
+        let schema = answer.schema();
         Ok(MemorySourceConfig::try_new_exec(&[vec![answer]], schema, None)?)
     }
 }
