@@ -10,9 +10,8 @@ mod state;
 
 pub use execution::running::FlightLimits;
 pub use execution::ticket::{Key, KeyRing};
-pub use server::{serve, service};
+pub use server::serve;
 pub use session::auth::{Authenticate, SqlUser};
-pub use sql::gate::FlightGate;
 pub use state::{Current, Existing, FlightParts, Rows, TakeTables, Target};
 
 #[cfg(test)]

@@ -4,9 +4,10 @@ use std::future::Future;
 use std::sync::Arc;
 
 use arrow_flight::flight_service_server::FlightServiceServer;
-use futures::{Stream, StreamExt};
+use futures::{FutureExt as _, Stream, StreamExt};
 use lakewright_proto::{Error, ErrorCode};
 use tokio::io::{AsyncRead, AsyncWrite};
+use tokio_util::sync::CancellationToken;
 use tonic::transport::Server;
 
 use crate::execution::plan_cache::Plans;
@@ -18,8 +19,7 @@ use crate::sql::calls::FlightSql;
 use crate::sql::gate::FlightGate;
 use crate::state::{FlightParts, FlightState};
 
-/// The service, to stand beside others in one server.
-pub fn service(parts: FlightParts) -> FlightServiceServer<FlightGate> {
+fn service(parts: FlightParts, stopping: CancellationToken) -> FlightServiceServer<FlightGate> {
     let running = Running::new(parts.limits.queries_per_tenant);
     let inner = FlightState {
         engine: parts.engine,
@@ -31,6 +31,7 @@ pub fn service(parts: FlightParts) -> FlightServiceServer<FlightGate> {
         plans: Plans::default(),
         parked: Parked::default(),
         tables: parts.tables,
+        stopping,
     };
     FlightServiceServer::new(FlightGate::new(FlightSql::new(Arc::new(inner))))
         .max_decoding_message_size(parts.limits.message_bytes)
@@ -46,11 +47,14 @@ pub async fn serve<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
     let fault = |e: tonic::transport::Error| {
         Error::new(ErrorCode::Unavailable, format!("the Flight SQL server ended: {e}"))
     };
+    let stopping = CancellationToken::new();
+    let service = service(parts, stopping.clone());
+    let shutdown = shutdown.map(move |()| stopping.cancel());
     Server::builder()
         .initial_stream_window_size(8 << 20)
         .initial_connection_window_size(32 << 20)
         .http2_keepalive_interval(Some(std::time::Duration::from_secs(30)))
-        .add_service(service(parts))
+        .add_service(service)
         .serve_with_incoming_shutdown(connections.map(|accepted| accepted.map(Conn::new)), shutdown)
         .await
         .map_err(fault)

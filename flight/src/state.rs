@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use futures::stream::BoxStream;
 use lakewright_proto::{Error, TenantId};
 use lakewright_storage::query::QueryEngine;
+use tokio_util::sync::CancellationToken;
 
 use crate::execution::plan_cache::Plans;
 use crate::execution::polled::Parked;
@@ -84,4 +85,6 @@ pub(crate) struct FlightState {
     pub(crate) plans: Plans,
     pub(crate) parked: Parked,
     pub(crate) tables: Option<Arc<dyn TakeTables>>,
+    /// Ends calls that wait for their clients: the server waits for all calls before it ends.
+    pub(crate) stopping: CancellationToken,
 }

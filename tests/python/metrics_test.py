@@ -19,4 +19,7 @@ def test_a_run_is_counted(node):
     assert node.token not in text
     assert re.search(r"^lakewright_broken_total\{.*\} 0$", text, re.M), "increase() would miss the first"
     used, limit = (set(re.findall(rf'^lakewright_budget_{what}_bytes\{{budget="(\w+)"', text, re.M)) for what in ("used", "limit"))
-    assert used == limit >= {"credit", "query_memory", "query_spill", "cache_footers", "cache_key_index", "cache_search"}
+    assert used == limit >= {"credit", "query_memory", "query_spill", "cache_footers", "cache_key_index", "cache_search", "cache_catalog_log"}
+    assert re.search(r"^lakewright_catalog_backup_failures_total 0$", text, re.M)
+    node.sql("SELECT 1")
+    assert re.search(r"^lakewright_query_failures_total\{.*\} 0$", scrape(), re.M)

@@ -5,10 +5,10 @@ use arrow_array::RecordBatch;
 use arrow_flight::decode::FlightRecordBatchStream;
 use arrow_flight::error::FlightError;
 use arrow_flight::sql::server::PeekableFlightDataStream;
-use arrow_flight::{IpcMessage, SchemaAsIpc};
+use arrow_flight::{FlightData, IpcMessage, SchemaAsIpc};
 use arrow_schema::{DataType, Field, Schema};
 use bytes::Bytes;
-use futures::TryStreamExt;
+use futures::{Stream, TryStreamExt};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::query::Planned;
 use tonic::Status;
@@ -24,19 +24,24 @@ fn too_many(bytes: usize) -> Error {
     invalid(format!("the parameters are {bytes} bytes; at most {MAX_BYTES}"))
 }
 
+/// The batches in a client's messages.
+pub(super) fn batches(
+    messages: impl Stream<Item = Result<FlightData, Status>> + Send + 'static,
+) -> FlightRecordBatchStream {
+    // The first message may hold the command alone.
+    let data = messages.try_filter(|d| std::future::ready(!d.data_header.is_empty()));
+    FlightRecordBatchStream::new_from_flight_data(data.map_err(FlightError::from))
+}
+
+pub(super) fn unreadable(e: FlightError) -> Status {
+    Status::invalid_argument(format!("the bound parameters: {e}"))
+}
+
 /// The rows that a client sends, to the end of its stream; none: it sends no columns.
 pub(crate) async fn read(stream: PeekableFlightDataStream) -> Result<Option<RecordBatch>, Status> {
-    // The first message may hold the command alone.
-    let data = stream
-        .try_filter(|d| std::future::ready(!d.data_header.is_empty()))
-        .map_err(FlightError::from);
-    let mut rows = FlightRecordBatchStream::new_from_flight_data(data);
+    let mut rows = batches(stream);
     let (mut batches, mut size) = (Vec::new(), 0);
-    while let Some(batch) = rows
-        .try_next()
-        .await
-        .map_err(|e| Status::invalid_argument(format!("the bound parameters: {e}")))?
-    {
+    while let Some(batch) = rows.try_next().await.map_err(unreadable)? {
         size += batch.get_array_memory_size();
         // In memory they are larger than in a handle, but not by this much.
         if size > 4 * MAX_BYTES {

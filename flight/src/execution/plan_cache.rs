@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use lakewright_proto::TenantId;
+use lakewright_proto::{Error, TenantId};
 use lakewright_storage::query::{Passport, Planned, QuerySession};
 use parking_lot::Mutex;
 use uuid::Uuid;
@@ -24,6 +24,11 @@ pub(crate) struct Ready {
     pub(crate) query: QuerySession,
     pub(crate) planned: Planned,
     pub(crate) passport: Arc<Passport>,
+}
+
+/// What speaks of the time or of the session's last query is another query each time.
+pub(crate) fn is_reusable(sql: &str, planned: &Planned) -> Result<bool, Error> {
+    Ok(!planned.tells_time()? && !sql.to_ascii_lowercase().contains("passport"))
 }
 
 /// A query that reads no table, as drivers send them to see whether a connection lives: it is the
@@ -75,11 +80,12 @@ impl Plans {
         all.push_back((query, Instant::now(), options, ready));
     }
 
-    /// The plan of a prepared statement; it stays for the next time that the statement is asked.
+    /// The plan of a prepared statement. It stays for the next time that the statement is asked,
+    /// but grows no younger by that.
     pub(crate) fn of_handle(&self, handle: Uuid) -> Option<(Options, Ready)> {
-        let (options, ready) = self.take(handle)?;
-        self.keep(handle, options.clone(), ready.clone());
-        Some((options, ready))
+        let all = self.kept.lock();
+        let kept = all.iter().find(|(id, at, ..)| *id == handle && at.elapsed() <= WAITS);
+        kept.map(|(_, _, options, ready)| (options.clone(), ready.clone()))
     }
 
     /// A ticket's plan is used once: a ticket that is read again is planned again.

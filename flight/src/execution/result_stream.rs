@@ -31,16 +31,19 @@ pub(crate) fn batch(batch: RecordBatch) -> Response<DataStream> {
 
 /// A running query's answer; its passport goes with the schema and with the first rows.
 pub(crate) fn query(begun: Begun, tenant: &str) -> Response<DataStream> {
-    let Begun { stream, first, slot, ready } = begun;
-    let passport = Bytes::from(ready.passport.to_json());
-    let schema = stream.schema();
-    let cancel = slot.cancelled.clone();
-    let stop = Box::pin(until_cancelled(cancel));
+    let (schema, passport) = (begun.stream.schema(), begun.ready.passport.to_json());
+    encode(schema, ahead(counted(begun, tenant)), passport.into())
+}
+
+/// A running query's batches, which metrics count.
+pub(super) fn counted(begun: Begun, tenant: &str) -> Counted {
+    let Begun { stream, first, slot, .. } = begun;
+    let stop = Box::pin(until_cancelled(slot.cancelled.clone()));
     let labels = [("tenant", tenant.to_owned())];
     metrics::counter!("lakewright_queries_total", &labels).increment(1);
-    let counted =
-        Counted { first, stream: Some(stream), _slot: slot, stop, labels, began: Instant::now() };
-    encode(schema, ahead(counted), passport)
+    // From 0, or `increase()` would miss the first.
+    metrics::counter!("lakewright_query_failures_total", &labels).increment(0);
+    Counted { first, stream: Some(stream), _slot: slot, stop, labels, began: Instant::now() }
 }
 
 /// Reads ahead of the encoder: the next rows are made while the ones before are written to the
@@ -107,7 +110,7 @@ fn encode(
 
 type Stop = Pin<Box<dyn std::future::Future<Output = ()> + Send>>;
 
-struct Counted {
+pub(super) struct Counted {
     first: Option<RecordBatch>,
     stream: Option<QueryStream>,
     _slot: Slot,

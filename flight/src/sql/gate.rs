@@ -10,6 +10,7 @@ use tonic::{Request, Response, Status, Streaming};
 use super::actions::{CLOSE_PREPARED_STATEMENT, CLOSE_SESSION};
 use super::calls::FlightSql;
 use crate::execution::parameters::message;
+use crate::execution::repeated;
 
 type Inner = FlightSql;
 
@@ -114,7 +115,6 @@ impl FlightService for FlightGate {
         &self,
         r: Request<Streaming<FlightData>>,
     ) -> Result<Response<Self::DoExchangeStream>, Status> {
-        self.inner.caller(&r)?;
-        Err(Status::unimplemented("DoExchange is not served; use Flight SQL statements"))
+        repeated::serve(self.inner.clone(), r).await.map(Response::new)
     }
 }

@@ -20,7 +20,7 @@ use uuid::Uuid;
 use super::column_metadata::with_column_metadata;
 use super::settings::setting;
 use crate::execution::parameters::{self, message};
-use crate::execution::plan_cache::{Constant, Ready};
+use crate::execution::plan_cache::{is_reusable, Constant, Ready};
 use crate::execution::polled::Begun;
 use crate::execution::result_stream::{self, DataStream};
 use crate::execution::ticket::{instant, now, open, seal, Claims, Use, NEVER, TICKET_LIFE};
@@ -52,11 +52,7 @@ impl FlightState {
             return Ok(answer);
         }
         let mut claims = self.claims(caller, Use::Ticket, sql, parameters, None);
-        self.catch_up(&claims).await?;
-        let ready = match self.prepared(caller, &claims, handle)? {
-            Some(ready) => ready,
-            None => self.ready(caller, &claims, None).await?,
-        };
+        let ready = self.newest(caller, &claims, handle).await?;
         claims.version = Some(ready.query.version());
         let info = self.described(
             &claims,
@@ -66,6 +62,37 @@ impl FlightState {
         let info = info.with_app_metadata(ready.passport.to_json());
         self.plans.keep(claims.query, claims.options, ready);
         Ok(Response::new(info))
+    }
+
+    /// A statement at the newest version. The plan of a prepared one is made once a version.
+    async fn newest(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+        handle: Option<Uuid>,
+    ) -> Result<Ready, Error> {
+        self.catch_up(claims).await?;
+        match self.prepared(caller, claims, handle)? {
+            Some(ready) => Ok(ready),
+            None => self.ready(caller, claims, handle).await,
+        }
+    }
+
+    /// Begins a query of an exchange, whose plan is kept under `handle`.
+    pub(crate) async fn again(
+        &self,
+        caller: &Caller,
+        sql: &str,
+        handle: Uuid,
+        rows: &RecordBatch,
+    ) -> Result<Begun, Error> {
+        let parameters = Some(parameters::encode(rows)?);
+        let claims = self.claims(caller, Use::Ticket, sql.to_owned(), parameters, None);
+        let slot = self.running.begin(caller.tenant_id, claims.query)?;
+        let ready = self.newest(caller, &claims, Some(handle)).await?;
+        caller.state.asked(&ready.passport);
+        let stream = ready.query.run(ready.planned.clone()).await?;
+        Ok(Begun { stream, first: None, slot, ready })
     }
 
     /// Before a version is chosen: a session that is `fresh` reads nothing older than what was
@@ -92,6 +119,7 @@ impl FlightState {
         if options != claims.options
             || ready.query.version() != version
             || ready.query.tenant() != caller.tenant_id
+            || ready.query.withheld() != caller.hidden.as_slice()
         {
             return Ok(None);
         }
@@ -154,20 +182,28 @@ impl FlightState {
         })
     }
 
-    /// Plans and binds, and refuses what the caller does not want to read.
+    /// Plans and binds, and refuses what the caller does not want to read. `handle`: the prepared
+    /// statement for which the plan is kept.
     async fn ready(
         &self,
         caller: &Caller,
         claims: &Claims,
-        version: Option<u64>,
+        handle: Option<Uuid>,
     ) -> Result<Ready, Error> {
-        let last = caller.state.last();
-        let query = self.session_of(caller, claims, version, last)?;
-        let planned =
-            parameters::bound(query.plan(&claims.sql).await?, claims.parameters.as_deref())?;
+        let query = self.session_of(caller, claims, claims.version, caller.state.last())?;
+        let written = query.plan(&claims.sql).await?;
+        let planned = parameters::bound(written.clone(), claims.parameters.as_deref())?;
         let passport = Arc::new(query.passport(&planned).await?);
         passport.meets(&claims.options.require)?;
-        Ok(Ready { query, planned, passport })
+        let ready = Ready { query, planned, passport };
+        if let Some(handle) = handle {
+            self.plans.take(handle);
+            if is_reusable(&claims.sql, &written)? {
+                let unbound = Ready { planned: written, ..ready.clone() };
+                self.plans.keep(handle, claims.options.clone(), unbound);
+            }
+        }
+        Ok(ready)
     }
 
     /// Runs what a ticket names, at the version it pins.
@@ -213,7 +249,7 @@ impl FlightState {
         let slot = self.running.begin(caller.tenant_id, claims.query)?;
         let ready = match self.plans.take(claims.query) {
             Some((_, ready)) => ready,
-            None => self.ready(caller, claims, claims.version).await?,
+            None => self.ready(caller, claims, None).await?,
         };
         let cancel = slot.cancelled.clone();
         let stream = tokio::select! {
@@ -235,7 +271,7 @@ impl FlightState {
                 let slot = self.running.begin(caller.tenant_id, claims.query)?;
                 let ready = match self.plans.take(claims.query) {
                     Some((_, ready)) => ready,
-                    None => self.ready(caller, &claims, claims.version).await?,
+                    None => self.ready(caller, &claims, None).await?,
                 };
                 self.parked.begin(claims.query, ready, slot);
             }
@@ -265,7 +301,7 @@ impl FlightState {
     ) -> Result<FlightInfo, Status> {
         let mut claims = open(self.keys.as_ref(), Use::Ticket, caller, handle, now())?;
         claims.expires_at = now() + TICKET_LIFE;
-        let ready = self.ready(caller, &claims, claims.version).await?;
+        let ready = self.ready(caller, &claims, None).await?;
         let info = self.described(
             &claims,
             ready.query.schema(&ready.planned).await?.as_ref(),
@@ -333,8 +369,7 @@ impl FlightState {
                 message(&with_column_metadata(query.schema(&planned).await?.as_ref(), None))?,
                 parameters::schema(&planned)?,
             );
-            // What speaks of the time or of the session's last query is another query each time.
-            if !planned.tells_time()? && !claims.sql.to_ascii_lowercase().contains("passport") {
+            if is_reusable(&claims.sql, &planned)? {
                 let passport = Arc::new(query.passport(&planned).await?);
                 let ready = Ready { query, planned, passport };
                 // By another clock it may be another answer.
