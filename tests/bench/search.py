@@ -4,10 +4,12 @@
 The vectors have 384 numbers, and lie around 200 subjects in 48 dimensions, as those of texts do.
 Each product gets the cheapest of its settings whose recall@10 is 0.99, and is asked by one client:
 a query a call, and then 100 a call. FAISS and LanceDB run within the client; Lakewright and
-pgvector are servers. It fails where Lakewright misses a limit that it prints.
+pgvector are servers. Lakewright is asked over one DoExchange, and by ADBC, which makes three calls
+of each. It fails where Lakewright misses a limit that it prints.
 """
 
 import argparse
+import contextlib
 import json
 import pathlib
 import shutil
@@ -21,6 +23,7 @@ from search_peers import K, faiss_index, lancedb_table, pgvector_table
 
 # isort: split
 from embeddings import Embeddings
+from exchange import Exchange
 from notes import by_model, current, installed
 
 WIDTH, QUERIES, AT_ONCE = 384, 300, 100
@@ -59,22 +62,37 @@ class Index:
     """Lakewright, asked by ADBC with a prepared statement."""
 
     def __init__(self, node, condition="NULL"):
-        self.connection = node.connect()
-        self.cursor = self.connection.cursor()
         self.sql = f"SELECT _source_key FROM search('note_text', ?, {K}, {condition})"
+        self.held = contextlib.ExitStack()
+        self.open(node)
+
+    def open(self, node):
+        self.cursor = self.held.enter_context(self.held.enter_context(node.connect()).cursor())
+
+    def ask(self, parameters):
+        self.cursor.execute(self.sql, parameters)
+        return self.cursor.fetch_arrow_table()
 
     def many(self, queries):
         lists = pa.FixedSizeListArray.from_arrays(queries.reshape(-1), WIDTH)
-        self.cursor.execute(self.sql, pa.record_batch([lists], names=["query"]))
-        keys = self.cursor.fetch_arrow_table()[0].to_pylist()
+        keys = self.ask(pa.record_batch([lists], names=["query"]))[0].to_pylist()
         return np.array(keys, dtype=np.int64).reshape(len(queries), K).tolist()
 
     def one(self, query):
         return self.many(query[None])[0]
 
     def close(self):
-        self.cursor.close()
-        self.connection.close()
+        self.held.close()
+
+
+class Exchanged(Index):
+    """The same over one DoExchange."""
+
+    def open(self, node):
+        self.exchange = self.held.enter_context(Exchange(node, self.sql))
+
+    def ask(self, parameters):
+        return self.exchange.ask(parameters).data
 
 
 def rate(work, queries):
@@ -110,7 +128,7 @@ def load(node, at, texts):
 
 
 def lakewright(a, base, queries):
-    """Its line beside the peers, and its other figures with whether each is within its limit."""
+    """Its lines beside the peers, and its other figures with whether each is within its limit."""
     changed = np.random.default_rng(3).choice(a.rows, a.rows * 2 // 5, replace=False)
     others = vectors(len(changed), seed=4)
     service, folder = Numbered(np.concatenate([base, others])), a.dir.resolve() / "search"
@@ -127,7 +145,11 @@ def lakewright(a, base, queries):
         pid = node.process.pid
         reset_peak(pid)
         before, index = memory_mib(pid, "VmRSS"), Index(node)
-        line = measured(index, ["none"], queries, exact(base, queries))
+        with contextlib.closing(Exchanged(node)) as exchanged:
+            lines = {
+                name: measured(client, ["none"], queries, exact(base, queries))
+                for name, client in {"Lakewright": exchanged, "Lakewright, ADBC": index}.items()
+            }
         more = memory_mib(pid, "VmHWM") - before
         cpu = cpu_seconds(pid)
         index.many(queries)
@@ -146,7 +168,7 @@ def lakewright(a, base, queries):
         node.kill()
         service.shutdown()
     shutil.rmtree(folder)
-    return line, [
+    return lines, [
         ("recall, 1 row in 1,000 passes", f"{filtered:.3f}", RECALL, filtered >= RECALL),
         ("recall, 40% of rows changed", f"{after:.3f}", RECALL, after >= RECALL),
         ("peak memory of searching, MiB", f"{more:.0f}", MEMORY_MIB, more <= MEMORY_MIB),
@@ -162,8 +184,8 @@ def main():
     a = parser.parse_args()
     base, queries = vectors(a.rows, seed=1), vectors(QUERIES, seed=2)
     say(f"search: {a.rows:,} vectors of {WIDTH} numbers")
-    own, limits = lakewright(a, base, queries)
-    lines = {"Lakewright": own}
+    lines, limits = lakewright(a, base, queries)
+    own, by_adbc = lines.values()
     peers = {"pgvector": pgvector_table, "LanceDB": lancedb_table, "FAISS": faiss_index}
     for name in filter(None, a.peers.split(",")):
         say(f"  {name} builds its index")
@@ -174,7 +196,8 @@ def main():
         ["", "setting", "recall@10", "queries/s, one a call", f"{AT_ONCE} a call"],
         [[name, s, f"{r:.3f}", f"{q:,.0f}", f"{b:,.0f}"] for name, (s, r, q, b) in lines.items()],
     )
-    limits.append(("recall", f"{own[1]:.3f}", RECALL, own[1] >= RECALL))
+    least = min(own[1], by_adbc[1])
+    limits.append(("recall", f"{least:.3f}", RECALL, least >= RECALL))
     for name in [name for name in ("pgvector", "LanceDB") if name in lines]:
         ratio = own[2] / lines[name][2]
         limits.append((f"speed against {name}, one a call", f"{ratio:.2f}", 1, ratio > 1))
