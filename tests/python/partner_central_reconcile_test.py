@@ -5,6 +5,7 @@ import json
 from lake import wait_until
 from partner import FIXTURES
 from partner_central_test import acme, connect, differs, run, silver, standin  # noqa: F401
+from servers import client
 
 ALWAYS = 0.0001  # hours: each run compares the whole list with what is known
 
@@ -127,3 +128,28 @@ def test_two_catalogs_of_an_account_keep_their_engagements(acme):
             assert {key for (key,) in acme.sql("SELECT engagement_id FROM silver.partner_central_engagement")} == both[0] | both[1]
             assert set(acme.sql("SELECT engagement_id, resource_id FROM silver.partner_central_association")) == pairs
         assert acme.json("quality", "alerts", "--tenant", "acme") == []
+
+
+def test_an_event_brings_a_change_that_no_list_shows(acme, sqs):
+    queues, known = client("sqs", sqs), "SELECT pc_opportunity_id, aws_stage FROM partner_central_opportunity"
+    queue = queues.create_queue(QueueName="named")["QueueUrl"]
+    with standin(generate=30) as source:
+        connect(acme, source, streams=["opportunity", "aws_opportunity_summary"], poll_seconds=3600, events_queue_url=queue)
+        run(acme)
+        before = stages(source)
+        wait_until("the opportunities have AWS's stage", lambda: before.items() <= dict(acme.sql(known)).items())
+        source.advance(3600, 20, kinds={"aws-side": 1})
+        after = stages(source)
+        ours, of_sandbox, *_ = sorted(key for key in after if after[key] != before[key])
+        acme.cli("run", "start", "--tenant", "acme", "pc", "--mode", "streaming")
+
+        def is_read():
+            # Again and again: what comes before a reader listens is left to the lists.
+            for catalog, key in (("Sandbox", of_sandbox), ("AWS", "O0000000"), ("AWS", ours)):
+                detail = {"schemaVersion": "1", "catalog": catalog, "opportunity": {"identifier": key}}
+                queues.send_message(QueueUrl=queue, MessageBody=json.dumps({"detail-type": "Opportunity Updated", "detail": detail}))
+            return dict(acme.sql(known))[ours] == after[ours]
+
+        wait_until("what the event names is read", is_read, 60)
+        assert dict(acme.sql(known))[of_sandbox] == before[of_sandbox]
+        assert acme.sql("SELECT count(*) FROM system.dead_letters WHERE source_key = 'O0000000'") == [(0,)]

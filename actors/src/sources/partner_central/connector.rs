@@ -12,7 +12,7 @@ use super::api::pages;
 use super::api::retry::{Caller, Ended};
 use super::api::Call;
 use super::config::{Config, DEFAULT_CATALOG};
-use super::events::Events;
+use super::events::{Events, Own};
 use super::position::Position;
 use super::read::changes::ChangesReader;
 use super::read::lists::ListReader;
@@ -125,11 +125,13 @@ pub struct Source {
 }
 
 impl Source {
-    /// How often events told of changes since this was first asked; none: nothing tells.
-    pub fn heard(&self) -> Option<u64> {
+    /// The events that tell of changes, from when this is first asked; none: nothing tells.
+    pub fn events(&self) -> Option<&Events> {
         let (access, queue) = self.config.events.clone()?;
-        let listen = || Events::listen(access, queue, self.host.reach().network());
-        Some(self.events.get_or_init(listen).heard())
+        Some(self.events.get_or_init(|| {
+            let own = Own { account: self.account.clone(), catalog: self.config.catalog.clone() };
+            Events::listen(access, queue, own, self.host.reach().network())
+        }))
     }
 
     /// The key scope of a stream's records: bodies of engagements and invitations do not name their

@@ -1,14 +1,17 @@
 //! Notices of changes, which EventBridge puts into a queue of SQS: the next look begins with them, and
-//! not with the clock. They only hint. What changed the lists say, so that one that is lost or comes
-//! twice does no harm.
+//! not with the clock. An opportunity that one names is got even if no list shows its change: lists
+//! lag, and AWS changes its own side without a word in them. Lists stay the safety net, so a notice
+//! that is lost or comes twice does no harm.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
 use aws_sdk_sqs::types::DeleteMessageBatchRequestEntry;
 use aws_sdk_sqs::Client;
 use lakewright_storage::network::Reach;
+use parking_lot::Mutex;
+use serde_json::Value;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::sources::aws::{why, Access};
@@ -20,21 +23,53 @@ const MOST: i32 = 10;
 /// The time until a queue is asked again that does not answer.
 const AGAIN: Duration = Duration::from_secs(30);
 
+/// Opportunities that are remembered for the readers, the newest ones.
+const NAMED: usize = 10_000;
+/// Bytes beyond which a text is no opportunity's id.
+const ID: usize = 64;
+
+/// Whose opportunities are read. A queue may get the events of others, too.
+pub struct Own {
+    /// The account's id.
+    pub account: String,
+    /// `AWS` or `Sandbox`.
+    pub catalog: String,
+}
+
+impl Own {
+    /// The opportunity that an event names.
+    fn named(&self, body: &str) -> Option<String> {
+        let event: Value = serde_json::from_str(body).ok()?;
+        let fits = |told: &Value, own: &str| told.as_str().is_none_or(|told| told == own);
+        let detail = &event["detail"];
+        let id = detail["opportunity"]["identifier"].as_str().filter(|id| id.len() <= ID)?;
+        (fits(&event["account"], &self.account) && fits(&detail["catalog"], &self.catalog))
+            .then(|| id.to_owned())
+    }
+}
+
+#[derive(Default)]
+struct Heard {
+    times: u64,
+    /// Each with the time at which it was named.
+    named: VecDeque<(u64, String)>,
+}
+
 /// What is heard of a queue.
 pub struct Events {
-    heard: Arc<AtomicU64>,
+    heard: Arc<Mutex<Heard>>,
     _listening: AbortOnDropHandle<()>,
 }
 
 impl Events {
     /// Listens from now on, until this is dropped.
-    pub fn listen(access: Access, queue: String, network: Reach) -> Self {
-        let heard = Arc::new(AtomicU64::new(0));
+    pub fn listen(access: Access, queue: String, own: Own, network: Reach) -> Self {
+        let heard = Arc::new(Mutex::new(Heard::default()));
         let told = Arc::clone(&heard);
         let listening = tokio::spawn(async move {
             let client = Client::new(&access.service_config(network).await);
             loop {
-                if let Err(e) = hear(&client, &queue, &told).await {
+                if let Err(e) = hear(&client, &queue, &own, &told).await {
                     tracing::warn!(
                         queue,
                         why = e,
@@ -49,11 +84,18 @@ impl Events {
 
     /// How often something was heard.
     pub fn heard(&self) -> u64 {
-        self.heard.load(Ordering::Acquire)
+        self.heard.lock().times
+    }
+
+    /// The opportunities that were named after something had been heard so often.
+    pub fn named_after(&self, times: u64) -> Vec<String> {
+        let heard = self.heard.lock();
+        let newer = heard.named.iter().rev().take_while(|(at, _)| *at > times);
+        newer.map(|(_, id)| id.clone()).collect()
     }
 }
 
-async fn hear(client: &Client, queue: &str, heard: &AtomicU64) -> Result<(), String> {
+async fn hear(client: &Client, queue: &str, own: &Own, heard: &Mutex<Heard>) -> Result<(), String> {
     let asked = client.receive_message().queue_url(queue).wait_time_seconds(WAIT);
     let answer = asked.max_number_of_messages(MOST).send().await.map_err(|e| why(&e))?;
     let entry = |(i, message): (usize, &aws_sdk_sqs::types::Message)| {
@@ -64,7 +106,15 @@ async fn hear(client: &Client, queue: &str, heard: &AtomicU64) -> Result<(), Str
     if entries.is_empty() {
         return Ok(());
     }
-    heard.fetch_add(1, Ordering::Release);
+    {
+        let mut heard = heard.lock();
+        heard.times += 1;
+        let at = heard.times;
+        let named = answer.messages().iter().filter_map(|message| own.named(message.body()?));
+        heard.named.extend(named.map(|id| (at, id)));
+        let beyond = heard.named.len().saturating_sub(NAMED);
+        heard.named.drain(..beyond);
+    }
     let deleted = client.delete_message_batch().queue_url(queue).set_entries(Some(entries));
     deleted.send().await.map(drop).map_err(|e| why(&e))
 }

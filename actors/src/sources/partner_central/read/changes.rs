@@ -3,7 +3,7 @@
 //! there. Between two looks at that list comes what nobody waits for: the comparison of the whole
 //! list, AWS's sides in turn.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,6 +21,7 @@ use crate::sources::partner_central::api::quota_share::{Rest, Share};
 use crate::sources::partner_central::api::retry::{refuses_all, Ended};
 use crate::sources::partner_central::api::{Answer, Call};
 use crate::sources::partner_central::connector::{class, Source};
+use crate::sources::partner_central::events::Events;
 use crate::sources::partner_central::position::{now_seconds, Position};
 use crate::sources::partner_central::streams::Stream;
 use crate::sources::{Fetch, ShardReader, SourceError};
@@ -66,6 +67,8 @@ pub struct ChangesReader {
     rest: Rest,
     /// How often events had told of changes when the last pass began.
     heard: Option<u64>,
+    /// What events have named, and no list since.
+    named: BTreeSet<String>,
     /// What ended the last batch early.
     held: Option<Ended>,
     failing: Failing,
@@ -98,6 +101,7 @@ impl ChangesReader {
             looked: (Instant::now(), 0),
             rest: Rest::default(),
             heard: None,
+            named: BTreeSet::new(),
             held: None,
             failing: Failing::default(),
         }
@@ -121,6 +125,7 @@ impl ChangesReader {
             let is_fresh = matches!((self.fresh.get(id.as_str()), changed), (Some(read), Some(changed)) if *read >= changed);
             let is_queued = self.queue.iter().any(|w| w.id == id && w.changed == changed);
             if !is_fresh && !is_queued && !self.position.newest.has_seen(&id, changed) {
+                self.named.remove(&id);
                 self.queue.push_back(Wanted { id, changed, reason: Reason::Changed });
             }
         }
@@ -195,7 +200,9 @@ impl ChangesReader {
                     records.body(&call, &answer);
                 }
                 Err(Ended::Gone) => self.gone(&wanted, &mut records),
-                Err(Ended::Refused(_)) if wanted.reason == Reason::Turn => self.done(&wanted, None),
+                Err(Ended::Refused(_)) if matches!(wanted.reason, Reason::Turn | Reason::Named) => {
+                    self.done(&wanted, None)
+                }
                 Err(Ended::Refused(why)) => {
                     self.done(&wanted, wanted.changed);
                     records.refused(
@@ -234,6 +241,8 @@ impl ChangesReader {
     fn gone(&mut self, wanted: &Wanted, records: &mut Records) {
         self.done(wanted, wanted.changed);
         let reason = match (self.stream, wanted.reason) {
+            // An event may come before its record. What is gone the whole list says.
+            (_, Reason::Named) => return,
             (_, Reason::Differs) => "in no whole list any more",
             (Stream::Opportunity, _) => "gone since it was listed",
             // Many opportunities have no side of AWS's at all: that is no news.
@@ -247,7 +256,7 @@ impl ChangesReader {
             Reason::Changed => {
                 self.position.newest.advance(&wanted.id, wanted.changed, overlap(&self.source))
             }
-            Reason::Differs => {}
+            Reason::Differs | Reason::Named => {}
             Reason::Turn => self.position.turn.clone_from(&wanted.id),
         }
         if let (Some(read), true) = (read, self.fresh.len() < FRESH) {
@@ -262,17 +271,27 @@ impl ChangesReader {
         if !self.queue.is_empty() {
             return self.get(false).await;
         }
-        let heard = self.source.heard();
+        let heard = self.source.events().map(Events::heard);
         if heard > self.heard && self.looked.0.elapsed() >= EVENTS {
             self.rest.end();
         }
         if let Some(left) = self.rest.left(Instant::now()) {
             return Ok(Some(Fetch::Idle(if heard.is_some() { left.min(LISTEN) } else { left })));
         }
+        if let (Some(events), Some(before), RunScope::Incremental) =
+            (self.source.events(), self.heard, self.scope)
+        {
+            self.named.extend(events.named_after(before));
+        }
         self.heard = heard;
         if let Listing::At(token) = &self.listing {
             let token = token.clone();
             self.list(token).await?;
+            return Ok(None);
+        }
+        if !self.named.is_empty() {
+            let wanted = |id| Wanted { id, changed: None, reason: Reason::Named };
+            self.queue.extend(std::mem::take(&mut self.named).into_iter().map(wanted));
             return Ok(None);
         }
         let config = &self.source.config;

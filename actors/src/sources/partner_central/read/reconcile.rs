@@ -42,6 +42,8 @@ pub enum Reason {
     Differs,
     /// Its turn has come: no list says whether it changed.
     Turn,
+    /// An event named it, and the list of changes did not.
+    Named,
 }
 
 #[derive(Default)]
