@@ -1,12 +1,13 @@
 """Platinum: rows are found by texts that they have, and a graph tells what they have to do with."""
 
 import json
+import re
 import shutil
 
 import pytest
 from bucket import Bucket
 from embeddings import Meanings
-from lake import Node, wait_until
+from lake import ROOT, Node, wait_until
 from notes import PLATINUM, feed, found, installed, is_built, refused, soon
 
 
@@ -237,6 +238,7 @@ def test_the_graph_leads_from_one_opportunity_to_others(node):
         opportunity("O2", " ACME ", "AmazonRDS", "Claims in a database"),
         opportunity("O3", "Other", "AmazonRDS", "Something else"),
     ]
+    records[1]["LifeCycle"]["Stage"] = "Launched"
     lines = "".join(json.dumps(r) + "\n" for r in records)
     (node.source / "1.ndjson").write_text(lines)
     node.settled(node.run())
@@ -249,6 +251,36 @@ def test_the_graph_leads_from_one_opportunity_to_others(node):
     assert len(node.sql(customers)) == 2
     claims = "SELECT pc_opportunity_id FROM search('opportunity_text', 'claim') ORDER BY 1"
     assert node.sql(claims) == [("O1",), ("O2",)]
+    # What docs/search.md recommends: solutions that won where the customer wanted the like.
+    won = re.search(r"-- Solutions that won.*?;", (ROOT / "docs" / "search.md").read_text(), re.S)
+    assert node.sql(won[0].replace("O1234567", "O1")) == [("S-1", 1, "Claims in a database")]
+    assert node.sql(won[0].replace("O1234567", "O2")) == []
+
+
+FEATURES = "features: [{name: kinds, table: note, columns: [id, kind], debounce_seconds: 0}]"
+
+
+def test_features_hold_nothing_that_was_not_known_then(node, tmp_path):
+    installed(node, tmp_path / "notes", FEATURES)
+    instants = []
+    for at, kind in enumerate(["draft", "final"], 1):
+        feed(node, f"{at}.ndjson", {"id": "a", "at": at, "kind": kind})
+        instants.append(node.sql("SELECT now()")[0][0].isoformat())
+        wait_until(
+            "the features follow",
+            lambda at=at: is_built(node) and node.sql("SELECT count(*) FROM kinds") == [(at,)],
+        )
+    known = """SELECT id, kind FROM platinum.kinds
+        WHERE known_from <= '{0}' AND (known_to > '{0}' OR known_to IS NULL)"""
+    found = [node.sql(known.format(at)) for at in ["2020-01-01", *instants]]
+    assert found == [[], [("a", "draft")], [("a", "final")]]
+
+
+def test_segments_of_many_commits_become_few(notes):
+    for n in range(8):
+        feed(notes, f"{n}.ndjson", {"id": str(n), "at": 1, "title": f"topic{n}"})
+        soon(notes, f"topic{n}", [str(n)])
+    assert notes.sql("SELECT count(*) FROM system.files WHERE schema = 'platinum'")[0][0] <= 3
 
 
 def pdf(text):

@@ -6,8 +6,8 @@ use std::time::Duration;
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
-use super::clusters::Clustering;
 use super::load::PackFault;
+use super::platinum::Clustering;
 
 /// The file that lists marts.
 pub const MARTS: &str = "marts.yaml";

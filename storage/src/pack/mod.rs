@@ -2,7 +2,6 @@
 //! they stand in a record, and the rules they are held to. The engine knows nothing else of them.
 
 mod change;
-mod clusters;
 mod definition;
 mod entity;
 mod fields;
@@ -11,12 +10,11 @@ pub(crate) mod load;
 mod lookups;
 mod marts;
 mod path;
+mod platinum;
 mod rates;
 mod rules;
-mod search;
 
 pub use change::EntityChange;
-pub use clusters::Clustering;
 pub use definition::definition;
 pub use entity::{
     Choice, Comparison, CurrencyRates, Entity, FieldDef, FieldSource, FieldType, FirstOf, KeyScope,
@@ -27,8 +25,8 @@ pub use format::Format;
 pub use load::{Pack, PackFault, PackFaults};
 pub use marts::{Mart, MARTS};
 pub use path::{step, Path, Segment};
+pub use platinum::{Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM};
 pub use rates::RATES;
-pub use search::{Chunking, Model, SearchIndex, TextColumn, PLATINUM};
 
 #[cfg(test)]
 mod tests;

@@ -13,8 +13,8 @@ use sha2::{Digest, Sha256};
 use super::entity::*;
 use super::marts::{self, Mart};
 use super::path::Path;
+use super::platinum::{self, SearchIndex};
 use super::rates;
-use super::search::{self, SearchIndex};
 use lines::{Lines, HEAD};
 use raw::{Missing, RawEntity, RawField, RawPack, RawRule};
 
@@ -77,7 +77,7 @@ impl Pack {
             return Err(PackFaults(check.faults));
         }
         let mut marts = marts::parse(files).map_err(PackFaults)?;
-        let (search, tables) = search::parse(files, &entities).map_err(PackFaults)?;
+        let (search, tables) = platinum::parse(files, &entities).map_err(PackFaults)?;
         marts.extend(tables);
         Ok(Self { hash: hash(files), name: raw.pack, entities, marts, search })
     }

@@ -5,9 +5,9 @@ use std::time::Duration;
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
-use super::entity::Entity;
-use super::marts::Mart;
-use super::search::SearchIndex;
+use super::SearchIndex;
+use crate::pack::entity::Entity;
+use crate::pack::marts::Mart;
 
 /// The columns of a table of clusters.
 const COLUMNS: [(&str, &str); 6] = [

@@ -1,13 +1,18 @@
 //! `platinum.yaml`: which texts of a pack's tables are searched, how they are cut into chunks, and
 //! tables of Platinum that are made with SQL.
 
+mod clusters;
+mod features;
+
 use std::collections::HashSet;
 
 use lakewright_proto::Layer;
 use serde::Deserialize;
 use sha2::{Digest as _, Sha256};
 
-use super::clusters::RawClusters;
+pub use self::clusters::Clustering;
+use self::clusters::RawClusters;
+use self::features::RawFeatures;
 use super::entity::{Entity, FieldType};
 use super::load::PackFault;
 use super::marts::{self, Mart, RawMart};
@@ -126,6 +131,8 @@ struct RawPlatinum {
     tables: Vec<RawMart>,
     #[serde(default)]
     clusters: Vec<RawClusters>,
+    #[serde(default)]
+    features: Vec<RawFeatures>,
 }
 
 #[derive(Deserialize)]
@@ -201,6 +208,13 @@ pub(super) fn parse(
         match clusters.checked(&indexes, entities) {
             Ok(table) => tables.push(table),
             Err(why) => faults.push(of("clusters", &name, &why)),
+        }
+    }
+    for features in raw.features {
+        let name = features.name.clone();
+        match features.checked(entities) {
+            Ok(table) => tables.push(table),
+            Err(why) => faults.push(of("features", &name, &why)),
         }
     }
     let mut seen = HashSet::new();
@@ -304,6 +318,20 @@ search:
         assert_eq!((brief.chunking.max_tokens, brief.chunking.separators.len()), (100, 4));
         assert_ne!(notes.fingerprint(), brief.fingerprint());
         assert!(notes.sql("r").contains("array_to_string(r.\"tags\""), "{}", notes.sql("r"));
+    }
+
+    #[test]
+    fn features_are_columns_that_the_table_has() {
+        let of = |rest: &str| parse(&format!("features:\n  - {{name: a, table: note, {rest}}}\n"));
+        for (rest, why) in [
+            ("columns: [title]", "no column title"),
+            ("columns: [author]", "pii: true"),
+            ("columns: []", "names no column"),
+        ] {
+            let faults = of(rest).unwrap_err();
+            assert!(faults.contains(why) && faults.contains("platinum.yaml:2"), "{faults}");
+        }
+        assert_eq!(of("columns: [words, author], pii: true").unwrap().marts().len(), 1);
     }
 
     #[test]

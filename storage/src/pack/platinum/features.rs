@@ -1,0 +1,69 @@
+//! `features` of `platinum.yaml`: columns that models learn from, each value with the time in which
+//! it was known.
+
+use std::time::Duration;
+
+use lakewright_proto::Layer;
+use serde::Deserialize;
+
+use crate::pack::entity::Entity;
+use crate::pack::marts::Mart;
+
+/// The columns that a table of features has behind those that it names.
+const TIMES: [(&str, &str); 3] = [
+    ("valid_from", "since when it was so at the source"),
+    ("known_from", "since when it was known here"),
+    ("known_to", "until when; null: it still holds"),
+];
+/// The whole table is made anew for a change.
+const DEBOUNCE: Duration = Duration::from_secs(60);
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct RawFeatures {
+    pub name: String,
+    #[serde(default)]
+    description: String,
+    table: String,
+    columns: Vec<String>,
+    debounce_seconds: Option<f64>,
+    /// Columns that tell of persons may be among them.
+    #[serde(default)]
+    pii: bool,
+}
+
+impl RawFeatures {
+    /// The table, which is made of the Silver table's history.
+    pub fn checked(self, entities: &[Entity]) -> Result<Mart, String> {
+        crate::paths::validate_table(&self.name).map_err(|e| e.message)?;
+        let table = &self.table;
+        let entity = entities.iter().find(|e| e.table() == table);
+        let entity = entity.ok_or_else(|| format!("the pack has no table {table}"))?;
+        if self.columns.is_empty() {
+            return Err("it names no column in `columns`".to_owned());
+        }
+        for name in &self.columns {
+            let field = entity.fields().iter().find(|f| f.name == *name);
+            if field.ok_or_else(|| format!("{table} has no column {name}"))?.pii && !self.pii {
+                return Err(format!("{name} tells of persons; features of it say `pii: true`"));
+            }
+        }
+        let debounce = self.debounce_seconds.unwrap_or(DEBOUNCE.as_secs_f64());
+        if !(0.0..=86_400.0).contains(&debounce) {
+            return Err("debounce_seconds is between 0 and 86400".to_owned());
+        }
+        let names = self.columns.iter().map(String::as_str).chain(TIMES.map(|(name, _)| name));
+        let names: Vec<String> = names.map(|name| format!("\"{name}\"")).collect();
+        Ok(Mart {
+            layer: Layer::Platinum,
+            sql: format!("SELECT {} FROM silver.\"{table}__history\"", names.join(", ")),
+            name: self.name,
+            description: self.description,
+            explain: None,
+            grain: Vec::new(),
+            columns: TIMES.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
+            debounce: Duration::from_secs_f64(debounce),
+            clustering: None,
+        })
+    }
+}
