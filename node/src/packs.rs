@@ -4,7 +4,7 @@
 type File = (&'static str, &'static str);
 
 /// By their names.
-pub(crate) const BUILTIN: [(&str, &[File]); 4] = [
+pub(crate) const BUILTIN: [(&str, &[File]); 5] = [
     (
         "aws-partner",
         &[
@@ -24,6 +24,7 @@ pub(crate) const BUILTIN: [(&str, &[File]); 4] = [
         ],
     ),
     ("ace-exports", &[("entities.yaml", include_str!("../../packs/ace-exports/entities.yaml"))]),
+    ("aws-usage", &[("entities.yaml", include_str!("../../packs/aws-usage/entities.yaml"))]),
     ("crm", &[("entities.yaml", include_str!("../../packs/crm/entities.yaml"))]),
     (
         "documents",

@@ -4,10 +4,10 @@ import json
 import pathlib
 import sys
 
-from lake import ROOT, wait_until
+from lake import ROOT, run_id, wait_until
 
 sys.path.insert(0, str(pathlib.Path(ROOT) / "tests" / "standin"))
-from marketplace import shop
+from marketplace import Marketplace, shop
 
 PRODUCTS = """SELECT entity_id, product_code, title, pricing_model FROM marketplace_product
     WHERE entity_id IN ('prod-1', 'prod-2') ORDER BY 1"""
@@ -77,6 +77,10 @@ def test_a_sellers_products_offers_and_agreements_are_tables(node):
         assert node.sql(PRODUCTS)[1][2] == "Claims, settled"
         assert node.sql(KNOWN.format(before)) == [("Claims",)]
         assert node.sql(KNOWN.format("2100-01-01")) == [("Claims, settled",)]
+        valid = (
+            "SELECT max(valid_from) FROM marketplace_product__history WHERE entity_id = 'prod-2'"
+        )
+        assert node.sql(valid)[0][0].isoformat() == "2026-03-01T00:00:00+00:00"
         assert node.sql(SUBSCRIPTIONS)[0][1] == "terminated"
         assert node.sql(entitled) == [("seats", "25")]
         described = [call for call in market.calls if call[0].startswith("Describe")]
@@ -99,3 +103,45 @@ def test_what_was_metered_is_usage_once(node):
     assert node.settled(node.run())["rejected"] == 0
     metered = "SELECT correlation_id, dimension, quantity, customer_account_id FROM meter_usage"
     assert node.sql(metered) == [("m-1", "seats", 7, "012345678901")]
+
+
+def test_a_first_pass_goes_on_behind_a_kill(node):
+    with Marketplace() as market:
+        for n in range(30):
+            market.product(f"prod-{n}", "Backup", f"2026-01-01T00:{n:02}:00Z")
+        node.token = node.tenant("acme")
+        node.cli("pack", "load", "aws-partner", "--pin")
+        keys = {"access_key_id": "AKIDEXAMPLE", "secret_access_key": "a secret"}
+        config = json.dumps({"endpoint_url": market.address, **keys})
+        node.cli(
+            "connector", "create", "--name", "shop", "--kind", "marketplace", "--config", config
+        )
+        node.stop()
+        node.start(crash_at="bronze.commit.after:1")
+        run = run_id(node.cli("run", "start", "shop", "--stream", "marketplace_product").stdout)
+        wait_until("the node dies behind its first commit", lambda: not node.alive())
+        node.start()
+        assert node.settled(run)["read"] == 30
+        assert market.calls.count(("DescribeEntity", "prod-0")) == 1
+        assert node.sql("SELECT count(*) FROM marketplace_product") == [(30,)]
+
+
+def test_the_daily_feed_is_corrected_by_what_is_appended(node):
+    node.setup(stream="marketplace_daily_usage")
+    node.cli("pack", "load", "aws-usage", "--pin")
+    (feed := node.source / "year=2026" / "month=03" / "data.csv").parent.mkdir(parents=True)
+    day, later = "2026-03-01T00:00:00Z", "2026-03-03T00:00:00Z"
+    lines = [
+        "valid_from,update_date,delete_date,usage_feed_id,usage_date,dimension_key,usage_quantity",
+        f"{day},{day},,u-1,{day},seats,1.250",
+        f"{day},{day},,u-2,{day},seats,4",
+    ]
+    total = "SELECT CAST(sum(quantity) AS DOUBLE) FROM daily_usage WHERE deleted_at IS NULL"
+    corrections = [
+        f"{day},{later},,u-1,{day},seats,2.5",
+        f"{day},{later},{later},u-2,{day},seats,4",
+    ]
+    for appended, quantity in (([], 5.25), (corrections, 2.5)):
+        feed.write_text("\n".join([*lines, *appended, ""]))
+        assert node.settled(node.run())["rejected"] == 0
+        assert node.sql(total) == [(quantity,)]

@@ -46,8 +46,8 @@ pub(crate) enum Cmd {
         #[command(flatten)]
         hints: load::Hints,
     },
-    /// Store a version of a pack, from its directory; aws-partner, ace-exports, crm and documents come with the
-    /// program.
+    /// Store a version of a pack, from its directory; aws-partner, aws-usage, ace-exports, crm and
+    /// documents come with the program.
     Load {
         dir: PathBuf,
         /// The name that the pack must have; it is in its entities.yaml.
