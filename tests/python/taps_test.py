@@ -132,6 +132,24 @@ def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
         node.kill()
 
 
+def test_a_tap_is_asked_for_its_streams_once_a_run(tmp_path):
+    tap, asked = tmp_path / "tap-numbers", tmp_path / "asked"
+    noted = f"    print(file=open({str(asked)!r}, 'a'), flush=True)\n    about ="
+    tap.write_text(COUNTING.replace("    about =", noted))
+    tap.chmod(0o755)
+    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
+    node.start()
+    try:
+        created(node, "tap-numbers", {"log": str(tmp_path / "begun")})
+        pinned(node, tmp_path / "numbers", PACK)
+        for _ in range(2):
+            asked.write_text("")
+            node.cli("run", "start", "crm", "--follow")
+            assert asked.read_text() == "\n"
+    finally:
+        node.kill()
+
+
 def test_a_database_is_tables_that_follow_it(tmp_path):
     node = Node(tmp_path, settings=[f"sources.taps={POSTGRES}"])
     (port,) = free_ports(1)
@@ -264,6 +282,7 @@ def test_a_source_of_airbyte_fills_a_table_and_is_given_its_state(tmp_path):
     ("deed", "limit", "told"),
     [
         ("signal.pause()", {"silence_seconds": 2}, "printed nothing for 2 s"),
+        ("[print('working') for _ in iter(int, 1)]", {"run_seconds": 2}, "ran longer than 2 s"),
         ("bytearray(1 << 30)", {"memory_mib": 512}, "MemoryError"),
     ],
 )

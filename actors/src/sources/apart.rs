@@ -48,6 +48,11 @@ impl Connector for Apart {
         self.ask(|source| async move { source.discover().await }).await
     }
 
+    async fn estimate(&self, stream: &str) -> Option<(u64, u64)> {
+        let stream = stream.to_owned();
+        self.ask(move |source| async move { Ok(source.estimate(&stream).await) }).await.ok()?
+    }
+
     async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
         let stream = stream.to_owned();
         self.ask(move |source| async move { source.numbers(&stream).await }).await

@@ -279,6 +279,11 @@ pub trait Connector: Send + Sync + 'static {
     async fn test(&self) -> Result<String, SourceError>;
     /// The streams it offers.
     async fn discover(&self) -> Result<Vec<StreamInfo>, SourceError>;
+
+    /// What [`Self::discover`] estimates for a stream. A source that never knows need not be asked.
+    async fn estimate(&self, stream: &str) -> Option<(u64, u64)> {
+        self.discover().await.ok()?.into_iter().find(|found| found.name == stream)?.estimate
+    }
     /// Columns of a stream whose numbers may have decimals, where the source describes them.
     async fn numbers(&self, _: &str) -> Result<Vec<String>, SourceError> {
         Ok(Vec::new())

@@ -25,8 +25,8 @@ pub fn kinds() -> Vec<Arc<dyn ConnectorKind>> {
         Arc::new(PushKind::default()),
         Arc::new(SqsKind::default()),
         Arc::new(KinesisKind::default()),
-        Arc::new(TapKind::SINGER),
-        Arc::new(TapKind::AIRBYTE),
+        Arc::new(TapKind::singer()),
+        Arc::new(TapKind::airbyte()),
         Arc::new(PostgresKind::default()),
         Arc::new(SitemapKind::default()),
     ]

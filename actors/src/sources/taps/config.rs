@@ -23,6 +23,8 @@ pub struct Config {
     pub poll: Duration,
     /// How long the tap may be silent.
     pub silence: Duration,
+    /// How long it may run, whatever it prints.
+    pub longest: Option<Duration>,
     /// The memory that it may have, MiB.
     pub memory_mib: u64,
 }
@@ -40,6 +42,8 @@ struct Raw {
     poll_seconds: f64,
     #[serde(default = "silence")]
     silence_seconds: u64,
+    #[serde(default)]
+    run_seconds: u32,
     #[serde(default = "memory")]
     memory_mib: u64,
     #[expect(dead_code, reason = "the pipeline reads it")]
@@ -89,6 +93,7 @@ impl Config {
             full_streams: raw.full_streams,
             poll: Duration::from_secs_f64(raw.poll_seconds),
             silence: Duration::from_secs(raw.silence_seconds),
+            longest: (raw.run_seconds > 0).then(|| Duration::from_secs(raw.run_seconds.into())),
             memory_mib: raw.memory_mib,
         })
     }

@@ -1,35 +1,60 @@
 //! The connector kinds `singer` and `airbyte`.
 
+use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Instant;
 
 use async_trait::async_trait;
-use lakewright_proto::{Error, ErrorCode, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, SourcePosition, TenantId};
 use lakewright_storage::catalog::records::RunScope;
+use parking_lot::Mutex;
 use serde_json::Value;
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::config::Config;
 use super::reader::TapReader;
-use super::tap::{Protocol, Tap};
+use super::tap::{Offer, Protocol, Tap, SAME_START};
 use crate::sources::access::SourceReach;
 use crate::sources::{
     faulty, positions, Connector, ConnectorKind, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 
+/// By connector and a hash of its configuration, with when each was handed out last.
+type Offers = HashMap<(ConnectorId, u64), (Instant, Arc<Offer>)>;
+
 /// The kind of one protocol.
-pub struct TapKind(Protocol);
+pub struct TapKind {
+    protocol: Protocol,
+    offers: Mutex<Offers>,
+}
 
 impl TapKind {
     /// Singer taps.
-    pub const SINGER: Self = Self(Protocol::Singer);
+    pub fn singer() -> Self {
+        Self { protocol: Protocol::Singer, offers: Mutex::default() }
+    }
+
     /// Sources that speak Airbyte's protocol.
-    pub const AIRBYTE: Self = Self(Protocol::Airbyte);
+    pub fn airbyte() -> Self {
+        Self { protocol: Protocol::Airbyte, offers: Mutex::default() }
+    }
+
+    /// What is known of a connector's tap. It is kept while it is used, and for a run's start.
+    fn offer(&self, connector: ConnectorId, config: &Value) -> Arc<Offer> {
+        let key = (connector, xxh3_64(config.to_string().as_bytes()));
+        let mut offers = self.offers.lock();
+        let offer = offers.remove(&key).map(|(_, offer)| offer).unwrap_or_default();
+        offers.retain(|_, (at, offer)| at.elapsed() < SAME_START || Arc::strong_count(offer) > 1);
+        offers.insert(key, (Instant::now(), Arc::clone(&offer)));
+        offer
+    }
 }
 
 #[async_trait]
 impl ConnectorKind for TapKind {
     fn name(&self) -> &'static str {
-        self.0.name()
+        self.protocol.name()
     }
 
     fn check(&self, config: &Value) -> Vec<String> {
@@ -49,15 +74,12 @@ impl ConnectorKind for TapKind {
         config: &Value,
         host: Arc<dyn SourceHost>,
     ) -> Result<Box<dyn Connector>, Error> {
+        let offer = self.offer(host.connector(), config);
         let config = Config::parse(config).map_err(|faults| faulty(self.name(), &faults))?;
         let program = host.reach().of_program("tap", &config.tap);
         let program = program.map_err(|why| Error::new(ErrorCode::PermissionDenied, why))?;
-        Ok(Box::new(TapConnector(Arc::new(Tap::new(
-            self.0,
-            config,
-            program,
-            host.reach().record_bytes,
-        )))))
+        let tap = Tap::new(self.protocol, config, program, host.reach().record_bytes, offer);
+        Ok(Box::new(TapConnector(Arc::new(tap))))
     }
 }
 
@@ -67,7 +89,7 @@ struct TapConnector(Arc<Tap>);
 impl Connector for TapConnector {
     async fn test(&self) -> Result<String, SourceError> {
         self.0.check().await?;
-        let streams = self.0.streams().await?.len();
+        let streams = self.0.ask_streams().await?.len();
         Ok(format!("{} runs here and offers {streams} streams", self.0.config.tap))
     }
 
@@ -80,7 +102,11 @@ impl Connector for TapConnector {
             },
             estimate: None,
         };
-        Ok(self.0.streams().await?.iter().map(info).collect())
+        Ok(self.0.ask_streams().await?.iter().map(info).collect())
+    }
+
+    async fn estimate(&self, _: &str) -> Option<(u64, u64)> {
+        None
     }
 
     async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {

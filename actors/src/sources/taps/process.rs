@@ -9,7 +9,7 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::{Arc, Once};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use serde_json::{Map, Value};
@@ -119,6 +119,8 @@ pub struct Process {
     log: Log,
     logging: AbortOnDropHandle<()>,
     silence: Duration,
+    begun: Instant,
+    longest: Option<Duration>,
     _folder: Folder,
 }
 
@@ -155,12 +157,18 @@ impl Process {
             log,
             logging: AbortOnDropHandle::new(logging),
             silence: config.silence,
+            begun: Instant::now(),
+            longest: config.longest,
             _folder: folder,
         })
     }
 
     /// Adds what it prints next; none of it: it has closed its output.
     pub async fn read(&mut self, buffer: &mut Vec<u8>) -> Result<usize, SourceError> {
+        if let Some(longest) = self.longest.filter(|longest| self.begun.elapsed() > *longest) {
+            let message = format!("it ran longer than {} s, and was ended", longest.as_secs());
+            return Err(SourceError::Retry { message, after: None });
+        }
         let read = tokio::time::timeout(self.silence, self.output.read_buf(buffer)).await;
         let silent = format!("it printed nothing for {} s, and was ended", self.silence.as_secs());
         let read = read.map_err(|_| SourceError::Retry { message: silent, after: None })?;

@@ -20,6 +20,8 @@ use crate::sources::SourceError;
 
 /// How long it is believed what a tap offers: columns come and go.
 const FRESH: Duration = Duration::from_secs(600);
+/// What a tap offered so shortly before it is built again was asked at the start of the same run.
+pub const SAME_START: Duration = Duration::from_secs(10);
 /// How long a tap may take to say what it offers, or whether it can read.
 const ANSWER: Duration = Duration::from_secs(300);
 
@@ -79,6 +81,18 @@ impl Protocol {
     }
 }
 
+/// What a tap has told of itself. The readers of a connector share it: a tap may take long to tell,
+/// and calls its source for that.
+#[derive(Default)]
+pub struct Offer {
+    /// Its streams, and when it named them.
+    streams: Mutex<Option<(Instant, Arc<[TapStream]>)>>,
+    /// It failed since.
+    is_doubted: AtomicBool,
+    /// It also knows the older name of its catalog.
+    has_properties: AtomicBool,
+}
+
 /// A program with its configuration.
 pub struct Tap {
     /// How it speaks.
@@ -88,38 +102,41 @@ pub struct Tap {
     /// Larger records are rejected with their head, bytes.
     pub record_bytes: usize,
     program: PathBuf,
-    /// What it offers, and when it said so.
-    streams: Mutex<Option<(Instant, Arc<[TapStream]>)>>,
-    /// It failed since.
-    is_doubted: AtomicBool,
-    /// It also knows the older name of its catalog.
-    has_properties: AtomicBool,
+    offer: Arc<Offer>,
+    built: Instant,
 }
 
 impl Tap {
     /// A program that this node may run.
-    pub fn new(protocol: Protocol, config: Config, program: PathBuf, record_bytes: usize) -> Self {
-        Self {
-            protocol,
-            config,
-            record_bytes,
-            program,
-            streams: Mutex::default(),
-            is_doubted: AtomicBool::default(),
-            has_properties: AtomicBool::default(),
-        }
+    pub fn new(
+        protocol: Protocol,
+        config: Config,
+        program: PathBuf,
+        record_bytes: usize,
+        offer: Arc<Offer>,
+    ) -> Self {
+        Self { protocol, config, record_bytes, program, offer, built: Instant::now() }
+    }
+
+    /// The streams that it offers now.
+    pub async fn ask_streams(&self) -> Result<Arc<[TapStream]>, SourceError> {
+        self.offer.is_doubted.store(true, Ordering::Relaxed);
+        self.streams().await
     }
 
     /// The streams that it offers. It is asked again now and then, and after a failure.
     pub async fn streams(&self) -> Result<Arc<[TapStream]>, SourceError> {
-        let mut known = self.streams.lock().await;
-        if self.is_doubted.swap(false, Ordering::Relaxed) {
+        let mut known = self.offer.streams.lock().await;
+        if self.offer.is_doubted.swap(false, Ordering::Relaxed) {
             *known = None;
         }
         match &*known {
-            Some((at, streams)) if at.elapsed() < FRESH => Ok(Arc::clone(streams)),
+            Some((at, streams)) if at.elapsed() < FRESH && *at + SAME_START >= self.built => {
+                Ok(Arc::clone(streams))
+            }
             _ => {
-                let streams: Arc<[TapStream]> = self.discover().await?.into();
+                let (streams, ()) = tokio::try_join!(self.discover(), self.read_help())?;
+                let streams: Arc<[TapStream]> = streams.into();
                 *known = Some((Instant::now(), Arc::clone(&streams)));
                 Ok(streams)
             }
@@ -136,12 +153,16 @@ impl Tap {
         })
     }
 
-    async fn discover(&self) -> Result<Vec<TapStream>, SourceError> {
+    async fn read_help(&self) -> Result<(), SourceError> {
         if self.protocol == Protocol::Singer {
             let folder = Folder::new(&self.config.settings)?;
             let (help, _) = self.ask(vec!["--help".into()], folder).await?;
-            self.has_properties.store(help.contains("--properties"), Ordering::Relaxed);
+            self.offer.has_properties.store(help.contains("--properties"), Ordering::Relaxed);
         }
+        Ok(())
+    }
+
+    async fn discover(&self) -> Result<Vec<TapStream>, SourceError> {
         let folder = Folder::new(&self.config.settings)?;
         let config = folder.path("config.json");
         let arguments = match self.protocol {
@@ -192,7 +213,7 @@ impl Tap {
 
     /// What to say of it when it fails.
     pub fn fault(&self, why: &str) -> SourceError {
-        self.is_doubted.store(true, Ordering::Relaxed);
+        self.offer.is_doubted.store(true, Ordering::Relaxed);
         let message = format!("{}: {}", self.config.tap, self.config.secrets.hide(why));
         SourceError::Retry { message, after: None }
     }
@@ -211,7 +232,7 @@ impl Tap {
             Protocol::Airbyte => vec!["read".into()],
         };
         // Some taps read nothing without the older name, and call that a success.
-        if self.has_properties.load(Ordering::Relaxed) {
+        if self.offer.has_properties.load(Ordering::Relaxed) {
             arguments.extend(["--properties".into(), catalog.clone()]);
         }
         arguments.extend(["--config".into(), config, "--catalog".into(), catalog]);

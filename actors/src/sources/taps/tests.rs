@@ -31,7 +31,7 @@ fn tap(protocol: Protocol, dir: &TempDir, script: &str) -> Arc<Tap> {
     fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).unwrap();
     let config =
         json!({ "tap": "tap-test", "config": { "token": "sesame-open" }, "poll_seconds": 7 });
-    Arc::new(Tap::new(protocol, Config::parse(&config).unwrap(), program, 1_000))
+    Arc::new(Tap::new(protocol, Config::parse(&config).unwrap(), program, 1_000, Arc::default()))
 }
 
 async fn reader(tap: &Arc<Tap>, stream: &str, position: Option<&SourcePosition>) -> TapReader {

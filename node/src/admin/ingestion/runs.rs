@@ -268,9 +268,7 @@ impl AdminService {
             .ok()
             .flatten()?;
         let source = build_source(self.services(), &record).ok()?;
-        let found =
-            tokio::time::timeout(Duration::from_secs(2), source.discover()).await.ok()?.ok()?;
-        found.into_iter().find(|s| s.name == run.entity)?.estimate
+        tokio::time::timeout(Duration::from_secs(2), source.estimate(&run.entity)).await.ok()?
     }
 }
 
