@@ -2,18 +2,20 @@
 
 Each call of the admin API is made by its description, so a new one is tried without a word here.
 """
+import contextlib
 import json
 import pathlib
 import socket
-import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+import grpc
 import pytest
-from google.protobuf.descriptor_pb2 import FieldDescriptorProto
+from google.protobuf import duration_pb2, json_format, message_factory, timestamp_pb2
+from google.protobuf.descriptor_pb2 import FieldDescriptorProto, FileDescriptorProto
 
-from admin_test import GRPCURL, SERVICE
-from lake import ROOT, Node, generate
+from admin_test import SERVICE
+from lake import ROOT, Node, generate, wait_until
 
 sys.path.insert(0, str(ROOT / "tests"))
 from compat.wire import files  # noqa: E402
@@ -31,6 +33,7 @@ entities:
 """
 MARTS = "marts: [{name: harvest, sql: harvest.sql, description: cloves by kind, grain: [kind]}]"
 HARVEST = "SELECT kind, count(*) AS n FROM silver.clove GROUP BY kind"
+PLATINUM = "search: [{name: pimento, table: clove, text: [kind]}]"
 # These answer for the whole node, and name no tenant.
 OF_THE_NODE = {"GetNode", "GetCluster"}
 
@@ -51,7 +54,7 @@ def victim(node, port):
     node.token = token = node.tenant("zanzibar", ROLES)
     pack = node.dir / "zanzibar_pack"
     pack.mkdir()
-    for name, text in {"entities.yaml": PACK, "marts.yaml": MARTS, "harvest.sql": HARVEST}.items():
+    for name, text in {"entities.yaml": PACK, "marts.yaml": MARTS, "harvest.sql": HARVEST, "platinum.yaml": PLATINUM}.items():
         (pack / name).write_text(text)
     (node.source / "cloves.ndjson").write_text('{"id": "nutmeg", "kind": "saffron"}\n{"kind": "mace"}\n')
     node.cli("pack", "load", str(pack), "--pin")
@@ -61,6 +64,8 @@ def victim(node, port):
     assert run["status"] == "succeeded", run
     node.json("mart", "rebuild", "harvest")
     node.cli("webhook", "create", "cumin", f"http://127.0.0.1:{port}/turmeric")
+    node.cli("schedule", "set", "cardamom", "0 0 1 1 *", "--zone", "Africa/Dar_es_Salaam")
+    wait_until("the index is built", lambda: node.sql("SELECT 1 FROM system.indexes WHERE NOT stale"))
     letter, = node.json("deadletter", "list")
     user = node.json("user", "list")[0]
     made = node.json("token", "create", "--name", "vanilla")
@@ -77,7 +82,7 @@ def victim(node, port):
             "address": [letter["address"]],
             "api_token": [made["id"]],
         },
-        "marks": ["clove", "nutmeg", "saffron", "mace", "turmeric", "vanilla", "harvest"],
+        "marks": ["clove", "nutmeg", "saffron", "mace", "turmeric", "vanilla", "harvest", "pimento", "Salaam"],
     }
 
 
@@ -123,10 +128,21 @@ def requests(names):
                     yield method.name, {name: value for name, value in asked.items() if name != "tenant"}
 
 
-def ask(address, token, method, body):
-    command = [GRPCURL, "-plaintext", "-max-time", "30", "-H", f"authorization: Bearer {token}", "-d", json.dumps(body)]
-    done = subprocess.run([*command, address, f"{SERVICE}/{method}"], capture_output=True, text=True, timeout=60)
-    return done.returncode, done.stdout + done.stderr
+def request_types():
+    """By the name of each call."""
+    found = [file for file in files() if SERVICE.startswith(f"{file.package}.")]
+    imported = [FileDescriptorProto.FromString(known.DESCRIPTOR.serialized_pb) for known in (duration_pb2, timestamp_pb2)]
+    types = message_factory.GetMessages(imported + found)
+    return {m.name: types[m.input_type.lstrip(".")] for file in found for service in file.service for m in service.method}
+
+
+def ask(channel, token, method, request):
+    """The status of a call, and all that it was told. On the wire every call is a stream both ways."""
+    call = channel.stream_stream(f"/{SERVICE}/{method}")(iter([request.SerializeToString()]), timeout=30, metadata=[("authorization", f"Bearer {token}")])
+    told = []
+    with contextlib.suppress(grpc.RpcError):
+        told.extend(call)
+    return call.code(), f"{call.code().name} {call.details()} {call.trailing_metadata()} {told}"
 
 
 def leaks(text, other, said=""):
@@ -138,20 +154,23 @@ def leaks(text, other, said=""):
 def test_no_call_tells_or_changes_anything_of_another_tenant(tenants):
     node, other, tokens = tenants
     before = state(node, other)
-    address = node.addresses()["admin"]
+    types = request_types()
     asked = sorted({(method, json.dumps(body, sort_keys=True)) for method, body in requests(other["names"])})
     assert len({method for method, _ in asked}) > 60
     assert {method for method, body in asked if other["names"]["address"][0] in body} >= {"GetDeadLetter", "ReplayDeadLetters"}
     # Who has one role alone asks by names, who has all by ids as well.
     by_name = [(method, body) for method, body in asked if other["names"]["tenant"][1] not in body]
     tries = [(role, token, *each) for role, token in tokens.items() for each in (asked if role == "all" else by_name)]
-    with ThreadPoolExecutor(8) as pool:
-        answers = list(pool.map(lambda t: ask(address, t[1], t[2], json.loads(t[3])), tries))
-    faults = []
+    with grpc.insecure_channel(node.addresses()["admin"]) as channel, ThreadPoolExecutor(8) as pool:
+        answers = list(pool.map(lambda t: ask(channel, t[1], t[2], json_format.Parse(t[3], types[t[2]]())), tries))
+    faults, ids = [], [other["names"][kind][-1] for kind in ("run", "api_token", "user", "connector")]
     for (role, _, method, body), (code, text) in zip(tries, answers, strict=True):
-        is_refused = "Code: NotFound" in text or "Code: PermissionDenied" in text
+        is_refused = code in (grpc.StatusCode.NOT_FOUND, grpc.StatusCode.PERMISSION_DENIED)
         names_other = "tenant" in json.loads(body) or "whole_tenant" in json.loads(body)
-        if leaks(text, other, body) or (names_other and method not in OF_THE_NODE and not (code and is_refused)):
+        # An id of the other's is unknown here: as a filter it finds nothing, and it is no good name.
+        if any(f'"{name}"' in body for name in ids) and not text.endswith("[b'']") and not method.startswith("Create"):
+            names_other = True
+        if leaks(text, other, body) or (names_other and method not in OF_THE_NODE and not is_refused):
             faults.append(f"{role}: {method} {body}\n    {text.strip()[:500]}")
     assert not faults, f"{len(faults)} of {len(tries)}:\n" + "\n".join(faults[:40])
     assert state(node, other) == before
@@ -163,21 +182,24 @@ def state(node, other):
     return {words: node.json(*words, token=other["token"]) for words in lists}
 
 
-def test_no_query_tells_anything_of_another_tenant(tenants):
+@pytest.mark.parametrize("role", ["all", "analyst"])
+def test_no_query_tells_anything_of_another_tenant(tenants, role):
     node, other, tokens = tenants
-    token = tokens["all"]
+    token = tokens[role]
     schemas = node.sql("SELECT table_schema, table_name FROM information_schema.tables", token)
     assert len(schemas) > 20
     for schema, table in schemas:
         found = leaks(str(node.sql(f'SELECT * FROM "{schema}"."{table}"', token)), other)
         assert not found, (schema, table, found)
     tenant = other["names"]["tenant"]
-    wanted = ["silver.clove", "clove", "gold.harvest", "bronze.files_cloves", *(f'"{name}".silver.clove' for name in tenant)]
+    wanted = ["silver.clove", "clove", "gold.harvest", "bronze.files_cloves", "platinum.pimento", *(f'"{name}".silver.clove' for name in tenant)]
     for table in wanted:
         for query in (f"SELECT * FROM {table}", f"DESCRIBE {table}", f"EXPLAIN SELECT count(*) FROM {table}"):
             with pytest.raises(Exception, match="not found|does not exist|no table") as refused:
                 node.sql(query, token)
             assert not leaks(str(refused.value), other, query), refused.value
+    with pytest.raises(Exception, match="does not exist"):
+        node.sql("SELECT * FROM search('pimento', 'saffron')", token)
     root = pathlib.Path(node.lake)
     stored = next(root.glob(f"silver/tenant_id={tenant[1]}/**/*.parquet"))
     for query in (f"SELECT * FROM '{stored}'", f"SELECT * FROM read_parquet('{stored}')", f"COPY (SELECT 1) TO '{root}/x.parquet'"):
