@@ -114,8 +114,8 @@ class Tenant:
 
 
 def each(has=None):
-    kinds = [kind for kind in ALL if has is None or hasattr(kind, has)]
-    return pytest.mark.parametrize("kind", kinds, ids=lambda kind: kind.kind)
+    kinds = [k for k in [*ALL, sources.KinesisOfMinistack] if has is None or hasattr(k, has)]
+    return pytest.mark.parametrize("kind", kinds, ids=lambda kind: kind.__name__)
 
 
 @each()
@@ -234,8 +234,7 @@ def test_no_record_is_lost_or_doubled_by_kills(kinds, tmp_path, request):
     kills = SOAK or 3
 
     def write(tenant):
-        # Few at a time: moto takes long over a queue of thousands.
-        while not is_over.wait(0.3):
+        while not is_over.wait(tenant.source.pause):
             tenant.send(1)
             if hasattr(tenant.source, "reshard") and tenant.sent % 20 == 5 and tenant.sent < 500:
                 tenant.source.reshard()

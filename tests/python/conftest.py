@@ -28,6 +28,12 @@ def kinesis():
 
 
 @pytest.fixture(scope="session")
+def ministack():
+    with servers.ministack() as address:
+        yield address
+
+
+@pytest.fixture(scope="session")
 def database():
     with servers.logical() as server:
         yield server

@@ -118,6 +118,8 @@ class Source:
     minds_clocks = False
     # Records that are under way when a run is cancelled.
     many = 100
+    # Seconds between two records among kills: moto takes long over a queue of thousands.
+    pause = 0.3
 
     def __init__(self, node, fixture):
         self.node, self.name = node, f"{self.kind}-{uuid.uuid4().hex[:8]}"
@@ -181,11 +183,11 @@ class Sqs(Source):
 
 
 class Kinesis(Source):
-    kind = "kinesis"
+    kind, server = "kinesis", "kinesis"
     wrong, refusal = UNKNOWN_KEYS, "UnrecognizedClient"
 
     def make(self, fixture):
-        self.front, self.named = Throttle(fixture("kinesis")), {"StreamName": self.name}
+        self.front, self.named = Throttle(fixture(self.server)), {"StreamName": self.name}
         self.streams = client("kinesis", self.front.behind)
         self.streams.create_stream(**self.named, ShardCount=1)
         self.open_shards()
@@ -217,6 +219,12 @@ class Kinesis(Source):
 
     def away(self):
         return self.front.refusing("ProvisionedThroughputExceededException")
+
+
+class KinesisOfMinistack(Kinesis):
+    """It keeps no closed shards, so splits and merges are left to kinesalite."""
+
+    server = "ministack"
 
 
 class Singer(Source):

@@ -4,7 +4,7 @@ import hashlib
 import json
 
 from lake import Node, wait_until
-from servers import KEYS, client, ministack
+from servers import KEYS, client
 from sources import Throttle
 
 PACK = """
@@ -143,32 +143,31 @@ def status(streams):
     return told["StreamStatus"]
 
 
-def test_records_are_pushed_to_a_consumer_of_enhanced_fan_out(node, tmp_path):
-    with ministack() as address:
-        streams = client("kinesis", address)
-        streams.create_stream(StreamName="Events", ShardCount=2)
-        about = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
-        made = streams.register_stream_consumer(StreamARN=about["StreamARN"], ConsumerName="lake")
-        consumer = made["Consumer"]["ConsumerARN"]
+def test_records_are_pushed_to_a_consumer_of_enhanced_fan_out(node, tmp_path, ministack):
+    streams = client("kinesis", ministack)
+    streams.create_stream(StreamName="Events", ShardCount=2)
+    about = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
+    made = streams.register_stream_consumer(StreamARN=about["StreamARN"], ConsumerName="lake")
+    consumer = made["Consumer"]["ConsumerARN"]
 
-        def put(ns):
-            data = [json.dumps({"id": str(n), "detail": {"n": n}}) for n in ns]
-            records = [{"Data": text, "PartitionKey": text} for text in data]
-            streams.put_records(StreamName="Events", Records=records)
+    def put(ns):
+        data = [json.dumps({"id": str(n), "detail": {"n": n}}) for n in ns]
+        records = [{"Data": text, "PartitionKey": text} for text in data]
+        streams.put_records(StreamName="Events", Records=records)
 
-        put(range(50))
-        config = {"kinesis_stream": "Events", "endpoint_url": address, "consumer_arn": consumer}
-        # A reader that asked for records would not ask again within the test.
-        connected(node, tmp_path, "kinesis", {**config, "poll_seconds": 60})
-        follow(node)
-        wait_until("the first records are there", lambda: len(numbers(node)) == 50, 30)
-        put(range(50, 80))
-        wait_until("others are pushed", lambda: len(numbers(node)) == 80, 30)
-        node.kill()
-        put(range(80, 100))
-        node.start()
-        wait_until("it goes on", lambda: numbers(node) == list(range(100)), 30)
-        assert node.sql("SELECT count(*) FROM bronze.kinesis_events") == [(100,)]
+    put(range(50))
+    config = {"kinesis_stream": "Events", "endpoint_url": ministack, "consumer_arn": consumer}
+    # A reader that asked for records would not ask again within the test.
+    connected(node, tmp_path, "kinesis", {**config, "poll_seconds": 60})
+    follow(node)
+    wait_until("the first records are there", lambda: len(numbers(node)) == 50, 30)
+    put(range(50, 80))
+    wait_until("others are pushed", lambda: len(numbers(node)) == 80, 30)
+    node.kill()
+    put(range(80, 100))
+    node.start()
+    wait_until("it goes on", lambda: numbers(node) == list(range(100)), 30)
+    assert node.sql("SELECT count(*) FROM bronze.kinesis_events") == [(100,)]
 
 
 def test_messages_stay_hidden_until_their_window_is_full(node, tmp_path, sqs):
