@@ -10,6 +10,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from lake import ROOT, wait_until
 
 sys.path.insert(0, str(pathlib.Path(ROOT) / "tests" / "standin"))
+from answers import instant
 from hubspot import TOKEN, HubSpot
 from salesforce import ORGANISATION, Salesforce
 
@@ -135,6 +136,18 @@ def test_hubspots_objects_are_tables_that_follow_them(node):
         read(node)
         assert deals(node)[3:] == [("Deal 3", "7.00", "won", None, None)]
         assert node.sql("SELECT count(*) FROM bronze.hubspot_deals") == [(7,)]
+
+
+def test_more_changes_at_one_instant_than_a_search_shows_are_all_read(node):
+    with HubSpot() as portal:
+        portal.put("companies", "1", 30, name="Acme")
+        connect(node, "hubspot", {"url": portal.address, "access_token": TOKEN})
+        read(node, "--stream", "hubspot_companies")
+        at = instant()
+        for key in range(100, 550):
+            portal.put("companies", str(key), stamp=at, name=f"Imported {key}")
+        read(node, "--stream", "hubspot_companies")
+        assert node.sql("SELECT count(DISTINCT name) FROM crm_account") == [(451,)]
 
 
 def test_deals_meet_the_opportunities_that_aws_knows(node):

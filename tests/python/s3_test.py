@@ -1,6 +1,6 @@
 """The same work with S3 (a real SeaweedFS, and AWS's answers as moto gives them) below the lake and as the source: nothing differs
 from a local directory, a store has one cluster, and one that loses calls, or is away for a while, costs time and nothing else."""
-import re, time, urllib.request
+import json, re, time, urllib.request
 
 import pytest
 
@@ -62,6 +62,10 @@ def test_the_lake_and_the_source_are_in_s3(store, tmp_path):
         node.setup(**store.connector("incoming"))
         assert node.settled(node.run())["status"] == "succeeded"
         check(node, truth)
+        for prefix in ("whole", "whole/bronze", ""):
+            own = json.dumps({**store.connector(prefix), "stream": "opportunity"})
+            refused = node.cli("connector", "create", "--name", "own", "--kind", "files", "--config", own, check=False)
+            assert refused.returncode and "leads to the lake" in refused.stderr, refused.stderr
         assert not list(node.data.rglob("*.parquet")), "files of the lake are on local disk"
         node.kill()
         node.start()

@@ -116,6 +116,32 @@ def test_what_is_deleted_says_what_goes_with_it(node):
     assert refused.returncode and "silver." in refused.stderr
 
 
+def test_a_token_and_a_table_that_no_pack_makes_are_deleted(node):
+    token = node.tenant("initech")
+    made = node.json("token", "create", "--name", "old", token=token)
+    node.cli("token", "delete", made["id"], "--yes", token=token)
+    assert "not known" in node.cli("sql", "SELECT 1", token=made["secret"], check=False).stderr
+    (pack := node.dir / "deals").mkdir()
+    entity = "{{name: {0}, table: {0}, streams: [{0}], key: {{path: $.id}}, fields: [{{name: id, type: string, from: $.id}}]}}"
+
+    def pin(*tables, flags=("--pin",)):
+        (pack / "entities.yaml").write_text(f"pack: deals\nentities: [{', '.join(map(entity.format, tables))}]")
+        node.cli("pack", "load", str(pack), *flags, token=token)
+
+    pin("deal", "old_deal")
+    assert node.cli("table", "delete", "silver.old_deal", "--yes", token=token, check=False).returncode
+    pin("deal")
+    node.cli("table", "delete", "silver.old_deal", "--yes", token=token)
+    silver = "SELECT table_name FROM information_schema.tables WHERE table_schema = 'silver' ORDER BY 1"
+    assert node.sql(silver, token) == [("deal",), ("deal__changes",)]
+    versions = lambda: {version["hash"] for version in node.json("pack", "list", token=token)}
+    before = versions()
+    pin("deal", "never_used", flags=())
+    (unused,) = versions() - before
+    node.cli("pack", "delete", unused, "--yes", token=token)
+    assert versions() == before
+
+
 def test_nothing_is_left_of_a_deleted_tenant(node):
     kept = node.token
     node.setup("globex")

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from lake import ROOT, Node
+from lake import ROOT, Node, wait_until
 
 
 def create(node, name, config, kind="files", check=False):
@@ -186,3 +186,22 @@ def test_what_queries_spilled_before_a_kill_is_deleted_at_the_start(node):
     (left / "rows.arrow").write_text("rows")
     node.start()
     assert not left.exists()
+
+
+def test_a_slow_mart_of_one_tenant_holds_up_no_other_tenants(node):
+    entities = "pack: p\nentities: [{name: N, table: n, streams: [n], key: {path: $.n}, fields: [{name: n, type: int64, from: $.n}]}]"
+    endless = "SELECT count(*) AS total FROM silver.n a, silver.n b, silver.n c WHERE a.n + b.n + c.n < 0"
+    (node.source / "n.ndjson").write_text("".join(f'{{"n": {n}}}\n' for n in range(3_000)))
+    tokens = {}
+    for slug, sql in {"slow": endless, "quick": "SELECT count(*) AS total FROM silver.n"}.items():
+        tokens[slug] = node.token = node.tenant(slug)
+        (pack := node.dir / slug).mkdir()
+        marts = "marts: [{name: totals, description: d, sql: m.sql, debounce_seconds: 0}]"
+        for name, text in {"entities.yaml": entities, "marts.yaml": marts, "m.sql": sql}.items():
+            (pack / name).write_text(text)
+        node.cli("pack", "load", str(pack), "--pin")
+        node.cli("connector", "create", "--name", "n", "--kind", "files", "--config", json.dumps({"url": str(node.source), "stream": "n"}))
+        node.settled(node.run(slug, "n"), slug)
+    built = "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'gold'"
+    wait_until("the quick mart is built", lambda: node.sql(built) == [(1,)], 60)
+    assert node.sql("SELECT total FROM totals") == [(3_000,)] and node.sql(built, tokens["slow"]) == [(0,)]

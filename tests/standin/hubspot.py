@@ -5,12 +5,13 @@ The shapes and limits are those of HubSpot's documentation; no recorded answers 
 
 import datetime
 import json
+import operator
 import re
 
 from answers import Refused, Server, instant
 
 TOKEN = "pat-eu1-a-token"
-OPERATORS = {"GTE": lambda a, b: a >= b, "GT": lambda a, b: a > b, "EQ": lambda a, b: a == b}
+OPERATORS = {"GTE": operator.ge, "GT": operator.gt, "LTE": operator.le, "EQ": operator.eq}
 
 
 def refuse(status, message, **more):
@@ -30,9 +31,9 @@ class HubSpot(Server):
         self.objects = {"companies": {}, "contacts": {}, "deals": {}}
         super().__init__()
 
-    def put(self, kind, key, days=0, to=None, **properties):
-        """A record as it is, changed so many days ago."""
-        stamp = instant(days)
+    def put(self, kind, key, days=0, to=None, stamp=None, **properties):
+        """A record as it is, changed so many days ago or at `stamp`."""
+        stamp = stamp or instant(days)
         name = "lastmodifieddate" if kind == "contacts" else "hs_lastmodifieddate"
         with self.lock:
             self.objects[kind][key] = {

@@ -10,7 +10,7 @@ use lakewright_proto::NodeId;
 use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::{fold_due, FoldPlan, ORPHAN_AGE_US};
 use lakewright_storage::object::{ClusterMarker, Store, StoreConfig};
-use lakewright_storage::paths::{scratch, Day, Month, SilverPart};
+use lakewright_storage::paths::{platinum_root, scratch, Day, Month, SilverPart};
 use object_store::MultipartUpload;
 use uuid::{NoContext, Timestamp, Uuid};
 
@@ -167,6 +167,26 @@ async fn tenants_are_swept_apart_and_every_kind_of_object_is() {
             [9]
         );
     }
+}
+
+#[tokio::test]
+async fn segments_and_files_of_platinum_that_no_build_names_are_swept() {
+    let lake = Lake::new().await;
+    let s = lake.stream("acme").await;
+    let (tenant, name, version) = (s.tenant, "note_text".to_owned(), "0123abcd".to_owned());
+    let root = platinum_root(tenant, &name);
+    let index = Table { root, ..table(&lake, &s) };
+    let old = now_us() - ORPHAN_AGE_US - HOUR;
+    let segment =
+        |file| Key::Segment { tenant, index: name.clone(), version: version.clone(), file };
+    let rows =
+        Key::Platinum { tenant, table: name.clone(), version: version.clone(), file: id_at(old) };
+    let keys = [segment(id_at(old)), rows, segment(FileId::generate())].map(|key| key.to_string());
+    for key in &keys {
+        lake.put(key).await;
+    }
+    assert_eq!(sweep_table(&lake.services, &index, now_us()).await.unwrap(), 2);
+    assert!(lake.exists(&keys[2]).await, "its commit may still come");
 }
 
 #[tokio::test]

@@ -280,3 +280,24 @@ fn one_more_than_there_may_be_is_refused_with_the_way_out() {
     let more = new_token(&mut w, &ana);
     w.done(more);
 }
+
+#[test]
+fn one_more_table_than_there_may_be_is_refused_with_the_way_out() {
+    let mut w = World::new();
+    let (table, there) = {
+        let view = w.store.view();
+        (view.table(silver()).unwrap(), view.tables(tenant()).unwrap().len())
+    };
+    {
+        let mut tx = Tx::new(&w.store).unwrap();
+        for n in there..10_000 {
+            tx.put::<Tables>(&(tenant(), table.layer, format!("t{n}")), &table).unwrap();
+        }
+        tx.accept();
+        let (version, changes) = (tx.version, tx.into_changes(Vec::new()).unwrap());
+        w.store.write(changes, version).unwrap();
+    }
+    let mart = w.gold(100, 5, 10);
+    let refusal = w.propose(Command::CommitGold(mart)).unwrap_err();
+    assert!(refusal.message.contains("lakewright table delete"), "{refusal}");
+}
