@@ -4,6 +4,7 @@ import json
 import pathlib
 import sys
 
+import pytest
 from lake import ROOT, run_id, wait_until
 
 sys.path.insert(0, str(pathlib.Path(ROOT) / "tests" / "standin"))
@@ -90,6 +91,24 @@ def test_a_sellers_products_offers_and_agreements_are_tables(node):
         assert not [call for call in market.calls if call[0].startswith("Describe")]
 
 
+def connect(node, market):
+    node.token = node.tenant("acme")
+    node.cli("pack", "load", "aws-partner", "--pin")
+    keys = {"access_key_id": "AKIDEXAMPLE", "secret_access_key": "a secret"}
+    config = json.dumps({"endpoint_url": market.address, **keys})
+    node.cli("connector", "create", "--name", "shop", "--kind", "marketplace", "--config", config)
+
+
+@pytest.mark.parametrize("first", ["product", "agreement"])
+def test_a_subscription_finds_its_product_whichever_comes_first(node, first):
+    with shop() as market:
+        connect(node, market)
+        for stream in sorted(["product", "agreement"], key=lambda stream: stream != first):
+            assert node.sql(SUBSCRIPTIONS) == []
+            node.cli("run", "start", "shop", "--stream", f"marketplace_{stream}", "--follow")
+        wait_until("both are joined", lambda: len(node.sql(SUBSCRIPTIONS)) == 2, 30)
+
+
 def test_what_was_metered_is_usage_once(node):
     node.setup(stream="marketplace_usage")
     usage = {"Dimension": "seats", "Quantity": 7, "Timestamp": "2026-03-01T10:00:00Z"}
@@ -109,13 +128,7 @@ def test_a_first_pass_goes_on_behind_a_kill(node):
     with Marketplace() as market:
         for n in range(30):
             market.product(f"prod-{n}", "Backup", f"2026-01-01T00:{n:02}:00Z")
-        node.token = node.tenant("acme")
-        node.cli("pack", "load", "aws-partner", "--pin")
-        keys = {"access_key_id": "AKIDEXAMPLE", "secret_access_key": "a secret"}
-        config = json.dumps({"endpoint_url": market.address, **keys})
-        node.cli(
-            "connector", "create", "--name", "shop", "--kind", "marketplace", "--config", config
-        )
+        connect(node, market)
         node.stop()
         node.start(crash_at="bronze.commit.after:1")
         run = run_id(node.cli("run", "start", "shop", "--stream", "marketplace_product").stdout)

@@ -3,7 +3,6 @@
 pub(crate) mod parameters;
 pub(crate) mod plan_cache;
 pub(crate) mod polled;
-pub(crate) mod repeated;
 pub(crate) mod result_stream;
 pub(crate) mod running;
 pub(crate) mod ticket;

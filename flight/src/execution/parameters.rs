@@ -25,7 +25,7 @@ fn too_many(bytes: usize) -> Error {
 }
 
 /// The batches in a client's messages.
-pub(super) fn batches(
+pub(crate) fn batches(
     messages: impl Stream<Item = Result<FlightData, Status>> + Send + 'static,
 ) -> FlightRecordBatchStream {
     // The first message may hold the command alone.
@@ -33,7 +33,7 @@ pub(super) fn batches(
     FlightRecordBatchStream::new_from_flight_data(data.map_err(FlightError::from))
 }
 
-pub(super) fn unreadable(e: FlightError) -> Status {
+pub(crate) fn unreadable(e: FlightError) -> Status {
     Status::invalid_argument(format!("the bound parameters: {e}"))
 }
 

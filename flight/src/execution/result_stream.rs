@@ -36,7 +36,7 @@ pub(crate) fn query(begun: Begun, tenant: &str) -> Response<DataStream> {
 }
 
 /// A running query's batches, which metrics count.
-pub(super) fn counted(begun: Begun, tenant: &str) -> Counted {
+pub(crate) fn counted(begun: Begun, tenant: &str) -> Counted {
     let Begun { stream, first, slot, .. } = begun;
     let stop = Box::pin(until_cancelled(slot.cancelled.clone()));
     let labels = [("tenant", tenant.to_owned())];
@@ -110,7 +110,7 @@ fn encode(
 
 type Stop = Pin<Box<dyn std::future::Future<Output = ()> + Send>>;
 
-pub(super) struct Counted {
+pub(crate) struct Counted {
     first: Option<RecordBatch>,
     stream: Option<QueryStream>,
     _slot: Slot,

@@ -18,7 +18,7 @@ use crate::state::FlightState;
 /// The Flight SQL service.
 #[derive(Clone)]
 pub struct FlightSql {
-    pub(crate) parts: Arc<FlightState>,
+    pub(super) parts: Arc<FlightState>,
 }
 
 pub(super) type Info = Result<Response<FlightInfo>, Status>;

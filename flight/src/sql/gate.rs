@@ -9,8 +9,8 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::actions::{CLOSE_PREPARED_STATEMENT, CLOSE_SESSION};
 use super::calls::FlightSql;
+use super::repeated;
 use crate::execution::parameters::message;
-use crate::execution::repeated;
 
 type Inner = FlightSql;
 

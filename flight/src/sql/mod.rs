@@ -6,6 +6,7 @@ pub(crate) mod column_metadata;
 pub(crate) mod gate;
 pub(crate) mod ingest;
 pub(crate) mod metadata;
+pub(crate) mod repeated;
 pub(crate) mod server_info;
 pub(crate) mod service;
 pub(crate) mod settings;

@@ -17,9 +17,9 @@ use lakewright_proto::{Error, ErrorCode};
 use tonic::{Request, Status, Streaming};
 use uuid::Uuid;
 
-use super::parameters;
-use super::result_stream::{counted, Counted, DataStream};
-use crate::sql::calls::FlightSql;
+use super::calls::FlightSql;
+use crate::execution::parameters;
+use crate::execution::result_stream::{counted, Counted, DataStream};
 
 /// Bytes of one answer: it is held whole.
 const ANSWER_BYTES: usize = 16 << 20;
