@@ -6,8 +6,8 @@ entities:
   - name: DailyUsage
     table: daily_usage
     streams: [marketplace_daily_usage]
-    # AWS corrects a row by appending it again, with a later update_date.
-    key: {path: $.usage_feed_id, and: [$.valid_from]}
+    # AWS corrects or revises a row by appending it again, with a later update_date.
+    key: {path: $.usage_feed_id}
     version: {path: $.update_date, type: timestamp}
     partition: $.usage_date
     fields:

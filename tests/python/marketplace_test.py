@@ -151,7 +151,7 @@ def test_the_daily_feed_is_corrected_by_what_is_appended(node):
     ]
     total = "SELECT CAST(sum(quantity) AS DOUBLE) FROM daily_usage WHERE deleted_at IS NULL"
     corrections = [
-        f"{day},{later},,u-1,{day},seats,2.5",
+        f"{later},{later},,u-1,{day},seats,2.5",
         f"{day},{later},{later},u-2,{day},seats,4",
     ]
     for appended, quantity in (([], 5.25), (corrections, 2.5)):
