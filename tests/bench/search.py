@@ -199,8 +199,9 @@ def main():
     least = min(own[1], by_adbc[1])
     limits.append(("recall", f"{least:.3f}", RECALL, least >= RECALL))
     for name in [name for name in ("pgvector", "LanceDB") if name in lines]:
-        ratio = own[2] / lines[name][2]
-        limits.append((f"speed against {name}, one a call", f"{ratio:.2f}", 1, ratio > 1))
+        for client, line in {"DoExchange": own, "ADBC": by_adbc}.items():
+            ratio = line[2] / lines[name][2]
+            limits.append((f"{client} against {name}, one a call", f"{ratio:.2f}", 1, ratio > 1))
     hold_to(limits)
 
 

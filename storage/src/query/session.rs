@@ -276,7 +276,7 @@ impl QuerySession {
         wanted: &Watch,
     ) -> Result<SendableRecordBatchStream, Error> {
         let plan = planned.optimized(&self.state)?;
-        // Planning how to run it would take about as long as the search does.
+        // A search answers its rows by itself: nothing is left to plan.
         if let Some((search, columns)) = super::search::table::alone(plan) {
             let rows = search.rows(Some(&columns)).await.map_err(|e| query_error(&e))?;
             let schema = rows.schema();
