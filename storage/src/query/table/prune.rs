@@ -2,6 +2,8 @@
 
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{Between, BinaryExpr, Expr, Operator};
+use parquet::file::metadata::{ParquetMetaData, RowGroupMetaData};
+use parquet::file::statistics::Statistics;
 
 /// Bounds on a column of times (microseconds) or whole numbers that every row of the answer meets,
 /// both inclusive.
@@ -29,6 +31,21 @@ impl Bounds {
     /// Whether a file with this range can hold such rows.
     pub(crate) fn meets(&self, range: (i64, i64)) -> bool {
         range.1 >= self.low && range.0 <= self.high
+    }
+
+    /// Whether the filters say nothing of the column.
+    pub(crate) fn is_open(&self) -> bool {
+        self.range() == (i64::MIN, i64::MAX)
+    }
+
+    /// Whether a file can hold such rows, by what its footer says of a column of whole numbers.
+    pub(crate) fn meets_footer(&self, footer: &ParquetMetaData, column: &str) -> bool {
+        let range = |group: &RowGroupMetaData| {
+            let chunk = group.columns().iter().find(|c| c.column_path().parts() == [column])?;
+            let Statistics::Int64(values) = chunk.statistics()? else { return None };
+            Some((*values.min_opt()?, *values.max_opt()?))
+        };
+        footer.row_groups().iter().any(|group| range(group).is_none_or(|range| self.meets(range)))
     }
 
     fn narrow(&mut self, column: &str, e: &Expr) {
@@ -60,13 +77,13 @@ impl Bounds {
         }
     }
 
-    // Strict bounds are kept as inclusive ones: they only decide which files are opened.
     fn compare(&mut self, op: Operator, t: i64) {
+        let step = i64::from(matches!(op, Operator::Gt | Operator::Lt));
         if matches!(op, Operator::Eq | Operator::Gt | Operator::GtEq) {
-            self.low = self.low.max(t);
+            self.low = self.low.max(t.saturating_add(step));
         }
         if matches!(op, Operator::Eq | Operator::Lt | Operator::LtEq) {
-            self.high = self.high.min(t);
+            self.high = self.high.min(t.saturating_sub(step));
         }
     }
 }
@@ -117,8 +134,8 @@ mod tests {
     fn bounds_come_from_conjunctions_only() {
         let c = || col("_partition_at");
         let b = Bounds::of("_partition_at", &[c().gt_eq(at(10)).and(at(20).gt(c()))]);
-        assert_eq!((b.low, b.high), (10, 20));
-        assert!(b.meets((0, 10)) && b.meets((20, 30)) && !b.meets((21, 30)) && !b.meets((0, 9)));
+        assert_eq!((b.low, b.high), (10, 19));
+        assert!(b.meets((0, 10)) && b.meets((19, 30)) && !b.meets((20, 30)) && !b.meets((0, 9)));
         let either = Bounds::of("_partition_at", &[c().gt(at(10)).or(c().lt(at(5)))]);
         assert!(either.meets((6, 7)));
         let other = Bounds::of("_partition_at", &[col("created").gt(at(10))]);

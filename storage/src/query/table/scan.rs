@@ -18,7 +18,9 @@ use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::empty::EmptyExec;
 use datafusion::physical_plan::ExecutionPlan;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use parquet::file::metadata::ParquetMetaData;
 
 use super::deletes::DeletedRows;
 use super::prune::Bounds;
@@ -31,6 +33,10 @@ use crate::table::stored_schema::{decode_schema, query_schema};
 
 /// The lake's store in every session's registry.
 pub(crate) const STORE_URL: &str = "lakewright://store";
+/// The column by which clients follow a table of changes.
+const COMMIT: &str = "_change_commit";
+/// Footers that are read at once.
+const FOOTERS: usize = 16;
 
 /// A table at a version.
 pub(crate) struct SnapshotTable {
@@ -108,23 +114,36 @@ impl SnapshotTable {
         }
     }
 
+    /// The files that may hold rows which the filters let through. Whoever follows changes asks
+    /// for the last commits: with all files, that would count as a long query and stand behind.
+    async fn wanted(&self, state: &dyn Session, filters: &[Expr]) -> DfResult<Vec<&SilverFile>> {
+        let times = Bounds::of(self.time_column(), filters);
+        let is_in_time = |f: &&SilverFile| f.file.rows > 0 && times.meets(f.file.time_range);
+        let files: Vec<&SilverFile> = self.snapshot.files.iter().filter(is_in_time).collect();
+        let commits = Bounds::of(COMMIT, filters);
+        if commits.is_open() {
+            return Ok(files);
+        }
+        let footers: Vec<_> = files.iter().map(|f| footer(state, f)).collect();
+        let mut footers = futures::stream::iter(footers).buffered(FOOTERS);
+        let mut wanted = Vec::new();
+        for file in files {
+            if footers.try_next().await?.is_none_or(|of| commits.meets_footer(&of, COMMIT)) {
+                wanted.push(file);
+            }
+        }
+        Ok(wanted)
+    }
+
     async fn file(&self, state: &dyn Session, f: &SilverFile) -> DfResult<PartitionedFile> {
-        let mut file = PartitionedFile::new(f.file.path.clone(), f.file.size);
-        // The catalog's keys are final: a percent sign in one must not be encoded again.
-        file.object_meta.location = object_store::path::Path::parse(&f.file.path)
-            .map_err(|e| DataFusionError::External(Box::new(e)))?;
+        let mut file = located(f)?;
         if let Some(vector) = &f.vector {
             let deleted = self
                 .deletes
                 .deleted(vector)
                 .await
                 .map_err(|e| DataFusionError::External(Box::new(e)))?;
-            let runtime = state.runtime_env();
-            let store = runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?;
-            let footer = DFParquetMetadata::new(store.as_ref(), &file.object_meta)
-                .with_file_metadata_cache(Some(runtime.cache_manager.get_file_metadata_cache()))
-                .fetch_metadata()
-                .await?;
+            let footer = footer(state, f).await?;
             let groups: Vec<u64> =
                 footer.row_groups().iter().map(|g| g.num_rows().max(0) as u64).collect();
             let rows: u64 = groups.iter().sum();
@@ -152,6 +171,24 @@ impl SnapshotTable {
     }
 }
 
+fn located(f: &SilverFile) -> DfResult<PartitionedFile> {
+    let mut file = PartitionedFile::new(f.file.path.clone(), f.file.size);
+    // The catalog's keys are final: a percent sign in one must not be encoded again.
+    file.object_meta.location = object_store::path::Path::parse(&f.file.path)
+        .map_err(|e| DataFusionError::External(Box::new(e)))?;
+    Ok(file)
+}
+
+/// From the cache that the scan reads it from, too.
+async fn footer(state: &dyn Session, f: &SilverFile) -> DfResult<Arc<ParquetMetaData>> {
+    let runtime = state.runtime_env();
+    let store = runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?;
+    DFParquetMetadata::new(store.as_ref(), &located(f)?.object_meta)
+        .with_file_metadata_cache(Some(runtime.cache_manager.get_file_metadata_cache()))
+        .fetch_metadata()
+        .await
+}
+
 #[async_trait]
 impl TableProvider for SnapshotTable {
     fn schema(&self) -> SchemaRef {
@@ -176,13 +213,7 @@ impl TableProvider for SnapshotTable {
         filters: &[Expr],
         limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
-        let bounds = Bounds::of(self.time_column(), filters);
-        let wanted: Vec<&SilverFile> = self
-            .snapshot
-            .files
-            .iter()
-            .filter(|f| f.file.rows > 0 && bounds.meets(f.file.time_range))
-            .collect();
+        let wanted = self.wanted(state, filters).await?;
         if wanted.is_empty() {
             let schema = datafusion::physical_plan::project_schema(&self.schema, projection)?;
             return Ok(Arc::new(EmptyExec::new(schema)));

@@ -1,4 +1,4 @@
-//! System tables that grow without end are whole, however many pages they have.
+//! Tables that grow without end: they are whole, and filters bound what is read of them.
 
 use lakewright_proto::{FileId, RunId};
 
@@ -137,4 +137,32 @@ async fn files_of_manifests_are_shown_once_with_those_of_the_catalog() {
         ints(&lake, &t, "SELECT count(*) FROM system.files WHERE schema = 'gold'").await,
         [0]
     );
+}
+
+#[tokio::test]
+async fn who_follows_commits_reads_no_file_of_earlier_ones() {
+    let field = Field::new("_change_commit", DataType::Int64, false);
+    let (lake, schema) = (Lake::new().await, Arc::new(Schema::new(vec![field])));
+    let mut t = lake.tenant("acme", Arc::clone(&schema)).await;
+    let mut files = Vec::new();
+    for commits in [0..10, 10..20, 20..30] {
+        let commits = Arc::new(Int64Array::from_iter_values(commits));
+        let rows = RecordBatch::try_new(Arc::clone(&schema), vec![commits]).unwrap();
+        files.push(lake.add(&mut t, &rows, 4, (0, 0)).await);
+    }
+    for (filter, rows, read) in [
+        ("> 17", 12, [false, true, true]),
+        (">= 19", 11, [false, true, true]),
+        ("BETWEEN 9 AND 10", 2, [true, true, false]),
+        ("> 19", 10, [false, false, true]),
+        ("> 29", 0, [false, false, false]),
+        ("< 10", 10, [true, false, false]),
+        ("< 3 OR _change_commit > 27", 5, [true, true, true]),
+    ] {
+        let sql = format!("SELECT count(*) FROM opportunity WHERE _change_commit {filter}");
+        assert_eq!(ints(&lake, &t, &sql).await, [rows], "{filter}");
+        let plan = plan(&lake, &t, &sql).await;
+        let named: Vec<bool> = files.iter().map(|file| plan.contains(&file.path)).collect();
+        assert_eq!(named, read, "{filter}: {plan}");
+    }
 }
