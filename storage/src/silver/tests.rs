@@ -23,7 +23,7 @@ use super::*;
 use crate::deletion_vector;
 use crate::keyindex::{record_id, BlockCache};
 use crate::object::Store;
-use crate::parquet::Pages;
+use crate::parquet::{FileReader, Pages};
 use crate::table::schemas::{change_columns, column, silver_system_columns, PAYLOAD};
 use crate::table::{BucketState, OutcomeCounts, SilverDelta};
 
@@ -345,6 +345,21 @@ async fn what_a_change_replaces_stands_before_it() {
         vec![op(5, 0, 0, true), op(2, 1, 1, false)],
     );
     run(vec![vec![first], vec![second, third]], 0).await;
+}
+
+#[tokio::test]
+async fn a_few_changes_of_many_partitions_are_one_row_group() {
+    let ops: Vec<Op> =
+        (0..21).map(|key| Op { key, version: 1, content: 1, delete: false }).collect();
+    let (c, state) = (context(), BucketState { buckets: 1, ..BucketState::default() });
+    let mut merge = MergeSession::open(c.clone(), state).await.unwrap();
+    merge.apply(CommitSeq(1), batch(&c, 0, &ops)).await.unwrap();
+    let delta = merge.finish().await.unwrap();
+    assert_eq!((delta.added.len(), delta.changes.len()), (3, 1));
+    let file = &delta.changes[0];
+    assert_eq!(FileReader::open(&c.store, &file.path, file.size).await.unwrap().groups(), [21]);
+    let newer = ops.iter().map(|op| Op { version: 2, content: 2, ..*op }).collect();
+    run(vec![vec![ops], vec![newer]], 0).await;
 }
 
 proptest! {

@@ -25,6 +25,10 @@ use crate::table::{BucketState, DataFile};
 
 /// Change rows that are encoded anew, below which one file is enough.
 const ROWS_A_FILE: usize = 5_000;
+/// A spliced file brings row groups of its own. Of fewer rows their metadata is larger than they
+/// are, so that is done for a few such files at most.
+const ROWS_A_GROUP: usize = 256;
+const FEW_FILES: usize = 2;
 
 /// Rows that changed, by file.
 #[derive(Default)]
@@ -110,6 +114,7 @@ pub(crate) async fn write_changes(
     let files: HashMap<FileId, &DataFile> =
         state.files.iter().chain(added).map(|f| (f.id, f)).collect();
     let (mut copied, mut spliced) = (Vec::new(), Vec::new());
+    let least = if changed.after.len() > FEW_FILES { ROWS_A_GROUP } else { 0 };
     for (rows_by_file, names) in
         [(changed.before, ["delete", "update_before"]), (changed.after, ["insert", "update_after"])]
     {
@@ -122,7 +127,7 @@ pub(crate) async fn write_changes(
             // lives, only that is taken. Spliced rows come last, and what a change replaces stands
             // before it.
             let whole = names[0] == "insert" && share.rows.len() as u64 * 2 >= share.file.rows;
-            if whole { &mut spliced } else { &mut copied }.push(share);
+            if whole && share.rows.len() >= least { &mut spliced } else { &mut copied }.push(share);
         }
     }
     let total: usize = copied.iter().map(|s| s.rows.len()).sum();
