@@ -112,8 +112,7 @@ impl Pass {
             let place = self.line;
             self.line += 1;
             let line = line.trim_ascii();
-            // Some print more than messages.
-            if line.first() != Some(&b'{') {
+            if !may_be_message(line) {
                 continue;
             }
             let said = std::str::from_utf8(line).ok();
@@ -160,6 +159,12 @@ impl Pass {
         batch.push(block, &spans, &label, "")?;
         Ok(deleted)
     }
+}
+
+/// Some taps print more than messages. A record behind other text, or its second half, is not
+/// passed over with that.
+fn may_be_message(line: &[u8]) -> bool {
+    line.starts_with(b"{") || line.ends_with(b"}}") || memmem::find(line, b"\"RECORD\"").is_some()
 }
 
 fn is_deleted(record: &str) -> bool {

@@ -85,6 +85,8 @@ echo '{"type": "SCHEMA", "stream": "Users", "schema": {}, "key_properties": ["id
 echo '{"type": "RECORD", "stream": "Users", "record": {"id": 1, "from": "'"$STATE"'"}}'
 echo 'Traceback: no message at all'
 echo '{"type": "RECORD", "stream": "Users", "record": {"id": 3'
+echo ', "name": "the other half"}}'
+echo 'done: {"type": "RECORD", "stream": "Users", "record": {"id": 4}, "version": 1}'
 echo '{"type": "RECORD", "stream": "other", "record": {"id": 9}}'
 echo '{"type": "RECORD", "stream": "Users", "record": {"id": 2, "_sdc_deleted_at": "2026-01-01"}}'
 echo '{"type": "STATE", "value": 17}'"#;
@@ -96,6 +98,8 @@ echo '{"type": "STATE", "value": 17}'"#;
         [
             r#"{"id": 1, "from": ""}"#,
             r#"{"type": "RECORD", "stream": "Users", "record": {"id": 3"#,
+            r#", "name": "the other half"}}"#,
+            r#"done: {"type": "RECORD", "stream": "Users", "record": {"id": 4}, "version": 1}"#,
             r#"{"id": 2, "_sdc_deleted_at": "2026-01-01"}"#
         ]
     );
@@ -105,7 +109,7 @@ echo '{"type": "STATE", "value": 17}'"#;
             b.location.as_ref().unwrap().iter().flatten().map(str::to_owned).collect::<Vec<_>>()
         })
         .collect();
-    assert_eq!(places, ["Users@2", "Users@4", "Users@6"].map(|p| p.replace("Users", "users")));
+    assert_eq!(places, [2, 4, 5, 6, 8].map(|line| format!("users@{line}")));
     let operations: Vec<_> = batches.iter().filter_map(|b| b.operation.clone()).flatten().collect();
     assert_eq!(operations.last(), Some(&RecordOperation::Delete));
     let position = position.unwrap();

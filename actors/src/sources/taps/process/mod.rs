@@ -1,6 +1,8 @@
 //! A program that the node runs: within limits, with nothing of the node's environment but what it
 //! needs, and in a folder of its own, which goes with it.
 
+mod pipe;
+
 use std::collections::VecDeque;
 use std::ffi::OsString;
 use std::fs::{DirBuilder, OpenOptions};
@@ -13,12 +15,11 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use serde_json::{Map, Value};
-use tokio::io::{
-    AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader, DuplexStream,
-};
-use tokio::process::{Child, ChildStderr, ChildStdout, Command};
+use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, BufReader, DuplexStream};
+use tokio::process::{Child, ChildStderr, Command};
 use tokio_util::task::AbortOnDropHandle;
 
+use self::pipe::read_ahead;
 use super::config::Config;
 use super::secrets::Secrets;
 use crate::sources::SourceError;
@@ -47,10 +48,6 @@ const LINE: usize = 500;
 const CATALOG: u64 = 64 << 20;
 /// Bytes that a program may print ahead of its reader: it goes on while a batch is checked.
 const AHEAD: usize = 4 << 20;
-/// What a pipe holds, and how long one that had little is left to fill. Taps flush each line, and
-/// waking a reader for each takes them as long as making it.
-const PIPE: usize = 64 << 10;
-const FILLING: Duration = Duration::from_millis(1);
 
 /// A folder that only the node's user may read, deleted with this.
 pub struct Folder(PathBuf);
@@ -212,21 +209,6 @@ impl Drop for Process {
         end.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         if let Err(e) = end.spawn() {
             tracing::warn!(group, error = %e, "what a tap started may go on");
-        }
-    }
-}
-
-/// Passes a program's output on, to its end.
-async fn read_ahead(mut output: ChildStdout, mut ahead: DuplexStream) -> std::io::Result<()> {
-    let mut buffer = vec![0; PIPE];
-    loop {
-        let read = output.read(&mut buffer).await?;
-        if read == 0 {
-            return Ok(());
-        }
-        ahead.write_all(&buffer[..read]).await?;
-        if read < PIPE / 4 {
-            tokio::time::sleep(FILLING).await;
         }
     }
 }
