@@ -36,6 +36,19 @@ fn schema_rejects() {
 }
 
 #[test]
+fn of_a_key_with_several_parts_the_one_without_a_value_is_named() {
+    let pack = SHOP.replace("key: {path: $.id}", "key: {path: $.id, and: [$.currency]}");
+    let records = [order(r#"{"id":null}"#), order(r#"{"currency":" "}"#)];
+    assert_eq!(
+        dead(&run(&pipeline_of(&pack, "orders"), &records)),
+        [
+            "100 schema: key: the key $.id has no value",
+            "101 schema: key: the key $.currency has no value",
+        ]
+    );
+}
+
+#[test]
 fn format_flags_and_goes_on() {
     let output = run(
         &shop(),

@@ -42,17 +42,27 @@ pub fn keys(
         true => keys.iter().map(|k| k.map(str::trim)).collect(),
         false => keys,
     };
-    for row in (0..keys.len()).filter(|row| keys.is_null(*row) || keys.value(*row).is_empty()) {
+    let without: Vec<usize> = (0..keys.len()).filter(|row| is_blank(&keys, *row)).collect();
+    if without.is_empty() {
+        return Ok(keys);
+    }
+    let paths = [entity.key()].into_iter().chain(entity.key_and());
+    let parts = paths.map(|path| Ok((path, texts(r.decoded, path)?)));
+    let parts = parts.collect::<Result<Vec<_>, ArrowError>>()?;
+    for row in without {
         if !rows.is_rejected(row) {
-            let detail = format!(
-                "the key {} has no value{}",
-                entity.key(),
-                lacks_column(entity.key(), r.format.value(row))
-            );
+            let blank = parts.iter().find(|(_, part)| is_blank(part, row));
+            let path = blank.map_or(entity.key(), |(path, _)| path);
+            let detail =
+                format!("the key {path} has no value{}", lacks_column(path, r.format.value(row)));
             rows.reject(row, Reject { reason: Reason::Schema, detail, rule: Some("key".into()) });
         }
     }
     Ok(keys)
+}
+
+fn is_blank(texts: &StringArray, row: usize) -> bool {
+    texts.is_null(row) || texts.value(row).trim().is_empty()
 }
 
 /// Keys of several parts, as a list in JSON: no two have one text. A part without a value makes none.
