@@ -62,6 +62,14 @@ fn five() -> f64 {
     5.0
 }
 
+/// What `debounce_seconds` says.
+pub(super) fn debounce(seconds: f64) -> Result<Duration, String> {
+    match (0.0..=86_400.0).contains(&seconds) {
+        true => Ok(Duration::from_secs_f64(seconds)),
+        false => Err("debounce_seconds is between 0 and 86400".to_owned()),
+    }
+}
+
 /// Reads a pack's marts; a pack without the file has none.
 pub(super) fn parse(files: &[(String, Vec<u8>)]) -> Result<Vec<Mart>, Vec<PackFault>> {
     let Some((_, content)) = files.iter().find(|(path, _)| path == MARTS) else {
@@ -97,9 +105,10 @@ pub(super) fn checked(
         if marts.iter().any(|other| other.name == m.name) {
             fault(format!("mart {} is there twice", m.name));
         }
-        if !(0.0..=86_400.0).contains(&m.debounce_seconds) {
-            fault(format!("mart {}: debounce_seconds is between 0 and 86400", m.name));
-        }
+        let debounce = debounce(m.debounce_seconds).unwrap_or_else(|why| {
+            fault(format!("mart {}: {why}", m.name));
+            Duration::ZERO
+        });
         if m.explain.is_some() && m.grain.is_empty() {
             fault(format!("mart {}: explain needs a grain, the columns that name a row", m.name));
         }
@@ -120,7 +129,7 @@ pub(super) fn checked(
             explain,
             grain: m.grain,
             columns: m.columns,
-            debounce: Duration::from_secs_f64(m.debounce_seconds.clamp(0.0, 86_400.0)),
+            debounce,
             clustering: None,
         });
     }

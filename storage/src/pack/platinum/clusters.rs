@@ -1,13 +1,11 @@
 //! `clusters` of `platinum.yaml`: groups of the things that rows belong to, by the rows' texts.
 
-use std::time::Duration;
-
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
 use super::SearchIndex;
 use crate::pack::entity::Entity;
-use crate::pack::marts::Mart;
+use crate::pack::marts::{debounce, Mart};
 
 /// The columns of a table of clusters.
 const COLUMNS: [(&str, &str); 6] = [
@@ -67,10 +65,7 @@ impl RawClusters {
         if !(2..=100).contains(&self.count) {
             return Err("count is between 2 and 100".to_owned());
         }
-        let debounce = self.debounce_seconds.unwrap_or(60.0);
-        if !(0.0..=86_400.0).contains(&debounce) {
-            return Err("debounce_seconds is between 0 and 86400".to_owned());
-        }
+        let debounce = debounce(self.debounce_seconds.unwrap_or(60.0))?;
         let sql = format!(
             "SELECT md5(lower(name)) AS id, name, text FROM (SELECT trim(CAST(r.\"{by}\" AS VARCHAR)) AS name, {} AS text FROM silver.\"{table}\" AS r) AS t WHERE name <> '' AND text <> '' ORDER BY id, name, md5(text)",
             index.sql("r")
@@ -87,7 +82,7 @@ impl RawClusters {
             explain: Some(explain),
             grain: vec!["member".to_owned()],
             columns: COLUMNS.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
-            debounce: Duration::from_secs_f64(debounce),
+            debounce,
             clustering: Some(Box::new(Clustering { index, count: self.count, seed: self.seed })),
         })
     }

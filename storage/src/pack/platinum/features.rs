@@ -1,13 +1,11 @@
 //! `features` of `platinum.yaml`: columns that models learn from, each value with the time in which
 //! it was known.
 
-use std::time::Duration;
-
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
 use crate::pack::entity::Entity;
-use crate::pack::marts::Mart;
+use crate::pack::marts::{debounce, Mart};
 
 /// The columns that a table of features has behind those that it names.
 const TIMES: [(&str, &str); 3] = [
@@ -16,7 +14,7 @@ const TIMES: [(&str, &str); 3] = [
     ("known_to", "until when; null: it still holds"),
 ];
 /// The whole table is made anew for a change.
-const DEBOUNCE: Duration = Duration::from_secs(60);
+const DEBOUNCE_SECONDS: f64 = 60.0;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -42,16 +40,16 @@ impl RawFeatures {
         if self.columns.is_empty() {
             return Err("it names no column in `columns`".to_owned());
         }
-        for name in &self.columns {
+        for (at, name) in self.columns.iter().enumerate() {
+            if self.columns[..at].contains(name) {
+                return Err(format!("it names the column {name} twice"));
+            }
             let field = entity.fields().iter().find(|f| f.name == *name);
             if field.ok_or_else(|| format!("{table} has no column {name}"))?.pii && !self.pii {
                 return Err(format!("{name} tells of persons; features of it say `pii: true`"));
             }
         }
-        let debounce = self.debounce_seconds.unwrap_or(DEBOUNCE.as_secs_f64());
-        if !(0.0..=86_400.0).contains(&debounce) {
-            return Err("debounce_seconds is between 0 and 86400".to_owned());
-        }
+        let debounce = debounce(self.debounce_seconds.unwrap_or(DEBOUNCE_SECONDS))?;
         let names = self.columns.iter().map(String::as_str).chain(TIMES.map(|(name, _)| name));
         let names: Vec<String> = names.map(|name| format!("\"{name}\"")).collect();
         Ok(Mart {
@@ -62,7 +60,7 @@ impl RawFeatures {
             explain: None,
             grain: Vec::new(),
             columns: TIMES.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
-            debounce: Duration::from_secs_f64(debounce),
+            debounce,
             clustering: None,
         })
     }

@@ -327,6 +327,8 @@ search:
             ("columns: [title]", "no column title"),
             ("columns: [author]", "pii: true"),
             ("columns: []", "names no column"),
+            ("columns: [words, words]", "words twice"),
+            ("columns: [words], debounce_seconds: -1", "between 0 and 86400"),
         ] {
             let faults = of(rest).unwrap_err();
             assert!(faults.contains(why) && faults.contains("platinum.yaml:2"), "{faults}");
