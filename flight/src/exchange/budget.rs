@@ -9,9 +9,9 @@ use tonic::Status;
 
 use super::Label;
 
-/// Bytes of rows that came. Their columns are parts of one message: each alone would count all of
-/// it.
-pub(super) fn size(rows: &RecordBatch) -> usize {
+/// Bytes of a batch's own rows. Its columns may be parts of one message or of a larger batch: each
+/// alone would count all of that.
+pub(crate) fn row_bytes(rows: &RecordBatch) -> usize {
     let size = |column: &ArrayRef| {
         column.to_data().get_slice_memory_size().unwrap_or(column.get_array_memory_size())
     };

@@ -19,6 +19,7 @@ mod send;
 use lakewright_proto::{CommitSeq, ShardId, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
+pub(crate) use budget::row_bytes;
 pub use receive::ExchangeService;
 pub use send::{FlightHandover, Ways};
 

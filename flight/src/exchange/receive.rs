@@ -22,7 +22,7 @@ use lakewright_storage::silver::MergeBatch;
 use parking_lot::Mutex;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::budget::{self, Budget};
+use super::budget::{row_bytes, Budget};
 use super::{columns, Answer, Beside, Label};
 
 /// A parcel waits for credit no longer: a merge that stands still must not hold up the shards of
@@ -148,7 +148,7 @@ pub(super) async fn unpack(
         FlightRecordBatchStream::new_from_flight_data(messages.map_err(FlightError::from));
     let mut rows = Vec::new();
     while let Some(batch) = messages.try_next().await.map_err(Status::from)? {
-        charge(budget::size(&batch))?;
+        charge(row_bytes(&batch))?;
         rows.push(batch);
     }
     let (bytes, kept) = std::mem::take(&mut *beside.lock());

@@ -18,6 +18,7 @@ use tonic::{Request, Status, Streaming};
 use uuid::Uuid;
 
 use super::calls::FlightSql;
+use crate::exchange::row_bytes;
 use crate::execution::parameters;
 use crate::execution::result_stream::{counted, Counted, DataStream};
 
@@ -99,7 +100,7 @@ impl Repeated {
         }
         let (mut running, mut batches, mut size) = (counted(begun, &caller.slug), Vec::new(), 0);
         while let Some(batch) = running.try_next().await? {
-            size += bytes_of(&batch);
+            size += row_bytes(&batch);
             if size > ANSWER_BYTES {
                 let why = format!("an answer of DoExchange has at most {ANSWER_BYTES} bytes; ask this one as a Flight SQL statement");
                 return Err(Error::new(ErrorCode::ResourceExhausted, why).into());
@@ -116,10 +117,4 @@ impl Repeated {
         }
         Ok(messages.split_off(usize::from(told.is_some())))
     }
-}
-
-/// Of its own rows: it may be a slice of a larger batch.
-fn bytes_of(batch: &RecordBatch) -> usize {
-    let columns = batch.columns().iter().map(|column| column.to_data());
-    columns.map(|c| c.get_slice_memory_size().unwrap_or_else(|_| c.get_array_memory_size())).sum()
 }
