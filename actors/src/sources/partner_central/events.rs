@@ -1,5 +1,5 @@
 //! Notices of changes, which EventBridge puts into a queue of SQS: the next look begins with them, and
-//! not with the clock. An opportunity that one names is got even if no list shows its change: lists
+//! not with the clock. A record that one names is got even if no list shows its change: lists
 //! lag, and AWS changes its own side without a word in them. Lists stay the safety net, so a notice
 //! that is lost or comes twice does no harm.
 
@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 use tokio_util::task::AbortOnDropHandle;
 
+use super::streams::Stream;
 use crate::sources::aws::{why, Access};
 
 /// How long SQS holds a request without a message, seconds.
@@ -23,12 +24,21 @@ const MOST: i32 = 10;
 /// The time until a queue is asked again that does not answer.
 const AGAIN: Duration = Duration::from_secs(30);
 
-/// Opportunities that are remembered for the readers, the newest ones.
-const NAMED: usize = 10_000;
-/// Bytes beyond which a text is no opportunity's id.
-const ID: usize = 64;
+/// How often a reader at rest looks whether something was heard.
+pub const LISTEN: Duration = Duration::from_secs(1);
 
-/// Whose opportunities are read. A queue may get the events of others, too.
+/// Records that are remembered for the readers, the newest ones.
+const NAMED: usize = 10_000;
+/// Bytes beyond which a text is no id.
+const ID: usize = 64;
+/// Where the detail of an event names a record, and of which stream.
+const NAMES: [(Stream, &str); 3] = [
+    (Stream::Opportunity, "/opportunity/identifier"),
+    (Stream::Invitation, "/engagementInvitation/id"),
+    (Stream::Engagement, "/engagement/engagementId"),
+];
+
+/// Whose records are read. A queue may get the events of others, too.
 pub struct Own {
     /// The account's id.
     pub account: String,
@@ -37,14 +47,15 @@ pub struct Own {
 }
 
 impl Own {
-    /// The opportunity that an event names.
-    fn named(&self, body: &str) -> Option<String> {
+    /// The record that an event names.
+    fn named(&self, body: &str) -> Option<(Stream, String)> {
         let event: Value = serde_json::from_str(body).ok()?;
         let fits = |told: &Value, own: &str| told.as_str().is_none_or(|told| told == own);
         let detail = &event["detail"];
-        let id = detail["opportunity"]["identifier"].as_str().filter(|id| id.len() <= ID)?;
+        let named = |(stream, at): (Stream, &str)| Some((stream, detail.pointer(at)?.as_str()?));
+        let (stream, id) = NAMES.into_iter().find_map(named).filter(|(_, id)| id.len() <= ID)?;
         (fits(&event["account"], &self.account) && fits(&detail["catalog"], &self.catalog))
-            .then(|| id.to_owned())
+            .then(|| (stream, id.to_owned()))
     }
 }
 
@@ -52,7 +63,7 @@ impl Own {
 struct Heard {
     times: u64,
     /// Each with the time at which it was named.
-    named: VecDeque<(u64, String)>,
+    named: VecDeque<(u64, Stream, String)>,
 }
 
 /// What is heard of a queue.
@@ -87,11 +98,11 @@ impl Events {
         self.heard.lock().times
     }
 
-    /// The opportunities that were named after something had been heard so often.
-    pub fn named_after(&self, times: u64) -> Vec<String> {
+    /// The records of a stream that were named after something had been heard so often.
+    pub fn named_after(&self, stream: Stream, times: u64) -> Vec<String> {
         let heard = self.heard.lock();
-        let newer = heard.named.iter().rev().take_while(|(at, _)| *at > times);
-        newer.map(|(_, id)| id.clone()).collect()
+        let newer = heard.named.iter().rev().take_while(|(at, ..)| *at > times);
+        newer.filter(|(_, of, _)| *of == stream).map(|(.., id)| id.clone()).collect()
     }
 }
 
@@ -111,7 +122,7 @@ async fn hear(client: &Client, queue: &str, own: &Own, heard: &Mutex<Heard>) -> 
         heard.times += 1;
         let at = heard.times;
         let named = answer.messages().iter().filter_map(|message| own.named(message.body()?));
-        heard.named.extend(named.map(|id| (at, id)));
+        heard.named.extend(named.map(|(stream, id)| (at, stream, id)));
         let beyond = heard.named.len().saturating_sub(NAMED);
         heard.named.drain(..beyond);
     }

@@ -21,7 +21,7 @@ use crate::sources::partner_central::api::quota_share::{Rest, Share};
 use crate::sources::partner_central::api::retry::{refuses_all, Ended};
 use crate::sources::partner_central::api::{Answer, Call};
 use crate::sources::partner_central::connector::{class, Source};
-use crate::sources::partner_central::events::Events;
+use crate::sources::partner_central::events::{Events, LISTEN};
 use crate::sources::partner_central::position::{now_seconds, Position};
 use crate::sources::partner_central::streams::Stream;
 use crate::sources::{Fetch, ShardReader, SourceError};
@@ -32,8 +32,6 @@ const BATCH_SECONDS: u32 = 2;
 const FRESH: usize = 200_000;
 /// Events begin a pass no more often than this: one action sends several, and each pass is a call.
 const EVENTS: Duration = Duration::from_secs(5);
-/// How often it is looked whether there are some.
-const LISTEN: Duration = Duration::from_secs(1);
 /// A quota that is closed for longer than this is used up for the day.
 const USED_UP: Duration = Duration::from_secs(60);
 
@@ -281,7 +279,7 @@ impl ChangesReader {
         if let (Some(events), Some(before), RunScope::Incremental) =
             (self.source.events(), self.heard, self.scope)
         {
-            self.named.extend(events.named_after(before));
+            self.named.extend(events.named_after(Stream::Opportunity, before));
         }
         self.heard = heard;
         if let Listing::At(token) = &self.listing {

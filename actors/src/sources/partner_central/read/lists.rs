@@ -14,6 +14,7 @@ use tokio::time::Instant;
 
 use super::absence::{compare, unreadable};
 use super::batch::Records;
+use super::named::Named;
 use crate::sources::partner_central::api::failing::Failing;
 use crate::sources::partner_central::api::list_entries::{
     get_call, hash, is_old, list_call, parts, was_read, within_life,
@@ -22,6 +23,7 @@ use crate::sources::partner_central::api::pages::{self, Item};
 use crate::sources::partner_central::api::quota_share::{Rest, Share};
 use crate::sources::partner_central::api::retry::{refuses_all, Ended};
 use crate::sources::partner_central::connector::{class, Source};
+use crate::sources::partner_central::events::LISTEN;
 use crate::sources::partner_central::position::{now_seconds, Position};
 use crate::sources::partner_central::streams::Stream;
 use crate::sources::{Fetch, ShardReader, SourceError};
@@ -67,6 +69,7 @@ pub struct ListReader {
     pages: u64,
     unreadable: usize,
     rest: Rest,
+    named: Named,
 }
 
 impl ListReader {
@@ -99,6 +102,7 @@ impl ListReader {
             pages: 0,
             unreadable: 0,
             rest: Rest::default(),
+            named: Named::default(),
         }
     }
 
@@ -358,7 +362,13 @@ impl ListReader {
             return self.read().await;
         }
         if let Some(left) = self.rest.left(Instant::now()) {
-            return Ok(Some(Fetch::Idle(left)));
+            if self.scope == RunScope::Incremental {
+                if let Some(records) = self.named.get(&self.source, self.stream).await? {
+                    return records.finish(&self.position).map(Some).map_err(Ended::Failed);
+                }
+            }
+            let idle = if self.named.listens() { left.min(LISTEN) } else { left };
+            return Ok(Some(Fetch::Idle(idle)));
         }
         match self.at.clone() {
             At::Page { part, token } => self.list(part, token).await.map(|()| None),

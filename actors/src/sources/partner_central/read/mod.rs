@@ -4,5 +4,6 @@ pub(crate) mod absence;
 pub(crate) mod batch;
 pub(crate) mod changes;
 pub(crate) mod lists;
+mod named;
 pub(crate) mod reconcile;
 pub(crate) mod refresh_turns;
