@@ -63,6 +63,30 @@ def test_an_open_exchange_ends_with_its_token(node):
             rows(exchange, "a")
 
 
+def test_a_kept_plan_shows_nothing_that_its_user_may_no_longer_see(node):
+    admin, user = (node.data / "admin.token").read_text().strip(), "moved@acme.example"
+    of = ["--tenant", "acme"]
+    node.cli(
+        "user", "create", *of, "--email", user, "--role", "admin", "--role", "analyst", token=admin
+    )
+    token = node.json("token", "create", *of, "--user", user, "--name", "own", token=admin)
+    sql = "SELECT count(*) > 0 FROM system.audit WHERE action <> ?"
+    with Exchange(node, sql, token["secret"]) as exchange:
+        assert rows(exchange, "none") == [True]
+        node.cli("user", "update", *of, user, "--role", "analyst", token=admin)
+        with pytest.raises(pa.ArrowException, match="not found|does not exist"):
+            rows(exchange, "none")
+
+
+def test_an_open_exchange_does_not_hold_up_a_stop(node):
+    with Exchange(node, TITLE) as exchange:
+        assert rows(exchange, "a") == ["apples"]
+        node.stop(seconds=10)
+        node.start()
+        with pytest.raises(flight.FlightUnavailableError, match="begin the exchange anew"):
+            exchange.reader.read_chunk()
+
+
 def test_another_tenant_finds_no_such_table(node):
     with Exchange(node, TITLE, node.tenant("other")) as exchange:
         with pytest.raises(pa.ArrowException, match="not found|does not exist"):

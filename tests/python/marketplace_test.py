@@ -158,3 +158,23 @@ def test_the_daily_feed_is_corrected_by_what_is_appended(node):
         feed.write_text("\n".join([*lines, *appended, ""]))
         assert node.settled(node.run())["rejected"] == 0
         assert node.sql(total) == [(quantity,)]
+
+
+def test_values_that_nobody_knows_yet_are_kept(node):
+    with shop() as market:
+        market.agreement("agmt-3", "prod-1", "2026-02-03T00:00:00Z", "HIBERNATED")
+        market.agreements["agmt-3"]["newInAWS"] = {"season": "winter"}
+        market.agreement("agmt-4", "prod-1", "2026-02-04T00:00:00Z", value="upon request")
+        market.offer("offer-3", "prod-2", ["BarterTerm"], "2026-01-05T00:00:00Z")
+        connect(node, market)
+        read(node)
+        raw = (
+            "SELECT count(*) FROM bronze.marketplace_{} WHERE CAST(payload AS VARCHAR) LIKE '%{}%'"
+        )
+        for stream, text in (("agreement", "winter"), ("agreement", "upon"), ("offer", "Barter")):
+            assert node.sql(raw.format(stream, text)) == [(1,)], text
+        flagged = "SELECT status, _flags FROM subscription WHERE agreement_id = 'agmt-3'"
+        assert node.sql(flagged) == [("HIBERNATED", ["unknown:status"])]
+        unread = "SELECT contract_value, _flags FROM subscription WHERE agreement_id = 'agmt-4'"
+        [(value, [flag])] = node.sql(unread)
+        assert value is None and "contract_value" in flag
