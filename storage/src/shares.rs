@@ -1,8 +1,12 @@
 //! What each tenant's work takes of the machine. Who takes more than a fair part stands behind the
 //! others: these are served nearly as if it were not there, and it gets all that they leave over.
+//!
+//! On a machine with few cores, standing behind is not enough: a short query is quick by finding
+//! idle ones. There a busy tenant pauses while a neighbour asks.
 
 use std::collections::HashMap;
 use std::num::NonZeroUsize;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_proto::TenantId;
@@ -16,6 +20,36 @@ const IDLE: f64 = 0.01;
 const PRESENT: Duration = Duration::from_secs(60);
 /// How often it is counted who does something.
 const COUNTED_EVERY: Duration = Duration::from_millis(500);
+/// Busy tenants pause on machines with at most so many cores.
+const FEW_CORES: usize = 4;
+/// A neighbour asks for so long from the beginning of each query.
+const ASKING: Duration = Duration::from_millis(50);
+/// While neighbours ask without end, busy tenants pause and work by turns of these lengths.
+const PAUSE: Duration = Duration::from_millis(300);
+const WORK: Duration = Duration::from_millis(100);
+
+/// Queries that leave busy tenants no whole turn between them.
+#[derive(Clone, Copy, Debug)]
+struct Asking {
+    first: Instant,
+    last: Instant,
+}
+
+impl Asking {
+    /// With one more query.
+    fn and(before: Option<Self>, now: Instant) -> Self {
+        let goes_on = before.filter(|before| now < before.last + ASKING + WORK);
+        Self { first: goes_on.map_or(now, |before| before.first), last: now }
+    }
+
+    /// How long busy tenants still pause for them.
+    fn pause(self, now: Instant) -> Option<Duration> {
+        let since = now.saturating_duration_since(self.first).as_micros();
+        let of_round = Duration::from_micros((since % (PAUSE + WORK).as_micros()) as u64);
+        let asked = ASKING.saturating_sub(now.saturating_duration_since(self.last));
+        Some(PAUSE.saturating_sub(of_round).min(asked)).filter(|pause| !pause.is_zero())
+    }
+}
 
 #[derive(Clone, Copy, Debug)]
 struct Usage {
@@ -44,26 +78,76 @@ struct All {
     /// Cores that a tenant may use before it is a busy one.
     fair: f64,
     counted: Option<Instant>,
+    asking: Option<Asking>,
 }
 
 /// What the tenants of a node use.
 #[derive(Debug)]
 pub struct Shares {
     cores: f64,
+    pauses: bool,
     all: Mutex<All>,
+}
+
+/// One tenant's place among them.
+#[derive(Clone, Debug)]
+pub struct TenantShare {
+    shares: Arc<Shares>,
+    tenant: TenantId,
+}
+
+impl TenantShare {
+    /// Its work took so long until now.
+    pub fn add(&self, took: Duration) {
+        self.shares.add(self.tenant, took);
+    }
+
+    /// How long its work waits before it asks again; none: it goes on.
+    pub fn pause(&self) -> Option<Duration> {
+        self.shares.pause_at(self.tenant, Instant::now())
+    }
+
+    /// Waits until its work may go on.
+    pub async fn give_way(&self) {
+        while let Some(pause) = self.pause() {
+            tokio::time::sleep(pause).await;
+        }
+    }
 }
 
 impl Default for Shares {
     fn default() -> Self {
-        Self::new(std::thread::available_parallelism().map_or(2, NonZeroUsize::get) as f64)
+        Self::of_machine(true)
     }
 }
 
 impl Shares {
-    /// Of a machine with so many cores.
-    fn new(cores: f64) -> Self {
-        let all = All { tenants: HashMap::new(), fair: f64::MAX, counted: None };
-        Self { cores, all: Mutex::new(all) }
+    /// `pauses`: whether busy tenants pause for their neighbours, if this machine has few cores.
+    pub fn of_machine(pauses: bool) -> Self {
+        Self::new(std::thread::available_parallelism().map_or(2, NonZeroUsize::get), pauses)
+    }
+
+    pub(crate) fn new(cores: usize, pauses: bool) -> Self {
+        let all = All { tenants: HashMap::new(), fair: f64::MAX, counted: None, asking: None };
+        Self { cores: cores as f64, pauses: pauses && cores <= FEW_CORES, all: Mutex::new(all) }
+    }
+
+    /// The place of a tenant.
+    pub fn of(self: &Arc<Self>, tenant: TenantId) -> TenantShare {
+        TenantShare { shares: Arc::clone(self), tenant }
+    }
+
+    /// A client of a tenant begins a query at this instant.
+    pub fn asks(&self, tenant: TenantId, now: Instant) {
+        if self.pauses && !self.add_at(tenant, Duration::ZERO, now) {
+            let mut all = self.all.lock();
+            all.asking = Some(Asking::and(all.asking, now));
+        }
+    }
+
+    fn pause_at(&self, tenant: TenantId, now: Instant) -> Option<Duration> {
+        let asking = self.all.lock().asking?;
+        asking.pause(now).filter(|_| self.add_at(tenant, Duration::ZERO, now))
     }
 
     /// A tenant's work took so long until now. Answers whether the tenant is busy.
@@ -104,7 +188,7 @@ mod tests {
 
     #[test]
     fn a_flood_is_told_from_what_others_do() {
-        let (shares, begun) = (Shares::new(2.0), Instant::now());
+        let (shares, begun) = (Shares::new(2, true), Instant::now());
         let tenant = |n| TenantId(uuid::Uuid::from_u128(n));
         let at = |ms| begun + Duration::from_millis(ms);
         let mut busy_since = None;
@@ -123,12 +207,42 @@ mod tests {
 
     #[test]
     fn a_flood_stands_behind_a_neighbour_that_does_very_little() {
-        let (shares, begun) = (Shares::new(2.0), Instant::now());
+        let (shares, begun) = (Shares::new(2, true), Instant::now());
         let tenant = |n| TenantId(uuid::Uuid::from_u128(n));
         let at = |ms| begun + Duration::from_millis(ms);
         let flood = |ms| shares.add_at(tenant(2), Duration::from_millis(150), at(ms));
         assert!(!(0..10_000).step_by(100).any(flood), "who is alone takes it all");
         assert!(!shares.add_at(tenant(1), Duration::from_millis(1), at(10_000)));
         assert!((10_500..30_000).step_by(100).all(flood));
+    }
+
+    /// The milliseconds of two seconds in which a busy tenant pauses, and in which a third one does.
+    fn paused(shares: &Shares, asker: u128, asks: impl Fn(u64) -> bool) -> (usize, usize) {
+        let (tenant, begun) = (|n| TenantId(uuid::Uuid::from_u128(n)), Instant::now());
+        shares.add_at(tenant(1), Duration::ZERO, begun);
+        shares.add_at(tenant(2), Duration::from_secs(600), begun);
+        let (mut busy, mut third) = (0, 0);
+        for ms in 1_000..3_000 {
+            let now = begun + Duration::from_millis(ms);
+            if asks(ms - 1_000) {
+                shares.asks(tenant(asker), now);
+            }
+            busy += usize::from(shares.pause_at(tenant(2), now).is_some());
+            third += usize::from(shares.pause_at(tenant(3), now).is_some());
+        }
+        (busy, third)
+    }
+
+    #[test]
+    fn a_busy_tenant_pauses_while_a_neighbour_asks_and_keeps_a_quarter_of_the_time() {
+        let small = || Shares::new(2, true);
+        assert_eq!(paused(&small(), 1, |ms| ms % 1_000 == 0), (100, 0));
+        assert_eq!(paused(&small(), 1, |_| true), (1_500, 0));
+        for every in 1..200 {
+            assert!(paused(&small(), 1, |ms| ms % every == 0).0 <= 1_500, "each {every} ms");
+        }
+        assert_eq!(paused(&small(), 2, |_| true), (0, 0), "its own queries hold nobody up");
+        assert_eq!(paused(&Shares::new(5, true), 1, |_| true), (0, 0));
+        assert_eq!(paused(&Shares::new(2, false), 1, |_| true), (0, 0));
     }
 }

@@ -56,7 +56,8 @@ pub fn build_source(services: &Services, record: &Record) -> Result<Arc<dyn Conn
         ));
     }
     let (catalog, store) = (services.catalog.clone(), services.store.clone());
-    let host = NodeHost { tenant: record.tenant_id, connector: record.id, catalog, store, reach };
+    let (tenant, share) = (record.tenant_id, services.work.shares().of(record.tenant_id));
+    let host = NodeHost { tenant, connector: record.id, catalog, store, reach, share };
     let source = Arc::from(kind.build(&config, Arc::new(host))?);
     Ok(Arc::new(Apart::new(source, services.work.clone(), record.tenant_id)))
 }

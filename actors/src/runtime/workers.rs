@@ -2,8 +2,9 @@
 
 use std::future::{pending, poll_fn, Future};
 use std::panic::resume_unwind;
+use std::pin::Pin;
 use std::sync::Arc;
-use std::task::Poll;
+use std::task::{ready, Poll};
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
@@ -12,6 +13,7 @@ use lakewright_proto::TenantId;
 use lakewright_storage::shares::Shares;
 use tokio::runtime::Handle;
 use tokio::task::JoinHandle;
+use tokio::time::{sleep, Sleep};
 use tokio_util::task::task_tracker::TaskTrackerWaitFuture;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
@@ -43,8 +45,8 @@ enum Slice<T> {
 
 impl Workers {
     /// In these lanes; none: on the threads of whoever begins it.
-    pub fn new(lanes: Option<Lanes>) -> Self {
-        Self { lanes, ..Self::default() }
+    pub fn new(lanes: Option<Lanes>, shares: Shares) -> Self {
+        Self { lanes, shares: Arc::new(shares), tracker: TaskTracker::new() }
     }
 
     /// What tenants use. Their queries count in the same, or a flood of both would pass for fair.
@@ -94,10 +96,14 @@ impl Workers {
         was_busy: bool,
         mut work: BoxFuture<'static, T>,
     ) -> Slice<T> {
-        let mut is_busy = was_busy;
+        let (mut is_busy, share) = (was_busy, self.shares.of(tenant));
+        let mut pausing: Option<Pin<Box<Sleep>>> = None;
         let done = poll_fn(|context| {
             if is_busy != was_busy {
                 return Poll::Ready(None);
+            }
+            while let Some(pause) = was_busy.then(|| share.pause()).flatten() {
+                ready!(pausing.insert(Box::pin(sleep(pause))).as_mut().poll(context));
             }
             let begun = ThreadTime::now();
             let polled = work.as_mut().poll(context);

@@ -100,6 +100,9 @@ pub(crate) fn silver_commit(services: &Services, table: &Table, took: Duration) 
 pub(crate) fn merged(services: &Services, table: &Table, records: u64, took: Duration) {
     let labels = of_table(services, table);
     counter!(MERGED, labels.clone()).increment(records);
+    // From 0, or `increase()` would miss the first.
+    counter!(READ_AGAIN, labels.clone()).increment(0);
+    counter!(ORPHANS, labels.clone()).increment(0);
     histogram!(MERGE_SECONDS, labels).record(took.as_secs_f64());
 }
 

@@ -14,6 +14,7 @@ use lakewright_storage::catalog::keyspace::{Connectors, Quotas, Shards, Tables};
 use lakewright_storage::catalog::records::{Connector, QuotaAsk, QuotaGrant};
 use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::object::Store;
+use lakewright_storage::shares::TenantShare;
 use lakewright_storage::silver::live_keys;
 use lakewright_storage::StorageError;
 
@@ -51,6 +52,10 @@ pub trait SourceHost: Send + Sync + 'static {
     fn connector(&self) -> ConnectorId;
     /// What its sources may reach.
     fn reach(&self) -> &Arc<SourceReach>;
+    /// The tenant's share of the machine; none: it has no neighbours.
+    fn share(&self) -> Option<TenantShare> {
+        None
+    }
     /// Asks for calls of a quota.
     async fn take(&self, ask: QuotaAsk) -> Result<QuotaGrant, SourceError>;
     /// Calls of a quota in the last 24 hours: the tenant's own, and everybody's.
@@ -77,6 +82,8 @@ pub struct NodeHost {
     pub store: Store,
     /// What the tenant's sources may reach.
     pub reach: Arc<SourceReach>,
+    /// The tenant's share of the machine.
+    pub share: TenantShare,
 }
 
 #[async_trait]
@@ -91,6 +98,10 @@ impl SourceHost for NodeHost {
 
     fn reach(&self) -> &Arc<SourceReach> {
         &self.reach
+    }
+
+    fn share(&self) -> Option<TenantShare> {
+        Some(self.share.clone())
     }
 
     async fn take(&self, ask: QuotaAsk) -> Result<QuotaGrant, SourceError> {

@@ -71,6 +71,7 @@ impl FlightState {
         claims: &Claims,
         handle: Option<Uuid>,
     ) -> Result<Ready, Error> {
+        self.engine.asks(caller.tenant_id);
         self.catch_up(claims).await?;
         match self.prepared(caller, claims, handle)? {
             Some(ready) => Ok(ready),

@@ -86,6 +86,9 @@ sections! {
         /// Memory for what is kept of the store: key indexes, footers, deletions and lists of
         /// files.
         cache_bytes: ByteSize = "\"160MiB\"",
+        /// On up to four cores: a tenant that floods the node pauses while a neighbour asks
+        /// queries, for three quarters of the time at most.
+        pause_busy_tenants: bool = "true",
     }
     /// The admin API (gRPC), for operators, the CLI and the console.
     admin: AdminSection {

@@ -2,7 +2,7 @@
 //! in use.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lakewright_actors::services::Services;
 use lakewright_storage::query::{Budget, QueryEngine};
@@ -13,7 +13,8 @@ use crate::backup::Backups;
 use crate::options::MANIFEST_ENTRY;
 use crate::platform::memory::resident_bytes;
 use crate::platform::metric_names::{
-    BUDGET_LIMIT, BUDGET_USED, CATALOG_BACKUP_FAILURES, CATALOG_QUEUE, MEMORY,
+    BUDGET_LIMIT, BUDGET_USED, CATALOG_BACKUP_FAILURES, CATALOG_QUEUE, CATALOG_SNAPSHOTS_RECEIVED,
+    EXCHANGE_PARCELS, MEMORY,
 };
 use crate::raft::LogStore;
 
@@ -29,7 +30,7 @@ pub async fn watch(
     stop: CancellationToken,
 ) {
     loop {
-        engine.drop_idle();
+        engine.drop_idle(Instant::now());
         let (used, limit) = log.cached();
         let of_log = Budget { name: "cache_catalog_log", used, limit };
         for Budget { name, used, limit } in
@@ -42,6 +43,10 @@ pub async fn watch(
         // These stay although nothing happens for long.
         gauge!(CATALOG_QUEUE).increment(0.0);
         counter!(CATALOG_BACKUP_FAILURES).increment(0);
+        counter!(CATALOG_SNAPSHOTS_RECEIVED).increment(0);
+        for outcome in ["refused", "lost", "late"] {
+            counter!(EXCHANGE_PARCELS, "outcome" => outcome).increment(0);
+        }
         backups.publish_age();
         tokio::select! {
             () = tokio::time::sleep(EVERY) => {}

@@ -16,6 +16,7 @@ use lakewright_actors::supervision::root::RootHandle;
 use lakewright_flight::exchange::FlightHandover;
 use lakewright_proto::{Error, NodeId};
 use lakewright_storage::catalog::CatalogStore;
+use lakewright_storage::shares::Shares;
 
 use crate::backup::restore::refuse_half_restored;
 use crate::cluster::links::{self, Links};
@@ -99,7 +100,7 @@ pub async fn start(
     // Before anything can verify a table again.
     lakewright_actors::reprocess::verify::clear_left_behind(&store, NodeId(config.node.id)).await;
 
-    let work = Workers::new(Some(threads));
+    let work = Workers::new(Some(threads), Shares::of_machine(config.node.pause_busy_tenants));
     let ways = Arc::new(ExchangeWays { peers: Arc::clone(&links.peers), log: links.here.clone() });
     let remote_handover = Arc::new(FlightHandover::new(ways, work.clone()));
     let services =

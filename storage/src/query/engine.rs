@@ -72,8 +72,9 @@ struct Base {
 
 impl Base {
     /// Its sessions and queries hold the runtime, too.
-    fn is_idle(&self) -> bool {
-        self.used.elapsed() > IDLE && Arc::strong_count(self.state.runtime_env()) == 1
+    fn is_idle(&self, now: Instant) -> bool {
+        now.saturating_duration_since(self.used) > IDLE
+            && Arc::strong_count(self.state.runtime_env()) == 1
     }
 }
 
@@ -162,13 +163,14 @@ impl QueryEngine {
     }
 
     /// What queries share on this node.
-    pub fn budgets(&self) -> [Budget; 6] {
+    pub fn budgets(&self) -> [Budget; 7] {
         let budget = |name, (used, limit)| Budget { name, used, limit };
         let cached = |used: usize, limit: usize| (used as u64, limit as u64);
         let [search_memory, search_disk] = self.segments.budgets();
         [
             budget("cache_search", search_memory),
             budget("search_disk", search_disk),
+            budget("cache_models", self.segments.embedder().budget()),
             budget("query_memory", self.node.memory.used()),
             budget("query_spill", self.node.disk.used()),
             budget("cache_footers", cached(self.node.footers.bytes(), self.options.footer_cache)),
@@ -177,8 +179,16 @@ impl QueryEngine {
     }
 
     /// Drops what is kept for tenants that have asked nothing for long. The node calls it often.
-    pub fn drop_idle(&self) {
-        self.tenants.lock().retain(|_, base| !base.is_idle());
+    /// Answers of how many tenants something is left.
+    pub fn drop_idle(&self, now: Instant) -> usize {
+        let mut tenants = self.tenants.lock();
+        tenants.retain(|_, base| !base.is_idle(now));
+        tenants.len()
+    }
+
+    /// A client of a tenant begins a query: busy tenants may pause for it.
+    pub fn asks(&self, tenant: TenantId) {
+        self.options.shares.asks(tenant, Instant::now());
     }
 
     /// The catalog version that a session made now would read.

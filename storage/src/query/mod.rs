@@ -14,6 +14,7 @@ pub(crate) mod functions;
 mod opaque;
 mod options;
 pub(crate) mod passport;
+mod pausing;
 mod planned;
 pub(crate) mod rules;
 mod search;

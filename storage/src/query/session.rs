@@ -20,6 +20,7 @@ use super::memory::check_literals;
 use super::opaque::Opaque;
 use super::passport::tables_read::{passport, tables_read};
 use super::passport::Passport;
+use super::pausing::pausing;
 use super::planned::Planned;
 use super::sql::json_arrow_precedence::tighten;
 use super::sql::names::aggregates;
@@ -292,7 +293,13 @@ impl QuerySession {
             .await
             .map_err(|e| query_error(&e))?;
         let options = &self.scope.options;
-        let Some(threads) = options.threads_for(self.scope.tenant, is_long(&plan)) else {
+        let is_behind = is_long(&plan) || options.shares.is_busy(self.scope.tenant);
+        let plan = match is_behind {
+            true => pausing(plan, &options.shares.of(self.scope.tenant)),
+            false => Ok(plan),
+        };
+        let plan = plan.map_err(|e| query_error(&e))?;
+        let Some(threads) = options.threads_for(self.scope.tenant, is_behind) else {
             return execute_stream(plan, self.state.task_ctx()).map_err(|e| query_error(&e));
         };
         // Its steps begin tasks of their own, where it is begun.

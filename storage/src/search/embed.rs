@@ -23,7 +23,7 @@ pub struct Embeddings {
 #[derive(Debug)]
 pub struct Embedder {
     service: Option<Service>,
-    models: Models,
+    models: Arc<Models>,
 }
 
 /// Who knows a model.
@@ -36,7 +36,12 @@ impl Embedder {
     /// With the models of a lake.
     pub fn new(embeddings: Embeddings, store: Arc<dyn ObjectStore>) -> Self {
         let Embeddings { service, common } = embeddings;
-        Self { service, models: Models::new(store, common) }
+        Self { service, models: Arc::new(Models::new(store, common)) }
+    }
+
+    /// Bytes of the models in memory, and their limit.
+    pub fn budget(&self) -> (u64, u64) {
+        self.models.budget()
     }
 
     async fn knows(&self, tenant: TenantId, model: &Model) -> Result<Knows<'_>, Error> {

@@ -89,7 +89,11 @@ impl Models {
     ///
     /// # Errors
     /// `Unavailable` where the lake does not answer, `InvalidArgument` where the files are no model.
-    pub async fn find(&self, tenant: TenantId, name: &str) -> Result<Option<Arc<Encoder>>, Error> {
+    pub async fn find(
+        self: &Arc<Self>,
+        tenant: TenantId,
+        name: &str,
+    ) -> Result<Option<Arc<Encoder>>, Error> {
         match self.place(tenant, name).await? {
             Some(place) => self.open(place).await.map(Some),
             None => Ok(None),
@@ -159,7 +163,7 @@ impl Models {
         unfit.iter().find(|(at, ..)| at == place).map(|(.., why)| why.clone())
     }
 
-    async fn open(&self, place: Place) -> Result<Arc<Encoder>, Error> {
+    async fn open(self: &Arc<Self>, place: Place) -> Result<Arc<Encoder>, Error> {
         let cell = {
             let mut known = self.known.lock();
             let at = known.iter().position(|(at, _)| *at == place);
@@ -171,7 +175,20 @@ impl Models {
             }
             cell
         };
-        cell.get_or_try_init(|| self.open_once(&place)).await.cloned()
+        if let Some(open) = cell.get() {
+            return Ok(Arc::clone(open));
+        }
+        // In a task of its own: other tenants wait for it, and the one that asked first may pause.
+        let models = Arc::clone(self);
+        let open = async move { cell.get_or_try_init(|| models.open_once(&place)).await.cloned() };
+        tokio::spawn(open).await.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?
+    }
+
+    /// Bytes of the weights in memory, and their limit.
+    pub fn budget(&self) -> (u64, u64) {
+        let known = self.known.lock();
+        let used = known.iter().filter_map(|(_, open)| Some(open.get()?.bytes() as u64)).sum();
+        (used, KEPT as u64 * MOST_BYTES)
     }
 
     /// Opens a model while no other one is opened.

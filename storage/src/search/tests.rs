@@ -203,7 +203,7 @@ async fn a_tenants_own_model_goes_before_everybodys() {
             store.put(&path, content.into()).await.unwrap();
         }
     }
-    let models = Models::new(store, Some(common));
+    let models = Arc::new(Models::new(store, Some(common)));
     for (tenant, kind) in [(other, "t5"), (own, "gpt2"), (other, "t5")] {
         let why = models.find(tenant, "m").await.unwrap_err().to_string();
         assert!(why.contains(kind), "{why}");

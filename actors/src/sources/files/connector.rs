@@ -89,7 +89,7 @@ struct Sum {
 impl FilesConnector {
     fn listing(&self) -> Result<Listing, SourceError> {
         let uploads = self.config.upload().map(|name| self.host.uploads(name)).transpose()?;
-        Listing::open(&self.config, self.host.reach(), uploads)
+        Ok(Listing::open(&self.config, self.host.reach(), uploads)?.sharing(self.host.share()))
     }
 
     /// What there is, by stream.

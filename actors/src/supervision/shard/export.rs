@@ -155,6 +155,7 @@ impl Export {
             catalog: services.catalog.clone(),
             store: services.store.clone(),
             reach: Arc::new(services.reach.clone()),
+            share: services.work.shares().of(shard.tenant_id),
         };
         let scope = crate::pipeline::pack_cache::key_scope(&services.catalog, shard)?;
         let (alike, only) = (None, Some(shard.id));

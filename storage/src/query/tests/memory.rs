@@ -131,3 +131,17 @@ async fn texts_are_joined_and_nulls_take_the_rest_along() {
     );
     assert_eq!(session.schema(&planned).await.unwrap().field(0).name(), "t.x || t.y");
 }
+
+#[tokio::test]
+async fn nothing_is_kept_of_a_tenant_that_has_asked_nothing_for_long() {
+    let (lake, idle) = small(48 << 20).await;
+    let asking = lake.tenant("other", schema()).await;
+    assert_eq!(ints(&lake, &idle, "SELECT 1").await, [1]);
+    let session = lake.engine.session(asking.id, None).unwrap();
+    let (now, hour) = (std::time::Instant::now(), Duration::from_secs(3_600));
+    assert_eq!(lake.engine.drop_idle(now), 2);
+    assert_eq!(lake.engine.drop_idle(now + hour), 1, "a session holds its tenant's share");
+    drop(session);
+    assert_eq!(lake.engine.drop_idle(now + hour), 0);
+    assert_eq!(ints(&lake, &idle, "SELECT 1").await, [1]);
+}

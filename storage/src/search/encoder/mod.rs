@@ -80,6 +80,7 @@ pub struct Encoder {
     bert: Bert,
     /// The first token's vector stands for the text, not the mean of all.
     by_first: bool,
+    bytes: usize,
 }
 
 impl std::fmt::Debug for Encoder {
@@ -89,12 +90,18 @@ impl std::fmt::Debug for Encoder {
 }
 
 impl Encoder {
+    /// The size of its weights.
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
     /// The model that these files are, by their names.
     ///
     /// # Errors
     /// `InvalidArgument` with the file that is missing or cannot be read.
     pub fn new(mut files: HashMap<String, Bytes>) -> Result<Self, Error> {
         let weights = files.remove(WEIGHTS).ok_or_else(|| unreadable(WEIGHTS, "it is missing"))?;
+        let bytes = weights.len();
         let file = |name: &str| files.get(name).ok_or_else(|| unreadable(name, "it is missing"));
         check(file(CONFIG)?)?;
         let config: Config = read(CONFIG, file(CONFIG)?)?;
@@ -123,6 +130,7 @@ impl Encoder {
         let window = sentences.max_seq_length.unwrap_or(longest).min(longest);
         Ok(Self {
             tokenizer,
+            bytes,
             around: (first, last),
             window: window.saturating_sub(2).max(1),
             bert: Bert::new(config, &weights).map_err(|why| unreadable(WEIGHTS, why))?,

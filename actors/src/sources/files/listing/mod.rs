@@ -13,8 +13,10 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use cpu_time::ThreadTime;
 use futures::TryStreamExt;
 use lakewright_storage::object::{OwnBucket, Store, StoreConfig, StoreUrl};
+use lakewright_storage::shares::TenantShare;
 use parking_lot::Mutex;
 use regex::{Regex, RegexBuilder};
 use tokio::runtime::Handle;
@@ -53,6 +55,8 @@ type Passed = BTreeMap<String, (u64, Found)>;
 
 /// Endings that are told of at most.
 const PASSED: usize = 20;
+/// Files after which a listing counts its time, and may pause.
+const STEP: usize = 512;
 
 /// A root and the files in it that are meant.
 #[derive(Clone)]
@@ -72,6 +76,7 @@ pub struct Listing {
     is_elsewhere: OnceLock<()>,
     /// All files were there before the first listing.
     is_complete: bool,
+    share: Option<TenantShare>,
 }
 
 /// Microseconds since 1970 by the local clock.
@@ -155,7 +160,14 @@ impl Listing {
             lake: None,
             is_elsewhere: OnceLock::new(),
             is_complete: false,
+            share: None,
         })
+    }
+
+    /// The same, whose time counts as a tenant's.
+    #[must_use]
+    pub fn sharing(self, share: Option<TenantShare>) -> Self {
+        Self { share, ..self }
     }
 
     /// How long after a file's time another one may still appear with the same or an earlier time,
@@ -199,6 +211,17 @@ impl Listing {
 
     /// Tells each file, in no order. What was told does not count where this fails. Blocks.
     pub fn each(&self, tell: &mut dyn FnMut(Found)) -> Result<(), SourceError> {
+        let (mut told, mut since) = (0, ThreadTime::now());
+        let tell = &mut |file| {
+            tell(file);
+            told += 1;
+            if let Some(share) = self.share.as_ref().filter(|_| told % STEP == 0) {
+                share.add(std::mem::replace(&mut since, ThreadTime::now()).elapsed());
+                while let Some(pause) = share.pause() {
+                    std::thread::sleep(pause);
+                }
+            }
+        };
         match &self.root {
             Root::Local(root, reach) => self.list_local(root, reach, tell),
             Root::Remote(store, handle) => {
