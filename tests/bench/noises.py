@@ -4,7 +4,9 @@ import collections
 import itertools
 import json
 import os
+import pathlib
 import socket
+import tempfile
 import threading
 import time
 
@@ -33,6 +35,14 @@ def prepare(node, token):
     for number in range(50_000):
         (many / f"{number}.ndjson").touch()
     create(node, "many", "files", token, url=str(many), stream="opportunity")
+    node.cli("pack", "load", "documents", "--pin", token=token)
+
+
+def end(node, token):
+    """Sources would go on stalling and panicking by themselves."""
+    for connector in node.json("connector", "list", token=token):
+        if connector["name"] not in ("opps", "many"):
+            node.cli("connector", "delete", connector["name"], "--yes", token=token)
 
 
 def drop(directory, name, content):
@@ -43,8 +53,8 @@ def drop(directory, name, content):
 def floods(node, directory):
     """5,000 records a second."""
     records = (node.dir / "flood.ndjson").read_bytes()
-    for number in itertools.count():
-        drop(directory, f"flood{number}.ndjson", records)
+    while True:
+        drop(directory, f"flood{time.time_ns()}.ndjson", records)
         time.sleep(1)
         yield
 
@@ -79,8 +89,7 @@ def stall(node, _):
 
 def panics(node, _):
     """Documents that name a font which they lack: the parser of PDF panics at each."""
-    (directory := node.source / "documents").mkdir()
-    node.cli("pack", "load", "documents", "--pin")
+    directory = pathlib.Path(tempfile.mkdtemp(dir=node.source))
     create(node, "pdfs", "files", url=str(directory), stream="documents", format="document")
     node.cli("run", "start", "pdfs", "--mode", "streaming")
     broken = pdf("Hello").replace("BT /F1", "BT /F2").encode()
@@ -110,7 +119,7 @@ KINDS = {
 
 
 def make(tenant, kinds, begun, over, done):
-    """Disturbs from `begun` until `over`, and tells `done` how many rounds each noise made."""
+    """Disturbs until `over`, and tells `done` how many rounds each noise made."""
     # What its clients compute is not the node's doing.
     os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
     folder, binary, token, directory = tenant
@@ -128,7 +137,6 @@ def make(tenant, kinds, begun, over, done):
                 broken.add(kind)
                 raise
 
-    begun.wait()
     threads = [
         threading.Thread(target=run, args=(kind, noise), daemon=True)
         for kind in kinds
@@ -136,6 +144,7 @@ def make(tenant, kinds, begun, over, done):
     ]
     for thread in threads:
         thread.start()
+    begun.set()
     over.wait()
     # The stand-in ends with its noise.
     for thread in threads:

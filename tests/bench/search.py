@@ -26,7 +26,7 @@ from embeddings import Embeddings
 from exchange import Exchange
 from notes import by_model, current, installed
 
-WIDTH, QUERIES, AT_ONCE = 384, 300, 100
+WIDTH, QUERIES, AT_ONCE, TURNS = 384, 300, 100, 7
 RECALL, MEMORY_MIB = 0.99, 250
 
 
@@ -95,25 +95,36 @@ class Exchanged(Index):
         return self.exchange.ask(parameters).data
 
 
-def rate(work, queries):
-    """Queries a second: the median of three rounds."""
-    rates = []
-    for _ in range(3):
-        begun = time.perf_counter()
-        work()
-        rates.append(len(queries) / (time.perf_counter() - begun))
-    return sorted(rates)[1]
-
-
-def measured(product, settings, queries, truth):
-    """The first setting that is good enough, its recall, and queries a second both ways."""
+def tuned(product, settings, queries, truth):
+    """The first setting that is good enough, and its recall."""
     for setting in settings:  # noqa: B007 - the last one is told where none is
         found = recall([product.one(query) for query in queries], truth)
         if found >= RECALL:
             break
-    batches = np.split(queries, len(queries) // AT_ONCE)
-    alone = rate(lambda: [product.one(query) for query in queries], queries)
-    return setting, found, alone, rate(lambda: [product.many(b) for b in batches], queries)
+    return setting, found
+
+
+def timed(product, queries):
+    """Queries a second one a call, the client's milliseconds of CPU for each, and many a call."""
+    begun, cpu = time.perf_counter(), time.process_time()
+    for query in queries:
+        product.one(query)
+    between, cpu = time.perf_counter(), time.process_time() - cpu
+    for batch in np.split(queries, QUERIES // AT_ONCE):
+        product.many(batch)
+    return (
+        QUERIES / (between - begun),
+        cpu / QUERIES * 1e3,
+        QUERIES / (time.perf_counter() - between),
+    )
+
+
+def measured(products, queries, truth):
+    """Each product's setting, recall and times. They take turns, as a machine's speed drifts."""
+    settings = {name: tuned(*of, queries, truth) for name, of in products.items()}
+    turns = [{name: timed(of[0], queries) for name, of in products.items()} for _ in range(TURNS)]
+    medians = {name: np.median([turn[name] for turn in turns], axis=0) for name in products}
+    return {name: (*settings[name], *medians[name]) for name in products}
 
 
 def load(node, at, texts):
@@ -127,8 +138,20 @@ def load(node, at, texts):
     current(node, seconds=1_800)
 
 
-def lakewright(a, base, queries):
-    """Its lines beside the peers, and its other figures with whether each is within its limit."""
+def in_lancedb(node):
+    """How many vectors LanceDB finds in the node's segments, unzipped."""
+    import lancedb
+
+    folder = node.dir / "unzipped"
+    paths = node.sql("SELECT path FROM system.files WHERE path LIKE '%.lance.zip'")
+    for number, (path,) in enumerate(paths):
+        shutil.unpack_archive(node.lake / path, folder / f"{number}.lance")
+    tables = (lancedb.connect(folder).open_table(str(number)) for number in range(len(paths)))
+    return sum(len(t.to_arrow()) for t in tables if "vector" in t.schema.names)
+
+
+def lakewright(a, base, queries, peers):
+    """Its lines and those of the peers, and its other figures, each with its limit."""
     changed = np.random.default_rng(3).choice(a.rows, a.rows * 2 // 5, replace=False)
     others = vectors(len(changed), seed=4)
     service, folder = Numbered(np.concatenate([base, others])), a.dir.resolve() / "search"
@@ -138,6 +161,7 @@ def lakewright(a, base, queries):
     try:
         installed(node, folder / "pack", by_model())
         load(node, 1, {row: row for row in range(a.rows)})
+        opened = in_lancedb(node)
         # A new process has nothing of the index in memory.
         node.stop()
         node.start()
@@ -146,10 +170,8 @@ def lakewright(a, base, queries):
         reset_peak(pid)
         before, index = memory_mib(pid, "VmRSS"), Index(node)
         with contextlib.closing(Exchanged(node)) as exchanged:
-            lines = {
-                name: measured(client, ["none"], queries, exact(base, queries))
-                for name, client in {"Lakewright": exchanged, "Lakewright, ADBC": index}.items()
-            }
+            own = {"Lakewright": (exchanged, ["none"]), "Lakewright, ADBC": (index, ["none"])}
+            lines = measured(own | peers, queries, exact(base, queries))
         more = memory_mib(pid, "VmHWM") - before
         cpu = cpu_seconds(pid)
         index.many(queries)
@@ -169,6 +191,7 @@ def lakewright(a, base, queries):
         service.shutdown()
     shutil.rmtree(folder)
     return lines, [
+        ("vectors that LanceDB reads of the segments", opened, a.rows, opened == a.rows),
         ("recall, 1 row in 1,000 passes", f"{filtered:.3f}", RECALL, filtered >= RECALL),
         ("recall, 40% of rows changed", f"{after:.3f}", RECALL, after >= RECALL),
         ("peak memory of searching, MiB", f"{more:.0f}", MEMORY_MIB, more <= MEMORY_MIB),
@@ -184,17 +207,28 @@ def main():
     a = parser.parse_args()
     base, queries = vectors(a.rows, seed=1), vectors(QUERIES, seed=2)
     say(f"search: {a.rows:,} vectors of {WIDTH} numbers")
-    lines, limits = lakewright(a, base, queries)
-    own, by_adbc = lines.values()
-    peers = {"pgvector": pgvector_table, "LanceDB": lancedb_table, "FAISS": faiss_index}
-    for name in filter(None, a.peers.split(",")):
-        say(f"  {name} builds its index")
-        with peers[name](base) as (product, settings):
-            lines[name] = measured(product, settings, queries, exact(base, queries))
+    known = {"pgvector": pgvector_table, "LanceDB": lancedb_table, "FAISS": faiss_index}
+    with contextlib.ExitStack() as held:
+        peers = {}
+        for name in filter(None, a.peers.split(",")):
+            say(f"  {name} builds its index")
+            peers[name] = held.enter_context(known[name](base))
+        lines, limits = lakewright(a, base, queries, peers)
+    own, by_adbc, *_ = lines.values()
     say()
     table(
-        ["", "setting", "recall@10", "queries/s, one a call", f"{AT_ONCE} a call"],
-        [[name, s, f"{r:.3f}", f"{q:,.0f}", f"{b:,.0f}"] for name, (s, r, q, b) in lines.items()],
+        [
+            "",
+            "setting",
+            "recall@10",
+            "queries/s, one a call",
+            "client's CPU, ms",
+            f"{AT_ONCE} a call",
+        ],
+        [
+            [name, setting, f"{found:.3f}", f"{one:,.0f}", f"{cpu:.2f}", f"{many:,.0f}"]
+            for name, (setting, found, one, cpu, many) in lines.items()
+        ],
     )
     least = min(own[1], by_adbc[1])
     limits.append(("recall", f"{least:.3f}", RECALL, least >= RECALL))

@@ -6,6 +6,7 @@ before its put until a query by Flight SQL counts it.
 singer: a tap prints 200,000 records by `singer-python`: to nobody, to Lakewright, and to
 target-parquet. Lakewright is timed until its tables have all of them. That tap is slower than
 Lakewright, so another one prints the same lines from a file: with it both readers show their speed.
+All take turns, and the medians count.
 """
 
 import argparse
@@ -101,7 +102,7 @@ def rate(a, work):
 
 
 def into_lakewright(a, tap):
-    folder = tap.with_name(f"of-{tap.name}")
+    folder = pathlib.Path(tempfile.mkdtemp(dir=tap.parent))
     node = lake.Node(folder, settings=[f"sources.taps={tap}"], binary=a.binary)
     node.start()
     try:
@@ -134,12 +135,17 @@ def singer(a, folder):
         return rate(a, lambda: subprocess.run(words, check=True, cwd=folder))
 
     shell(f"{tap} >{lines}")
-    alone = shell(f"{tap} | cat >/dev/null")
     target = f"{python} -W ignore target.py -c target.json"
-    (live, live_peer), (own, peer) = rates = [
-        (into_lakewright(a, source), shell(f"{source} | {target} >/dev/null"))
-        for source in (tap, recorded)
-    ]
+
+    def turn():
+        yield shell(f"{tap} | cat >/dev/null")
+        for source in (tap, recorded):
+            yield into_lakewright(a, source)
+            yield shell(f"{source} | {target} >/dev/null")
+
+    turns = [list(turn()) for _ in range(a.turns)]
+    alone, live, live_peer, own, peer = map(statistics.median, zip(*turns, strict=True))
+    rates = [(live, live_peer), (own, peer)]
     names = [f"the tap, {alone:,.0f} alone", "its recorded lines"]
     cells = [[name, *(f"{r:,.0f}" for r in of)] for name, of in zip(names, rates, strict=True)]
     table(["records a second", "Lakewright", "target-parquet"], cells)
@@ -155,6 +161,7 @@ def main():
     parser.add_argument("--only", choices=["kinesis", "singer"])
     parser.add_argument("--seconds", type=int, default=40)
     parser.add_argument("--records", type=int, default=200_000)
+    parser.add_argument("--turns", type=int, default=3, help="of Singer")
     parser.add_argument("--binary", type=pathlib.Path, default=BINARY)
     a, limits = parser.parse_args(), []
     for part in (kinesis, singer):
