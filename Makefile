@@ -3,7 +3,7 @@ SHELL := /bin/bash
 export CARGO_TARGET_DIR ?= $(CURDIR)/target
 VENV := $(CURDIR)/.venv
 
-.PHONY: help setup demo demo-cluster test test-rust test-python test-beside test-rest sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-rust test-python test-sources test-recovery test-rest sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
 
 help: ## This list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -37,19 +37,23 @@ test-python: ## Real clients against a real node: ADBC, pyarrow, grpcurl
 	@tests/tools/setup.sh python
 	@cargo build -p lakewright-node -p lakewright-tests --bin lakewright --bin faultproxy --bin registers --bin spoiled
 	@time $(PYTEST) $(ALONE)
-	@time $(MAKE) --no-print-directory --jobs=2 --output-sync test-beside test-rest
+	@time $(MAKE) --no-print-directory --jobs=3 --output-sync test-sources test-recovery test-rest
 
-# Most suites wait more than they compute, so two run at a time. Those that time clusters run alone.
+# Most suites wait more than they compute, so three run at a time. Those that time clusters run alone.
 PYTEST := $(VENV)/bin/python -m pytest -q
 suites = $(wildcard $(patsubst %,tests/python/%_test.py,$(1)))
 ALONE := $(call suites,chaos cluster crash)
-BESIDE := $(call suites,conformance postgres sinks sitemap standin* streams taps tenants tls two_tenants vectors walls webhook)
+SOURCES := $(call suites,conformance postgres sinks sitemap standin* streams taps tenants tls two_tenants vectors walls webhook)
+RECOVERY := $(call suites,backup failing_disk joining mishaps new_key partner_central* s3 snapshot)
 
-test-beside:
-	@$(PYTEST) $(BESIDE)
+test-sources:
+	@$(PYTEST) $(SOURCES)
+
+test-recovery:
+	@$(PYTEST) $(RECOVERY)
 
 test-rest:
-	@$(PYTEST) tests/python $(addprefix --ignore=,$(ALONE) $(BESIDE))
+	@$(PYTEST) tests/python $(addprefix --ignore=,$(ALONE) $(SOURCES) $(RECOVERY))
 
 sql-compare: ## 2,000 generated queries beside PostgreSQL (about 5 minutes; SQL_ARGS="--seed 2 --count 500", or "--only 17" for one of them)
 	@tests/tools/setup.sh python
