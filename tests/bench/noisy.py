@@ -58,8 +58,8 @@ def rest(node):
 
     def is_idle():
         before = cpu_seconds(node.process.pid)
-        time.sleep(6)
-        return cpu_seconds(node.process.pid) - before < 0.6
+        time.sleep(10)
+        return cpu_seconds(node.process.pid) - before < 1
 
     lake.wait_until("the node comes to rest", is_idle, 900)
 
@@ -117,7 +117,7 @@ class Neighbour:
 def alone(a, node, neighbour):
     """The neighbour's times while nothing else goes on."""
     rest(node)
-    neighbour.measure(2)
+    neighbour.measure(5)
     return neighbour.measure(a.seconds)
 
 
