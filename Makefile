@@ -22,7 +22,7 @@ demo-cluster: ## Three nodes on this machine, many shards, one node killed, and 
 	@cargo build -p lakewright-node --bin lakewright
 	@python3 tests/tools/demo_cluster.py $(DEMO_ARGS)
 
-test: ## Every test: units and properties, the crash sample, real clients (warm build: about 35 minutes)
+test: ## Every test: units and properties, the crash sample, real clients (times: docs/contributing.md)
 	@tests/tools/setup.sh python
 	@$(MAKE) --no-print-directory test-rust test-python
 
@@ -39,7 +39,7 @@ test-python: ## Real clients against a real node: ADBC, pyarrow, grpcurl
 	@time $(PYTEST) $(ALONE)
 	@time $(MAKE) --no-print-directory --jobs=3 --output-sync test-sources test-recovery test-rest
 
-# Most suites wait more than they compute, so three run at a time. Those that time clusters run alone.
+# Suites often wait, so three run at a time. Those that time clusters run alone.
 PYTEST := $(VENV)/bin/python -m pytest -q
 suites = $(wildcard $(patsubst %,tests/python/%_test.py,$(1)))
 ALONE := $(call suites,chaos cluster crash)
