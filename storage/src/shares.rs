@@ -5,12 +5,16 @@
 //! idle ones. There a busy tenant pauses while a neighbour asks.
 
 use std::collections::HashMap;
+use std::future::Future as _;
 use std::num::NonZeroUsize;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::{ready, Context, Poll};
 use std::time::{Duration, Instant};
 
 use lakewright_proto::TenantId;
 use parking_lot::Mutex;
+use tokio::time::{sleep, Sleep};
 
 /// What was used counts half after this time.
 const HALF: Duration = Duration::from_secs(3);
@@ -102,16 +106,36 @@ impl TenantShare {
         self.shares.add(self.tenant, took);
     }
 
+    /// Whether it uses more than others leave it.
+    pub fn is_busy(&self) -> bool {
+        self.shares.add(self.tenant, Duration::ZERO)
+    }
+
+    /// A place where its work pauses.
+    pub fn gate(&self) -> Gate {
+        Gate { share: self.clone(), pause: None }
+    }
+
     /// How long its work waits before it asks again; none: it goes on.
     pub fn pause(&self) -> Option<Duration> {
         self.shares.pause_at(self.tenant, Instant::now())
     }
+}
 
-    /// Waits until its work may go on.
-    pub async fn give_way(&self) {
-        while let Some(pause) = self.pause() {
-            tokio::time::sleep(pause).await;
+/// Shut while a tenant's work is to pause.
+#[derive(Debug)]
+pub struct Gate {
+    share: TenantShare,
+    pause: Option<Pin<Box<Sleep>>>,
+}
+
+impl Gate {
+    /// Ready if the work may go on now.
+    pub fn poll_open(&mut self, context: &mut Context<'_>) -> Poll<()> {
+        while let Some(pause) = self.share.pause() {
+            ready!(self.pause.insert(Box::pin(sleep(pause))).as_mut().poll(context));
         }
+        Poll::Ready(())
     }
 }
 
@@ -127,7 +151,8 @@ impl Shares {
         Self::new(std::thread::available_parallelism().map_or(2, NonZeroUsize::get), pauses)
     }
 
-    pub(crate) fn new(cores: usize, pauses: bool) -> Self {
+    /// The same for a machine with so many cores.
+    pub fn new(cores: usize, pauses: bool) -> Self {
         let all = All { tenants: HashMap::new(), fair: f64::MAX, counted: None, asking: None };
         Self { cores: cores as f64, pauses: pauses && cores <= FEW_CORES, all: Mutex::new(all) }
     }
@@ -153,11 +178,6 @@ impl Shares {
     /// A tenant's work took so long until now. Answers whether the tenant is busy.
     pub fn add(&self, tenant: TenantId, took: Duration) -> bool {
         self.add_at(tenant, took, Instant::now())
-    }
-
-    /// Whether a tenant uses more than others leave it.
-    pub fn is_busy(&self, tenant: TenantId) -> bool {
-        self.add(tenant, Duration::ZERO)
     }
 
     fn add_at(&self, tenant: TenantId, took: Duration, now: Instant) -> bool {

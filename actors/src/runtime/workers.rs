@@ -2,7 +2,6 @@
 
 use std::future::{pending, poll_fn, Future};
 use std::panic::resume_unwind;
-use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{ready, Poll};
 use std::time::Duration;
@@ -13,7 +12,6 @@ use lakewright_proto::TenantId;
 use lakewright_storage::shares::Shares;
 use tokio::runtime::Handle;
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, Sleep};
 use tokio_util::task::task_tracker::TaskTrackerWaitFuture;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
@@ -96,14 +94,13 @@ impl Workers {
         was_busy: bool,
         mut work: BoxFuture<'static, T>,
     ) -> Slice<T> {
-        let (mut is_busy, share) = (was_busy, self.shares.of(tenant));
-        let mut pausing: Option<Pin<Box<Sleep>>> = None;
+        let (mut is_busy, mut gate) = (was_busy, self.shares.of(tenant).gate());
         let done = poll_fn(|context| {
             if is_busy != was_busy {
                 return Poll::Ready(None);
             }
-            while let Some(pause) = was_busy.then(|| share.pause()).flatten() {
-                ready!(pausing.insert(Box::pin(sleep(pause))).as_mut().poll(context));
+            if was_busy {
+                ready!(gate.poll_open(context));
             }
             let begun = ThreadTime::now();
             let polled = work.as_mut().poll(context);
@@ -129,5 +126,32 @@ impl Workers {
     /// Resolves once all has ended, after [`Self::close`].
     pub fn wait(&self) -> TaskTrackerWaitFuture<'_> {
         self.tracker.wait()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! Only a busy tenant's work waits for a neighbour.
+
+    use std::time::Instant;
+
+    use futures::FutureExt as _;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn work_waits_while_its_busy_tenants_neighbour_asks() {
+        let workers = Workers::new(None, Shares::new(2, true));
+        let [busy, neighbour] = [(); 2].map(|()| TenantId::generate());
+        let ends = |tenant| {
+            let is_busy = workers.took(tenant, Duration::ZERO);
+            workers.clone().slice(tenant, is_busy, async {}.boxed()).now_or_never().is_some()
+        };
+        workers.took(neighbour, Duration::ZERO);
+        workers.took(busy, Duration::from_secs(1 << 30));
+        assert!(ends(busy));
+        // Ahead of the clock, so that it still asks however slowly this test runs.
+        workers.shares.asks(neighbour, Instant::now() + Duration::from_secs(50));
+        assert!(!ends(busy) && ends(neighbour));
     }
 }

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use datafusion::physical_plan::ExecutionPlan;
-use lakewright_proto::TenantId;
 
-use crate::shares::Shares;
+use crate::shares::TenantShare;
 
 /// A query is a long one from so many rows on: a core looks at them within some hundredths of a
 /// second.
@@ -25,22 +24,20 @@ pub(super) fn is_long(plan: &Arc<dyn ExecutionPlan>) -> bool {
 /// What a running query has taken, which counts as its tenant's.
 pub(super) struct Effort {
     plan: Arc<dyn ExecutionPlan>,
-    tenant: TenantId,
-    shares: Arc<Shares>,
+    share: TenantShare,
     told: Duration,
 }
 
 impl Effort {
     /// Of a query that begins.
-    pub fn new(plan: &Arc<dyn ExecutionPlan>, tenant: TenantId, shares: &Arc<Shares>) -> Self {
-        let (plan, shares) = (Arc::clone(plan), Arc::clone(shares));
-        Self { plan, tenant, shares, told: Duration::ZERO }
+    pub fn new(plan: &Arc<dyn ExecutionPlan>, share: TenantShare) -> Self {
+        Self { plan: Arc::clone(plan), share, told: Duration::ZERO }
     }
 
     /// Tells what it took since the last time.
     pub fn tell(&mut self) {
         let took = computed(&self.plan);
-        self.shares.add(self.tenant, took.saturating_sub(self.told));
+        self.share.add(took.saturating_sub(self.told));
         self.told = took;
     }
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{NodeId, TenantId};
+use lakewright_proto::NodeId;
 use tokio::runtime::Handle;
 
 use crate::search::embed::Embeddings;
@@ -54,10 +54,9 @@ pub struct QueryOptions {
 }
 
 impl QueryOptions {
-    /// The threads for a tenant's query that is, or is not, a long one.
-    pub(super) fn threads_for(&self, tenant: TenantId, is_long: bool) -> Option<&Handle> {
-        let long = self.long_threads.as_ref();
-        long.filter(|_| is_long || self.shares.is_busy(tenant)).or(self.threads.as_ref())
+    /// The threads for a query that stands behind others, or does not.
+    pub(super) fn threads_for(&self, is_behind: bool) -> Option<&Handle> {
+        self.long_threads.as_ref().filter(|_| is_behind).or(self.threads.as_ref())
     }
 
     /// The same for a session whose queries may run for less long.

@@ -35,6 +35,7 @@ use super::system::SystemTable;
 use super::table::keys::ForeignKey;
 use super::table::resolve::{Scope, SEARCH};
 use super::{client, functions};
+use crate::shares::TenantShare;
 
 /// A tenant's session. Cheap to make; it pins one catalog version.
 #[derive(Clone)]
@@ -84,6 +85,10 @@ impl QuerySession {
         self.apart(async move { session.planned(&sql).await }.boxed()).boxed()
     }
 
+    fn share(&self) -> TenantShare {
+        self.scope.options.shares.of(self.scope.tenant)
+    }
+
     /// Does a query's work on the threads for queries, if there are any, within the time that a
     /// query has.
     async fn apart<T: Send + 'static>(
@@ -91,7 +96,7 @@ impl QuerySession {
         work: BoxFuture<'static, Result<T, Error>>,
     ) -> Result<T, Error> {
         let timeout = self.scope.options.timeout;
-        let done = match self.scope.options.threads_for(self.scope.tenant, false) {
+        let done = match self.scope.options.threads_for(self.share().is_busy()) {
             Some(threads) => {
                 let mut set = JoinSet::new();
                 set.spawn_on(work, threads);
@@ -292,19 +297,19 @@ impl QuerySession {
             .create_physical_plan(&plan, &self.state)
             .await
             .map_err(|e| query_error(&e))?;
-        let options = &self.scope.options;
-        let is_behind = is_long(&plan) || options.shares.is_busy(self.scope.tenant);
+        let share = self.share();
+        let is_behind = is_long(&plan) || share.is_busy();
         let plan = match is_behind {
-            true => pausing(plan, &options.shares.of(self.scope.tenant)),
+            true => pausing(plan, &share),
             false => Ok(plan),
         };
         let plan = plan.map_err(|e| query_error(&e))?;
-        let Some(threads) = options.threads_for(self.scope.tenant, is_behind) else {
+        let Some(threads) = self.scope.options.threads_for(is_behind) else {
             return execute_stream(plan, self.state.task_ctx()).map_err(|e| query_error(&e));
         };
         // Its steps begin tasks of their own, where it is begun.
         let _there = threads.enter();
-        let effort = Effort::new(&plan, self.scope.tenant, &options.shares);
+        let effort = Effort::new(&plan, share);
         let stream = execute_stream(plan, self.state.task_ctx()).map_err(|e| query_error(&e))?;
         Ok(carried(stream, threads, Some(effort)))
     }
