@@ -10,6 +10,7 @@ use arrow_array::types::Float64Type;
 use arrow_array::{ArrayRef, Date32Array, Int64Array, RecordBatch, TimestampMicrosecondArray};
 use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
 use chrono::NaiveDate;
+use futures::future::OptionFuture;
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_storage::catalog::command::{Command, CommitGold, TableSpec};
@@ -44,9 +45,9 @@ pub struct Built {
     pub took: Duration,
 }
 
-/// Builds a mart as of the day of `now`, of the newest snapshot. An older build that ends later is
-/// refused. One that needs more memory than there is for all partitions at once is made in one:
-/// slower, but each group and each sort then is there once.
+/// Builds a mart as of the day of `now`, of the newest snapshot. One that needs more memory than
+/// there is for all partitions at once is made in one: slower, but each group and each sort then is
+/// there once.
 pub async fn build(
     services: &Services,
     engine: &QueryEngine,
@@ -55,6 +56,9 @@ pub async fn build(
     mart: &Mart,
     now: i64,
 ) -> Result<Built, Error> {
+    // Two builds at once would take each other's memory.
+    let table = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name)?;
+    let _held = OptionFuture::from(table.map(|table| services.rebuilds.hold(table.id))).await;
     match build_in(services, engine, tenant, pack, mart, now, None).await {
         Err(e) if e.code == ErrorCode::ResourceExhausted => {
             tracing::info!(mart = mart.name, error = %e, "a mart is built in one partition");
@@ -169,12 +173,29 @@ async fn build_in(
         took_us: i64::try_from(took.as_micros()).unwrap_or(i64::MAX),
         built_at: 0,
     };
-    services
-        .catalog
-        .propose("node", Command::CommitGold(CommitGold { tenant, spec, build, files }))
-        .await?;
+    commit(services, mart, CommitGold { tenant, spec, build, files }).await
+}
+
+/// Swaps a build in. The catalog refuses one that another node has overtaken: the newer build has
+/// all that this one has, and is the answer then.
+pub(super) async fn commit(
+    services: &Services,
+    mart: &Mart,
+    commit: CommitGold,
+) -> Result<Built, Error> {
+    let (tenant, own) = (commit.tenant, commit.build.clone());
+    let committed = services.catalog.propose("node", Command::CommitGold(commit)).await;
+    let build = match committed.map_err(Error::from) {
+        Ok(_) => own,
+        Err(e) if e.code == ErrorCode::Conflict => {
+            let last = super::last(&services.catalog.view(), tenant, mart)?;
+            last.filter(|last| last.snapshot > own.snapshot && last.pack == own.pack).ok_or(e)?
+        }
+        Err(e) => return Err(e),
+    };
     crash::point("gold.commit.after");
-    Ok(Built { rows: total, snapshot, took })
+    let took = Duration::from_micros(build.took_us.unsigned_abs());
+    Ok(Built { rows: build.rows, snapshot: build.snapshot, took })
 }
 
 /// The tables that a mart reads.
@@ -258,7 +279,7 @@ fn describe(field: Field, text: &str) -> Field {
 
 /// The table as it will be: columns keep their ids, those that the query has no more stay and are
 /// null.
-fn spec(
+pub(super) fn spec(
     services: &Services,
     tenant: TenantId,
     mart: &Mart,

@@ -2,7 +2,7 @@
 //! they are.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use lakewright_proto::{CommitSeq, TableId};
 use parking_lot::Mutex;
@@ -22,15 +22,21 @@ pub struct Progress {
 /// Rebuilds under way on this node.
 #[derive(Default)]
 pub struct Rebuilds {
-    locks: Mutex<HashMap<TableId, Arc<tokio::sync::Mutex<()>>>>,
+    locks: Mutex<HashMap<TableId, Weak<tokio::sync::Mutex<()>>>>,
     progress: Mutex<HashMap<TableId, Progress>>,
 }
 
 impl Rebuilds {
-    /// Holds a table: its bucket is changed by whoever holds it, for as long as that takes one
-    /// session of a merge.
+    /// Holds a table: it is changed by whoever holds it, for as long as one session of a merge or
+    /// one build of a mart takes.
     pub async fn hold(&self, table: TableId) -> OwnedMutexGuard<()> {
-        let lock = Arc::clone(self.locks.lock().entry(table).or_default());
+        let lock = {
+            let mut locks = self.locks.lock();
+            locks.retain(|_, lock| lock.strong_count() > 0);
+            let lock = locks.get(&table).and_then(Weak::upgrade).unwrap_or_default();
+            locks.insert(table, Arc::downgrade(&lock));
+            lock
+        };
         lock.lock_owned().await
     }
 

@@ -1,14 +1,19 @@
-//! Builds that do not fit into memory in all partitions at once.
+//! Builds that lack memory, meet another build, or have other types than the days before.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::time::Duration;
 
 use arrow_array::cast::AsArray as _;
+use arrow_schema::Schema;
+use futures::FutureExt as _;
 use lakewright_proto::ErrorCode;
+use lakewright_storage::catalog::command::CommitGold;
+use lakewright_storage::catalog::records::GoldBuild;
 use lakewright_storage::pack::Mart;
 use lakewright_storage::query::QueryOptions;
 
-use crate::marts::build;
+use crate::marts::build::{build, commit, spec};
+use crate::marts::last;
 use crate::runtime::clock::now_us;
 use crate::testing::lake::Lake;
 
@@ -52,6 +57,33 @@ async fn a_mart_that_needs_too_much_at_once_is_built_in_one_partition() {
         .await
         .unwrap_err();
     assert_eq!(none.code, ErrorCode::ResourceExhausted, "{none}");
+}
+
+#[tokio::test]
+async fn a_build_holds_its_table_and_one_that_is_overtaken_answers_the_newer() {
+    let lake = Lake::new().await;
+    let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
+    let (services, mart) = (&lake.services, mart("SELECT 1 AS k"));
+    let built = || build(services, &engine, tenant, "pack", &mart, now_us()).boxed();
+    built().await.unwrap();
+    let older = last(&services.catalog.view(), tenant, &mart).unwrap().unwrap();
+    let table = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name).unwrap();
+    let table = table.unwrap().id;
+
+    let held = services.rebuilds.hold(table).await;
+    let mut newer = built();
+    assert!((&mut newer).now_or_never().is_none());
+    drop(held);
+    assert!(services.rebuilds.hold(table).now_or_never().is_none(), "the build is next");
+    let newer = newer.await.unwrap();
+
+    let late = |pack: &str| {
+        let spec = spec(services, tenant, &mart, &Schema::empty()).unwrap();
+        let build = GoldBuild { files: Vec::new(), rows: 0, pack: pack.into(), ..older.clone() };
+        commit(services, &mart, CommitGold { tenant, spec, build, files: Vec::new() })
+    };
+    assert_eq!(late("pack").await.unwrap(), newer);
+    assert_eq!(late("another pack").await.unwrap_err().code, ErrorCode::Conflict);
 }
 
 #[tokio::test]
