@@ -1,11 +1,11 @@
 //! Makes batches of what a tap prints about one stream.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_proto::{RecordOperation, SourcePosition};
-use memchr::memmem;
+use memchr::memmem::{self, Finder};
 use serde_json::value::RawValue;
 use tokio::time::Instant;
 
@@ -22,7 +22,8 @@ const BLOCK: usize = 256 << 10;
 /// How long a batch waits for more lines.
 const SOON: Duration = Duration::from_millis(200);
 /// The marks of a record that was deleted: Singer's, and that of Airbyte's databases.
-const DELETED: [&str; 2] = ["\"_sdc_deleted_at\"", "\"_ab_cdc_deleted_at\""];
+static DELETED: LazyLock<[Finder<'static>; 2]> =
+    LazyLock::new(|| ["\"_sdc_deleted_at\"", "\"_ab_cdc_deleted_at\""].map(Finder::new));
 
 /// A pass of the tap.
 struct Pass {
@@ -32,6 +33,8 @@ struct Pass {
     is_closed: bool,
     /// The number of the next line.
     line: u64,
+    /// No whole message came since a broken one: its rest may follow.
+    is_torn: bool,
     /// A line that is too long to keep, and its number.
     oversize: Option<(Oversize, u64)>,
     /// The last state that it printed.
@@ -112,11 +115,13 @@ impl Pass {
             let place = self.line;
             self.line += 1;
             let line = line.trim_ascii();
-            if !may_be_message(line) {
+            if !may_be_message(line, self.is_torn) {
                 continue;
             }
             let said = std::str::from_utf8(line).ok();
-            let record = match said.and_then(|text| tap.protocol.read(text, stream)) {
+            let said = said.and_then(|text| tap.protocol.read(text, stream));
+            self.is_torn = said.is_none();
+            let record = match said {
                 Some(Said::Record(record, version)) => {
                     self.versions.record(version);
                     let record = record.get();
@@ -161,16 +166,18 @@ impl Pass {
     }
 }
 
-/// Some taps print more than messages. A record behind other text, or its second half, is not
-/// passed over with that.
-fn may_be_message(line: &[u8]) -> bool {
-    line.starts_with(b"{") || line.ends_with(b"}}") || memmem::find(line, b"\"RECORD\"").is_some()
+/// Some taps print more than messages. A record behind other text, or the rest of one that is torn,
+/// is not passed over with that.
+fn may_be_message(line: &[u8], is_torn: bool) -> bool {
+    line.starts_with(b"{")
+        || is_torn && line.ends_with(b"}")
+        || memmem::find(line, b"\"RECORD\"").is_some()
 }
 
 fn is_deleted(record: &str) -> bool {
-    let has = |mark: &&str| {
-        memmem::find(record.as_bytes(), mark.as_bytes()).is_some_and(|at| {
-            let value = record[at + mark.len()..].trim_start().strip_prefix(':');
+    let has = |mark: &Finder<'_>| {
+        mark.find(record.as_bytes()).is_some_and(|at| {
+            let value = record[at + mark.needle().len()..].trim_start().strip_prefix(':');
             value.is_some_and(|value| !value.trim_start().starts_with("null"))
         })
     };
@@ -255,6 +262,7 @@ impl ShardReader for TapReader {
                         printed: Vec::new(),
                         is_closed: false,
                         line: 1,
+                        is_torn: false,
                         oversize: None,
                         state: None,
                         failure: None,

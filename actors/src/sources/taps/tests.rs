@@ -83,7 +83,7 @@ async fn a_tap_goes_on_from_its_last_state_and_a_bad_line_is_set_aside() {
     let script = r#"
 echo '{"type": "SCHEMA", "stream": "Users", "schema": {}, "key_properties": ["id"]}'
 echo '{"type": "RECORD", "stream": "Users", "record": {"id": 1, "from": "'"$STATE"'"}}'
-echo 'Traceback: no message at all'
+echo 'INFO METRIC: {"type": "counter", "tags": {"endpoint": "users"}}'
 echo '{"type": "RECORD", "stream": "Users", "record": {"id": 3'
 echo ', "name": "the other half"}}'
 echo 'done: {"type": "RECORD", "stream": "Users", "record": {"id": 4}, "version": 1}'
