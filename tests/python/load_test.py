@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import subprocess
 
 import openpyxl
@@ -69,6 +70,16 @@ def test_one_command_makes_a_table_and_the_next_one_asks_it(here):
     assert "no node runs" in here("stop").stdout
     here("start")
     assert rows(here, "SELECT count(*) AS n FROM deals") == [(3,)]
+
+
+def test_a_node_that_is_named_and_does_not_answer_is_not_replaced_by_the_own_one(here):
+    (here.at / "deals.csv").write_text(DEALS)
+    here("start")
+    with socket.socket() as nobody:
+        nobody.bind(("127.0.0.1", 0))
+        named = ["--server", f"http://127.0.0.1:{nobody.getsockname()[1]}", "--token", "lw_none"]
+        assert here(*named, "load", "deals.csv", check=False).returncode != 0
+    assert here("sql", "SELECT count(*) FROM deals", check=False).returncode != 0
 
 
 def test_files_without_a_key_keep_each_row(here):

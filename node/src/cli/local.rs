@@ -100,7 +100,10 @@ pub(super) async fn ready(ctx: &Context) -> Result<(Context, bool), Error> {
         }
         Err(e) => Err(e),
     };
-    let is_local = is_open(&ctx.globals) || Path::new(DATA).join(TOKEN).exists();
+    // The node of this directory does not stand in for one at another address.
+    let (dir, server) = (Path::new(DATA), &ctx.globals.server);
+    let is_meant = server == SERVER || address(dir, "admin").as_ref() == Some(server);
+    let is_local = is_open(&ctx.globals) || is_meant && dir.join(TOKEN).exists();
     match reached {
         Ok(()) => Ok((Context { globals: ctx.globals.clone(), out: ctx.out }, false)),
         Err(e) if answers(&e) || !is_local => Err(e),

@@ -78,10 +78,11 @@ pub(crate) async fn follow(
         }
         let alerts = alerts_of(&ended);
         if !alerts.is_empty() {
-            ctx.out.remark(&format!(
-                "\n{} alerts were raised; see also `lakewright quality alerts`",
-                alerts.len()
-            ));
+            let raised = match alerts.len() {
+                1 => "1 alert was raised".to_owned(),
+                many => format!("{many} alerts were raised"),
+            };
+            ctx.out.remark(&format!("\n{raised}; see also `lakewright quality alerts`"));
             ctx.out.list(&alerts, crate::cli::commands::quality::ALERT_COLUMNS, "")?;
         }
     }
