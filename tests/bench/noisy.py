@@ -16,7 +16,6 @@ import collections
 import json
 import multiprocessing
 import pathlib
-import random
 import re
 import shutil
 import statistics
@@ -36,6 +35,8 @@ COMMITS = rb'silver_commits_total\{tenant="quiet",table="partner_central_opportu
 ROWS, FILE = 2_000, 10
 # Between two looks at a directory.
 POLL_MS = 200
+# Its multiples cover that time evenly, which a few random moments do not.
+GOLDEN = (5**0.5 - 1) / 2
 CLEAN = dict.fromkeys(["dup", "upd", "bad", "late", "delete", "reinsert"], 0)
 
 
@@ -64,16 +65,15 @@ def rest(node):
     lake.wait_until("the node comes to rest", is_idle, 900)
 
 
-def between_files():
-    """Files come at any moment between two looks."""
-    time.sleep(random.uniform(POLL_MS, 2 * POLL_MS) / 1e3)
-
-
 class Neighbour:
     def __init__(self, node):
         self.node, (self.token, self.directory) = node, following(node, "quiet", ROWS)
         lake.generate(node.dir / "more.ndjson", 20_000, start_id=100_000, **CLEAN)
         self.more, self.files = (node.dir / "more.ndjson").read_bytes().splitlines(True), 0
+
+    def between_files(self):
+        """Files come at any moment between two looks."""
+        time.sleep((1 + self.files * GOLDEN % 1) * POLL_MS / 1e3)
 
     def arrival(self, has_come):
         """Milliseconds from a new file until its records are there."""
@@ -106,9 +106,9 @@ class Neighbour:
                 return rows >= ROWS + self.files * FILE
 
             while time.monotonic() < until:
-                between_files()
+                self.between_files()
                 times["arrival"].append(self.arrival(is_counted))
-                between_files()
+                self.between_files()
                 before = self.commits()
                 times["arrival, unasked"].append(self.arrival(lambda n=before: self.commits() > n))
         return times
