@@ -21,7 +21,7 @@ def test_a_run_is_counted(node):
     assert node.token not in text
     assert re.search(r"^lakewright_broken_total\{.*\} 0$", text, re.M), "increase() would miss the first"
     used, limit = (set(re.findall(rf'^lakewright_budget_{what}_bytes\{{budget="(\w+)"', text, re.M)) for what in ("used", "limit"))
-    assert used == limit >= {"credit", "query_memory", "query_spill", "cache_footers", "cache_key_index", "cache_search", "cache_models", "cache_catalog_log"}
+    assert used == limit >= {"credit", "credit_remote", "query_memory", "query_spill", "cache_footers", "cache_key_index", "cache_search", "cache_models", "cache_catalog_log"}
     for counter in ("merge_read_again", "orphans_deleted", "catalog_snapshots_received", "exchange_parcels"):
         assert re.search(rf"^lakewright_{counter}_total\S* 0$", text, re.M), counter
     assert re.search(r"^lakewright_catalog_backup_failures_total 0$", text, re.M)

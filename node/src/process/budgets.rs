@@ -55,12 +55,14 @@ pub async fn watch(
     }
 }
 
-fn of_ingestion(services: &Services) -> [Budget; 3] {
+fn of_ingestion(services: &Services) -> [Budget; 4] {
     let (credit, blocks, manifests) = (&services.credit, &services.blocks, &services.manifests);
+    let remote = &services.remote_credit;
     let (entries, most) =
         (manifests.entries() * MANIFEST_ENTRY, manifests.max_entries() * MANIFEST_ENTRY);
     [
         Budget { name: "credit", used: credit.in_use(), limit: credit.limit() },
+        Budget { name: "credit_remote", used: remote.in_use(), limit: remote.limit() },
         Budget {
             name: "cache_key_index",
             used: blocks.bytes() as u64,
