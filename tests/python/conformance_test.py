@@ -174,6 +174,16 @@ def test_wrong_credentials_are_told_and_not_shown(kind, node, request):
     assert done.returncode and kind.refusal in told and "another-key" not in told, told
 
 
+def test_secrets_that_a_new_configuration_lacks_stay_unless_they_are_dropped(node, request):
+    tenant = Tenant(sources.Postgres, node, request)
+    config = json.dumps({"url": tenant.source.config["url"]})
+    tenant.cli("connector", "update", "events", "--config", config)
+    tenant.cli("connector", "test", "events")
+    tenant.cli("connector", "update", "events", "--config", config, "--drop-secrets")
+    told = tenant.cli("connector", "test", "events", check=False)
+    assert told.returncode and "password" in told.stdout + told.stderr
+
+
 @pytest.mark.parametrize("kind", ALL if SOAK else ASKED[:4], ids=lambda kind: kind.kind)
 def test_a_clock_that_is_an_hour_wrong_loses_nothing(kind, skewed, request):
     tenant = Tenant(kind, skewed, request)
@@ -271,6 +281,7 @@ def test_no_record_is_lost_or_doubled_by_kills(kinds, tmp_path, request):
             sent, stored = tenant.sent, tenant.stored()
             print(f"{tenant.source.kind}: {kills} kills, {sent} records, {stored} in Bronze")
             assert not tenant.source.is_read_once or stored == sent
+            tenant.cli("table", "verify", "silver.event", "--from-bronze")
         for putter in putters:
             putter.check()
             print(f"flight: {kills} kills, {len(putter.acknowledged)} calls acknowledged")

@@ -78,10 +78,12 @@ def test_a_request_that_comes_again_gets_the_first_answer(node):
         assert isinstance(first, (dict, list)) and again == first, (method, first, again)
     # With other content it is another request.
     assert "Aborted" in call(node, "CreateConnector", operator, **{**own["CreateConnector"], "name": "other"})
-    # A token is told once: the refusal says how to go on.
     body = {"name": "t", "requestId": str(uuid.uuid4())}
     first = call(node, "CreateToken", operator, **body)
-    refused = call(node, "CreateToken", operator, **body)
+    assert first["secret"] and call(node, "CreateToken", operator, **body) == first
+    # A token that ends gets none that does not by it: the refusal says how to go on.
+    ending = call(node, "CreateToken", operator, name="short", ttlSeconds=600)["secret"]
+    refused = call(node, "CreateToken", ending, **body)
     assert f"lakewright token revoke {first['token']['id']}" in refused and first["secret"] not in refused
 
 

@@ -13,6 +13,7 @@ use lakewright_storage::query::QueryEngine;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::admin::tenancy::new_tokens::NewTokens;
 use crate::backup::Backups;
 use crate::cluster::links::Links;
 use crate::raft::RaftStatus;
@@ -58,6 +59,7 @@ pub struct AdminService {
     backups: Arc<Backups>,
     /// Who has one may make tables again for a look.
     verifying: Arc<Turns>,
+    new_tokens: Arc<NewTokens>,
 }
 
 impl AdminService {
@@ -79,6 +81,7 @@ impl AdminService {
             backups,
             facts: Arc::new(facts),
             verifying: Arc::new(Turns::new(VERIFY_AT_ONCE)),
+            new_tokens: Arc::default(),
         }
     }
 
@@ -96,6 +99,10 @@ impl AdminService {
 
     pub(super) fn verifying(&self) -> &Turns {
         &self.verifying
+    }
+
+    pub(super) fn new_tokens(&self) -> &NewTokens {
+        &self.new_tokens
     }
 
     pub(super) fn facts(&self) -> &NodeFacts {

@@ -10,13 +10,14 @@ use serde_json::{Map, Value};
 use crate::admin::service::AdminService;
 
 impl AdminService {
-    /// Puts into a new configuration what it leaves out of the connector's secrets; answers the
-    /// names of those that it had.
+    /// Puts into a new configuration what it leaves out of the connector's secrets, unless it
+    /// `drops` them; answers the names of those that it had.
     pub(crate) fn keep_secrets(
         &self,
         kind: &dyn ConnectorKind,
         old: &Connector,
         new: &mut Value,
+        drops: bool,
     ) -> Result<Vec<String>, Error> {
         let mut had = Vec::new();
         for field in kind.secret_keys() {
@@ -28,6 +29,11 @@ impl AdminService {
                     (*field).to_owned(),
                     self.services().secrets.open(old.tenant_id, old.id, field, &sealed)?,
                 ));
+            }
+        }
+        if let Some(config) = new.as_object_mut().filter(|_| drops) {
+            for (field, _) in &had {
+                config.entry(field).or_insert(Value::Null);
             }
         }
         let before = serde_json::from_str(&old.config_json).unwrap_or_default();

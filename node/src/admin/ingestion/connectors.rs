@@ -176,7 +176,7 @@ impl AdminService {
         }
         let kind = Arc::clone(self.kind(&connector.kind)?);
         let mut config = parse(&r.config_json)?;
-        let mut forget = self.keep_secrets(&*kind, &connector, &mut config)?;
+        let mut forget = self.keep_secrets(&*kind, &connector, &mut config, r.drop_secrets)?;
         let (config_json, secrets) = self
             .checked(&kind, connector.tenant_id, connector.id, connector.version + 1, config)
             .await?;

@@ -1,5 +1,7 @@
 //! Users and tokens.
 
+use std::time::Instant;
+
 use lakewright_proto::{admin as pb, Error, ErrorCode, TenantId, TokenId, UserId};
 use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::keyspace::{TokenIds, Tokens, UserEmails, Users};
@@ -135,16 +137,28 @@ impl AdminService {
             expires_at,
             revoked_at: None,
         };
-        let message = convert::token(&token);
-        let made = self.make(&by, Command::CreateToken { token, hash: secret.hash() }).await?.id;
-        if made != message.id {
+        if by.request.is_some() && self.services().catalog.made_before(&by)?.is_none() {
+            // Before the command: its caller may give up while it is under way.
+            self.new_tokens().keep(token.clone(), secret.clone(), Instant::now());
+        }
+        let create = Command::CreateToken { token: token.clone(), hash: secret.hash() };
+        let made = self.make(&by, create).await?.id;
+        let told = match made == token.id.to_string() {
+            true => Some((token, secret)),
+            // Another token of the same user may end sooner, and gets none that outlives it.
+            false => self.new_tokens().find(&made, Instant::now()).filter(|(first, _)| {
+                caller.principal.at_the_latest(first.expires_at) == first.expires_at
+            }),
+        };
+        let Some((token, secret)) = told else {
             let text = format!(
-                "this request made the token {made} already, and its secret was in that answer alone. If that is lost, revoke the token \
+                "this request made the token {made} already, and its secret cannot be told again. If that is lost, revoke the token \
                  (`lakewright token revoke {made}`) and ask again with another request_id"
             );
             return Err(Error::new(ErrorCode::AlreadyExists, text));
-        }
-        Ok(pb::CreateTokenResponse { token: Some(message), secret: secret.expose().to_owned() })
+        };
+        let (token, secret) = (Some(convert::token(&token)), secret.expose().to_owned());
+        Ok(pb::CreateTokenResponse { token, secret })
     }
 
     pub(crate) async fn list_tokens(

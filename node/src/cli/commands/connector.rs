@@ -46,6 +46,9 @@ pub(crate) enum Cmd {
         /// Change the connector only if it still has this version.
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         if_version: u64,
+        /// Remove every secret that the configuration leaves out.
+        #[arg(long)]
+        drop_secrets: bool,
     },
     /// List connectors.
     List(LimitArgs),
@@ -310,13 +313,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 Err(status) => (name, Err(status)),
             }
         }
-        Cmd::Update { name, config, if_version } => {
+        Cmd::Update { name, config, if_version, drop_secrets } => {
             let request = UpdateConnectorRequest {
                 tenant: tenant.clone(),
                 connector: name.clone(),
                 config_json: config,
                 if_version,
                 request_id,
+                drop_secrets,
             };
             (name, admin.update_connector(request).await)
         }
