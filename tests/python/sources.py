@@ -38,6 +38,10 @@ elif "discover" in sys.argv:
     say("CATALOG", catalog={"streams": [{**stream, "supported_sync_modes": ["incremental"]}]})
 elif "check" in sys.argv:
     say("CONNECTION_STATUS", connectionStatus={"status": "SUCCEEDED"})
+elif config and os.path.exists(away := config["log"] + ".away"):
+    with open(away, "r+") as mark:
+        mark.write("refused")
+    sys.exit("429 Too Many Requests")
 elif config:
     state = read("--state") if "--state" in sys.argv else None
     begin = (state[0]["stream"]["stream_state"] if airbyte else state)["line"] if state else 0
@@ -240,6 +244,14 @@ class Singer(Source):
     def send(self, records):
         with self.log.open("a") as log:
             log.write("".join(record + "\n" for record in records))
+
+    @contextlib.contextmanager
+    def away(self):
+        """Until the tap has failed for it."""
+        (mark := self.log.with_suffix(".log.away")).touch()
+        yield
+        wait_until("the tap is refused", mark.read_text)
+        mark.unlink()
 
 
 class Airbyte(Singer):

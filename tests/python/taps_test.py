@@ -4,8 +4,7 @@ import json
 import sys
 
 import pytest
-from lake import ROOT, Node, free_ports, wait_until
-from sql_compare.postgres import postgres
+from lake import ROOT, Node, wait_until
 
 sys.path.insert(0, str(ROOT / "tests" / "standin"))
 from answers import Server
@@ -150,16 +149,19 @@ def test_a_tap_is_asked_for_its_streams_once_a_run(tmp_path):
         node.kill()
 
 
-def test_a_database_is_tables_that_follow_it(tmp_path):
+def test_a_database_is_tables_that_follow_it(tmp_path, database):
     node = Node(tmp_path, settings=[f"sources.taps={POSTGRES}"])
-    (port,) = free_ports(1)
-    with postgres(port, listen_addresses="127.0.0.1") as connect, connect() as database:
-        database.execute("CREATE TABLE customer (id int PRIMARY KEY, name text, paid numeric)")
-        database.execute("INSERT INTO customer VALUES (1, 'Ann', 1.5), (2, '007', 2), (3, 'C', 3)")
+    url, connection = database.create()
+    with connection:
+        connection.execute("CREATE TABLE customer (id int PRIMARY KEY, name text, paid numeric)")
+        connection.execute(
+            "INSERT INTO customer VALUES (1, 'Ann', 1.5), (2, '007', 2), (3, 'C', 3)"
+        )
         node.start()
         try:
-            config = {"host": "127.0.0.1", "port": port, "user": "postgres", "password": "none"}
-            config |= {"database": "postgres", "filter_schemas": ["public"]}
+            config = {"host": "127.0.0.1", "port": database.port, "user": "postgres"}
+            config |= {"password": "none", "database": url.split("/")[-1]}
+            config |= {"filter_schemas": ["public"]}
             made = created(node, "tap-postgres", config)
             assert made.returncode == 0, made.stderr
             infer = ["pack", "infer", "--tenant", "acme", "--connector", "crm"]
@@ -167,8 +169,8 @@ def test_a_database_is_tables_that_follow_it(tmp_path):
             assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
             rows = "SELECT id, name FROM public_customer ORDER BY id"
             assert node.sql(rows) == [(1, "Ann"), (2, "007"), (3, "C")]
-            database.execute("UPDATE customer SET name = 'Eve' WHERE id = 1")
-            database.execute("DELETE FROM customer WHERE id = 2")
+            connection.execute("UPDATE customer SET name = 'Eve' WHERE id = 1")
+            connection.execute("DELETE FROM customer WHERE id = 2")
             assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
             assert node.sql(rows) == [(1, "Eve"), (3, "C")]
         finally:

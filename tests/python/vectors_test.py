@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 import shutil
 
 import pytest
@@ -84,6 +85,19 @@ def test_a_new_model_is_built_beside_the_one_that_answers(node, tmp_path, servic
         "SELECT DISTINCT partition FROM system.files WHERE \"table\" LIKE '%vectors'"
     )
     assert len(folders) == 1
+
+
+def test_vectors_of_many_commits_become_few_segments_of_their_tenant_type_and_version(
+    node, tmp_path
+):
+    installed(node, tmp_path / "pack", by_model())
+    for n in range(8):
+        feed(node, f"{n}.ndjson", {"id": str(n), "at": 1, "title": f"car {n}"})
+        current(node)
+    holds(node, {str(n): f"car {n}" for n in range(8)})
+    paths = node.sql("SELECT path FROM system.files WHERE \"table\" LIKE '%vectors'")
+    layout = r"platinum/tenant_id=[^/]+/type=note_text__vectors/version=[^/]+/"
+    assert 1 <= len(paths) <= 3 and all(re.search(layout, path) for (path,) in paths), paths
 
 
 def test_a_transaction_finds_its_rows_after_the_index_is_defined_anew(node, tmp_path):
