@@ -76,6 +76,8 @@ fn address(kind: &str, old: &Value, config: &Value) -> Value {
             &["endpoint_url", "sts_endpoint_url", "access_key_id", "role_arn", "queue_url"]
         }
         "salesforce" => &["client_id", "username"],
+        // Its address also says whether the server is verified, and the certificates by whom.
+        "postgres" => &["url", "sslrootcert"],
         "singer" | "airbyte" => &["tap"],
         // Its token goes to its `url`. What others send has a secret that goes nowhere.
         "hubspot" | "push" => &[],
