@@ -81,7 +81,7 @@ def test_a_request_that_comes_again_gets_the_first_answer(node):
     body = {"name": "t", "requestId": str(uuid.uuid4())}
     first = call(node, "CreateToken", operator, **body)
     assert first["secret"] and call(node, "CreateToken", operator, **body) == first
-    # A token that ends gets none that does not by it: the refusal says how to go on.
+    # A repeat with a short-lived token must not get the lasting one. The refusal says how to go on.
     ending = call(node, "CreateToken", operator, name="short", ttlSeconds=600)["secret"]
     refused = call(node, "CreateToken", ending, **body)
     assert f"lakewright token revoke {first['token']['id']}" in refused and first["secret"] not in refused

@@ -1,5 +1,5 @@
 //! Tokens that were made just now, for a request that comes again as its answer was lost. The
-//! catalog has only their hashes, so they are kept here, in memory and not for long.
+//! catalog has only their hashes, so their secrets are kept here, in memory alone.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

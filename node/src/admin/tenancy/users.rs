@@ -145,7 +145,7 @@ impl AdminService {
         let made = self.make(&by, create).await?.id;
         let told = match made == token.id.to_string() {
             true => Some((token, secret)),
-            // Another token of the same user may end sooner, and gets none that outlives it.
+            // The repeat may come with another token of the user. It gets no token that outlives it.
             false => self.new_tokens().find(&made, Instant::now()).filter(|(first, _)| {
                 caller.principal.at_the_latest(first.expires_at) == first.expires_at
             }),
