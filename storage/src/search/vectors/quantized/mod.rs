@@ -46,6 +46,9 @@ const REACH_MARGIN: f32 = 1.2;
 const LEAST_REACH: f32 = 0.25;
 /// A segment with fewer vectors is one cell.
 const FEW: usize = 2_048;
+/// Bytes of a list that are asked for ahead: along a longer one the processor does that by itself.
+const PREFETCHED: usize = 2_048;
+const CACHE_LINE: usize = 64;
 
 /// Does work with AVX2 and POPCNT where the processor has them. Only what is inlined gets them.
 fn with_simd(work: impl FnOnce()) {
@@ -54,6 +57,20 @@ fn with_simd(work: impl FnOnce()) {
         return simd.vectorize(work);
     }
     work();
+}
+
+/// Asks the memory for the first of some values, which are read soon.
+#[inline(always)]
+fn prefetch<T>(values: &[T]) {
+    #[cfg(target_arch = "x86_64")]
+    if let Some(sse) = pulp::core_arch::x86::Sse::try_new() {
+        let first = values.as_ptr().cast::<i8>();
+        for at in (0..size_of_val(values).min(PREFETCHED)).step_by(CACHE_LINE) {
+            sse._mm_prefetch::<{ std::arch::x86_64::_MM_HINT_T0 }>(first.wrapping_add(at));
+        }
+    }
+    #[cfg(not(target_arch = "x86_64"))]
+    let _ = (values, PREFETCHED, CACHE_LINE);
 }
 
 /// The nearest vectors so far, of all segments.
@@ -331,6 +348,15 @@ impl Quantized {
         self.cells.as_ref()
     }
 
+    /// A cell has few vectors in each segment: waiting for them would take longer than comparing.
+    fn prefetch(&self, cell: usize) {
+        let Range { start, end } = self.members[cell].codes;
+        let each = self.others.len() / self.first.len().max(1);
+        prefetch(&self.first[start..end]);
+        prefetch(&self.others[start * each..end * each]);
+        prefetch(&self.lengths[start..end]);
+    }
+
     #[inline(always)]
     fn scan_cell(
         &self,
@@ -403,9 +429,13 @@ pub fn scan(segments: &[(&Quantized, &[bool])], query: &[f32], best: &mut Candid
         let borders = cells.map_or_else(|| vec![0.0], |cells| cells.borders(query));
         let mut nearest_first: Vec<(f32, usize)> = borders.into_iter().zip(0..).collect();
         nearest_first.sort_unstable_by(|a, b| a.0.total_cmp(&b.0));
-        for (border, cell) in nearest_first {
+        for (at, &(border, cell)) in nearest_first.iter().enumerate() {
             for (segment, code, live, number) in &group {
-                if segment.reach.includes(border, best.bound) {
+                let is_near = |border| segment.reach.includes(border, best.bound);
+                if let Some((_, next)) = nearest_first.get(at + 1).filter(|next| is_near(next.0)) {
+                    segment.prefetch(*next);
+                }
+                if is_near(border) {
                     with_simd(
                         #[inline(always)]
                         || segment.scan_cell(code, &segment.members[cell], live, *number, best),
