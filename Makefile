@@ -11,9 +11,9 @@ help: ## This list
 setup: ## Install what building and testing need (mold, protoc, strace, a Python environment)
 	@tests/tools/setup.sh python
 
-demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 20 minutes; then 2 minutes)
+demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 30 minutes; then 2 minutes)
 	@tests/tools/setup.sh demo
-	@echo "demo: building lakewright (the first time this takes about 20 minutes on 2 cores)"
+	@echo "demo: building lakewright (the first time this takes about 30 minutes on 2 cores)"
 	@cargo build -p lakewright-node --bin lakewright
 	@tests/tools/demo.sh $(DEMO_ARGS)
 
@@ -28,7 +28,7 @@ test: ## Every test: units and properties, the crash sample, real clients (times
 
 test-rust: ## Units, properties, tidy, crash sample
 	@tests/tools/setup.sh python
-	@echo "test: building (cold: about 20 minutes on 2 cores)"
+	@echo "test: building (cold: about 30 minutes on 2 cores)"
 	@time cargo test --workspace --no-run
 	@cargo build -p lakewright-node --bin lakewright
 	@time cargo test --workspace
