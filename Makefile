@@ -28,7 +28,7 @@ test: ## Every test: units and properties, the crash sample, real clients (times
 
 test-rust: ## Units, properties, tidy, crash sample
 	@tests/tools/setup.sh python
-	@echo "test: building (cold: about 30 minutes on 2 cores)"
+	@echo "test: building (times: docs/contributing.md)"
 	@time cargo test --workspace --no-run
 	@cargo build -p lakewright-node --bin lakewright
 	@time cargo test --workspace

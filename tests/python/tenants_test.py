@@ -87,6 +87,20 @@ def test_a_request_that_comes_again_gets_the_first_answer(node):
     assert f"lakewright token revoke {first['token']['id']}" in refused and first["secret"] not in refused
 
 
+def test_a_token_is_not_told_again_after_a_restart(tmp_path):
+    node = Node(tmp_path)
+    node.start()
+    try:
+        token, body = node.tenant("acme"), {"name": "t", "requestId": str(uuid.uuid4())}
+        first = call(node, "CreateToken", token, **body)
+        node.kill()
+        node.start()
+        refused = call(node, "CreateToken", token, **body)
+        assert f"lakewright token revoke {first['token']['id']}" in refused and first["secret"] not in refused
+    finally:
+        node.kill()
+
+
 def test_flight_sql_is_found_by_the_server_alone(node):
     env = {k: v for k, v in os.environ.items() if k != "LAKEWRIGHT_FLIGHT"}
     env["LAKEWRIGHT_TOKEN"] = node.token

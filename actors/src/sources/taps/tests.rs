@@ -89,6 +89,7 @@ echo ', "name": "the other half"}}'
 echo 'done: {"type": "RECORD", "stream": "Users", "record": {"id": 4}, "version": 1}'
 echo '{"type": "RECORD", "stream": "other", "record": {"id": 9}}'
 echo '{"type": "RECORD", "stream": "Users", "record": {"id": 2, "_sdc_deleted_at": "2026-01-01"}}'
+echo 'Traceback: no message at all'
 echo '{"type": "STATE", "value": 17}'"#;
     let tap = tap(Protocol::Singer, &dir, script);
     let mut first = reader(&tap, "users", None).await;
