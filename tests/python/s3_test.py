@@ -3,10 +3,11 @@ from a local directory, a store has one cluster, and one that loses calls, or is
 import json, re, time, urllib.request
 
 import pytest
+from pyarrow.fs import FileSelector
 
 from bucket import Bucket
 from cluster import Cluster
-from lake import Node, cut, generate, wait_until
+from lake import Node, clock, cut, generate, wait_until
 from stores import FaultProxy, Moto, Seaweed
 
 AWAY = 15  # seconds; `make chaos` has a whole minute of it
@@ -72,6 +73,31 @@ def test_the_lake_and_the_source_are_in_s3(store, tmp_path):
         check(node, truth)
         shown = node.cli("connector", "list", "--tenant", "acme").stdout + node.tail(10_000)
         assert "SKTEST" not in shown
+    finally:
+        node.kill()
+
+
+def test_a_bucket_whose_names_ascend_is_listed_behind_its_old_objects(moto, tmp_path):
+    node = Node(tmp_path, settings=["sources.private_endpoints=true"])
+    # By this clock each object is old when it comes. moto takes calls that are signed by it.
+    node.env = clock(3 * 3_600)
+    generate(tmp_path / "opps.ndjson", 1)
+
+    def read(*names):
+        for name in names:
+            with moto.files().open_output_stream(f"lake/series/{name}.ndjson") as out:
+                out.write((tmp_path / "opps.ndjson").read_bytes())
+        return node.settled(node.run())["read"]
+
+    node.start()
+    try:
+        node.setup(**moto.connector("series"), upload_hours=1, ascending_names=True)
+        assert read("2026/01", "2026/02 of May") == 2
+        last = max(entry.mtime.timestamp() for entry in moto.files().get_file_info(FileSelector("lake/series", recursive=True)) if entry.is_file)
+        wait_until("the store dates objects by another second", lambda: time.time() > last + 1)
+        assert read("2025/12", "2026/03") == 1, "the name before the old ones waits for the listing of the day"
+        node.cli("connector", "update", "opps", "--config", json.dumps({**moto.connector("series"), "stream": "opportunity"}))
+        assert read() == 1, "without the setting it is read at once"
     finally:
         node.kill()
 

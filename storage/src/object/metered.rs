@@ -107,6 +107,15 @@ impl ObjectStore for MeteredStore {
         self.inner.list(prefix)
     }
 
+    fn list_with_offset(
+        &self,
+        prefix: Option<&Path>,
+        offset: &Path,
+    ) -> BoxStream<'static, Result<ObjectMeta>> {
+        metrics::counter!("lakewright_object_store_calls_total", "op" => "list", "outcome" => "sent").increment(1);
+        self.inner.list_with_offset(prefix, offset)
+    }
+
     async fn list_with_delimiter(&self, prefix: Option<&Path>) -> Result<ListResult> {
         let start = Instant::now();
         let r = self.inner.list_with_delimiter(prefix).await;

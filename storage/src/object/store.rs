@@ -224,6 +224,14 @@ impl Store {
             Err(e) => futures::stream::once(async { Err(e) }).boxed(),
         }
     }
+
+    /// The objects whose keys sort behind this one. S3 does not send the others.
+    pub fn list_behind(&self, key: &str) -> BoxStream<'static, Result<ObjectMeta>> {
+        match path(key) {
+            Ok(p) => self.inner.list_with_offset(None, &p).map_err(Into::into).boxed(),
+            Err(e) => futures::stream::once(async { Err(e) }).boxed(),
+        }
+    }
 }
 
 impl fmt::Debug for Store {

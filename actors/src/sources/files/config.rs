@@ -145,6 +145,8 @@ pub struct FilesConfig {
     pub poll_ms: u64,
     /// How long an upload to a bucket may take: S3 dates it by its begin.
     pub upload_hours: u32,
+    /// Newer objects of the bucket have later names, so that the old ones are listed once a day.
+    pub ascending_names: bool,
 }
 
 impl Default for FilesConfig {
@@ -173,6 +175,7 @@ impl Default for FilesConfig {
             settle_ms: 1000,
             poll_ms: 2000,
             upload_hours: 168,
+            ascending_names: false,
         }
     }
 }
@@ -190,7 +193,7 @@ impl fmt::Debug for FilesConfig {
 const UPLOAD: &str = "upload:";
 
 /// Every key that may stand in the configuration.
-const KEYS: [&str; 23] = [
+const KEYS: [&str; 24] = [
     "url",
     "endpoint",
     "region",
@@ -214,6 +217,7 @@ const KEYS: [&str; 23] = [
     "settle_ms",
     "poll_ms",
     "upload_hours",
+    "ascending_names",
 ];
 
 impl FilesConfig {
@@ -351,6 +355,14 @@ impl FilesConfig {
                 "upload_hours: {} is not within an hour to a year",
                 self.upload_hours
             ));
+        }
+        let is_bucket = matches!(StoreUrl::parse(&self.url), Ok(StoreUrl::S3 { .. }));
+        let is_one_series = self.mode == Mode::Changes && self.stream_by.is_none();
+        if self.ascending_names && !(is_bucket && is_one_series) {
+            faults.push(
+                "ascending_names: needs an s3:// url, the mode `changes` and no `stream_by`"
+                    .to_owned(),
+            );
         }
         faults
     }

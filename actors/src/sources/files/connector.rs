@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use super::config::{sanitize, FilesConfig};
 use super::engine::Engine;
-use super::listing::Listing;
+use super::listing::{Extent, Listing};
 use super::position::Position;
 use super::reader::FilesReader;
 use super::records::sheet::sheets;
@@ -93,7 +93,7 @@ impl FilesConnector {
     }
 
     /// What there is, by stream.
-    async fn sums(&self) -> Result<BTreeMap<String, Sum>, SourceError> {
+    async fn sums(&self, extent: Extent) -> Result<BTreeMap<String, Sum>, SourceError> {
         let (listing, config) = (self.listing()?, Arc::clone(&self.config));
         let summed = tokio::task::spawn_blocking(move || {
             let mut sums: BTreeMap<String, Sum> = BTreeMap::new();
@@ -102,7 +102,7 @@ impl FilesConnector {
                 let sum = sums.entry(stream).or_default();
                 *sum = Sum { files: sum.files + 1, bytes: sum.bytes + size };
             };
-            listing.each(&mut |f| match config.stream_of(&f.name) {
+            listing.each(&extent, &mut |f| match config.stream_of(&f.name) {
                 Some(stream) => add(stream, f.size),
                 None if workbooks.len() < WORKBOOKS => workbooks.push(f),
                 None => {}
@@ -124,7 +124,7 @@ impl FilesConnector {
 #[async_trait]
 impl Connector for FilesConnector {
     async fn test(&self) -> Result<String, SourceError> {
-        let sums = self.sums().await?;
+        let sums = self.sums(Extent::Whole).await?;
         let (files, bytes) = sums
             .values()
             .fold((0, 0), |(files, bytes), sum| (files + sum.files, bytes + sum.bytes));
@@ -144,7 +144,14 @@ impl Connector for FilesConnector {
     }
 
     async fn discover(&self) -> Result<Vec<StreamInfo>, SourceError> {
-        let mut streams = self.sums().await?;
+        if self.config.ascending_names {
+            // Each run asks, and must not list what its shards skip.
+            self.sums(Extent::First).await?;
+            let description = format!("the objects under {}", self.config.url);
+            let name = self.config.stream.clone();
+            return Ok(vec![StreamInfo { name, description, estimate: None }]);
+        }
+        let mut streams = self.sums(Extent::Whole).await?;
         if streams.is_empty() && self.config.stream_by.is_none() {
             streams.insert(self.config.stream.clone(), Sum::default());
         }
@@ -203,7 +210,7 @@ impl Connector for FilesConnector {
         streams: &[(String, Option<SourcePosition>)],
         _: RunScope,
     ) -> Result<RunPlan, SourceError> {
-        let sums = self.sums().await?;
+        let sums = self.sums(Extent::Whole).await?;
         let of = |(stream, _): &(String, _)| {
             let Sum { files, bytes } = sums.get(stream).copied().unwrap_or_default();
             let detail = format!("{files} files, {bytes} bytes; a run reads those that are new or have grown since the last one");

@@ -11,7 +11,8 @@ use super::batch::BatchBuilder;
 use super::config::{FilesConfig, Mode};
 use super::ending::later;
 use super::listing::sieve::{Done, Sieve};
-use super::listing::{now_micros, Found, Listing};
+use super::listing::skip::OldNames;
+use super::listing::{now_micros, Extent, Found, Listing};
 use super::open::content::Body;
 use super::open::{kinds, open, Current};
 use super::position::{Entry, Position};
@@ -163,11 +164,12 @@ impl Engine {
         &mut self,
         mut found: Vec<Found>,
         mut done: Done,
+        extent: &Extent,
         cut: Option<&str>,
     ) -> Result<Vec<Found>, SourceError> {
         let unread = done.unread(&self.state);
         if !unread.is_empty() {
-            self.listing.each(&mut |f| {
+            self.listing.each(extent, &mut |f| {
                 // Those behind the cut are unread still when the next part is listed.
                 if self.is_mine(&f)
                     && done.is_unread(&unread, &self.state, &f)
@@ -238,16 +240,25 @@ impl Engine {
             return Ok(None);
         }
         if std::mem::take(&mut self.in_pass) {
-            self.state.end_pass();
+            self.dirty |= self.state.end_pass();
         }
         // A file that comes while the listing is made may be missing in it, so its time counts from
         // the beginning.
         let settled = now_micros() - self.listing.margin();
         let longest_upload =
             self.listing.is_bucket().then(|| i64::from(self.config.upload_hours) * 3_600_000_000);
+        let old = longest_upload
+            .filter(|_| self.config.ascending_names)
+            .map(|upload| self.state.bound(settled).min(settled).saturating_sub(upload));
+        let extent = self.state.extent(|skip| old.is_none() || skip.is_over(settled));
+        let mut old_names =
+            old.filter(|_| matches!(extent, Extent::Whole)).map(|old| OldNames::new(settled, old));
         let mut sieve = Sieve::new(&self.state, settled, longest_upload);
-        self.listing.each(&mut |f| {
+        self.listing.each(&extent, &mut |f| {
             if self.is_mine(&f) {
+                if let Some(names) = &mut old_names {
+                    names.see(&f);
+                }
                 sieve.see(f);
             }
         })?;
@@ -279,16 +290,22 @@ impl Engine {
         let mut found = listed.files;
         found.retain(|f| self.state.wants(f, now));
         if let Some(done) = listed.done {
-            found.extend(self.find_late(listed.late, done, listed.cut.as_deref())?);
+            found.extend(self.find_late(listed.late, done, &extent, listed.cut.as_deref())?);
         }
         found.sort_unstable_by(|a, b| a.name.cmp(&b.name));
         if found.is_empty() {
-            self.state.end_pass();
+            self.dirty |= self.state.end_pass();
+        }
+        let skip = old_names.filter(|_| listed.cut.is_none()).and_then(|names| names.end(&found));
+        self.dirty |= skip.is_some_and(|skip| self.state.skip(skip));
+        if found.is_empty() {
             if resumed {
                 // The pass of before this reader is over; files that came since belong to the next.
                 return self.refill();
             }
-            if self.notices.is_empty() && self.gone < MANY_GONE || self.export == Some(true) {
+            let is_as_stored = !self.dirty && self.gone < MANY_GONE;
+            let ends_export = self.export == Some(true) && (self.follows_exports() || !self.dirty);
+            if self.notices.is_empty() && is_as_stored || ends_export {
                 return Ok(Some(Step::Idle));
             }
             self.export = None;

@@ -20,7 +20,8 @@ use lakewright_proto::SourcePosition;
 use serde::{Deserialize, Serialize};
 
 use super::listing::recent::Recent;
-use super::listing::Found;
+use super::listing::skip::Skip;
+use super::listing::{Extent, Found};
 use crate::sources::SourceError;
 
 /// The text of all entries is kept below this.
@@ -110,6 +111,9 @@ pub struct Position {
     /// The pass is done up to this name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     n: String,
+    /// Names of a bucket that are not listed.
+    #[serde(rename = "s", default, skip_serializing_if = "Option::is_none")]
+    skip: Option<Skip>,
     /// Files by name.
     #[serde(rename = "e", default)]
     pub entries: BTreeMap<String, Entry>,
@@ -125,6 +129,7 @@ impl Default for Position {
             w: i64::MIN,
             p: i64::MIN,
             n: String::new(),
+            skip: None,
             entries: BTreeMap::new(),
             recent: None,
         }
@@ -162,7 +167,34 @@ impl Position {
 
     /// Whether a file of this time and name was read, or needs no reading, if it has no entry.
     pub fn done(&self, time: i64, name: &str) -> bool {
-        time <= self.w || (time <= self.p && name <= self.n.as_str())
+        let is_passed = time <= self.p && name <= self.n.as_str();
+        match self.skip.as_ref().filter(|skip| name <= skip.name.as_str()) {
+            Some(skip) => time <= skip.time || (skip.is_listed && is_passed),
+            None => time <= self.w || is_passed,
+        }
+    }
+
+    /// What the next listing covers. A new pass lists the skipped names too, where `is_over` says so.
+    pub fn extent(&mut self, is_over: impl FnOnce(&Skip) -> bool) -> Extent {
+        let is_new_pass = !self.is_in_pass();
+        let Some(skip) = &mut self.skip else { return Extent::Whole };
+        skip.is_listed |= is_new_pass && is_over(skip);
+        match skip.is_listed {
+            true => Extent::Whole,
+            false => Extent::Behind(skip.name.clone()),
+        }
+    }
+
+    /// Up to which time there are objects that were read and that the next listing leaves out.
+    pub fn unlisted_until(&self) -> i64 {
+        self.skip.as_ref().filter(|skip| !skip.is_listed).map_or(i64::MIN, |skip| skip.time)
+    }
+
+    /// Leaves names out of the next listings, unless some are left out. Answers whether it does.
+    pub fn skip(&mut self, skip: Skip) -> bool {
+        let is_new = self.skip.is_none();
+        self.skip.get_or_insert(skip);
+        is_new
     }
 
     /// Starts a pass over all files whose time is at or below `bound`; a running pass keeps its
@@ -244,10 +276,11 @@ impl Position {
         }
     }
 
-    /// The pass is over.
-    pub fn end_pass(&mut self) {
+    /// The pass is over. Answers whether the skipping of names ends with it.
+    pub fn end_pass(&mut self) -> bool {
         self.w = self.w.max(self.p);
         self.n.clear();
+        self.skip.take_if(|skip| skip.is_listed).is_some()
     }
 
     /// Has files tried again that could not be read for want of a permission.
@@ -258,8 +291,9 @@ impl Position {
     /// Forgets files that are gone. Returns those of which a part had not been read.
     pub fn forget_missing(&mut self, exists: impl Fn(&str) -> bool) -> Vec<String> {
         let mut lost = Vec::new();
+        let skip = self.skip.as_ref().filter(|skip| !skip.is_listed);
         self.entries.retain(|name, e| {
-            let keep = exists(name);
+            let keep = exists(name) || skip.is_some_and(|skip| *name <= skip.name);
             if !keep && !e.finished {
                 lost.push(name.clone());
             }

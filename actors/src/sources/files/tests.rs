@@ -7,6 +7,7 @@ mod formats;
 mod links;
 mod remote;
 mod silver;
+mod skips;
 mod units;
 mod uploads;
 

@@ -4,6 +4,7 @@ pub(crate) mod glob;
 pub(crate) mod recent;
 pub(crate) mod sieve;
 pub(crate) mod sketch;
+pub(crate) mod skip;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,7 +15,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use cpu_time::ThreadTime;
-use futures::TryStreamExt;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_storage::object::{OwnBucket, Store, StoreConfig, StoreUrl};
 use lakewright_storage::shares::TenantShare;
 use parking_lot::Mutex;
@@ -48,6 +49,17 @@ pub enum Root {
     Local(PathBuf, Arc<SourceReach>),
     /// An object store, used from blocking threads.
     Remote(Store, Handle),
+}
+
+/// How much of a bucket is listed. A directory is always listed whole.
+#[derive(Clone, Debug)]
+pub enum Extent {
+    /// Every object.
+    Whole,
+    /// Those whose names sort behind this one.
+    Behind(String),
+    /// One object, which shows that the bucket can be listed.
+    First,
 }
 
 /// By their ending.
@@ -210,7 +222,7 @@ impl Listing {
     }
 
     /// Tells each file, in no order. What was told does not count where this fails. Blocks.
-    pub fn each(&self, tell: &mut dyn FnMut(Found)) -> Result<(), SourceError> {
+    pub fn each(&self, extent: &Extent, tell: &mut dyn FnMut(Found)) -> Result<(), SourceError> {
         let (mut told, mut since) = (0, ThreadTime::now());
         let tell = &mut |file| {
             tell(file);
@@ -225,7 +237,7 @@ impl Listing {
         match &self.root {
             Root::Local(root, reach) => self.list_local(root, reach, tell),
             Root::Remote(store, handle) => {
-                self.list_remote(store, handle, tell)?;
+                self.list_remote(store, handle, extent, tell)?;
                 self.refuse_lake(handle)
             }
         }
@@ -337,9 +349,15 @@ impl Listing {
         &self,
         store: &Store,
         handle: &Handle,
+        extent: &Extent,
         tell: &mut dyn FnMut(Found),
     ) -> Result<(), SourceError> {
-        let listed = handle.block_on(store.list("").try_for_each(|m| {
+        let objects = match extent {
+            Extent::Whole => store.list(""),
+            Extent::Behind(name) => store.list_behind(name),
+            Extent::First => store.list("").take(1).boxed(),
+        };
+        let listed = handle.block_on(objects.try_for_each(|m| {
             let (path, time) = (m.location.as_ref().to_owned(), m.last_modified.timestamp_micros());
             // Without an ETag the time must do.
             let id = m.e_tag.unwrap_or_default();

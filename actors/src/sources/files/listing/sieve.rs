@@ -62,7 +62,9 @@ impl<'a> Sieve<'a> {
     pub fn new(position: &'a Position, settled: i64, longest_upload: Option<i64>) -> Self {
         let bound = position.bound(settled);
         let done = longest_upload.map(|window| {
-            let next = Recent::new(bound, window);
+            // What is not listed must be too old to be remembered, or it would seem to come late.
+            let now = bound.max(position.unlisted_until().saturating_add(window));
+            let next = Recent::new(now, window);
             let (listed, since) = position.recent().map_or_else(
                 || (next.emptied(), position.has_entries_since()),
                 |r| (r.emptied(), i64::MAX),

@@ -15,7 +15,15 @@ use crate::sources::files::position::Position;
 use crate::sources::files::reader::FilesReader;
 
 pub(super) fn reader(store: &Store, position: Option<&SourcePosition>) -> Box<dyn ShardReader> {
-    let config = FilesConfig::parse(&json!({"url": "s3://bucket/in", "poll_ms": 10})).unwrap();
+    reader_with(&json!({"url": "s3://bucket/in", "poll_ms": 10}), store, position)
+}
+
+pub(super) fn reader_with(
+    config: &Value,
+    store: &Store,
+    position: Option<&SourcePosition>,
+) -> Box<dyn ShardReader> {
+    let config = FilesConfig::parse(config).unwrap();
     let listing = Listing::over(Root::Remote(store.clone(), Handle::current()), &config).unwrap();
     let engine = Engine::new(
         listing,

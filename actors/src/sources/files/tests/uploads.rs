@@ -4,6 +4,7 @@
 use std::collections::{HashMap, HashSet};
 use std::fmt;
 use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -34,13 +35,28 @@ const WEEK_US: i64 = 168 * HOUR_US;
 
 /// Lists each object with the time that it is given.
 #[derive(Debug, Default)]
-struct Bucket {
+pub(super) struct Bucket {
     inner: InMemory,
     begun: Arc<Mutex<HashMap<String, DateTime<Utc>>>>,
+    /// Objects that listings have told.
+    pub listed: Arc<AtomicUsize>,
 }
 
 impl Bucket {
-    async fn put(&self, name: &str, minutes_ago: i64) {
+    fn dated(
+        &self,
+        objects: BoxStream<'static, Result<ObjectMeta>>,
+    ) -> BoxStream<'static, Result<ObjectMeta>> {
+        let (begun, listed) = (Arc::clone(&self.begun), Arc::clone(&self.listed));
+        let dated = move |m: ObjectMeta| {
+            listed.fetch_add(1, Ordering::Relaxed);
+            let last_modified = begun.lock()[m.location.as_ref()];
+            ObjectMeta { last_modified, ..m }
+        };
+        objects.map(move |m| m.map(&dated)).boxed()
+    }
+
+    pub async fn put(&self, name: &str, minutes_ago: i64) {
         let begun = Utc::now() - TimeDelta::minutes(minutes_ago);
         self.begun.lock().insert(name.to_owned(), begun);
         let line = Bytes::from(format!("{{\"name\":\"{name}\"}}\n"));
@@ -89,12 +105,15 @@ impl ObjectStore for Bucket {
     }
 
     fn list(&self, prefix: Option<&Path>) -> BoxStream<'static, Result<ObjectMeta>> {
-        let begun = Arc::clone(&self.begun);
-        let dated = move |m: ObjectMeta| {
-            let last_modified = begun.lock()[m.location.as_ref()];
-            ObjectMeta { last_modified, ..m }
-        };
-        self.inner.list(prefix).map(move |m| m.map(&dated)).boxed()
+        self.dated(self.inner.list(prefix))
+    }
+
+    fn list_with_offset(
+        &self,
+        prefix: Option<&Path>,
+        offset: &Path,
+    ) -> BoxStream<'static, Result<ObjectMeta>> {
+        self.dated(self.inner.list_with_offset(prefix, offset))
     }
 
     async fn list_with_delimiter(&self, prefix: Option<&Path>) -> Result<ListResult> {
@@ -106,7 +125,7 @@ impl ObjectStore for Bucket {
     }
 }
 
-fn names(got: &Got) -> Vec<String> {
+pub(super) fn names(got: &Got) -> Vec<String> {
     got.payloads
         .iter()
         .map(|p| serde_json::from_slice::<Value>(p).unwrap()["name"].as_str().unwrap().to_owned())
