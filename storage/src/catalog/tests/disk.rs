@@ -250,3 +250,31 @@ fn a_deleted_large_value_leaves_no_piece() {
     assert!(w.store.view().get::<Files>(&(silver(), 0, old)).unwrap().is_none());
     assert_eq!(pieces(&w), 0);
 }
+
+/// Bytes that this thread has read from files.
+fn bytes_read() -> u64 {
+    let io = std::fs::read_to_string("/proc/thread-self/io").unwrap();
+    io.lines().find_map(|line| line.strip_prefix("rchar: ")).unwrap().parse().unwrap()
+}
+
+#[test]
+fn a_clean_stop_reads_nothing_of_a_large_catalog() {
+    const CACHE: u64 = 1 << 20;
+    let dir = tempfile::tempdir().unwrap();
+    let (store, _) = CatalogStore::open(dir.path(), CACHE).unwrap();
+    for part in 0..50u8 {
+        let pair = |i: u16| {
+            ([&[Alerts::PREFIX, part], &i.to_be_bytes()[..]].concat(), Some(vec![part; 1_000]))
+        };
+        store.write((0..1_000).map(pair).collect(), 0).unwrap();
+    }
+    let (before, begun) = (bytes_read(), Instant::now());
+    store.close().unwrap();
+    let (read, took) = (bytes_read() - before, begun.elapsed());
+    assert!(read < CACHE && took < Duration::from_secs(10), "{read} bytes in {took:?}");
+    drop(store);
+    // A start does check every pair, which shows that reading would have been seen.
+    let before = bytes_read();
+    let (_store, trusted) = CatalogStore::open(dir.path(), CACHE).unwrap();
+    assert!(trusted && bytes_read() - before > 40 * CACHE);
+}
