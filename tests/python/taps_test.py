@@ -285,6 +285,7 @@ def test_a_source_of_airbyte_fills_a_table_and_is_given_its_state(tmp_path):
     [
         ("signal.pause()", {"silence_seconds": 2}, "printed nothing for 2 s"),
         ("[print('working') for _ in iter(int, 1)]", {"run_seconds": 2}, "ran longer than 2 s"),
+        ("[print('working') for _ in iter(int, 1)]", {"output_mib": 1}, "printed more than 1 MiB"),
         ("bytearray(1 << 30)", {"memory_mib": 512}, "MemoryError"),
     ],
 )

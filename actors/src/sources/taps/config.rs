@@ -25,6 +25,8 @@ pub struct Config {
     pub silence: Duration,
     /// How long it may run, whatever it prints.
     pub longest: Option<Duration>,
+    /// How much it may print, MiB.
+    pub output_mib: Option<u64>,
     /// The memory that it may have, MiB.
     pub memory_mib: u64,
 }
@@ -44,6 +46,8 @@ struct Raw {
     silence_seconds: u64,
     #[serde(default)]
     run_seconds: u32,
+    #[serde(default)]
+    output_mib: u32,
     #[serde(default = "memory")]
     memory_mib: u64,
     #[expect(dead_code, reason = "the pipeline reads it")]
@@ -94,6 +98,7 @@ impl Config {
             poll: Duration::from_secs_f64(raw.poll_seconds),
             silence: Duration::from_secs(raw.silence_seconds),
             longest: (raw.run_seconds > 0).then(|| Duration::from_secs(raw.run_seconds.into())),
+            output_mib: (raw.output_mib > 0).then_some(raw.output_mib.into()),
             memory_mib: raw.memory_mib,
         })
     }

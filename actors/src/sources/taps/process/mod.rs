@@ -1,9 +1,9 @@
 //! A program that the node runs: within limits, with nothing of the node's environment but what it
 //! needs, and in a folder of its own, which goes with it.
 
+mod log;
 mod pipe;
 
-use std::collections::VecDeque;
 use std::ffi::OsString;
 use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write as _;
@@ -13,15 +13,14 @@ use std::process::Stdio;
 use std::sync::{Arc, Once};
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
 use serde_json::{Map, Value};
-use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, BufReader, DuplexStream};
-use tokio::process::{Child, ChildStderr, Command};
+use tokio::io::{AsyncReadExt as _, DuplexStream};
+use tokio::process::{Child, Command};
 use tokio_util::task::AbortOnDropHandle;
 
+use self::log::{follow, Log};
 use self::pipe::read_ahead;
 use super::config::Config;
-use super::secrets::Secrets;
 use crate::sources::SourceError;
 
 /// What a program may know of the node's environment.
@@ -41,9 +40,6 @@ const KEPT: [&str; 12] = [
 ];
 /// How the folders of programs are called, before the process id of their node.
 const FOLDER: &str = "lakewright-tap-";
-/// Lines of its log that are told when it fails, and the longest of them.
-const LINES: usize = 8;
-const LINE: usize = 500;
 /// What a program prints of its catalog at most.
 const CATALOG: u64 = 64 << 20;
 /// Bytes that a program may print ahead of its reader: it goes on while a batch is checked.
@@ -105,9 +101,6 @@ fn sweep() {
     }
 }
 
-/// The end of a program's log, without secrets.
-type Log = Arc<Mutex<VecDeque<String>>>;
-
 /// A program that runs. It ends with this.
 pub struct Process {
     child: Child,
@@ -118,6 +111,9 @@ pub struct Process {
     silence: Duration,
     begun: Instant,
     longest: Option<Duration>,
+    /// Bytes of its output that were read.
+    printed: u64,
+    output_mib: Option<u64>,
     _folder: Folder,
 }
 
@@ -156,6 +152,8 @@ impl Process {
             silence: config.silence,
             begun: Instant::now(),
             longest: config.longest,
+            printed: 0,
+            output_mib: config.output_mib,
             _folder: folder,
         })
     }
@@ -166,10 +164,16 @@ impl Process {
             let message = format!("it ran longer than {} s, and was ended", longest.as_secs());
             return Err(SourceError::Retry { message, after: None });
         }
+        if let Some(mib) = self.output_mib.filter(|mib| self.printed > mib << 20) {
+            let message = format!("it printed more than {mib} MiB, and was ended");
+            return Err(SourceError::Retry { message, after: None });
+        }
         let read = tokio::time::timeout(self.silence, self.output.read_buf(buffer)).await;
         let silent = format!("it printed nothing for {} s, and was ended", self.silence.as_secs());
         let read = read.map_err(|_| SourceError::Retry { message: silent, after: None })?;
-        read.map_err(|e| failed("its output cannot be read", &e))
+        let read = read.map_err(|e| failed("its output cannot be read", &e))?;
+        self.printed += read as u64;
+        Ok(read)
     }
 
     /// How it ended, after its output: why it failed, in its own last words.
@@ -209,27 +213,6 @@ impl Drop for Process {
         end.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         if let Err(e) = end.spawn() {
             tracing::warn!(group, error = %e, "what a tap started may go on");
-        }
-    }
-}
-
-/// Keeps the end of a log, without secrets.
-async fn follow(errors: ChildStderr, secrets: Secrets, log: Log) {
-    let mut lines = BufReader::new(errors).split(b'\n');
-    while let Ok(Some(line)) = lines.next_segment().await {
-        let line = String::from_utf8_lossy(&line);
-        let line: String = secrets.hide(&line).trim().chars().take(LINE).collect();
-        if line.is_empty() {
-            continue;
-        }
-        match ["WARN", "ERROR", "CRITICAL"].iter().any(|level| line.contains(level)) {
-            true => tracing::warn!(line, "a tap tells"),
-            false => tracing::debug!(line, "a tap tells"),
-        }
-        let mut log = log.lock();
-        log.push_back(line);
-        if log.len() > LINES {
-            log.pop_front();
         }
     }
 }
