@@ -1,8 +1,9 @@
-//! What actors stand on: background work, children, restarts, turns and the clock.
+//! What actors stand on: background work, children, restarts, locks, turns and the clock.
 
 pub mod background;
 pub mod children;
 pub mod clock;
+pub mod locks;
 pub mod restart;
 pub mod turns;
 pub mod workers;

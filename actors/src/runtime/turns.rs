@@ -2,50 +2,44 @@
 //! at a time. Who comes first is first, so a tenant that wants much waits behind those that want
 //! little.
 
-use std::collections::HashMap;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
 use lakewright_proto::TenantId;
-use parking_lot::Mutex;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedMutexGuard, OwnedSemaphorePermit, Semaphore};
+
+use super::locks::Locks;
 
 /// Turns of one kind of work.
 pub struct Turns {
     node: Arc<Semaphore>,
-    tenants: Mutex<HashMap<TenantId, Weak<Semaphore>>>,
+    at_once: usize,
+    tenants: Locks<TenantId>,
 }
 
 /// A tenant's turn, until it is dropped.
 #[derive(Debug)]
 pub struct Turn {
     _node: OwnedSemaphorePermit,
-    _tenant: OwnedSemaphorePermit,
+    _tenant: OwnedMutexGuard<()>,
 }
 
 impl Turns {
     /// For so many tenants at once.
     pub fn new(at_once: usize) -> Self {
-        Self { node: Arc::new(Semaphore::new(at_once.max(1))), tenants: Mutex::default() }
+        let at_once = at_once.max(1);
+        Self { node: Arc::new(Semaphore::new(at_once)), at_once, tenants: Locks::default() }
     }
 
     /// Waits for a turn behind those of other tenants; none: the tenant has one, or waits for it.
     pub async fn take(&self, tenant: TenantId) -> Option<Turn> {
-        let own = self.gate(tenant).try_acquire_owned().ok()?;
+        let own = self.tenants.of(tenant).try_lock_owned().ok()?;
         let node = Arc::clone(&self.node).acquire_owned().await.ok()?;
         Some(Turn { _node: node, _tenant: own })
     }
 
-    fn gate(&self, tenant: TenantId) -> Arc<Semaphore> {
-        let mut tenants = self.tenants.lock();
-        tenants.retain(|_, gate| gate.strong_count() > 0);
-        match tenants.get(&tenant).and_then(Weak::upgrade) {
-            Some(gate) => gate,
-            None => {
-                let gate = Arc::new(Semaphore::new(1));
-                tenants.insert(tenant, Arc::downgrade(&gate));
-                gate
-            }
-        }
+    /// How many turns are taken, and how many there are.
+    pub fn taken(&self) -> (usize, usize) {
+        (self.at_once - self.node.available_permits(), self.at_once)
     }
 }
 
@@ -68,6 +62,7 @@ mod tests {
         let mut waiting = Box::pin(turns.take(c));
         assert!((&mut waiting).now_or_never().is_none(), "the node does two things at once");
         assert!(turns.take(c).await.is_none(), "it waits already");
+        assert_eq!(turns.taken(), (2, 2));
         drop(first);
         let third = waiting.await.unwrap();
         // One that gives up waiting is in nobody's way.
@@ -76,6 +71,6 @@ mod tests {
         assert!(turns.take(a).await.is_some());
         drop(third);
         assert!(turns.take(c).await.is_some());
-        assert_eq!(turns.tenants.lock().len(), 1);
+        assert_eq!(turns.taken(), (0, 2));
     }
 }

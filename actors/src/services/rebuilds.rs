@@ -2,11 +2,12 @@
 //! they are.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Weak};
 
 use lakewright_proto::{CommitSeq, TableId};
 use parking_lot::Mutex;
 use tokio::sync::OwnedMutexGuard;
+
+use crate::runtime::locks::Locks;
 
 /// How far a rebuild is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -22,7 +23,7 @@ pub struct Progress {
 /// Rebuilds under way on this node.
 #[derive(Default)]
 pub struct Rebuilds {
-    locks: Mutex<HashMap<TableId, Weak<tokio::sync::Mutex<()>>>>,
+    locks: Locks<TableId>,
     progress: Mutex<HashMap<TableId, Progress>>,
 }
 
@@ -30,14 +31,7 @@ impl Rebuilds {
     /// Holds a table: it is changed by whoever holds it, for as long as one session of a merge or
     /// one build of a mart takes.
     pub async fn hold(&self, table: TableId) -> OwnedMutexGuard<()> {
-        let lock = {
-            let mut locks = self.locks.lock();
-            locks.retain(|_, lock| lock.strong_count() > 0);
-            let lock = locks.get(&table).and_then(Weak::upgrade).unwrap_or_default();
-            locks.insert(table, Arc::downgrade(&lock));
-            lock
-        };
-        lock.lock_owned().await
+        self.locks.of(table).lock_owned().await
     }
 
     /// How far a table's rebuild is; none: none is under way.

@@ -1,0 +1,43 @@
+//! A lock for each key, which takes memory only while somebody holds it or waits for it.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::sync::{Arc, Weak};
+
+use tokio::sync::Mutex;
+
+/// Locks by key.
+pub struct Locks<K>(parking_lot::Mutex<HashMap<K, Weak<Mutex<()>>>>);
+
+impl<K> Default for Locks<K> {
+    fn default() -> Self {
+        Self(parking_lot::Mutex::default())
+    }
+}
+
+impl<K: Eq + Hash> Locks<K> {
+    /// The lock of a key.
+    pub fn of(&self, key: K) -> Arc<Mutex<()>> {
+        let mut locks = self.0.lock();
+        locks.retain(|_, lock| lock.strong_count() > 0);
+        let lock = locks.get(&key).and_then(Weak::upgrade).unwrap_or_default();
+        locks.insert(key, Arc::downgrade(&lock));
+        lock
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! A key has one lock, and none once nobody wants it.
+
+    use super::*;
+
+    #[test]
+    fn a_lock_is_forgotten_when_nobody_holds_it() {
+        let locks = Locks::default();
+        let held = locks.of(1);
+        drop(locks.of(2));
+        assert!(Arc::ptr_eq(&held, &locks.of(1)));
+        assert_eq!(locks.0.lock().len(), 1);
+    }
+}
