@@ -13,6 +13,7 @@ import pytest
 import sources
 from api_sources import ASKED
 from lake import Node, clock, run_id, wait_until
+from oracle import sound
 
 ALL = [*sources.HANDED, *ASKED]
 # The soak kills each source by itself, so often, and gives each a wrong clock. Without it there are
@@ -132,10 +133,10 @@ def test_each_run_goes_on_behind_the_one_before(kind, node, request):
 @each()
 def test_a_streaming_run_passes_poison_doubles_and_a_cancellation(kind, node, request):
     tenant = Tenant(kind, node, request)
-    run = tenant.follow()
     tenant.send(5)
-    tenant.source.send([kind.poison])
+    run = tenant.follow()
     tenant.catch_up()
+    tenant.source.send([kind.poison])
     tenant.send(10, first=3)
     tenant.catch_up()
     letters = wait_until(
@@ -256,9 +257,10 @@ def test_no_record_is_lost_or_doubled_by_kills(kinds, tmp_path, request):
     try:
         tenants = [Tenant(kind, node, request) for kind in kinds if kind is not Putter]
         putters = [Putter(node) for kind in kinds if kind is Putter]
+        # Before the runs: what comes during PostgreSQL's first copy is in its log too.
         for tenant in tenants:
-            tenant.follow()
             tenant.send(1)
+        runs = [tenant.follow() for tenant in tenants]
         for tenant in tenants:
             tenant.catch_up()
         with ThreadPoolExecutor(len(kinds)) as pool:
@@ -276,12 +278,14 @@ def test_no_record_is_lost_or_doubled_by_kills(kinds, tmp_path, request):
                 is_over.set()
             for writer in writers:
                 writer.result()
-        for tenant in tenants:
+        for tenant, run in zip(tenants, runs, strict=True):
             tenant.catch_up()
             sent, stored = tenant.sent, tenant.stored()
             print(f"{tenant.source.kind}: {kills} kills, {sent} records, {stored} in Bronze")
             assert not tenant.source.is_read_once or stored == sent
-            tenant.cli("table", "verify", "silver.event", "--from-bronze")
+            tenant.cli("run", "cancel", run)
+            node.token = tenant.source.token
+            assert sound(node, ("cancelled",), tenant.source.name)["event"]["rows"] == sent
         for putter in putters:
             putter.check()
             print(f"flight: {kills} kills, {len(putter.acknowledged)} calls acknowledged")

@@ -1,31 +1,48 @@
 """The real process is killed at every named point and at random instants, over records with
 re-deliveries, newer versions, late older ones, deletes, re-inserts and invalid ones, and the lake is
-compared with an oracle: nothing lost, nothing doubled, ledgers exact, lineage closed, no named file missing.
+compared with an oracle: nothing lost, nothing doubled, ledgers exact, lineage closed, no named file missing, no vector without a live row.
 
 LAKEWRIGHT_CRASH_RECORDS and LAKEWRIGHT_CRASH_KILLS set the size; the defaults are a seeded sample.
 """
-import os, random, time
+import os, random, shutil, time
 
-from lake import Node, cut, generate, wait_until
-from oracle import compare, rows
+import pytest
+from embeddings import Meanings
+from lake import ROOT, Node, cut, generate, wait_until
+from oracle import compare, no_orphans, rows
 
 RECORDS = int(os.environ.get("LAKEWRIGHT_CRASH_RECORDS", 6_000))
-KILLS = int(os.environ.get("LAKEWRIGHT_CRASH_KILLS", 14))
+KILLS = int(os.environ.get("LAKEWRIGHT_CRASH_KILLS", 15))
 SEED = int(os.environ.get("LAKEWRIGHT_CRASH_SEED", 1))
 POINTS = ["fetch.done", "bronze.file.written", "bronze.commit.before", "bronze.commit.after", "raft.append.before_sync", "raft.append.after_sync",
           "catalog.apply.before", "catalog.apply.after", "silver.files.written", "silver.commit.before", "silver.commit.after",
-          "catalog.snapshot.written"]
+          "platinum.files.written", "catalog.snapshot.written"]
 
 
-def test_nothing_is_lost_or_doubled_when_the_process_is_killed(tmp_path):
+@pytest.fixture
+def service():
+    service = Meanings()
+    yield service
+    service.shutdown()
+
+
+def with_vectors(pack):
+    """The pack for Partner Central, with a model for the texts of opportunities."""
+    shutil.copytree(ROOT / "packs" / "aws-partner", pack)
+    platinum, table = pack / "platinum.yaml", "    table: partner_central_opportunity\n    text:"
+    platinum.write_text(platinum.read_text().replace(table, "    model: meanings\n" + table))
+    return pack
+
+
+def test_nothing_is_lost_or_doubled_when_the_process_is_killed(tmp_path, service):
     r = random.Random(SEED)
     whole, truth_file = tmp_path / "all.ndjson", tmp_path / "truth.ndjson"
     truth = generate(whole, RECORDS, seed=SEED, truth=truth_file, dup=0.05, upd=0.20, bad=0.01, late=0.02, delete=0.03, reinsert=0.015)
     pieces = cut(whole, tmp_path, KILLS)
     node = Node(tmp_path, settings=["catalog.snapshot_entries=100", "ingest.silver_commit_interval=200ms", "ingest.commit_interval=100ms",
-                                    "ingest.batch_rows=200"])
+                                    "ingest.batch_rows=200", *service.settings])
     node.start()
-    node.setup()
+    node.setup(pack=with_vectors(tmp_path / "pack"))
     kills = {}
     for i, piece in enumerate(pieces):
         # Every point in turn, then random instants; the n-th pass, so that early and late ones are hit.
@@ -41,6 +58,8 @@ def test_nothing_is_lost_or_doubled_when_the_process_is_killed(tmp_path):
                 pass  # the node died while it was asked
             if point == "catalog.snapshot.written":
                 propose_until_dead(node)
+            elif point == "platinum.files.written" and once:
+                wait_until("the node dies as it builds the index", lambda: not node.alive(), 120)
             elif armed is None:
                 time.sleep(r.uniform(0, 0.7))  # a random instant is what this waits for
                 node.kill()
@@ -58,6 +77,7 @@ def test_nothing_is_lost_or_doubled_when_the_process_is_killed(tmp_path):
     print(f"\n{sum(kills.values())} kills: {kills}")
     assert sum(kills.values()) >= KILLS * 0.6, f"too few of the kills happened: {kills}"
     compare(node, truth, truth_file)
+    assert no_orphans(node, "opportunity_text", "partner_central_opportunity") > 0
     took = node.stop()
     assert took < 10, f"SIGTERM took {took:.1f} s"
     node.start()

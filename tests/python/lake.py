@@ -32,14 +32,16 @@ def clock(ahead):
 
 def wait_until(what, check, seconds=30):
     """The one place that waits: until `check` gives something true."""
-    deadline = time.monotonic() + seconds
+    begun = time.monotonic()
     while True:
         found = check()
         if found:
             return found
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - begun
+        if waited > seconds:
             raise AssertionError(f"within {seconds} s this did not happen: {what}")
-        time.sleep(0.02)
+        # A check is often a whole query, which takes the cores from what it waits for.
+        time.sleep(min(0.02 + waited / 8, 0.4))
 
 
 class Node:
@@ -133,10 +135,10 @@ class Node:
         self.cli("user", "create", "--tenant", slug, "--email", email, *[a for r in roles for a in ("--role", r)], token=admin)
         return self.json("token", "create", "--tenant", slug, "--user", email, token=admin)["secret"]
 
-    def setup(self, slug="acme", connector="opps", **config):
+    def setup(self, slug="acme", connector="opps", pack=ROOT / "packs" / "aws-partner", **config):
         """A tenant with the pack and a files connector on the source directory."""
         self.token = self.tenant(slug)
-        self.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", slug)
+        self.cli("pack", "load", str(pack), "--pin", "--tenant", slug)
         config = {"url": str(self.source), "stream": "opportunity", **config}
         self.cli("connector", "create", "--tenant", slug, "--name", connector, "--kind", "files", "--config", json.dumps(config))
 

@@ -14,11 +14,11 @@ def whole(truths):
             "outcomes": {name: sum(t["outcomes"][name] for t in truths) for name in truths[0]["outcomes"]}}
 
 
-def sound(node, ended=("succeeded",)):
+def sound(node, ended=("succeeded",), tenant="acme"):
     """What holds in any lake after its runs have ended like this, whatever the source had; answers each Silver table's verification."""
-    runs = rows(node.json("run", "list", "--tenant", "acme", "--limit", "1000"), "runs")
+    runs = rows(node.json("run", "list", "--tenant", tenant, "--limit", "1000"), "runs")
     assert runs and all(r["status"] in ended for r in runs), [r for r in runs if r["status"] not in ended]
-    runs = wait_until("Silver has consumed what the runs brought, and every ledger is exact", lambda: exact(node))
+    runs = wait_until("Silver has consumed what the runs brought, and every ledger is exact", lambda: exact(node, tenant))
     ledgers = [entity for r in runs for entity in r["ledger"]]
     rejected, accepted = (sum(entity[what] for entity in ledgers) for what in ("rejected", "accepted"))
     assert node.sql("SELECT COUNT(*) FROM system.runs WHERE NOT exact")[0][0] == 0
@@ -26,18 +26,18 @@ def sound(node, ended=("succeeded",)):
     assert node.sql("SELECT COUNT(*) FROM system.data_quality_results")[0][0] == accepted + rejected
     dense_offsets(node, sum(r["read"] for r in runs if not r["replay_of"]))
     silver = [name for (name,) in node.sql("SELECT name FROM system.tables WHERE schema = 'silver' AND buckets > 0 ORDER BY 1")]
-    made = {name: silver_of_bronze(node, name) for name in silver}
+    made = {name: silver_of_bronze(node, name, tenant) for name in silver}
     assert not node.objects("_lakewright/scratch"), "the scratch table was left behind"
     for name in silver:
-        closed_lineage(node, f"silver.{name}")
+        closed_lineage(node, f"silver.{name}", tenant)
     missing = {p for (p,) in node.sql("SELECT path FROM system.files")} - node.objects()
     assert not missing, missing
     return made
 
 
-def exact(node):
+def exact(node, tenant):
     """The runs, if every record that they read has one outcome for each entity: in cancelled ones too, which nobody seals."""
-    runs = rows(node.json("run", "list", "--tenant", "acme", "--limit", "1000"), "runs")
+    runs = rows(node.json("run", "list", "--tenant", tenant, "--limit", "1000"), "runs")
     outcomes = ["inserted", "updated", "deleted", "unchanged", "stale"]
     merged = all(entity["accepted"] == sum(entity[o] for o in outcomes) for r in runs for entity in r["ledger"])
     checked = all(r["read"] == r["accepted"] + r["rejected"] + r["unmapped"] for r in runs if len(r["ledger"]) <= 1)
@@ -54,7 +54,7 @@ def dense_offsets(node, read):
     assert found == read
 
 
-def silver_of_bronze(node, name):
+def silver_of_bronze(node, name, tenant):
     """A table has one live row for each key whose changes leave one, its index agrees with its files, and it is what Bronze makes of it."""
     wrong = node.sql(f"""
         SELECT * FROM (SELECT _key_scope, _source_key, COUNT(*) AS live FROM silver.{name} GROUP BY 1, 2) s
@@ -62,22 +62,33 @@ def silver_of_bronze(node, name):
                    FROM silver.{name}__changes GROUP BY 1, 2) c USING (_key_scope, _source_key)
         WHERE COALESCE(live, 0) <> COALESCE(net, 0) OR live > 1""")
     assert not wrong, (name, wrong[:20])
-    verified = node.json("table", "verify", f"silver.{name}", "--tenant", "acme")
+    verified = node.json("table", "verify", f"silver.{name}", "--tenant", tenant)
     assert not verified.get("faults"), verified
     # Made again from every commit, and compared row by row.
-    again = node.json("table", "verify", f"silver.{name}", "--from-bronze", "--tenant", "acme")
+    again = node.json("table", "verify", f"silver.{name}", "--from-bronze", "--tenant", tenant)
     assert again["fault_count"] == 0, again
     return again
 
 
-def closed_lineage(node, table):
+def closed_lineage(node, table, tenant):
     """Every edge joins nodes that are there, and whatever is no source has its inputs."""
-    walk = node.json("lineage", "walk", table, "--tenant", "acme", "--limit", "100000")
+    walk = node.json("lineage", "walk", table, "--tenant", tenant, "--limit", "100000")
     assert not walk["truncated"]
     ids = {n["id"] for n in walk["nodes"]}
     assert all(e["from"] in ids and e["to"] in ids for e in walk["edges"])
     fed = {e["to"] for e in walk["edges"]}
     assert all(n["id"] in fed for n in walk["nodes"] if not n["id"].startswith("source/")), "a node without its inputs"
+
+
+def no_orphans(node, index, table):
+    """An index that has caught up has one vector for each text of its chunks, and no chunk without a live row; answers how many vectors."""
+    state = f"SELECT stale, vectors_stale FROM system.indexes WHERE name = '{index}'"
+    wait_until("the index is current", lambda: node.sql(state) == [(False, False)], 300)
+    keys = "SELECT DISTINCT _key_scope, _source_key FROM "
+    assert not node.sql(f"{keys}platinum.{index} EXCEPT {keys}silver.{table}")
+    vectors = sorted(node.sql(f"SELECT text_id FROM platinum.{index}__vectors"))
+    assert vectors == sorted(node.sql(f"SELECT DISTINCT text_id FROM platinum.{index}"))
+    return len(vectors)
 
 
 def compare(node, truth, *truth_files, ended=("succeeded",)):

@@ -11,6 +11,7 @@ from beir import scores
 from embeddings import Meanings
 from lake import Node, wait_until
 from notes import by_model, current, feed, found, installed, refused
+from oracle import no_orphans
 from stores import Moto
 
 TEXTS = {"a": "We lease each car.", "b": "Funds are lent.", "c": "A storm came."}
@@ -144,8 +145,7 @@ def holds(node, live):
     assert sorted(node.sql("SELECT _source_key, hash FROM platinum.note_text")) == sorted(
         md5.items()
     )
-    vectors = node.sql("SELECT text_id FROM platinum.note_text__vectors")
-    assert sorted(vectors) == sorted(node.sql("SELECT DISTINCT text_id FROM platinum.note_text"))
+    no_orphans(node, "note_text", "note")
     ask = "SELECT id, passage FROM search('note_text', 'car', 200, mode => '{}')"
     for mode in ("words", "vectors"):
         assert sorted(node.sql(ask.format(mode))) == sorted(live.items())
