@@ -1,9 +1,10 @@
 //! Tokens that were made just now, for a request that comes again as its answer was lost. The
 //! catalog has only their hashes, so their secrets are kept here, in memory alone.
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 use std::time::{Duration, Instant};
 
+use lakewright_proto::TenantId;
 use lakewright_storage::catalog::records::Token;
 use parking_lot::Mutex;
 
@@ -20,16 +21,69 @@ pub(crate) struct NewTokens(Mutex<VecDeque<(Instant, Token, TokenSecret)>>);
 impl NewTokens {
     pub fn keep(&self, token: Token, secret: TokenSecret, now: Instant) {
         let mut kept = self.0.lock();
-        kept.retain(|(made, ..)| now < *made + KEPT_FOR);
-        if kept.len() == MOST {
-            kept.pop_front();
-        }
         kept.push_back((now, token, secret));
+        if kept.len() > MOST {
+            // The tenant that has most makes room, so that none pushes out those of another.
+            let mut counts: HashMap<TenantId, usize> = HashMap::new();
+            kept.iter().for_each(|(_, token, _)| *counts.entry(token.tenant_id).or_default() += 1);
+            let most = counts.values().max();
+            let oldest = kept.iter().position(|(_, token, _)| counts.get(&token.tenant_id) == most);
+            oldest.and_then(|at| kept.remove(at));
+        }
+    }
+
+    /// Drops the secrets that are told no more. The node calls it often.
+    pub fn forget_old(&self, now: Instant) {
+        self.0.lock().retain(|(made, ..)| now < *made + KEPT_FOR);
     }
 
     pub fn find(&self, id: &str, now: Instant) -> Option<(Token, TokenSecret)> {
         let kept = self.0.lock();
         let (made, token, secret) = kept.iter().find(|(_, token, _)| token.id.to_string() == id)?;
         (now < *made + KEPT_FOR).then(|| (token.clone(), secret.clone()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! For how long a secret is kept, and whose makes room.
+
+    use lakewright_proto::{TokenId, UserId};
+
+    use super::*;
+
+    fn make(tokens: &NewTokens, tenant_id: TenantId, now: Instant) -> String {
+        let id = TokenId::generate();
+        let token = Token {
+            id,
+            tenant_id,
+            user_id: UserId::generate(),
+            name: String::new(),
+            created_at: 0,
+            expires_at: None,
+            revoked_at: None,
+        };
+        tokens.keep(token, TokenSecret::generate(), now);
+        id.to_string()
+    }
+
+    #[test]
+    fn a_secret_leaves_memory_after_its_time() {
+        let (tokens, now) = (NewTokens::default(), Instant::now());
+        let id = make(&tokens, TenantId::generate(), now);
+        tokens.forget_old(now + KEPT_FOR / 2);
+        assert!(tokens.find(&id, now + KEPT_FOR / 2).is_some());
+        assert!(tokens.find(&id, now + KEPT_FOR).is_none());
+        tokens.forget_old(now + KEPT_FOR);
+        assert!(tokens.0.lock().is_empty());
+    }
+
+    #[test]
+    fn a_tenant_that_makes_many_tokens_pushes_out_its_own() {
+        let (tokens, now, busy) = (NewTokens::default(), Instant::now(), TenantId::generate());
+        let of_another = make(&tokens, TenantId::generate(), now);
+        let own: Vec<String> = (0..MOST).map(|_| make(&tokens, busy, now)).collect();
+        let is_kept = |id: &String| tokens.find(id, now).is_some();
+        assert_eq!([&of_another, &own[0], &own[1]].map(is_kept), [true, false, true]);
     }
 }
