@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use lakewright_actors::alerts::webhooks::Reach;
 use lakewright_actors::handover::credit::Credit;
+use lakewright_actors::pipeline::pack_cache::PackCache;
 use lakewright_actors::runtime::restart::RestartPolicy;
 use lakewright_actors::services::{IngestOptions, Services};
 use lakewright_actors::sources::access::SourceReach;
@@ -22,33 +23,6 @@ use crate::secrets::KeyRing;
 /// Bytes of a file's entry in a manifest, about.
 pub(crate) const MANIFEST_ENTRY: u64 = 400;
 
-/// How `node.cache_bytes` is divided.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Caches {
-    /// Bytes for blocks of key indexes.
-    pub index: usize,
-    /// Bytes for footers of Parquet files.
-    pub footers: usize,
-    /// Bytes for deletion vectors.
-    pub deletions: usize,
-    /// Entries of manifests.
-    pub manifest_entries: u64,
-}
-
-impl Caches {
-    /// As the settings say.
-    pub fn of(config: &Config) -> Self {
-        let tenth = config.node.cache_bytes.0 / 10;
-        let bytes = |tenths: u64| usize::try_from(tenth * tenths).unwrap_or(usize::MAX);
-        Self {
-            index: bytes(3),
-            footers: bytes(3),
-            deletions: bytes(2),
-            manifest_entries: tenth * 2 / MANIFEST_ENTRY,
-        }
-    }
-}
-
 /// What actors share; nothing runs yet.
 pub(crate) fn services(
     config: &Config,
@@ -57,7 +31,7 @@ pub(crate) fn services(
     catalog: Catalog,
     store: Store,
 ) -> Services {
-    let (cluster_id, caches) = (cluster.id, Caches::of(config));
+    let (cluster_id, caches) = (cluster.id, config.caches());
     Services {
         node: NodeId(config.node.id),
         kinds: registry::kinds(),
@@ -66,8 +40,9 @@ pub(crate) fn services(
             config.ingest.credit_bytes.0 / 2,
             config.ingest.tenant_credit_bytes.0 / 2,
         ),
-        blocks: Arc::new(BlockCache::new(caches.index)),
-        manifests: Arc::new(ManifestCache::new(caches.manifest_entries)),
+        blocks: Arc::new(BlockCache::new(caches.key_index.as_usize())),
+        manifests: Arc::new(ManifestCache::new(caches.manifests.0 / MANIFEST_ENTRY)),
+        packs: PackCache::new(caches.packs.0),
         options: ingest_options(config),
         ..Services::new(
             cluster,
@@ -87,7 +62,7 @@ pub(crate) fn raft_options(config: &Config, trusted: bool) -> RaftOptions {
         snapshot_after_entries: config.catalog.snapshot_entries,
         keep_entries: defaults.keep_entries.min(config.catalog.snapshot_entries / 2),
         log: LogOptions {
-            cache_bytes: config.catalog.log_cache_bytes.as_usize(),
+            cache_bytes: config.caches().catalog_log.as_usize(),
             snapshot_after_bytes: config.catalog.snapshot_log_bytes.0,
             ..defaults.log
         },

@@ -1,6 +1,6 @@
-//! What was read of the lake's files, within a budget.
+//! What was read of the lake's files and of pack versions, within a budget.
 //!
-//! Files never change, so an entry is never wrong. But commits replace files all the time, and
+//! These never change, so an entry is never wrong. But commits replace files all the time, and
 //! nobody asks for those again. An entry therefore ends when it is idle: memory follows what is in
 //! use, and does not creep up to the budget over hours.
 
@@ -13,7 +13,7 @@ use moka::policy::EvictionPolicy;
 const IDLE: Duration = Duration::from_secs(15 * 60);
 
 /// Values with their weights. The one that was used longest ago makes room.
-pub(crate) struct Cache<K, V> {
+pub struct Cache<K, V> {
     budget: u64,
     entries: moka::sync::Cache<K, (V, u32)>,
 }
@@ -34,6 +34,7 @@ impl<K: Hash + Eq + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Cac
         Self { budget, entries: entries.build() }
     }
 
+    /// The value of a key, where it is kept.
     pub fn get(&self, key: &K) -> Option<V> {
         self.entries.get(key).map(|(value, _)| value)
     }
@@ -49,6 +50,12 @@ impl<K: Hash + Eq + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Cac
         self.entries.run_pending_tasks();
     }
 
+    /// Keeps a value that is dear to make. One that is more than the budget stays alone.
+    pub fn put_anyway(&self, key: K, value: V, weight: usize) {
+        self.put(key, value, weight.min(usize::try_from(self.budget).unwrap_or(usize::MAX)));
+    }
+
+    /// Takes a value out.
     pub fn remove(&self, key: &K) -> Option<V> {
         self.entries.remove(key).map(|(value, _)| value)
     }
@@ -67,6 +74,7 @@ impl<K: Hash + Eq + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Cac
         self.entries.weighted_size()
     }
 
+    /// The weight that it may hold.
     pub fn budget(&self) -> u64 {
         self.budget
     }
@@ -87,6 +95,14 @@ mod tests {
         cache.put(5, 5, 101);
         let kept: Vec<u8> = (1..=5).filter_map(|key| cache.get(&key)).collect();
         assert_eq!((kept, cache.used()), (vec![1, 3, 4], 90));
+    }
+
+    #[test]
+    fn what_is_dear_stays_alone_where_it_is_too_large() {
+        let cache = Cache::new(100);
+        cache.put(1, 1, 30);
+        cache.put_anyway(2, 2, 500);
+        assert_eq!((cache.get(&1), cache.get(&2), cache.used()), (None, Some(2), 100));
     }
 
     #[test]

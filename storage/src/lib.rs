@@ -15,7 +15,7 @@
 //!   meant. [`usage`]: what a tenant takes in the store.
 
 pub mod appended;
-mod cache;
+pub mod cache;
 pub mod catalog;
 pub mod crash;
 pub mod deletion_vector;

@@ -1,13 +1,47 @@
 """The Prometheus endpoint: what a run took in is counted, by tenant and connector."""
 import re, urllib.request
 
-from lake import generate, wait_until
+from lake import Node, generate, wait_until
 from notes import feed, installed
 
 
 def scrape(node):
     with urllib.request.urlopen("http://" + node.addresses()["metrics"] + "/metrics", timeout=5) as answer:
         return answer.read().decode()
+
+
+def gauges(node, name):
+    """The values of a gauge with one label, by that label."""
+    return {label: float(value) for label, value in re.findall(rf'^lakewright_{name}\{{\w+="(\w+)"\}} (\S+)', scrape(node), re.M)}
+
+
+def test_all_caches_share_one_budget_and_every_limit_has_its_use(tmp_path):
+    node = Node(tmp_path, settings=["node.total_cache_bytes=256MiB"])
+    node.start()
+    try:
+        node.setup()
+        generate(node.source / "opps.ndjson", 20)
+        node.settled(node.run())
+        admin = (node.data / "admin.token").read_text().strip()
+        node.tenant("other")
+        for name in ("a", "b"):
+            node.cli("user", "create", "--tenant", "other", "--email", f"{name}@other.example", "--role", "analyst", token=admin)
+
+        def is_counted():
+            tables = len(node.json("table", "list"))
+            # The installation has a tenant of its own.
+            return gauges(node, "count_used") == {"tenants": 3, "users": 3, "tokens": 1, "runs": 1, "packs": 1, "tables": tables}
+        wait_until("the tenant with most of each kind is counted", is_counted, 120)
+        assert gauges(node, "count_limit") == {"tenants": 100_000, "runs": 1_000_000} | dict.fromkeys(["users", "tokens", "packs", "tables"], 10_000)
+        turns = gauges(node, "turns_limit")
+        assert turns == {"verify": 2} | dict.fromkeys(["marts", "indexes", "vectors", "probes", "sinks"], 4)
+        assert gauges(node, "turns_used").keys() == turns.keys()
+        caches = {name: limit for name, limit in gauges(node, "budget_limit_bytes").items() if name.startswith("cache_")}
+        assert len(caches) == 10 and 255 << 20 < sum(caches.values()) <= 256 << 20, caches
+        used = lambda: gauges(node, "budget_used_bytes")
+        wait_until("their use is told", lambda: all(0 < used()[name] <= caches[name] for name in ("cache_packs", "cache_catalog_state")))
+    finally:
+        node.kill()
 
 
 def test_a_run_is_counted(node):

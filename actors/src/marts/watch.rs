@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use super::plan::{day, Failure, DAY};
 use super::{probe, state, when, Product, When};
 use crate::error::WorkError;
-use crate::services::Services;
+use crate::services::{metrics, Services};
 use crate::sinks::Follower;
 
 /// How often it is looked where something changed.
@@ -68,6 +68,17 @@ impl Care {
     /// Every one.
     pub const ALL: [Self; 5] =
         [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Sinks];
+
+    /// Its name in metrics.
+    fn label(self) -> &'static str {
+        match self {
+            Self::Tables => "marts",
+            Self::Indexes => "indexes",
+            Self::Vectors => "vectors",
+            Self::Probes => "probes",
+            Self::Sinks => "sinks",
+        }
+    }
 }
 
 /// Who builds.
@@ -118,6 +129,7 @@ pub async fn watch(
             }
         }
         turns.begin();
+        metrics::turns(care.label(), (turns.building.len(), AT_ONCE));
         if let Some(at) = turns.next() {
             let due =
                 Instant::now() + Duration::from_micros((at - clock()).clamp(0, DAY).unsigned_abs());

@@ -1,34 +1,46 @@
 //! Packs compiled once per version, and the pipeline of a shard made of them.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::cache::Cache;
 use lakewright_storage::catalog::keyspace::{Connectors, Packs};
 use lakewright_storage::catalog::records::{Run, Shard};
 use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::pack::Pack;
-use parking_lot::Mutex;
 
 use crate::error::WorkError;
 use crate::pipeline::{Context, Pipeline};
 
-/// Compiled packs kept at most; a version is a few kilobytes.
-const KEPT: usize = 64;
-
-/// Compiled packs by content hash.
-#[derive(Default)]
+/// Compiled packs by content hash. Each counts with the bytes of its files.
 pub struct PackCache {
-    packs: Mutex<HashMap<String, Arc<Pack>>>,
+    packs: Cache<String, Arc<Pack>>,
+}
+
+impl Default for PackCache {
+    fn default() -> Self {
+        Self::new(8 << 20)
+    }
 }
 
 impl PackCache {
+    /// For so many bytes.
+    pub fn new(budget: u64) -> Self {
+        Self { packs: Cache::new(budget) }
+    }
+
+    /// Bytes that it holds, and their limit.
+    pub fn budget(&self) -> (u64, u64) {
+        (self.packs.used(), self.packs.budget())
+    }
+
     /// The pack version with this hash.
     pub fn pack(&self, catalog: &Catalog, hash: &str) -> Result<Arc<Pack>, WorkError> {
-        if let Some(pack) = self.packs.lock().get(hash) {
-            return Ok(Arc::clone(pack));
+        let hash = hash.to_owned();
+        if let Some(pack) = self.packs.get(&hash) {
+            return Ok(pack);
         }
-        let record = catalog.view().get::<Packs>(&hash.to_owned())?;
+        let record = catalog.view().get::<Packs>(&hash)?;
         let record = record
             .ok_or_else(|| WorkError::Broken(format!("pack {hash} is not in the catalog")))?;
         let files: Vec<(String, Vec<u8>)> =
@@ -36,11 +48,8 @@ impl PackCache {
         let pack = Arc::new(
             Pack::parse(&files).map_err(|e| WorkError::Broken(format!("pack {hash}: {e}")))?,
         );
-        let mut packs = self.packs.lock();
-        if packs.len() >= KEPT {
-            packs.clear();
-        }
-        packs.insert(hash.to_owned(), Arc::clone(&pack));
+        let bytes = files.iter().map(|(_, content)| content.len()).sum();
+        self.packs.put_anyway(hash, Arc::clone(&pack), bytes);
         Ok(pack)
     }
 

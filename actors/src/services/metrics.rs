@@ -35,6 +35,10 @@ pub const CREDIT: &str = "lakewright_credit_in_use_bytes";
 pub const TENANT_CREDIT: &str = "lakewright_tenant_credit_in_use_bytes";
 /// Bronze commits that Silver has still to consume.
 pub const LAG: &str = "lakewright_silver_lag_commits";
+/// Tenants that do a kind of heavy work now.
+pub const TURNS_USED: &str = "lakewright_turns_used";
+/// Tenants that may do it at once.
+pub const TURNS_LIMIT: &str = "lakewright_turns_limit";
 
 /// Seconds since accepted records last came for a Silver table that has a freshness rule.
 pub const AGE: &str = "lakewright_table_age_seconds";
@@ -178,6 +182,12 @@ fn child(
 
 pub(crate) fn credit(services: &Services) {
     gauge!(CREDIT).set(services.credit.in_use() as f64);
+}
+
+/// So many tenants do a kind of work, of so many that may at once.
+pub fn turns(work: &'static str, (used, limit): (usize, usize)) {
+    gauge!(TURNS_USED, "work" => work).set(used as f64);
+    gauge!(TURNS_LIMIT, "work" => work).set(limit as f64);
 }
 
 /// The credit that a tenant holds.

@@ -85,23 +85,23 @@ impl AdminService {
         }
     }
 
-    pub(super) fn backups(&self) -> &Arc<Backups> {
+    pub(crate) fn backups(&self) -> &Arc<Backups> {
         &self.backups
     }
 
-    pub(super) fn services(&self) -> &Arc<Services> {
+    pub(crate) fn services(&self) -> &Arc<Services> {
         &self.services
     }
 
-    pub(super) fn engine(&self) -> &QueryEngine {
+    pub(crate) fn engine(&self) -> &QueryEngine {
         &self.engine
     }
 
-    pub(super) fn verifying(&self) -> &Turns {
+    pub(crate) fn verifying(&self) -> &Turns {
         &self.verifying
     }
 
-    pub(super) fn new_tokens(&self) -> &NewTokens {
+    pub(crate) fn new_tokens(&self) -> &NewTokens {
         &self.new_tokens
     }
 

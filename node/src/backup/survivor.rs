@@ -73,7 +73,7 @@ pub async fn save(config: &Config, to: &Path) -> Result<Saved, Error> {
     refuse_half_restored(data)?;
     let scratch = Scratch::next_to(to)?;
     let (state, _) =
-        CatalogStore::open(&scratch.0, config.catalog.state_cache_bytes.0).map_err(Error::from)?;
+        CatalogStore::open(&scratch.0, config.caches().catalog_state.0).map_err(Error::from)?;
     let survivor = copy_survivor(&raft, id, Arc::new(CatalogState(Arc::new(state))), to).await?;
 
     let unread = |e| failed(&format!("reading {}", to.display()), e);

@@ -1,6 +1,7 @@
 //! Configuration: defaults < `cluster.toml` < environment < flags. Unknown keys are refused, and
 //! every fault is told at once.
 
+mod caches;
 mod load;
 mod nodes;
 mod sections;
@@ -11,6 +12,7 @@ mod value;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
+pub use caches::Caches;
 pub use load::{load, ConfigError, Fault, Sources, ENV_PREFIX};
 pub use sections::{
     AdminSection, CatalogSection, ClusterSection, Config, EmbeddingsSection, FlightSection,

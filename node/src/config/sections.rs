@@ -83,9 +83,12 @@ sections! {
         /// Labels, as {query = ""}. `ingest`, `query` and `spot` say what work it gets
         /// (docs/operations.md); others are for people.
         labels: BTreeMap<String, String> = "{}",
+        /// Memory for all caches together (docs/operations.md tells their parts). They take what is
+        /// in use, so most nodes need far less.
+        total_cache_bytes: ByteSize = "\"2GiB\"",
         /// Memory for what is kept of the store: key indexes, footers, deletions and lists of
-        /// files.
-        cache_bytes: ByteSize = "\"160MiB\"",
+        /// files; 0: its part of node.total_cache_bytes.
+        cache_bytes: ByteSize = "0",
         /// On up to four cores: a tenant that floods the node pauses while a neighbour asks
         /// queries, for three quarters of the time at most.
         pause_busy_tenants: bool = "true",
@@ -181,10 +184,10 @@ sections! {
         snapshot_entries: u64 = "100000",
         /// ... or after this much log.
         snapshot_log_bytes: ByteSize = "\"64MiB\"",
-        /// Memory for the newest log entries.
-        log_cache_bytes: ByteSize = "\"16MiB\"",
-        /// Memory for the catalog's pages.
-        state_cache_bytes: ByteSize = "\"32MiB\"",
+        /// Memory for the newest log entries; 0: its part of node.total_cache_bytes.
+        log_cache_bytes: ByteSize = "0",
+        /// Memory for the catalog's pages; 0: its part of node.total_cache_bytes.
+        state_cache_bytes: ByteSize = "0",
         /// The leader writes a backup of the catalog to the object store this often; 0s: never.
         backup_every: Duration = "\"1h\"",
         /// So many backups are kept, the newest ones.
@@ -244,8 +247,9 @@ sections! {
     }
     /// Search indexes.
     search: SearchSection {
-        /// Memory for the open indexes of all tenants; 100,000 vectors of 384 numbers take 55 MiB.
-        cache_bytes: ByteSize = "\"512MiB\"",
+        /// Memory for the open indexes of all tenants; 0: its part of node.total_cache_bytes.
+        /// 100,000 vectors of 384 numbers take 55 MiB.
+        cache_bytes: ByteSize = "0",
         /// How often recall is measured of an index that has changed. One that is this long behind
         /// its table raises an alert.
         probe_every: Duration = "\"5m\"",

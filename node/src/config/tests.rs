@@ -45,6 +45,40 @@ fn defaults_are_good() {
 }
 
 #[test]
+fn one_budget_is_divided_among_all_caches() {
+    let caches = |flags: &[(&str, &str)]| load(&sources(None, &[], flags)).unwrap().caches();
+    let small = caches(&[("node.total_cache_bytes", "256MiB")]);
+    let Caches {
+        key_index,
+        footers,
+        deletions,
+        manifests,
+        catalog_log,
+        catalog_state,
+        packs,
+        pack_keys,
+        search,
+        models,
+    } = small;
+    let of_store = key_index.0 + footers.0 + deletions.0 + manifests.0;
+    let others = catalog_log.0 + catalog_state.0 + packs.0 + pack_keys.0 + search.0 + models.0;
+    assert_eq!((of_store, of_store + others), (20 << 20, 256 << 20));
+    let own = caches(&[("node.total_cache_bytes", "256MiB"), ("search.cache_bytes", "4GiB")]);
+    assert_eq!(own, Caches { search: ByteSize(4 << 30), ..small });
+    // Settings that earlier releases printed as their defaults change nothing.
+    let printed = [
+        ("node.cache_bytes", "160MiB"),
+        ("catalog.log_cache_bytes", "16MiB"),
+        ("catalog.state_cache_bytes", "32MiB"),
+        ("search.cache_bytes", "512MiB"),
+    ];
+    assert_eq!(caches(&printed), caches(&[]));
+    for key in ["node.total_cache_bytes", "node.cache_bytes", "catalog.log_cache_bytes"] {
+        assert!(flag_faults(&[(key, "1KiB")])[0].contains("too little"), "{key}");
+    }
+}
+
+#[test]
 fn cluster_toml_shows_every_key_with_its_default() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cluster.toml");
     assert_eq!(

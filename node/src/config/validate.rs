@@ -227,17 +227,21 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
         ("flight.max_queries", u64::from(c.flight.max_queries), 1),
         ("flight.query_memory_bytes", c.flight.query_memory_bytes.0, 16 * MIB),
         ("flight.spill_bytes", c.flight.spill_bytes.0, 16 * MIB),
-        ("node.cache_bytes", c.node.cache_bytes.0, 16 * MIB),
+        ("node.total_cache_bytes", c.node.total_cache_bytes.0, 256 * MIB),
         ("catalog.snapshot_entries", c.catalog.snapshot_entries, 100),
         ("catalog.backups_kept", c.catalog.backups_kept, 1),
         ("catalog.snapshot_log_bytes", c.catalog.snapshot_log_bytes.0, MIB),
-        ("catalog.log_cache_bytes", c.catalog.log_cache_bytes.0, MIB),
-        ("catalog.state_cache_bytes", c.catalog.state_cache_bytes.0, MIB),
         ("ingest.batch_bytes", c.ingest.batch_bytes.0, 64 << 10),
         ("ingest.batch_rows", c.ingest.batch_rows, 1),
         ("ingest.max_record_bytes", c.ingest.max_record_bytes.0, 1 << 10),
     ];
-    for (key, is, least) in least {
+    let own_caches = [
+        ("node.cache_bytes", c.node.cache_bytes.0, 16 * MIB),
+        ("catalog.log_cache_bytes", c.catalog.log_cache_bytes.0, MIB),
+        ("catalog.state_cache_bytes", c.catalog.state_cache_bytes.0, MIB),
+    ];
+    let own_caches = own_caches.into_iter().filter(|(_, is, _)| *is != 0);
+    for (key, is, least) in least.into_iter().chain(own_caches) {
         if is < least {
             fault(key, format!("{is} is too little: at least {least}"));
         }

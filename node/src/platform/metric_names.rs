@@ -68,6 +68,16 @@ metrics! {
     BUDGET_USED = "lakewright_budget_used_bytes" Gauge;
     /// Bytes that there are of it. Labels: budget.
     BUDGET_LIMIT = "lakewright_budget_limit_bytes" Gauge;
+    /// Tenants that do a kind of heavy work on this node now. Labels: work (marts, indexes, vectors,
+    /// probes, sinks, verify).
+    TURNS_USED = "lakewright_turns_used" Gauge;
+    /// Tenants that may do it at once. Labels: work.
+    TURNS_LIMIT = "lakewright_turns_limit" Gauge;
+    /// Tenants of the installation, and what the tenant with most of a kind has. Labels: kind
+    /// (tenants, users, tokens, runs, packs, tables).
+    COUNT_USED = "lakewright_count_used" Gauge;
+    /// How many of a kind there may be. Labels: kind.
+    COUNT_LIMIT = "lakewright_count_limit" Gauge;
     /// Bytes that a tenant takes in the object store, counted each hour. Labels: tenant, layer,
     /// state (current; replaced: they stay for a day).
     STORAGE = "lakewright_tenant_storage_bytes" Gauge;

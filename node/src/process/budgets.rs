@@ -1,44 +1,42 @@
-//! Memory and disk of which there is so much on this node: how it is divided, and how much of it is
-//! in use.
+//! What there is only so much of, on this node and in the catalog: metrics tell how much is in use.
 
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lakewright_actors::services::Services;
-use lakewright_storage::query::{Budget, QueryEngine};
+use lakewright_actors::services::{self, Services};
+use lakewright_storage::catalog::{Catalog, Census, Count};
+use lakewright_storage::query::Budget;
 use metrics::{counter, gauge};
 use tokio_util::sync::CancellationToken;
 
-use crate::backup::Backups;
+use crate::admin::AdminService;
+use crate::config::Caches;
 use crate::options::MANIFEST_ENTRY;
 use crate::platform::memory::resident_bytes;
 use crate::platform::metric_names::{
     BUDGET_LIMIT, BUDGET_USED, CATALOG_BACKUP_FAILURES, CATALOG_QUEUE, CATALOG_SNAPSHOTS_RECEIVED,
-    EXCHANGE_PARCELS, MEMORY,
+    COUNT_LIMIT, COUNT_USED, EXCHANGE_PARCELS, MEMORY,
 };
 use crate::raft::LogStore;
 
 /// How often it is told.
 const EVERY: Duration = Duration::from_secs(5);
+/// A large catalog is counted less often: a census rests so many times as long as it took.
+const CENSUS_RESTS: u32 = 200;
+/// But not so long that its gauges end.
+const LONGEST_REST: Duration = Duration::from_secs(600);
 
 /// Gives back what is idle and tells metrics how much is in use, until the node stops.
-pub async fn watch(
-    services: Arc<Services>,
-    engine: Arc<QueryEngine>,
-    backups: Arc<Backups>,
-    log: LogStore,
-    stop: CancellationToken,
-) {
+pub async fn watch(admin: AdminService, log: LogStore, caches: Caches, stop: CancellationToken) {
+    let (services, engine) = (admin.services(), admin.engine());
     loop {
         engine.drop_idle(Instant::now());
-        let (used, limit) = log.cached();
-        let of_log = Budget { name: "cache_catalog_log", used, limit };
-        for Budget { name, used, limit } in
-            engine.budgets().into_iter().chain(of_ingestion(&services)).chain([of_log])
-        {
+        admin.new_tokens().forget_old(Instant::now());
+        let budgets = engine.budgets().into_iter().chain(of_ingestion(services));
+        for Budget { name, used, limit } in budgets.chain(of_catalog(services, &log, &caches)) {
             gauge!(BUDGET_USED, "budget" => name).set(used as f64);
             gauge!(BUDGET_LIMIT, "budget" => name).set(limit as f64);
         }
+        services::metrics::turns("verify", admin.verifying().taken());
         gauge!(MEMORY).set(resident_bytes() as f64);
         // These stay although nothing happens for long.
         gauge!(CATALOG_QUEUE).increment(0.0);
@@ -47,7 +45,7 @@ pub async fn watch(
         for outcome in ["refused", "lost", "late"] {
             counter!(EXCHANGE_PARCELS, "outcome" => outcome).increment(0);
         }
-        backups.publish_age();
+        admin.backups().publish_age();
         tokio::select! {
             () = tokio::time::sleep(EVERY) => {}
             () = stop.cancelled() => return,
@@ -55,9 +53,42 @@ pub async fn watch(
     }
 }
 
-fn of_ingestion(services: &Services) -> [Budget; 4] {
+/// Tells metrics how near tenants are to the limits on their numbers, until the node stops.
+pub async fn count(catalog: Catalog, stop: CancellationToken) {
+    let mut census = Census::default();
+    loop {
+        let (catalog, begun) = (catalog.clone(), Instant::now());
+        let taken = tokio::task::spawn_blocking(move || {
+            if let Err(e) = census.take(&catalog) {
+                tracing::warn!(error = %e, "the catalog could not be counted and will be again");
+            }
+            census
+        });
+        census = taken.await.unwrap_or_default();
+        for Count { kind, used, limit } in census.counts() {
+            gauge!(COUNT_USED, "kind" => kind).set(used as f64);
+            gauge!(COUNT_LIMIT, "kind" => kind).set(limit as f64);
+        }
+        let rest = (begun.elapsed() * CENSUS_RESTS).clamp(EVERY, LONGEST_REST);
+        if stop.run_until_cancelled(tokio::time::sleep(rest)).await.is_none() {
+            return;
+        }
+    }
+}
+
+fn of_catalog(services: &Services, log: &LogStore, caches: &Caches) -> [Budget; 2] {
+    let ((used, limit), pages) = (log.cached(), caches.catalog_state.0);
+    // sled does not tell what its cache holds. The size of its files stands in for that.
+    let stored = services.catalog.store().bytes_on_disk().unwrap_or(pages);
+    [
+        Budget { name: "cache_catalog_log", used, limit },
+        Budget { name: "cache_catalog_state", used: stored.min(pages), limit: pages },
+    ]
+}
+
+fn of_ingestion(services: &Services) -> [Budget; 5] {
     let (credit, blocks, manifests) = (&services.credit, &services.blocks, &services.manifests);
-    let remote = &services.remote_credit;
+    let (remote, (packs, most_packs)) = (&services.remote_credit, services.packs.budget());
     let (entries, most) =
         (manifests.entries() * MANIFEST_ENTRY, manifests.max_entries() * MANIFEST_ENTRY);
     [
@@ -69,5 +100,6 @@ fn of_ingestion(services: &Services) -> [Budget; 4] {
             limit: blocks.budget() as u64,
         },
         Budget { name: "cache_manifests", used: entries, limit: most },
+        Budget { name: "cache_packs", used: packs, limit: most_packs },
     ]
 }

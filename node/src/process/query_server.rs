@@ -20,7 +20,6 @@ use crate::admin::TableDoor;
 use crate::auth::ticket_ring::TicketRing;
 use crate::auth::{authorize, Action, Authenticator, Principal};
 use crate::cluster::log::ClusterLog;
-use crate::options::Caches;
 use crate::platform::failed;
 use crate::raft::MetaLog as _;
 use crate::startup::RunningNode;
@@ -45,7 +44,7 @@ pub fn engine(
     let temp_dir = parts.config.node.data_dir.join("spill");
     emptied(&temp_dir).map_err(|e| failed(&format!("emptying {}", temp_dir.display()), e))?;
     let (memory, spill, caches) =
-        (flight.query_memory_bytes.as_usize(), flight.spill_bytes.0, Caches::of(&parts.config));
+        (flight.query_memory_bytes.as_usize(), flight.spill_bytes.0, parts.config.caches());
     let of_all = flight.node_query_memory_bytes.as_usize();
     let embeddings = &parts.config.embeddings;
     let service = |url: &String| Service::new(url, embeddings.api_key.expose());
@@ -59,9 +58,11 @@ pub fn engine(
         memory: if of_all == 0 { memory.saturating_mul(4) } else { of_all },
         spill_per_tenant: spill / 4,
         spill,
-        delete_cache: caches.deletions,
-        footer_cache: caches.footers,
-        search_cache: parts.config.search.cache_bytes.as_usize(),
+        delete_cache: caches.deletions.as_usize(),
+        footer_cache: caches.footers.as_usize(),
+        search_cache: caches.search.as_usize(),
+        model_cache: caches.models.0,
+        key_cache: caches.pack_keys.0,
         probe_every: parts.config.search.probe_every,
         temp_dir,
         timeout: flight.query_timeout,

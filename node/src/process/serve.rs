@@ -91,7 +91,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let tables = TableDoor::new(service.clone(), authenticator.clone());
     let push = PushDoor::new(service.clone(), authenticator.clone(), parts.links.log.clone());
     let admin_server = admin_server(
-        (service, push),
+        (service.clone(), push),
         fresh,
         authenticator.clone(),
         tls.clone(),
@@ -99,13 +99,9 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         stop.clone(),
     )
     .await?;
-    tokio::spawn(budgets::watch(
-        Arc::clone(&parts.services),
-        Arc::clone(&engine),
-        Arc::clone(&backups),
-        parts.raft.log_store(),
-        stop.clone(),
-    ));
+    let (log, caches) = (parts.raft.log_store(), parts.config.caches());
+    tokio::spawn(budgets::watch(service, log, caches, stop.clone()));
+    parts.services.work.spawn(budgets::count(parts.services.catalog.clone(), stop.clone()));
     parts.services.work.spawn(backups.keep(parts.config.catalog.backup_every));
     for care in Care::ALL {
         let (services, engine) = (Arc::clone(&parts.services), Arc::clone(&engine));

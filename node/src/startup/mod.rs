@@ -76,8 +76,8 @@ pub async fn start(
     }
     let keys = Arc::new(load_key_ring(&config, first_start && !joins)?);
 
-    let (state, trusted) = CatalogStore::open(&catalog_dir, config.catalog.state_cache_bytes.0)
-        .map_err(Error::from)?;
+    let (state, trusted) =
+        CatalogStore::open(&catalog_dir, config.caches().catalog_state.0).map_err(Error::from)?;
     let state = Arc::new(state);
     // It ends with the process: dropped, sled would sync once more, and panic or wait for ever
     // where the disk fails.

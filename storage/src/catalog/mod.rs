@@ -15,6 +15,7 @@ pub mod reads;
 
 pub use apply::{decode_answer, encode_command, known_command, why_run_stays};
 pub use propose::{Catalog, LocalProposer, Outcome, ProposeError, Proposer};
+pub use reads::census::{Census, Count};
 pub use reads::deletable::{is_orphan, written_at, NamedFiles, ORPHAN_AGE_US};
 pub use reads::erasable::LATE_US;
 pub use reads::lineage::{Cursor, EdgePage, LineageEdge, LineageNode, Way};

@@ -124,7 +124,9 @@ impl QueryEngine {
         deletes: Arc<dyn DeletedRows>,
         manifests: Arc<ManifestCache>,
     ) -> Self {
-        let embedder = Embedder::new(options.embeddings.clone(), Arc::clone(&store));
+        let embedder =
+            Embedder::new(options.embeddings.clone(), Arc::clone(&store), options.model_cache);
+        let keys = Arc::new(KeyCache::new(options.key_cache));
         let segments = Arc::new(Segments::new(
             options.temp_dir.join("segments"),
             options.search_cache,
@@ -143,7 +145,7 @@ impl QueryEngine {
             options: Arc::new(options),
             deletes,
             manifests,
-            keys: Arc::default(),
+            keys,
             snapshots: Arc::default(),
             segments,
             known: Arc::default(),
@@ -163,7 +165,7 @@ impl QueryEngine {
     }
 
     /// What queries share on this node.
-    pub fn budgets(&self) -> [Budget; 7] {
+    pub fn budgets(&self) -> [Budget; 8] {
         let budget = |name, (used, limit)| Budget { name, used, limit };
         let cached = |used: usize, limit: usize| (used as u64, limit as u64);
         let [search_memory, search_disk] = self.segments.budgets();
@@ -171,6 +173,7 @@ impl QueryEngine {
             budget("cache_search", search_memory),
             budget("search_disk", search_disk),
             budget("cache_models", self.segments.embedder().budget()),
+            budget("cache_pack_keys", self.keys.budget()),
             budget("query_memory", self.node.memory.used()),
             budget("query_spill", self.node.disk.used()),
             budget("cache_footers", cached(self.node.footers.bytes(), self.options.footer_cache)),

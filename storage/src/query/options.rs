@@ -43,6 +43,10 @@ pub struct QueryOptions {
     pub footer_cache: usize,
     /// Bytes of open search indexes kept in memory, for all tenants.
     pub search_cache: usize,
+    /// Bytes of models of embeddings kept in memory.
+    pub model_cache: u64,
+    /// Bytes of pack versions whose keys are kept in memory.
+    pub key_cache: u64,
     /// How often a search index that has changed is probed.
     pub probe_every: Duration,
     /// What makes vectors of texts that are searched, besides the models of the lake.
@@ -85,6 +89,8 @@ impl Default for QueryOptions {
             delete_cache: 32 << 20,
             footer_cache: 48 << 20,
             search_cache: 512 << 20,
+            model_cache: 1 << 30,
+            key_cache: 8 << 20,
             probe_every: Duration::from_secs(300),
             embeddings: Embeddings::default(),
             node: NodeId(1),

@@ -33,10 +33,10 @@ enum Knows<'a> {
 }
 
 impl Embedder {
-    /// With the models of a lake.
-    pub fn new(embeddings: Embeddings, store: Arc<dyn ObjectStore>) -> Self {
+    /// With the models of a lake, of which so many bytes stay in memory.
+    pub fn new(embeddings: Embeddings, store: Arc<dyn ObjectStore>, budget: u64) -> Self {
         let Embeddings { service, common } = embeddings;
-        Self { service, models: Arc::new(Models::new(store, common)) }
+        Self { service, models: Arc::new(Models::new(store, common, budget)) }
     }
 
     /// Bytes of the models in memory, and their limit.

@@ -18,7 +18,7 @@ use tokio::sync::OnceCell;
 use super::encoder::{Encoder, CONFIG, OPTIONAL, TOKENIZER, WEIGHTS};
 use crate::paths;
 
-/// Models that stay in memory.
+/// Models that stay in memory at most.
 const KEPT: usize = 2;
 /// Models whose hash is remembered.
 const HASHES: usize = 4_096;
@@ -45,6 +45,8 @@ pub struct Models {
     /// Whose models are everybody's.
     common: Option<TenantId>,
     known: Mutex<Vec<(Place, Opened)>>,
+    /// Bytes that stay in memory. One model that is larger stays alone.
+    budget: u64,
     /// Where the models are that tenants name.
     places: Mutex<Places>,
     /// By folder: the tag, and the hash of the files.
@@ -65,6 +67,21 @@ fn failed(e: &object_store::Error) -> Error {
     Error::new(ErrorCode::Unavailable, format!("a model of the lake: {e}"))
 }
 
+fn bytes(model: &Opened) -> u64 {
+    model.get().map_or(0, |open| open.bytes() as u64)
+}
+
+/// Drops the first of those that take memory, until the rest is within the budget or is one.
+fn make_room<T>(kept: &mut Vec<T>, budget: u64, bytes: impl Fn(&T) -> u64) {
+    let mut used: u64 = kept.iter().map(&bytes).sum();
+    kept.retain(|one| {
+        let own = bytes(one);
+        let goes = used > budget && own > 0 && own < used;
+        used -= if goes { own } else { 0 };
+        !goes
+    });
+}
+
 /// Whether a model may have this name. Names of hubs have a part before `/`, which is left out.
 pub fn is_name(name: &str) -> bool {
     let is_part = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.');
@@ -72,12 +89,13 @@ pub fn is_name(name: &str) -> bool {
 }
 
 impl Models {
-    /// Those of a lake.
-    pub fn new(store: Arc<dyn ObjectStore>, common: Option<TenantId>) -> Self {
+    /// Those of a lake, of which so many bytes stay in memory.
+    pub fn new(store: Arc<dyn ObjectStore>, common: Option<TenantId>, budget: u64) -> Self {
         Self {
             store,
             common,
             known: Mutex::default(),
+            budget,
             places: Mutex::default(),
             hashes: Mutex::default(),
             unfit: Mutex::default(),
@@ -180,15 +198,17 @@ impl Models {
         }
         // In a task of its own: other tenants wait for it, and the one that asked first may pause.
         let models = Arc::clone(self);
-        let open = async move { cell.get_or_try_init(|| models.open_once(&place)).await.cloned() };
+        let open = async move {
+            let opened = cell.get_or_try_init(|| models.open_once(&place)).await.cloned();
+            make_room(&mut models.known.lock(), models.budget, |(_, open)| bytes(open));
+            opened
+        };
         tokio::spawn(open).await.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?
     }
 
     /// Bytes of the weights in memory, and their limit.
     pub fn budget(&self) -> (u64, u64) {
-        let known = self.known.lock();
-        let used = known.iter().filter_map(|(_, open)| Some(open.get()?.bytes() as u64)).sum();
-        (used, KEPT as u64 * MOST_BYTES)
+        (self.known.lock().iter().map(|(_, open)| bytes(open)).sum(), self.budget)
     }
 
     /// Opens a model while no other one is opened.
@@ -224,5 +244,22 @@ impl Models {
         let made = made.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))??;
         tracing::info!(place, "a model of embeddings is in memory");
         Ok(Arc::new(made))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! Which models stay in memory.
+
+    use super::*;
+
+    #[test]
+    fn the_model_that_was_used_last_stays_whatever_its_size() {
+        for (budget, stay) in [(130, vec![90, 40, 0]), (129, vec![40, 0]), (10, vec![40, 0])] {
+            // The last one is not open yet.
+            let mut kept = vec![90, 40, 0];
+            make_room(&mut kept, budget, |bytes| *bytes);
+            assert_eq!(kept, stay);
+        }
     }
 }

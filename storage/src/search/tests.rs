@@ -34,7 +34,7 @@ struct Lake {
 impl Lake {
     fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let embedder = Embedder::new(Embeddings::default(), Arc::new(InMemory::new()));
+        let embedder = Embedder::new(Embeddings::default(), Arc::new(InMemory::new()), 1 << 30);
         let segments = Segments::new(dir.path().to_owned(), 64 << 20, embedder);
         Self { store: InMemory::new(), segments, files: Vec::new(), _dir: dir }
     }
@@ -203,7 +203,7 @@ async fn a_tenants_own_model_goes_before_everybodys() {
             store.put(&path, content.into()).await.unwrap();
         }
     }
-    let models = Arc::new(Models::new(store, Some(common)));
+    let models = Arc::new(Models::new(store, Some(common), 1 << 30));
     for (tenant, kind) in [(other, "t5"), (own, "gpt2"), (other, "t5")] {
         let why = models.find(tenant, "m").await.unwrap_err().to_string();
         assert!(why.contains(kind), "{why}");

@@ -159,7 +159,7 @@ impl Restore {
         ));
 
         let (state, _) =
-            CatalogStore::open(&data.join("catalog"), self.config.catalog.state_cache_bytes.0)
+            CatalogStore::open(&data.join("catalog"), self.config.caches().catalog_state.0)
                 .map_err(Error::from)?;
         let state = Arc::new(state);
         let replicated = Arc::new(CatalogState(Arc::clone(&state)));

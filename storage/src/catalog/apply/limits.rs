@@ -49,7 +49,7 @@ pub(crate) const RUNS: Limit = Limit {
 pub(crate) const PACKS: Limit =
     Limit { name: "packs", most: 10_000, way: "delete old versions (`lakewright pack delete`)" };
 /// Tables of a tenant.
-const TABLES: Limit = Limit {
+pub(crate) const TABLES: Limit = Limit {
     name: "tables",
     most: 10_000,
     way: "delete those that no pack names any more (`lakewright table delete`)",

@@ -1,6 +1,7 @@
 //! Reads that several parts need: bucket states, table snapshots, queues, addresses.
 
 pub(crate) mod audit;
+pub(crate) mod census;
 pub(crate) mod deletable;
 pub(crate) mod erasable;
 pub(crate) mod lineage;

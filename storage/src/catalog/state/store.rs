@@ -137,6 +137,11 @@ impl CatalogStore {
         Ok(())
     }
 
+    /// Bytes of its files.
+    pub fn bytes_on_disk(&self) -> Result<u64> {
+        self.db.size_on_disk().map_err(sled_error)
+    }
+
     /// A checksum of the whole state as it is now.
     pub fn digest(&self) -> Digest {
         self.digests.newest()

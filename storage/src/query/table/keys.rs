@@ -5,15 +5,12 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use lakewright_proto::{Layer, TenantId};
-use parking_lot::Mutex;
 
+use crate::cache::Cache;
 use crate::catalog::keyspace::Packs;
 use crate::catalog::{Catalog, Read};
 use crate::error::Result;
 use crate::pack::{Pack, SearchIndex, VersionType};
-
-/// Pack versions whose keys are kept.
-const KEPT: usize = 64;
 
 /// Columns that refer to another Silver table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,26 +43,32 @@ pub(crate) struct Told {
     pub words: Vec<String>,
 }
 
-/// Keys by pack version.
-#[derive(Debug, Default)]
-pub(crate) struct KeyCache(Mutex<HashMap<String, Arc<PackKeys>>>);
+/// Keys by pack version. Each counts with the bytes of its files.
+pub(crate) struct KeyCache(Cache<String, Arc<PackKeys>>);
 
 impl KeyCache {
+    pub(crate) fn new(budget: u64) -> Self {
+        Self(Cache::new(budget))
+    }
+
+    /// Bytes that it holds, and their limit.
+    pub(crate) fn budget(&self) -> (u64, u64) {
+        (self.0.used(), self.0.budget())
+    }
+
     fn of(&self, catalog: &Catalog, hash: &str) -> Result<Arc<PackKeys>> {
-        if let Some(known) = self.0.lock().get(hash) {
-            return Ok(Arc::clone(known));
+        let hash = hash.to_owned();
+        if let Some(known) = self.0.get(&hash) {
+            return Ok(known);
         }
-        let record = catalog.view().get::<Packs>(&hash.to_owned())?;
+        let record = catalog.view().get::<Packs>(&hash)?;
         let files: Vec<(String, Vec<u8>)> =
             record.into_iter().flat_map(|p| p.files).map(|f| (f.path, f.content)).collect();
         // A version that this program can no longer read has no keys to tell; whoever uses it says
         // so.
         let keys = Arc::new(Pack::parse(&files).map(|p| keys(&p)).unwrap_or_default());
-        let mut all = self.0.lock();
-        if all.len() >= KEPT {
-            all.clear();
-        }
-        all.insert(hash.to_owned(), Arc::clone(&keys));
+        let bytes = files.iter().map(|(_, content)| content.len()).sum();
+        self.0.put_anyway(hash, Arc::clone(&keys), bytes);
         Ok(keys)
     }
 

@@ -1,0 +1,53 @@
+//! How `node.total_cache_bytes` is divided among the caches.
+
+use super::{ByteSize, Config};
+
+/// The budget has so many parts.
+const PARTS: u64 = 256;
+
+/// The bytes that each cache may hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Caches {
+    /// Blocks of key indexes.
+    pub key_index: ByteSize,
+    /// Footers of Parquet files.
+    pub footers: ByteSize,
+    /// Deletion vectors.
+    pub deletions: ByteSize,
+    /// Entries of manifests.
+    pub manifests: ByteSize,
+    /// The catalog's newest commands.
+    pub catalog_log: ByteSize,
+    /// The catalog's pages.
+    pub catalog_state: ByteSize,
+    /// Compiled packs.
+    pub packs: ByteSize,
+    /// What queries know of packs.
+    pub pack_keys: ByteSize,
+    /// Open search indexes.
+    pub search: ByteSize,
+    /// Models of embeddings.
+    pub models: ByteSize,
+}
+
+impl Config {
+    /// The caches' parts. A cache's own setting takes the place of its part.
+    pub fn caches(&self) -> Caches {
+        let parts = |n: u64| ByteSize(self.node.total_cache_bytes.0 / PARTS * n);
+        let or_parts = |own: ByteSize, n: u64| if own.0 == 0 { parts(n) } else { own };
+        let store = or_parts(self.node.cache_bytes, 20);
+        let tenths = |n: u64| ByteSize(store.0 / 10 * n);
+        Caches {
+            key_index: tenths(3),
+            footers: tenths(3),
+            deletions: tenths(2),
+            manifests: tenths(2),
+            catalog_log: or_parts(self.catalog.log_cache_bytes, 2),
+            catalog_state: or_parts(self.catalog.state_cache_bytes, 4),
+            packs: parts(1),
+            pack_keys: parts(1),
+            search: or_parts(self.search.cache_bytes, 64),
+            models: parts(164),
+        }
+    }
+}
