@@ -11,9 +11,9 @@ help: ## This list
 setup: ## Install what building and testing need (mold, protoc, strace, a Python environment)
 	@tests/tools/setup.sh python
 
-demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 30 minutes; then 2 minutes)
+demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 25 minutes; then 2 minutes)
 	@tests/tools/setup.sh demo
-	@echo "demo: building lakewright (the first time this takes about 30 minutes on 2 cores)"
+	@echo "demo: building lakewright (the first time this takes about 25 minutes on 2 cores)"
 	@cargo build -p lakewright-node --bin lakewright
 	@tests/tools/demo.sh $(DEMO_ARGS)
 
@@ -43,7 +43,7 @@ test-python: ## Real clients against a real node: ADBC, pyarrow, grpcurl
 PYTEST := $(VENV)/bin/python -m pytest -q
 suites = $(wildcard $(patsubst %,tests/python/%_test.py,$(1)))
 ALONE := $(call suites,chaos cluster crash)
-SOURCES := $(call suites,conformance postgres sinks sitemap standin* streams taps tenants tls two_tenants vectors walls webhook)
+SOURCES := $(call suites,conformance crm lookups postgres sinks sitemap standin* streams taps tenants tls two_tenants vectors walls webhook)
 RECOVERY := $(call suites,backup failing_disk joining mishaps new_key partner_central* s3 snapshot)
 
 test-sources:

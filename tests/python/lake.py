@@ -30,8 +30,8 @@ def clock(ahead):
     return {"LD_PRELOAD": found[0], "FAKETIME": f"{ahead:+}s", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 
-def wait_until(what, check, seconds=30):
-    """The one place that waits: until `check` gives something true."""
+def wait_until(what, check, seconds=30, longest_pause=0.4):
+    """The one place that waits: until `check` gives something true. Who times the wait names a short pause."""
     begun = time.monotonic()
     while True:
         found = check()
@@ -41,7 +41,7 @@ def wait_until(what, check, seconds=30):
         if waited > seconds:
             raise AssertionError(f"within {seconds} s this did not happen: {what}")
         # A check is often a whole query, which takes the cores from what it waits for.
-        time.sleep(min(0.02 + waited / 8, 0.4))
+        time.sleep(min(0.02 + waited / 8, longest_pause, seconds - waited))
 
 
 class Node:
