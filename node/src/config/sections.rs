@@ -83,8 +83,8 @@ sections! {
         /// Labels, as {query = ""}. `ingest`, `query` and `spot` say what work it gets
         /// (docs/operations.md); others are for people.
         labels: BTreeMap<String, String> = "{}",
-        /// Memory for all caches together (docs/operations.md tells their parts). They take what is
-        /// in use, so most nodes need far less.
+        /// Memory that is divided among all caches (docs/operations.md), at least 256MiB. A cache's own
+        /// setting takes the place of its part. Caches take only what is in use.
         total_cache_bytes: ByteSize = "\"2GiB\"",
         /// Memory for what is kept of the store: key indexes, footers, deletions and lists of
         /// files; 0: its part of node.total_cache_bytes.

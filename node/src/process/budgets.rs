@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use cpu_time::ThreadTime;
 use lakewright_actors::services::{self, Services};
 use lakewright_storage::catalog::{Catalog, Census, Count};
 use lakewright_storage::query::Budget;
@@ -20,7 +21,7 @@ use crate::raft::LogStore;
 
 /// How often it is told.
 const EVERY: Duration = Duration::from_secs(5);
-/// A large catalog is counted less often: a census rests so many times as long as it took.
+/// A large catalog is counted less often: a census rests so many times its CPU time.
 const CENSUS_RESTS: u32 = 200;
 /// But not so long that its gauges end.
 const LONGEST_REST: Duration = Duration::from_secs(600);
@@ -57,19 +58,21 @@ pub async fn watch(admin: AdminService, log: LogStore, caches: Caches, stop: Can
 pub async fn count(catalog: Catalog, stop: CancellationToken) {
     let mut census = Census::default();
     loop {
-        let (catalog, begun) = (catalog.clone(), Instant::now());
+        let catalog = catalog.clone();
         let taken = tokio::task::spawn_blocking(move || {
+            let begun = ThreadTime::now();
             if let Err(e) = census.take(&catalog) {
                 tracing::warn!(error = %e, "the catalog could not be counted and will be again");
             }
-            census
+            (census, begun.elapsed())
         });
-        census = taken.await.unwrap_or_default();
+        let took;
+        (census, took) = taken.await.unwrap_or_default();
         for Count { kind, used, limit } in census.counts() {
             gauge!(COUNT_USED, "kind" => kind).set(used as f64);
             gauge!(COUNT_LIMIT, "kind" => kind).set(limit as f64);
         }
-        let rest = (begun.elapsed() * CENSUS_RESTS).clamp(EVERY, LONGEST_REST);
+        let rest = (took * CENSUS_RESTS).clamp(EVERY, LONGEST_REST);
         if stop.run_until_cancelled(tokio::time::sleep(rest)).await.is_none() {
             return;
         }
