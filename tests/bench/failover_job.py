@@ -54,7 +54,7 @@ def killed(victim, witness):
                 if shard in lost - done.keys() and epoch > before[shard][1] and position > taken.setdefault(shard, position):
                     done[shard] = time.monotonic() - begun
             return done.keys() == lost
-        wait_until("the shards of the dead node go on", gone_on, 60, longest_pause=0.02)
+        wait_until("the shards of the dead node go on", gone_on, 60)
     return min(done.values()), max(done.values())
 
 

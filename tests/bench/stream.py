@@ -146,7 +146,7 @@ def compare(lake, run, truth):
     ledger = lambda: (lambda r: (r, r["ledger"][0]))(node.get_run(run))
     settled = lambda l: sum(l[o] for o in ("inserted", "updated", "deleted", "unchanged", "stale")) + l["rejected"]
     base = truth["base"]
-    lakes.wait_until("Silver has all of it", lambda: (lambda r, l: r["read"] + base >= truth["read"] and settled(l) + base >= truth["read"])(*ledger()), 120, longest_pause=0.02)
+    lakes.wait_until("Silver has all of it", lambda: (lambda r, l: r["read"] + base >= truth["read"] and settled(l) + base >= truth["read"])(*ledger()), 120)
     caught_up = time.monotonic() - begun
     got, counts = ledger()
     expected = {**truth["outcomes"], "inserted": truth["outcomes"]["inserted"] - base}

@@ -30,18 +30,16 @@ def clock(ahead):
     return {"LD_PRELOAD": found[0], "FAKETIME": f"{ahead:+}s", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 
-def wait_until(what, check, seconds=30, longest_pause=0.4):
-    """The one place that waits: until `check` gives something true. Who times the wait names a short pause."""
-    begun = time.monotonic()
+def wait_until(what, check, seconds=30):
+    """The one place that waits: until `check` gives something true."""
+    deadline = time.monotonic() + seconds
     while True:
         found = check()
         if found:
             return found
-        waited = time.monotonic() - begun
-        if waited > seconds:
+        if time.monotonic() > deadline:
             raise AssertionError(f"within {seconds} s this did not happen: {what}")
-        # A check is often a whole query, which takes the cores from what it waits for.
-        time.sleep(min(0.02 + waited / 8, longest_pause, seconds - waited))
+        time.sleep(0.02)
 
 
 class Node:

@@ -67,7 +67,7 @@ def main():
                 return read() == lines
             except AssertionError:
                 return False  # there is no leader for a moment
-        wait_until("all records are read", all_read, 120, longest_pause=0.02)
+        wait_until("all records are read", all_read, 120)
         print(f"  {time.monotonic() - begun:.1f} s after the kill all {lines:,} records are in Bronze")
         show(node, "cluster", "status", token=cluster.admin())
 
