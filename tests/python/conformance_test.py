@@ -97,6 +97,17 @@ class Tenant:
     def follow(self):
         return run_id(self.start("--mode", "streaming"))
 
+    def begin(self, count):
+        """A streaming run, and records that come while it starts."""
+        if not self.source.copies_first:
+            run = self.follow()
+            self.send(count)
+            return run
+        self.send(count)
+        run = self.follow()
+        self.catch_up()
+        return run
+
     def sql(self, query):
         return self.node.sql(query, self.source.token)
 
@@ -133,10 +144,9 @@ def test_each_run_goes_on_behind_the_one_before(kind, node, request):
 @each()
 def test_a_streaming_run_passes_poison_doubles_and_a_cancellation(kind, node, request):
     tenant = Tenant(kind, node, request)
-    tenant.send(5)
-    run = tenant.follow()
-    tenant.catch_up()
+    run = tenant.begin(5)
     tenant.source.send([kind.poison])
+    tenant.catch_up()
     tenant.send(10, first=3)
     tenant.catch_up()
     letters = wait_until(
@@ -257,10 +267,7 @@ def test_no_record_is_lost_or_doubled_by_kills(kinds, tmp_path, request):
     try:
         tenants = [Tenant(kind, node, request) for kind in kinds if kind is not Putter]
         putters = [Putter(node) for kind in kinds if kind is Putter]
-        # Before the runs: what comes during PostgreSQL's first copy is in its log too.
-        for tenant in tenants:
-            tenant.send(1)
-        runs = [tenant.follow() for tenant in tenants]
+        runs = [tenant.begin(1) for tenant in tenants]
         for tenant in tenants:
             tenant.catch_up()
         with ThreadPoolExecutor(len(kinds)) as pool:

@@ -114,6 +114,8 @@ class Throttle(ThreadingHTTPServer):
 class Source:
     # Whether a crash never brings a record into Bronze twice.
     is_read_once = True
+    # Whether it copies what there is before it follows a log: what comes meanwhile is in both.
+    copies_first = False
     # What no record is.
     poison = "no JSON"
     # Its stream, and the paths of the key and of what `send` calls `id` and `n`.
@@ -259,7 +261,7 @@ class Airbyte(Singer):
 
 
 class Postgres(Source):
-    kind, poison = "postgres", NO_NUMBER
+    kind, poison, copies_first = "postgres", NO_NUMBER, True
     wrong, refusal = {"password": "another-key"}, "authentication failed"
 
     def make(self, fixture):
