@@ -2,6 +2,7 @@
 import pytest
 
 import servers
+from embeddings import Meanings
 from lake import Node
 
 
@@ -12,6 +13,14 @@ def node(tmp_path):
     yield n
     if n.process is not None:
         n.kill()
+
+
+@pytest.fixture
+def service():
+    """One that makes embeddings."""
+    service = Meanings()
+    yield service
+    service.shutdown()
 
 
 @pytest.fixture(scope="session")

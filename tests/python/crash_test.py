@@ -6,8 +6,6 @@ LAKEWRIGHT_CRASH_RECORDS and LAKEWRIGHT_CRASH_KILLS set the size; the defaults a
 """
 import os, random, shutil, time
 
-import pytest
-from embeddings import Meanings
 from lake import ROOT, Node, cut, generate, wait_until
 from oracle import compare, no_orphans, rows
 
@@ -17,13 +15,6 @@ SEED = int(os.environ.get("LAKEWRIGHT_CRASH_SEED", 1))
 POINTS = ["fetch.done", "bronze.file.written", "bronze.commit.before", "bronze.commit.after", "raft.append.before_sync", "raft.append.after_sync",
           "catalog.apply.before", "catalog.apply.after", "silver.files.written", "silver.commit.before", "silver.commit.after",
           "platinum.files.written", "catalog.snapshot.written"]
-
-
-@pytest.fixture
-def service():
-    service = Meanings()
-    yield service
-    service.shutdown()
 
 
 def with_vectors(pack):

@@ -1,8 +1,8 @@
 """The Prometheus endpoint: what a run took in is counted, by tenant and connector."""
-import re, urllib.request
+import re, threading, urllib.request
 
 from lake import Node, generate, wait_until
-from notes import feed, installed
+from notes import by_model, feed, installed
 
 
 def scrape(node):
@@ -41,6 +41,23 @@ def test_all_caches_share_one_budget_and_every_limit_has_its_use(tmp_path):
         used = lambda: gauges(node, "budget_used_bytes")
         wait_until("their use is told", lambda: all(0 < used()[name] <= caches[name] for name in ("cache_packs", "cache_catalog_state")))
     finally:
+        node.kill()
+
+
+def test_a_turn_is_in_use_while_its_work_lasts(service, tmp_path):
+    may_answer, vector = threading.Event(), service.vector
+    service.vector = lambda *asked: may_answer.wait(120) and vector(*asked)
+    node = Node(tmp_path, settings=service.settings)
+    node.start()
+    try:
+        installed(node, tmp_path / "pack", by_model())
+        feed(node, "1.ndjson", {"id": "a", "at": 1, "title": "apples"})
+        wait_until("the service is asked", lambda: service.texts, 60)
+        assert gauges(node, "turns_used")["vectors"] == 1
+        may_answer.set()
+        wait_until("the turn is given back", lambda: gauges(node, "turns_used")["vectors"] == 0, 60)
+    finally:
+        may_answer.set()
         node.kill()
 
 

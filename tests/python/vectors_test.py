@@ -8,7 +8,6 @@ import shutil
 import pytest
 from backup_test import Lost
 from beir import scores
-from embeddings import Meanings
 from lake import Node, wait_until
 from notes import by_model, current, feed, found, installed, refused
 from oracle import no_orphans
@@ -16,13 +15,6 @@ from stores import Moto
 
 TEXTS = {"a": "We lease each car.", "b": "Funds are lent.", "c": "A storm came."}
 NOTES = [{"id": key, "at": 1, "title": text} for key, text in TEXTS.items()]
-
-
-@pytest.fixture
-def service():
-    service = Meanings()
-    yield service
-    service.shutdown()
 
 
 @pytest.fixture
