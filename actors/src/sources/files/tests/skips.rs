@@ -9,6 +9,7 @@ use super::*;
 use crate::sources::files::config::FilesConfig;
 use crate::sources::files::listing::skip::{OldNames, SKIPPED_FOR};
 use crate::sources::files::listing::Found;
+use crate::sources::files::position::Position;
 
 /// More than a position has entries for.
 const OLD: usize = 1_000;
@@ -134,6 +135,15 @@ async fn a_run_that_has_read_old_objects_leaves_a_position_that_skips_them() {
     followed.position = drain(&mut r, 1 << 20).await.position;
     followed.bucket.listed.store(0, Ordering::Relaxed);
     assert_eq!(followed.run().await, (vec![], 0));
+}
+
+#[test]
+fn a_stored_position_with_skipped_names_is_read_on() {
+    let text = r#"{"v":1,"w":90,"p":90,"s":{"n":"b","t":10,"a":100,"l":false},"e":{}}"#;
+    let position = Position::decode(Some(&SourcePosition(text.to_owned()))).unwrap();
+    let asked = [(10, "a"), (11, "a"), (90, "c"), (91, "c")];
+    assert_eq!(asked.map(|(time, name)| position.done(time, name)), [true, false, true, false]);
+    assert_eq!(position.encode().unwrap().0, text);
 }
 
 #[test]
