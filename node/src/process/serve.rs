@@ -101,7 +101,9 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     .await?;
     let (log, caches) = (parts.raft.log_store(), parts.config.caches());
     tokio::spawn(budgets::watch(service, log, caches, stop.clone()));
-    parts.services.work.spawn(budgets::count(parts.services.catalog.clone(), stop.clone()));
+    // `stop` comes once all work has ended, so no work may wait for it.
+    let draining = parts.services.stop_fetching.clone();
+    parts.services.work.spawn(budgets::count(parts.services.catalog.clone(), draining));
     parts.services.work.spawn(backups.keep(parts.config.catalog.backup_every));
     for care in Care::ALL {
         let (services, engine) = (Arc::clone(&parts.services), Arc::clone(&engine));
