@@ -1,6 +1,9 @@
 """Programs that read sources: real taps, a real source of Airbyte, and a tap whose node dies."""
 
 import json
+import os
+import select
+import signal
 import sys
 
 import pytest
@@ -36,6 +39,14 @@ for i in range(begin, 20_000):
     print(json.dumps({"type": "RECORD", "stream": "numbers", "record": record}))
     if i % 100 == 99:
         print(json.dumps({"type": "STATE", "value": i + 1}))
+"""
+# Makes two processes of a tap, which tell their ids and print nothing. `timeout` takes a group so.
+FORKING = """import os, signal
+os.setpgid(0, 0)
+os.fork()
+with open("{told}", "a") as told:
+    told.write(f"{{os.getpid()}}\\n")
+signal.pause()
 """
 PACK = """
 pack: numbers
@@ -304,3 +315,24 @@ def test_a_tap_is_held_to_its_limits(tmp_path, deed, limit, told):
         wait_until("the run tells why", lambda: told in json.dumps(node.get_run(run)), 60)
     finally:
         node.kill()
+
+
+def test_a_silent_tap_and_its_child_end_with_a_node_that_is_killed(tmp_path):
+    tap, told = tmp_path / "tap-numbers", tmp_path / "processes"
+    tap.write_text(COUNTING.replace("def read(", FORKING.format(told=told) + "def read("))
+    tap.chmod(0o755)
+    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
+    node.start()
+    try:
+        assert created(node, "tap-numbers", {}).returncode == 0
+        pinned(node, tmp_path / "numbers", PACK)
+        node.run(connector="crm")
+        wait_until("both run", lambda: told.exists() and len(told.read_text().split()) == 2)
+        processes = [os.pidfd_open(int(pid)) for pid in told.read_text().split()]
+        assert not select.select(processes, [], [], 0)[0]
+    finally:
+        node.kill()
+    left = [process for process in processes if not select.select([process], [], [], 10)[0]]
+    for process in left:
+        signal.pidfd_send_signal(process, signal.SIGKILL)
+    assert not left

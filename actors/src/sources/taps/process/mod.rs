@@ -1,6 +1,7 @@
 //! A program that the node runs: within limits, with nothing of the node's environment but what it
 //! needs, and in a folder of its own, which goes with it.
 
+mod group;
 mod log;
 mod pipe;
 
@@ -18,6 +19,7 @@ use tokio::io::{AsyncReadExt as _, DuplexStream};
 use tokio::process::{Child, Command};
 use tokio_util::task::AbortOnDropHandle;
 
+use self::group::Group;
 use self::log::{follow, Log};
 use self::pipe::read_ahead;
 use super::config::Config;
@@ -114,6 +116,7 @@ pub struct Process {
     /// Bytes of its output that were read.
     printed: u64,
     output_mib: Option<u64>,
+    _group: Group,
     _folder: Folder,
 }
 
@@ -132,10 +135,7 @@ impl Process {
         command.env_clear().envs(KEPT.iter().filter_map(|key| Some((key, std::env::var_os(key)?))));
         command.env("HOME", &folder.0).env("TMPDIR", &folder.0).current_dir(&folder.0);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        command.process_group(0);
-        let mut child = command
-            .kill_on_drop(true)
-            .spawn()
+        let (mut child, group) = Group::spawn(&mut command)
             .map_err(|e| failed(&format!("{} cannot be run", config.tap), &e))?;
         let (Some(output), Some(errors)) = (child.stdout.take(), child.stderr.take()) else {
             return Err(SourceError::Fatal("a program has no output".to_owned()));
@@ -154,6 +154,7 @@ impl Process {
             longest: config.longest,
             printed: 0,
             output_mib: config.output_mib,
+            _group: group,
             _folder: folder,
         })
     }
@@ -201,18 +202,5 @@ impl Process {
         let read = (&mut self.output).take(CATALOG).read_to_end(&mut printed).await;
         read.map_err(|e| failed("its output cannot be read", &e))?;
         Ok((String::from_utf8_lossy(&printed).into_owned(), self.end().await?))
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        // Programs that it started go with it.
-        let Some(group) = self.child.id() else { return };
-        let mut end = Command::new("/bin/sh");
-        end.args(["-c", "kill -s KILL -- \"-$1\"", "sh"]).arg(group.to_string());
-        end.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-        if let Err(e) = end.spawn() {
-            tracing::warn!(group, error = %e, "what a tap started may go on");
-        }
     }
 }
