@@ -83,6 +83,8 @@ impl RunWriter {
         if self.block_entries == BLOCK_ENTRIES {
             self.end_block();
             self.parts.send(&mut self.buffer).await?;
+            // Nothing else here waits, and the files of the same merge are written by the same task.
+            tokio::task::yield_now().await;
         }
         Ok(())
     }

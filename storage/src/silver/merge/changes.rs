@@ -30,13 +30,13 @@ const ROWS_A_FILE: usize = 5_000;
 const ROWS_A_GROUP: usize = 256;
 const FEW_FILES: usize = 2;
 
-/// Rows that changed, by file.
+/// Rows that changed, by file. They come in the order of their keys' hashes, and are sorted once.
 #[derive(Default)]
 pub(crate) struct Changed {
     /// Rows of older files that ended, and whether a new row took their place.
-    before: BTreeMap<FileId, BTreeMap<u64, bool>>,
+    before: BTreeMap<FileId, Vec<(u64, bool)>>,
     /// Rows of new files that are live, and whether they took the place of an older one.
-    after: BTreeMap<FileId, BTreeMap<u64, bool>>,
+    after: BTreeMap<FileId, Vec<(u64, bool)>>,
 }
 
 /// Why rows changed.
@@ -64,10 +64,10 @@ impl Changed {
     /// One key: the row that ended, the row that is live.
     pub fn insert(&mut self, before: Option<(FileId, u32)>, after: Option<(FileId, u32)>) {
         if let Some((file, row)) = before {
-            self.before.entry(file).or_default().insert(u64::from(row), after.is_some());
+            self.before.entry(file).or_default().push((u64::from(row), after.is_some()));
         }
         if let Some((file, row)) = after {
-            self.after.entry(file).or_default().insert(u64::from(row), before.is_some());
+            self.after.entry(file).or_default().push((u64::from(row), before.is_some()));
         }
     }
 
@@ -102,7 +102,7 @@ struct Part<'a> {
 }
 
 /// Writes the change files, if anything changed: several side by side where much is encoded, since
-/// nothing else of the merge goes on meanwhile.
+/// the merge waits for them.
 pub(crate) async fn write_changes(
     context: &SilverContext,
     state: &BucketState,
@@ -122,7 +122,7 @@ pub(crate) async fn write_changes(
             let file = files.get(&file).ok_or_else(|| {
                 StorageError::corrupt("a merge", format!("file {file} is not live"))
             })?;
-            let share = Share { file, rows, names };
+            let share = Share { file, rows: rows.into_iter().collect(), names };
             // What is hidden in the change file is there all the same: of a file with little that
             // lives, only that is taken. Spliced rows come last, and what a change replaces stands
             // before it.

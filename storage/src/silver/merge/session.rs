@@ -326,28 +326,22 @@ impl MergeSession {
         let mut delta = SilverDelta { outcomes, ..SilverDelta::default() };
         // A session either takes commits or looks up anew.
         let cause = if delta.outcomes.is_empty() { Cause::Lookup } else { Cause::Source };
-        // Whoever waits for the merge waits for all of them: they go on side by side.
-        let (added, ()) = tokio::try_join!(
-            files.finish(&context, span),
-            write_index(&context, &state, &index, &slots, &file_ids, &mut delta)
-        )?;
-        let changes = async {
-            if !with_changes {
-                return Ok(Vec::new());
-            }
-            write_changes(
-                &context,
-                &state,
-                &added,
-                Changed::of(slots.values(), &file_ids),
-                to,
-                cause,
-            )
-            .await
+        let rows = async {
+            let added = files.finish(&context, span).await?;
+            let changes = async {
+                if !with_changes {
+                    return Ok(Vec::new());
+                }
+                let changed = Changed::of(slots.values(), &file_ids);
+                write_changes(&context, &state, &added, changed, to, cause).await
+            };
+            let vectors = vectors(&context, &state, &added, &file_ids, dead_new, dead_old);
+            let (changes, vectors) = tokio::try_join!(changes, vectors)?;
+            Ok((added, changes, vectors))
         };
-        let vectors = vectors(&context, &state, &added, &file_ids, dead_new, dead_old);
-        (delta.changes, delta.deletion_vectors) = tokio::try_join!(changes, vectors)?;
-        delta.added = added;
+        // Whoever waits for the merge waits for all of them: they go on side by side.
+        let keys = write_index(&context, &state, &index, &slots, &file_ids, &mut delta);
+        ((delta.added, delta.changes, delta.deletion_vectors), ()) = tokio::try_join!(rows, keys)?;
         Ok(delta)
     }
 }
@@ -392,7 +386,7 @@ async fn write_index(
     file_ids: &[FileId],
     delta: &mut SilverDelta,
 ) -> Result<()> {
-    let mut entries: Vec<Entry> = Vec::new();
+    let mut entries: Vec<Entry> = Vec::with_capacity(slots.len());
     for slot in slots.values().filter(|s| s.dirty || s.seen) {
         let Some(entry) = slot.entry else { continue };
         let entry_state = match slot.place {
@@ -405,7 +399,7 @@ async fn write_index(
         };
         entries.push(Entry { state: entry_state, ..entry });
     }
-    entries.sort_unstable_by_key(|e| e.key);
+    entries.sort_unstable_by_key(|e| u128::from_be_bytes(e.key));
     add_run(context, state, index.runs(), entries, delta).await
 }
 
