@@ -3,7 +3,7 @@ SHELL := /bin/bash
 export CARGO_TARGET_DIR ?= $(CURDIR)/target
 VENV := $(CURDIR)/.venv
 
-.PHONY: help setup demo demo-cluster test test-rust test-python test-sources test-recovery test-rest sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-rust test-python test-servers test-apis test-recovery test-rest sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
 
 help: ## This list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -37,23 +37,28 @@ test-python: ## Real clients against a real node: ADBC, pyarrow, grpcurl
 	@tests/tools/setup.sh python
 	@cargo build -p lakewright-node -p lakewright-tests --bin lakewright --bin faultproxy --bin registers --bin spoiled
 	@time $(PYTEST) $(ALONE)
-	@time $(MAKE) --no-print-directory --jobs=3 --output-sync test-sources test-recovery test-rest
+	@time $(MAKE) --no-print-directory --jobs=4 --output-sync test-servers test-apis test-recovery test-rest
 
-# Suites often wait, so three run at a time. Those that time clusters run alone.
+# Suites often wait, so four run at a time. Those that time clusters run alone. Those that share the
+# servers of conftest.py run in one process, which starts each of them once.
 PYTEST := $(VENV)/bin/python -m pytest -q
 suites = $(wildcard $(patsubst %,tests/python/%_test.py,$(1)))
 ALONE := $(call suites,chaos cluster crash)
-SOURCES := $(call suites,conformance crm lookups postgres sinks sitemap standin* streams taps tenants tls two_tenants vectors walls webhook)
-RECOVERY := $(call suites,backup failing_disk joining mishaps new_key partner_central* s3 snapshot)
+SERVERS := $(call suites,conformance partner_events postgres s3 streams taps vectors)
+APIS := $(call suites,crm lookups marketplace partner_central* partner_fixtures sitemap standin*)
+RECOVERY := $(call suites,backup compat failing_disk joining mishaps new_key snapshot)
 
-test-sources:
-	@$(PYTEST) $(SOURCES)
+test-servers:
+	@$(PYTEST) $(SERVERS)
+
+test-apis:
+	@$(PYTEST) $(APIS)
 
 test-recovery:
 	@$(PYTEST) $(RECOVERY)
 
 test-rest:
-	@$(PYTEST) tests/python $(addprefix --ignore=,$(ALONE) $(SOURCES) $(RECOVERY))
+	@$(PYTEST) tests/python $(addprefix --ignore=,$(ALONE) $(SERVERS) $(APIS) $(RECOVERY))
 
 sql-compare: ## 2,000 generated queries beside PostgreSQL (about 5 minutes; SQL_ARGS="--seed 2 --count 500", or "--only 17" for one of them)
 	@tests/tools/setup.sh python

@@ -3,7 +3,8 @@ import pytest
 
 import servers
 from embeddings import Meanings
-from lake import Node
+from lake import ROOT, Node
+from stores import Moto
 
 
 @pytest.fixture
@@ -16,6 +17,14 @@ def node(tmp_path):
 
 
 @pytest.fixture
+def acme(node):
+    """A node whose tenant uses the pack aws-partner."""
+    node.token = node.tenant("acme")
+    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+    return node
+
+
+@pytest.fixture
 def service():
     """One that makes embeddings."""
     service = Meanings()
@@ -24,10 +33,16 @@ def service():
 
 
 @pytest.fixture(scope="session")
-def sqs():
+def moto(tmp_path_factory):
+    server = Moto(tmp_path_factory.mktemp("moto"))
+    yield server.start()
+    server.stop()
+
+
+@pytest.fixture(scope="session")
+def sqs(moto):
     """The address of a server that speaks SQS and EventBridge."""
-    with servers.moto() as address:
-        yield address
+    return f"http://127.0.0.1:{moto.port}"
 
 
 @pytest.fixture(scope="session")

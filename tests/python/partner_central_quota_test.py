@@ -3,7 +3,7 @@
 import time
 
 from lake import wait_until
-from partner_central_test import acme, connect, run, standin  # noqa: F401
+from partner_central_test import connect, run, standin
 
 LISTS = {
     "solution": "ListSolutions",

@@ -6,7 +6,6 @@ import pytest
 
 from lake import ROOT, Node, wait_until
 from partner import Standin
-from servers import client
 
 ACCOUNT = "111111111111"
 
@@ -27,13 +26,6 @@ def connect(node, standin, name="pc", slug="acme", account=0, role=False, **conf
         **config,
     }
     node.cli("connector", "create", "--tenant", slug, "--name", name, "--kind", "partner-central", "--config", json.dumps(config))
-
-
-@pytest.fixture
-def acme(node):
-    node.token = node.tenant("acme")
-    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
-    return node
 
 
 def standin(**more):
@@ -87,21 +79,6 @@ def test_changes_are_followed_and_a_full_run_finds_what_is_gone(acme):
         full = run(acme, "pc", "--full")[0]
         assert full["ledger"][0]["deleted"] == 5, full
         assert differs(acme, source) == []
-
-
-def test_an_event_brings_a_change_before_its_time(acme, sqs):
-    queue = client("sqs", sqs).create_queue(QueueName="partner-central")["QueueUrl"]
-    with standin(generate=20) as source:
-        connect(acme, source, poll_seconds=3600, events_queue_url=queue)
-        acme.cli("run", "start", "--tenant", "acme", "pc", "--mode", "streaming")
-        wait_until("all are there", lambda: not differs(acme, source), 60)
-        source.advance(seconds=60, changes=5)
-        assert differs(acme, source)
-        event = {"detail-type": "Opportunity Updated", "source": "aws.partnercentral-selling", "detail": {}}
-        client("sqs", sqs).send_message(QueueUrl=queue, MessageBody=json.dumps(event))
-        wait_until("what changed is read", lambda: not differs(acme, source), 30)
-        left = {"QueueUrl": queue, "AttributeNames": ["ApproximateNumberOfMessages"]}
-        assert client("sqs", sqs).get_queue_attributes(**left)["Attributes"] == {"ApproximateNumberOfMessages": "0"}
 
 
 def test_a_bad_day_of_the_api_loses_and_doubles_nothing(acme):
@@ -281,7 +258,6 @@ def test_a_backfill_goes_on_beside_a_run_that_follows_changes(acme):
 
 def test_twenty_kills_over_a_run_with_a_bad_api_leave_the_truth(tmp_path):
     import random
-    import time
 
     node = Node(tmp_path)
     node.start()

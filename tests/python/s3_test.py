@@ -8,7 +8,7 @@ from pyarrow.fs import FileSelector
 from bucket import Bucket
 from cluster import Cluster
 from lake import Node, clock, cut, generate, wait_until
-from stores import FaultProxy, Moto, Seaweed
+from stores import FaultProxy, Seaweed
 
 AWAY = 15  # seconds; `make chaos` has a whole minute of it
 SHARES = {"dup": 0.05, "upd": 0.20, "bad": 0.01, "late": 0.02, "delete": 0.03, "reinsert": 0.015}
@@ -17,13 +17,6 @@ SHARES = {"dup": 0.05, "upd": 0.20, "bad": 0.01, "late": 0.02, "delete": 0.03, "
 @pytest.fixture(scope="module")
 def seaweed(tmp_path_factory):
     store = Seaweed(tmp_path_factory.mktemp("seaweed"))
-    yield store.start()
-    store.stop()
-
-
-@pytest.fixture(scope="module")
-def moto(tmp_path_factory):
-    store = Moto(tmp_path_factory.mktemp("moto"))
     yield store.start()
     store.stop()
 

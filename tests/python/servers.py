@@ -54,11 +54,6 @@ def served(command, port, **how):
             process.wait()
 
 
-def moto():
-    (port,) = free_ports(1)
-    return served([ROOT / ".venv" / "bin" / "moto_server", "-H", "127.0.0.1", "-p", port], port)
-
-
 def kinesalite():
     (port,) = free_ports(1)
     module = ROOT / ".node" / "node_modules" / "kinesalite"

@@ -22,7 +22,7 @@ class Server:
         args = self.arguments()
         self.log = open(self.dir / "server.log", "ab")
         self.process = subprocess.Popen([str(a) for a in (self.program, *args)], stdout=self.log, stderr=self.log)
-        wait_until(f"{self.name} takes a bucket", self.make_bucket, 60)
+        wait_until(f"{self.name} takes a bucket", self.make_bucket, 240)
         return self
 
     def make_bucket(self):

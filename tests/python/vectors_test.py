@@ -11,7 +11,6 @@ from beir import scores
 from lake import Node, wait_until
 from notes import by_model, current, feed, found, installed, refused
 from oracle import no_orphans
-from stores import Moto
 
 TEXTS = {"a": "We lease each car.", "b": "Funds are lent.", "c": "A storm came."}
 NOTES = [{"id": key, "at": 1, "title": text} for key, text in TEXTS.items()]
@@ -144,10 +143,11 @@ def holds(node, live):
 
 
 @pytest.mark.parametrize("lake", ["directory", "s3"])
-def test_no_vector_outlives_its_row_through_kills_restores_and_rebuilds(tmp_path, service, lake):
-    store = Moto(tmp_path / "moto").start() if lake == "s3" else None
+def test_no_vector_outlives_its_row_through_kills_restores_and_rebuilds(
+    tmp_path, service, moto, lake
+):
     node, live = Lost(tmp_path, *service.settings), {}
-    node.settings += store.settings() if store else []
+    node.settings += moto.settings(prefix="vectors") if lake == "s3" else []
 
     def change(at):
         """A third of the rows goes, and a third gets another text."""
@@ -192,8 +192,6 @@ def test_no_vector_outlives_its_row_through_kills_restores_and_rebuilds(tmp_path
         assert set(service.texts[sent:]) == {"car"}, "no text is embedded again"
     finally:
         node.kill()
-        if store:
-            store.stop()
 
 
 CLUSTERS = """
