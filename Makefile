@@ -11,9 +11,9 @@ help: ## This list
 setup: ## Install what building and testing need (mold, protoc, strace, a Python environment)
 	@tests/tools/setup.sh python
 
-demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 25 minutes; then 2 minutes)
+demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 35 minutes; then 2 minutes)
 	@tests/tools/setup.sh demo
-	@echo "demo: building lakewright (the first time this takes about 25 minutes on 2 cores)"
+	@echo "demo: building lakewright (the first time this takes about 35 minutes on 2 cores)"
 	@cargo build -p lakewright-node --bin lakewright
 	@tests/tools/demo.sh $(DEMO_ARGS)
 
