@@ -102,7 +102,7 @@ impl SourceReach {
         if self.private_endpoints {
             return None;
         }
-        let open = "the node's operator allows it: sources.private_endpoints in cluster.toml";
+        let open = "the node's operator can allow it: sources.private_endpoints in cluster.toml";
         let Some(parsed) = Url::parse(url).ok().filter(|u| u.scheme() == "https") else {
             return Some(format!("{key}: {url} is not https://; {open}"));
         };

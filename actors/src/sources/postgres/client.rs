@@ -110,7 +110,7 @@ pub async fn connect(
     let reach = if private_allowed { Reach::Private } else { Reach::Public };
     let tls = tls(verify).map_err(|e| SourceError::Fatal(format!("TLS cannot be set up: {e}")))?;
     let mut failure = SourceError::Fatal(format!(
-        "{host} is a private address; the node's operator allows it: sources.private_endpoints in cluster.toml"
+        "{host} is a private address; the node's operator can allow it: sources.private_endpoints in cluster.toml"
     ));
     for address in look_up(host, reach).await? {
         // The address that was judged is connected to: a second look-up might lead elsewhere.
