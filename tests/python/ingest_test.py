@@ -71,6 +71,36 @@ def test_pandas_writes_tables(node):
     assert node.sql("SELECT count(*), sum(rain_mm) FROM weather") == [(4, decimal.Decimal("2.5"))]
 
 
+def test_a_float_is_kept_to_eighteen_places_or_refused(node):
+    node.token = node.tenant("acme")
+    with node.connect() as connection, connection.cursor() as cursor:
+
+        def send(*numbers, table="floats", kind="float64"):
+            cursor.adbc_ingest(table, pa.table({"x": pa.array(numbers, kind)}), "create_append")
+
+        def kept(table="floats"):
+            rows = node.sql(f"SELECT x FROM {table} ORDER BY x")
+            return [x if x is None else f"{x.normalize():f}" for (x,) in rows]
+
+        send(1.5)
+        send(1 / 3)
+        send(0.1 + 0.2, -1 / 30_000, float("nan"))
+        numbers = ["-0.000033333333333333", "0.30000000000000004", "0.3333333333333333", "1.5"]
+        assert kept() == [*numbers, None]
+        for number, told in [
+            (1e-30, "x has 1e-30, which is 0 at 18 places"),
+            (float("inf"), "x has inf"),
+            (1e40, "x has 1e40"),
+            (1e25, "its values would be lost"),
+        ]:
+            with pytest.raises(adbc.Error, match=told):
+                send(2.5, number)
+        assert kept() == [*numbers, None]
+        send(0.1, table="large", kind="float32")
+        send(1e25, table="large")
+        assert kept("large") == ["0.1", str(10**25)]
+
+
 def test_pandas_replaces_a_table_in_one_step(node):
     node.token = node.tenant("acme")
     cities = "SELECT city FROM weather ORDER BY 1"

@@ -116,6 +116,39 @@ def test_a_singer_tap_fills_a_table_that_follows_it(tmp_path):
         node.kill()
 
 
+@pytest.mark.parametrize(("key", "rows"), [(["a", "b", "c"], 27), (["b"], 3)])
+def test_an_inferred_pack_has_the_key_that_the_tap_names(tmp_path, key, rows):
+    records = [{"a": n // 9, "b": n // 3 % 3, "c": n % 3, "line_id": n} for n in range(27)]
+    (tmp_path / "lines.jsonl").write_text("".join(json.dumps(r) + "\n" for r in records))
+    config = {"path": str(tmp_path / "lines.jsonl"), "stream_name": "lines", "primary_keys": key}
+    node = Node(tmp_path, settings=[f"sources.taps={JSONL}"])
+    node.start()
+    try:
+        assert created(node, "tap-jsonl", config).returncode == 0
+        found = node.cli("pack", "infer", "--connector", "crm", as_json=False)
+        assert "apart" not in found.stderr
+        pinned(node, tmp_path / "crm", found.stdout)
+        assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
+        assert node.sql("SELECT count(*), max(line_id) FROM lines") == [(rows, 26)]
+    finally:
+        node.kill()
+
+
+def test_a_key_that_is_a_guess_is_told(tmp_path):
+    tap = tmp_path / "tap-numbers"
+    keyless = COUNTING.replace('"key_properties": ["id"]', '"key_properties": []')
+    tap.write_text(keyless.replace('"id": i,', '"id": i % 2,'))
+    tap.chmod(0o755)
+    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
+    node.start()
+    try:
+        assert created(node, "tap-numbers", {"log": str(tmp_path / "begun")}).returncode == 0
+        told = node.cli("pack", "infer", "--connector", "crm", as_json=False).stderr
+        assert "in numbers: records that agree in '$.id' become one row" in told
+    finally:
+        node.kill()
+
+
 def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
     tap = tmp_path / "tap-numbers"
     tap.write_text(COUNTING)

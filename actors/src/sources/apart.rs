@@ -9,7 +9,9 @@ use lakewright_proto::{SourcePosition, TenantId};
 use lakewright_storage::catalog::records::RunScope;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::{Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceShard, StreamInfo};
+use super::{
+    Connector, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceShard, StreamInfo,
+};
 use crate::runtime::workers::Workers;
 
 /// The source and the threads.
@@ -56,6 +58,11 @@ impl Connector for Apart {
     async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
         let stream = stream.to_owned();
         self.ask(move |source| async move { source.numbers(&stream).await }).await
+    }
+
+    async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {
+        let stream = stream.to_owned();
+        self.ask(move |source| async move { source.key(&stream).await }).await
     }
 
     async fn shards(&self, stream: &str, scope: RunScope) -> Result<Vec<SourceShard>, SourceError> {

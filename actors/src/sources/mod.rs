@@ -50,6 +50,9 @@ pub struct StreamInfo {
     pub estimate: Option<(u64, u64)>,
 }
 
+/// A field of a key: the names of the objects that it stands in, and its own.
+pub type KeyPath = Vec<String>;
+
 /// A part of a stream with its own order and position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceShard {
@@ -286,6 +289,10 @@ pub trait Connector: Send + Sync + 'static {
     }
     /// Columns of a stream whose numbers may have decimals, where the source describes them.
     async fn numbers(&self, _: &str) -> Result<Vec<String>, SourceError> {
+        Ok(Vec::new())
+    }
+    /// The fields that tell a stream's records apart together, where the source names them.
+    async fn key(&self, _: &str) -> Result<Vec<KeyPath>, SourceError> {
         Ok(Vec::new())
     }
     /// The shards of a stream as they are now, for a run of this scope. Known ones may be named

@@ -10,7 +10,7 @@ use arrow_schema::SchemaRef;
 use async_trait::async_trait;
 use bytes::Bytes;
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_actors::packs::infer::{stored, table_name, Answers, Inference, Table};
+use lakewright_actors::packs::infer::{stored, table_name, Answers, Floats, Inference, Table};
 use lakewright_actors::sources::{PayloadFormat, RawBatch};
 use lakewright_flight::{Existing, Rows, TakeTables, Target};
 use lakewright_proto::{
@@ -77,6 +77,7 @@ fn invalid(message: impl Into<String>) -> Error {
 struct Upload {
     place: Store,
     inference: Inference,
+    floats: Floats,
     schema: Option<SchemaRef>,
     lines: Vec<u8>,
     bytes: usize,
@@ -96,12 +97,13 @@ impl Upload {
     }
 
     fn add(&mut self, batch: &RecordBatch) -> Result<(), Error> {
+        let rounded = self.floats.take(batch).map_err(invalid)?;
         let unfit = |e| invalid(format!("the rows cannot be kept: {e}"));
         // A column without values is a column too.
         let builder = WriterBuilder::new().with_explicit_nulls(true);
         let mut lines = Vec::new();
         let mut writer = builder.build::<_, LineDelimited>(&mut lines);
-        writer.write(batch).and_then(|()| writer.finish()).map_err(unfit)?;
+        writer.write(&rounded).and_then(|()| writer.finish()).map_err(unfit)?;
         drop(writer);
         let records = lines.split(|b| *b == b'\n').filter(|line| !line.is_empty());
         let records = BinaryViewArray::from_iter_values(records);
@@ -309,7 +311,8 @@ impl TableDoor {
             );
             return Err(invalid(message));
         }
-        let table = upload.inference.finish(&to.table, Answers::default()).typed(&schema);
+        let table = upload.inference.finish(&to.table, Answers::default());
+        let table = table.typed(&schema, &upload.floats);
         let (_held, known) = self.hold(by, &to.table)?;
         // Somebody else may have made it while the rows came.
         self.check(by, to)?;
@@ -367,6 +370,7 @@ impl TakeTables for TableDoor {
         let upload = Upload {
             place: place.clone(),
             inference: Inference::default(),
+            floats: Floats::default(),
             schema: None,
             lines: Vec::new(),
             bytes: 0,

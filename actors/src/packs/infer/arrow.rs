@@ -2,21 +2,18 @@
 
 use arrow_schema::{DataType, Schema};
 
-use super::{Kind, Table};
-
-/// Decimals that a column of floating-point numbers has at least: the next ones may have more than
-/// these.
-const DECIMALS: u8 = 6;
-const DIGITS: u8 = 38;
+use super::{Floats, Kind, Table};
 
 impl Table {
     /// Takes the types of the schema that the records were made of, and no column for a key: rows are
     /// told apart by their place.
     #[must_use]
-    pub fn typed(mut self, schema: &Schema) -> Self {
+    pub fn typed(mut self, schema: &Schema, floats: &Floats) -> Self {
         for field in &mut self.fields {
             let Ok(told) = schema.field_with_name(&field.from) else { continue };
-            field.kind = kind(told.data_type(), field.kind);
+            let measured = floats.kind(&field.from);
+            field.kind = measured.unwrap_or_else(|| kind(told.data_type()));
+            field.is_measured = measured.is_some();
             field.format = None;
         }
         (self.key, self.version, self.is_typed) = (Vec::new(), None, true);
@@ -25,17 +22,13 @@ impl Table {
     }
 }
 
-/// The type of a column. `seen`: what its values look like.
-fn kind(told: &DataType, seen: Kind) -> Kind {
+/// The type of a column that has no floating-point numbers.
+fn kind(told: &DataType) -> Kind {
     match told {
         DataType::Boolean => Kind::Bool,
         DataType::Int8 | DataType::Int16 | DataType::Int32 | DataType::Int64 => Kind::Int,
         DataType::UInt8 | DataType::UInt16 | DataType::UInt32 => Kind::Int,
         DataType::UInt64 => Kind::Decimal(0, 20),
-        DataType::Float16 | DataType::Float32 | DataType::Float64 => match seen {
-            Kind::Decimal(scale, _) => Kind::Decimal(scale.max(DECIMALS), DIGITS),
-            _ => Kind::Decimal(DECIMALS, DIGITS),
-        },
         DataType::Decimal128(digits, scale) if *scale >= 0 => {
             Kind::Decimal(scale.unsigned_abs(), *digits)
         }
@@ -44,7 +37,7 @@ fn kind(told: &DataType, seen: Kind) -> Kind {
         DataType::Struct(_) | DataType::List(_) | DataType::LargeList(_) | DataType::Map(..) => {
             Kind::Json
         }
-        DataType::Dictionary(_, values) => kind(values, seen),
+        DataType::Dictionary(_, values) => kind(values),
         _ => Kind::Text,
     }
 }

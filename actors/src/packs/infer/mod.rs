@@ -3,6 +3,7 @@
 
 mod arrow;
 mod column;
+mod floats;
 mod names;
 mod pairs;
 pub mod source;
@@ -16,9 +17,10 @@ use serde_json::value::RawValue;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::sources::csv::{cells, Cell};
-use crate::sources::{PayloadFormat, RawBatch};
+use crate::sources::{KeyPath, PayloadFormat, RawBatch};
 use column::{Column, Value};
 pub use column::{Days, Kind, Points};
+pub use floats::Floats;
 pub use names::{column_name, table_name};
 
 /// Records whose keys are compared; beyond that none is looked for.
@@ -50,6 +52,8 @@ pub struct Field {
     pub example: String,
     /// Records without a value.
     pub nulls: u64,
+    /// Its values need all digits of its type.
+    pub is_measured: bool,
 }
 
 /// Something that the files leave open.
@@ -72,6 +76,8 @@ pub struct Table {
     pub fields: Vec<Field>,
     /// The columns whose values tell records apart: one, or two together; none: no column does.
     pub key: Vec<usize>,
+    /// The key that its source names, which stands for the one that the values suggest.
+    pub source_key: Vec<KeyPath>,
     /// The column that tells which of several records with one key is the newest.
     pub version: Option<usize>,
     /// What is open.
@@ -176,6 +182,7 @@ impl Inference {
                     format,
                     example: c.example.clone(),
                     nulls,
+                    is_measured: false,
                 }
             })
             .collect();
@@ -185,7 +192,8 @@ impl Inference {
         }
         let version = names::version(&fields).filter(|_| !key.is_empty());
         let (name, stream) = (name.to_owned(), name.to_owned());
-        Table { name, stream, fields, key, version, doubts, records, is_typed: false }
+        let source_key = Vec::new();
+        Table { name, stream, fields, key, source_key, version, doubts, records, is_typed: false }
     }
 }
 

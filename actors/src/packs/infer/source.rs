@@ -37,7 +37,8 @@ pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Vec<Ta
                     kind => kind,
                 };
             }
-            tables.push(Table { stream: stream.clone(), ..table });
+            let source_key = source.key(stream).await?;
+            tables.push(Table { stream: stream.clone(), source_key, ..table });
         }
     }
     Ok(tables)

@@ -4,16 +4,25 @@ use std::fmt::Write as _;
 
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, Path, Segment};
 
+use super::floats::DIGITS;
 use super::{Field, Kind, Table};
 use crate::pipeline::scan::names::folded;
 
-/// A path to a record's own field.
-fn path(name: &str) -> String {
+/// How the remark begins that stands at a key which is a guess.
+pub const UNKNOWN_KEY: &str = "# No column tells records apart in ";
+
+/// A path through objects, by the names of their members.
+fn path(names: &[impl AsRef<str>]) -> String {
+    let steps: String = names.iter().map(|name| step(name.as_ref())).collect();
+    format!("${steps}")
+}
+
+fn step(name: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || matches!(c, '_' | ' ' | '-');
     if !name.is_empty() && name.chars().all(is_plain) && name.trim() == name {
-        return format!("$.{name}");
+        return format!(".{name}");
     }
-    format!("$[{}]", serde_json::json!(name))
+    format!("[{}]", serde_json::json!(name))
 }
 
 fn quoted(text: &str) -> String {
@@ -25,7 +34,7 @@ fn field(f: &Field) -> String {
     // One odd value must not cost its record.
     let lenient =
         if f.kind == Kind::Text || f.kind == Kind::Json { "" } else { ", on_error: null_and_flag" };
-    let (name, kind, from) = (&f.name, quoted(&f.kind.to_string()), quoted(&path(&f.from)));
+    let (name, kind, from) = (&f.name, quoted(&f.kind.to_string()), quoted(&path(&[&f.from])));
     format!("      - {{name: {name}, type: {kind}, from: {from}{format}{lenient}}}\n")
 }
 
@@ -35,31 +44,42 @@ impl Table {
         let mut out = format!("pack: {pack}\nentities:\n");
         for table in tables {
             let (name, stream) = (&table.name, &table.stream);
-            let mut parts = table.key.iter().filter_map(|at| table.fields.get(*at));
-            let first = parts.next().or(table.fields.first());
-            let mut key = first.map_or_else(|| quoted("$.id"), |f| quoted(&path(&f.from)));
-            if let Some(other) = parts.next() {
-                key = format!("{key}, and: [{}]", quoted(&path(&other.from)));
-            }
+            let paths = table.key_paths();
+            let key = match paths.as_slice() {
+                [] => quoted("$.id"),
+                [only] => only.clone(),
+                [first, others @ ..] => format!("{first}, and: [{}]", others.join(", ")),
+            };
             // Writing into a text cannot fail.
             let _ = write!(
                 out,
                 "  - name: {name}\n    table: {name}\n    streams: [{stream}]\n    key: {{path: {}}}\n",
                 key
             );
-            if table.key.is_empty() {
-                out.push_str(
-                    "    # No column tells records apart: the connector's `row_keys` does.\n",
-                );
+            if table.key.is_empty() && table.source_key.is_empty() {
+                let _ = writeln!(out, "    {UNKNOWN_KEY}{name}: records that agree in {} become one row, unless a `files` connector has `row_keys`.", paths.join(", "));
             }
             if let Some(version) = table.version.and_then(|at| table.fields.get(at)) {
-                let at = quoted(&path(&version.from));
+                let at = quoted(&path(&[&version.from]));
                 let _ = writeln!(out, "    version: {{path: {at}, type: timestamp}}");
             }
             out.push_str("    fields:\n");
             table.fields.iter().for_each(|f| out.push_str(&field(f)));
         }
         out
+    }
+
+    /// The paths of its key, as a pack writes them.
+    fn key_paths(&self) -> Vec<String> {
+        if !self.source_key.is_empty() {
+            return self.source_key.iter().map(|names| quoted(&path(names))).collect();
+        }
+        let mut fields: Vec<&Field> =
+            self.key.iter().filter_map(|at| self.fields.get(*at)).collect();
+        if fields.is_empty() {
+            fields.extend(self.fields.first());
+        }
+        fields.iter().map(|f| quoted(&path(&[&f.from]))).collect()
     }
 
     /// Columns that an entity does not have yet.
@@ -96,8 +116,15 @@ pub fn extended(text: &str, table: &str, fields: &[Field]) -> Option<String> {
 
 /// The type that holds what a column has and what new files bring, if that is another one which the
 /// table can take.
-fn wider(old: FieldType, new: Kind) -> Option<Kind> {
-    match (old, new) {
+fn wider(old: FieldType, new: &Field) -> Option<Kind> {
+    match (old, new.kind) {
+        (FieldType::Decimal { precision, scale }, Kind::Decimal(more, digits))
+            if new.is_measured =>
+        {
+            let old = (scale.unsigned_abs(), precision);
+            let (places, all) = both(old, (more, digits));
+            ((places, all) != old && all <= DIGITS).then_some(Kind::Decimal(places, all))
+        }
         (FieldType::Int, Kind::Decimal(scale, digits)) => {
             Some(Kind::Decimal(scale, digits.max(19 + scale).min(38)))
         }
@@ -112,9 +139,20 @@ fn wider(old: FieldType, new: Kind) -> Option<Kind> {
     }
 }
 
+/// The places and digits of a decimal that holds the values of two.
+fn both(one: (u8, u8), other: (u8, u8)) -> (u8, u8) {
+    let (places, whole) = (one.0.max(other.0), (one.1 - one.0).max(other.1 - other.0));
+    (places, places + whole)
+}
+
 /// Whether a column has a place for all values of a type.
-fn fits(old: FieldType, new: Kind) -> bool {
-    match (old, new) {
+fn fits(old: FieldType, new: &Field) -> bool {
+    match (old, new.kind) {
+        (FieldType::Decimal { precision, scale }, Kind::Decimal(more, digits))
+            if new.is_measured =>
+        {
+            both((scale.unsigned_abs(), precision), (more, digits)).1 <= DIGITS
+        }
         (FieldType::Text | FieldType::Json | FieldType::TextList, _) => true,
         (FieldType::Int | FieldType::Decimal { .. }, Kind::Int) => true,
         (FieldType::Decimal { .. }, Kind::Decimal(..)) => true,
@@ -135,7 +173,7 @@ pub fn unfit(table: &Table, entity: &Entity) -> Option<String> {
         let FieldSource::Path(path, _) = &def.source else { return None };
         let field = table.fields.iter().find(|f| is_of(f, path))?;
         let text = || format!("the column {} has another type than {}", def.name, field.kind);
-        (!fits(def.kind, field.kind)).then(text)
+        (!fits(def.kind, field)).then(text)
     })
 }
 
@@ -148,8 +186,7 @@ pub fn widened(text: &str, table: &Table, entity: &Entity) -> (String, Vec<Strin
             let means = |way: &Path| matches!(way.0.first(), Some(Segment::Field(n)) if folded(n) == folded(&f.from));
             path.ways().any(means) && f.nulls < table.records
         };
-        let Some(kind) = table.fields.iter().find(is_from).and_then(|f| wider(def.kind, f.kind))
-        else {
+        let Some(kind) = table.fields.iter().find(is_from).and_then(|f| wider(def.kind, f)) else {
             continue;
         };
         // As it is written by `load`.

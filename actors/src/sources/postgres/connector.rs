@@ -16,8 +16,8 @@ use super::slot::Slot;
 use super::table::Table;
 use crate::sources::kind::{Configured, Kind};
 use crate::sources::{
-    settings, Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceHost, SourceShard,
-    StreamInfo, StreamPlan,
+    settings, Connector, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
+    SourceShard, StreamInfo, StreamPlan,
 };
 
 /// Values are written in one way, whatever the server's defaults. A policy that would hide rows from
@@ -131,6 +131,11 @@ impl Connector for Database {
     async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
         let columns = Table::of_stream(self.tables().await?, stream)?.columns.into_iter();
         Ok(columns.filter(|column| column.has_decimals()).map(|column| column.name).collect())
+    }
+
+    async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {
+        let columns = Table::of_stream(self.tables().await?, stream)?.key.into_iter();
+        Ok(columns.map(|column| vec![column]).collect())
     }
 
     async fn shards(&self, _: &str, scope: RunScope) -> Result<Vec<SourceShard>, SourceError> {

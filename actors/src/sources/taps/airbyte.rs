@@ -113,6 +113,7 @@ fn stream(found: &Value) -> Option<TapStream> {
         name: name_of(&own),
         own: vec![own],
         numbers: numbers(&found["json_schema"]),
+        key: Vec::deserialize(&found["source_defined_primary_key"]).unwrap_or_default(),
         namespace: found.get("namespace").and_then(Value::as_str).map(str::to_owned),
         is_whole: !is_incremental,
         selected: json!({ "streams": [selected] }),

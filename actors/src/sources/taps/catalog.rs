@@ -2,6 +2,8 @@
 
 use serde_json::Value;
 
+use crate::sources::KeyPath;
+
 /// A stream, as the tap describes it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TapStream {
@@ -13,6 +15,8 @@ pub struct TapStream {
     pub namespace: Option<String>,
     /// Columns whose numbers may have decimals.
     pub numbers: Vec<String>,
+    /// What tells its records apart; empty: the tap does not say.
+    pub key: Vec<KeyPath>,
     /// Each pass brings all that there is: what it lacks is gone.
     pub is_whole: bool,
     /// What the tap is told to read it alone.

@@ -16,8 +16,8 @@ use super::reader::TapReader;
 use super::tap::{Offer, Protocol, Tap, SAME_START};
 use crate::sources::access::SourceReach;
 use crate::sources::{
-    faulty, positions, Connector, ConnectorKind, OpenShard, RunPlan, ShardReader, SourceError,
-    SourceHost, SourceShard, StreamInfo, StreamPlan,
+    faulty, positions, Connector, ConnectorKind, KeyPath, OpenShard, RunPlan, ShardReader,
+    SourceError, SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 
 /// By connector and a hash of its configuration, with when each was handed out last.
@@ -111,6 +111,10 @@ impl Connector for TapConnector {
 
     async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
         Ok(self.0.stream(stream).await?.numbers)
+    }
+
+    async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {
+        Ok(self.0.stream(stream).await?.key)
     }
 
     async fn shards(&self, _: &str, scope: RunScope) -> Result<Vec<SourceShard>, SourceError> {

@@ -114,7 +114,7 @@ impl Pass {
         for line in block.split_inclusive(|b| *b == b'\n') {
             let place = self.line;
             self.line += 1;
-            let line = line.trim_ascii();
+            let line = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line).trim_ascii();
             if !may_be_message(line, self.is_torn) {
                 continue;
             }

@@ -8,6 +8,7 @@ use serde_json::{json, Value};
 
 use super::catalog::{name_of, numbers, TapStream};
 use super::tap::Said;
+use crate::sources::KeyPath;
 
 #[derive(Deserialize)]
 struct Message<'a> {
@@ -60,6 +61,18 @@ pub fn whole(selected: &mut Value) {
     }
 }
 
+/// The key of a stream: its metadata has it, or in older taps the stream itself.
+fn key(found: &Value) -> Vec<KeyPath> {
+    let entries = found["metadata"].as_array().into_iter().flatten();
+    let roots = entries.filter(|entry| entry["breadcrumb"] == json!([]));
+    let told = roots.flat_map(|root| {
+        ["table-key-properties", "view-key-properties"].map(|name| &root["metadata"][name])
+    });
+    let mut keys = told.chain([&found["key_properties"]]).flat_map(Vec::<String>::deserialize);
+    let names = keys.find(|names| !names.is_empty()).unwrap_or_default();
+    names.into_iter().map(|name| vec![name]).collect()
+}
+
 fn stream(found: &Value) -> Option<TapStream> {
     // Messages have the one or the other, and the second alone is always unique.
     let own = ["stream", "tap_stream_id"].map(|key| found.get(key).and_then(Value::as_str));
@@ -107,6 +120,7 @@ fn stream(found: &Value) -> Option<TapStream> {
         name: name_of(own.last()?),
         own,
         numbers: numbers(&found["schema"]),
+        key: key(found),
         namespace: None,
         is_whole: method.as_deref() == Some("FULL_TABLE"),
         selected: json!({ "streams": [selected] }),

@@ -119,6 +119,31 @@ echo '{"type": "STATE", "value": 17}'"#;
 }
 
 #[tokio::test]
+async fn a_byte_order_mark_is_no_part_of_a_message() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("catalog.json"), CATALOG).unwrap();
+    let message = r#"{"type": "RECORD", "stream": "Users", "record": {"id": 1}}"#;
+    let tap = tap(Protocol::Singer, &dir, &format!("echo '\u{feff}{message}'"));
+    let (batches, _) = pass(&mut reader(&tap, "users", None).await).await.unwrap();
+    assert_eq!(records(&batches), [r#"{"id": 1}"#]);
+}
+
+#[test]
+fn a_key_is_found_wherever_a_catalog_names_it() {
+    let singer = |about, old| {
+        let metadata = json!([{"breadcrumb": [], "metadata": about}]);
+        let stream = json!({"stream": "s", "key_properties": old, "metadata": metadata});
+        super::singer::streams(&json!({"streams": [stream]})).unwrap().remove(0).key
+    };
+    assert_eq!(singer(json!({"table-key-properties": ["a", "b"]}), json!(null)), [["a"], ["b"]]);
+    assert_eq!(singer(json!({"view-key-properties": ["a"]}), json!([])), [["a"]]);
+    assert_eq!(singer(json!({"table-key-properties": []}), json!(["id"])), [["id"]]);
+    let stream = json!({"name": "s", "source_defined_primary_key": [["user", "id"]]});
+    let streams = super::airbyte::streams(&json!({"catalog": {"streams": [stream]}})).unwrap();
+    assert_eq!(streams[0].key, [["user", "id"]]);
+}
+
+#[tokio::test]
 async fn an_older_tap_gets_its_catalog_by_the_older_name_too() {
     let dir = tempfile::tempdir().unwrap();
     fs::write(dir.path().join("catalog.json"), CATALOG).unwrap();
