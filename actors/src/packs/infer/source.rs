@@ -5,6 +5,7 @@ use std::time::Duration;
 use lakewright_storage::catalog::records::RunScope;
 use tokio::time::Instant;
 
+use super::floats::DIGITS;
 use super::{table_name, Answers, Inference, Kind, Table};
 use crate::sources::{Connector, Fetch, OpenShard, SourceError};
 
@@ -13,7 +14,6 @@ const RECORDS: u64 = 100_000;
 /// Room of numbers: records that were not seen may have more decimals, and a column cannot get them
 /// later.
 const DECIMALS: u8 = 6;
-const DIGITS: u8 = 38;
 /// How long one is read, at most.
 const TIME: Duration = Duration::from_secs(60);
 /// Bytes that are read at once.
