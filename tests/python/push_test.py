@@ -1,5 +1,6 @@
 """Records that others send by HTTP: each is a row once, whatever dies, and only from who may."""
 
+import gzip
 import hashlib
 import hmac
 import json
@@ -24,7 +25,8 @@ def post(node, body, path="/push/acme/shop", **headers):
     """The answer's status and JSON."""
     headers = {name.replace("_", "-"): value for name, value in headers.items()}
     address = f"http://{node.addresses()['admin']}{path}"
-    request = urllib.request.Request(address, body.encode(), headers, method="POST")
+    body = body.encode() if isinstance(body, str) else body
+    request = urllib.request.Request(address, body, headers, method="POST")
     try:
         with urllib.request.urlopen(request, timeout=30) as answer:
             return answer.status, json.loads(answer.read())
@@ -51,15 +53,16 @@ def test_what_is_sent_is_a_row_once(node, tmp_path):
         200,
         {"stored": True, "repeated": False},
     )
-    assert post(node, '[{"id": 3}, {"id": 4}]', **known)[0] == 200
+    packed = gzip.compress(b'[{"id": 3}, {"id": 4}]')
+    assert post(node, packed, Content_Encoding="gzip", **known)[0] == 200
     node.kill()
     node.start()
     assert node.settled(node.run(connector="shop"))["status"] == "succeeded"
     assert ids() == [1, 2, 3, 4]
 
     # A signature stands for a token, and a key for a request that is sent again.
-    signed = '{"id": 5}'
-    signature = hmac.new(b"sesame-open", signed.encode(), hashlib.sha256).hexdigest()
+    signed = gzip.compress(b'{"id": 5}')
+    signature = hmac.new(b"sesame-open", signed, hashlib.sha256).hexdigest()
     once = {"X_Hub_Signature_256": f"sha256={signature}", "Idempotency_Key": "five"}
     assert [post(node, signed, **once)[1]["repeated"] for _ in range(2)] == [False, True]
     node.kill()
@@ -99,8 +102,15 @@ def test_nobody_sends_who_may_not(node):
     own = {"Authorization": f"Bearer {analyst}"}
     assert post(node, "{}", "/push/initech/any", **own)[0] == 403
     known = {"Authorization": f"Bearer {node.token}"}
-    for body in (" \n", "[" + "1," * (9 << 20) + "1]"):
-        assert post(node, body, **known)[0] == 400
+    large = b"[" + b"1," * (9 << 20) + b"1]"
+    for body, encoding, status in [
+        (b" \n", "", 400),
+        (gzip.compress(b"{}")[:-4], "gzip", 400),
+        (b"{}", "br", 415),
+        (large, "", 413),
+        (gzip.compress(large), "gzip", 413),
+    ]:
+        assert post(node, body, Content_Encoding=encoding, **known)[0] == status
     assert "0 requests" in node.cli("connector", "test", "--tenant", "acme", "shop").stdout
 
 

@@ -13,6 +13,7 @@ use futures::future::{poll_fn, BoxFuture};
 use hmac::{Hmac, Mac as _};
 use lakewright_actors::runs::source::configuration;
 use lakewright_actors::sources::faulty;
+use lakewright_actors::sources::push::body::{unpacked, BadBody, MOST};
 use lakewright_actors::sources::push::inbox::Inbox;
 use lakewright_actors::sources::push::{Config, KIND};
 use lakewright_proto::{ConnectorId, Error, ErrorCode};
@@ -33,8 +34,6 @@ use crate::raft::MetaLog as _;
 
 /// A request is answered within this.
 const WITHIN: Duration = Duration::from_secs(60);
-/// Bytes of a request.
-const MOST: usize = 16 << 20;
 /// Requests whose bodies are in memory; the others wait.
 const AT_ONCE: usize = 8;
 /// Requests of a connector that may wait to be read, and bytes of them.
@@ -56,6 +55,34 @@ pub struct PushDoor {
     /// Bodies in memory: of who has a token, and of others. Those cannot keep the first waiting.
     turns: Arc<[Semaphore; 2]>,
     counts: Arc<Mutex<HashMap<ConnectorId, Count>>>,
+}
+
+/// Why a request is not taken.
+struct Refusal(StatusCode, String);
+
+impl From<Error> for Refusal {
+    fn from(e: Error) -> Self {
+        let status = match e.code {
+            ErrorCode::Unauthenticated => StatusCode::UNAUTHORIZED,
+            ErrorCode::PermissionDenied => StatusCode::FORBIDDEN,
+            ErrorCode::NotFound => StatusCode::NOT_FOUND,
+            ErrorCode::InvalidArgument => StatusCode::BAD_REQUEST,
+            ErrorCode::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
+            _ => StatusCode::SERVICE_UNAVAILABLE,
+        };
+        Self(status, e.message)
+    }
+}
+
+impl From<BadBody> for Refusal {
+    fn from(e: BadBody) -> Self {
+        let status = match e {
+            BadBody::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+            BadBody::Encoding => StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            BadBody::Broken(_) => StatusCode::BAD_REQUEST,
+        };
+        Self(status, e.to_string())
+    }
 }
 
 fn nobody() -> Error {
@@ -87,13 +114,13 @@ fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     headers.get(name).and_then(|value| value.to_str().ok()).filter(|value| !value.is_empty())
 }
 
-async fn read(mut body: Body) -> Result<Vec<u8>, Error> {
+async fn read(mut body: Body) -> Result<Vec<u8>, BadBody> {
     let mut all = Vec::new();
     while let Some(frame) = poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await {
-        let frame = frame.map_err(|e| invalid(format!("the request broke off: {e}")))?;
+        let frame = frame.map_err(|e| BadBody::Broken(e.to_string()))?;
         if let Ok(data) = frame.into_data() {
             if all.len() + data.len() > MOST {
-                return Err(invalid(format!("a request has {} MiB at most", MOST >> 20)));
+                return Err(BadBody::TooLarge);
             }
             all.extend_from_slice(&data);
         }
@@ -126,7 +153,7 @@ impl PushDoor {
         headers: &HeaderMap,
         (tenant, name): (&str, &str),
         body: &[u8],
-    ) -> Result<(Connector, Config), Error> {
+    ) -> Result<(Config, Connector), Error> {
         let tenant = self.admin.services().catalog.view().tenant_by_slug(tenant)?;
         let tenant = tenant.filter(|t| t.status == Status::Active).ok_or_else(nobody)?;
         let connector = self.admin.connector(tenant.id, name)?;
@@ -134,7 +161,7 @@ impl PushDoor {
         let signature = text(headers, &config.signature_header).unwrap_or_default();
         match &config.secret {
             Some(secret) if connector.kind == KIND && is_signed(secret, signature, body) => {
-                Ok((connector, config))
+                Ok((config, connector))
             }
             _ => Err(nobody()),
         }
@@ -165,10 +192,10 @@ impl PushDoor {
         Ok(())
     }
 
-    async fn take(&self, request: Request<Body>) -> Result<bool, Error> {
+    async fn take(&self, request: Request<Body>) -> Result<bool, Refusal> {
         let (parts, body) = request.into_parts();
         if parts.method != Method::POST {
-            return Err(invalid("records are sent by POST"));
+            return Err(invalid("records are sent by POST").into());
         }
         let to = parts.uri.path().strip_prefix("/push/").and_then(|rest| rest.split_once('/'));
         let to = to.ok_or_else(|| invalid("send it to /push/TENANT/CONNECTOR"))?;
@@ -179,43 +206,29 @@ impl PushDoor {
         let token = text(&parts.headers, header::AUTHORIZATION.as_str());
         let connector = token.map(|token| self.known(token, to)).transpose()?;
         let _turn = self.turns[usize::from(token.is_none())].acquire().await;
-        let body = read(body).await;
-        let (connector, config, body) = match connector {
-            Some(connector) => {
-                let config = self.config(&connector)?;
-                (connector, config, body?)
-            }
-            None => {
-                // Whatever is wrong: who has no token learns nothing of what there is.
-                let body = body.map_err(|_| nobody())?;
-                let signed = self.signed(&parts.headers, to, &body).map_err(|_| nobody())?;
-                (signed.0, signed.1, body)
-            }
+        let body = read(body).await?;
+        let (config, connector) = match connector {
+            Some(connector) => (self.config(&connector)?, connector),
+            // Whatever is wrong: who has no token learns nothing of what there is.
+            None => self.signed(&parts.headers, to, &body).map_err(|_| nobody())?,
         };
+        let encoding = text(&parts.headers, header::CONTENT_ENCODING.as_str());
+        let body = tokio::task::block_in_place(|| unpacked(body, encoding))?;
         if body.trim_ascii().is_empty() {
-            return Err(invalid("the request has no records"));
+            return Err(invalid("the request has no records").into());
         }
         let store = &self.admin.services().store;
-        let inbox = Inbox::new(store, connector.tenant_id, connector.id)?;
+        let inbox = Inbox::new(store, connector.tenant_id, connector.id).map_err(Error::from)?;
         self.count(connector.id, &inbox, body.len() as u64).await?;
-        Ok(inbox.add(text(&parts.headers, &config.key_header), body.into()).await?)
+        let key = text(&parts.headers, &config.key_header);
+        Ok(inbox.add(key, body.into()).await.map_err(Error::from)?)
     }
 }
 
-fn respond(taken: Result<bool, Error>) -> Response<Body> {
+fn respond(taken: Result<bool, Refusal>) -> Response<Body> {
     let (status, text) = match taken {
         Ok(is_new) => (StatusCode::OK, json!({ "stored": true, "repeated": !is_new })),
-        Err(e) => {
-            let status = match e.code {
-                ErrorCode::Unauthenticated => StatusCode::UNAUTHORIZED,
-                ErrorCode::PermissionDenied => StatusCode::FORBIDDEN,
-                ErrorCode::NotFound => StatusCode::NOT_FOUND,
-                ErrorCode::InvalidArgument => StatusCode::BAD_REQUEST,
-                ErrorCode::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
-                _ => StatusCode::SERVICE_UNAVAILABLE,
-            };
-            (status, json!({ "error": e.message }))
-        }
+        Err(Refusal(status, why)) => (status, json!({ "error": why })),
     };
     let mut response = Response::new(Body::new(format!("{text}\n")));
     *response.status_mut() = status;
@@ -245,7 +258,7 @@ impl tower::Service<Request<Body>> for PushDoor {
         Box::pin(async move {
             let taken = tokio::time::timeout(WITHIN, door.take(request)).await;
             let late = || Error::new(ErrorCode::Unavailable, "it takes too long: send it again");
-            Ok(respond(taken.unwrap_or_else(|_| Err(late()))))
+            Ok(respond(taken.unwrap_or_else(|_| Err(late().into()))))
         })
     }
 }

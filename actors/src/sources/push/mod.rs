@@ -2,6 +2,7 @@
 //! there it waits in the connector's [`inbox`] for the run that reads it, on whichever node. It is
 //! deleted once its records are in Bronze.
 
+pub mod body;
 mod config;
 mod connector;
 pub mod inbox;
