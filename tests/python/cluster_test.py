@@ -8,6 +8,11 @@ from lake import cut, free_ports, generate, run_id, wait_until
 from oracle import compare
 
 FAST = ["ingest.silver_commit_interval=200ms", "ingest.commit_interval=100ms", "ingest.batch_rows=200"]
+FLOATS = """
+pack: probes
+entities:
+  - {name: Probe, table: probe, streams: [probes], key: {path: $.id}, fields: [{name: x, type: float64, from: $.x}]}
+"""
 
 
 @pytest.fixture
@@ -151,16 +156,22 @@ def test_a_rolling_upgrade_under_load(tmp_path):
 
         def delete():
             return cluster.any().cli("connector", "delete", "--tenant", "acme", "old", "--yes", check=False)
+
+        (floats := cluster.dir / "floats").mkdir()
+        (floats / "entities.yaml").write_text(FLOATS)
+
+        def load_floats():
+            return cluster.any().cli("pack", "load", str(floats), "--tenant", "acme", check=False)
         for node in cluster.nodes:
-            refused = delete()
-            named = [n.id for n in cluster.nodes if f"node {n.id} (" in refused.stderr]
-            assert refused.returncode and named == [n.id for n in cluster.nodes if n.env], refused.stderr
+            for refused in (delete(), load_floats()):
+                named = [n.id for n in cluster.nodes if f"node {n.id} (" in refused.stderr]
+                assert refused.returncode and named == [n.id for n in cluster.nodes if n.env], refused.stderr
             one.cli("cluster", "drain", str(node.id), token=cluster.admin())
             node.stop()
             node.env = {}
             node.start()
             cluster.ready(3)
-        assert delete().returncode == 0
+        assert delete().returncode == load_floats().returncode == 0
         over.set()
         feeding.join()
         every = "SELECT COUNT(*) FROM partner_central_opportunity"

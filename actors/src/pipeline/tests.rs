@@ -4,6 +4,7 @@
 mod bad;
 mod batches;
 mod fixtures;
+mod floats;
 mod formats;
 mod leads;
 mod poison;

@@ -12,7 +12,7 @@ use crate::error::Result;
 
 /// The level of what this build knows: commands, and what `apply` does.
 /// [`Command`](super::command::Command) tells when it goes up.
-pub const LEVEL: u32 = 7;
+pub const LEVEL: u32 = 8;
 
 /// This build's level. With debug assertions `LAKEWRIGHT_CATALOG_LEVEL` pretends another one: a
 /// test upgrades a cluster with one binary.

@@ -95,6 +95,17 @@ impl Catalog {
         Ok(all_know(&self.view(), level)?)
     }
 
+    /// Refuses what came with a level that a node of the cluster does not know.
+    ///
+    /// # Errors
+    /// `Unavailable` with the nodes that are to be upgraded first.
+    pub fn need(&self, level: u32) -> Result<(), Error> {
+        match level {
+            0 => Ok(()),
+            _ => check_command(level, &self.view().members()?),
+        }
+    }
+
     /// Proposes a command. A lost answer is asked for again under the same id, which cannot do
     /// the command twice; only if that fails too is the outcome unknown.
     pub async fn propose(&self, principal: &str, command: Command) -> Result<Reply, ProposeError> {
@@ -148,10 +159,7 @@ impl Catalog {
         envelope: &Envelope,
     ) -> Result<Reply, ProposeError> {
         let fault = |e: crate::StorageError| ProposeError::NotDone(e.into());
-        if level > 0 {
-            let members = self.view().members().map_err(fault)?;
-            check_command(level, &members).map_err(ProposeError::NotDone)?;
-        }
+        self.need(level).map_err(ProposeError::NotDone)?;
         let bytes = encode_command(envelope).map_err(fault)?;
         let mut lost = None;
         for attempt in 0..=ASK_AGAIN {

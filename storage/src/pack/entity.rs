@@ -34,6 +34,8 @@ pub enum FieldType {
         /// Digits after the point.
         scale: i8,
     },
+    /// A floating-point number of 64 bits, which is finite.
+    Float,
     /// A list of text.
     TextList,
 }
@@ -216,6 +218,9 @@ pub enum RuleKind {
     /// Alert, by the watch over all tables.
     Freshness,
 }
+
+/// The scale of a constant that floating-point numbers are compared with.
+pub const FLOAT_RULE_SCALE: i8 = 18;
 
 /// A comparison of a typed field with a constant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -451,6 +456,7 @@ impl FieldType {
             Self::Date => DataType::Date32,
             Self::Timestamp => instant(),
             Self::Decimal { precision, scale } => DataType::Decimal128(precision, scale),
+            Self::Float => DataType::Float64,
             Self::TextList => text_list(element_id),
         }
     }

@@ -24,7 +24,7 @@ impl Check<'_> {
         let Some(kind) = field_type(&f.kind) else {
             self.fault(
                 "type:",
-                format!("{:?} is no type: string, enum, uuid, jsonb, int64, bool, date, timestamp, decimal(p,s), list<string>", f.kind),
+                format!("{:?} is no type: string, enum, uuid, jsonb, int64, float64, bool, date, timestamp, decimal(p,s), list<string>", f.kind),
             );
             return None;
         };
@@ -221,6 +221,7 @@ pub(super) fn field_type(text: &str) -> Option<FieldType> {
         "string" | "enum" | "uuid" => FieldType::Text,
         "jsonb" => FieldType::Json,
         "int64" => FieldType::Int,
+        "float64" => FieldType::Float,
         "bool" => FieldType::Bool,
         "date" => FieldType::Date,
         "timestamp" => FieldType::Timestamp,

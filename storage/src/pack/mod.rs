@@ -19,7 +19,7 @@ pub use definition::definition;
 pub use entity::{
     Choice, Comparison, CurrencyRates, Entity, FieldDef, FieldSource, FieldType, FirstOf, KeyScope,
     Lookup, LookupStep, OnError, Only, Operation, Rule, RuleCheck, RuleKind, Times, Transform,
-    VersionType, OF_RECORD,
+    VersionType, FLOAT_RULE_SCALE, OF_RECORD,
 };
 pub use format::Format;
 pub use load::{Pack, PackFault, PackFaults};

@@ -84,6 +84,7 @@ impl Check<'_> {
                 let field = index(field)?;
                 let scale = match field_type(&fields[field].kind) {
                     Some(FieldType::Decimal { scale, .. }) => scale,
+                    Some(FieldType::Float) => FLOAT_RULE_SCALE,
                     Some(FieldType::Int) => 0,
                     _ if is == "not null" => 0,
                     _ => {

@@ -164,7 +164,7 @@ entities:
       entities.yaml:9: a key is one value, not a list: "$.ids[*]"
       entities.yaml:10: a version is a timestamp or an int64, not "float"
       entities.yaml:12: column "_id" is not valid: lower-case letters, digits and '_', starting with a letter ('_' is ours)
-      entities.yaml:13: "money" is no type: string, enum, uuid, jsonb, int64, bool, date, timestamp, decimal(p,s), list<string>
+      entities.yaml:13: "money" is no type: string, enum, uuid, jsonb, int64, float64, bool, date, timestamp, decimal(p,s), list<string>
       entities.yaml:14: column "total" is there twice
       entities.yaml:14: "total" is not a path: it begins with `$`
       entities.yaml:17: "$.tags[*]" and type "string" do not fit: a path with [*] is a list<string>; $id and $tenant_id are uuids, $payload is a jsonb

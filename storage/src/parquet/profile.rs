@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use arrow::compute::take;
 use arrow_array::cast::AsArray;
-use arrow_array::types::{ArrowPrimitiveType, Decimal128Type, Int64Type, TimestampMicrosecondType};
+use arrow_array::types::{
+    ArrowPrimitiveType, Decimal128Type, Float64Type, Int64Type, TimestampMicrosecondType,
+};
 use arrow_array::{Array as _, ArrayRef, RecordBatch, UInt32Array};
 use arrow_buffer::ToByteSlice;
 use arrow_schema::{DataType, Field, Schema, SchemaRef, TimeUnit};
@@ -195,6 +197,7 @@ fn variety(column: &ArrayRef) -> Option<Variety> {
         DataType::Timestamp(TimeUnit::Microsecond, _) => {
             numbers::<TimestampMicrosecondType>(column)
         }
+        DataType::Float64 => numbers::<Float64Type>(column),
         DataType::Decimal128(..) => numbers::<Decimal128Type>(column),
         _ => return None,
     })

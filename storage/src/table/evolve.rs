@@ -147,17 +147,22 @@ pub fn check(
 }
 
 /// Whether every value of a type has one value in another, so that files of the one can be read as
-/// the other.
+/// the other. A decimal has the nearest floating-point number.
 pub fn widens(from: &DataType, to: &DataType) -> bool {
+    widened_at_3(from, to) || matches!((from, to), (DataType::Decimal128(..), DataType::Float64))
+}
+
+/// The same, as builds of the catalog's levels 3 to 7 know it.
+pub fn widened_at_3(from: &DataType, to: &DataType) -> bool {
     use DataType::Timestamp;
     use TimeUnit::{Microsecond, Nanosecond};
     // Marts of before count in nanoseconds what tables do in microseconds.
-    widened_before(from, to)
+    widened_at_2(from, to)
         || matches!((from, to), (Timestamp(Nanosecond, a), Timestamp(Microsecond, b)) if a == b)
 }
 
 /// The same, as builds of the catalog's level 2 know it.
-pub fn widened_before(from: &DataType, to: &DataType) -> bool {
+pub fn widened_at_2(from: &DataType, to: &DataType) -> bool {
     use DataType::{Boolean, Date32, Decimal128, Int64, Timestamp, Utf8};
     match (from, to) {
         // 19 digits before the point hold every whole number of 64 bits.
@@ -347,6 +352,8 @@ mod tests {
             (DataType::Int64, decimal(20, 2), false),
             (decimal(10, 2), decimal(12, 4), true),
             (decimal(12, 4), decimal(12, 2), false),
+            (decimal(38, 6), DataType::Float64, true),
+            (DataType::Float64, decimal(38, 6), false),
             (DataType::Int64, DataType::Utf8, true),
             (DataType::Utf8, DataType::Int64, false),
         ];
@@ -368,10 +375,7 @@ mod tests {
     fn marts_that_counted_in_nanoseconds_go_on_in_microseconds() {
         let timestamp = |unit| DataType::Timestamp(unit, None);
         assert!(widens(&timestamp(TimeUnit::Nanosecond), &timestamp(TimeUnit::Microsecond)));
-        assert!(!widened_before(
-            &timestamp(TimeUnit::Nanosecond),
-            &timestamp(TimeUnit::Microsecond)
-        ));
+        assert!(!widened_at_2(&timestamp(TimeUnit::Nanosecond), &timestamp(TimeUnit::Microsecond)));
         assert!(!widens(&timestamp(TimeUnit::Microsecond), &timestamp(TimeUnit::Nanosecond)));
     }
 }

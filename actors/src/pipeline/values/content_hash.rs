@@ -2,7 +2,9 @@
 //! differences of spelling are no change.
 
 use arrow_array::cast::AsArray;
-use arrow_array::types::{Date32Type, Decimal128Type, Int64Type, TimestampMicrosecondType};
+use arrow_array::types::{
+    Date32Type, Decimal128Type, Float64Type, Int64Type, TimestampMicrosecondType,
+};
 use arrow_array::{Array, ArrayRef};
 use arrow_schema::{ArrowError, DataType};
 use xxhash_rust::xxh3::xxh3_128;
@@ -10,6 +12,7 @@ use xxhash_rust::xxh3::xxh3_128;
 enum Column<'a> {
     Text(&'a arrow_array::StringArray),
     Long(&'a [i64], &'a ArrayRef),
+    Float(&'a [f64], &'a ArrayRef),
     Days(&'a [i32], &'a ArrayRef),
     Wide(&'a [i128], &'a ArrayRef),
     Bool(&'a arrow_array::BooleanArray),
@@ -28,6 +31,7 @@ pub fn rows(columns: &[&ArrayRef], len: usize) -> Result<Vec<u128>, ArrowError> 
                 DataType::Timestamp(..) => {
                     Column::Long(c.as_primitive::<TimestampMicrosecondType>().values(), c)
                 }
+                DataType::Float64 => Column::Float(c.as_primitive::<Float64Type>().values(), c),
                 DataType::Date32 => Column::Days(c.as_primitive::<Date32Type>().values(), c),
                 DataType::Decimal128(..) => {
                     Column::Wide(c.as_primitive::<Decimal128Type>().values(), c)
@@ -65,6 +69,7 @@ impl Column<'_> {
         match self {
             Self::Text(a) if a.is_valid(row) => text(a.value(row), out),
             Self::Long(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
+            Self::Float(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
             Self::Days(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
             Self::Wide(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
             Self::Bool(a) if a.is_valid(row) => fixed(&[u8::from(a.value(row))], out),

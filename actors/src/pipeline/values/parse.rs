@@ -1,4 +1,4 @@
-//! Text to exact values: decimals, days, instants. No float, no locale, no guess.
+//! Text to values: numbers, days, instants. No locale, no guess, and only floats are rounded.
 
 use crate::pipeline::verdict::reject::Reason;
 
@@ -56,6 +56,22 @@ pub fn decimal(text: &str, precision: u8, scale: i8) -> Result<Option<i128>, Unr
         return Err(too_large);
     }
     Ok(Some(if negative { -value } else { value }))
+}
+
+/// The nearest floating-point number. `NaN` and infinities are no numbers.
+pub fn float(text: &str) -> Result<Option<f64>, Unreadable> {
+    let text = text.trim();
+    if text.is_empty() {
+        return Ok(None);
+    }
+    match text.parse::<f64>() {
+        // Arrow tells -0 from 0, and SQL does not: the sum has no sign.
+        Ok(number) if number.is_finite() => Ok(Some(number + 0.0)),
+        Ok(_) if text.ends_with(|c: char| c.is_ascii_digit()) => {
+            Err((Reason::OutOfRange, "does not fit a float64"))
+        }
+        _ => Err((Reason::Schema, "is not a number")),
+    }
 }
 
 /// A whole number; `5.0` and `5e2` are whole too.

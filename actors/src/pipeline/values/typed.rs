@@ -1,10 +1,12 @@
 //! Columns of an entity's types, read from text.
 
 use arrow_array::builder::StringBuilder;
-use arrow_array::types::{Date32Type, Decimal128Type, Int64Type, TimestampMicrosecondType};
+use arrow_array::types::{
+    Date32Type, Decimal128Type, Float64Type, Int64Type, TimestampMicrosecondType,
+};
 use arrow_array::{
-    Array, ArrayRef, BooleanArray, Date32Array, Decimal128Array, Int64Array, PrimitiveArray,
-    RecordBatch, StringArray, TimestampMicrosecondArray,
+    Array, ArrayRef, BooleanArray, Date32Array, Decimal128Array, Float64Array, Int64Array,
+    PrimitiveArray, RecordBatch, StringArray, TimestampMicrosecondArray,
 };
 use arrow_schema::{ArrowError, DataType, Field};
 use lakewright_storage::pack::{
@@ -60,6 +62,7 @@ pub fn column(
     Ok(match def.kind {
         FieldType::Text | FieldType::Json | FieldType::TextList => Arc::new(text),
         FieldType::Int => Arc::new(read::<Int64Type>(&text, def, rows, parse::int)),
+        FieldType::Float => Arc::new(read::<Float64Type>(&text, def, rows, parse::float)),
         FieldType::Date => Arc::new(read::<Date32Type>(&text, def, rows, parse::date)),
         FieldType::Timestamp => Arc::new(
             read::<TimestampMicrosecondType>(&text, def, rows, parse::timestamp)
@@ -106,7 +109,7 @@ fn one<V>(
         Err((Reason::Schema, why)) => {
             let read = match def.kind {
                 FieldType::Int => written::number(value, true),
-                FieldType::Decimal { .. } => written::number(value, false),
+                FieldType::Decimal { .. } | FieldType::Float => written::number(value, false),
                 FieldType::Bool => written::boolean(value),
                 _ => written::other(value),
             };
@@ -205,6 +208,11 @@ pub fn decimals(array: &ArrayRef) -> Option<&Decimal128Array> {
 
 /// Likewise.
 pub fn ints(array: &ArrayRef) -> Option<&Int64Array> {
+    array.as_any().downcast_ref()
+}
+
+/// Likewise.
+pub fn floats(array: &ArrayRef) -> Option<&Float64Array> {
     array.as_any().downcast_ref()
 }
 

@@ -4,13 +4,14 @@
 use arrow_array::cast::AsArray;
 use arrow_array::{Array, ArrayRef, RecordBatch};
 use arrow_schema::{ArrowError, DataType, Field};
-use lakewright_storage::pack::{Comparison, Entity, Path, Rule, RuleCheck};
+use lakewright_storage::pack::{Comparison, Entity, Path, Rule, RuleCheck, FLOAT_RULE_SCALE};
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::reject::{Reason, Reject};
 use super::row_state::RowState;
 use crate::pipeline::values::extract::{text_lists, texts};
-use crate::pipeline::values::typed::{decimals, ints};
+use crate::pipeline::values::typed::{decimals, floats, ints};
 
 /// Applies an entity's rules to all records.
 pub fn apply(
@@ -123,27 +124,30 @@ fn matches(
 }
 
 fn compare(rule: &Rule, column: &ArrayRef, comparison: Comparison, rows: &mut RowState) {
-    let number = |row: usize| -> Option<i128> {
-        if column.is_null(row) {
-            return None;
-        }
+    let (constant, is_right): (i128, fn(Ordering) -> bool) = match comparison {
+        Comparison::Above(n) => (n, Ordering::is_gt),
+        Comparison::AtLeast(n) => (n, Ordering::is_ge),
+        Comparison::Below(n) => (n, Ordering::is_lt),
+        Comparison::AtMost(n) => (n, Ordering::is_le),
+        Comparison::Not(n) => (n, Ordering::is_ne),
+        Comparison::Present => (0, |_| true),
+    };
+    // By its text it is rounded as a value is, so that `0.1` equals `0.1`.
+    let floats = floats(column).zip(format!("{constant}e-{FLOAT_RULE_SCALE}").parse::<f64>().ok());
+    let order = |row: usize| {
         decimals(column)
-            .map(|a| a.value(row))
-            .or_else(|| ints(column).map(|a| i128::from(a.value(row))))
+            .map(|a| a.value(row).cmp(&constant))
+            .or_else(|| ints(column).map(|a| i128::from(a.value(row)).cmp(&constant)))
+            .or_else(|| floats.map(|(a, constant)| a.value(row).total_cmp(&constant)))
     };
     for row in 0..column.len() {
         if rows.is_delete(row) || rows.is_rejected(row) {
             continue;
         }
-        let holds = match (comparison, number(row)) {
-            (Comparison::Present, _) => column.is_valid(row),
+        let holds = match column.is_valid(row) {
+            true => order(row).is_none_or(is_right),
             // Nothing is known of what is not there: no comparison fails on it.
-            (_, None) => true,
-            (Comparison::Above(n), Some(v)) => v > n,
-            (Comparison::AtLeast(n), Some(v)) => v >= n,
-            (Comparison::Below(n), Some(v)) => v < n,
-            (Comparison::AtMost(n), Some(v)) => v <= n,
-            (Comparison::Not(n), Some(v)) => v != n,
+            false => comparison != Comparison::Present,
         };
         if !holds {
             rows.warnings.add(row, &rule.name);

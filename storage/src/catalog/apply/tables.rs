@@ -68,7 +68,11 @@ pub(super) fn ensure_table(
         if table.schema_ipc != spec.schema_ipc {
             let (old, new) =
                 (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
-            let widens = if all_know(tx, 3)? { evolve::widens } else { evolve::widened_before };
+            let widens = match (all_know(tx, 8)?, all_know(tx, 3)?) {
+                (true, _) => evolve::widens,
+                (_, true) => evolve::widened_at_3,
+                _ => evolve::widened_at_2,
+            };
             match evolve::check(&old, table.last_field_id, &new, table.files == 0, widens) {
                 Ok(last) => table.last_field_id = last,
                 Err(why) => {

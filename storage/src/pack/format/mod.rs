@@ -58,7 +58,7 @@ impl Format {
             };
         };
         match kind {
-            FieldType::Int | FieldType::Decimal { .. } if zone.is_none() => number(format)
+            FieldType::Int | FieldType::Float | FieldType::Decimal { .. } if zone.is_none() => number(format)
                 .ok_or_else(|| format!("{format:?} is no number of a thousand and more with decimals, such as 1.234,56 or 1234,56")),
             FieldType::Date if zone.is_none() => time(format, true, None),
             FieldType::Timestamp => {
@@ -66,7 +66,7 @@ impl Format {
                 time(format, false, zone)
             }
             _ if zone.is_some() => Err("`zone` is for timestamps".into()),
-            _ => Err("`format` is for int64, decimal, date and timestamp".into()),
+            _ => Err("`format` is for int64, float64, decimal, date and timestamp".into()),
         }
     }
 

@@ -97,6 +97,15 @@ impl Pack {
         &self.entities
     }
 
+    /// The level that every node of a cluster needs: an older one cannot read the pack.
+    pub fn level(&self) -> u32 {
+        let mut fields = self.entities.iter().flat_map(Entity::fields);
+        match fields.any(|field| field.kind == FieldType::Float) {
+            true => 8,
+            false => 0,
+        }
+    }
+
     /// Its tables that are made with SQL.
     pub fn marts(&self) -> &[Mart] {
         &self.marts
