@@ -32,14 +32,17 @@ def clock(ahead):
 
 def wait_until(what, check, seconds=30):
     """The one place that waits: until `check` gives something true."""
-    deadline = time.monotonic() + seconds
+    begun = time.monotonic()
     while True:
+        asked = time.monotonic()
         found = check()
         if found:
             return found
-        if time.monotonic() > deadline:
+        took, waited = time.monotonic() - asked, time.monotonic() - begun
+        if waited > seconds:
             raise AssertionError(f"within {seconds} s this did not happen: {what}")
-        time.sleep(0.02)
+        # Asking takes processors from the work that is waited for, so costly checks come less and less often.
+        time.sleep(max(0.02, min(3 * took, waited / 8, 0.5, seconds - waited)))
 
 
 class Node:
