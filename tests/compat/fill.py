@@ -1,6 +1,8 @@
 """Fills a lake with something of everything that is stored. A new kind of stored thing is added here, so that the next release keeps one."""
 import http.server, json, pathlib, subprocess, sys, threading
 
+import pyarrow
+
 from lake import ROOT, wait_until
 from notes import ENTITIES, by_model, current
 
@@ -29,6 +31,7 @@ def fill(node):
     opportunities(node, tokens["acme"])
     deals(node, tokens["globex"])
     tokens["initech"] = notes(node)
+    floats(node)
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
     node.cli("webhook", "test", "ops", token=tokens["globex"])
     admin = (node.data / "admin.token").read_text().strip()
@@ -88,6 +91,12 @@ def notes(node):
         load(node, "initech", "notes")
         current(node)
     return node.token
+
+
+def floats(node):
+    """A table that a program sent, with floating-point numbers."""
+    with node.connect() as connection, connection.cursor() as cursor:
+        cursor.adbc_ingest("probes", pyarrow.table({"x": [1 / 3, -1e-300, None]}), "create")
 
 
 def deletions(node, token, admin):

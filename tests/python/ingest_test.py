@@ -1,7 +1,7 @@
 """Tables that programs send by ADBC are made, grow and are replaced."""
 
 import datetime
-import decimal
+from decimal import Decimal
 
 import adbc_driver_manager as adbc
 import pandas
@@ -25,8 +25,8 @@ def people(*names, first=1):
     )
 
 
-def row(name, visits, score="0.5"):
-    return (name, visits, decimal.Decimal(score), DAY)
+def row(name, visits):
+    return (name, visits, 0.5, DAY)
 
 
 def test_a_table_is_made_and_grows_and_is_replaced(node):
@@ -68,37 +68,35 @@ def test_pandas_writes_tables(node):
     with node.connect() as connection:
         assert frame.to_sql("weather", connection, index=False) == 2
         assert frame.to_sql("weather", connection, index=False, if_exists="append") == 2
-    assert node.sql("SELECT count(*), sum(rain_mm) FROM weather") == [(4, decimal.Decimal("2.5"))]
+    assert node.sql("SELECT count(*), sum(rain_mm) FROM weather") == [(4, 2.5)]
 
 
-def test_a_float_is_kept_to_eighteen_places_or_refused(node):
+def test_a_float_keeps_all_its_digits_or_is_refused(node):
     node.token = node.tenant("acme")
     with node.connect() as connection, connection.cursor() as cursor:
 
-        def send(*numbers, table="floats", kind="float64"):
+        def send(table, *numbers, kind="float64"):
             cursor.adbc_ingest(table, pa.table({"x": pa.array(numbers, kind)}), "create_append")
 
-        def kept(table="floats"):
-            rows = node.sql(f"SELECT x FROM {table} ORDER BY x")
-            return [x if x is None else f"{x.normalize():f}" for (x,) in rows]
+        def kept(table):
+            return [x for (x,) in node.sql(f"SELECT x FROM {table} ORDER BY x")]
 
-        send(1.5)
-        send(1 / 3)
-        send(0.1 + 0.2, -1 / 30_000, float("nan"))
-        numbers = ["-0.000033333333333333", "0.30000000000000004", "0.3333333333333333", "1.5"]
-        assert kept() == [*numbers, None]
-        for number, told in [
-            (1e-30, "x has 1e-30, which is 0 at 18 places"),
-            (float("inf"), "x has inf"),
-            (1e40, "x has 1e40"),
-            (1e25, "its values would be lost"),
-        ]:
-            with pytest.raises(adbc.Error, match=told):
-                send(2.5, number)
-        assert kept() == [*numbers, None]
-        send(0.1, table="large", kind="float32")
-        send(1e25, table="large")
-        assert kept("large") == ["0.1", str(10**25)]
+        numbers = [-1 / 30_000, 5e-324, 1e-30, 0.1 + 0.2, 1 / 3, 1e40, 1.7976931348623157e308]
+        send("floats", *numbers, float("nan"))
+        send("floats", -0.1, kind="float32")
+        with pytest.raises(adbc.Error, match="x has inf"):
+            send("floats", 2.5, float("inf"))
+        assert kept("floats") == [-0.1, *numbers, None]
+
+        # pandas makes floats of whole numbers as soon as one is missing.
+        send("exact", 1, kind="int64")
+        send("exact", 2.0, float("nan"))
+        assert node.sql("SELECT DISTINCT arrow_typeof(x) FROM exact") == [("Int64",)]
+        send("exact", 1 / 3)
+        for number in (1e-30, 1e25):
+            with pytest.raises(adbc.Error, match="38 digits are too few"):
+                send("exact", 2.5, number)
+        assert kept("exact") == [Decimal("0.3333333333333333"), 1, 2, None]
 
 
 def test_pandas_replaces_a_table_in_one_step(node):

@@ -161,30 +161,33 @@ def test_types_are_inferred_and_looking_makes_no_slot(shop):
     shop.run("CREATE SCHEMA sales; CREATE TYPE mood AS ENUM ('ok')")
     shop.run(
         'CREATE TABLE sales."Order" (region text, n int, paid numeric(9, 2), is_open bool, '
-        "day date, at timestamptz, extra jsonb, mood mood, secret text, PRIMARY KEY (region, n)) "
-        "PARTITION BY LIST (region)"
+        "day date, at timestamptz, extra jsonb, mood mood, secret text, score float8, "
+        "PRIMARY KEY (region, n)) PARTITION BY LIST (region)"
     )
     shop.run('CREATE TABLE sales.rest PARTITION OF sales."Order" DEFAULT')
     shop.run(
         'CREATE PUBLICATION "Sales" FOR TABLE sales."Order" '
-        "(region, n, paid, is_open, day, at, extra, mood) WHERE (n > 0) "
+        "(region, n, paid, is_open, day, at, extra, mood, score) WHERE (n > 0) "
         "WITH (publish_via_partition_root)"
     )
     row = "'eu', %s, 12.5, true, '2026-03-05', '2026-03-05 17:15+01', '{\"a\": 1}', 'ok', 'hidden'"
-    insert = f'INSERT INTO sales."Order" VALUES ({row})'
+    insert = f'INSERT INTO sales."Order" VALUES ({row}, %s)'
     for n in (0, 1):
-        shop.run(insert, [n])
+        shop.run(insert, [n, 2])
     assert shop.connect(publication="Sales").returncode == 0
-    shop.pin(shop.node.cli("pack", "infer", "--connector", "shop", as_json=False).stdout)
+    pack = shop.node.cli("pack", "infer", "--connector", "shop", as_json=False).stdout
+    assert "key: {path: '$.region', and: ['$.n']}" in pack
+    shop.pin(pack)
     assert shop.run(SLOTS).fetchall() == []
     shop.read()
     for n in (-1, 2):
-        shop.run(insert, [n])
+        shop.run(insert, [n, 1e-9 / 3])
     shop.read()
     at = datetime.datetime(2026, 3, 5, 16, 15, tzinfo=datetime.UTC)
     same = (decimal.Decimal("12.5"), True, at.date(), at, "1", "ok")
     rows = "SELECT n, paid, is_open, day, at, extra ->> 'a', mood FROM sales_order ORDER BY n"
     assert shop.node.sql(rows) == [(1, *same), (2, *same)]
+    assert shop.node.sql("SELECT score FROM sales_order ORDER BY n") == [(2,), (1e-9 / 3,)]
     assert "hidden" not in str(shop.node.sql("SELECT payload FROM bronze.postgres_sales_order"))
 
 

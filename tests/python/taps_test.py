@@ -5,6 +5,7 @@ import os
 import select
 import signal
 import sys
+from decimal import Decimal
 
 import pytest
 from lake import ROOT, Node, wait_until
@@ -277,6 +278,43 @@ class Tickets(Server):
         page = int(asked.get("page", 1))
         following = {"next_page": page + 1} if 2 * page < len(found) else {}
         return {"tickets": found[2 * page - 2 : 2 * page], **following}
+
+
+def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
+    tap = tmp_path / "tap-numbers"
+    tap.write_text(REPLAY)
+    tap.chmod(0o755)
+    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
+
+    def prints(*rows):
+        schema = {"type": "SCHEMA", "stream": "numbers", "key_properties": ["a", "b"]}
+        records = [dict(zip(["id", "a", "b", "paid", "score"], row, strict=True)) for row in rows]
+        lines = [schema, *({"type": "RECORD", "stream": "numbers", "record": r} for r in records)]
+        tap.with_suffix(".out").write_text("".join(json.dumps(line) + "\n" for line in lines))
+
+    def read():
+        node.cli("run", "start", "crm", "--follow")
+        return node.sql("SELECT id, paid, score FROM numbers ORDER BY id")
+
+    node.start()
+    try:
+        assert created(node, "tap-numbers", {}).returncode == 0
+        prints((1, 1, 1, 0.1, 1 / 3), (2, 1, 2, 2, 1e-25))
+        pack = node.cli("pack", "infer", "--connector", "crm", as_json=False).stdout
+        pinned(node, tmp_path / "crm", pack)
+        assert read() == [(1, Decimal("0.1"), 1 / 3), (2, 2, 1e-25)]
+        prints((3, 1, 2, 2 / 3, float("nan")))
+        assert read() == [(1, Decimal("0.1"), 1 / 3), (3, None, None)]
+
+        # The column was no amount after all. Bronze has what it could not hold.
+        pinned(node, tmp_path / "floats", pack.replace("decimal(38,6)", "float64"))
+        wait_until("it is made again", lambda: read() == [(1, 0.1, 1 / 3), (3, 2 / 3, None)], 60)
+        small = "SELECT DISTINCT paid FROM numbers__changes WHERE paid < 0.5"
+        assert node.sql(small) == [(0.1,)]
+        assert not node.json("table", "verify", "silver.numbers", "--from-bronze").get("faults")
+        assert node.json("deadletter", "list") == []
+    finally:
+        node.kill()
 
 
 def test_a_tap_of_an_api_is_given_its_state(tmp_path):

@@ -10,7 +10,8 @@ use lakewright_storage::catalog::records::RunScope;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::{
-    Connector, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceShard, StreamInfo,
+    Connector, KeyPath, Number, OpenShard, RunPlan, ShardReader, SourceError, SourceShard,
+    StreamInfo,
 };
 use crate::runtime::workers::Workers;
 
@@ -55,7 +56,7 @@ impl Connector for Apart {
         self.ask(move |source| async move { Ok(source.estimate(&stream).await) }).await.ok()?
     }
 
-    async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
+    async fn numbers(&self, stream: &str) -> Result<Vec<(String, Number)>, SourceError> {
         let stream = stream.to_owned();
         self.ask(move |source| async move { source.numbers(&stream).await }).await
     }

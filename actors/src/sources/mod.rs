@@ -53,6 +53,17 @@ pub struct StreamInfo {
 /// A field of a key: the names of the objects that it stands in, and its own.
 pub type KeyPath = Vec<String>;
 
+/// What a source says of a column whose numbers may have decimals.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Number {
+    /// They are decimals.
+    Exact,
+    /// They are floating-point numbers.
+    Floating,
+    /// It does not say which.
+    Any,
+}
+
 /// A part of a stream with its own order and position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceShard {
@@ -288,7 +299,7 @@ pub trait Connector: Send + Sync + 'static {
         self.discover().await.ok()?.into_iter().find(|found| found.name == stream)?.estimate
     }
     /// Columns of a stream whose numbers may have decimals, where the source describes them.
-    async fn numbers(&self, _: &str) -> Result<Vec<String>, SourceError> {
+    async fn numbers(&self, _: &str) -> Result<Vec<(String, Number)>, SourceError> {
         Ok(Vec::new())
     }
     /// The fields that tell a stream's records apart together, where the source names them.

@@ -97,13 +97,13 @@ impl Upload {
     }
 
     fn add(&mut self, batch: &RecordBatch) -> Result<(), Error> {
-        let rounded = self.floats.take(batch).map_err(invalid)?;
+        self.floats.take(batch).map_err(invalid)?;
         let unfit = |e| invalid(format!("the rows cannot be kept: {e}"));
         // A column without values is a column too.
         let builder = WriterBuilder::new().with_explicit_nulls(true);
         let mut lines = Vec::new();
         let mut writer = builder.build::<_, LineDelimited>(&mut lines);
-        writer.write(&rounded).and_then(|()| writer.finish()).map_err(unfit)?;
+        writer.write(batch).and_then(|()| writer.finish()).map_err(unfit)?;
         drop(writer);
         let records = lines.split(|b| *b == b'\n').filter(|line| !line.is_empty());
         let records = BinaryViewArray::from_iter_values(records);

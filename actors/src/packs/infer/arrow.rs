@@ -11,9 +11,8 @@ impl Table {
     pub fn typed(mut self, schema: &Schema, floats: &Floats) -> Self {
         for field in &mut self.fields {
             let Ok(told) = schema.field_with_name(&field.from) else { continue };
-            let measured = floats.kind(&field.from);
-            field.kind = measured.unwrap_or_else(|| kind(told.data_type()));
-            field.is_measured = measured.is_some();
+            field.kind = kind(told.data_type());
+            field.size = floats.size(&field.from);
             field.format = None;
         }
         (self.key, self.version, self.is_typed) = (Vec::new(), None, true);
@@ -22,7 +21,6 @@ impl Table {
     }
 }
 
-/// The type of a column that has no floating-point numbers.
 fn kind(told: &DataType) -> Kind {
     match told {
         DataType::Boolean => Kind::Bool,
@@ -32,6 +30,7 @@ fn kind(told: &DataType) -> Kind {
         DataType::Decimal128(digits, scale) if *scale >= 0 => {
             Kind::Decimal(scale.unsigned_abs(), *digits)
         }
+        DataType::Float16 | DataType::Float32 | DataType::Float64 => Kind::Float,
         DataType::Date32 | DataType::Date64 => Kind::Date,
         DataType::Timestamp(..) => Kind::Timestamp,
         DataType::Struct(_) | DataType::List(_) | DataType::LargeList(_) | DataType::Map(..) => {

@@ -1,50 +1,16 @@
 //! One column: what its values have in common.
 
 use std::collections::HashSet;
-use std::fmt;
 use std::hash::BuildHasherDefault;
 
 use chrono::{NaiveDate, NaiveDateTime};
 use lakewright_storage::pack::{FieldType, Format};
 
 use super::pairs::RECORDS;
-use super::{hash, Doubt, KEYED};
+use super::{hash, Doubt, Kind, KEYED};
 use crate::pipeline::scan::layout::Same;
 use crate::pipeline::values::{parse, written};
 use crate::sources::csv::{is_null_word, Cell};
-
-/// A column's type, as packs write it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    /// Text.
-    Text,
-    /// A whole number.
-    Int,
-    /// An exact number with so many decimals, and so many digits in all.
-    Decimal(u8, u8),
-    /// True or false.
-    Bool,
-    /// A day.
-    Date,
-    /// An instant.
-    Timestamp,
-    /// An object or a list.
-    Json,
-}
-
-impl fmt::Display for Kind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Text => f.write_str("string"),
-            Self::Int => f.write_str("int64"),
-            Self::Decimal(scale, digits) => write!(f, "decimal({digits},{scale})"),
-            Self::Bool => f.write_str("bool"),
-            Self::Date => f.write_str("date"),
-            Self::Timestamp => f.write_str("timestamp"),
-            Self::Json => f.write_str("jsonb"),
-        }
-    }
-}
 
 /// What stands first in a day of digits alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,31 +1,20 @@
-//! Floating-point numbers that clients send. Packs have decimals alone, and a number that its column
-//! cannot hold would be null there: so each one is measured, or refused.
+//! Floating-point numbers that clients send. Their table may have an exact column for them, where a
+//! number that does not fit would be null: so each one is measured.
 
 use std::collections::HashMap;
 use std::fmt::{Display, Write as _};
-use std::str::FromStr;
-use std::sync::Arc;
 
 use arrow::compute::cast;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::{Float32Type, Float64Type};
-use arrow_array::{ArrayRef, ArrowPrimitiveType, PrimitiveArray, RecordBatch};
+use arrow_array::{ArrayRef, ArrowPrimitiveType, RecordBatch};
 use arrow_schema::DataType;
 
-use super::Kind;
-
-/// Digits of a decimal at most.
-pub(super) const DIGITS: u8 = 38;
-/// Places that numbers are rounded to.
-const PLACES: usize = 18;
-/// What a column has at least. It leaves room for all of [`PLACES`], which later rows may need.
-const LEAST: Size = Size { whole: DIGITS as usize - PLACES, places: 6 };
-
 /// Digits before and behind the point.
-#[derive(Clone, Copy)]
-struct Size {
-    whole: usize,
-    places: usize,
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Size {
+    pub(super) whole: usize,
+    pub(super) places: usize,
 }
 
 /// What the columns of floating-point numbers need, by their names.
@@ -33,90 +22,71 @@ struct Size {
 pub struct Floats(HashMap<String, Size>);
 
 impl Floats {
-    /// Measures a batch, and answers it with its numbers rounded.
+    /// Measures a batch.
     ///
     /// # Errors
-    /// Names a number that no decimal holds.
-    pub fn take(&mut self, batch: &RecordBatch) -> Result<RecordBatch, String> {
-        let mut columns = Vec::with_capacity(batch.num_columns());
+    /// Names a column with an infinite number.
+    pub fn take(&mut self, batch: &RecordBatch) -> Result<(), String> {
         for (field, column) in batch.schema_ref().fields().iter().zip(batch.columns()) {
             let name = field.name();
-            let column = self.column(name, column).map_err(|why| {
-                format!("the column {name} has {why}: round it, or send the column as text")
-            })?;
-            columns.push((name, column));
+            self.column(name, column).map_err(|why| format!("the column {name} {why}"))?;
         }
-        RecordBatch::try_from_iter(columns).map_err(|e| e.to_string())
+        Ok(())
     }
 
-    fn column(&mut self, name: &str, column: &ArrayRef) -> Result<ArrayRef, String> {
+    fn column(&mut self, name: &str, column: &ArrayRef) -> Result<(), String> {
         let values = match column.data_type() {
             DataType::Dictionary(_, values) => values,
             plain => plain,
         };
         if !values.is_floating() {
-            return Ok(Arc::clone(column));
+            return Ok(());
         }
-        let size = self.0.entry(name.to_owned()).or_insert(LEAST);
-        let plain = |kind| cast(column, &kind).map_err(|e| e.to_string());
+        let size = self.0.entry(name.to_owned()).or_default();
+        let plain = |kind| cast(column, &kind).map_err(|e| format!("cannot be read: {e}"));
         match values {
             DataType::Float64 => size.take::<Float64Type>(&plain(DataType::Float64)?),
             _ => size.take::<Float32Type>(&plain(DataType::Float32)?),
         }
     }
 
-    /// The type that holds a column's numbers; none: it has no floating-point numbers.
-    pub(super) fn kind(&self, column: &str) -> Option<Kind> {
-        let size = self.0.get(column)?;
-        Some(Kind::Decimal(size.places as u8, (size.whole + size.places) as u8))
+    /// What a column's numbers need; none: it has no floating-point numbers.
+    pub(super) fn size(&self, column: &str) -> Option<Size> {
+        self.0.get(column).copied()
     }
 }
 
 impl Size {
-    fn take<T>(&mut self, column: &ArrayRef) -> Result<ArrayRef, String>
-    where
-        T: ArrowPrimitiveType<Native: Display + FromStr + Into<f64>>,
-    {
-        let mut text = String::new();
-        let numbers = column.as_primitive::<T>().iter();
-        let rounded = numbers.map(|number| number.map(|n| self.hold(n, &mut text)).transpose());
-        Ok(Arc::new(rounded.collect::<Result<PrimitiveArray<T>, String>>()?))
+    /// What holds the numbers of both.
+    pub(super) fn and(self, other: Self) -> Self {
+        Self { whole: self.whole.max(other.whole), places: self.places.max(other.places) }
     }
 
-    /// Grows to hold a number, and answers it as it is kept.
-    fn hold<N>(&mut self, mut number: N, text: &mut String) -> Result<N, String>
+    fn take<T>(&mut self, column: &ArrayRef) -> Result<(), String>
     where
-        N: Copy + Display + FromStr + Into<f64>,
+        T: ArrowPrimitiveType<Native: Display + Into<f64>>,
     {
-        let sent: f64 = number.into();
-        // It stands for no value in pandas, and JSON gets a null for it.
-        if sent.is_nan() {
-            return Ok(number);
+        let mut text = String::new();
+        for number in column.as_primitive::<T>().iter().flatten() {
+            let sent: f64 = number.into();
+            if sent.is_infinite() {
+                return Err(format!("has {sent}: make it null, or send the column as text"));
+            }
+            // It stands for no value in pandas, and JSON gets a null for it.
+            if !sent.is_nan() {
+                *self = self.and(Self::of(number, &mut text));
+            }
         }
-        let mut size = Self::of(number, text);
-        if size.places > PLACES {
-            text.clear();
-            // Writing into a text cannot fail.
-            let _ = write!(text, "{number:.PLACES$}");
-            let rounded = text.parse().ok().filter(|rounded: &N| (*rounded).into() != 0.0);
-            number = rounded.ok_or_else(|| format!("{sent:e}, which is 0 at {PLACES} places"))?;
-            size = Self::of(number, text);
-        }
-        (self.whole, self.places) = (self.whole.max(size.whole), self.places.max(size.places));
-        if sent.is_infinite() || self.whole + self.places > usize::from(DIGITS) {
-            return Err(format!(
-                "{sent:e}, and a decimal of {DIGITS} digits cannot hold all of it"
-            ));
-        }
-        Ok(number)
+        Ok(())
     }
 
     /// Of the shortest text that reads as the number, which is what JSON gets.
     fn of(number: impl Display, text: &mut String) -> Self {
         text.clear();
+        // Writing into a text cannot fail.
         let _ = write!(text, "{number}");
         let digits = text.trim_start_matches('-');
         let (whole, places) = digits.split_once('.').unwrap_or((digits, ""));
-        Self { whole: whole.len(), places: places.len() }
+        Self { whole: whole.trim_start_matches('0').len(), places: places.len() }
     }
 }

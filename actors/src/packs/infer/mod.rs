@@ -4,6 +4,8 @@
 mod arrow;
 mod column;
 mod floats;
+mod fractions;
+mod kind;
 mod names;
 mod pairs;
 pub mod source;
@@ -19,8 +21,9 @@ use xxhash_rust::xxh3::xxh3_64;
 use crate::sources::csv::{cells, Cell};
 use crate::sources::{KeyPath, PayloadFormat, RawBatch};
 use column::{Column, Value};
-pub use column::{Days, Kind, Points};
-pub use floats::Floats;
+pub use column::{Days, Points};
+pub use floats::{Floats, Size};
+pub use kind::Kind;
 pub use names::{column_name, table_name};
 
 /// Records whose keys are compared; beyond that none is looked for.
@@ -52,8 +55,8 @@ pub struct Field {
     pub example: String,
     /// Records without a value.
     pub nulls: u64,
-    /// Its values need all digits of its type.
-    pub is_measured: bool,
+    /// The digits that an exact type needs for its floating-point numbers, where they were measured.
+    pub size: Option<Size>,
 }
 
 /// Something that the files leave open.
@@ -182,7 +185,7 @@ impl Inference {
                     format,
                     example: c.example.clone(),
                     nulls,
-                    is_measured: false,
+                    size: None,
                 }
             })
             .collect();

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
 
-use super::column::{Column, Kind};
-use super::Field;
+use super::column::Column;
+use super::{Field, Kind};
 
 /// The longest name of a table or column.
 const LONGEST: usize = 60;

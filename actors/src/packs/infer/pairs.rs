@@ -2,8 +2,8 @@
 
 use std::collections::HashSet;
 
-use super::column::{Column, Kind};
-use super::Field;
+use super::column::Column;
+use super::{Field, Kind};
 
 /// Columns that are tried, and records whose values are kept for it.
 pub const COLUMNS: usize = 6;

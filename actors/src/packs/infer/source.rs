@@ -5,15 +5,13 @@ use std::time::Duration;
 use lakewright_storage::catalog::records::RunScope;
 use tokio::time::Instant;
 
-use super::floats::DIGITS;
-use super::{table_name, Answers, Inference, Kind, Table};
-use crate::sources::{Connector, Fetch, OpenShard, SourceError};
+use super::fractions::{Fractions, PLACES};
+use super::kind::DIGITS;
+use super::{table_name, Answers, Field, Inference, Kind, Table};
+use crate::sources::{Connector, Fetch, Number, OpenShard, SourceError};
 
 /// Records of a stream that are looked at, at most.
 const RECORDS: u64 = 100_000;
-/// Room of numbers: records that were not seen may have more decimals, and a column cannot get them
-/// later.
-const DECIMALS: u8 = 6;
 /// How long one is read, at most.
 const TIME: Duration = Duration::from_secs(60);
 /// Bytes that are read at once.
@@ -26,16 +24,13 @@ const BATCH: usize = 4 << 20;
 pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Vec<Table>, SourceError> {
     let mut tables = Vec::new();
     for stream in streams {
-        let inference = look(source, stream).await?;
+        let (inference, fractions) = look(source, stream).await?;
         if !inference.is_empty() {
             let mut table = inference.finish(&table_name(stream), Answers::default());
             let numbers = source.numbers(stream).await?;
             for field in &mut table.fields {
-                field.kind = match field.kind {
-                    Kind::Int if numbers.contains(&field.from) => Kind::Decimal(DECIMALS, DIGITS),
-                    Kind::Decimal(scale, _) => Kind::Decimal(scale.max(DECIMALS), DIGITS),
-                    kind => kind,
-                };
+                let told = numbers.iter().find(|(column, _)| *column == field.from);
+                with_room(field, told.map(|(_, number)| *number), &fractions);
             }
             let source_key = source.key(stream).await?;
             tables.push(Table { stream: stream.clone(), source_key, ..table });
@@ -44,9 +39,24 @@ pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Vec<Ta
     Ok(tables)
 }
 
-async fn look(source: &dyn Connector, stream: &str) -> Result<Inference, SourceError> {
+/// Gives a column of numbers room for those of records that were not seen.
+fn with_room(field: &mut Field, told: Option<Number>, fractions: &Fractions) {
+    let is_floating = match told {
+        Some(Number::Floating) => true,
+        Some(Number::Exact) => false,
+        Some(Number::Any) | None => fractions.is_floating(&field.from),
+    };
+    match field.kind {
+        _ if is_floating => (field.kind, field.format) = (Kind::Float, None),
+        Kind::Int if told.is_some() => field.kind = Kind::Decimal(PLACES, DIGITS),
+        Kind::Decimal(scale, _) => field.kind = Kind::Decimal(scale.max(PLACES), DIGITS),
+        _ => {}
+    }
+}
+
+async fn look(source: &dyn Connector, stream: &str) -> Result<(Inference, Fractions), SourceError> {
     let until = Instant::now() + TIME;
-    let mut inference = Inference::default();
+    let (mut inference, mut fractions) = (Inference::default(), Fractions::default());
     for shard in source.shards(stream, RunScope::Incremental).await? {
         let open = OpenShard {
             stream: stream.to_owned(),
@@ -65,13 +75,16 @@ async fn look(source: &dyn Connector, stream: &str) -> Result<Inference, SourceE
                 }
             });
             // What came by then has to do.
-            let Ok(fetched) = fetched.await else { return Ok(inference) };
+            let Ok(fetched) = fetched.await else { return Ok((inference, fractions)) };
             match fetched? {
-                Fetch::Batch(batch) => inference.take(&batch),
+                Fetch::Batch(batch) => {
+                    inference.take(&batch);
+                    fractions.take(&batch);
+                }
                 Fetch::Progress(..) | Fetch::Again => {}
                 Fetch::Idle(_) | Fetch::Wait(..) | Fetch::End => break,
             }
         }
     }
-    Ok(inference)
+    Ok((inference, fractions))
 }

@@ -40,7 +40,7 @@ pub fn merged(table: &Table, stored: Files, is_meant: bool) -> Result<Merged, Er
         return Ok(Merged { files: Some(vec![(FILE.to_owned(), text)]), remarks: Vec::new() });
     };
     if let Some(why) = table.is_typed.then(|| yaml::unfit(table, entity)).flatten() {
-        return Err(invalid(format!("{why}: its values would be lost")));
+        return Err(invalid(why));
     }
     let added = table.new_fields(entity);
     // Files of another kind that happen to have the same name.

@@ -4,12 +4,9 @@ use std::fmt::Write as _;
 
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, Path, Segment};
 
-use super::floats::DIGITS;
-use super::{Field, Kind, Table};
+use super::kind::DIGITS;
+use super::{Field, Kind, Size, Table};
 use crate::pipeline::scan::names::folded;
-
-/// How the remark begins that stands at a key which is a guess.
-pub const UNKNOWN_KEY: &str = "# No column tells records apart in ";
 
 /// A path through objects, by the names of their members.
 fn path(names: &[impl AsRef<str>]) -> String {
@@ -56,8 +53,8 @@ impl Table {
                 "  - name: {name}\n    table: {name}\n    streams: [{stream}]\n    key: {{path: {}}}\n",
                 key
             );
-            if table.key.is_empty() && table.source_key.is_empty() {
-                let _ = writeln!(out, "    {UNKNOWN_KEY}{name}: records that agree in {} become one row, unless a `files` connector has `row_keys`.", paths.join(", "));
+            if let Some(remark) = table.guessed_key() {
+                let _ = writeln!(out, "    # {remark}");
             }
             if let Some(version) = table.version.and_then(|at| table.fields.get(at)) {
                 let at = quoted(&path(&[&version.from]));
@@ -67,6 +64,14 @@ impl Table {
             table.fields.iter().for_each(|f| out.push_str(&field(f)));
         }
         out
+    }
+
+    /// What people should know where its key is a guess.
+    pub fn guessed_key(&self) -> Option<String> {
+        (self.key.is_empty() && self.source_key.is_empty()).then(|| {
+            let (name, paths) = (&self.name, self.key_paths().join(", "));
+            format!("No column tells records apart in {name}: records that agree in {paths} become one row, unless a `files` connector has `row_keys`.")
+        })
     }
 
     /// The paths of its key, as a pack writes them.
@@ -118,12 +123,13 @@ pub fn extended(text: &str, table: &str, fields: &[Field]) -> Option<String> {
 /// table can take.
 fn wider(old: FieldType, new: &Field) -> Option<Kind> {
     match (old, new.kind) {
-        (FieldType::Decimal { precision, scale }, Kind::Decimal(more, digits))
-            if new.is_measured =>
-        {
-            let old = (scale.unsigned_abs(), precision);
-            let (places, all) = both(old, (more, digits));
-            ((places, all) != old && all <= DIGITS).then_some(Kind::Decimal(places, all))
+        (_, Kind::Float) => {
+            let (has, needs) = (room(old)?, new.size?);
+            let Size { whole, places } = has.and(needs);
+            // The rows that it has may need 19 digits.
+            let whole = if old == FieldType::Int { whole.max(19) } else { whole };
+            (has.and(needs) != has && whole + places <= usize::from(DIGITS))
+                .then(|| Kind::Decimal(places as u8, (whole + places) as u8))
         }
         (FieldType::Int, Kind::Decimal(scale, digits)) => {
             Some(Kind::Decimal(scale, digits.max(19 + scale).min(38)))
@@ -139,23 +145,28 @@ fn wider(old: FieldType, new: &Field) -> Option<Kind> {
     }
 }
 
-/// The places and digits of a decimal that holds the values of two.
-fn both(one: (u8, u8), other: (u8, u8)) -> (u8, u8) {
-    let (places, whole) = (one.0.max(other.0), (one.1 - one.0).max(other.1 - other.0));
-    (places, places + whole)
+/// The digits that an exact type has for any number.
+fn room(kind: FieldType) -> Option<Size> {
+    match kind {
+        FieldType::Int => Some(Size { whole: 18, places: 0 }),
+        FieldType::Decimal { precision, scale } => {
+            let places = usize::from(scale.unsigned_abs());
+            Some(Size { whole: usize::from(precision) - places, places })
+        }
+        _ => None,
+    }
 }
 
 /// Whether a column has a place for all values of a type.
 fn fits(old: FieldType, new: &Field) -> bool {
     match (old, new.kind) {
-        (FieldType::Decimal { precision, scale }, Kind::Decimal(more, digits))
-            if new.is_measured =>
-        {
-            both((scale.unsigned_abs(), precision), (more, digits)).1 <= DIGITS
-        }
         (FieldType::Text | FieldType::Json | FieldType::TextList, _) => true,
         (FieldType::Int | FieldType::Decimal { .. }, Kind::Int) => true,
         (FieldType::Decimal { .. }, Kind::Decimal(..)) => true,
+        (FieldType::Float, Kind::Int | Kind::Decimal(..) | Kind::Float) => true,
+        (_, Kind::Float) if room(old).zip(new.size).is_some_and(|(has, n)| has.and(n) == has) => {
+            true
+        }
         (FieldType::Bool, Kind::Bool) => true,
         (FieldType::Date | FieldType::Timestamp, Kind::Date) => true,
         (FieldType::Timestamp, Kind::Timestamp) => true,
@@ -172,7 +183,16 @@ pub fn unfit(table: &Table, entity: &Entity) -> Option<String> {
     entity.fields().iter().find_map(|def| {
         let FieldSource::Path(path, _) = &def.source else { return None };
         let field = table.fields.iter().find(|f| is_of(f, path))?;
-        let text = || format!("the column {} has another type than {}", def.name, field.kind);
+        let text = || match (def.kind, field.kind) {
+            (FieldType::Int | FieldType::Decimal { .. }, Kind::Float) => format!(
+                "the column {} is exact, and {DIGITS} digits are too few for these floats: round them",
+                def.name
+            ),
+            _ => format!(
+                "the column {} has another type than {}: its values would be lost",
+                def.name, field.kind
+            ),
+        };
         (!fits(def.kind, field)).then(text)
     })
 }

@@ -16,7 +16,7 @@ use super::slot::Slot;
 use super::table::Table;
 use crate::sources::kind::{Configured, Kind};
 use crate::sources::{
-    settings, Connector, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
+    settings, Connector, KeyPath, Number, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
     SourceShard, StreamInfo, StreamPlan,
 };
 
@@ -128,9 +128,9 @@ impl Connector for Database {
         Ok(self.tables().await?.iter().map(info).collect())
     }
 
-    async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
+    async fn numbers(&self, stream: &str) -> Result<Vec<(String, Number)>, SourceError> {
         let columns = Table::of_stream(self.tables().await?, stream)?.columns.into_iter();
-        Ok(columns.filter(|column| column.has_decimals()).map(|column| column.name).collect())
+        Ok(columns.filter_map(|column| column.number().map(|n| (column.name, n))).collect())
     }
 
     async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {

@@ -8,7 +8,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::client::{failed, retry};
 use crate::sources::files::config::sanitize;
-use crate::sources::SourceError;
+use crate::sources::{Number, SourceError};
 
 /// Lists of columns and row filters are read through JSON, as servers before 15 have neither.
 /// Generated columns are in the log from 18 on.
@@ -46,8 +46,13 @@ pub struct Column {
 }
 
 impl Column {
-    pub fn has_decimals(&self) -> bool {
-        [Type::NUMERIC, Type::FLOAT4, Type::FLOAT8].iter().any(|of| of.oid() == self.type_id)
+    /// What its numbers are, if they may have decimals.
+    pub fn number(&self) -> Option<Number> {
+        match Type::from_oid(self.type_id)? {
+            Type::NUMERIC => Some(Number::Exact),
+            Type::FLOAT4 | Type::FLOAT8 => Some(Number::Floating),
+            _ => None,
+        }
     }
 }
 

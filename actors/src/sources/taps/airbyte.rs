@@ -43,7 +43,9 @@ impl Record<'_> {
 pub fn read<'a>(line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
     let message: Message<'a> = serde_json::from_str(line).ok()?;
     Some(match (&*message.kind, message.record, message.state) {
-        ("RECORD", Some(record), _) if record.is_of(stream) => Said::Record(record.data, None),
+        ("RECORD", Some(record), _) if record.is_of(stream) => {
+            Said::Record(record.data.get(), None)
+        }
         ("RECORD", Some(record), _) => Said::Another(record.stream),
         ("RECORD", None, _) => return None,
         ("STATE", _, Some(state)) => Said::State(state),

@@ -16,7 +16,7 @@ use super::reader::TapReader;
 use super::tap::{Offer, Protocol, Tap, SAME_START};
 use crate::sources::access::SourceReach;
 use crate::sources::{
-    faulty, positions, Connector, ConnectorKind, KeyPath, OpenShard, RunPlan, ShardReader,
+    faulty, positions, Connector, ConnectorKind, KeyPath, Number, OpenShard, RunPlan, ShardReader,
     SourceError, SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 
@@ -109,12 +109,13 @@ impl Connector for TapConnector {
         None
     }
 
-    async fn numbers(&self, stream: &str) -> Result<Vec<String>, SourceError> {
-        Ok(self.0.stream(stream).await?.numbers)
+    async fn numbers(&self, stream: &str) -> Result<Vec<(String, Number)>, SourceError> {
+        let columns = self.0.stream(stream).await?.numbers.into_iter();
+        Ok(columns.map(|column| (column, Number::Any)).collect())
     }
 
     async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {
-        Ok(self.0.stream(stream).await?.key)
+        self.0.key(stream).await
     }
 
     async fn shards(&self, _: &str, scope: RunScope) -> Result<Vec<SourceShard>, SourceError> {

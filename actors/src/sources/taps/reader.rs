@@ -124,13 +124,16 @@ impl Pass {
             let record = match said {
                 Some(Said::Record(record, version)) => {
                     self.versions.record(version);
-                    let record = record.get();
                     deleted.push(is_deleted(record));
                     let before = record.as_ptr() as usize - block.as_ptr() as usize;
                     Span { at: before, len: record.len(), place }
                 }
                 Some(Said::State(state)) => {
                     self.state = Some(state.to_owned());
+                    continue;
+                }
+                Some(Said::Key(key)) => {
+                    tap.note_key(stream, key);
                     continue;
                 }
                 Some(Said::Activate(version)) => {

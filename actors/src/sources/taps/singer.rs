@@ -22,6 +22,8 @@ struct Message<'a> {
     value: Option<&'a RawValue>,
     #[serde(borrow, default)]
     version: Option<&'a RawValue>,
+    #[serde(borrow, default)]
+    key_properties: Option<&'a RawValue>,
 }
 
 /// What a line says; none: it is no message.
@@ -30,10 +32,14 @@ pub fn read<'a>(line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
     let of = message.stream.unwrap_or_default();
     let version = message.version.and_then(|version| version.get().parse().ok());
     Some(match (&*message.kind, message.record, message.value) {
-        ("RECORD", Some(record), _) if stream.is_called(&of) => Said::Record(record, version),
+        ("RECORD", Some(record), _) if stream.is_called(&of) => Said::Record(record.get(), version),
         ("RECORD", Some(_), _) => Said::Another(of),
         ("RECORD", None, _) => return None,
         ("ACTIVATE_VERSION", ..) if stream.is_called(&of) => Said::Activate(version?),
+        ("SCHEMA", ..) if stream.is_called(&of) => {
+            let names = message.key_properties.and_then(|key| serde_json::from_str(key.get()).ok());
+            Said::Key(paths(names.unwrap_or_default()))
+        }
         ("STATE", _, Some(state)) => Said::State(state),
         // Its records lie in files that the tap alone knows.
         ("BATCH", ..) => Said::Failed(
@@ -69,7 +75,10 @@ fn key(found: &Value) -> Vec<KeyPath> {
         ["table-key-properties", "view-key-properties"].map(|name| &root["metadata"][name])
     });
     let mut keys = told.chain([&found["key_properties"]]).flat_map(Vec::<String>::deserialize);
-    let names = keys.find(|names| !names.is_empty()).unwrap_or_default();
+    paths(keys.find(|names| !names.is_empty()).unwrap_or_default())
+}
+
+fn paths(names: Vec<String>) -> Vec<KeyPath> {
     names.into_iter().map(|name| vec![name]).collect()
 }
 

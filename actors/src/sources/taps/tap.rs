@@ -1,6 +1,7 @@
 //! A program that reads a source, with its configuration: what it offers, and how it is run.
 
 use std::borrow::Cow;
+use std::collections::HashMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,7 +17,7 @@ use super::catalog::TapStream;
 use super::config::Config;
 use super::process::{Folder, Process};
 use super::{airbyte, singer};
-use crate::sources::SourceError;
+use crate::sources::{KeyPath, SourceError};
 
 /// How long it is believed what a tap offers: columns come and go.
 const FRESH: Duration = Duration::from_secs(600);
@@ -38,9 +39,11 @@ pub enum Protocol {
 #[derive(Debug)]
 pub enum Said<'a> {
     /// A record of the stream that is read, and the version of the table that it belongs to.
-    Record(&'a RawValue, Option<i64>),
+    Record(&'a str, Option<i64>),
     /// The table is the records of this version, and no others.
     Activate(i64),
+    /// What tells the stream's records apart.
+    Key(Vec<KeyPath>),
     /// Where to go on, once all records before it are durable.
     State(&'a RawValue),
     /// A record of this other stream.
@@ -62,6 +65,19 @@ impl Protocol {
 
     /// What a line says; none: it is no message.
     pub fn read<'a>(self, line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
+        self.read_json(line, stream).or_else(|| self.read_python(line, stream))
+    }
+
+    /// A record with `NaN` or `Infinity`, as Python prints them. The checks flag those values.
+    fn read_python<'a>(self, line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
+        // Numbers of the same lengths leave the record in its place.
+        let json = line.replace("NaN", "0.0").replace("Infinity", "0.000000");
+        let Said::Record(record, version) = self.read_json(&json, stream)? else { return None };
+        let at = record.as_ptr() as usize - json.as_ptr() as usize;
+        Some(Said::Record(&line[at..at + record.len()], version))
+    }
+
+    fn read_json<'a>(self, line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
         match self {
             Self::Singer => singer::read(line, stream),
             Self::Airbyte => airbyte::read(line, stream),
@@ -104,6 +120,8 @@ pub struct Tap {
     program: PathBuf,
     offer: Arc<Offer>,
     built: Instant,
+    /// The keys that it named as it read, by their streams.
+    keys: parking_lot::Mutex<HashMap<String, Vec<KeyPath>>>,
 }
 
 impl Tap {
@@ -115,7 +133,8 @@ impl Tap {
         record_bytes: usize,
         offer: Arc<Offer>,
     ) -> Self {
-        Self { protocol, config, record_bytes, program, offer, built: Instant::now() }
+        let (built, keys) = (Instant::now(), parking_lot::Mutex::default());
+        Self { protocol, config, record_bytes, program, offer, built, keys }
     }
 
     /// The streams that it offers now.
@@ -151,6 +170,17 @@ impl Tap {
             let (tap, known) = (&self.config.tap, known.join(", "));
             SourceError::Fatal(format!("{tap} has no stream {name:?}; it has {known}"))
         })
+    }
+
+    /// The key of a stream. Older taps name it only as they read, so that one is known after a look.
+    pub async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {
+        let listed = Some(self.stream(stream).await?.key).filter(|key| !key.is_empty());
+        Ok(listed.or_else(|| self.keys.lock().get(stream).cloned()).unwrap_or_default())
+    }
+
+    /// It named a stream's key as it read.
+    pub fn note_key(&self, stream: &TapStream, key: Vec<KeyPath>) {
+        self.keys.lock().insert(stream.name.clone(), key);
     }
 
     async fn read_help(&self) -> Result<(), SourceError> {

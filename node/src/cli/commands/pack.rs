@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use lakewright_actors::packs::infer::yaml::UNKNOWN_KEY;
 use lakewright_proto::admin::delete_request::What as Doomed;
 use lakewright_proto::admin::{
     GetPackDriftRequest, GetPackRequest, InferPackRequest, ListPacksRequest, LoadPackRequest,
@@ -135,14 +134,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let request =
                 InferPackRequest { tenant: tenant.clone(), connector: connector.clone(), stream };
             match ctx.patiently("reading some records", admin.infer_pack(request)).await {
-                Ok(found) => found.into_inner().files.iter().try_for_each(|file| {
-                    // The pack mostly goes into a file, where nobody sees its remarks.
-                    let text = String::from_utf8_lossy(&file.content);
-                    let guesses =
-                        text.lines().map(str::trim).filter(|l| l.starts_with(UNKNOWN_KEY));
-                    guesses.for_each(|line| ctx.out.remark(line.trim_start_matches("# ")));
-                    ctx.out.bytes(&file.content)
-                }),
+                Ok(found) => {
+                    let found = found.into_inner();
+                    found.remarks.iter().for_each(|remark| ctx.out.remark(remark));
+                    found.files.iter().try_for_each(|file| ctx.out.bytes(&file.content))
+                }
                 Err(status) => {
                     Err(explain_near(&admin, What::Connector, &tenant, &connector, status).await)
                 }

@@ -48,6 +48,7 @@ impl AdminService {
         let content = Table::pack(&table_name(&name), &tables).into_bytes();
         Ok(pb::InferPackResponse {
             files: vec![pb::PackFile { path: "entities.yaml".to_owned(), content }],
+            remarks: tables.iter().filter_map(Table::guessed_key).collect(),
         })
     }
 }

@@ -1,0 +1,64 @@
+//! Which numbers of JSON a program computed with floats. Their places have no end, so no decimal
+//! holds those that are still to come.
+
+use std::collections::HashMap;
+
+use super::{Members, COLUMNS};
+use crate::pipeline::values::parse;
+use crate::sources::{PayloadFormat, RawBatch};
+
+/// Places that amounts have at most.
+pub const PLACES: u8 = 6;
+
+#[derive(Default)]
+struct Seen {
+    /// A number that is no amount.
+    has_fraction: bool,
+    /// A value that a float would not keep.
+    has_other: bool,
+}
+
+/// What the columns had, by their names.
+#[derive(Default)]
+pub struct Fractions(HashMap<String, Seen>);
+
+impl Fractions {
+    /// Looks at the records of a batch.
+    pub fn take(&mut self, batch: &RawBatch) {
+        if matches!(batch.format, PayloadFormat::Csv(_)) {
+            return;
+        }
+        let records = batch.payload.iter().flatten();
+        let records =
+            records.filter_map(|record| serde_json::from_slice::<Members<'_>>(record).ok());
+        for (name, value) in records.flat_map(|members| members.0) {
+            let text = value.get();
+            if text == "null" || self.0.len() >= COLUMNS && !self.0.contains_key(&name) {
+                continue;
+            }
+            let seen = self.0.entry(name).or_default();
+            seen.has_other = seen.has_other || !is_kept(text);
+            seen.has_fraction |= parse::decimal(text, super::kind::DIGITS, PLACES as i8).is_err();
+        }
+    }
+
+    /// Whether a column is one of floating-point numbers.
+    pub fn is_floating(&self, column: &str) -> bool {
+        self.0.get(column).is_some_and(|seen| seen.has_fraction && !seen.has_other)
+    }
+}
+
+/// Whether a value is a number, and its float has all its digits.
+fn is_kept(text: &str) -> bool {
+    let digits = |text: &str| {
+        let mantissa = text.bytes().take_while(|b| !matches!(b, b'e' | b'E'));
+        let digits: String = mantissa.filter(u8::is_ascii_digit).map(char::from).collect();
+        digits.trim_matches('0').to_owned()
+    };
+    let Ok(Some(number)) = parse::float(text) else { return false };
+    let sent = digits(text);
+    // Programs print the shortest text that reads as the float, or round it to 17 digits at most.
+    sent == digits(&format!("{number:e}"))
+        || (1..=17).contains(&sent.len())
+            && sent == digits(&format!("{number:.*e}", sent.len() - 1))
+}
