@@ -152,7 +152,7 @@ fn offset(text: &[u8]) -> Option<i64> {
 /// which.
 fn since_1970(text: &str) -> Option<i64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let number = digits(whole.as_bytes()).filter(|_| whole.len() < 20)?;
+    let number = digits(whole.as_bytes())?;
     let micros = digits(format!("{fraction:0<6.6}").as_bytes())?;
     match whole.len() {
         10 => Some(number * 1_000_000 + micros),
@@ -221,7 +221,8 @@ pub fn boolean(text: &str) -> Result<Option<bool>, Unreadable> {
 }
 
 fn digits(bytes: &[u8]) -> Option<i64> {
-    bytes.iter().try_fold(0i64, |n, b| b.is_ascii_digit().then(|| n * 10 + i64::from(b - b'0')))
+    let digit = |b: &u8| b.is_ascii_digit().then(|| i64::from(b - b'0'));
+    bytes.iter().try_fold(0i64, |n, b| n.checked_mul(10)?.checked_add(digit(b)?))
 }
 
 fn days_in(year: i64, month: i64) -> i64 {
@@ -363,6 +364,13 @@ mod tests {
         #[test]
         fn no_text_panics(text in ".{0,40}") {
             let _ = (decimal(&text, 38, 2), int(&text), date(&text), timestamp(&text), boolean(&text));
+        }
+    }
+
+    #[test]
+    fn a_number_beyond_64_bits_is_no_instant() {
+        for long in ["9999999999999999999", "12345678901234567890.5"] {
+            assert!(timestamp(long).is_err(), "{long}");
         }
     }
 }
