@@ -299,10 +299,10 @@ def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
     node.start()
     try:
         assert created(node, "tap-numbers", {}).returncode == 0
-        prints((1, 1, 1, 0.1, 1 / 3), (2, 1, 2, 2, 1e-25))
+        prints((1, 1, 1, 0.1, 1 / 3), (2, 1, 2, float("inf"), 1e-25))
         pack = node.cli("pack", "infer", "--connector", "crm", as_json=False).stdout
         pinned(node, tmp_path / "crm", pack)
-        assert read() == [(1, Decimal("0.1"), 1 / 3), (2, 2, 1e-25)]
+        assert read() == [(1, Decimal("0.1"), 1 / 3), (2, None, 1e-25)]
         prints((3, 1, 2, 2 / 3, float("nan")))
         assert read() == [(1, Decimal("0.1"), 1 / 3), (3, None, None)]
 

@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 
+use super::column::Value;
 use super::{Members, COLUMNS};
 use crate::pipeline::values::parse;
 use crate::sources::{PayloadFormat, RawBatch};
@@ -28,12 +29,16 @@ impl Fractions {
         if matches!(batch.format, PayloadFormat::Csv(_)) {
             return;
         }
-        let records = batch.payload.iter().flatten();
-        let records =
-            records.filter_map(|record| serde_json::from_slice::<Members<'_>>(record).ok());
-        for (name, value) in records.flat_map(|members| members.0) {
+        for record in batch.payload.iter().flatten() {
+            Members::of(record, |members| self.take_members(members));
+        }
+    }
+
+    fn take_members(&mut self, members: Members<'_>) {
+        for (name, value) in members.0 {
             let text = value.get();
-            if text == "null" || self.0.len() >= COLUMNS && !self.0.contains_key(&name) {
+            let is_full = self.0.len() >= COLUMNS && !self.0.contains_key(&name);
+            if is_full || matches!(Value::of_json(text), Value::Null) {
                 continue;
             }
             let seen = self.0.entry(name).or_default();

@@ -18,6 +18,7 @@ use arrow_array::Array as _;
 use serde_json::value::RawValue;
 use xxhash_rust::xxh3::xxh3_64;
 
+use crate::pipeline::scan::python;
 use crate::sources::csv::{cells, Cell};
 use crate::sources::{KeyPath, PayloadFormat, RawBatch};
 use column::{Column, Value};
@@ -120,23 +121,19 @@ impl Inference {
             }
             _ => {
                 for row in 0..batch.payload.len() {
-                    let record = batch.payload.value(row);
-                    let Ok(fields) = serde_json::from_slice::<Members<'_>>(record) else {
-                        continue;
-                    };
-                    for (name, value) in &fields.0 {
-                        let place = self.column(name);
-                        let is_first = place < pairs::COLUMNS;
-                        self.columns[place].take(
-                            self.records,
-                            Value::of_json(value.get()),
-                            is_first,
-                        );
-                    }
-                    self.records += 1;
+                    Members::of(batch.payload.value(row), |fields| self.take_members(&fields));
                 }
             }
         }
+    }
+
+    fn take_members(&mut self, fields: &Members<'_>) {
+        for (name, value) in &fields.0 {
+            let place = self.column(name);
+            let is_first = place < pairs::COLUMNS;
+            self.columns[place].take(self.records, Value::of_json(value.get()), is_first);
+        }
+        self.records += 1;
     }
 
     /// Records that were looked at.
@@ -202,6 +199,17 @@ impl Inference {
 
 /// The members of an object in their order.
 struct Members<'a>(Vec<(String, &'a RawValue)>);
+
+impl Members<'_> {
+    /// Hands over those of a record, unless it is no object.
+    fn of(record: &[u8], take: impl FnOnce(Members<'_>)) {
+        if let Ok(members) = serde_json::from_slice(record) {
+            take(members);
+        } else if let Some(json) = python::as_json(record) {
+            serde_json::from_slice(&json).map(take).unwrap_or_default();
+        }
+    }
+}
 
 impl<'de: 'a, 'a> serde::Deserialize<'de> for Members<'a> {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {

@@ -29,8 +29,8 @@ pub fn unpacked(body: Vec<u8>, encoding: Option<&str>) -> Result<Vec<u8>, BadBod
     let encoding = encoding.unwrap_or("identity").trim().to_ascii_lowercase();
     match encoding.as_str() {
         // Some senders name their character set here.
-        "identity" | "utf-8" if !body.starts_with(&[0x1f, 0x8b]) => return Ok(body),
-        "identity" | "utf-8" | "gzip" | "x-gzip" => {}
+        "identity" | "utf-8" | "utf8" if !body.starts_with(&[0x1f, 0x8b]) => return Ok(body),
+        "identity" | "utf-8" | "utf8" | "gzip" | "x-gzip" => {}
         _ => return Err(BadBody::Encoding),
     }
     let mut plain = Vec::new();

@@ -2,21 +2,31 @@
 
 use serde_json::value::RawValue;
 
+use crate::pipeline::scan::python;
+
+const BOM: &[u8] = b"\xef\xbb\xbf";
+
 /// Where the records of a body lie: start and length. What is no JSON is one record, or one a line,
 /// and the checks reject it.
 pub fn records(body: &[u8]) -> Vec<(usize, usize)> {
-    let text = body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body);
+    let json = python::as_json(body);
+    let body = json.as_deref().filter(|json| is_one_value(json)).unwrap_or(body);
+    let text = body.strip_prefix(BOM).unwrap_or(body);
     let place = |part: &[u8]| (part.as_ptr() as usize - body.as_ptr() as usize, part.len());
     if text.trim_ascii_start().first() == Some(&b'[') {
         if let Ok(list) = serde_json::from_slice::<Vec<&RawValue>>(text) {
             return list.iter().map(|record| place(record.get().as_bytes())).collect();
         }
     }
-    if serde_json::from_slice::<&RawValue>(text).is_ok() {
+    if is_one_value(text) {
         return vec![place(text.trim_ascii())];
     }
     let lines = text.split(|b| *b == b'\n').map(<[u8]>::trim_ascii);
     lines.filter(|line| !line.is_empty()).map(place).collect()
+}
+
+fn is_one_value(text: &[u8]) -> bool {
+    serde_json::from_slice::<&RawValue>(text.strip_prefix(BOM).unwrap_or(text)).is_ok()
 }
 
 #[cfg(test)]
@@ -37,6 +47,7 @@ mod tests {
             ("\u{feff}{\n  \"a\": 1\n}\n", &["{\n  \"a\": 1\n}"]),
             ("{\"a\": 1}\nnone\n{\"a\": 3}", &["{\"a\": 1}", "none", "{\"a\": 3}"]),
             ("[{\"a\": 1}, ", &["[{\"a\": 1},"]),
+            ("[{\"a\": NaN}, {\"a\": 2}]", &["{\"a\": NaN}", "{\"a\": 2}"]),
             ("[]", &[]),
             ("a=1&b=2", &["a=1&b=2"]),
         ] {

@@ -17,6 +17,7 @@ use super::catalog::TapStream;
 use super::config::Config;
 use super::process::{Folder, Process};
 use super::{airbyte, singer};
+use crate::pipeline::scan::python;
 use crate::sources::{KeyPath, SourceError};
 
 /// How long it is believed what a tap offers: columns come and go.
@@ -70,8 +71,7 @@ impl Protocol {
 
     /// A record with `NaN` or `Infinity`, as Python prints them. The checks flag those values.
     fn read_python<'a>(self, line: &'a str, stream: &TapStream) -> Option<Said<'a>> {
-        // Numbers of the same lengths leave the record in its place.
-        let json = line.replace("NaN", "0.0").replace("Infinity", "0.000000");
+        let json = String::from_utf8(python::as_json(line.as_bytes())?).ok()?;
         let Said::Record(record, version) = self.read_json(&json, stream)? else { return None };
         let at = record.as_ptr() as usize - json.as_ptr() as usize;
         Some(Said::Record(&line[at..at + record.len()], version))

@@ -1,0 +1,38 @@
+//! JSON as Python prints it, with `NaN` and `Infinity`. The scanner reads that, and serde does not.
+
+use super::bytes::string_end;
+
+const WORDS: [&[u8]; 3] = [b"NaN", b"Infinity", b"-Infinity"];
+
+/// A copy with an empty text for each of these words, in which all else keeps its place. None: it has
+/// no such word.
+pub fn as_json(text: &[u8]) -> Option<Vec<u8>> {
+    let (mut json, mut at) = (None, 0);
+    while at < text.len() {
+        if text[at] == b'"' {
+            at = string_end(text, at + 1)? + 1;
+        } else if let Some(word) = WORDS.iter().find(|word| text[at..].starts_with(word)) {
+            let place = &mut json.get_or_insert_with(|| text.to_vec())[at..at + word.len()];
+            place.fill(b' ');
+            place[..2].fill(b'"');
+            at += word.len();
+        } else {
+            at += 1;
+        }
+    }
+    json
+}
+
+#[cfg(test)]
+mod tests {
+    //! Words in texts stay.
+
+    use super::as_json;
+
+    #[test]
+    fn only_words_that_stand_for_numbers_go() {
+        let json = as_json(br#"{"NaN":NaN,"a\"NaN":[-Infinity,1]}"#);
+        assert_eq!(json.as_deref(), Some(&br#"{"NaN":"" ,"a\"NaN":[""       ,1]}"#[..]));
+        assert_eq!(as_json(br#"{"a":"NaN"}"#), None);
+    }
+}
