@@ -99,6 +99,16 @@ def test_a_float_keeps_all_its_digits_or_is_refused(node):
         assert kept("exact") == [Decimal("0.3333333333333333"), 1, 2, None]
 
 
+def test_numbers_of_another_type_join_a_table_that_was_loaded(node, tmp_path):
+    node.token = node.tenant("acme")
+    (tmp_path / "sales.csv").write_text("id,paid\n1,12.50\n2,3.10\n")
+    node.cli("load", str(tmp_path / "sales.csv"))
+    with node.connect() as connection, connection.cursor() as cursor:
+        cursor.adbc_ingest("sales", pa.table({"id": [2.0, 3.0], "paid": [4, 10**17]}), "append")
+    rows = [(1, Decimal("12.5")), (2, 4), (3, 10**17)]
+    assert node.sql("SELECT id, paid FROM sales ORDER BY id") == rows
+
+
 def test_pandas_replaces_a_table_in_one_step(node):
     node.token = node.tenant("acme")
     cities = "SELECT city FROM weather ORDER BY 1"

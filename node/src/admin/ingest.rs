@@ -10,7 +10,9 @@ use arrow_schema::SchemaRef;
 use async_trait::async_trait;
 use bytes::Bytes;
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_actors::packs::infer::{stored, table_name, Answers, Floats, Inference, Table};
+use lakewright_actors::packs::infer::{
+    stored, table_name, Answers, Inference, Sizes, Table, WholeFloats,
+};
 use lakewright_actors::sources::{PayloadFormat, RawBatch};
 use lakewright_flight::{Existing, Rows, TakeTables, Target};
 use lakewright_proto::{
@@ -77,7 +79,7 @@ fn invalid(message: impl Into<String>) -> Error {
 struct Upload {
     place: Store,
     inference: Inference,
-    floats: Floats,
+    sizes: Sizes,
     schema: Option<SchemaRef>,
     lines: Vec<u8>,
     bytes: usize,
@@ -97,10 +99,11 @@ impl Upload {
     }
 
     fn add(&mut self, batch: &RecordBatch) -> Result<(), Error> {
-        self.floats.take(batch).map_err(invalid)?;
+        self.sizes.take(batch).map_err(invalid)?;
         let unfit = |e| invalid(format!("the rows cannot be kept: {e}"));
         // A column without values is a column too.
         let builder = WriterBuilder::new().with_explicit_nulls(true);
+        let builder = builder.with_encoder_factory(Arc::new(WholeFloats));
         let mut lines = Vec::new();
         let mut writer = builder.build::<_, LineDelimited>(&mut lines);
         writer.write(batch).and_then(|()| writer.finish()).map_err(unfit)?;
@@ -312,7 +315,7 @@ impl TableDoor {
             return Err(invalid(message));
         }
         let table = upload.inference.finish(&to.table, Answers::default());
-        let table = table.typed(&schema, &upload.floats);
+        let table = table.typed(&schema, &upload.sizes);
         let (_held, known) = self.hold(by, &to.table)?;
         // Somebody else may have made it while the rows came.
         self.check(by, to)?;
@@ -370,7 +373,7 @@ impl TakeTables for TableDoor {
         let upload = Upload {
             place: place.clone(),
             inference: Inference::default(),
-            floats: Floats::default(),
+            sizes: Sizes::default(),
             schema: None,
             lines: Vec::new(),
             bytes: 0,

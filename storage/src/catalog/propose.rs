@@ -99,7 +99,7 @@ impl Catalog {
     ///
     /// # Errors
     /// `Unavailable` with the nodes that are to be upgraded first.
-    pub fn need(&self, level: u32) -> Result<(), Error> {
+    pub fn require_level(&self, level: u32) -> Result<(), Error> {
         match level {
             0 => Ok(()),
             _ => check_command(level, &self.view().members()?),
@@ -159,7 +159,7 @@ impl Catalog {
         envelope: &Envelope,
     ) -> Result<Reply, ProposeError> {
         let fault = |e: crate::StorageError| ProposeError::NotDone(e.into());
-        self.need(level).map_err(ProposeError::NotDone)?;
+        self.require_level(level).map_err(ProposeError::NotDone)?;
         let bytes = encode_command(envelope).map_err(fault)?;
         let mut lost = None;
         for attempt in 0..=ASK_AGAIN {

@@ -2,17 +2,17 @@
 
 use arrow_schema::{DataType, Schema};
 
-use super::{Floats, Kind, Table};
+use super::{Kind, Sizes, Table};
 
 impl Table {
     /// Takes the types of the schema that the records were made of, and no column for a key: rows are
     /// told apart by their place.
     #[must_use]
-    pub fn typed(mut self, schema: &Schema, floats: &Floats) -> Self {
+    pub fn typed(mut self, schema: &Schema, sizes: &Sizes) -> Self {
         for field in &mut self.fields {
             let Ok(told) = schema.field_with_name(&field.from) else { continue };
             field.kind = kind(told.data_type());
-            field.size = floats.size(&field.from);
+            field.size = sizes.of(&field.from);
             field.format = None;
         }
         (self.key, self.version, self.is_typed) = (Vec::new(), None, true);

@@ -1,92 +1,69 @@
-//! Floating-point numbers that clients send. Their table may have an exact column for them, where a
-//! number that does not fit would be null: so each one is measured.
+//! Which numbers of JSON a program computed with floats. Their places have no end, so no decimal
+//! holds those that are still to come.
 
 use std::collections::HashMap;
-use std::fmt::{Display, Write as _};
 
-use arrow::compute::cast;
-use arrow_array::cast::AsArray as _;
-use arrow_array::types::{Float32Type, Float64Type};
-use arrow_array::{ArrayRef, ArrowPrimitiveType, RecordBatch};
-use arrow_schema::DataType;
+use super::column::Value;
+use super::{Members, COLUMNS};
+use crate::pipeline::values::parse;
+use crate::sources::{PayloadFormat, RawBatch};
 
-/// Digits before and behind the point.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Size {
-    pub(super) whole: usize,
-    pub(super) places: usize,
-}
+/// Places that amounts have at most.
+pub const PLACES: u8 = 6;
 
-/// What the columns of floating-point numbers need, by their names.
 #[derive(Default)]
-pub struct Floats(HashMap<String, Size>);
+struct Seen {
+    /// A number that is no amount.
+    has_fraction: bool,
+    /// A value that a float would not keep.
+    has_other: bool,
+}
 
-impl Floats {
-    /// Measures a batch.
-    ///
-    /// # Errors
-    /// Names a column with an infinite number.
-    pub fn take(&mut self, batch: &RecordBatch) -> Result<(), String> {
-        for (field, column) in batch.schema_ref().fields().iter().zip(batch.columns()) {
-            let name = field.name();
-            self.column(name, column).map_err(|why| format!("the column {name} {why}"))?;
-        }
-        Ok(())
-    }
+/// What the columns had, by their names.
+#[derive(Default)]
+pub struct FloatColumns(HashMap<String, Seen>);
 
-    fn column(&mut self, name: &str, column: &ArrayRef) -> Result<(), String> {
-        let values = match column.data_type() {
-            DataType::Dictionary(_, values) => values,
-            plain => plain,
-        };
-        if !values.is_floating() {
-            return Ok(());
+impl FloatColumns {
+    /// Looks at the records of a batch.
+    pub fn take(&mut self, batch: &RawBatch) {
+        if matches!(batch.format, PayloadFormat::Csv(_)) {
+            return;
         }
-        let size = self.0.entry(name.to_owned()).or_default();
-        let plain = |kind| cast(column, &kind).map_err(|e| format!("cannot be read: {e}"));
-        match values {
-            DataType::Float64 => size.take::<Float64Type>(&plain(DataType::Float64)?),
-            _ => size.take::<Float32Type>(&plain(DataType::Float32)?),
+        for record in batch.payload.iter().flatten() {
+            Members::of(record, |members| self.take_members(members));
         }
     }
 
-    /// What a column's numbers need; none: it has no floating-point numbers.
-    pub(super) fn size(&self, column: &str) -> Option<Size> {
-        self.0.get(column).copied()
+    fn take_members(&mut self, members: Members<'_>) {
+        for (name, value) in members.0 {
+            let text = value.get();
+            let is_full = self.0.len() >= COLUMNS && !self.0.contains_key(&name);
+            if is_full || matches!(Value::of_json(text), Value::Null) {
+                continue;
+            }
+            let seen = self.0.entry(name).or_default();
+            seen.has_other = seen.has_other || !is_kept(text);
+            seen.has_fraction |= parse::decimal(text, super::kind::DIGITS, PLACES as i8).is_err();
+        }
+    }
+
+    /// Whether a column is one of floating-point numbers.
+    pub fn is_floating(&self, column: &str) -> bool {
+        self.0.get(column).is_some_and(|seen| seen.has_fraction && !seen.has_other)
     }
 }
 
-impl Size {
-    /// What holds the numbers of both.
-    pub(super) fn and(self, other: Self) -> Self {
-        Self { whole: self.whole.max(other.whole), places: self.places.max(other.places) }
-    }
-
-    fn take<T>(&mut self, column: &ArrayRef) -> Result<(), String>
-    where
-        T: ArrowPrimitiveType<Native: Display + Into<f64>>,
-    {
-        let mut text = String::new();
-        for number in column.as_primitive::<T>().iter().flatten() {
-            let sent: f64 = number.into();
-            if sent.is_infinite() {
-                return Err(format!("has {sent}: make it null, or send the column as text"));
-            }
-            // It stands for no value in pandas, and JSON gets a null for it.
-            if !sent.is_nan() {
-                *self = self.and(Self::of(number, &mut text));
-            }
-        }
-        Ok(())
-    }
-
-    /// Of the shortest text that reads as the number, which is what JSON gets.
-    fn of(number: impl Display, text: &mut String) -> Self {
-        text.clear();
-        // Writing into a text cannot fail.
-        let _ = write!(text, "{number}");
-        let digits = text.trim_start_matches('-');
-        let (whole, places) = digits.split_once('.').unwrap_or((digits, ""));
-        Self { whole: whole.trim_start_matches('0').len(), places: places.len() }
-    }
+/// Whether a value is a number, and its float has all its digits.
+fn is_kept(text: &str) -> bool {
+    let digits = |text: &str| {
+        let mantissa = text.bytes().take_while(|b| !matches!(b, b'e' | b'E'));
+        let digits: String = mantissa.filter(u8::is_ascii_digit).map(char::from).collect();
+        digits.trim_matches('0').to_owned()
+    };
+    let Ok(Some(number)) = parse::float(text) else { return false };
+    let sent = digits(text);
+    // Programs print the shortest text that reads as the float, or round it to 17 digits at most.
+    sent == digits(&format!("{number:e}"))
+        || (1..=17).contains(&sent.len())
+            && sent == digits(&format!("{number:.*e}", sent.len() - 1))
 }

@@ -4,10 +4,10 @@
 mod arrow;
 mod column;
 mod floats;
-mod fractions;
 mod kind;
 mod names;
 mod pairs;
+mod sent;
 pub mod source;
 pub mod stored;
 pub mod yaml;
@@ -23,9 +23,9 @@ use crate::sources::csv::{cells, Cell};
 use crate::sources::{KeyPath, PayloadFormat, RawBatch};
 use column::{Column, Value};
 pub use column::{Days, Points};
-pub use floats::{Floats, Size};
 pub use kind::Kind;
 pub use names::{column_name, table_name};
+pub use sent::{Size, Sizes, WholeFloats};
 
 /// Records whose keys are compared; beyond that none is looked for.
 const KEYED: usize = 5_000_000;
@@ -56,7 +56,7 @@ pub struct Field {
     pub example: String,
     /// Records without a value.
     pub nulls: u64,
-    /// The digits that an exact type needs for its floating-point numbers, where they were measured.
+    /// The digits that an exact type needs for its numbers, where they were measured.
     pub size: Option<Size>,
 }
 

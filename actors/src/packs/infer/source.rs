@@ -5,7 +5,7 @@ use std::time::Duration;
 use lakewright_storage::catalog::records::RunScope;
 use tokio::time::Instant;
 
-use super::fractions::{Fractions, PLACES};
+use super::floats::{FloatColumns, PLACES};
 use super::kind::DIGITS;
 use super::{table_name, Answers, Field, Inference, Kind, Table};
 use crate::sources::{Connector, Fetch, Number, OpenShard, SourceError};
@@ -24,13 +24,13 @@ const BATCH: usize = 4 << 20;
 pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Vec<Table>, SourceError> {
     let mut tables = Vec::new();
     for stream in streams {
-        let (inference, fractions) = look(source, stream).await?;
+        let (inference, floats) = look(source, stream).await?;
         if !inference.is_empty() {
             let mut table = inference.finish(&table_name(stream), Answers::default());
             let numbers = source.numbers(stream).await?;
             for field in &mut table.fields {
                 let told = numbers.iter().find(|(column, _)| *column == field.from);
-                with_room(field, told.map(|(_, number)| *number), &fractions);
+                type_numbers(field, told.map(|(_, number)| *number), &floats);
             }
             let source_key = source.key(stream).await?;
             tables.push(Table { stream: stream.clone(), source_key, ..table });
@@ -40,11 +40,11 @@ pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Vec<Ta
 }
 
 /// Gives a column of numbers room for those of records that were not seen.
-fn with_room(field: &mut Field, told: Option<Number>, fractions: &Fractions) {
+fn type_numbers(field: &mut Field, told: Option<Number>, floats: &FloatColumns) {
     let is_floating = match told {
         Some(Number::Floating) => true,
         Some(Number::Exact) => false,
-        Some(Number::Any) | None => fractions.is_floating(&field.from),
+        Some(Number::Any) | None => floats.is_floating(&field.from),
     };
     match field.kind {
         _ if is_floating => (field.kind, field.format) = (Kind::Float, None),
@@ -54,9 +54,12 @@ fn with_room(field: &mut Field, told: Option<Number>, fractions: &Fractions) {
     }
 }
 
-async fn look(source: &dyn Connector, stream: &str) -> Result<(Inference, Fractions), SourceError> {
+async fn look(
+    source: &dyn Connector,
+    stream: &str,
+) -> Result<(Inference, FloatColumns), SourceError> {
     let until = Instant::now() + TIME;
-    let (mut inference, mut fractions) = (Inference::default(), Fractions::default());
+    let (mut inference, mut floats) = (Inference::default(), FloatColumns::default());
     for shard in source.shards(stream, RunScope::Incremental).await? {
         let open = OpenShard {
             stream: stream.to_owned(),
@@ -75,16 +78,16 @@ async fn look(source: &dyn Connector, stream: &str) -> Result<(Inference, Fracti
                 }
             });
             // What came by then has to do.
-            let Ok(fetched) = fetched.await else { return Ok((inference, fractions)) };
+            let Ok(fetched) = fetched.await else { return Ok((inference, floats)) };
             match fetched? {
                 Fetch::Batch(batch) => {
                     inference.take(&batch);
-                    fractions.take(&batch);
+                    floats.take(&batch);
                 }
                 Fetch::Progress(..) | Fetch::Again => {}
                 Fetch::Idle(_) | Fetch::Wait(..) | Fetch::End => break,
             }
         }
     }
-    Ok((inference, fractions))
+    Ok((inference, floats))
 }

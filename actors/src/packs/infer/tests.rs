@@ -127,9 +127,9 @@ fn a_column_is_floating_where_floats_keep_all_its_numbers_and_amounts_do_not() {
         r#"{"paid":12.5,"score":0.5,"tiny":1.5e-30,"wei":0.1234567,"mixed":0.1234567,"c":0.10000000000000001}"#,
         r#"{"paid":0.000001,"score":0.3333333333333333,"tiny":NaN,"wei":1.000000000000000001,"mixed":"1"}"#,
     ];
-    let mut fractions = fractions::Fractions::default();
-    fractions.take(&batch(PayloadFormat::Json, None, &lines));
+    let mut floats = floats::FloatColumns::default();
+    floats.take(&batch(PayloadFormat::Json, None, &lines));
     let mut floating = vec!["paid", "score", "tiny", "wei", "mixed", "c", "none"];
-    floating.retain(|column| fractions.is_floating(column));
+    floating.retain(|column| floats.is_floating(column));
     assert_eq!(floating, ["score", "tiny", "c"]);
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use lakewright_storage::pack::{Entity, FieldSource, FieldType, Path, Segment};
+use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path, Segment};
 
 use super::kind::DIGITS;
 use super::{Field, Kind, Size, Table};
@@ -122,15 +122,14 @@ pub fn extended(text: &str, table: &str, fields: &[Field]) -> Option<String> {
 /// The type that holds what a column has and what new files bring, if that is another one which the
 /// table can take.
 fn wider(old: FieldType, new: &Field) -> Option<Kind> {
+    if let Some((has, needs)) = measured(old, new) {
+        let Size { whole, places } = needs;
+        // The rows that it has may need 19 digits.
+        let whole = if old == FieldType::Int { whole.max(19) } else { whole };
+        return (needs != has && whole + places <= usize::from(DIGITS))
+            .then(|| Kind::Decimal(places as u8, (whole + places) as u8));
+    }
     match (old, new.kind) {
-        (_, Kind::Float) => {
-            let (has, needs) = (room(old)?, new.size?);
-            let Size { whole, places } = has.and(needs);
-            // The rows that it has may need 19 digits.
-            let whole = if old == FieldType::Int { whole.max(19) } else { whole };
-            (has.and(needs) != has && whole + places <= usize::from(DIGITS))
-                .then(|| Kind::Decimal(places as u8, (whole + places) as u8))
-        }
         (FieldType::Int, Kind::Decimal(scale, digits)) => {
             Some(Kind::Decimal(scale, digits.max(19 + scale).min(38)))
         }
@@ -145,28 +144,29 @@ fn wider(old: FieldType, new: &Field) -> Option<Kind> {
     }
 }
 
-/// The digits that an exact type has for any number.
-fn room(kind: FieldType) -> Option<Size> {
-    match kind {
-        FieldType::Int => Some(Size { whole: 18, places: 0 }),
+/// The digits that an exact column has for any number, and those that it needs with measured ones.
+fn measured(old: FieldType, new: &Field) -> Option<(Size, Size)> {
+    let has = match old {
+        FieldType::Int if new.kind != Kind::Int => Size { whole: 18, places: 0 },
         FieldType::Decimal { precision, scale } => {
             let places = usize::from(scale.unsigned_abs());
-            Some(Size { whole: usize::from(precision) - places, places })
+            Size { whole: usize::from(precision) - places, places }
         }
-        _ => None,
-    }
+        _ => return None,
+    };
+    Some((has, has.max(new.size?)))
 }
 
 /// Whether a column has a place for all values of a type.
 fn fits(old: FieldType, new: &Field) -> bool {
+    if let Some((has, needs)) = measured(old, new) {
+        return has == needs || wider(old, new).is_some();
+    }
     match (old, new.kind) {
         (FieldType::Text | FieldType::Json | FieldType::TextList, _) => true,
         (FieldType::Int | FieldType::Decimal { .. }, Kind::Int) => true,
         (FieldType::Decimal { .. }, Kind::Decimal(..)) => true,
         (FieldType::Float, Kind::Int | Kind::Decimal(..) | Kind::Float) => true,
-        (_, Kind::Float) if room(old).zip(new.size).is_some_and(|(has, n)| has.and(n) == has) => {
-            true
-        }
         (FieldType::Bool, Kind::Bool) => true,
         (FieldType::Date | FieldType::Timestamp, Kind::Date) => true,
         (FieldType::Timestamp, Kind::Timestamp) => true,
@@ -174,21 +174,30 @@ fn fits(old: FieldType, new: &Field) -> bool {
     }
 }
 
+/// The columns of an entity for which a table's records have values, each with the field of these.
+pub(super) fn filled<'a>(
+    table: &'a Table,
+    entity: &'a Entity,
+) -> impl Iterator<Item = (&'a FieldDef, &'a Field)> {
+    entity.fields().iter().filter_map(|def| {
+        let FieldSource::Path(path, _) = &def.source else { return None };
+        let is_from = |f: &&Field| {
+            let means = |way: &Path| matches!(way.0.first(), Some(Segment::Field(n)) if folded(n) == folded(&f.from));
+            path.ways().any(means) && f.nulls < table.records
+        };
+        Some((def, table.fields.iter().find(is_from)?))
+    })
+}
+
 /// Why records of a table, whose types are known, have no place in an entity; none: they have.
 pub fn unfit(table: &Table, entity: &Entity) -> Option<String> {
-    let is_of = |f: &&Field, path: &Path| {
-        let means = |way: &Path| matches!(way.0.first(), Some(Segment::Field(n)) if folded(n) == folded(&f.from));
-        path.ways().any(means) && f.nulls < table.records
-    };
-    entity.fields().iter().find_map(|def| {
-        let FieldSource::Path(path, _) = &def.source else { return None };
-        let field = table.fields.iter().find(|f| is_of(f, path))?;
-        let text = || match (def.kind, field.kind) {
-            (FieldType::Int | FieldType::Decimal { .. }, Kind::Float) => format!(
-                "the column {} is exact, and {DIGITS} digits are too few for these floats: round them",
+    filled(table, entity).find_map(|(def, field)| {
+        let text = || match measured(def.kind, field) {
+            Some(_) => format!(
+                "the column {} is exact, and {DIGITS} digits are too few for these numbers: round them",
                 def.name
             ),
-            _ => format!(
+            None => format!(
                 "the column {} has another type than {}: its values would be lost",
                 def.name, field.kind
             ),
@@ -200,15 +209,8 @@ pub fn unfit(table: &Table, entity: &Entity) -> Option<String> {
 /// A pack's text in which columns have the types that new files need, and their names.
 pub fn widened(text: &str, table: &Table, entity: &Entity) -> (String, Vec<String>) {
     let (mut text, mut changed) = (text.to_owned(), Vec::new());
-    for def in entity.fields() {
-        let FieldSource::Path(path, _) = &def.source else { continue };
-        let is_from = |f: &&Field| {
-            let means = |way: &Path| matches!(way.0.first(), Some(Segment::Field(n)) if folded(n) == folded(&f.from));
-            path.ways().any(means) && f.nulls < table.records
-        };
-        let Some(kind) = table.fields.iter().find(is_from).and_then(|f| wider(def.kind, f)) else {
-            continue;
-        };
+    for (def, field) in filled(table, entity) {
+        let Some(kind) = wider(def.kind, field) else { continue };
         // As it is written by `load`.
         let head = format!("{{name: {}, type: '", def.name);
         let Some(at) = text.find(&head).map(|at| at + head.len()) else { continue };

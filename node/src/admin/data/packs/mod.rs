@@ -66,7 +66,7 @@ impl AdminService {
         }
         let record = new_record(&pack, r.files, caller.tenant.id);
         if !r.check_only {
-            self.services().catalog.need(pack.level())?;
+            self.services().catalog.require_level(pack.level())?;
             self.make(&by, Command::PutPack(record.clone())).await?;
             if !pin.is_empty() {
                 self.pin(&by.step("pin"), caller.tenant.id, &pack).await?;

@@ -1,0 +1,146 @@
+//! Numbers that clients send. Their table may have an exact column for them, where one that does not
+//! fit would be null: so they are measured.
+
+use std::collections::HashMap;
+use std::fmt::{Display, LowerExp, Write as _};
+use std::io::Write as _;
+
+use arrow::compute::cast;
+use arrow::json::writer::{Encoder, EncoderFactory, EncoderOptions, NullableEncoder};
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::{Float32Type, Float64Type};
+use arrow_array::{Array, ArrayRef, ArrowPrimitiveType, RecordBatch};
+use arrow_schema::{ArrowError, DataType, FieldRef};
+
+/// Digits before and behind the point.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Size {
+    pub(super) whole: usize,
+    pub(super) places: usize,
+}
+
+/// What the columns of numbers need, by their names.
+#[derive(Default)]
+pub struct Sizes(HashMap<String, Size>);
+
+impl Sizes {
+    /// Measures a batch.
+    ///
+    /// # Errors
+    /// Names a column with an infinite number.
+    pub fn take(&mut self, batch: &RecordBatch) -> Result<(), String> {
+        for (field, column) in batch.schema_ref().fields().iter().zip(batch.columns()) {
+            let name = field.name();
+            self.column(name, column).map_err(|why| format!("the column {name} {why}"))?;
+        }
+        Ok(())
+    }
+
+    fn column(&mut self, name: &str, column: &ArrayRef) -> Result<(), String> {
+        let values = match column.data_type() {
+            DataType::Dictionary(_, values) => values,
+            plain => plain,
+        };
+        if !values.is_numeric() {
+            return Ok(());
+        }
+        let plain = |kind| cast(column, &kind).map_err(|e| format!("cannot be read: {e}"));
+        let needs = match values {
+            DataType::Float64 => Size::of_floats::<Float64Type>(&plain(DataType::Float64)?)?,
+            _ if values.is_floating() => {
+                Size::of_floats::<Float32Type>(&plain(DataType::Float32)?)?
+            }
+            exact => {
+                let numbers = plain(DataType::Float64)?;
+                let numbers = numbers.as_primitive::<Float64Type>().iter().flatten();
+                // A float may be a little smaller than the number that it stands for.
+                let largest = numbers.fold(0.0, |a, b| b.abs().max(a)) * (1.0 + 1e-15);
+                let places = match exact {
+                    DataType::Decimal128(_, scale) => usize::try_from(*scale).unwrap_or(0),
+                    _ => 0,
+                };
+                Size { places, ..Size::of(largest, &mut String::new()) }
+            }
+        };
+        let size = self.0.entry(name.to_owned()).or_default();
+        *size = size.max(needs);
+        Ok(())
+    }
+
+    /// What a column's numbers need; none: it has no numbers.
+    pub(super) fn of(&self, column: &str) -> Option<Size> {
+        self.0.get(column).copied()
+    }
+}
+
+impl Size {
+    /// What holds the numbers of both.
+    pub(super) fn max(self, other: Self) -> Self {
+        Self { whole: self.whole.max(other.whole), places: self.places.max(other.places) }
+    }
+
+    fn of_floats<T>(column: &ArrayRef) -> Result<Self, String>
+    where
+        T: ArrowPrimitiveType<Native: Display + Into<f64>>,
+    {
+        let (mut size, mut text) = (Self::default(), String::new());
+        for number in column.as_primitive::<T>().iter().flatten() {
+            let sent: f64 = number.into();
+            if sent.is_infinite() {
+                return Err(format!("has {sent}: make it null, or send the column as text"));
+            }
+            // It stands for no value in pandas, and JSON gets a null for it.
+            if !sent.is_nan() {
+                size = size.max(Self::of(number, &mut text));
+            }
+        }
+        Ok(size)
+    }
+
+    /// Of the shortest text that reads as the number, which is what JSON gets.
+    fn of(number: impl Display, text: &mut String) -> Self {
+        text.clear();
+        // Writing into a text cannot fail.
+        let _ = write!(text, "{number}");
+        let digits = text.trim_start_matches('-');
+        let (whole, places) = digits.split_once('.').unwrap_or((digits, ""));
+        Self { whole: whole.trim_start_matches('0').len(), places: places.len() }
+    }
+}
+
+/// Writes the float `1.0` into JSON as `1`. Keys are compared as texts, and pandas makes floats of
+/// whole numbers as soon as one is missing.
+#[derive(Debug)]
+pub struct WholeFloats;
+
+impl EncoderFactory for WholeFloats {
+    fn make_default_encoder<'a>(
+        &self,
+        _: &'a FieldRef,
+        array: &'a dyn Array,
+        _: &'a EncoderOptions,
+    ) -> Result<Option<NullableEncoder<'a>>, ArrowError> {
+        let encoder: Box<dyn Encoder + 'a> = match array.data_type() {
+            DataType::Float64 => Box::new(Floats(array.as_primitive::<Float64Type>().values())),
+            DataType::Float32 => Box::new(Floats(array.as_primitive::<Float32Type>().values())),
+            _ => return Ok(None),
+        };
+        Ok(Some(NullableEncoder::new(encoder, array.nulls().cloned())))
+    }
+}
+
+struct Floats<'a, N>(&'a [N]);
+
+impl<N: Copy + Display + LowerExp + Into<f64>> Encoder for Floats<'_, N> {
+    fn encode(&mut self, row: usize, out: &mut Vec<u8>) {
+        let number = self.0[row];
+        let size = number.into().abs();
+        // Writing into memory cannot fail.
+        let _ = match size {
+            _ if !size.is_finite() => write!(out, "null"),
+            0.0 => write!(out, "0"),
+            1e-6..1e20 => write!(out, "{number}"),
+            _ => write!(out, "{number:e}"),
+        };
+    }
+}
