@@ -106,6 +106,11 @@ def test_later_files_may_need_wider_types(here):
     here("load", "stock.csv")
     asked = "SELECT code, CAST(amount AS text) AS a, CAST(due AS text) AS d FROM stock"
     assert rows(here, asked) == [("7b", "9999.999", "2026-03-05 17:15:00+00")]
+    (here.at / "stock.csv").write_text("id;code;amount;due\nA1;7b;12.500;2026-03-05\n")
+    refused = here("load", "stock.csv", "--decimals", "comma", check=False)
+    assert refused.returncode and "reads amount in another format" in refused.stderr
+    (here.at / "stock.csv").write_text("id,code,amount,due\nA2,7,1e-30,2026-03-05\n")
+    assert "1 records read, 1 flagged" in here("load", "stock.csv").stdout
     (here.at / "other").mkdir()
     (here.at / "other" / "stock.csv").write_text("id,sku,colour\n1,x,red\n")
     assert "choose another one by --name" in here("load", "other/stock.csv", check=False).stderr

@@ -6,6 +6,7 @@ use std::hash::BuildHasherDefault;
 use chrono::{NaiveDate, NaiveDateTime};
 use lakewright_storage::pack::{FieldType, Format};
 
+use super::floats::is_kept;
 use super::pairs::RECORDS;
 use super::{hash, Doubt, Kind, KEYED};
 use crate::pipeline::scan::layout::Same;
@@ -75,6 +76,7 @@ const DATE: u8 = 8;
 const TIMESTAMP: u8 = 16;
 const SINCE_1970: u8 = 32;
 const JSON: u8 = 64;
+const FLOAT: u8 = 128;
 
 /// Words of truth.
 const WORDS: [&str; 8] = ["true", "false", "yes", "no", "ja", "nein", "oui", "non"];
@@ -132,6 +134,8 @@ pub struct Column {
     digits: u8,
     /// A value that two conventions read differently.
     ambiguous: Option<String>,
+    /// Texts that are numbers or times: the first ones, and of numbers one of each form.
+    pub samples: Vec<String>,
     /// All numbers with a point may be such.
     all_ambiguous: bool,
     odd: Vec<(String, u64)>,
@@ -163,6 +167,7 @@ impl Column {
             scale: 0,
             digits: 0,
             ambiguous: None,
+            samples: Vec::new(),
             all_ambiguous: true,
             odd: Vec::new(),
             nothing: 0,
@@ -220,7 +225,7 @@ impl Column {
         }
         let own = self.of(text);
         let numbers = |(_, format): &(usize, Format)| reads(format, text);
-        let is_number = own & (INT | DECIMAL) != 0 || self.numbers.iter().any(numbers);
+        let is_number = own & (INT | DECIMAL | FLOAT) != 0 || self.numbers.iter().any(numbers);
         let is_time = self.times.iter().any(|at| reads_time(*at, text));
         let is_nothing = || written::is_nothing(text) || written::is_no_value(text);
         if own == 0 && !is_number && !is_time && is_nothing() {
@@ -246,7 +251,12 @@ impl Column {
         self.kinds &= own;
         self.numbers.retain(numbers);
         self.times.retain(|at| reads_time(*at, text));
+        let was_clear = self.ambiguous.is_none();
         self.measure(text);
+        let is_wanted = self.samples.len() < FORMS || was_clear && self.ambiguous.is_some();
+        if is_wanted && matches!(value, Value::Text(_)) {
+            self.samples.push(text.to_owned());
+        }
         // Days of one form may differ in what they can be.
         if self.kinds & (DATE | TIMESTAMP) == 0 && self.times.is_empty() && self.forms.len() < FORMS
         {
@@ -270,6 +280,11 @@ impl Column {
             {
                 kinds |= DECIMAL;
             }
+        }
+        // `12e345` may be a code.
+        let is_number = kinds != 0 || !is_padded && digits.contains(['.', '-', '+']);
+        if is_number && (kinds != 0 && digits.len() < 16 || is_kept(text)) {
+            kinds |= FLOAT;
         }
         if is_digits {
             let is_since = matches!(digits.len(), 10 | 13 | 16) && digits.starts_with('1');
@@ -380,6 +395,9 @@ impl Column {
                     (Kind::Text, None)
                 }
             };
+        }
+        if is(FLOAT) && !is_code {
+            return (Kind::Float, None);
         }
         if is(BOOL) {
             return (Kind::Bool, None);

@@ -54,7 +54,7 @@ impl FloatColumns {
 }
 
 /// Whether a value is a number, and its float has all its digits.
-fn is_kept(text: &str) -> bool {
+pub fn is_kept(text: &str) -> bool {
     let digits = |text: &str| {
         let mantissa = text.bytes().take_while(|b| !matches!(b, b'e' | b'E'));
         let digits: String = mantissa.filter(u8::is_ascii_digit).map(char::from).collect();

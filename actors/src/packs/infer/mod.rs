@@ -4,6 +4,7 @@
 mod arrow;
 mod column;
 mod floats;
+mod formats;
 mod kind;
 mod names;
 mod pairs;
@@ -54,6 +55,8 @@ pub struct Field {
     pub format: Option<String>,
     /// A value of it.
     pub example: String,
+    /// Some of its texts, where these are numbers or times.
+    pub samples: Vec<String>,
     /// Records without a value.
     pub nulls: u64,
     /// The digits that an exact type needs for its numbers, where they were measured.
@@ -181,6 +184,7 @@ impl Inference {
                     kind,
                     format,
                     example: c.example.clone(),
+                    samples: c.samples.clone(),
                     nulls,
                     size: None,
                 }

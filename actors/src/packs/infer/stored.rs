@@ -3,6 +3,7 @@
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::Pack;
 
+use super::formats::misread;
 use super::{yaml, Table};
 
 /// The file that names the columns.
@@ -24,7 +25,8 @@ pub struct Merged {
 /// one. `is_meant`: the table was named by whoever brings the records.
 ///
 /// # Errors
-/// If the pack or the table is another one that happens to have the name.
+/// If the pack or the table is another one that happens to have the name, or would lose or misread
+/// values.
 pub fn merged(table: &Table, stored: Files, is_meant: bool) -> Result<Merged, Error> {
     let invalid = |message: String| Error::new(ErrorCode::InvalidArgument, message);
     let known = Pack::parse(&stored).ok();
@@ -50,6 +52,11 @@ pub fn merged(table: &Table, stored: Files, is_meant: bool) -> Result<Merged, Er
         return Err(invalid(format!(
             "the table {0} has other columns: choose another one by --name, or say --name {0} to add these to it",
             table.name
+        )));
+    }
+    if let Some(why) = (!table.is_typed).then(|| misread(table, entity)).flatten() {
+        return Err(invalid(format!(
+            "{why}: write them as its earlier files did, or choose another table by --name"
         )));
     }
     let text = stored.iter().find(|(path, _)| path == FILE).map(|(_, text)| text.clone());

@@ -133,3 +133,36 @@ fn a_column_is_floating_where_floats_keep_all_its_numbers_and_amounts_do_not() {
     floating.retain(|column| floats.is_floating(column));
     assert_eq!(floating, ["score", "tiny", "c"]);
 }
+
+#[test]
+fn numbers_that_no_decimal_holds_are_floats() {
+    let text = "id;x;code;exact\n1;0.5;12e345;0.5\n2;0.000033333333333333335;7e88;1.000000000000000001\n3;1e-30;1e99;2\n";
+    let (_, columns) = table(text, Answers::default());
+    assert_eq!(columns[1..], ["x float64 -", "code string -", "exact decimal(26,18) -"]);
+}
+
+#[test]
+fn later_files_are_refused_where_their_table_would_misread_them() {
+    let comma = Answers { days: Some(Days::Second), points: Some(Points::Comma) };
+    for (first, later, misread) in [
+        ("12.50", "12.500", Some("12.500")),
+        ("12.50", "1.234,50 12,500", Some("12,500")),
+        ("1.234,50", "7 12.50", Some("12.50")),
+        ("31/01/2026", "01/01/2026", Some("03/04/2026")),
+        ("31.01.2026", "2026-01-31", Some("2026-01-31")),
+        ("12.50", "1.234,50 7,5", None),
+        ("1.234,50", "12.500 7", None),
+        ("01/31/2026", "01/02/2026", None),
+        ("soon", "12.500", None),
+    ] {
+        let of = |values: &str, answers| {
+            let lines = values.split(' ').enumerate().map(|(id, x)| format!("{id};{x}\n"));
+            table(&format!("id;x\n{}", lines.collect::<String>()), answers).0
+        };
+        let stored = stored::merged(&of(first, Answers::default()), Vec::new(), false);
+        let refusal =
+            stored::merged(&of(later, comma), stored.unwrap().files.unwrap(), false).err();
+        let named = refusal.as_ref().and_then(|e| e.message.split('"').nth(1));
+        assert_eq!(named, misread, "{first}, then {later}");
+    }
+}

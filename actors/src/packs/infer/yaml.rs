@@ -121,7 +121,7 @@ pub fn extended(text: &str, table: &str, fields: &[Field]) -> Option<String> {
 
 /// The type that holds what a column has and what new files bring, if that is another one which the
 /// table can take.
-fn wider(old: FieldType, new: &Field) -> Option<Kind> {
+pub(super) fn wider(old: FieldType, new: &Field) -> Option<Kind> {
     if let Some((has, needs)) = measured(old, new) {
         let Size { whole, places } = needs;
         // The rows that it has may need 19 digits.
@@ -133,7 +133,7 @@ fn wider(old: FieldType, new: &Field) -> Option<Kind> {
         (FieldType::Int, Kind::Decimal(scale, digits)) => {
             Some(Kind::Decimal(scale, digits.max(19 + scale).min(38)))
         }
-        (FieldType::Int, Kind::Text) => Some(Kind::Text),
+        (FieldType::Int, Kind::Text | Kind::Float) => Some(Kind::Text),
         (FieldType::Date, Kind::Timestamp) => Some(Kind::Timestamp),
         (FieldType::Decimal { precision, scale }, Kind::Decimal(more, digits)) => {
             let (scale, whole) = (scale.unsigned_abs(), precision - scale.unsigned_abs());

@@ -240,6 +240,7 @@ async fn read(ctx: &Context, admin: &Admin, tenant: &str, table: &Table) -> Resu
     };
     let ended = progress::quietly(ctx, admin, tenant, &run.id).await?;
     let counts = ended.counts.unwrap_or_default();
+    let flagged: u64 = ended.ledger.iter().map(|entity| entity.flagged).sum();
     let mut reasons = Vec::new();
     if counts.rejected > 0 {
         let asked = ListDeadLettersRequest {
@@ -257,7 +258,11 @@ async fn read(ctx: &Context, admin: &Admin, tenant: &str, table: &Table) -> Resu
             0 => String::new(),
             n => format!(", {n} rejected"),
         };
-        ctx.out.line(&format!("{name}: {} records read{rejected}", counts.read))?;
+        let flagged = match flagged {
+            0 => String::new(),
+            n => format!(", {n} flagged (`_flags` says why)"),
+        };
+        ctx.out.line(&format!("{name}: {} records read{rejected}{flagged}", counts.read))?;
         for (place, why) in &reasons {
             ctx.out.line(&format!("  {place}: {why}"))?;
         }
@@ -266,7 +271,7 @@ async fn read(ctx: &Context, admin: &Admin, tenant: &str, table: &Table) -> Resu
         reasons.iter().map(|(place, why)| json!({ "location": place, "detail": why })).collect();
     Ok(json!({
         "table": name, "run": run.id, "read": counts.read, "rejected": counts.rejected,
-        "reasons": reasons,
+        "flagged": flagged, "reasons": reasons,
     }))
 }
 
