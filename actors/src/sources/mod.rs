@@ -17,6 +17,7 @@ pub mod partner_central;
 pub mod positions;
 pub mod postgres;
 pub mod push;
+pub mod python;
 pub mod registry;
 mod settings;
 pub mod sitemap;

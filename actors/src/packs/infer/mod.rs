@@ -19,8 +19,8 @@ use arrow_array::Array as _;
 use serde_json::value::RawValue;
 use xxhash_rust::xxh3::xxh3_64;
 
-use crate::pipeline::scan::python;
 use crate::sources::csv::{cells, Cell};
+use crate::sources::python;
 use crate::sources::{KeyPath, PayloadFormat, RawBatch};
 use column::{Column, Value};
 pub use column::{Days, Points};

@@ -11,7 +11,6 @@ pub mod key_prediction;
 pub mod layout;
 pub mod names;
 pub mod projection;
-pub mod python;
 
 use super::verdict::reject::Reason;
 pub(crate) use bytes::string_end;

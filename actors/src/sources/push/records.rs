@@ -2,7 +2,7 @@
 
 use serde_json::value::RawValue;
 
-use crate::pipeline::scan::python;
+use crate::sources::python;
 
 const BOM: &[u8] = b"\xef\xbb\xbf";
 

@@ -17,7 +17,7 @@ use super::catalog::TapStream;
 use super::config::Config;
 use super::process::{Folder, Process};
 use super::{airbyte, singer};
-use crate::pipeline::scan::python;
+use crate::sources::python;
 use crate::sources::{KeyPath, SourceError};
 
 /// How long it is believed what a tap offers: columns come and go.

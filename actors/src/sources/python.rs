@@ -1,16 +1,16 @@
 //! JSON as Python prints it, with `NaN` and `Infinity`. The scanner reads that, and serde does not.
 
-use super::bytes::string_end;
-
 const WORDS: [&[u8]; 3] = [b"NaN", b"Infinity", b"-Infinity"];
 
 /// A copy with an empty text for each of these words, in which all else keeps its place. None: it has
 /// no such word.
 pub fn as_json(text: &[u8]) -> Option<Vec<u8>> {
-    let (mut json, mut at) = (None, 0);
+    let (mut json, mut at, mut is_quoted) = (None, 0, false);
     while at < text.len() {
         if text[at] == b'"' {
-            at = string_end(text, at + 1)? + 1;
+            (is_quoted, at) = (!is_quoted, at + 1);
+        } else if is_quoted {
+            at += if text[at] == b'\\' { 2 } else { 1 };
         } else if let Some(word) = WORDS.iter().find(|word| text[at..].starts_with(word)) {
             let place = &mut json.get_or_insert_with(|| text.to_vec())[at..at + word.len()];
             place.fill(b' ');
