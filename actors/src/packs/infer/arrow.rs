@@ -12,7 +12,7 @@ impl Table {
         for field in &mut self.fields {
             let Ok(told) = schema.field_with_name(&field.from) else { continue };
             field.kind = kind(told.data_type());
-            field.size = sizes.of(&field.from);
+            field.size = sizes.of(&field.from).filter(|_| field.kind != Kind::Text);
             field.format = None;
         }
         (self.key, self.version, self.is_typed) = (Vec::new(), None, true);
