@@ -11,9 +11,9 @@ help: ## This list
 setup: ## Install what building and testing need (mold, protoc, strace, a Python environment)
 	@tests/tools/setup.sh python
 
-demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: about 35 minutes; then 2 minutes)
+demo: ## One node reads stand-ins of Partner Central, Marketplace and a CRM, follows changes, and a mart moves (first build: 25 to 35 minutes; then 2 minutes)
 	@tests/tools/setup.sh demo
-	@echo "demo: building lakewright (the first time this takes about 35 minutes on 2 cores)"
+	@echo "demo: building lakewright (the first time this takes 25 to 35 minutes on 2 cores)"
 	@cargo build -p lakewright-node --bin lakewright
 	@tests/tools/demo.sh $(DEMO_ARGS)
 
@@ -65,7 +65,7 @@ sql-compare: ## 2,000 generated queries beside PostgreSQL (about 5 minutes; SQL_
 	@cargo build -p lakewright-node --bin lakewright
 	@cd tests/python && $(VENV)/bin/python -m sql_compare $(SQL_ARGS)
 
-lint: ## Formatting, clippy and ruff, warnings are errors (cold: about 8 minutes)
+lint: ## Formatting, clippy and ruff, warnings are errors (cold: 8 to 25 minutes)
 	@tests/tools/setup.sh python
 	@cargo fmt --all --check
 	@$(VENV)/bin/ruff check --quiet .
