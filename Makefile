@@ -65,7 +65,7 @@ sql-compare: ## 2,000 generated queries beside PostgreSQL (about 5 minutes; SQL_
 	@cargo build -p lakewright-node --bin lakewright
 	@cd tests/python && $(VENV)/bin/python -m sql_compare $(SQL_ARGS)
 
-lint: ## Formatting, clippy and ruff, warnings are errors (cold: 8 to 25 minutes)
+lint: ## Formatting, clippy and ruff, warnings are errors (cold: about 8 minutes)
 	@tests/tools/setup.sh python
 	@cargo fmt --all --check
 	@$(VENV)/bin/ruff check --quiet .
