@@ -2,9 +2,8 @@
 
 use serde_json::value::RawValue;
 
+use crate::sources::files::records::framer::BOM;
 use crate::sources::python;
-
-const BOM: &[u8] = b"\xef\xbb\xbf";
 
 /// Where the records of a body lie: start and length. What is no JSON is one record, or one a line,
 /// and the checks reject it.
