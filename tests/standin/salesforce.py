@@ -9,6 +9,7 @@ import base64
 import csv
 import io
 import json
+import random
 import re
 import sqlite3
 import sys
@@ -36,8 +37,26 @@ COMMON = ["Id", "IsDeleted", "CreatedDate", "SystemModstamp", "OwnerId"]
 OBJECTS = {
     "Account": ["Name", "Industry", "AnnualRevenue", "NumberOfEmployees", "BillingCity"],
     "Contact": ["AccountId", "FirstName", "LastName", "Email", "Title"],
-    "Lead": ["Company", "LastName", "Email", "Status", "IsConverted", "ConvertedOpportunityId"],
-    "Opportunity": ["AccountId", "Name", "Amount", "StageName", "IsClosed", "IsWon", "CloseDate"],
+    "Lead": [
+        "Company",
+        "LastName",
+        "Email",
+        "Status",
+        "IsConverted",
+        "ConvertedOpportunityId",
+        "LeadSource",
+    ],
+    "Opportunity": [
+        "AccountId",
+        "Name",
+        "Amount",
+        "StageName",
+        "IsClosed",
+        "IsWon",
+        "CloseDate",
+        "LeadSource",
+        "CurrencyIsoCode",
+    ],
 }
 
 
@@ -191,7 +210,14 @@ def main():
                 accounts[name] = f"001{len(accounts):015}"
                 org.put("Account", accounts[name], 30, Name=name)
             deal = {"Name": told["Project"]["Title"], "StageName": stages.get(stage, "Proposal")}
+            rng = random.Random(key)
+            source = rng.choice(["Web", "Web", "Events", "Referral"])
+            deal |= {"LeadSource": source, "IsWon": stage == "Launched", "CloseDate": "2026-03-31"}
+            deal["Amount"] = rng.randrange(5, 60) * 1_000
             org.put("Opportunity", key, 30, AccountId=accounts[name], **deal)
+            status = rng.choice(["Open", "Working", "Qualified"])
+            lead = {"Status": status, "IsConverted": stage == "Launched", "LeadSource": source}
+            org.put("Lead", f"00Q{key}", 30, Company=name, **lead)
     print(json.dumps({"address": org.address}), flush=True)
     threading.Event().wait()
 
