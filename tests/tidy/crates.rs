@@ -7,12 +7,13 @@ use std::process::Command;
 use super::{assert_none, root};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 16] = [
+const LAYERS: [&str; 17] = [
     "packaging/workspace-hack",
     "proto",
     "proto/api",
     "storage/numeric",
     "storage",
+    "storage/metrics",
     "storage/sql",
     "storage/search",
     "storage/query",
@@ -66,8 +67,9 @@ fn crates_depend_downwards_only() {
 
 #[test]
 fn heavy_dependencies_stay_in_their_crates() {
-    let rules: [(&str, &str, &[&str]); 4] = [
+    let rules: [(&str, &str, &[&str]); 5] = [
         ("lakewright-storage", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
+        ("lakewright-metrics", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-sources", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-actors", "normal", &["datafusion", "lance", "lakewright-sources"]),
         ("lakewright-sql", "normal,dev", &["lance", "lakewright-storage"]),

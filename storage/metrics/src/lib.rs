@@ -1,0 +1,19 @@
+//! Metric definitions, read from `metrics.yaml` and `metrics/*.yaml` in a tenant's packs.
+//!
+//! This crate parses, validates and merges definitions. `lakewright-query` plans them.
+
+mod calendar;
+mod definitions;
+mod formula;
+mod load;
+mod merge;
+mod parse;
+
+pub use calendar::{Calendar, Grain, Span};
+pub use definitions::{Definitions, Fault, Join, Metric, Model, Origin, KNOWN_AT, MISSING, SCHEMA};
+pub use formula::{quote, Aggregate, At, Formula, Operator, Part, Timing, Window};
+pub use load::{check, for_tenant, with_pack};
+pub use parse::is_metrics_file;
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,127 @@
+//! Loads a tenant's definitions from the catalog.
+//!
+//! Definitions depend only on pack contents, so they are cached by pack hash and shared by all
+//! tenants that pin the same versions.
+
+use std::sync::{Arc, LazyLock};
+
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_storage::cache::Cache;
+use lakewright_storage::catalog::keyspace::{PackPins, Packs};
+use lakewright_storage::catalog::{Read as _, View};
+use lakewright_storage::error::{Result, StorageError};
+use lakewright_storage::pack::{Pack, PackFault};
+
+use crate::definitions::{Definitions, Fault};
+use crate::merge::{merge, Source};
+use crate::parse::is_metrics_file;
+
+/// The approximate memory budget of each cache.
+const CACHE_BYTES: u64 = 32 << 20;
+/// The approximate size of a definition without its SQL.
+const ENTRY_BYTES: usize = 2048;
+
+static SOURCES: LazyLock<Cache<String, Arc<Source>>> = LazyLock::new(|| Cache::new(CACHE_BYTES));
+static MERGED: LazyLock<Cache<Vec<String>, Arc<Definitions>>> =
+    LazyLock::new(|| Cache::new(CACHE_BYTES));
+
+type File = (String, Vec<u8>);
+
+/// Returns the definitions in a tenant's pinned packs.
+pub fn for_tenant(view: &View<'_>, tenant: TenantId) -> Result<Arc<Definitions>> {
+    let hashes: Vec<String> = view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, h)| h).collect();
+    if let Some(cached) = MERGED.get(&hashes) {
+        return Ok(cached);
+    }
+    let mut merged = Definitions::default();
+    for hash in &hashes {
+        if has_metrics(&stored_files(view, hash)?) {
+            merged = merge(&sources(view, &hashes)?);
+            break;
+        }
+    }
+    let weight = weight(&merged) + hashes.iter().map(String::len).sum::<usize>();
+    let merged = Arc::new(merged);
+    MERGED.force_put(hashes, Arc::clone(&merged), weight);
+    Ok(merged)
+}
+
+/// Returns the definitions that a tenant would have after pinning a pack.
+pub fn with_pack(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Arc<Definitions>> {
+    Ok(Arc::new(propose(view, tenant, files)?.map(|(_, merged)| merged).unwrap_or_default()))
+}
+
+/// Returns the errors in a pack's definitions or, if there are none, the errors that pinning it
+/// would cause in the tenant's other packs. Types and functions are checked by the planner.
+pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<PackFault>> {
+    let Some((name, merged)) = propose(view, tenant, files)? else { return Ok(Vec::new()) };
+    let (own, others): (Vec<Fault>, Vec<Fault>) =
+        merged.faults.into_iter().partition(|fault| fault.origin.pack == name);
+    if !own.is_empty() || others.is_empty() {
+        return Ok(own.into_iter().map(|fault| fault.origin.fault(fault.message)).collect());
+    }
+    let before = for_tenant(view, tenant)?;
+    let is_new = |fault: &&Fault| before.faults.iter().all(|f| f.origin.pack != fault.origin.pack);
+    let describe = |Fault { origin, message }: &Fault| {
+        origin.fault(format!("this version would break pack {}: {message}", origin.pack))
+    };
+    Ok(others.iter().filter(is_new).map(describe).collect())
+}
+
+/// Returns the pack's name and the merged definitions, unless no pack has any.
+fn propose(
+    view: &View<'_>,
+    tenant: TenantId,
+    files: &[File],
+) -> Result<Option<(String, Definitions)>> {
+    if !has_metrics(files) && *for_tenant(view, tenant)? == Definitions::default() {
+        return Ok(None);
+    }
+    let pack = Pack::parse(files)
+        .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("the pack has {e}")))?;
+    let pins = view.scan::<PackPins>(&tenant)?.into_iter();
+    let others: Vec<String> =
+        pins.filter(|((_, name), _)| name != pack.name()).map(|(_, h)| h).collect();
+    let mut sources = sources(view, &others)?;
+    sources.push(SOURCES.get(&pack.hash().to_owned()).unwrap_or_else(|| parse(&pack, files)));
+    Ok(Some((pack.name().to_owned(), merge(&sources))))
+}
+
+fn has_metrics(files: &[File]) -> bool {
+    files.iter().any(|(path, _)| is_metrics_file(path))
+}
+
+fn stored_files(view: &View<'_>, hash: &String) -> Result<Vec<File>> {
+    let missing = || StorageError::corrupt("the catalog", format!("pinned pack {hash} is missing"));
+    let pack = view.get::<Packs>(hash)?.ok_or_else(missing)?;
+    Ok(pack.files.into_iter().map(|file| (file.path, file.content)).collect())
+}
+
+fn sources(view: &View<'_>, hashes: &[String]) -> Result<Vec<Arc<Source>>> {
+    let source = |hash: &String| -> Result<Arc<Source>> {
+        if let Some(cached) = SOURCES.get(hash) {
+            return Ok(cached);
+        }
+        let files = stored_files(view, hash)?;
+        let pack = Pack::parse(&files)
+            .map_err(|e| StorageError::corrupt(format!("pack {hash}"), e.to_string()))?;
+        Ok(parse(&pack, &files))
+    };
+    hashes.iter().map(source).collect()
+}
+
+fn parse(pack: &Pack, files: &[File]) -> Arc<Source> {
+    let source = Arc::new(Source::new(pack, files));
+    // A parsed file takes several times as much memory as its text.
+    let weight = ENTRY_BYTES + 8 * files.iter().map(|(_, content)| content.len()).sum::<usize>();
+    SOURCES.force_put(pack.hash().to_owned(), Arc::clone(&source), weight);
+    source
+}
+
+fn weight(definitions: &Definitions) -> usize {
+    let parts = definitions.metrics().flat_map(|(_, m)| [m.formula.parts(), m.missing.parts()]);
+    let sql = parts.flatten().flat_map(|part| part.argument.iter().chain(&part.filter));
+    let entries =
+        definitions.models.len() + definitions.metrics().count() + definitions.faults.len();
+    (1 + entries) * ENTRY_BYTES + sql.map(String::len).sum::<usize>()
+}

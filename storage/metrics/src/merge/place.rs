@@ -1,0 +1,177 @@
+//! Assigns each metric to a model.
+
+use std::collections::BTreeMap;
+
+use lakewright_storage::nearest::suggestion;
+
+use super::model::Draft;
+use super::source::is_builtin;
+use crate::parse::yaml::LineError;
+use crate::parse::RawMetric;
+
+/// Adds the metrics to their models and returns those that fit none.
+pub(super) fn place<'a>(
+    drafts: &mut [Draft<'a>],
+    mut pending: Vec<&'a RawMetric>,
+) -> Vec<(&'a RawMetric, LineError)> {
+    let mut errors = Vec::new();
+    while !pending.is_empty() {
+        // A metric's model depends on those of the metrics that it uses, so they go first.
+        let by_name: BTreeMap<&str, &RawMetric> = pending.iter().map(|m| (&*m.name, *m)).collect();
+        let (ready, waiting): (Vec<_>, Vec<_>) = pending
+            .iter()
+            .copied()
+            .partition(|m| m.model.is_some() || awaited(m, &by_name).is_none());
+        if ready.is_empty() {
+            errors.extend(waiting.iter().map(|metric| (*metric, cycle(metric, &by_name))));
+            break;
+        }
+        for metric in ready {
+            if let Err(e) = choose(drafts, metric).and_then(|at| add(&mut drafts[at], metric)) {
+                errors.push((metric, e));
+            }
+        }
+        pending = waiting;
+    }
+    errors
+}
+
+/// Returns a pending metric that `metric` uses.
+fn awaited<'a>(
+    metric: &RawMetric,
+    pending: &BTreeMap<&str, &'a RawMetric>,
+) -> Option<&'a RawMetric> {
+    metric.expression.value.references.iter().find_map(|name| pending.get(name.as_str()).copied())
+}
+
+fn cycle(metric: &RawMetric, pending: &BTreeMap<&str, &RawMetric>) -> LineError {
+    let mut path: Vec<&str> = Vec::new();
+    for next in std::iter::successors(Some(metric), |m| awaited(m, pending)).take(MAX_DEPTH) {
+        path.push(&next.name);
+        if path[..path.len() - 1].contains(&next.name.as_str()) {
+            break;
+        }
+    }
+    metric.expression.error(cycle_message(&path))
+}
+
+/// The maximum length of a chain of metrics that use each other.
+pub(super) const MAX_DEPTH: usize = 16;
+
+pub(super) fn cycle_message(path: &[&str]) -> String {
+    format!("metric references form a cycle: {}", path.join(" -> "))
+}
+
+/// Returns whether a metric may join a model. A built-in metric follows its model's replacement
+/// only if that reads the same table.
+fn is_visible(draft: &Draft<'_>, metric: &RawMetric) -> bool {
+    !is_builtin(&metric.origin.pack)
+        || draft
+            .replaces
+            .map_or(metric.model.is_some() || is_builtin(&draft.model.origin.pack), |old| {
+                old.table.value.name == draft.model.table
+            })
+}
+
+fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> {
+    let mut found: Vec<(usize, &Draft<'_>)> =
+        drafts.iter().enumerate().filter(|(_, draft)| is_visible(draft, metric)).collect();
+    let names = |found: &[(usize, &Draft<'_>)]| -> Vec<String> {
+        found.iter().map(|(_, draft)| draft.model.name.clone()).collect()
+    };
+    if let Some(model) = &metric.model {
+        let name = &model.value;
+        return found.iter().find(|(_, d)| d.model.name == *name).map(|(at, _)| *at).ok_or_else(
+            || {
+                model.error(format!(
+                    "model {name} does not exist{}",
+                    suggestion(name, &names(&found))
+                ))
+            },
+        );
+    }
+    let expression = &metric.expression.value;
+    let is_same_pack = |draft: &Draft<'_>| draft.model.origin.pack == metric.origin.pack;
+    let has_columns = |draft: &Draft<'_>| expression.columns.is_subset(&draft.shape.columns);
+    let fits = |draft: &Draft<'_>| {
+        (has_columns(draft) || !draft.shape.is_complete && is_same_pack(draft))
+            && expression.references.iter().all(|name| draft.has_metric(name))
+    };
+    if !found.iter().any(|(_, draft)| fits(draft)) {
+        return Err(metric.expression.error(no_model(&found, metric)));
+    }
+    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 6] = [
+        &fits,
+        &|draft| {
+            let known = draft.dimensions();
+            metric.dimensions.iter().flatten().all(|name| known.contains(&name.value))
+        },
+        &is_same_pack,
+        &|draft| is_same_pack(draft) && draft.model.origin.file == metric.origin.file,
+        &has_columns,
+        &|draft| !is_same_pack(draft) && draft.has_metric(&metric.name),
+    ];
+    for prefers in preferences {
+        if found.iter().any(|(_, draft)| prefers(draft)) {
+            found.retain(|(_, draft)| prefers(draft));
+        }
+    }
+    match found[..] {
+        [(at, _)] => Ok(at),
+        _ => Err(metric.expression.error(format!(
+            "its model is ambiguous; set `model` to one of {}",
+            names(&found).join(", ")
+        ))),
+    }
+}
+
+/// Explains why no model has all the names that a metric uses.
+fn no_model(drafts: &[(usize, &Draft<'_>)], metric: &RawMetric) -> String {
+    if drafts.is_empty() {
+        return "the tenant has no model; define one in `models`, or first pin a pack that does, \
+                such as aws-partner"
+            .to_owned();
+    }
+    let expression = &metric.expression.value;
+    let drafts = || drafts.iter().map(|(_, draft)| *draft);
+    if let Some(name) = expression.references.iter().find(|n| !drafts().any(|d| d.has_metric(n))) {
+        return unknown_metric(name, &drafts().collect::<Vec<_>>());
+    }
+    let mut known: Vec<&String> = drafts().flat_map(|draft| &draft.shape.columns).collect();
+    known.sort();
+    known.dedup();
+    if let Some(name) = expression.columns.iter().find(|name| !known.contains(name)) {
+        let mut hint = suggestion(name, &known);
+        if !hint.ends_with('?') && drafts().any(|draft| !draft.shape.is_complete) {
+            hint = "; if the model reads a view or `SELECT *`, set `model`".to_owned();
+        }
+        return format!("column {name} was not found in any model{hint}");
+    }
+    let used: Vec<&str> = expression.columns.union(&expression.references).map(|n| &**n).collect();
+    format!("no model has all of {}; a metric cannot span models", used.join(", "))
+}
+
+pub(super) fn unknown_metric(name: &str, drafts: &[&Draft<'_>]) -> String {
+    if drafts.iter().any(|draft| draft.shape.columns.contains(name)) {
+        return format!("{name} is a column, not a metric; aggregate it, as in SUM({name})");
+    }
+    let known: Vec<_> = drafts.iter().flat_map(|d| &d.metrics).map(|m| &m.name).collect();
+    let scope =
+        if let [only] = drafts { format!(" in model {}", only.model.name) } else { String::new() };
+    format!("metric {name} does not exist{scope}{}", suggestion(name, &known))
+}
+
+/// Adds a metric. A built-in metric, or one from the model's own pack, can be replaced once.
+fn add<'a>(draft: &mut Draft<'a>, metric: &'a RawMetric) -> Result<(), LineError> {
+    let rank =
+        |m: &RawMetric| (!is_builtin(&m.origin.pack), m.origin.pack != draft.model.origin.pack);
+    match draft.metrics.iter_mut().find(|other| other.name == metric.name) {
+        None => draft.metrics.push(metric),
+        Some(other) if rank(other) == rank(metric) => {
+            return Err(metric.origin.error(format!("it is defined twice; see {}", other.origin)));
+        }
+        Some(other) if rank(other) < rank(metric) => *other = metric,
+        Some(_) => {}
+    }
+    Ok(())
+}

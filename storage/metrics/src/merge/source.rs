@@ -1,0 +1,147 @@
+//! What one pack version contributes: its definitions and the columns of its tables.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lakewright_proto::Layer;
+use lakewright_storage::nearest::suggestion;
+use lakewright_storage::pack::{Days, Entity, FieldSource, FieldType, Mart, Pack};
+use sqlparser::ast::{Expr, SelectItem, SetExpr, Statement};
+use sqlparser::dialect::GenericDialect;
+use sqlparser::parser::Parser;
+
+use crate::parse::sql::name_of;
+use crate::parse::values::TableName;
+use crate::parse::Parsed;
+
+/// The built-in packs whose definitions other packs may replace.
+const BUILTIN: [&str; 3] = ["aws-partner", "aws-usage", "crm"];
+
+/// The column that distinguishes the daily builds of a mart.
+pub(super) const AS_OF_DATE: &str = "as_of_date";
+
+pub(super) fn is_builtin(pack: &str) -> bool {
+    BUILTIN.contains(&pack)
+}
+
+/// A parsed pack version.
+#[derive(Debug)]
+pub(crate) struct Source {
+    pub(crate) name: String,
+    pub(super) parsed: Parsed,
+    /// In search path order.
+    tables: Vec<(Layer, String, Shape)>,
+}
+
+impl Source {
+    pub(crate) fn new(pack: &Pack, files: &[(String, Vec<u8>)]) -> Self {
+        let marts = pack.marts().iter().map(|m| (m.layer, m.name.clone(), Shape::of_mart(m)));
+        let entities = pack
+            .entities()
+            .iter()
+            .map(|e| (Layer::Silver, e.table().to_owned(), Shape::of_entity(e)));
+        let mut tables: Vec<_> = entities.chain(marts).collect();
+        tables.sort_by_key(|(layer, ..)| *layer != Layer::Gold);
+        Self { name: pack.name().to_owned(), parsed: Parsed::new(pack.name(), files), tables }
+    }
+}
+
+/// What is known about a table without planning a query.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Shape {
+    pub(super) columns: BTreeSet<String>,
+    /// Whether the table has no other columns. Otherwise, only the planner can check a name.
+    pub(super) is_complete: bool,
+    /// The declared values of enumerated columns.
+    pub(super) values: BTreeMap<String, Vec<String>>,
+    pub(super) key: Vec<String>,
+    /// Whether the table repeats its rows for every day.
+    pub(super) is_daily: bool,
+}
+
+impl Shape {
+    /// Finds a table in `pack`, then in the tenant's own packs, then in the built-in ones.
+    pub(super) fn find(sources: &[Arc<Source>], pack: &str, table: &TableName) -> Self {
+        let mart = table.name.strip_suffix("__days");
+        let matches = |(layer, name, _): &&(Layer, String, Shape)| {
+            name == mart.unwrap_or(&table.name)
+                && table.schema.as_deref().is_none_or(|schema| schema == layer.as_str())
+        };
+        let mut shape = sources
+            .iter()
+            .filter_map(|source| Some((&source.name, source.tables.iter().find(matches)?)))
+            .min_by_key(|(name, _)| (*name != pack, is_builtin(name)))
+            .map(|(_, (.., shape))| shape.clone())
+            .unwrap_or_default();
+        shape.is_daily |= mart.is_some();
+        if shape.is_daily && !shape.key.is_empty() {
+            shape.key.insert(0, AS_OF_DATE.to_owned());
+        }
+        shape
+    }
+
+    fn of_entity(entity: &Entity) -> Self {
+        let values = entity.fields().iter().filter_map(|field| {
+            let FieldSource::Path(_, transform) = &field.source else { return None };
+            let map = transform.map.as_ref()?;
+            let is_closed = transform.only_mapped || transform.flag_unknown;
+            let values: BTreeSet<_> = map.values().chain(&transform.otherwise).cloned().collect();
+            (is_closed && field.kind == FieldType::Text)
+                .then(|| (field.name.clone(), values.into_iter().collect()))
+        });
+        Self {
+            columns: entity.silver_schema().fields().iter().map(|f| f.name().clone()).collect(),
+            is_complete: true,
+            values: values.collect(),
+            key: entity.primary_key(),
+            is_daily: false,
+        }
+    }
+
+    fn of_mart(mart: &Mart) -> Self {
+        let selected = match Parser::parse_sql(&GenericDialect, &mart.sql).as_deref() {
+            Ok([Statement::Query(query)]) if mart.clustering.is_none() => output(&query.body),
+            _ => None,
+        };
+        let is_complete = selected.is_some();
+        let mut columns =
+            selected.unwrap_or_else(|| mart.columns.keys().chain(&mart.grain).cloned().collect());
+        columns.insert(AS_OF_DATE.to_owned());
+        let is_daily = mart.layer == Layer::Gold && mart.days == Days::All;
+        Self { columns, is_complete, values: BTreeMap::new(), key: mart.grain.clone(), is_daily }
+    }
+
+    /// Fails if `table` certainly lacks a column.
+    pub(super) fn require(&self, table: &str, column: &str) -> Result<(), String> {
+        if !self.is_complete || self.columns.contains(column) {
+            return Ok(());
+        }
+        let known: Vec<_> = self.columns.iter().filter(|name| !name.starts_with('_')).collect();
+        Err(format!("column {column} does not exist in {table}{}", suggestion(column, &known)))
+    }
+}
+
+/// Returns a query's column names if it spells out all of them.
+fn output(body: &SetExpr) -> Option<BTreeSet<String>> {
+    let name = |item: &SelectItem| match item {
+        SelectItem::ExprWithAlias { alias: name, .. }
+        | SelectItem::UnnamedExpr(Expr::Identifier(name)) => Some(name_of(name)),
+        SelectItem::UnnamedExpr(Expr::CompoundIdentifier(names)) => names.last().map(name_of),
+        _ => None,
+    };
+    let mut body = body;
+    loop {
+        body = match body {
+            SetExpr::Select(select) if !select.projection.is_empty() => {
+                return select.projection.iter().map(name).collect()
+            }
+            SetExpr::Query(query) => &query.body,
+            SetExpr::SetOperation { left, set_quantifier, .. }
+                if !set_quantifier.to_string().ends_with("BY NAME") =>
+            {
+                left
+            }
+            _ => return None,
+        };
+    }
+}

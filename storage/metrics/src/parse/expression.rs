@@ -1,0 +1,228 @@
+//! Parses a metric's expression.
+//!
+//! ```text
+//! expression = operand { ("+" | "-" | "*" | "/") operand }
+//! operand    = number | metric | "(" expression ")" | "-" operand | part
+//! part       = (SUM|COUNT|AVG|MIN|MAX|MEDIAN) "(" ("*" | [DISTINCT] sql) ")" [WHERE condition]
+//! ```
+
+use std::collections::BTreeSet;
+
+use sqlparser::keywords::Keyword;
+use sqlparser::tokenizer::Token;
+
+use super::sql::{tokenize_limited, Sql};
+use crate::formula::{Aggregate, Operator};
+
+/// The maximum number of operands in a metric, including those of the metrics that it uses.
+pub(crate) const MAX_OPERANDS: usize = 64;
+
+/// The operators, from lowest to highest precedence.
+const PRECEDENCE: [[Operator; 2]; 2] =
+    [[Operator::Add, Operator::Subtract], [Operator::Multiply, Operator::Divide]];
+
+/// A syntax tree with unresolved names.
+#[derive(Debug)]
+pub(crate) enum Term {
+    Number(String),
+    Reference(String),
+    Part { aggregate: Aggregate, distinct: bool, argument: Option<Sql>, filter: Option<Sql> },
+    Binary(Box<Term>, Operator, Box<Term>),
+}
+
+/// An expression and the names that it uses.
+#[derive(Debug)]
+pub(crate) struct Expression {
+    pub(crate) text: String,
+    pub(crate) term: Term,
+    pub(crate) columns: BTreeSet<String>,
+    pub(crate) references: BTreeSet<String>,
+}
+
+impl Expression {
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
+        let tokens = tokenize_limited(text)?;
+        let mut parser = Parser { rest: &tokens, ..Parser::default() };
+        let term = parser.binary(0)?;
+        if !parser.rest.is_empty() {
+            return Err(parser.expected("an operator (+, -, * or /)"));
+        }
+        if !parser.has_part && parser.references.is_empty() {
+            return Err("it must contain an aggregate, such as COUNT(*), or a metric".to_owned());
+        }
+        let Parser { columns, references, .. } = parser;
+        Ok(Self { text: text.to_owned(), term, columns, references })
+    }
+}
+
+#[derive(Default)]
+struct Parser<'a> {
+    rest: &'a [Token],
+    operands: usize,
+    has_part: bool,
+    columns: BTreeSet<String>,
+    references: BTreeSet<String>,
+}
+
+impl Parser<'_> {
+    fn binary(&mut self, level: usize) -> Result<Term, String> {
+        let Some(operators) = PRECEDENCE.get(level) else { return self.operand() };
+        let mut left = self.binary(level + 1)?;
+        while let Some(op) = self.rest.first().and_then(operator).filter(|o| operators.contains(o))
+        {
+            self.rest = &self.rest[1..];
+            left = Term::Binary(Box::new(left), op, Box::new(self.binary(level + 1)?));
+        }
+        Ok(left)
+    }
+
+    fn operand(&mut self) -> Result<Term, String> {
+        self.operands += 1;
+        if self.operands > MAX_OPERANDS {
+            return Err(format!("it has more than {MAX_OPERANDS} operands"));
+        }
+        if let Some(aggregate) = aggregate(self.rest) {
+            self.rest = &self.rest[2..];
+            return self.part(aggregate);
+        }
+        match self.rest {
+            [Token::Number(number, false), rest @ ..] => {
+                self.rest = rest;
+                match number.parse().is_ok_and(f64::is_finite) {
+                    true => Ok(Term::Number(number.clone())),
+                    false => Err(format!("number {number} is out of range")),
+                }
+            }
+            [Token::Minus, rest @ ..] => {
+                self.rest = rest;
+                let zero = Box::new(Term::Number("0".to_owned()));
+                Ok(Term::Binary(zero, Operator::Subtract, Box::new(self.operand()?)))
+            }
+            [Token::LParen, rest @ ..] => {
+                self.rest = rest;
+                let inner = self.binary(0)?;
+                self.close()?;
+                Ok(inner)
+            }
+            [Token::Word(word), Token::LParen, ..] => Err(format!(
+                "{word} is not a supported aggregate; use SUM, COUNT, AVG, MIN, MAX or MEDIAN, and \
+                 put other functions inside it"
+            )),
+            [Token::Word(word), rest @ ..] => {
+                self.rest = rest;
+                let name = word.value.to_ascii_lowercase();
+                self.references.insert(name.clone());
+                Ok(Term::Reference(name))
+            }
+            _ => Err(self.expected("an aggregate, a metric or a number")),
+        }
+    }
+
+    /// Parses a part after its opening parenthesis.
+    fn part(&mut self, aggregate: Aggregate) -> Result<Term, String> {
+        self.has_part = true;
+        let distinct = self.keyword(Keyword::DISTINCT);
+        let argument = match self.rest {
+            [Token::Mul, rest @ ..] if aggregate == Aggregate::Count && !distinct => {
+                self.rest = rest;
+                None
+            }
+            [Token::Mul, ..] => return Err("`*` is allowed only in COUNT(*)".to_owned()),
+            _ => Some(self.sql("an argument", false)?),
+        };
+        self.close()?;
+        let filter = self.keyword(Keyword::WHERE).then(|| self.condition()).transpose()?;
+        Ok(Term::Part { aggregate, distinct, argument, filter })
+    }
+
+    fn condition(&mut self) -> Result<Sql, String> {
+        let condition = self.sql("a condition after WHERE", true)?;
+        let Some(op) = self.rest.first().and_then(operator) else { return Ok(condition) };
+        let opened = self.rest[1..].iter().take_while(|token| **token == Token::LParen).count();
+        if self.rest.len() == 1 || aggregate(&self.rest[1 + opened..]).is_some() {
+            return Ok(condition);
+        }
+        let (text, op) = (condition.text, op.symbol());
+        Err(format!(
+            "`{op}` after `WHERE {text}` is ambiguous; add parentheses: `WHERE ({text} {op} ...)` \
+             continues the condition, and `(... WHERE {text}) {op} ...` applies to the aggregate"
+        ))
+    }
+
+    /// Reads SQL up to an unmatched bracket or, optionally, an operator outside brackets.
+    fn sql(&mut self, what: &str, stop_at_operator: bool) -> Result<Sql, String> {
+        let (mut depth, mut end) = (0_usize, 0_usize);
+        for token in self.rest {
+            match token {
+                Token::LParen | Token::LBracket => depth += 1,
+                Token::RParen | Token::RBracket if depth == 0 => break,
+                Token::RParen | Token::RBracket => depth -= 1,
+                Token::Plus | Token::Minus if self.rest[..end].last().is_none_or(precedes_sign) => {
+                }
+                _ if stop_at_operator && depth == 0 && operator(token).is_some() => break,
+                _ => {}
+            }
+            end += 1;
+        }
+        if end == 0 {
+            return Err(self.expected(what));
+        }
+        let sql = Sql::from_tokens(&self.rest[..end])?;
+        self.rest = &self.rest[end..];
+        self.columns.extend(sql.columns.iter().cloned());
+        Ok(sql)
+    }
+
+    fn keyword(&mut self, keyword: Keyword) -> bool {
+        let found = matches!(self.rest, [Token::Word(word), ..] if word.keyword == keyword);
+        self.rest = &self.rest[usize::from(found)..];
+        found
+    }
+
+    fn close(&mut self) -> Result<(), String> {
+        let [Token::RParen, rest @ ..] = self.rest else { return Err(self.expected("`)`")) };
+        self.rest = rest;
+        Ok(())
+    }
+
+    fn expected(&self, what: &str) -> String {
+        match self.rest.first() {
+            Some(Token::Word(word)) if matches!(word.keyword, Keyword::FILTER | Keyword::WHERE) => {
+                format!("unexpected {word}; write a condition as `SUM(column) WHERE condition`")
+            }
+            Some(token) => format!("expected {what}, found `{token}`"),
+            None => format!("expected {what} at the end"),
+        }
+    }
+}
+
+/// Returns the aggregate if the tokens start with a call to one.
+fn aggregate(tokens: &[Token]) -> Option<Aggregate> {
+    use Aggregate::{Avg, Count, Max, Median, Min, Sum};
+    let [Token::Word(word), Token::LParen, ..] = tokens else { return None };
+    [Sum, Count, Avg, Min, Max, Median]
+        .into_iter()
+        .find(|a| word.value.eq_ignore_ascii_case(a.name()))
+}
+
+fn operator(token: &Token) -> Option<Operator> {
+    match token {
+        Token::Plus => Some(Operator::Add),
+        Token::Minus => Some(Operator::Subtract),
+        Token::Mul => Some(Operator::Multiply),
+        Token::Div => Some(Operator::Divide),
+        _ => None,
+    }
+}
+
+/// Returns whether a `+` or `-` after this token is a sign rather than an operator.
+fn precedes_sign(token: &Token) -> bool {
+    use Keyword::{AND, BETWEEN, ELSE, FROM, NOT, OR, THEN, WHEN};
+    match token {
+        Token::Word(word) => {
+            [AND, BETWEEN, ELSE, FROM, NOT, OR, THEN, WHEN].contains(&word.keyword)
+        }
+        Token::Eq | Token::Neq | Token::Lt | Token::LtEq | Token::Gt | Token::GtEq => true,
+        _ => false,
+    }
+}

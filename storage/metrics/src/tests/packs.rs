@@ -1,0 +1,95 @@
+//! The built-in definitions, and how a tenant's packs extend them.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use super::{formula, merge, source, source_of, Definitions, Source};
+
+const WIN_RATE: &str = "{COUNT(*) WHERE outcome = 'won' / COUNT(*) WHERE (is_closed)}";
+
+fn builtin(name: &str) -> Arc<Source> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../packs").join(name);
+    let (mut pending, mut files) = (vec![root.clone()], Vec::new());
+    while let Some(path) = pending.pop() {
+        if path.is_dir() {
+            pending.extend(fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));
+        } else {
+            let name = path.strip_prefix(&root).unwrap().display().to_string();
+            files.push((name, fs::read(path).unwrap()));
+        }
+    }
+    source_of(&files)
+}
+
+/// Merges `aws-partner` with one pack per file.
+fn extended(files: &[&str]) -> Definitions {
+    let own =
+        files.iter().zip(["a", "b"]).map(|(yaml, name)| source(name, &[("metrics.yaml", *yaml)]));
+    merge(&own.chain([builtin("aws-partner")]).collect::<Vec<_>>())
+}
+
+#[test]
+fn builtin_definitions_are_valid_alone_and_together() {
+    let packs = ["aws-partner", "aws-usage", "crm"].map(builtin);
+    packs.chunks(1).for_each(|pack| assert_eq!(merge(pack).faults, []));
+    let all = merge(&packs);
+    assert_eq!(all.faults, []);
+    for (model, metric) in all.metrics() {
+        all.metric(&metric.name).unwrap();
+        assert!(!metric.description.is_empty() && !model.key.is_empty(), "{}", metric.name);
+    }
+    assert_eq!(formula(&all, "win_rate"), WIN_RATE);
+    assert_eq!(
+        formula(&all, "total_pipeline_value"),
+        "SUM(expected_revenue_usd) WHERE (NOT (is_closed))"
+    );
+}
+
+#[test]
+fn a_pack_adds_and_replaces_metrics() {
+    let merged = extended(&[
+        "metrics: [{name: percent, expression: win_rate * 100}]",
+        "metrics: [{name: win_rate, expression: COUNT(outcome)}, {name: mrr, expression: MAX(mrr_usd)}]",
+    ]);
+    assert_eq!(formula(&merged, "percent"), "{COUNT(outcome) * 100}");
+    assert_eq!(formula(&merged, "revenue.mrr"), "MAX(mrr_usd)");
+}
+
+#[test]
+fn a_name_can_be_reused_in_another_model() {
+    let merged = extended(&[
+        "models: [{name: deals, table: deal}]\nmetrics: [{name: win_rate, expression: COUNT(*)}]",
+    ]);
+    assert_eq!(formula(&merged, "opportunities.win_rate"), WIN_RATE);
+    assert!(formula(&merged, "win_rate").contains("use deals.win_rate or opportunities.win_rate"));
+}
+
+#[test]
+fn a_replaced_model_keeps_its_metrics_only_over_the_same_table() {
+    let same = extended(&["models: [{name: opportunities, table: partner_central_opportunity}]"]);
+    assert_eq!(formula(&same, "opportunity_count"), "COUNT(*)");
+    assert!(same.metric("win_rate").is_err() && same.faults.is_empty());
+    let other = extended(&["models: [{name: opportunities, table: deal}]"]);
+    assert!(other.model("opportunities").unwrap().metrics.is_empty() && other.faults.is_empty());
+}
+
+#[test]
+fn an_invalid_pack_does_not_affect_other_packs() {
+    let merged = extended(&[
+        "metrics: [{name: win_rate, expression: COUNT(outcome)}, {name: broken}]",
+        "metrics: [{name: same, expression: win_rate}]",
+    ]);
+    assert_eq!(formula(&merged, "same"), WIN_RATE);
+    assert!(formula(&merged, "broken").contains("a/metrics.yaml:1"));
+}
+
+#[test]
+fn conflicts_are_attributed_to_the_later_pack() {
+    let replacement = "metrics: [{name: win_rate, expression: COUNT(outcome)}]";
+    for files in [[replacement; 2], ["calendar: {zone: UTC}", "calendar: {zone: Asia/Tokyo}"]] {
+        let faults = extended(&files).faults;
+        assert_eq!((faults.len(), faults[0].origin.pack.as_str()), (1, "b"));
+        assert!(faults[0].message.contains("a/metrics.yaml:1"));
+    }
+}
