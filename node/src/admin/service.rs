@@ -220,6 +220,12 @@ calls! {
         list_marts(ListMartsRequest) -> ListMartsResponse;
         rebuild_mart(RebuildMartRequest) -> Mart;
         explain(ExplainRequest) -> ExplainResponse;
+        list_metrics(ListMetricsRequest) -> ListMetricsResponse;
+        get_metric(GetMetricRequest) -> GetMetricResponse;
+        explain_metric_change(ExplainMetricChangeRequest) -> MetricChange;
+        close_month(CloseMonthRequest) -> Closing;
+        list_closings(ListClosingsRequest) -> ListClosingsResponse;
+        reopen_month(ReopenMonthRequest) -> ReopenMonthResponse;
         plan_connector(PlanConnectorRequest) -> PlanConnectorResponse;
         discover_connector(DiscoverConnectorRequest) -> DiscoverConnectorResponse;
         pause_connector(PauseConnectorRequest) -> Connector;

@@ -106,6 +106,7 @@ async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
         Command::Run(c) => commands::run::run(ctx, c).await,
         Command::Schedule(c) => commands::schedule::run(ctx, c).await,
         Command::Mart(c) => commands::mart::run(ctx, c).await,
+        Command::Metric(c) => Box::pin(commands::metric::run(ctx, c)).await,
         Command::Model(c) => commands::model::run(ctx, c).await,
         Command::Explain(c) => commands::explain::run(ctx, c).await,
         Command::Pack(c) => commands::pack::run(ctx, c).await,

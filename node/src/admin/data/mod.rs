@@ -1,9 +1,10 @@
-//! Packs, tables, marts, lineage and explanations.
+//! Packs, tables, marts, metrics, lineage and explanations.
 
 pub(crate) mod delete_table;
 pub(crate) mod explain;
 pub(crate) mod lineage;
 pub(crate) mod marts;
+pub(crate) mod metrics;
 pub(crate) mod models;
 pub(crate) mod packs;
 pub(crate) mod rebuild;

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::cli::commands::{
-    audit, backup, cluster, connector, deadletter, explain, lineage, load, mart, model, pack,
-    quality, run, schedule, sink, sql, table, tenant, token, user, webhook,
+    audit, backup, cluster, connector, deadletter, explain, lineage, load, mart, metric, model,
+    pack, quality, run, schedule, sink, sql, table, tenant, token, user, webhook,
 };
 use crate::cli::output::{Format, Output};
 use crate::config::{Sources, DEFAULT_FILE};
@@ -103,6 +103,9 @@ pub(crate) enum Command {
     /// List and rebuild marts (Gold tables).
     #[command(subcommand)]
     Mart(mart::Cmd),
+    /// Query metrics, explain their changes and close months.
+    #[command(subcommand)]
+    Metric(metric::Cmd),
     /// Manage embedding models for semantic search.
     #[command(subcommand)]
     Model(model::Cmd),

@@ -14,6 +14,7 @@ pub(crate) mod keys;
 pub(crate) mod lineage;
 pub(crate) mod load;
 pub(crate) mod mart;
+pub(crate) mod metric;
 pub(crate) mod model;
 pub(crate) mod pack;
 pub(crate) mod pack_diff;

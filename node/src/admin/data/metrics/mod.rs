@@ -1,0 +1,5 @@
+//! Metric RPCs.
+
+mod close;
+mod definitions;
+mod why;
