@@ -4,14 +4,16 @@
 use std::fmt;
 use std::str::FromStr;
 
-use chrono::{DateTime, Datelike, NaiveDate, Utc};
+use chrono::NaiveDate;
 use lakewright_proto::{ConnectorId, Error, FileId, NodeId, TableId, TenantId};
 use uuid::Uuid;
 
+mod calendar;
 mod names;
 #[cfg(test)]
 mod tests;
 
+pub use calendar::{Day, Month};
 use names::refuse;
 pub use names::{is_identifier, is_name_letter, source, validate_source, validate_table};
 
@@ -63,51 +65,6 @@ pub fn probe(id: Uuid) -> String {
     format!("_lakewright/probe/{id}")
 }
 
-/// A UTC calendar month.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Month {
-    /// The year; may be negative.
-    pub year: i32,
-    /// 1 to 12.
-    pub month: u32,
-}
-
-fn date_of(micros: i64) -> NaiveDate {
-    let edge = if micros < 0 { DateTime::<Utc>::MIN_UTC } else { DateTime::<Utc>::MAX_UTC };
-    DateTime::<Utc>::from_timestamp_micros(micros).unwrap_or(edge).date_naive()
-}
-
-impl Month {
-    /// Returns the UTC month of a timestamp in microseconds, clamped to the calendar's range.
-    pub fn of_micros(micros: i64) -> Self {
-        let d = date_of(micros);
-        Self { year: d.year(), month: d.month() }
-    }
-}
-
-impl fmt::Display for Month {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "year={:04}/month={:02}", self.year, self.month)
-    }
-}
-
-/// A UTC calendar day.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Day(pub NaiveDate);
-
-impl Day {
-    /// Returns the UTC day of a timestamp in microseconds, clamped to the calendar's range.
-    pub fn of_micros(micros: i64) -> Self {
-        Self(date_of(micros))
-    }
-}
-
-impl fmt::Display for Day {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "year={:04}/month={:02}/day={:02}", self.0.year(), self.0.month(), self.0.day())
-    }
-}
-
 /// A Silver table's rows, or its changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum SilverPart {
@@ -143,6 +100,15 @@ pub enum Key {
         mart: String,
         /// The as-of date.
         date: Day,
+        /// The file.
+        file: FileId,
+    },
+    /// A deletion vector of a mart.
+    GoldDeletes {
+        /// The owner.
+        tenant: TenantId,
+        /// The mart.
+        mart: String,
         /// The file.
         file: FileId,
     },
@@ -278,6 +244,9 @@ impl fmt::Display for Key {
             Self::Gold { tenant, mart, date, file } => {
                 write!(f, "{}/date={}/{file}.parquet", gold_root(*tenant, mart), date.0)
             }
+            Self::GoldDeletes { tenant, mart, file } => {
+                write!(f, "{}/_deletes/{file}.puffin", gold_root(*tenant, mart))
+            }
             Self::Platinum { tenant, table, version, file } => {
                 write!(f, "{}/version={version}/{file}.parquet", platinum_root(*tenant, table))
             }
@@ -343,6 +312,11 @@ fn parse(key: &str) -> Option<Key> {
                 file: file_id(file, "parquet")?,
             }
         }
+        ["gold", t, m, "_deletes", file] => Key::GoldDeletes {
+            tenant: tenant(t)?,
+            mart: name(m, "mart")?,
+            file: file_id(file, "puffin")?,
+        },
         ["gold", t, m, d, file] => {
             let date = NaiveDate::parse_from_str(field(d, "date")?, "%Y-%m-%d").ok()?;
             Key::Gold {
@@ -423,6 +397,7 @@ impl Key {
         match self {
             Self::Bronze { file, .. }
             | Self::Gold { file, .. }
+            | Self::GoldDeletes { file, .. }
             | Self::Platinum { file, .. }
             | Self::Segment { file, .. }
             | Self::Silver { file, .. }
@@ -437,6 +412,7 @@ impl Key {
         match &mut self {
             Self::Bronze { file, .. }
             | Self::Gold { file, .. }
+            | Self::GoldDeletes { file, .. }
             | Self::Platinum { file, .. }
             | Self::Segment { file, .. }
             | Self::Silver { file, .. }
@@ -452,6 +428,7 @@ impl Key {
         match self {
             Self::Bronze { tenant, .. }
             | Self::Gold { tenant, .. }
+            | Self::GoldDeletes { tenant, .. }
             | Self::Platinum { tenant, .. }
             | Self::Segment { tenant, .. }
             | Self::Silver { tenant, .. }

@@ -1,14 +1,14 @@
 //! Recovers daily mart builds created after the backup. Past days cannot be recomputed, so the
-//! newest build of each is adopted. The current day is rebuilt at startup.
+//! newest full build of each is adopted. The current day is rebuilt at startup.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use lakewright_actors::services::Services;
-use lakewright_proto::{Error, FileId, Layer, TableId};
+use lakewright_proto::{CommitSeq, Error, FileId, Layer, TableId};
 use lakewright_storage::catalog::command::{Command, CommitGold, TableSpec};
 use lakewright_storage::catalog::keyspace::{GoldBuilds, TableIds};
-use lakewright_storage::catalog::records::{GoldBuild, Table};
+use lakewright_storage::catalog::records::{GoldBuild, Refresh, Table};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::parquet::Span;
 use lakewright_storage::paths::Key;
@@ -16,12 +16,14 @@ use lakewright_storage::table::DataFile;
 
 use super::adopt::Failure;
 use super::plan::UnreferencedFile;
+use crate::backup::inventory::Inventory;
 
-/// Returns the newest build for each table and day.
+/// Returns the newest full build for each table and day. The file of an incremental build has
+/// only some of the rows, and its span starts at the previous build.
 fn newest(files: &[UnreferencedFile]) -> BTreeMap<(TableId, u32), (u64, &UnreferencedFile)> {
     let mut newest: BTreeMap<(TableId, u32), (u64, &UnreferencedFile)> = BTreeMap::new();
     for file in files {
-        let (Ok(Key::Gold { date, .. }), Span::Watermark { to, .. }) =
+        let (Ok(Key::Gold { date, .. }), Span::Watermark { from: CommitSeq(0), to }) =
             (file.path.parse::<Key>(), file.footer.span)
         else {
             continue;
@@ -36,13 +38,58 @@ fn newest(files: &[UnreferencedFile]) -> BTreeMap<(TableId, u32), (u64, &Unrefer
     newest
 }
 
+/// Returns each mart's last build in the backup if some of its objects were deleted since.
+fn incomplete(
+    services: &Services,
+    inventory: &Inventory,
+) -> Result<Vec<(Table, GoldBuild)>, Error> {
+    let view = services.catalog.view();
+    let missing: BTreeSet<&str> = inventory.missing.iter().map(|m| m.path.as_str()).collect();
+    let mut found = Vec::new();
+    for id in inventory.missing.iter().map(|m| m.table).collect::<BTreeSet<_>>() {
+        let Some((_, last)) = view.previous::<GoldBuilds>(&id, &(id, u32::MAX))? else { continue };
+        let table = view.table(id)?;
+        let files = view.table_snapshot(&table, None)?.files;
+        let mut paths = files
+            .iter()
+            .filter(|f| last.files.contains(&f.file.id))
+            .flat_map(|f| f.vector.iter().map(|v| &v.path).chain([&f.file.path]));
+        if table.layer == Layer::Gold && paths.any(|path| missing.contains(path.as_str())) {
+            found.push((table, last));
+        }
+    }
+    Ok(found)
+}
+
+/// Describes a recovered build of the mart that `last` belongs to.
+fn restored(last: &GoldBuild) -> Option<Box<Refresh>> {
+    let latest = last.refresh.as_ref()?.latest;
+    Some(Box::new(Refresh {
+        latest,
+        reason: "restored from a backup".to_owned(),
+        ..Refresh::default()
+    }))
+}
+
 /// Adopts the builds and returns their count and the rejected files with reasons.
 pub async fn adopt(
     services: &Services,
-    files: &[UnreferencedFile],
+    inventory: &Inventory,
 ) -> Result<(u64, Vec<(String, String)>), Error> {
     let (mut adopted, mut refused) = (0, Vec::new());
-    for ((table, date), (snapshot, file)) in newest(files) {
+    let newest = newest(&inventory.gold);
+    for (table, last) in incomplete(services, inventory)? {
+        if newest.get(&(table.id, last.date)).is_some_and(|(at, _)| *at >= last.snapshot) {
+            continue;
+        }
+        let why = "the files of its last day in the backup were deleted, so that day has no rows";
+        refused.push((table.root.clone(), why.to_owned()));
+        let refresh = restored(&last);
+        let build = GoldBuild { inputs: Vec::new(), files: Vec::new(), rows: 0, refresh, ..last };
+        let command = Command::CommitGold(command(&table, build, Vec::new()));
+        services.catalog.propose("restore", command).await.map_err(Error::from)?;
+    }
+    for ((table, date), (snapshot, file)) in newest {
         let record = {
             let view = services.catalog.view();
             match view.get::<TableIds>(&table).map_err(Error::from)? {
@@ -56,12 +103,13 @@ pub async fn adopt(
             refused.push((file.path.clone(), "its mart is not in the backup".to_owned()));
             continue;
         };
-        let last =
-            services.catalog.view().get::<GoldBuilds>(&(table, date)).map_err(Error::from)?;
-        if last.is_some_and(|last| last.snapshot >= snapshot) {
+        let last = services.catalog.view().previous::<GoldBuilds>(&table, &(table, u32::MAX))?;
+        let last = last.map(|(_, last)| last);
+        // The daily verification replaces a build with one of the same snapshot.
+        if last.as_ref().is_some_and(|last| (last.date, last.snapshot) > (date, snapshot)) {
             continue;
         }
-        let command = commit(file, &record, date, snapshot)?;
+        let command = commit(file, &record, date, snapshot, last.as_ref().and_then(restored))?;
         match services
             .catalog
             .propose("restore", Command::CommitGold(command))
@@ -87,10 +135,15 @@ pub async fn empty(services: &Services, table: &Table) -> Result<(), Error> {
         pack: table.pack.clone().unwrap_or_default(),
         took_us: 0,
         built_at: 0,
+        refresh: None,
     };
-    let command = CommitGold { tenant: table.tenant_id, spec: spec(table), build, files: vec![] };
+    let command = command(table, build, Vec::new());
     services.catalog.propose("restore", Command::CommitGold(command)).await.map_err(Error::from)?;
     Ok(())
+}
+
+fn command(table: &Table, build: GoldBuild, files: Vec<DataFile>) -> CommitGold {
+    CommitGold { tenant: table.tenant_id, spec: spec(table), build, files, vectors: Vec::new() }
 }
 
 fn spec(table: &Table) -> TableSpec {
@@ -113,6 +166,7 @@ fn commit(
     table: &Table,
     date: u32,
     snapshot: u64,
+    refresh: Option<Box<Refresh>>,
 ) -> Result<CommitGold, Error> {
     let id: FileId = file.footer.file;
     let data = DataFile {
@@ -136,6 +190,7 @@ fn commit(
         pack,
         took_us: 0,
         built_at: 0,
+        refresh,
     };
-    Ok(CommitGold { tenant: table.tenant_id, spec: spec(table), build, files: vec![data] })
+    Ok(command(table, build, vec![data]))
 }

@@ -218,7 +218,7 @@ impl Restore {
             ));
         }
         report.repaired = repair::repair(&services, &inventory).await?;
-        (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory.gold).await?;
+        (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
         adopt(&services, &inventory, plan, &mut report, progress).await?;
         report.runs = end_runs(&services).await?;
         report.held_until =

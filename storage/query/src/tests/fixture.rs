@@ -404,12 +404,14 @@ impl Lake {
             pack: format!("hash-{}", t.slug),
             took_us: 1,
             built_at: 0,
+            refresh: None,
         };
         self.propose(Command::CommitGold(CommitGold {
             tenant: t.id,
             spec,
             build,
             files: vec![file],
+            vectors: Vec::new(),
         }))
         .await;
     }

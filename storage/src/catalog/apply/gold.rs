@@ -1,18 +1,23 @@
-//! Atomically replaces one day of a mart. Platinum search indexes use the same commit and list
-//! their unchanged segments again.
+//! Atomically replaces one day of a mart. Incremental builds and Platinum search indexes list
+//! their unchanged files again.
 
-use lakewright_proto::{ErrorCode, FileId, Layer};
+use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer};
 
-use super::tables::{add_file, ensure_table, remove_file, table_by_id, touch};
+use super::silver::apply_delta;
+use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
 use crate::catalog::command::{CommitGold, Reply};
 use crate::catalog::keyspace::*;
 use crate::catalog::records::*;
 use crate::catalog::state::transaction::{refuse, ApplyError, Tx};
 use crate::catalog::state::view::Read;
+use crate::paths::Month;
+use crate::table::SilverDelta;
 
 /// Maximum files per mart build and segments per index.
 const MAX_FILES: usize = 64;
 const MAX_SEGMENTS: usize = 1_024;
+/// Days that a mart with `days: latest` keeps, in addition to the last build of each month.
+const DAYS_KEPT: u32 = 35;
 
 /// Commits a build unless the table already has a later day or a newer snapshot.
 pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyError> {
@@ -24,7 +29,9 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
         );
     }
     let max_files = if is_platinum { MAX_SEGMENTS } else { MAX_FILES };
-    if !is_platinum && c.build.files.len() != c.files.len() || c.build.files.len() > max_files {
+    let base = c.build.refresh.as_ref().and_then(|refresh| refresh.base);
+    let keeps_files = is_platinum || base.is_some();
+    if !keeps_files && c.build.files.len() != c.files.len() || c.build.files.len() > max_files {
         return refuse(
             ErrorCode::InvalidArgument,
             format!("a build has at most {max_files} files, each named once"),
@@ -44,6 +51,15 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
         );
     }
     let last = tx.get::<GoldBuilds>(&(id, c.build.date))?;
+    if base.is_some_and(|base| base != table.version || last.is_none()) {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("gold.{} changed during its incremental build", table.name),
+        );
+    }
+    if last.is_none() && c.build.is_latest_only() {
+        expire_days(tx, &mut table, c.build.date)?;
+    }
     let before = last.as_ref().map(|last| last.files.clone()).unwrap_or_default();
     let is_given = |file: &FileId| c.files.iter().any(|f| f.id == *file);
     if let Some(gone) = c.build.files.iter().find(|f| !is_given(f) && !before.contains(f)) {
@@ -62,12 +78,13 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
                 ),
             );
         }
-        for file in last.files.iter().filter(|file| !c.build.files.contains(file)) {
-            remove_file(tx, &mut table, 0, *file)?;
+        if base.is_some() {
+            replace_keys(tx, &mut table, c, &last)?;
+            return record(tx, table, &c.build);
         }
-        table.rows = table.rows.saturating_sub(last.rows);
+        retire(tx, &mut table, &last, &c.build.files)?;
     }
-    let to = c.build.inputs.iter().map(|i| i.watermark).max().unwrap_or_default();
+    let to = watermark(&c.build);
     for file in &c.files {
         if !c.build.files.contains(&file.id) {
             return refuse(
@@ -80,7 +97,72 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
     if is_platinum {
         table.rows = c.build.rows;
     }
-    tx.put::<GoldBuilds>(&(id, c.build.date), &GoldBuild { built_at: tx.now, ..c.build.clone() })?;
+    record(tx, table, &c.build)
+}
+
+fn watermark(build: &GoldBuild) -> CommitSeq {
+    build.inputs.iter().map(|i| i.watermark).max().unwrap_or_default()
+}
+
+fn record(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, ApplyError> {
+    let id = table.id;
+    tx.put::<GoldBuilds>(&(id, build.date), &GoldBuild { built_at: tx.now, ..build.clone() })?;
     touch(tx, table)?;
     Ok(Reply::Gold(id))
+}
+
+/// Removes a build's rows, and its files except for `kept`.
+fn retire(
+    tx: &mut Tx<'_>,
+    table: &mut Table,
+    build: &GoldBuild,
+    kept: &[FileId],
+) -> Result<(), ApplyError> {
+    for file in build.files.iter().filter(|file| !kept.contains(file)) {
+        remove_file(tx, table, 0, *file)?;
+        end_vector(tx, table.id, 0, *file)?;
+    }
+    table.rows = table.rows.saturating_sub(build.rows);
+    Ok(())
+}
+
+/// Applies an incremental build to the files of `last`.
+fn replace_keys(
+    tx: &mut Tx<'_>,
+    table: &mut Table,
+    c: &CommitGold,
+    last: &GoldBuild,
+) -> Result<(), ApplyError> {
+    let is_listed = |file: &FileId| c.build.files.contains(file);
+    let delta = SilverDelta {
+        added: c.files.clone(),
+        removed: last.files.iter().copied().filter(|file| !is_listed(file)).collect(),
+        deletion_vectors: c.vectors.clone(),
+        ..SilverDelta::default()
+    };
+    let other_days = table.rows.saturating_sub(last.rows);
+    let rows = i128::from(last.rows) + apply_delta(tx, table, 0, &delta, watermark(&c.build))?;
+    let mut changed = c.files.iter().map(|f| &f.id).chain(c.vectors.iter().map(|v| &v.data_file));
+    if rows != i128::from(c.build.rows) || !changed.all(is_listed) {
+        return refuse(
+            ErrorCode::InvalidArgument,
+            format!("the incremental build of gold.{} does not match its files", table.name),
+        );
+    }
+    table.rows = other_days.saturating_add(c.build.rows);
+    Ok(())
+}
+
+/// Removes the builds that are too old on day `today`, except for the last of each month.
+fn expire_days(tx: &mut Tx<'_>, table: &mut Table, today: u32) -> Result<(), ApplyError> {
+    let month = |day: u32| Month::of_micros(i64::from(day).saturating_mul(86_400_000_000));
+    let mut next = today;
+    for (key, build) in tx.scan::<GoldBuilds>(&table.id)?.into_iter().rev() {
+        if today.saturating_sub(build.date) >= DAYS_KEPT && month(build.date) == month(next) {
+            retire(tx, table, &build, &[])?;
+            tx.remove::<GoldBuilds>(&key);
+        }
+        next = build.date;
+    }
+    Ok(())
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::TableSpec;
 use crate::catalog::records::*;
-use crate::table::{BucketState, DataFile, SilverDelta, StreamCounts};
+use crate::table::{BucketState, DataFile, DeletionVectorRef, SilverDelta, StreamCounts};
 
 /// Atomically commits Bronze files and the source position.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -178,4 +178,7 @@ pub struct CommitGold {
     pub build: GoldBuild,
     /// The new files, all listed in `build`.
     pub files: Vec<DataFile>,
+    /// New deletion vectors for the files that an incremental build keeps.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub vectors: Vec<DeletionVectorRef>,
 }

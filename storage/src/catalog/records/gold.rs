@@ -6,16 +6,34 @@ use serde::{Deserialize, Serialize};
 /// The state of an input table at build time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GoldInput {
-    /// The Silver table. For a change table, this is its base table.
+    /// The table. For a change table, this is its base table.
     pub table: TableId,
     /// The last merged Bronze commit.
     pub watermark: CommitSeq,
-    /// The catalog version of the last lookup refresh that changed rows, or 0.
+    /// The catalog version of the last lookup refresh that changed rows, or 0. For an input outside
+    /// Silver, the version that was read.
     #[serde(default)]
     pub looked_up: u64,
     /// Catalog time of the last rebuild, which does not move the watermark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rebuilt_at: Option<i64>,
+}
+
+impl GoldInput {
+    /// Represents `system.audit_days`, which is not a stored table.
+    pub const AUDIT: TableId = TableId(uuid::Uuid::nil());
+    /// Represents the metrics and rates that other packs define.
+    pub const DEFINITIONS: TableId = TableId(uuid::Uuid::max());
+
+    /// Returns the state of an input outside Silver.
+    pub fn at_version(table: TableId, version: u64) -> Self {
+        Self { table, watermark: CommitSeq(0), looked_up: version, rebuilt_at: None }
+    }
+
+    /// Returns whether the input is a stored table.
+    pub fn is_table(&self) -> bool {
+        ![Self::AUDIT, Self::DEFINITIONS].contains(&self.table)
+    }
 }
 
 /// One build of a mart for one day.
@@ -37,4 +55,57 @@ pub struct GoldBuild {
     pub took_us: i64,
     /// When it was committed, microseconds since 1970, catalog time.
     pub built_at: i64,
+    /// How a Gold table was built. Absent before catalog level 10.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refresh: Option<Box<Refresh>>,
+}
+
+/// How a build was computed, and what the next build needs to continue from it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Refresh {
+    /// Whether the mart has `days: latest`, so that its earlier days expire.
+    pub latest: bool,
+    /// The query's `now()`, in microseconds since 1970.
+    pub now: i64,
+    /// The table version that an incremental build changed. `None` for a full build.
+    pub base: Option<u64>,
+    /// Why the build was full.
+    pub reason: String,
+    /// The number of keys that an incremental build recomputed.
+    pub changed_keys: u64,
+    /// The number of distinct keys at the last full build.
+    pub keys: u64,
+    /// A hash of the query plan and of its inputs' columns.
+    pub definition: u64,
+}
+
+impl GoldBuild {
+    /// Returns whether the build recomputed only changed keys.
+    pub fn is_incremental(&self) -> bool {
+        self.changed_keys().is_some()
+    }
+
+    /// Returns whether the mart had `days: latest`.
+    pub fn is_latest_only(&self) -> bool {
+        self.refresh.as_ref().is_some_and(|r| r.latest)
+    }
+
+    /// Returns `incremental` or `full`.
+    pub fn method(&self) -> &'static str {
+        if self.is_incremental() {
+            "incremental"
+        } else {
+            "full"
+        }
+    }
+
+    /// Returns why the build was full, if the reason was recorded.
+    pub fn full_reason(&self) -> Option<&str> {
+        self.refresh.as_ref().filter(|r| r.base.is_none()).map(|r| r.reason.as_str())
+    }
+
+    /// Returns the number of keys that an incremental build recomputed.
+    pub fn changed_keys(&self) -> Option<u64> {
+        self.refresh.as_ref().filter(|r| r.base.is_some()).map(|r| r.changed_keys)
+    }
 }

@@ -3,9 +3,11 @@
 use lakewright_proto::{ErrorCode, Layer, TableId};
 
 use super::world::*;
-use crate::catalog::command::{Command, Reply};
-use crate::catalog::keyspace::{Files, GoldBuilds};
+use crate::catalog::command::{Command, CommitGold, Reply};
+use crate::catalog::keyspace::{DeletionVectors, Files, GoldBuilds};
+use crate::catalog::records::Refresh;
 use crate::catalog::{Direction, LineageNode, Read as _};
+use crate::table::DeletionVectorRef;
 
 fn live(w: &World, table: TableId) -> Vec<u64> {
     let files = w.store.view().scan::<Files>(&table).unwrap();
@@ -80,4 +82,62 @@ fn lineage_goes_from_silver_to_the_first_day_that_has_it() {
         .all_edges(&LineageNode::Gold { table, date: 101 }, Direction::Up)
         .unwrap()
         .is_empty());
+}
+
+/// Returns a build that replaces three of the ten rows of `full` with two.
+fn incremental(w: &mut World, full: &CommitGold, base: u64) -> CommitGold {
+    let (mut next, kept) = (w.gold(100, 9, 2), &full.files[0]);
+    next.build.refresh = Some(Box::new(Refresh { base: Some(base), ..Refresh::default() }));
+    next.build.files.push(kept.id);
+    next.build.rows = 9;
+    next.vectors.push(DeletionVectorRef {
+        data_file: kept.id,
+        version: 1,
+        path: format!("{}.puffin", next.files[0].path),
+        size: 1,
+        offset: 0,
+        length: 1,
+        cardinality: 3,
+    });
+    next
+}
+
+#[test]
+fn an_incremental_build_applies_only_to_the_version_that_it_read() {
+    let mut w = World::new();
+    let full = w.gold(100, 5, 10);
+    let Reply::Gold(table) = w.done(Command::CommitGold(full.clone())) else { panic!("no table") };
+    let base = w.store.view().table(table).unwrap().version;
+    let [mut miscounted, first, mut rival] = [(); 3].map(|()| incremental(&mut w, &full, base));
+    miscounted.build.rows = 12;
+    assert_eq!(w.refused(Command::CommitGold(miscounted)), ErrorCode::InvalidArgument);
+    w.done(Command::CommitGold(first));
+    rival.vectors[0].version = 2;
+    assert_eq!(w.refused(Command::CommitGold(rival)), ErrorCode::Conflict);
+    assert_eq!((live(&w, table).len(), rows(&w)), (2, 9));
+
+    let again = w.gold(100, 9, 7);
+    w.done(Command::CommitGold(again));
+    assert_eq!((live(&w, table), rows(&w)), (vec![7], 7));
+    assert!(w.store.view().scan::<DeletionVectors>(&table).unwrap().is_empty());
+    crate::invariants::check_all(&w.store.view()).unwrap();
+}
+
+#[test]
+fn latest_keeps_35_days_and_the_last_build_of_each_month() {
+    // Day 30 is January 31. February ends on day 58, which has no build.
+    let built: Vec<u32> = (25..=56).chain(59..=100).collect();
+    let recent: Vec<u32> = [30, 56].into_iter().chain(66..=100).collect();
+    for (latest, expected) in [(true, &recent), (false, &built)] {
+        let mut w = World::new();
+        for day in &built {
+            let mut commit = w.gold(*day, 5, 1);
+            commit.build.refresh = Some(Box::new(Refresh { latest, ..Refresh::default() }));
+            w.done(Command::CommitGold(commit));
+        }
+        let builds = w.store.view().all::<GoldBuilds>().unwrap();
+        assert_eq!(&builds.iter().map(|(_, b)| b.date).collect::<Vec<_>>(), expected);
+        let ((table, _), _) = builds[0];
+        assert_eq!((live(&w, table).len(), rows(&w)), (expected.len(), expected.len() as u64));
+    }
 }
