@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use arrow::row::{RowConverter, SortField};
 use arrow::util::display::array_value_to_string;
-use arrow_array::{Array as _, RecordBatch};
+use arrow_array::{Array as _, ArrayRef, RecordBatch};
 use arrow_schema::ArrowError;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::Mart;
@@ -13,10 +13,39 @@ use xxhash_rust::xxh3::{xxh3_128, Xxh3Builder};
 /// Maximum characters of a key value in an error message.
 const SHOWN: usize = 100;
 
-/// Tracks keys as 16-byte hashes. The mart row limit bounds the memory.
+/// One of several equal shares of all hashes. Checking one share at a time bounds the memory.
+#[derive(Clone, Copy, Default)]
+pub struct Share {
+    /// The share's number.
+    pub index: u64,
+    /// The number of the last share.
+    pub last: u64,
+}
+
+impl Share {
+    /// Returns whether a hash belongs to this share.
+    pub fn has(self, hash: u128) -> bool {
+        (hash >> 64) as u64 % (self.last + 1) == self.index
+    }
+}
+
+/// Selects columns by name.
+pub fn select(batch: &RecordBatch, names: &[String]) -> Result<RecordBatch, ArrowError> {
+    let places = names.iter().map(|name| batch.schema_ref().index_of(name));
+    batch.project(&places.collect::<Result<Vec<_>, _>>()?)
+}
+
+/// Hashes each row of some columns.
+pub fn hashes(columns: &[ArrayRef]) -> Result<Vec<u128>, ArrowError> {
+    let fields = columns.iter().map(|c| SortField::new(c.data_type().clone())).collect();
+    let rows = RowConverter::new(fields)?.convert_columns(columns)?;
+    Ok(rows.iter().map(|row| xxh3_128(row.data())).collect())
+}
+
+/// Tracks keys as 16-byte hashes. The mart row limit or the share bounds the memory.
 #[derive(Default)]
 pub struct Grain {
-    converter: Option<RowConverter>,
+    share: Share,
     seen: HashSet<u128, Xxh3Builder>,
     /// The hash, display form and row count of the first duplicate key.
     first_duplicate: Option<(u128, String, u64)>,
@@ -25,6 +54,11 @@ pub struct Grain {
 }
 
 impl Grain {
+    /// Creates a check for one share of the keys.
+    pub fn of(share: Share) -> Self {
+        Self { share, ..Self::default() }
+    }
+
     /// Adds the keys of a batch.
     pub fn take(&mut self, mart: &Mart, batch: &RecordBatch) -> Result<(), Error> {
         self.take_rows(mart, batch).map_err(|e| {
@@ -39,27 +73,9 @@ impl Grain {
         if mart.grain.is_empty() {
             return Ok(());
         }
-        let places = mart
-            .grain
-            .iter()
-            .map(|name| batch.schema_ref().index_of(name))
-            .collect::<Result<Vec<_>, _>>()?;
-        let keys = batch.project(&places)?;
-        let converter = match &mut self.converter {
-            Some(converter) => converter,
-            none => {
-                let fields = keys
-                    .schema_ref()
-                    .fields()
-                    .iter()
-                    .map(|f| SortField::new(f.data_type().clone()))
-                    .collect();
-                none.insert(RowConverter::new(fields)?)
-            }
-        };
-        for (row, key) in converter.convert_columns(keys.columns())?.iter().enumerate() {
-            let hash = xxh3_128(key.as_ref());
-            if self.seen.insert(hash) {
+        let keys = select(batch, &mart.grain)?;
+        for (row, hash) in hashes(keys.columns())?.into_iter().enumerate() {
+            if !self.share.has(hash) || self.seen.insert(hash) {
                 continue;
             }
             self.duplicates += 1;
@@ -90,7 +106,7 @@ impl Grain {
 }
 
 /// Formats a key for an error message.
-fn format_key(keys: &RecordBatch, row: usize) -> Result<String, ArrowError> {
+pub fn format_key(keys: &RecordBatch, row: usize) -> Result<String, ArrowError> {
     let mut parts = Vec::with_capacity(keys.num_columns());
     for (field, column) in keys.schema_ref().fields().iter().zip(keys.columns()) {
         let value = if column.is_null(row) {
@@ -109,24 +125,16 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
     use std::sync::Arc;
-    use std::time::Duration;
 
     use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
     use lakewright_storage::pack::Mart;
 
-    use super::Grain;
+    use super::{Grain, Share};
 
     fn mart(grain: &[&str]) -> Mart {
         Mart {
-            clustering: None,
-            layer: lakewright_proto::Layer::Gold,
-            name: "sums".into(),
-            description: String::new(),
-            sql: String::new(),
-            explain: None,
             grain: grain.iter().map(|g| (*g).to_owned()).collect(),
-            columns: Default::default(),
-            debounce: Duration::ZERO,
+            ..Mart::new(lakewright_proto::Layer::Gold, "sums", "")
         }
     }
 
@@ -141,6 +149,19 @@ mod tests {
         let (mart, mut keys) = (mart(grain), Grain::default());
         batches.iter().for_each(|b| keys.take(&mart, b).unwrap());
         keys.check(&mart).map_err(|e| e.message)
+    }
+
+    #[test]
+    fn exactly_one_share_finds_a_duplicate() {
+        let mart = mart(&["year"]);
+        let years: Vec<_> = (0..100).chain([7]).map(|year| (None, Some(year))).collect();
+        let fails = |index: &u64| {
+            let mut grain = Grain::of(Share { index: *index, last: 3 });
+            grain.take(&mart, &rows(&years)).unwrap();
+            assert!(grain.seen.len() < 50);
+            grain.check(&mart).is_err()
+        };
+        assert_eq!((0..4).filter(fails).count(), 1);
     }
 
     #[test]

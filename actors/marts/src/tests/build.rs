@@ -1,20 +1,25 @@
 //! Tests builds with limited memory, concurrent builds and changed column types.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use std::time::Duration;
-
 use arrow_array::cast::AsArray as _;
 use arrow_schema::Schema;
 use futures::FutureExt as _;
-use lakewright_proto::ErrorCode;
-use lakewright_query::QueryOptions;
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::{LoadedPack, QueryEngine, QueryOptions};
 use lakewright_storage::catalog::command::CommitGold;
-use lakewright_storage::catalog::records::GoldBuild;
+use lakewright_storage::catalog::keyspace::Alerts;
+use lakewright_storage::catalog::records::{GoldBuild, Refresh};
+use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::now_us;
-use lakewright_storage::pack::Mart;
+use lakewright_storage::pack::{Mart, Pack};
+use lakewright_storage::table::stored_schema::decode_schema;
 
-use crate::build::{build, commit, spec};
+use crate::build::{commit, run, Built};
 use crate::last;
+use crate::plan::DAY;
+use crate::refresh::schema::spec;
+use crate::task::{Mode, Task};
 use crate::testing::lake::Lake;
 
 /// Each partition's sort reserves 10 MB for its final merge.
@@ -22,17 +27,29 @@ const FOR_ONE: usize = 15 << 20;
 const FOR_NONE: usize = 5 << 20;
 
 fn mart(sql: &str) -> Mart {
-    Mart {
-        clustering: None,
-        layer: lakewright_proto::Layer::Gold,
-        name: "ranks".into(),
-        description: String::new(),
-        sql: sql.into(),
-        explain: None,
-        grain: vec!["k".into()],
-        columns: Default::default(),
-        debounce: Duration::ZERO,
-    }
+    Mart { grain: vec!["k".into()], ..Mart::new(Layer::Gold, "ranks", sql) }
+}
+
+async fn build(
+    services: &Services,
+    engine: &QueryEngine,
+    tenant: TenantId,
+    mart: &Mart,
+    now: i64,
+) -> Result<Built, Error> {
+    let entity = "{name: A, table: a, streams: [a], key: {path: $.k}, fields: [{name: k, type: string, from: $.k}]}";
+    let files =
+        vec![("entities.yaml".to_owned(), format!("pack: p\nentities: [{entity}]").into_bytes())];
+    let task = Task {
+        tenant,
+        pack: LoadedPack::new(Pack::parse(&files).unwrap(), files),
+        mart: mart.clone(),
+        now,
+        snapshot: engine.version()?,
+        inputs: Vec::new(),
+        mode: Mode::Auto,
+    };
+    Ok(run(services, engine, &task).await?.unwrap())
 }
 
 #[tokio::test]
@@ -47,15 +64,10 @@ async fn build_falls_back_to_one_partition_when_out_of_memory() {
     let wide = engine(FOR_ONE).session(tenant, None).unwrap().collect(sql).await.unwrap_err();
     assert_eq!(wide.code, ErrorCode::ResourceExhausted, "{wide}");
     assert_eq!(
-        build(&lake.services, &engine(FOR_ONE), tenant, "pack", &mart, now_us())
-            .await
-            .unwrap()
-            .rows,
+        build(&lake.services, &engine(FOR_ONE), tenant, &mart, now_us()).await.unwrap().rows,
         1000
     );
-    let none = build(&lake.services, &engine(FOR_NONE), tenant, "pack", &mart, now_us())
-        .await
-        .unwrap_err();
+    let none = build(&lake.services, &engine(FOR_NONE), tenant, &mart, now_us()).await.unwrap_err();
     assert_eq!(none.code, ErrorCode::ResourceExhausted, "{none}");
 }
 
@@ -64,7 +76,7 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
     let lake = Lake::new().await;
     let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
     let (services, mart) = (&lake.services, mart("SELECT 1 AS k"));
-    let built = || build(services, &engine, tenant, "pack", &mart, now_us()).boxed();
+    let built = || build(services, &engine, tenant, &mart, now_us()).boxed();
     built().await.unwrap();
     let older = last(&services.catalog.view(), tenant, &mart).unwrap().unwrap();
     let table = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name).unwrap();
@@ -80,9 +92,13 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
     let late = |pack: &str| {
         let spec = spec(services, tenant, &mart, &Schema::empty()).unwrap();
         let build = GoldBuild { files: Vec::new(), rows: 0, pack: pack.into(), ..older.clone() };
-        commit(services, &mart, CommitGold { tenant, spec, build, files: Vec::new() })
+        commit(
+            services,
+            &mart,
+            CommitGold { tenant, spec, build, files: Vec::new(), vectors: Vec::new() },
+        )
     };
-    assert_eq!(late("pack").await.unwrap(), newer);
+    assert_eq!(late(&older.pack).await.unwrap(), newer);
     assert_eq!(late("another pack").await.unwrap_err().code, ErrorCode::Conflict);
 }
 
@@ -99,9 +115,7 @@ async fn days_built_with_different_types_are_read_together() {
     for (day, time, money) in
         [(now - 86_400_000_000, "TIMESTAMP(9)", "DOUBLE"), (now, "TIMESTAMP(6)", "DECIMAL(20,2)")]
     {
-        build(&lake.services, &lake.engine(), tenant, "pack", &mart(&sql(time, money)), day)
-            .await
-            .unwrap();
+        build(&lake.services, &lake.engine(), tenant, &mart(&sql(time, money)), day).await.unwrap();
     }
     let session = lake.engine().session(tenant, None).unwrap();
     let summary =
@@ -122,7 +136,6 @@ async fn decimal_columns_keep_their_type_and_reject_lossy_values() {
             &lake.services,
             &lake.engine(),
             tenant,
-            "pack",
             &mart(&format!("SELECT 1 AS k, {money} AS money")),
             now_us(),
         )
@@ -151,4 +164,40 @@ async fn decimal_columns_keep_their_type_and_reject_lossy_values() {
     let summary: Vec<&str> =
         rows.iter().flat_map(|b| b.column(0).as_string::<i32>().iter().flatten()).collect();
     assert_eq!(summary, ["Decimal128(5, 2)"]);
+}
+
+#[tokio::test]
+async fn daily_verification_reports_and_replaces_wrong_rows() {
+    let lake = Lake::new().await;
+    let (stream, engine, services) = (lake.stream("acme").await, lake.engine(), &lake.services);
+    let (tenant, now) = (stream.tenant, now_us());
+    let keyed = |n: u32| Mart {
+        by: vec!["k".into()],
+        ..mart(&format!("SELECT 1 AS k, 10 AS n UNION ALL SELECT 2, {n}"))
+    };
+    let (right, wrong) = (keyed(20), keyed(21));
+    let latest = || last(&services.catalog.view(), tenant, &right).unwrap().unwrap();
+    build(services, &engine, tenant, &right, now - DAY).await.unwrap();
+    let refresh = *latest().refresh.unwrap();
+    build(services, &engine, tenant, &wrong, now - DAY).await.unwrap();
+
+    // Record the wrong rows as the result of an incremental build of the right query.
+    let table =
+        services.catalog.view().table_by_name(tenant, Layer::Gold, "ranks").unwrap().unwrap();
+    let schema = decode_schema(&table.name, &table.schema_ipc).unwrap();
+    let refresh = Some(Box::new(Refresh { base: Some(table.version), ..refresh }));
+    let faulty = CommitGold {
+        tenant,
+        spec: spec(services, tenant, &right, &schema).unwrap(),
+        build: GoldBuild { refresh, ..latest() },
+        files: Vec::new(),
+        vectors: Vec::new(),
+    };
+    commit(services, &right, faulty).await.unwrap();
+
+    build(services, &engine, tenant, &right, now).await.unwrap();
+    let alerts = services.catalog.view().all::<Alerts>().unwrap();
+    let [(_, alert)] = alerts.as_slice() else { unreachable!("{alerts:?}") };
+    assert!(alert.kind == "mart_differs" && alert.message.contains("such as k = 2;"), "{alert:?}");
+    assert_eq!(lake.numbers(&stream, None, "SELECT sum(n) FROM gold.ranks").await, [60]);
 }

@@ -1,0 +1,174 @@
+//! Recomputes the rows of changed keys. Their previous rows are marked in deletion vectors, and
+//! the new rows are appended as one file.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use arrow::compute::filter_record_batch;
+use futures::future::try_join;
+use futures::TryStreamExt as _;
+use lakewright_proto::FileId;
+use lakewright_query::keyed::{KeySet, KeyedQuery};
+use lakewright_storage::catalog::command::CommitGold;
+use lakewright_storage::catalog::records::Refresh;
+use lakewright_storage::deletion_vector;
+use lakewright_storage::paths::Key;
+use lakewright_storage::table::DeletionVectorRef;
+
+use super::changes;
+use super::job::{Fallback, Job};
+use super::output::{check_size, Output};
+use super::stored::{check_grain, conform, Part, Stored};
+use crate::grain::select;
+
+/// Maximum files of a mart's current day.
+const MAX_FILES: usize = 16;
+
+/// Computes the changes that bring `last` up to date.
+pub(crate) async fn build(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fallback> {
+    let (store, mart) = (&job.services.store, job.mart);
+    let (query, all_keys) = continued(job, last)?;
+    let mut output = Output::new(job, &job.session.schema(&job.planned).await?)?;
+    let mut types = Vec::new();
+    for name in &mart.by {
+        types.push(output.schema.field_with_name(name)?.data_type().clone());
+    }
+    let mut keys = KeySet::new(types)?;
+    changes::find(job, query, &last.build, &mut keys).await?;
+    let (changed_keys, keys) = (keys.count(), Arc::new(keys));
+    if changed_keys > 0 && changed_keys * 5 >= all_keys {
+        return Err(Fallback(format!(
+            "at least a fifth of the keys changed ({changed_keys} of {all_keys})"
+        )));
+    }
+
+    let ((), parts) =
+        try_join(recompute(job, query, &keys, &mut output), delete(job, last, &keys)).await?;
+    let (mut parts, merged) = compaction(parts);
+    for part in merged {
+        let mut rows = part.read(store, None).await?;
+        while let Some(batch) = rows.try_next().await? {
+            let batch = conform(&batch, &output.schema)?;
+            output.copy(batch).await?;
+        }
+    }
+    let (kept, vectors) = (parts.len(), write_vectors(job, last, &parts).await?);
+    let (spec, file) = output.finish((kept > 0).then_some(last.build.snapshot)).await?;
+    if let Some(file) = &file {
+        parts.push(Part::whole(file));
+        // If the grain includes the key, new rows cannot collide with those of other keys.
+        let is_local = mart.grain.is_empty() || mart.by.iter().all(|c| mart.grain.contains(c));
+        check_grain(store, mart, &parts[if is_local { kept } else { 0 }..]).await?;
+    }
+    let rows = parts.iter().map(Part::rows).sum();
+    check_size(mart, rows)?;
+    let base = Some(last.table.version);
+    let refresh = Refresh { base, changed_keys, keys: all_keys, ..Refresh::default() };
+    let build = job.record(parts.iter().map(|part| &part.file), rows, refresh)?;
+    Ok(CommitGold {
+        tenant: last.table.tenant_id,
+        spec,
+        build,
+        files: Vec::from_iter(file),
+        vectors,
+    })
+}
+
+/// Returns the query and the mart's number of keys if only input rows have changed since `last`.
+fn continued<'a>(job: &'a Job<'_>, last: &Stored) -> Result<(&'a KeyedQuery, u64), Fallback> {
+    let query = job.keyed.as_ref().map_err(|e| Fallback(e.message.clone()))?;
+    if let Some(name) = query.untracked() {
+        return Err(Fallback(format!("the query uses {name}, which can change at any time")));
+    }
+    let oldest = job.services.catalog.view().cluster()?.map_or(0, |c| c.oldest_readable);
+    let why = match &last.build.refresh {
+        None => "the last build ran before all nodes were upgraded",
+        Some(_) if last.build.snapshot < oldest => "the snapshot of the last build has expired",
+        Some(refresh) if refresh.definition == job.definition() => {
+            return Ok((query, refresh.keys))
+        }
+        Some(_) => "the query or the columns of an input changed",
+    };
+    Err(Fallback(why.to_owned()))
+}
+
+/// Writes the current rows of `keys`.
+async fn recompute(
+    job: &Job<'_>,
+    query: &KeyedQuery,
+    keys: &Arc<KeySet>,
+    output: &mut Output<'_>,
+) -> Result<(), Fallback> {
+    if keys.count() == 0 {
+        return Ok(());
+    }
+    let mut rows = job.session.run(query.restrict(keys).await?).await?;
+    while let Some(batch) = rows.try_next().await? {
+        let wanted = keys.contains(select(&batch, &job.mart.by)?.columns())?;
+        output.write(&filter_record_batch(&batch, &wanted)?).await?;
+    }
+    Ok(())
+}
+
+/// Returns the files of `last` with the rows of `keys` deleted.
+async fn delete(job: &Job<'_>, last: &Stored, keys: &KeySet) -> Result<Vec<Part>, Fallback> {
+    let (store, by) = (&job.services.store, job.mart.by.as_slice());
+    let mut parts = Vec::new();
+    for file in &last.files {
+        let mut part = Part::open(store, file).await?;
+        if keys.count() > 0 {
+            let (mut rows, mut first) = (Part::whole(&file.file).read(store, Some(by)).await?, 0);
+            while let Some(batch) = rows.try_next().await? {
+                let found = keys.contains(select(&batch, by)?.columns())?;
+                part.deleted.extend(found.values().set_indices().map(|row| first + row as u64));
+                first += batch.num_rows() as u64;
+                tokio::task::yield_now().await;
+            }
+        }
+        parts.push(part);
+    }
+    Ok(parts)
+}
+
+/// Splits files into those to keep and those to merge into the new file. Merges files that are
+/// mostly deleted, and the smaller half if there are too many.
+fn compaction(parts: Vec<Part>) -> (Vec<Part>, Vec<Part>) {
+    let (mut kept, mut merged): (Vec<Part>, Vec<Part>) =
+        parts.into_iter().partition(|part| part.rows() >= part.deleted.len());
+    if kept.len() >= MAX_FILES {
+        kept.sort_by_key(|part| Reverse(part.rows()));
+        merged.extend(kept.split_off(MAX_FILES / 2));
+    }
+    merged.retain(|part| part.rows() > 0);
+    (kept, merged)
+}
+
+/// Writes the deletion vectors that have grown since `last`.
+async fn write_vectors(
+    job: &Job<'_>,
+    last: &Stored,
+    parts: &[Part],
+) -> Result<Vec<DeletionVectorRef>, Fallback> {
+    let (store, tenant) = (&job.services.store, last.table.tenant_id);
+    let mut vectors = Vec::new();
+    for Part { file, deleted } in parts {
+        let old = last.files.iter().find(|f| f.file.id == file.id).and_then(|f| f.vector.as_ref());
+        let (version, before) = old.map_or((1, 0), |old| (old.version + 1, old.cardinality));
+        if deleted.len() > before {
+            let key =
+                Key::GoldDeletes { tenant, mart: job.mart.name.clone(), file: FileId::generate() };
+            vectors.push(
+                deletion_vector::write(
+                    store,
+                    key.to_string(),
+                    file.id,
+                    &file.path,
+                    version,
+                    deleted,
+                )
+                .await?,
+            );
+        }
+    }
+    Ok(vectors)
+}

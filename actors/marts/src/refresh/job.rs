@@ -1,0 +1,170 @@
+//! A mart's query, planned for one snapshot and time.
+
+use std::time::Instant;
+
+use arrow_schema::ArrowError;
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_query::keyed::KeyedQuery;
+use lakewright_query::{Planned, QueryEngine, QuerySession, SessionRequest};
+use lakewright_storage::catalog::records::{GoldBuild, GoldInput, Refresh};
+use lakewright_storage::error::StorageError;
+use lakewright_storage::pack::{Days, Mart};
+use lakewright_storage::table::DataFile;
+
+use crate::plan::day;
+use crate::task::Task;
+
+/// The catalog level from which builds record how they were computed.
+const LEVEL: u32 = 10;
+/// Maximum characters of an error in the reason for a full build.
+const MAX_REASON: usize = 300;
+
+/// Why a build cannot be incremental. An error is such a reason too, because the filtered query can
+/// fail on rows that a full build never evaluates.
+pub(crate) struct Fallback(pub String);
+
+impl From<Error> for Fallback {
+    fn from(e: Error) -> Self {
+        let cause: String = e.message.chars().take(MAX_REASON).collect();
+        Self(format!("the incremental build failed: {cause}"))
+    }
+}
+
+impl From<StorageError> for Fallback {
+    fn from(e: StorageError) -> Self {
+        Error::from(e).into()
+    }
+}
+
+impl From<ArrowError> for Fallback {
+    fn from(e: ArrowError) -> Self {
+        StorageError::from(e).into()
+    }
+}
+
+/// A planned build.
+pub(crate) struct Job<'a> {
+    pub(super) services: &'a Services,
+    pub(super) mart: &'a Mart,
+    pub(super) pack: &'a str,
+    pub(super) inputs: &'a [GoldInput],
+    pub(super) snapshot: u64,
+    pub(super) now: i64,
+    pub(super) session: QuerySession,
+    pub(super) planned: Planned,
+    /// An error if the mart has no usable key.
+    pub(super) keyed: Result<KeyedQuery, Error>,
+    begun: Instant,
+}
+
+impl<'a> Job<'a> {
+    /// Plans a task.
+    pub(crate) async fn plan(
+        services: &'a Services,
+        engine: &QueryEngine,
+        task: &'a Task,
+        partitions: Option<usize>,
+    ) -> Result<Self, Error> {
+        Self::in_session(services, task, task.session(engine, partitions)?).await
+    }
+
+    /// Plans an earlier build again. Returns `None` if the mart's definition has changed since.
+    pub(crate) async fn repeat(
+        services: &'a Services,
+        engine: &QueryEngine,
+        task: &'a Task,
+        build: &'a GoldBuild,
+    ) -> Result<Option<Self>, Error> {
+        let refresh = build.refresh.as_ref().filter(|_| build.pack == task.pack.pack.hash());
+        let Some(refresh) = refresh else { return Ok(None) };
+        let (snapshot, now) = (build.snapshot, refresh.now);
+        // One partition needs the least memory.
+        let request = SessionRequest {
+            version: Some(snapshot),
+            partitions: Some(1),
+            ..SessionRequest::default()
+        };
+        let session = engine.open(task.tenant, request)?.with_inputs(&build.inputs)?;
+        let session = session.at_time(now)?.for_mart(&task.pack, &task.mart)?;
+        let job = Self::in_session(services, task, session).await?;
+        let is_same = job.definition() == refresh.definition;
+        Ok(is_same.then_some(Self { inputs: &build.inputs, snapshot, now, ..job }))
+    }
+
+    async fn in_session(
+        services: &'a Services,
+        task: &'a Task,
+        session: QuerySession,
+    ) -> Result<Self, Error> {
+        let begun = Instant::now();
+        let planned = session.plan(&task.mart.sql).await?;
+        Ok(Self {
+            services,
+            mart: &task.mart,
+            pack: task.pack.pack.hash(),
+            inputs: &task.inputs,
+            snapshot: task.snapshot,
+            now: task.now,
+            keyed: keyed(&session, &planned, &task.mart),
+            session,
+            planned,
+            begun,
+        })
+    }
+
+    /// Returns the build's day. Platinum tables are not partitioned by day.
+    pub(super) fn date(&self) -> u32 {
+        if self.mart.layer == Layer::Platinum {
+            0
+        } else {
+            day(self.now)
+        }
+    }
+
+    pub(super) fn definition(&self) -> u64 {
+        self.keyed.as_ref().map_or(0, KeyedQuery::definition)
+    }
+
+    /// Returns the catalog record of the finished build.
+    pub(super) fn record<'f>(
+        &self,
+        files: impl Iterator<Item = &'f DataFile>,
+        rows: u64,
+        refresh: Refresh,
+    ) -> Result<GoldBuild, Error> {
+        let latest = self.mart.days == Days::Latest;
+        let refresh = Refresh { latest, now: self.now, definition: self.definition(), ..refresh };
+        let is_recorded =
+            self.mart.layer == Layer::Gold && self.services.catalog.view().supports_level(LEVEL)?;
+        Ok(GoldBuild {
+            date: self.date(),
+            snapshot: self.snapshot,
+            inputs: self.inputs.to_vec(),
+            files: files.map(|file| file.id).collect(),
+            rows,
+            pack: self.pack.to_owned(),
+            took_us: i64::try_from(self.begun.elapsed().as_micros()).unwrap_or(i64::MAX),
+            built_at: 0,
+            refresh: is_recorded.then(|| Box::new(refresh)),
+        })
+    }
+}
+
+fn keyed(session: &QuerySession, planned: &Planned, mart: &Mart) -> Result<KeyedQuery, Error> {
+    if mart.by.is_empty() {
+        return Err(Error::new(ErrorCode::InvalidArgument, "the mart has no `by` key"));
+    }
+    KeyedQuery::new(session, planned, &mart.by).map_err(|e| {
+        let (name, by, why) = (&mart.name, mart.by.join(", "), e.message);
+        Error::new(
+            e.code,
+            format!("mart {name} cannot be refreshed by {by}: {why} (or remove `by`)"),
+        )
+    })
+}
+
+/// Checks that refreshing a mart by its key gives the same rows as a full build.
+pub(crate) async fn check_key(session: &QuerySession, mart: &Mart) -> Result<(), Error> {
+    keyed(session, &session.plan(&mart.sql).await?, mart).map(drop)
+}

@@ -1,0 +1,17 @@
+//! Computes the files of a mart build.
+//!
+//! - [`job`] plans the query, and [`full`] runs it for all rows.
+//! - [`incremental`] runs it for the keys that [`changes`] finds, and deletes their previous rows.
+//! - [`schema`] and [`output`] write the rows, and [`stored`] reads them.
+//! - [`verify`] compares a day's incremental builds with a full build.
+
+mod changes;
+pub(crate) mod full;
+pub(crate) mod incremental;
+pub(crate) mod job;
+mod output;
+pub(crate) mod schema;
+pub(crate) mod stored;
+pub(crate) mod verify;
+
+pub(crate) use job::check_key;

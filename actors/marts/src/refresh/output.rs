@@ -1,0 +1,95 @@
+//! Writes the data file of a build.
+
+use arrow_array::RecordBatch;
+use arrow_schema::SchemaRef;
+use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch};
+use lakewright_storage::catalog::command::TableSpec;
+use lakewright_storage::pack::{Days, Mart};
+use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
+use lakewright_storage::paths::{Day, Key};
+use lakewright_storage::table::stored_schema::decode_schema;
+use lakewright_storage::table::DataFile;
+
+use super::job::Job;
+use super::schema::{columns, keep_numeric_types, spec, with_own_columns};
+
+/// Maximum rows of a mart that every change rewrites.
+const MAX_ROWS: u64 = 10_000_000;
+/// Maximum rows of a mart with a `by` key.
+const MAX_KEYED_ROWS: u64 = 200_000_000;
+
+/// Fails if a mart has too many rows.
+pub(super) fn check_size(mart: &Mart, rows: u64) -> Result<(), Error> {
+    let max = if mart.by.is_empty() { MAX_ROWS } else { MAX_KEYED_ROWS };
+    if rows <= max {
+        return Ok(());
+    }
+    let message = format!("mart {} has more than {max} rows; group by fewer columns", mart.name);
+    Err(Error::new(ErrorCode::InvalidArgument, message))
+}
+
+/// An open data file. If the build fails, the file is garbage-collected as an orphan.
+pub(super) struct Output<'a> {
+    job: &'a Job<'a>,
+    spec: TableSpec,
+    /// The table's columns.
+    pub schema: SchemaRef,
+    file: FileId,
+    writer: FileWriter,
+}
+
+impl<'a> Output<'a> {
+    /// Opens a file for a query with these columns.
+    pub fn new(job: &'a Job<'a>, query: &SchemaRef) -> Result<Self, Error> {
+        let (services, tenant, mart) = (job.services, job.session.tenant(), job.mart);
+        let wanted = keep_numeric_types(services, tenant, mart, columns(mart, query)?)?;
+        let spec = spec(services, tenant, mart, &wanted)?;
+        let schema = decode_schema(&spec.name, &spec.schema_ipc)?;
+        let (file, name) = (FileId::generate(), mart.name.clone());
+        let key = match mart.layer {
+            Layer::Platinum => Key::Platinum {
+                tenant,
+                table: name,
+                version: job.pack.chars().take(12).collect(),
+                file,
+            },
+            _ => Key::Gold { tenant, mart: name, date: Day::of_micros(job.now), file },
+        };
+        let writer = FileWriter::start(&services.store, key, &schema, &Profile::Gold)?;
+        Ok(Self { job, spec, schema, file, writer })
+    }
+
+    /// Writes rows of the query.
+    pub async fn write(&mut self, batch: &RecordBatch) -> Result<(), Error> {
+        let job = self.job;
+        let rows = with_own_columns(&self.schema, batch, job.now, job.snapshot, job.date())?;
+        self.copy(rows).await
+    }
+
+    /// Writes rows that already have the table's columns.
+    pub async fn copy(&mut self, rows: RecordBatch) -> Result<(), Error> {
+        check_size(self.job.mart, self.writer.rows() + rows.num_rows() as u64)?;
+        Ok(self.writer.write(rows).await?)
+    }
+
+    /// Closes the file. `extends` is the snapshot of an earlier build whose files are kept.
+    pub async fn finish(
+        self,
+        extends: Option<u64>,
+    ) -> Result<(TableSpec, Option<DataFile>), Error> {
+        let Self { job, spec, file, writer, .. } = self;
+        // Readers find the latest day by its files, so that day needs one even without rows.
+        if writer.rows() == 0 && (extends.is_some() || job.mart.days != Days::Latest) {
+            return Ok((spec, None));
+        }
+        let tenant = job.session.tenant();
+        let table = job.services.catalog.view().table_by_name(tenant, spec.layer, &spec.name)?;
+        let table = table.map_or(spec.id, |table| table.id);
+        let span =
+            Span::Watermark { from: CommitSeq(extends.unwrap_or(0)), to: CommitSeq(job.snapshot) };
+        let mut footer =
+            job.services.footer(tenant, table, file, Owner::Bucket(0), ShardEpoch(0), span);
+        footer.pack = Some(job.pack.to_owned());
+        Ok((spec, Some(writer.finish(&footer).await?)))
+    }
+}

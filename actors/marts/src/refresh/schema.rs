@@ -1,0 +1,196 @@
+//! Derives a mart's table from the columns of its query, and converts rows to it.
+
+use std::sync::Arc;
+
+use arrow::compute::cast;
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Float64Type;
+use arrow_array::{ArrayRef, Date32Array, Int64Array, RecordBatch, TimestampMicrosecondArray};
+use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_storage::catalog::command::TableSpec;
+use lakewright_storage::pack::Mart;
+use lakewright_storage::paths::{gold_root, platinum_root};
+use lakewright_storage::table::evolve::{evolve, widens};
+use lakewright_storage::table::schemas::gold_columns;
+use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
+
+/// Returns the table schema without field IDs: system columns, the date, then the query's columns.
+pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
+    let mut fields = gold_columns();
+    if mart.layer == Layer::Gold {
+        fields.push(describe(
+            Field::new("as_of_date", DataType::Date32, false),
+            "the UTC day that the row is of",
+        ));
+    }
+    for field in query.fields() {
+        if field.name().starts_with('_') || field.name() == "as_of_date" {
+            let message = format!(
+                "mart {} has a column {:?}; as_of_date and names that start with _ are reserved",
+                mart.name,
+                field.name()
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        let field = field.as_ref().clone();
+        fields.push(match mart.columns.get(field.name()) {
+            Some(text) => describe(field, text),
+            None => field,
+        });
+    }
+    if let Some(missing) =
+        mart.grain.iter().chain(mart.columns.keys()).find(|c| query.field_with_name(c).is_err())
+    {
+        let message = format!(
+            "mart {} refers to column {missing:?}, which its query does not return",
+            mart.name
+        );
+        return Err(Error::new(ErrorCode::InvalidArgument, message));
+    }
+    Ok(Schema::new(fields))
+}
+
+/// Keeps the existing types of numeric columns if the query now returns a compatible type.
+pub(super) fn keep_numeric_types(
+    services: &Services,
+    tenant: TenantId,
+    mart: &Mart,
+    schema: Schema,
+) -> Result<Schema, Error> {
+    let Some(table) = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name)? else {
+        return Ok(schema);
+    };
+    let before = decode_schema(&table.name, &table.schema_ipc)?;
+    let kept = |field: &Arc<Field>| {
+        let had =
+            before.field_with_name(field.name()).map_or(DataType::Null, |f| f.data_type().clone());
+        let keeps = match (&had, field.data_type()) {
+            (DataType::Float64, DataType::Decimal128(..))
+            | (DataType::Decimal128(..), DataType::Float64) => true,
+            (DataType::Decimal128(..), has @ DataType::Decimal128(..)) => widens(has, &had),
+            _ => false,
+        };
+        field.as_ref().clone().with_data_type(if keeps { had } else { field.data_type().clone() })
+    };
+    Ok(Schema::new(schema.fields().iter().map(kept).collect::<Vec<_>>()))
+}
+
+fn describe(field: Field, text: &str) -> Field {
+    let mut metadata = field.metadata().clone();
+    metadata.insert("description".to_owned(), text.to_owned());
+    field.with_metadata(metadata)
+}
+
+/// Evolves the table's schema. Columns keep their IDs, and removed columns remain as nulls.
+pub(crate) fn spec(
+    services: &Services,
+    tenant: TenantId,
+    mart: &Mart,
+    wanted: &Schema,
+) -> Result<TableSpec, Error> {
+    let old = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name)?;
+    let (before, last_id, empty) = match &old {
+        Some(t) => {
+            (decode_schema(&t.name, &t.schema_ipc)?.as_ref().clone(), t.last_field_id, t.files == 0)
+        }
+        None => (Schema::empty(), 0, true),
+    };
+    let new = evolve(&before, last_id, wanted, empty);
+    if let Some(r) = new.refused.first() {
+        let message = format!(
+            "mart {}: cannot change column {} from {} to {}, because earlier days keep their \
+             type; give the column another name",
+            mart.name, r.column, r.is, r.wanted
+        );
+        return Err(Error::new(ErrorCode::InvalidArgument, message));
+    }
+    Ok(TableSpec {
+        id: TableId::generate(),
+        layer: mart.layer,
+        name: mart.name.clone(),
+        subject: mart.name.clone(),
+        root: match mart.layer {
+            Layer::Platinum => platinum_root(tenant, &mart.name),
+            _ => gold_root(tenant, &mart.name),
+        },
+        schema_ipc: encode_schema(&new.schema)?,
+        streams: Vec::new(),
+        changes: None,
+        lookups: None,
+        rebuild: None,
+    })
+}
+
+/// Returns the allowed rounding error. A scale of 4 or more indicates a quotient, which may be
+/// rounded to the last place. Other values, such as money, must be almost exact.
+fn tolerance(scale: i8) -> f64 {
+    if scale >= 4 {
+        0.500_001 * 10f64.powi(-i32::from(scale))
+    } else {
+        1e-6
+    }
+}
+
+/// Casts values to the table's column type, failing if precision would be lost.
+fn cast_lossless(column: &ArrayRef, field: &Field) -> Result<ArrayRef, Error> {
+    let failed = |e: ArrowError| {
+        Error::new(ErrorCode::Internal, format!("column {} of the mart: {e}", field.name()))
+    };
+    let values = cast(column, field.data_type()).map_err(failed)?;
+    let (Some(wanted), DataType::Decimal128(_, scale)) =
+        (column.as_primitive_opt::<Float64Type>(), field.data_type())
+    else {
+        return Ok(values);
+    };
+    let back = cast(&values, &DataType::Float64).map_err(failed)?;
+    // Non-finite values, such as from division by zero, become null.
+    let is_lost = |wanted: f64, got: Option<f64>| {
+        wanted.is_finite()
+            && got.is_none_or(|got| {
+                (wanted - got).abs() > tolerance(*scale).max(wanted.abs() * f64::EPSILON * 4.0)
+            })
+    };
+    let mut both = wanted.iter().zip(back.as_primitive::<Float64Type>());
+    let Some(lost) = both.find_map(|(wanted, got)| wanted.filter(|w| is_lost(*w, got))) else {
+        return Ok(values);
+    };
+    let (name, is) = (field.name(), field.data_type());
+    Err(Error::new(
+        ErrorCode::InvalidArgument,
+        format!(
+            "mart column {name} has type {is}, which cannot represent {lost}; give the column \
+             another name to change its type"
+        ),
+    ))
+}
+
+/// Converts a query's rows to the table's columns.
+pub(super) fn with_own_columns(
+    schema: &SchemaRef,
+    batch: &RecordBatch,
+    now: i64,
+    snapshot: u64,
+    date: u32,
+) -> Result<RecordBatch, Error> {
+    let failed = |e: ArrowError| {
+        Error::new(ErrorCode::Internal, format!("cannot assemble the mart's rows: {e}"))
+    };
+    let n = batch.num_rows();
+    let mut arrays: Vec<ArrayRef> = Vec::with_capacity(schema.fields().len());
+    for field in schema.fields() {
+        arrays.push(match field.name().as_str() {
+            "_built_at" => {
+                Arc::new(TimestampMicrosecondArray::from_value(now, n).with_timezone("UTC"))
+            }
+            "_snapshot" => Arc::new(Int64Array::from_value(snapshot as i64, n)),
+            "as_of_date" => Arc::new(Date32Array::from_value(date as i32, n)),
+            name => match batch.column_by_name(name) {
+                Some(column) => cast_lossless(column, field)?,
+                None => arrow_array::new_null_array(field.data_type(), n),
+            },
+        });
+    }
+    RecordBatch::try_new(Arc::clone(schema), arrays).map_err(failed)
+}

@@ -1,0 +1,124 @@
+//! Reads the stored rows of a mart.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use arrow::compute::cast;
+use arrow_array::{new_null_array, RecordBatch, RecordBatchOptions};
+use arrow_schema::{ArrowError, SchemaRef};
+use futures::stream::BoxStream;
+use futures::TryStreamExt as _;
+use lakewright_proto::TenantId;
+use lakewright_storage::catalog::keyspace::GoldBuilds;
+use lakewright_storage::catalog::records::{GoldBuild, Table};
+use lakewright_storage::catalog::{SilverFile, View};
+use lakewright_storage::deletion_vector;
+use lakewright_storage::error::Result;
+use lakewright_storage::object::Store;
+use lakewright_storage::pack::Mart;
+use lakewright_storage::silver::live_rows;
+use lakewright_storage::table::DataFile;
+use roaring::RoaringTreemap;
+
+use crate::grain::{hashes, select, Grain, Share};
+
+/// Rows whose keys are held in memory at once, in about 100 MB.
+const ROWS_PER_PASS: u64 = 3_500_000;
+
+/// A mart's latest build and its files.
+pub(crate) struct Stored {
+    pub table: Table,
+    pub build: GoldBuild,
+    pub files: Vec<SilverFile>,
+}
+
+impl Stored {
+    /// Returns `None` if the mart was never built.
+    pub fn last(view: &View<'_>, tenant: TenantId, mart: &Mart) -> Result<Option<Self>> {
+        let Some(table) = view.table_by_name(tenant, mart.layer, &mart.name)? else {
+            return Ok(None);
+        };
+        let Some((_, build)) = view.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?
+        else {
+            return Ok(None);
+        };
+        let mut files = view.table_snapshot(&table, None)?.files;
+        files.retain(|f| build.files.contains(&f.file.id));
+        Ok(Some(Self { table, build, files }))
+    }
+}
+
+/// A data file and its deleted rows.
+pub(super) struct Part {
+    pub file: DataFile,
+    pub deleted: RoaringTreemap,
+}
+
+impl Part {
+    /// Returns a file without deleted rows.
+    pub fn whole(file: &DataFile) -> Self {
+        Self { file: file.clone(), deleted: RoaringTreemap::new() }
+    }
+
+    /// Reads a file's deletion vector.
+    pub async fn open(store: &Store, file: &SilverFile) -> Result<Self> {
+        let mut part = Self::whole(&file.file);
+        if let Some(vector) = &file.vector {
+            part.deleted = deletion_vector::read(store, vector).await?;
+        }
+        Ok(part)
+    }
+
+    /// Returns the number of live rows.
+    pub fn rows(&self) -> u64 {
+        self.file.rows.saturating_sub(self.deleted.len())
+    }
+
+    /// Streams the live rows, with at least the given columns or with all.
+    pub async fn read(
+        &self,
+        store: &Store,
+        columns: Option<&[String]>,
+    ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
+        live_rows(store, &self.file, &self.deleted, columns.and_then(projection).as_deref()).await
+    }
+}
+
+/// Returns the Parquet projection for some columns. A dot in a name would select a nested field.
+pub(super) fn projection(columns: &[String]) -> Option<Vec<&str>> {
+    columns.iter().map(|name| (!name.contains('.')).then_some(name.as_str())).collect()
+}
+
+/// Converts a file's rows to `schema`. Columns that the file predates are null.
+pub(super) fn conform(batch: &RecordBatch, schema: &SchemaRef) -> Result<RecordBatch> {
+    let columns = schema.fields().iter().map(|field| match batch.column_by_name(field.name()) {
+        Some(column) => cast(column, field.data_type()),
+        None => Ok(new_null_array(field.data_type(), batch.num_rows())),
+    });
+    let columns = columns.collect::<std::result::Result<Vec<_>, ArrowError>>()?;
+    let options = RecordBatchOptions::new().with_row_count(Some(batch.num_rows()));
+    Ok(RecordBatch::try_new_with_options(Arc::clone(schema), columns, &options)?)
+}
+
+/// Checks the grain of a mart with a `by` key and returns the number of distinct keys.
+pub(super) async fn check_grain(store: &Store, mart: &Mart, parts: &[Part]) -> Result<u64> {
+    let columns = [mart.by.as_slice(), mart.grain.as_slice()].concat();
+    let last = parts.iter().map(Part::rows).sum::<u64>() / ROWS_PER_PASS;
+    let mut total = 0;
+    for index in 0..=last {
+        let share = Share { index, last };
+        let (mut grain, mut keys) = (Grain::of(share), HashSet::new());
+        for part in parts {
+            let mut rows = part.read(store, Some(&columns)).await?;
+            while let Some(batch) = rows.try_next().await? {
+                grain.take(mart, &batch)?;
+                let own = hashes(select(&batch, &mart.by)?.columns())?;
+                keys.extend(own.into_iter().filter(|key| share.has(*key)).map(|key| key as u64));
+                tokio::task::yield_now().await;
+            }
+        }
+        grain.check(mart)?;
+        total += keys.len() as u64;
+    }
+    Ok(total)
+}
