@@ -37,6 +37,8 @@ class Marketplace(ThreadingHTTPServer):
         self.calls, self.throttled = [], 0
         # Accepted terms by agreement, and error codes by operation, ID or entity type.
         self.terms, self.refused = {}, {}
+        # Invoices and credit memos by agreement.
+        self.invoices = {}
         self.shapes = {name: Shapes(name) for name in ["marketplace-catalog", *SERVICES.values()]}
         # Shapes builds its checks on first use, which is not thread-safe.
         self.checking = threading.Lock()
@@ -103,6 +105,20 @@ class Marketplace(ThreadingHTTPServer):
             "estimatedCharges": {"currencyCode": "USD", "agreementValue": value},
         }
 
+    def invoice(self, agreement, key, issued, amount, kind="INVOICE", currency="USD"):
+        at = instant(issued)
+        self.invoices.setdefault(agreement, []).append(
+            {
+                "agreementId": agreement,
+                "invoiceId": key,
+                "invoiceType": kind,
+                "issuedTime": at,
+                "invoiceBillingPeriod": {"month": at.month, "year": at.year},
+                "pricingCurrencyAmount": {"amount": amount, "currencyCode": currency},
+                "invoicingEntity": {"legalName": "Amazon Web Services, Inc."},
+            }
+        )
+
     def entitle(self, account, dimension, value, code="code-1"):
         self.entitlements.append(
             {
@@ -153,6 +169,11 @@ class Marketplace(ThreadingHTTPServer):
             return page("agreementViewSummaries", "nextToken", found, at)
         if operation == "GetAgreementTerms":
             return page("acceptedTerms", "nextToken", self.terms.get(asked["agreementId"], []), at)
+        if operation == "ListAgreementInvoiceLineItems":
+            after = asked.get("afterIssuedTime")
+            found = self.invoices.get(asked["agreementId"], [])
+            found = [i for i in found if not after or i["issuedTime"] > after]
+            return page("agreementInvoiceLineItemGroupSummaries", "nextToken", found, at)
         if operation == "DescribeAgreement":
             return {
                 k: v
@@ -199,8 +220,10 @@ class Handler(BaseHTTPRequestHandler):
 
     def reply(self, service, operation, asked, write):
         shop = self.server
+        # Shapes checks timestamps only as text, whereas CBOR has a type for them.
+        checked = {k: v for k, v in asked.items() if not isinstance(v, datetime.datetime)}
         with shop.checking:
-            faults = shop.shapes[service].faults_of_input(operation, asked)
+            faults = shop.shapes[service].faults_of_input(operation, checked)
         key = asked.get("EntityId") or asked.get("agreementId") or asked.get("EntityType")
         if f"Credential={KEY}/" not in self.headers["authorization"]:
             status, told = 403, {"__type": "UnrecognizedClientException", "message": "No such key"}

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use aws_sdk_marketplaceagreement::primitives::DateTime;
 use aws_sdk_marketplaceagreement::types as agreement;
 use aws_sdk_marketplacecatalog::types as catalog;
 use aws_sdk_sts::error::{ProvideErrorMetadata, SdkError};
@@ -26,8 +27,8 @@ const PAGE: i32 = 50;
 const ENTITLEMENTS: i32 = 25;
 /// The number of records that must all fail before an error is attributed to the whole stream.
 const PROBES: usize = 10;
-/// Maximum pages of one agreement's terms.
-const TERM_PAGES: usize = 100;
+/// Maximum pages of one agreement's terms or invoices.
+const MAX_PAGES: usize = 100;
 
 /// The reason that a call returned no result.
 #[derive(Debug)]
@@ -165,7 +166,7 @@ impl Api {
         self.pace().await;
         match stream {
             Stream::Product | Stream::Offer => self.entities(part, next).await,
-            Stream::Agreement => self.agreements(next).await,
+            Stream::Agreement | Stream::Invoice => self.agreements(next).await,
             Stream::Entitlement => self.entitlements(part, next).await,
         }
     }
@@ -246,7 +247,7 @@ impl Api {
 
     async fn terms(&self, agreement: &str) -> Result<Vec<Value>, RequestError> {
         let (mut terms, mut next) = (Vec::new(), None);
-        for _ in 0..TERM_PAGES {
+        for _ in 0..MAX_PAGES {
             self.pace().await;
             let capture = Capture::default();
             let request = self.agreement.get_agreement_terms().agreement_id(agreement);
@@ -261,7 +262,38 @@ impl Api {
                 return Ok(terms);
             }
         }
-        Err(unreadable(format!("the terms have more than {TERM_PAGES} pages")))
+        Err(unreadable(format!("the terms have more than {MAX_PAGES} pages")))
+    }
+
+    /// Lists an agreement's invoices that were issued after a time in Unix seconds.
+    pub async fn invoices(&self, id: &str, after: Option<i64>) -> Result<Vec<Value>, RequestError> {
+        let (mut invoices, mut next) = (Vec::new(), None);
+        for _ in 0..MAX_PAGES {
+            self.pace().await;
+            let capture = Capture::default();
+            let request = self
+                .agreement
+                .list_agreement_invoice_line_items()
+                .agreement_id(id)
+                .group_by(agreement::LineItemGroupBy::InvoiceId)
+                .set_after_issued_time(after.map(DateTime::from_secs))
+                .max_results(PAGE)
+                .set_next_token(next);
+            let response = request.customize().interceptor(capture.clone()).send().await;
+            response.map_err(|e| classify_error("ListAgreementInvoiceLineItems", &e))?;
+            let mut response = cbor::to_json(&capture.take().body).map_err(unreadable)?;
+            // Both the list and the agreement ID of its entries are optional.
+            let page = entries(&mut response, "agreementInvoiceLineItemGroupSummaries");
+            for mut invoice in page.unwrap_or_default() {
+                invoice["agreementId"] = json!(id);
+                invoices.push(invoice);
+            }
+            next = token(&response, "nextToken");
+            if next.is_none() {
+                return Ok(invoices);
+            }
+        }
+        Err(RequestError::Unsupported(format!("the invoices have more than {MAX_PAGES} pages")))
     }
 
     /// Checks that a stream can be listed and described. Returns one of its records, if any.
@@ -326,6 +358,10 @@ impl Api {
                 };
                 terms::attach(&mut record, accepted);
                 Ok(Described { record, request_id: response.request_id, lacks_terms })
+            }
+            Stream::Invoice => {
+                let record = self.invoices(&listed.id, None).await?.into();
+                Ok(Described { record, request_id: None, lacks_terms: None })
             }
             Stream::Entitlement => {
                 Ok(Described { record: listed.entry.clone(), request_id: None, lacks_terms: None })

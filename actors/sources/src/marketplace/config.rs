@@ -17,6 +17,8 @@ pub struct Config {
     pub access: Access,
     /// Products whose entitlements are read.
     pub product_codes: Vec<String>,
+    /// Whether invoices are read.
+    pub invoices: bool,
     /// The polling interval of a streaming run.
     pub poll: Duration,
     /// The interval between full reads, or `None` to disable them.
@@ -28,6 +30,8 @@ pub struct Config {
 struct Raw {
     #[serde(default)]
     product_codes: Vec<String>,
+    #[serde(default)]
+    invoices: bool,
     #[serde(default = "poll")]
     poll_seconds: f64,
     #[serde(default = "reconcile")]
@@ -72,6 +76,7 @@ impl Config {
         Ok(Self {
             access,
             product_codes: raw.product_codes,
+            invoices: raw.invoices,
             poll: Duration::from_secs_f64(raw.poll_seconds),
             reconcile: hours.map(|hours| Duration::from_secs_f64(hours * 3_600.0)),
         })
@@ -86,14 +91,18 @@ impl Config {
     pub fn parts(&self, stream: Stream) -> Vec<String> {
         match stream {
             Stream::Entitlement => self.product_codes.clone(),
-            Stream::Agreement => vec![String::new()],
+            Stream::Agreement | Stream::Invoice => vec![String::new()],
             _ => stream.entity_types().iter().map(|t| (*t).to_owned()).collect(),
         }
     }
 
     /// Returns the streams that this configuration enables.
     pub fn streams(&self) -> Vec<Stream> {
-        let has_codes = !self.product_codes.is_empty();
-        Stream::ALL.into_iter().filter(|s| *s != Stream::Entitlement || has_codes).collect()
+        let is_enabled = |stream: &Stream| match stream {
+            Stream::Entitlement => !self.product_codes.is_empty(),
+            Stream::Invoice => self.invoices,
+            _ => true,
+        };
+        Stream::ALL.into_iter().filter(is_enabled).collect()
     }
 }

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use super::api::{Api, RequestError};
 use super::config::Config;
+use super::invoices::InvoiceReader;
 use super::reader::MarketplaceReader;
 use super::records::Stream;
 use crate::common::{aws, positions};
@@ -91,8 +92,12 @@ impl Connector for Marketplace {
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
         let stream = self.stream(&open.stream)?;
-        let position = positions::decode(open.position.as_ref())?;
         let config = Arc::clone(&self.config);
+        if stream == Stream::Invoice {
+            let position = positions::decode(open.position.as_ref())?;
+            return Ok(Box::new(InvoiceReader::new(self.api().await, config, position)));
+        }
+        let position = positions::decode(open.position.as_ref())?;
         Ok(Box::new(MarketplaceReader::new(self.api().await, config, stream, position)))
     }
 
@@ -102,8 +107,9 @@ impl Connector for Marketplace {
         _: RunScope,
     ) -> Result<RunPlan, SourceError> {
         let plan = |(stream, _): &(String, _)| {
-            self.stream(stream)?;
-            let detail = "one call per changed record, at up to five calls per second".to_owned();
+            let is_invoice = self.stream(stream)? == Stream::Invoice;
+            let unit = if is_invoice { "agreement" } else { "changed record" };
+            let detail = format!("one call per {unit}, at up to five calls per second");
             Ok(StreamPlan { stream: stream.clone(), detail, ..StreamPlan::default() })
         };
         let streams = streams.iter().map(plan).collect::<Result<_, SourceError>>()?;

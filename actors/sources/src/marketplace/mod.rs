@@ -1,4 +1,4 @@
-//! The AWS Marketplace source for sellers: products, offers, agreements and entitlements.
+//! The AWS Marketplace source for sellers: products, offers, agreements, entitlements and invoices.
 //!
 //! Listings return changes newest first. Each changed record is then fetched separately, oldest
 //! first, so the position is the last change read. Agreements and entitlements arrive as CBOR,
@@ -8,6 +8,7 @@ mod api;
 mod cbor;
 mod config;
 mod connector;
+mod invoices;
 mod position;
 mod reader;
 mod records;

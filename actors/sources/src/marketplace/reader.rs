@@ -22,7 +22,7 @@ use super::records::{Listed, Stream, SERVICES};
 use crate::common::positions;
 
 /// Records per batch, which amounts to a few seconds of calls.
-const BATCH: usize = 20;
+pub const BATCH: usize = 20;
 /// Maximum clock skew in seconds. AWS rejects signatures beyond this.
 const SKEW: i64 = 300;
 /// Backoff after throttling.
@@ -220,7 +220,17 @@ impl MarketplaceReader {
     }
 }
 
-fn now_seconds() -> i64 {
+/// Converts the result of a reader's step, turning throttling into a pause.
+pub fn ready(step: Result<Fetch, RequestError>) -> Result<Option<Fetch>, SourceError> {
+    match step {
+        Ok(fetch) => Ok(Some(fetch)),
+        Err(RequestError::Throttled(why)) => Ok(Some(Fetch::Wait(THROTTLE_BACKOFF, why))),
+        Err(e) => Err(e.source_error()),
+    }
+}
+
+/// Returns the local clock in Unix seconds.
+pub fn now_seconds() -> i64 {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     i64::try_from(now.as_secs()).unwrap_or(i64::MAX)
 }
@@ -228,11 +238,7 @@ fn now_seconds() -> i64 {
 #[async_trait]
 impl ShardReader for MarketplaceReader {
     async fn ready(&mut self) -> Result<Option<Fetch>, SourceError> {
-        match self.step().await {
-            Ok(fetch) => Ok(Some(fetch)),
-            Err(RequestError::Throttled(why)) => Ok(Some(Fetch::Wait(THROTTLE_BACKOFF, why))),
-            Err(e) => Err(e.source_error()),
-        }
+        ready(self.step().await)
     }
 
     async fn next(&mut self, _: usize) -> Result<Fetch, SourceError> {

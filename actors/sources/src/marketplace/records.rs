@@ -18,11 +18,14 @@ pub enum Stream {
     Agreement,
     /// Customer entitlements.
     Entitlement,
+    /// Invoices and credit memos, by agreement.
+    Invoice,
 }
 
 impl Stream {
     /// All streams.
-    pub const ALL: [Self; 4] = [Self::Product, Self::Offer, Self::Agreement, Self::Entitlement];
+    pub const ALL: [Self; 5] =
+        [Self::Product, Self::Offer, Self::Agreement, Self::Entitlement, Self::Invoice];
 
     /// Looks up a stream by name.
     pub fn named(name: &str) -> Option<Self> {
@@ -36,6 +39,7 @@ impl Stream {
             Self::Offer => "marketplace_offer",
             Self::Agreement => "marketplace_agreement",
             Self::Entitlement => "marketplace_entitlement",
+            Self::Invoice => "marketplace_invoice",
         }
     }
 
@@ -51,7 +55,7 @@ impl Stream {
                 SERVICES,
             ],
             Self::Offer => &["Offer"],
-            Self::Agreement | Self::Entitlement => &[],
+            Self::Agreement | Self::Entitlement | Self::Invoice => &[],
         }
     }
 
@@ -62,6 +66,7 @@ impl Stream {
             Self::Offer => "public and private offers that changed since the last run",
             Self::Agreement => "customer purchase agreements that changed since the last run",
             Self::Entitlement => "a snapshot of customer entitlements for each product code",
+            Self::Invoice => "invoices and credit memos that were issued since the last run",
         };
         StreamInfo {
             name: self.name().to_owned(),
