@@ -1,0 +1,18 @@
+-- Lists the agreement's chain, whose members affect its MRR and end, with its overrides and the month's usage and invoices.
+SELECT 'subscription' AS _table, s._key_scope, s._source_key, s.agreement_id, s.status AS kind,
+       s.start_date::date AS day, s.contract_value AS amount, s.currency
+FROM silver.subscription a
+JOIN silver.subscription s ON coalesce(s.initial_agreement_id, s.agreement_id) = coalesce(a.initial_agreement_id, a.agreement_id)
+WHERE a.agreement_id = $2
+UNION ALL
+SELECT 'mrr_override', _key_scope, _source_key, agreement_id, 'override', from_month, mrr, NULL
+FROM silver.mrr_override
+WHERE agreement_id = $2 AND date_trunc('month', from_month)::date <= $1
+UNION ALL
+SELECT 'daily_usage', _key_scope, _source_key, agreement_id, 'usage', usage_time::date, estimated_revenue, currency
+FROM silver.daily_usage
+WHERE (agreement_id IS NOT DISTINCT FROM $2) AND date_trunc('month', usage_time)::date = $1 AND deleted_at IS NULL
+UNION ALL
+SELECT 'marketplace_invoice', _key_scope, _source_key, agreement_id, invoice_type, issued_at::date, amount, currency
+FROM silver.marketplace_invoice
+WHERE agreement_id = $2 AND date_trunc('month', issued_at)::date = $1

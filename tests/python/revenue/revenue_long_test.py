@@ -1,0 +1,37 @@
+"""The MRR bridge equals the model after late records, refreshes and rebuilds."""
+
+import random
+from collections.abc import Iterator
+from datetime import timedelta
+
+import pytest
+from agreement_histories import generate
+from lake import Node
+from mrr_model import bridge
+from revenue_seller import RATES, TODAY, Seller, serve
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    yield from serve(tmp_path_factory.mktemp("revenue"))
+
+
+def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
+    rng, seller = random.Random(2), Seller(node)
+    arrivals = generate(1500, TODAY, seed=2)
+    arrivals += rng.sample(arrivals, 100)
+    arrivals.sort(key=lambda v: v.updated + timedelta(rng.choice([0, 0, 0, rng.randrange(200)])))
+    done, known = 0, {}
+    mrr = "SELECT month, MEASURE(mrr) FROM metrics.revenue {} GROUP BY 1 ORDER BY 1"
+    # The small batches are refreshed by key.
+    for end in (1000, len(arrivals) - 40, len(arrivals) - 20, len(arrivals)):
+        seller.sign(arrivals[done:end])
+        seller.wait_for_refresh()
+        assert seller.bridge() == bridge(arrivals[:end], RATES, TODAY)
+        [(now,)] = node.sql("SELECT now()")
+        done, known[now] = end, node.sql(mrr.format(""))
+    node.cli("table", "rebuild", "silver.subscription")
+    seller.build()
+    assert seller.bridge() == bridge(arrivals, RATES, TODAY)
+    for instant, figures in known.items():
+        assert node.sql(mrr.format(f"WHERE known_at = '{instant.isoformat()}'")) == figures

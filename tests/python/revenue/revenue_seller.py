@@ -1,0 +1,88 @@
+"""A seller's tenant, on a node whose clock starts at noon of a fixed day."""
+
+import json
+import sys
+import time
+import uuid
+from collections.abc import Iterable, Iterator
+from datetime import date
+from pathlib import Path
+from typing import Any
+
+from agreement_histories import Version, line, midnight, record
+from lake import ROOT, Node, clock, run_id, wait_until
+from mrr_model import Bridge, Rates
+
+sys.path.insert(0, str(ROOT / "tests" / "standin"))
+
+TODAY = date(2026, 6, 20)
+RATES: Rates = {
+    "USD": {date(2000, 1, 1): "1"},
+    "EUR": {
+        date(2024, 2, 29): "1.08253719",
+        date(2026, 1, 1): "1.1",
+        date(2026, 3, 2): "1.15",
+        date(2026, 3, 31): "1.2",
+        date(2026, 6, 21): "2",
+    },
+}
+MARTS = ("contract_details", "contract_spans", "contract_mart", "revenue_mart")
+
+
+def serve(directory: Path) -> Iterator[Node]:
+    node = Node(directory, settings=["ingest.silver_commit_interval=100ms"])
+    node.env = clock(int(midnight(TODAY).timestamp() + 12 * 3600 - time.time()))
+    node.start()
+    yield node
+    node.kill()
+
+
+class Seller:
+    def __init__(self, node: Node) -> None:
+        self.node, self.slug = node, f"t{uuid.uuid4().hex[:8]}"
+        node.token = node.tenant(self.slug)
+        rates = {c: [{"from": d, "rate": r} for d, r in of.items()] for c, of in RATES.items()}
+        (file := node.dir / "rates.yaml").write_text(line(rates))
+        node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--rates", str(file), "--pin")
+
+    def connect(self, name: str, kind: str, **config: Any) -> None:
+        text = json.dumps(config)
+        self.node.cli("connector", "create", "--name", name, "--kind", kind, "--config", text)
+
+    def run(self, connector: str, *flags: str) -> dict[str, Any]:
+        started = self.node.cli("run", "start", connector, *flags)
+        return self.node.settled(run_id(started.stdout), self.slug)
+
+    def ingest(self, stream: str, records: Iterable[dict[str, Any]], connector: str = "") -> None:
+        connector = connector or stream.replace("_", "-")
+        directory = self.node.dir / self.slug / connector
+        if not directory.exists():
+            directory.mkdir(parents=True)
+            self.connect(connector, "files", url=str(directory), stream=stream)
+        (directory / f"{time.time_ns()}.ndjson").write_text("".join(map(line, records)))
+        done = self.run(connector)
+        assert (done["status"], done["rejected"]) == ("succeeded", 0), done
+
+    def sign(self, versions: Iterable[Version], connector: str = "") -> None:
+        self.ingest("marketplace_agreement", map(record, versions), connector)
+
+    def build(self) -> None:
+        self.node.cli("mart", "rebuild", "revenue_mart")
+
+    def wait_for_refresh(self) -> None:
+        def is_fresh() -> bool:
+            marts = self.node.json("mart", "list")
+            return not any(mart["stale"] for mart in marts if mart["name"] in MARTS)
+
+        wait_until("the revenue marts are refreshed", is_fresh, 240)
+
+    def bridge(self) -> Bridge:
+        with self.node.connect() as connection, connection.cursor() as cursor:
+            cursor.execute("SELECT * EXCEPT (as_of_date) FROM revenue_mart")
+            rows = cursor.fetch_arrow_table().to_pylist()
+        keyed = {(row.pop("customer_id"), row.pop("month")): row for row in rows}
+        return {
+            key: {name: n * 100 if name.endswith("_usd") else n for name, n in row.items() if n}
+            for key, row in keyed.items()
+            if any(row.values())
+        }

@@ -1,0 +1,242 @@
+"""The revenue marts and metrics. The expected figures of the named histories are model-labelled."""
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from typing import Any
+
+import pytest
+from agreement_histories import Version, generate, midnight, record
+from lake import Node
+from mrr_model import bridge
+from revenue_seller import RATES, TODAY, Seller, serve
+
+JAN, FEB, MAR, APR, MAY, JUN, JUL = (date(2026, month, 1) for month in range(1, 8))
+NEXT_YEAR = date(2027, 1, 1)
+
+
+def signed(name: str, start: date, end: date | None, dollars: int, **more: Any) -> Version:
+    return replace(Version("", "a", name, start, end, dollars * 100, start), **more)
+
+
+YEAR, QUARTER = signed("a", JAN, NEXT_YEAR, 2400), signed("a", JAN, APR, 600)
+REPLACED = replace(YEAR, status="REPLACED", updated=APR, early_end=APR)
+RENEWED = replace(QUARTER, status="RENEWED", updated=APR)
+AMENDED = replace(YEAR, updated=MAR, value=300_000)
+HALVES = ((JAN, 120_000), (JUL, 120_000))
+
+# The versions in order of arrival, and the MRR from January to June.
+HISTORIES = {
+    "renewal": ([QUARTER, RENEWED, signed("b", APR, JUL, 450)], [200] * 3 + [150] * 3),
+    "unknown-renewal": ([RENEWED], [200] * 4 + [0] * 2),
+    "top-up": ([YEAR, REPLACED, signed("b", APR, NEXT_YEAR, 900)], [200] * 3 + [300] * 3),
+    "overlap": ([YEAR, signed("b", APR, NEXT_YEAR, 0)], [200] * 6),
+    "instalments": (
+        [replace(REPLACED, instalments=HALVES), signed("b", APR, NEXT_YEAR, 300)],
+        [200] * 3 + [100] * 3,
+    ),
+    "amendment": ([YEAR, AMENDED, YEAR], [200] * 2 + [260] * 4),
+    "out-of-order": ([AMENDED, YEAR], [250] * 6),
+    "cancellation": ([replace(YEAR, status="CANCELLED", updated=MAR)], [200] * 2 + [0] * 4),
+    "return": ([QUARTER, signed("b", JUN, None, 0, fee=4900)], [200] * 3 + [0, 0, 49]),
+    "to-usage": ([RENEWED, signed("b", APR, None, 0)], [200] * 3 + [0] * 3),
+    "month-end": ([signed("a", date(2026, 1, 31), date(2026, 3, 15), 300)], [200] * 2 + [0] * 4),
+    "ends-today": ([signed("a", date(2026, 5, 20), TODAY, 70)], [0] * 4 + [70, 0]),
+    "starts-tomorrow": ([signed("a", date(2026, 6, 21), JUL, 70, updated=MAY)], [0] * 6),
+    "euros": ([replace(YEAR, currency="EUR")], [220] * 2 + [240] * 4),
+    "yen": ([replace(YEAR, currency="JPY")], [0] * 6),
+    "services": ([replace(YEAR, resource="ProfessionalServicesProduct")], [0] * 6),
+    "superseded": ([YEAR, replace(YEAR, status="SUPERSEDED", updated=MAY)], [0] * 6),
+}
+
+
+def of(customer: str, *versions: Version) -> list[Version]:
+    chain = f"{customer}-a"
+    return [
+        replace(v, customer=customer, chain=chain, agreement=f"{customer}-{v.agreement}")
+        for v in versions
+    ]
+
+
+MODELLED = [v for name, (versions, _) in HISTORIES.items() for v in of(name, *versions)]
+MODELLED += generate(400, TODAY)
+# Customers that depend on more than agreements have names that start with x.
+OTHERS = [
+    *of("x-private", RENEWED, signed("b", APR, JUL, 600, offer="offer-private")),
+    *of("x-public", replace(YEAR, offer="offer-public")),
+    *of("x-stranger", replace(YEAR, offer="offer-public")),
+    *of("x-override", signed("a", JAN, JUN, 1000, currency="EUR")),
+    *of("x-usage", signed("a", JAN, FEB, 0), signed("b", FEB, None, 0)),
+]
+
+
+def opportunity(n: int, offer: str, stage: str = "Launched", **more: Any) -> dict[str, Any]:
+    arn = f"arn:aws:aws-marketplace:us-east-1:111111111111:AWSMarketplace/Offer/{offer}"
+    return {
+        "Id": f"O{9 - n}",
+        "Catalog": "AWS",
+        "CreatedDate": midnight(date(2025, n, 1)),
+        "LastModifiedDate": midnight(TODAY),
+        "LifeCycle": {"Stage": stage},
+        "Customer": {"Account": {"CompanyName": "Example", "AwsAccountId": "x-public"}},
+        "RelatedEntityIdentifiers": {"AwsMarketplaceOffers": [arn], "Solutions": [f"S-{n}"]},
+    } | more
+
+
+def usage(agreement: str, day: date, amount: str, **more: Any) -> dict[str, Any]:
+    return {
+        "usage_feed_id": f"{agreement}-{day}",
+        "agreement_id": agreement,
+        "update_date": midnight(day),
+        "usage_date": midnight(day),
+        "usage_quantity": "1",
+        "estimated_revenue_in_pricing_currency": amount,
+    } | more
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    yield from serve(tmp_path_factory.mktemp("revenue"))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def seller(node: Node) -> Seller:
+    seller = Seller(node)
+    node.cli("pack", "load", "aws-usage", "--pin")
+    offer = {"EntityId": "offer-public", "Summary": {"OfferSummary": {"Targeting": ["None"]}}}
+    seller.ingest("marketplace_offer", [offer | {"LastModifiedDate": midnight(JAN)}])
+    opportunities = [
+        opportunity(1, "offer-private", "Closed Lost"),
+        opportunity(2, "offer-private", Catalog="Sandbox"),
+        opportunity(3, "offer-private"),
+        opportunity(4, "offer-private"),
+        opportunity(5, "offer-public"),
+    ]
+    seller.ingest("opportunity", opportunities)
+    overrides = [f"x-override-a,{m},{mrr}" for m, mrr in [(FEB, 50), (APR, ""), (MAY, 10)]]
+    file = node.dir / "mrr_override.csv"
+    file.write_text("\n".join(["agreement_id,from_month,mrr", *overrides, ""]))
+    node.cli("load", str(file), "--name", "mrr_override")
+    [unknown] = map(record, of("x-no-value", QUARTER))
+    del unknown["estimatedCharges"]
+    seller.ingest("marketplace_agreement", [*map(record, MODELLED + OTHERS), unknown])
+    seller.sign(of("amendment", AMENDED), "second-connector")
+    used = [
+        usage("x-usage-a", FEB, "1.004"),
+        usage("x-usage-b", FEB, "2.004"),
+        usage("x-usage-b", MAR, "10", pricing_currency="EUR"),
+        usage("x-usage-b", APR, "10", delete_date=midnight(MAY)),
+        usage("x-usage-b", MAY, "10", pricing_currency="JPY"),
+        usage("unknown", MAY, "7"),
+    ]
+    seller.ingest("marketplace_daily_usage", used)
+    seller.build()
+    return seller
+
+
+def monthly(node: Node, column: str, customer: str, mart: str = "revenue_mart") -> list[Any]:
+    query = f"SELECT month, sum({column}) FROM {mart} WHERE customer_id = '{customer}' GROUP BY 1"
+    found = dict(node.sql(query))
+    return [found.get(month, 0) for month in (JAN, FEB, MAR, APR, MAY, JUN)]
+
+
+@pytest.mark.parametrize("name", HISTORIES)
+def test_mrr_of_a_named_history(node: Node, name: str) -> None:
+    assert monthly(node, "mrr_usd", name) == HISTORIES[name][1]
+
+
+def test_bridge_equals_the_model(seller: Seller) -> None:
+    expected = bridge(MODELLED, RATES, TODAY)
+    assert len({column for row in expected.values() for column in row}) == 13
+    found = {key: row for key, row in seller.bridge().items() if (key[0] or "x")[0] != "x"}
+    assert found == expected
+
+
+def test_every_row_adds_up(node: Node) -> None:
+    total = "new_usd + expansion_usd + reactivation_usd + contraction_usd + churn_usd + fx_usd"
+    query = f"SELECT DISTINCT opening_usd + {total} - mrr_usd FROM revenue_mart"
+    assert node.sql(query) == [(0,)]
+
+
+def test_new_money_is_booked_when_it_takes_effect(node: Node) -> None:
+    assert monthly(node, "booked_usd", "amendment", "contract_mart") == [2400, 0, 600, 0, 0, 0]
+    assert monthly(node, "booked_usd", "yen", "contract_mart") == [None, 0, 0, 0, 0, 0]
+
+
+def test_override_applies_while_the_agreement_is_in_force(node: Node) -> None:
+    assert monthly(node, "mrr_usd", "x-override") == [220, 55, 60, 240, 12, 0]
+
+
+def test_agreement_without_a_value_is_unpriced(node: Node) -> None:
+    assert monthly(node, "unpriced", "x-no-value") == [1, 1, 1, 0, 0, 0]
+
+
+def test_usage_is_converted_and_rounded_once(node: Node) -> None:
+    assert monthly(node, "usage_usd", "x-usage") == [0, Decimal("3.01"), 12, 0, 0, 0]
+    assert monthly(node, "unpriced", "x-usage") == [0, 0, 0, 0, 1, 0]
+    assert monthly(node, "mrr_usd", "x-usage") == [0] * 6
+    unmatched = "SELECT month, usage_usd FROM revenue_mart WHERE customer_id IS NULL"
+    assert node.sql(unmatched) == [(MAY, 7)]
+
+
+def test_chain_is_attributed_to_the_oldest_won_opportunity(node: Node) -> None:
+    assert node.sql(
+        "SELECT DISTINCT agreement_id, pc_opportunity_id, partner_solution_id FROM contract_mart "
+        "WHERE pc_opportunity_id IS NOT NULL ORDER BY 1"
+    ) == [("x-private-a", "O6", "S-3"), ("x-private-b", "O6", "S-3"), ("x-public-a", "O4", "S-5")]
+
+
+def test_metrics_of_a_quarter(node: Node, seller: Seller) -> None:
+    rows = seller.bridge().items()
+    march = [Counter(row) for (_, month), row in rows if month == MAR]
+    quarter = [Counter(row) for (_, month), row in rows if JAN <= month <= MAR]
+
+    def usd(rows: list[Counter[str]], column: str) -> float:
+        return float(sum(row[f"{column}_usd"] for row in rows)) / 100
+
+    cohort = [row for row in march if row["mrr_year_ago_usd"]]
+    kept = [Counter(mrr_usd=min(row["mrr_usd"], row["mrr_year_ago_usd"])) for row in cohort]
+    left = [not row["is_active"] for row in quarter if row["was_active"]]
+    opening = usd([Counter(row) for (_, month), row in rows if month == JAN], "opening")
+    moves = ("new", "expansion", "reactivation", "contraction", "fx")
+    expected = {f"{move}_mrr": usd(quarter, move) for move in moves} | {
+        "mrr": usd(march, "mrr"),
+        "mrr__missing": sum(row["unpriced"] for row in march),
+        "arr": 12 * usd(march, "mrr"),
+        "opening_mrr": opening,
+        "churned_mrr": usd(quarter, "churn"),
+        "net_new_mrr": usd(march, "mrr") - opening - usd(quarter, "fx"),
+        "churn_rate": -usd(quarter, "churn") / usd(quarter, "opening"),
+        "net_retention": usd(cohort, "mrr") / usd(cohort, "mrr_year_ago"),
+        "gross_retention": usd(kept, "mrr") / usd(cohort, "mrr_year_ago"),
+        "active_customers": sum(row["is_active"] for row in march),
+        "customer_churn_rate": sum(left) / len(left),
+        "usage_revenue": 15.01,
+    }
+    measures = ", ".join(f"MEASURE({name})" for name in expected)
+    [found] = node.sql(f"SELECT {measures} FROM metrics.revenue WHERE quarter = DATE '{JAN}'")
+    assert dict(zip(expected, map(float, found), strict=True)) == pytest.approx(expected, abs=1e-6)
+    assert node.sql(
+        "SELECT product, MEASURE(contract_mrr), MEASURE(bookings) FROM metrics.contracts "
+        "WHERE partner_solution_id = 'S-3' GROUP BY 1"
+    ) == [(None, 200, 1200)]
+
+
+@pytest.mark.parametrize(
+    ("mart", "key"),
+    [("revenue_mart", "customer_id=top-up"), ("contract_mart", "agreement_id=top-up-b")],
+)
+def test_explain_lists_the_whole_chain(node: Node, mart: str, key: str) -> None:
+    text = node.cli("explain", "cell", f"gold.{mart}", "mrr_usd", f"month={APR}", key).stdout
+    assert "replaced" in text and "900" in text and "renewal-a" not in text
+
+
+def test_amortize_rounds_half_up_and_propagates_unknown_amounts(node: Node) -> None:
+    steps = [(3, "false"), (2, "true"), (-99, "true"), ("NULL", "true"), (2, "true"), (2, "NULL")]
+    values = ", ".join(f"({n}, {amount}, {carries})" for n, (amount, carries) in enumerate(steps))
+    assert node.sql(
+        f"SELECT amortize(amount, DATE '{JAN}', DATE '{MAR}', carries) OVER (ORDER BY n) "
+        f"FROM (VALUES {values}) AS t (n, amount, carries) ORDER BY n"
+    ) == [(2,), (3,), (0,), (None,), (None,), (1,)]
