@@ -16,6 +16,16 @@ pub const MARTS: &str = "marts.yaml";
 /// The maximum size of a mart's SQL, in bytes.
 const MAX_SQL: usize = 64 << 10;
 
+/// The days that a query of a Gold mart reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Days {
+    /// One set of rows for each day on which the mart was built.
+    All,
+    /// The newest build. `MART__days` has the earlier days.
+    Latest,
+}
+
 /// A table defined by a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mart {
@@ -37,6 +47,63 @@ pub struct Mart {
     pub debounce: Duration,
     /// If set, the query's results are clustered.
     pub clustering: Option<Box<Clustering>>,
+    /// The columns by which the mart is refreshed incrementally, if any.
+    pub by: Vec<String>,
+    /// The days that a query reads.
+    pub days: Days,
+    /// The mart is not built until one of these tables has had rows.
+    pub requires: Vec<String>,
+    /// Whether the definition uses `by`, `days` or `requires`, which older nodes reject.
+    pub has_level_10_keys: bool,
+}
+
+impl Mart {
+    /// Creates a mart without any options.
+    pub fn new(layer: Layer, name: impl Into<String>, sql: impl Into<String>) -> Self {
+        Self {
+            layer,
+            name: name.into(),
+            description: String::new(),
+            sql: sql.into(),
+            explain: None,
+            grain: Vec::new(),
+            columns: BTreeMap::new(),
+            debounce: Duration::ZERO,
+            clustering: None,
+            by: Vec::new(),
+            days: Days::All,
+            requires: Vec::new(),
+            has_level_10_keys: false,
+        }
+    }
+
+    /// Returns the feature level that every node needs to read the definition.
+    pub fn level(&self) -> u32 {
+        match self.has_level_10_keys {
+            true => 10,
+            false => 0,
+        }
+    }
+
+    /// Returns whether the mart's table has this schema and name.
+    pub fn is(&self, layer: Layer, name: &str) -> bool {
+        self.layer == layer && self.name == name
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "expected a name or a list of names")]
+enum Names {
+    One(String),
+    Many(Vec<String>),
+}
+
+fn names(raw: Option<Names>) -> Vec<String> {
+    match raw {
+        None => Vec::new(),
+        Some(Names::One(name)) => vec![name],
+        Some(Names::Many(names)) => names,
+    }
 }
 
 #[derive(Deserialize)]
@@ -58,6 +125,9 @@ pub(super) struct RawMart {
     columns: BTreeMap<String, String>,
     #[serde(default = "five")]
     debounce_seconds: f64,
+    by: Option<Names>,
+    days: Option<Days>,
+    requires: Option<Names>,
 }
 
 fn five() -> f64 {
@@ -117,6 +187,14 @@ pub(super) fn validate(
                 m.name
             ));
         }
+        if layer != Layer::Gold && (m.by.is_some() || m.days.is_some()) {
+            error(format!("table {}: `by` and `days` apply only to the marts in {MARTS}", m.name));
+        }
+        let has_level_10_keys = m.by.is_some() || m.days.is_some() || m.requires.is_some();
+        let days = m.days.unwrap_or(match has_level_10_keys && layer == Layer::Gold {
+            true => Days::Latest,
+            false => Days::All,
+        });
         let mut read = |path: &str| match sql(files, path) {
             Ok(text) => text,
             Err(why) => {
@@ -136,6 +214,10 @@ pub(super) fn validate(
             columns: m.columns,
             debounce,
             clustering: None,
+            by: names(m.by),
+            days,
+            requires: names(m.requires),
+            has_level_10_keys,
         });
     }
     if errors.is_empty() {
@@ -166,7 +248,7 @@ mod tests {
     //! Tests of mart definitions.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use super::parse;
+    use super::{parse, Days};
 
     fn files(yaml: &str, sql: &str) -> Vec<(String, Vec<u8>)> {
         vec![("marts.yaml".into(), yaml.into()), ("marts/a.sql".into(), sql.into())]
@@ -182,6 +264,21 @@ mod tests {
         );
         assert_eq!(marts[0].debounce.as_millis(), 500);
         assert!(parse(&[]).unwrap().is_empty());
+    }
+
+    #[test]
+    fn only_a_mart_without_newer_keys_defaults_to_all_days() {
+        for (keys, days, level) in [
+            ("", Days::All, 0),
+            ("days: all", Days::All, 10),
+            ("by: k", Days::Latest, 10),
+            ("by: [k, l], days: all", Days::All, 10),
+            ("requires: [t]", Days::Latest, 10),
+        ] {
+            let yaml = format!("marts: [{{name: a, description: d, sql: marts/a.sql, {keys}}}]");
+            let mart = parse(&files(&yaml, "SELECT 1")).unwrap().remove(0);
+            assert_eq!((mart.days, mart.level()), (days, level), "{keys}");
+        }
     }
 
     #[test]

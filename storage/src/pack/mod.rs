@@ -23,7 +23,7 @@ pub use entity::{
 };
 pub use format::Format;
 pub use load::{Pack, PackFault, PackFaults};
-pub use marts::{Mart, MARTS};
+pub use marts::{Days, Mart, MARTS};
 pub use path::{step, Path, Segment};
 pub use platinum::{Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM};
 pub use rates::RATES;

@@ -1,5 +1,6 @@
 //! The `clusters` section of `platinum.yaml`, which groups items by the text of their rows.
 
+use arrow_schema::{DataType, Field, Schema};
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
@@ -26,6 +27,18 @@ pub struct Clustering {
     pub count: usize,
     /// The random seed for the initial clusters.
     pub seed: u64,
+}
+
+impl Clustering {
+    /// Returns the columns of a table of clusters.
+    pub fn schema() -> Schema {
+        let kind = |name: &str| match name {
+            "member" | "label" => DataType::Utf8,
+            "similarity" => DataType::Float64,
+            _ => DataType::Int64,
+        };
+        Schema::new(COLUMNS.map(|(name, _)| Field::new(name, kind(name), true)).to_vec())
+    }
 }
 
 #[derive(Deserialize)]
@@ -78,15 +91,13 @@ impl RawClusters {
             index.sql("r")
         );
         Ok(Mart {
-            layer: Layer::Platinum,
-            name: self.name,
             description: self.description,
-            sql,
             explain: Some(explain),
             grain: vec!["member".to_owned()],
             columns: COLUMNS.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
             debounce,
             clustering: Some(Box::new(Clustering { index, count: self.count, seed: self.seed })),
+            ..Mart::new(Layer::Platinum, self.name, sql)
         })
     }
 }

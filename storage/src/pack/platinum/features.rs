@@ -53,16 +53,12 @@ impl RawFeatures {
         let debounce = debounce(self.debounce_seconds.unwrap_or(DEBOUNCE_SECONDS))?;
         let names = self.columns.iter().map(String::as_str).chain(TIMES.map(|(name, _)| name));
         let names: Vec<String> = names.map(|name| format!("\"{name}\"")).collect();
+        let sql = format!("SELECT {} FROM silver.\"{table}__history\"", names.join(", "));
         Ok(Mart {
-            layer: Layer::Platinum,
-            sql: format!("SELECT {} FROM silver.\"{table}__history\"", names.join(", ")),
-            name: self.name,
             description: self.description,
-            explain: None,
-            grain: Vec::new(),
             columns: TIMES.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
             debounce,
-            clustering: None,
+            ..Mart::new(Layer::Platinum, self.name, sql)
         })
     }
 }
