@@ -18,6 +18,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::transport::server::TcpIncoming;
 
 use super::threads::Threads;
+use crate::admin::data::packs::views::ViewEndpoint;
 use crate::admin::{AdminService, BulkIngestEndpoint};
 use crate::auth::ticket_ring::TicketRing;
 use crate::auth::{authorize, Action, Authenticator, DenialLog, Principal};
@@ -57,6 +58,7 @@ pub fn engine(
     };
     let options = QueryOptions {
         embeddings,
+        builtin: crate::packs::BUILTIN,
         memory_per_tenant: memory,
         memory: if of_all == 0 { memory.saturating_mul(4) } else { of_all },
         spill_per_tenant: spill / 4,
@@ -121,6 +123,7 @@ pub fn flight_parts(
     admin: AdminService,
 ) -> FlightParts {
     let denials = Arc::clone(admin.denials());
+    let views = ViewEndpoint::new(admin.clone());
     let tables = BulkIngestEndpoint::new(admin, authenticator.clone());
     let limits = FlightLimits {
         queries_per_tenant: parts.config.flight.max_queries as usize,
@@ -133,6 +136,7 @@ pub fn flight_parts(
         auth: Arc::new(QueryAuthenticator { authenticator, denials }),
         keys: Arc::new(ring),
         tables: Some(Arc::new(tables)),
+        views: Some(Arc::new(views)),
         limits,
     }
 }
