@@ -18,7 +18,7 @@ use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_search::embed::Embedder;
 use lakewright_search::segments::Segments;
 use lakewright_sql::{functions, rules};
-use lakewright_storage::catalog::keyspace::Tenants;
+use lakewright_storage::catalog::keyspace::{PackPins, Tenants};
 use lakewright_storage::catalog::{Catalog, ManifestCache, Read, ReadCache};
 use lakewright_storage::deletion_vector::DeletedRows;
 use object_store::ObjectStore;
@@ -26,6 +26,7 @@ use parking_lot::Mutex;
 
 use super::client::{self, SessionSettings};
 use super::failure::query_error;
+use super::marts::{LoadedPack, Overlay, Shapes};
 use super::memory::budget::{Disk, DiskShare, Memory, Share, Shared};
 use super::opaque::Opaque;
 use super::options::QueryOptions;
@@ -37,10 +38,11 @@ use super::table::keys::KeyCache;
 use super::table::resolve::{search, Scope, TableOverrides, TenantCatalog, SEARCH_PATH};
 use super::table::scan::STORE_URL;
 use super::table::snapshots::Snapshots;
+use super::views::ViewScope;
 
 /// The `system` tables that not every user who can query may read. Sessions hide them by default,
 /// because all such users can read the results of stored SQL, such as a mart.
-const RESTRICTED: &[&str] = &["users", "audit"];
+pub(crate) const RESTRICTED: &[&str] = &["users", "audit"];
 
 /// Parameters for opening a session.
 #[derive(Clone, Debug)]
@@ -129,6 +131,7 @@ pub struct QueryEngine {
     keys: Arc<KeyCache>,
     snapshots: Arc<Snapshots>,
     segments: Arc<Segments>,
+    pub(crate) shapes: Arc<Shapes>,
     /// Caches each tenant's slug and the oldest readable catalog version.
     known: Arc<ReadCache<TenantId, (String, u64)>>,
     node: Arc<Node>,
@@ -163,6 +166,7 @@ impl QueryEngine {
         Self {
             catalog,
             store,
+            shapes: Arc::new(Shapes::new(options.key_cache)),
             options: Arc::new(options),
             deletes,
             manifests,
@@ -178,6 +182,11 @@ impl QueryEngine {
     /// Returns the search indexes that are open on this node.
     pub fn segments(&self) -> &Arc<Segments> {
         &self.segments
+    }
+
+    /// Returns the catalog.
+    pub fn catalog(&self) -> &Catalog {
+        &self.catalog
     }
 
     /// Returns the query options.
@@ -218,6 +227,17 @@ impl QueryEngine {
     /// Returns the current catalog version.
     pub fn version(&self) -> Result<u64, Error> {
         self.catalog.view().version().map_err(Error::from)
+    }
+
+    /// Returns a stored pack version, or `None` if it is missing or invalid.
+    pub fn pack(&self, hash: &str) -> Result<Option<Arc<LoadedPack>>, Error> {
+        Ok(self.keys.pack(&self.catalog, hash)?)
+    }
+
+    /// Returns a tenant's pinned packs, ordered by name.
+    pub fn packs(&self, tenant: TenantId) -> Result<Arc<[Arc<LoadedPack>]>, Error> {
+        let pins = self.catalog.view().scan::<PackPins>(&tenant)?;
+        pins.iter().filter_map(|(_, hash)| self.pack(hash).transpose()).collect()
     }
 
     /// Opens a session at a catalog version, or at the current one for `None`. Fails if this node
@@ -284,7 +304,11 @@ impl QueryEngine {
             manifests: self.manifests.clone(),
             options: self.options.within(session_settings.timeout),
             tenant,
-            slug: slug.clone(),
+            slug,
+            engine: self.clone(),
+            views: ViewScope::default(),
+            definitions: None,
+            overlay: Overlay::new(now_us, partitions, overrides.is_some()),
             session_settings: Arc::new(session_settings),
             version,
             hidden: hidden.into(),
@@ -295,18 +319,24 @@ impl QueryEngine {
             snapshots: self.snapshots.clone(),
             segments: Arc::clone(&self.segments),
         };
+        self.session_of(scope)
+    }
+
+    /// Opens the session that resolves names in `scope`.
+    pub(crate) fn session_of(&self, scope: Scope) -> Result<QuerySession, Error> {
+        let slug = scope.slug.clone();
         let catalogs = MemoryCatalogProviderList::new();
         catalogs.register_catalog(slug.clone(), Arc::new(TenantCatalog(scope.clone())));
         // Clone the template, because registering all functions costs more than a small query.
-        let (mut state, disk) = self.base(tenant, &slug)?;
+        let (mut state, disk) = self.base(scope.tenant, &slug)?;
         state.register_catalog_list(Arc::new(catalogs));
-        if let Some(partitions) = partitions {
+        if let Some(partitions) = scope.overlay.partitions {
             state.config_mut().options_mut().execution.target_partitions = partitions;
         }
         client::begin(&mut state, &scope).map_err(|e| query_error(&e))?;
         // Fix the value of now().
         state.mark_start_execution();
-        if let Some(now) = now_us.and_then(chrono::DateTime::from_timestamp_micros) {
+        if let Some(now) = chrono::DateTime::from_timestamp_micros(scope.overlay.now_us) {
             state.execution_props_mut().query_execution_start_time = Some(now);
         }
         Ok(QuerySession { state: Opaque::new(state), scope, slug, disk })
@@ -345,6 +375,7 @@ impl QueryEngine {
         functions::json::register(&mut state).map_err(|e| query_error(&e))?;
         functions::register(&mut state).map_err(|e| query_error(&e))?;
         client::register(&mut state).map_err(|e| query_error(&e))?;
+        super::metrics::register(&mut state).map_err(|e| query_error(&e))?;
         state
             .register_function_rewrite(Arc::new(functions::rounding::RoundIntegerCasts::default()))
             .map_err(|e| query_error(&e))?;
@@ -396,6 +427,9 @@ impl QueryEngine {
         options.execution.time_zone = Some("UTC".to_owned());
         // Logical and physical plans infer nullability differently.
         options.execution.skip_physical_aggregate_schema_check = true;
+        // Rows partitioned by some of the grouping keys stay in order, so the aggregate streams.
+        // By default, this needs four cores.
+        options.optimizer.subset_repartition_threshold = 2;
         // Spill files are written and read once, so use a fast codec.
         options.execution.spill_compression = SpillCompression::Lz4Frame;
         config

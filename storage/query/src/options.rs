@@ -9,6 +9,8 @@ use lakewright_search::embed::Embeddings;
 use lakewright_storage::shares::Shares;
 use tokio::runtime::Handle;
 
+use crate::marts::BuiltinPacks;
+
 /// The query settings of a node.
 #[derive(Clone, Debug)]
 pub struct QueryOptions {
@@ -54,6 +56,8 @@ pub struct QueryOptions {
     pub node: NodeId,
     /// The Flight SQL address shown in `system.nodes`.
     pub flight_address: String,
+    /// The packs that are embedded in the executable.
+    pub builtin: BuiltinPacks,
 }
 
 impl QueryOptions {
@@ -94,6 +98,7 @@ impl Default for QueryOptions {
             embeddings: Embeddings::default(),
             node: NodeId(1),
             flight_address: String::new(),
+            builtin: &[],
         }
     }
 }

@@ -37,8 +37,10 @@ pub struct BuildPassport {
     pub built_at: i64,
     /// Whether a rebuild is due because an input, the date or the pack version has changed.
     pub stale: bool,
-    /// The input Silver tables, with their freshness at build time.
+    /// The Silver tables that it reads directly or through marts, with their freshness at build time.
     pub made_of: Vec<TablePassport>,
+    /// The marts and system tables that it reads, directly or indirectly.
+    pub through: Vec<String>,
 }
 
 impl TablePassport {
@@ -61,6 +63,8 @@ pub struct Passport {
     pub snapshot: u64,
     /// The tables it reads, by schema and name.
     pub tables: Vec<TablePassport>,
+    /// Likely mistakes in the query.
+    pub notices: Vec<String>,
 }
 
 /// Freshness and quality requirements for the tables of a query.
@@ -88,8 +92,11 @@ impl Passport {
     /// Serializes the passport for clients. See docs/reference/passport.md.
     pub fn to_json(&self) -> String {
         let tables: Vec<Value> = self.tables.iter().map(|t| self.table(t)).collect();
-        json!({"passport": 1, "at": rfc3339(self.at), "snapshot": self.snapshot, "tables": tables})
-            .to_string()
+        let mut out = json!({"passport": 1, "at": rfc3339(self.at), "snapshot": self.snapshot, "tables": tables});
+        if !self.notices.is_empty() {
+            out["notices"] = json!(self.notices);
+        }
+        out.to_string()
     }
 
     fn table(&self, t: &TablePassport) -> Value {
@@ -107,6 +114,9 @@ impl Passport {
         if let (Some(build), Some(fields)) = (&t.build, out.as_object_mut()) {
             fields.insert("built_at".to_owned(), json!(rfc3339(build.built_at)));
             fields.insert("stale".to_owned(), json!(build.stale));
+            if !build.through.is_empty() {
+                fields.insert("through".to_owned(), json!(build.through));
+            }
             fields.insert(
                 "made_of".to_owned(),
                 build.made_of.iter().map(|t| self.table(t)).collect(),

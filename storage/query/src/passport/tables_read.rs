@@ -2,38 +2,61 @@
 //! per table and no scans.
 
 use std::any::Any;
+use std::collections::HashSet;
 
 use datafusion::catalog::default_table_source::source_as_provider;
 use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::logical_expr::LogicalPlan;
-use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::catalog::keyspace::{
-    BronzeCommits, GoldBuilds, PackPins, Runs, TableFreshness, TableQuality,
+    BronzeCommits, PackPins, Runs, TableFreshness, TableIds, TableQuality,
 };
-use lakewright_storage::catalog::records::{valid_counts, GoldBuild, Table};
+use lakewright_storage::catalog::records::{valid_counts, GoldBuild, GoldInput, Table};
 use lakewright_storage::catalog::{Read, View};
 use lakewright_storage::error::Result;
 
 use super::{BuildPassport, Passport, TablePassport};
 use crate::failure::query_error;
+use crate::marts::{days, input_of, last_build, pseudo_input, table_of, Computed};
 use crate::search::table::SearchTable;
-use crate::table::chunks::SegmentTable;
 use crate::table::resolve::Scope;
-use crate::table::scan::SnapshotTable;
+use crate::{Planned, QuerySession};
 
 /// Microseconds per day.
 const DAY: i64 = 86_400 * 1_000_000;
 
-/// Returns the distinct stored tables that a plan reads.
+impl QuerySession {
+    /// Returns the distinct tables that a query reads.
+    pub fn tables_of(&self, planned: &Planned) -> std::result::Result<Vec<(Layer, String)>, Error> {
+        tables_read(planned.plan())
+    }
+
+    /// Builds a query's passport from the catalog without running it.
+    pub async fn passport(&self, planned: &Planned) -> std::result::Result<Passport, Error> {
+        let tables = tables_read(planned.plan())?;
+        if tables.is_empty() {
+            return Ok(passport(&self.scope, &tables, &[])?);
+        }
+        let summed = match tables.iter().any(|(layer, _)| *layer == Layer::Gold) {
+            true => days::summed_over_days(planned.plan()),
+            false => Vec::new(),
+        };
+        let scope = self.scope.clone();
+        let read = move || passport(&scope, &tables, &summed).map_err(Error::from);
+        let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
+        tokio::task::spawn_blocking(read).await.map_err(failed)?
+    }
+}
+
+/// Returns the distinct tables that a plan reads.
 pub(crate) fn tables_read(plan: &LogicalPlan) -> std::result::Result<Vec<(Layer, String)>, Error> {
     let mut found = Vec::new();
     let walk = plan.apply_with_subqueries(|node| {
         if let LogicalPlan::TableScan(scan) = node {
-            // Other providers, such as table functions, are not stored tables.
+            found.extend(table_of(scan));
             if let Ok(provider) = source_as_provider(&scan.source) {
                 let provider = provider.as_ref() as &dyn Any;
-                found.extend(provider.downcast_ref().map(SnapshotTable::name));
-                found.extend(provider.downcast_ref().map(SegmentTable::name));
+                found.extend(provider.downcast_ref().into_iter().flat_map(Computed::reads));
                 found.extend(provider.downcast_ref().into_iter().flat_map(SearchTable::reads));
             }
         }
@@ -46,7 +69,7 @@ pub(crate) fn tables_read(plan: &LogicalPlan) -> std::result::Result<Vec<(Layer,
 }
 
 /// Builds the passport for a result from these tables.
-pub(crate) fn passport(scope: &Scope, tables: &[(Layer, String)]) -> Result<Passport> {
+fn passport(scope: &Scope, tables: &[(Layer, String)], summed: &[String]) -> Result<Passport> {
     let view = scope.catalog.view();
     let clock = view.store().clock()?.0;
     let wall = std::time::SystemTime::now()
@@ -56,9 +79,15 @@ pub(crate) fn passport(scope: &Scope, tables: &[(Layer, String)]) -> Result<Pass
         at: wall.max(clock),
         snapshot: scope.version,
         tables: Vec::with_capacity(tables.len()),
+        notices: Vec::new(),
     };
     for (layer, name) in tables {
-        let Some(table) = view.table_by_name(scope.tenant, *layer, name)? else { continue };
+        let base = days::base(*layer, name);
+        let Some(table) = view.table_by_name(scope.tenant, *layer, base)? else { continue };
+        let table = Table { name: name.clone(), ..table };
+        if summed.contains(name) && days::reads_several(&view, &table)? {
+            out.notices.push(days::notice(name));
+        }
         out.tables.push(match layer {
             Layer::Silver => of_silver(&view, scope.tenant, &table)?,
             Layer::Gold | Layer::Platinum => of_mart(&view, scope.tenant, &table, out.at)?,
@@ -117,13 +146,29 @@ fn of_silver(view: &View<'_>, tenant: TenantId, table: &Table) -> Result<TablePa
 /// Builds a mart's passport from the oldest and the lowest-quality input of its latest build.
 fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<TablePassport> {
     let mut out = of_table(table);
-    let Some((_, build)) = view.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))? else {
-        return Ok(out);
+    let Some(build) = last_build(view, table.id)? else { return Ok(out) };
+    if build.is_latest_only() && !table.name.ends_with(days::SUFFIX) {
+        out.rows = build.rows;
+    }
+    let mut inputs = Inputs {
+        tenant,
+        at,
+        snapshot: build.snapshot,
+        pins: view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, hash)| hash).collect(),
+        seen: HashSet::from([table.id]),
+        found: BuildPassport {
+            built_at: build.built_at,
+            stale: false,
+            made_of: Vec::new(),
+            through: Vec::new(),
+        },
     };
-    let is_used = view.scan::<PackPins>(&tenant)?.iter().any(|(_, hash)| *hash == build.pack);
-    let is_of_today = table.layer == Layer::Platinum || i64::from(build.date) >= at.div_euclid(DAY);
-    let (made_of, has_changed) = inputs(view, tenant, &build)?;
-    out.fresh_as_of = made_of.iter().map(|i| i.fresh_as_of).min().flatten();
+    inputs.add(view, table.layer, &build)?;
+    let made_of = &inputs.found.made_of;
+    out.fresh_as_of = match made_of.iter().map(|i| i.fresh_as_of).min() {
+        Some(oldest) => oldest,
+        None => inputs.found.through.first().map(|_| build.built_at),
+    };
     let worst = made_of.iter().filter(|i| i.quality_score().is_some());
     if let Some(worst) = worst.min_by(|a, b| {
         a.quality_score().unwrap_or(1.0).total_cmp(&b.quality_score().unwrap_or(1.0))
@@ -132,33 +177,64 @@ fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<
         out.quality_run.clone_from(&worst.quality_run);
     }
     out.open_dead_letters = made_of.iter().filter_map(|i| i.open_dead_letters).reduce(|a, b| a + b);
-    out.build = Some(BuildPassport {
-        built_at: build.built_at,
-        stale: has_changed || !is_used || !is_of_today,
-        made_of,
-    });
+    out.build = Some(inputs.found);
     Ok(out)
 }
 
-/// Returns a build's inputs with their freshness at build time, and whether any has changed since.
-fn inputs(
-    view: &View<'_>,
+/// Collects the inputs of a build, following marts to Silver.
+struct Inputs {
     tenant: TenantId,
-    build: &GoldBuild,
-) -> Result<(Vec<TablePassport>, bool)> {
-    let mut made_of = Vec::with_capacity(build.inputs.len());
-    let mut has_changed = false;
-    for input in &build.inputs {
-        let table = view.table(input.table)?;
-        has_changed |= view.gold_input(&table)? != *input;
-        let mut passport = of_silver(view, tenant, &table)?;
-        let arrived = view.get::<TableFreshness>(&(tenant, table.name.clone()))?;
-        passport.fresh_as_of = match arrived {
-            Some(a) if a.seq <= input.watermark => Some(a.at),
-            // Newer data has arrived, so the mart is complete only up to its watermark.
-            _ => view.get::<BronzeCommits>(&input.watermark)?.map(|c| c.committed_at),
-        };
-        made_of.push(passport);
+    at: i64,
+    /// The catalog version that the build read.
+    snapshot: u64,
+    pins: Vec<String>,
+    seen: HashSet<TableId>,
+    found: BuildPassport,
+}
+
+impl Inputs {
+    fn add(&mut self, view: &View<'_>, layer: Layer, build: &GoldBuild) -> Result<()> {
+        let is_of_today =
+            layer == Layer::Platinum || i64::from(build.date) >= self.at.div_euclid(DAY);
+        self.found.stale |= !is_of_today || !self.pins.contains(&build.pack);
+        for input in &build.inputs {
+            let is_new = self.seen.insert(input.table);
+            if !input.is_table() {
+                self.found.stale |= pseudo_input(view, self.tenant, input.table)? != *input;
+                if is_new && input.table == GoldInput::AUDIT {
+                    self.found.through.push("system.audit_days".to_owned());
+                }
+                continue;
+            }
+            if view.get::<TableIds>(&input.table)?.is_none() {
+                self.found.stale = true;
+                continue;
+            }
+            let table = view.table(input.table)?;
+            self.found.stale |= input_of(view, &table)? != *input;
+            if is_new && table.layer == Layer::Silver {
+                // An upstream mart may have been rebuilt from newer rows since it was read.
+                let watermark = match build.snapshot > self.snapshot {
+                    true => view.merged_at_version(&table, self.snapshot)?,
+                    false => input.watermark,
+                };
+                self.found.made_of.push(up_to(view, &table, watermark)?);
+            } else if is_new {
+                self.found.through.push(format!("{}.{}", table.layer, table.name));
+                if let Some(upstream) = last_build(view, table.id)? {
+                    self.add(view, table.layer, &upstream)?;
+                }
+            }
+        }
+        Ok(())
     }
-    Ok((made_of, has_changed))
+}
+
+/// Returns the passport of a Silver table with the freshness that it had at a watermark.
+fn up_to(view: &View<'_>, table: &Table, watermark: CommitSeq) -> Result<TablePassport> {
+    let fresh_as_of = match view.get::<TableFreshness>(&(table.tenant_id, table.name.clone()))? {
+        Some(arrived) if arrived.seq <= watermark => Some(arrived.at),
+        _ => view.get::<BronzeCommits>(&watermark)?.map(|c| c.committed_at),
+    };
+    Ok(TablePassport { fresh_as_of, ..of_silver(view, table.tenant_id, table)? })
 }

@@ -20,7 +20,8 @@ fn table(fresh_as_of: Option<i64>, quality: Option<(u64, u64)>) -> TablePassport
 }
 
 fn mart(made_of: TablePassport, stale: bool) -> TablePassport {
-    let build = BuildPassport { built_at: 9 * HOUR, stale, made_of: vec![made_of] };
+    let build =
+        BuildPassport { built_at: 9 * HOUR, stale, made_of: vec![made_of], through: Vec::new() };
     TablePassport {
         layer: Layer::Gold,
         table: "funnel".into(),
@@ -30,7 +31,7 @@ fn mart(made_of: TablePassport, stale: bool) -> TablePassport {
 }
 
 fn passport(t: TablePassport) -> Passport {
-    Passport { at: 10 * HOUR, snapshot: 7, tables: vec![t] }
+    Passport { at: 10 * HOUR, snapshot: 7, tables: vec![t], notices: Vec::new() }
 }
 
 #[test]

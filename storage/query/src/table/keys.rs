@@ -11,6 +11,8 @@ use lakewright_storage::catalog::{Catalog, Read};
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::{Pack, SearchIndex, VersionType};
 
+use crate::marts::LoadedPack;
+
 /// A column that references another Silver table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ForeignKey {
@@ -38,12 +40,14 @@ struct PackKeys {
 pub(crate) struct TableTraits {
     /// Whether record versions are timestamps.
     pub is_dated: bool,
+    /// Whether history has the versions that were never current.
+    pub keeps_versions: bool,
     /// The enumerated columns.
     pub words: Vec<String>,
 }
 
-/// Caches keys by pack version, weighted by the size of the pack's files.
-pub(crate) struct KeyCache(Cache<String, Arc<PackKeys>>);
+/// Caches parsed packs by version, weighted by the size of the pack's files.
+pub(crate) struct KeyCache(Cache<String, Option<Arc<LoadedPack>>>);
 
 impl KeyCache {
     pub(crate) fn new(budget: u64) -> Self {
@@ -55,19 +59,35 @@ impl KeyCache {
         (self.0.used(), self.0.budget())
     }
 
-    fn of(&self, catalog: &Catalog, hash: &str) -> Result<Arc<PackKeys>> {
+    /// Returns a stored pack, or `None` if it is missing or invalid. The code that runs a pack
+    /// reports its errors.
+    pub(crate) fn pack(&self, catalog: &Catalog, hash: &str) -> Result<Option<Arc<LoadedPack>>> {
         let hash = hash.to_owned();
         if let Some(known) = self.0.get(&hash) {
             return Ok(known);
         }
-        let record = catalog.view().get::<Packs>(&hash)?;
-        let files: Vec<(String, Vec<u8>)> =
-            record.into_iter().flat_map(|p| p.files).map(|f| (f.path, f.content)).collect();
-        // An unparsable pack has no keys. The code that runs the pack reports the error.
-        let keys = Arc::new(Pack::parse(&files).map(|p| keys(&p)).unwrap_or_default());
+        let Some(record) = catalog.view().get::<Packs>(&hash)? else { return Ok(None) };
+        Ok(self.parse(hash, record.files.into_iter().map(|f| (f.path, f.content)).collect()))
+    }
+
+    /// Returns a built-in pack with only its entities.
+    pub(crate) fn builtin(&self, name: &str, files: &[(&str, &str)]) -> Option<Arc<LoadedPack>> {
+        self.0.get(&name.to_owned()).unwrap_or_else(|| {
+            let files = files.iter().filter(|(path, _)| *path == "entities.yaml");
+            let files = files.map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec()));
+            self.parse(name.to_owned(), files.collect())
+        })
+    }
+
+    fn parse(&self, key: String, files: Vec<(String, Vec<u8>)>) -> Option<Arc<LoadedPack>> {
         let bytes = files.iter().map(|(_, content)| content.len()).sum();
-        self.0.force_put(hash, Arc::clone(&keys), bytes);
-        Ok(keys)
+        let pack = Pack::parse(&files).ok().map(|pack| LoadedPack::new(pack, files));
+        self.0.force_put(key, pack.clone(), bytes);
+        pack
+    }
+
+    fn of(&self, catalog: &Catalog, hash: &str) -> Result<Arc<PackKeys>> {
+        Ok(self.pack(catalog, hash)?.map(|p| p.derived(|p| keys(&p.pack))).unwrap_or_default())
     }
 
     /// Returns the primary key of a Silver table.
@@ -142,7 +162,7 @@ fn keys(pack: &Pack) -> PackKeys {
     let traits = |e: &lakewright_storage::pack::Entity| {
         let words = e.fields().iter().filter(|f| f.enumerated).map(|f| f.name.clone()).collect();
         let is_dated = matches!(e.version(), Some((_, VersionType::Timestamp)));
-        (e.table().to_owned(), TableTraits { is_dated, words })
+        (e.table().to_owned(), TableTraits { is_dated, keeps_versions: e.keeps_versions(), words })
     };
     let traits = pack.entities().iter().map(traits).collect();
     PackKeys { primary, foreign, search: pack.search().to_vec(), traits }

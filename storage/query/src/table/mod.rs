@@ -1,5 +1,6 @@
 //! Table providers, with name resolution, file pruning and deletion vectors.
 
+pub(crate) mod changes;
 pub(crate) mod chunks;
 pub(crate) mod deletes;
 pub(crate) mod footers;

@@ -10,22 +10,28 @@ use datafusion::catalog::{CatalogProvider, SchemaProvider, TableProvider};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_search::segments::Segments;
+use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::catalog::{Catalog, ManifestCache, TableSnapshot};
 use lakewright_storage::deletion_vector::DeletedRows;
-use lakewright_storage::error::Result;
+use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::paths::Key;
+use lakewright_storage::table::stored_schema::decode_schema;
 use object_store::ObjectStore;
 
+use super::changes::{net_changes, stored_name};
 use super::chunks::SegmentTable;
 use super::keys::KeyCache;
 use super::scan::SnapshotTable;
 use super::snapshots::Snapshots;
 use crate::client::{self, SessionSettings};
+use crate::failure::query_error;
+use crate::marts::{days, rates, Named, Overlay};
 use crate::passport::Passport;
 use crate::system::pages::in_catalog;
 use crate::system::SystemTable;
-use crate::QueryOptions;
+use crate::views::ViewScope;
+use crate::{QueryEngine, QueryOptions};
 
 /// The hidden schema that resolves unqualified names.
 pub(crate) const SEARCH_PATH: &str = "lakewright_search_path";
@@ -68,6 +74,12 @@ pub(crate) struct Scope {
     pub(crate) snapshots: Arc<Snapshots>,
     /// Search indexes in use on this node.
     pub(crate) segments: Arc<Segments>,
+    pub(crate) engine: QueryEngine,
+    pub(crate) views: ViewScope,
+    /// Metric definitions that replace the pinned ones.
+    pub(crate) definitions: Option<Arc<lakewright_metrics::Definitions>>,
+    /// How the session differs from a client's.
+    pub(crate) overlay: Overlay,
 }
 
 impl fmt::Debug for Scope {
@@ -85,7 +97,66 @@ impl Scope {
         if let Some(table) = self.overrides(layer, name) {
             return Ok(Some(table.table.clone()));
         }
-        self.catalog.view().table_by_name(self.tenant, layer, name)
+        match layer {
+            Layer::System if name == rates::NAME => return rates::record(self.tenant).map(Some),
+            Layer::Silver => {
+                if let Some(stored) = stored_name(name) {
+                    return self.find(layer, &stored);
+                }
+                if let Some(lent) = self.lent(name)? {
+                    return Ok(Some(lent));
+                }
+            }
+            _ => {}
+        }
+        let found =
+            self.catalog.view().table_by_name(self.tenant, layer, days::base(layer, name))?;
+        Ok(found.map(|table| Table { name: name.to_owned(), ..table }))
+    }
+
+    /// Returns the schema, among `layers`, in which a name resolves.
+    pub(crate) fn locate(&self, layers: &[Layer], name: &str) -> Result<Option<Layer>> {
+        if let Some(own) = self.own_layer(name)?.filter(|own| layers.contains(own)) {
+            return Ok(Some(own));
+        }
+        let is_defined =
+            |layer| self.definition(layer, days::base(layer, name)).map(|d| d.is_some());
+        let mut fallback = None;
+        for &layer in layers {
+            // Stored SQL must mean the same before and after the first build of a mart.
+            if self.exists(layer, name) || self.overlay.is_in_mart() && is_defined(layer)? {
+                if !self.yields(layer, name)? {
+                    return Ok(Some(layer));
+                }
+                fallback = fallback.or(Some(layer));
+            }
+        }
+        for &layer in layers {
+            if fallback.is_none() && is_defined(layer)? {
+                fallback = Some(layer);
+            }
+        }
+        Ok(fallback)
+    }
+
+    /// Returns the columns of a table that `SELECT *` omits, if there are any.
+    pub(crate) fn hidden_columns(
+        &self,
+        layers: &[Layer],
+        name: &str,
+    ) -> Result<Option<Vec<String>>> {
+        let layer = match self.locate(layers, name)? {
+            None | Some(Layer::Bronze | Layer::System) => return Ok(None),
+            Some(layer) => layer,
+        };
+        if let Some(hidden) = self.hidden_in_mart(layer, name)? {
+            return Ok(Some(hidden));
+        }
+        let Some(table) = self.find(layer, name)? else { return Ok(None) };
+        let schema = decode_schema(&table.name, &table.schema_ipc)?;
+        Ok(Some(
+            schema.fields().iter().map(|f| f.name().clone()).filter(|n| is_hidden(n)).collect(),
+        ))
     }
 
     fn overrides(&self, layer: Layer, name: &str) -> Option<&TableSnapshot> {
@@ -106,19 +177,20 @@ impl Scope {
 
     /// Returns the sorted table names of a schema.
     pub(crate) fn names(&self, layer: Layer) -> Result<Vec<String>> {
-        let mut names: Vec<String> = self
-            .catalog
-            .view()
-            .tables(self.tenant)?
-            .into_iter()
-            .filter(|t| t.layer == layer)
-            .map(|t| t.name)
-            .collect();
+        let view = self.catalog.view();
+        let mut names = Vec::new();
+        for table in view.tables(self.tenant)?.into_iter().filter(|t| t.layer == layer) {
+            if days::is_latest_only(&view, &table)? {
+                names.push(format!("{}{}", table.name, days::SUFFIX));
+            }
+            names.push(table.name);
+        }
         if layer == Layer::Silver {
             names.extend(self.overrides.keys().cloned());
         }
         if layer == Layer::System {
             names.extend(SystemTable::ALL.iter().map(|t| t.name().to_owned()));
+            names.push(rates::NAME.to_owned());
         }
         names.retain(|name| !self.is_withheld(layer, name));
         names.sort();
@@ -126,40 +198,82 @@ impl Scope {
         Ok(names)
     }
 
-    fn snapshot(&self, layer: Layer, name: &str) -> Result<Option<TableSnapshot>> {
+    /// Returns a table's files, and whether a query of the table reads only its newest day.
+    fn snapshot(
+        &self,
+        layer: Layer,
+        name: &str,
+        version: u64,
+    ) -> Result<Option<(TableSnapshot, bool)>> {
         if let Some(table) = self.overrides(layer, name) {
-            return Ok(Some(table.clone()));
+            return Ok(Some((table.clone(), false)));
         }
         let view = self.catalog.view();
-        match view.table_by_name(self.tenant, layer, name)? {
-            Some(table) => view.table_snapshot(&table, Some(self.version)).map(Some),
-            None => Ok(None),
-        }
+        let Some(table) = view.table_by_name(self.tenant, layer, name)? else { return Ok(None) };
+        Ok(Some((
+            view.table_snapshot(&table, Some(version))?,
+            days::is_latest_only(&view, &table)?,
+        )))
     }
 
     async fn provider(&self, layer: Layer, name: &str) -> Result<Option<Arc<dyn TableProvider>>> {
         if self.is_withheld(layer, name) {
             return Ok(None);
         }
-        if layer == Layer::System {
+        let stored = stored_name(name).filter(|_| layer == Layer::Silver);
+        let stored = stored.as_deref().unwrap_or(name);
+        let found = match self.replacement(layer, stored).await? {
+            Some(relation) => Some(relation.provider()),
+            None => self.stored(layer, stored).await?,
+        };
+        match found {
+            Some(found) if layer == Layer::Silver && name.ends_with("__changes") => {
+                Ok(Some(net_changes(name, found).map_err(|e| query_error(&e))?))
+            }
+            found => Ok(found),
+        }
+    }
+
+    /// Returns the provider of a table as it is stored, ignoring replacements.
+    pub(crate) async fn stored(
+        &self,
+        layer: Layer,
+        name: &str,
+    ) -> Result<Option<Arc<dyn TableProvider>>> {
+        if layer == Layer::System && !self.is_withheld(layer, name) {
             if let Some(table) = SystemTable::by_name(name) {
                 return Ok(Some(Arc::new(table.provider(self.clone()))));
             }
+            if name == rates::NAME {
+                return Ok(Some(rates::table(self)?.provider()));
+            }
         }
         let Some(table) = self.find(layer, name)? else { return Ok(None) };
-        if let Some(known) = self.snapshots.get(&table, self.version) {
+        let version = self.overlay.version_of(&table, self.version);
+        let base = days::base(layer, name).to_owned();
+        let is_days = base != name;
+        if let Some(known) = self.snapshots.get(&table, version).filter(|_| !is_days) {
             return Ok(Some(known));
         }
-        let (scope, name) = (self.clone(), name.to_owned());
-        let snapshot = in_catalog(move || scope.snapshot(layer, &name)).await?;
-        let Some(snapshot) = snapshot else { return Ok(None) };
+        let scope = self.clone();
+        let snapshot = in_catalog(move || scope.snapshot(layer, &base, version)).await?;
+        let Some((snapshot, is_latest_only)) = snapshot else { return Ok(None) };
         let is_segment = |path: &str| matches!(path.parse(), Ok(Key::Segment { .. }));
         if snapshot.files.first().is_some_and(|f| is_segment(&f.file.path)) {
             return Ok(Some(Arc::new(SegmentTable::open(self, snapshot).await?)));
         }
-        let snapshot = snapshot.with_folded(self.store.as_ref(), &self.manifests).await?;
+        let mut snapshot = snapshot.with_folded(self.store.as_ref(), &self.manifests).await?;
+        if is_latest_only && !is_days {
+            days::keep_newest(&mut snapshot);
+        }
         let table = Arc::new(SnapshotTable::new(snapshot, self.tenant, self.deletes.clone())?);
-        self.snapshots.keep(&table, self.version);
+        if is_days {
+            return Ok(Some(Arc::new(Named::new(layer, name, table))));
+        }
+        // An empty override can have the same record as the stored table.
+        if self.overrides(layer, name).is_none() {
+            self.snapshots.keep(&table, version);
+        }
         Ok(Some(table))
     }
 }
@@ -182,6 +296,10 @@ impl CatalogProvider for TenantCatalog {
                 layers: self.0.search.to_vec(),
             }));
         }
+        if name == "metrics" {
+            self.0.note_definitions();
+            return Some(crate::metrics::schema(&self.0));
+        }
         let Some(layer) = SEARCH.into_iter().find(|l| l.as_str() == name) else {
             return client::schema(&self.0, name);
         };
@@ -203,15 +321,9 @@ impl SchemaProvider for LayerSchema {
     }
 
     async fn table(&self, name: &str) -> DfResult<Option<Arc<dyn TableProvider>>> {
-        for layer in &self.layers {
-            let found = self
-                .scope
-                .provider(*layer, name)
-                .await
-                .map_err(|e| DataFusionError::External(Box::new(e)))?;
-            if found.is_some() {
-                return Ok(found);
-            }
+        let failed = |e: StorageError| DataFusionError::External(Box::new(e));
+        if let Some(layer) = self.scope.locate(&self.layers, name).map_err(failed)? {
+            return self.scope.provider(layer, name).await.map_err(failed);
         }
         // As in PostgreSQL, `pg_catalog` is implicitly on the search path.
         match self.layers.len() > 1 && name.starts_with("pg_") {

@@ -1,0 +1,149 @@
+//! The days of a Gold mart: selects the newest, and detects queries that add several together.
+
+use std::collections::BTreeSet;
+
+use datafusion::common::tree_node::TreeNodeRecursion;
+use datafusion::logical_expr::utils::split_conjunction;
+use datafusion::logical_expr::{Expr, LogicalPlan, Operator};
+use lakewright_proto::Layer;
+use lakewright_storage::catalog::keyspace::GoldBuilds;
+use lakewright_storage::catalog::records::Table;
+use lakewright_storage::catalog::{Read as _, SilverFile, TableSnapshot, View};
+use lakewright_storage::error::Result;
+use lakewright_storage::paths::Key;
+
+use super::{last_build, table_of};
+
+/// The suffix of the table that has all stored days of a mart.
+pub(crate) const SUFFIX: &str = "__days";
+/// The column that has a row's day.
+pub(super) const COLUMN: &str = "as_of_date";
+
+/// Returns the mart behind `MART__days`, and any other name unchanged.
+pub(crate) fn base(layer: Layer, name: &str) -> &str {
+    name.strip_suffix(SUFFIX).filter(|_| layer == Layer::Gold).unwrap_or(name)
+}
+
+/// Returns whether a table is a mart that was built with `days: latest`.
+pub(crate) fn is_latest_only(view: &View<'_>, table: &Table) -> Result<bool> {
+    Ok(table.layer == Layer::Gold
+        && last_build(view, table.id)?.is_some_and(|b| b.is_latest_only()))
+}
+
+/// Removes the files of earlier days. Even a build without rows has a file.
+pub(crate) fn keep_newest(snapshot: &mut TableSnapshot) {
+    let day = |f: &SilverFile| match f.file.path.parse() {
+        Ok(Key::Gold { date, .. }) => Some(date),
+        _ => None,
+    };
+    let newest = snapshot.files.iter().filter_map(day).max();
+    snapshot.files.retain(|file| day(file) == newest);
+}
+
+/// Returns whether an unfiltered query of a table reads more than one day.
+pub(crate) fn reads_several(view: &View<'_>, table: &Table) -> Result<bool> {
+    Ok((table.name.ends_with(SUFFIX) || !is_latest_only(view, table)?)
+        && view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1)
+}
+
+/// Returns the warning for a query that adds up the days of a table.
+pub(crate) fn notice(table: &str) -> String {
+    format!(
+        "gold.{table} has a full set of rows for each day, and the query adds the days together; \
+         group by as_of_date, or add WHERE as_of_date = (SELECT max(as_of_date) FROM gold.{table})"
+    )
+}
+
+/// Returns the Gold tables that a plan sums or counts without selecting or grouping by a day.
+pub(crate) fn summed_over_days(plan: &LogicalPlan) -> Vec<String> {
+    let mut found = BTreeSet::new();
+    let _ = plan.apply_with_subqueries(|node| {
+        if let LogicalPlan::Aggregate(aggregate) = node {
+            if aggregate.aggr_expr.iter().any(adds_days) {
+                let fixed = aggregate.group_expr.iter().filter_map(column).collect();
+                find_unfixed(&aggregate.input, fixed, &mut found);
+            }
+        }
+        Ok(TreeNodeRecursion::Continue)
+    });
+    found.into_iter().collect()
+}
+
+fn mentions_day(expr: &Expr) -> bool {
+    expr.column_refs().iter().any(|column| column.name == COLUMN)
+}
+
+fn adds_days(expr: &Expr) -> bool {
+    match expr {
+        Expr::Alias(alias) => adds_days(&alias.expr),
+        Expr::AggregateFunction(call) => {
+            matches!(call.func.name(), "sum" | "count")
+                && !call.params.distinct
+                && !mentions_day(expr)
+        }
+        _ => false,
+    }
+}
+
+/// Returns the column whose value an expression preserves.
+fn column(expr: &Expr) -> Option<&str> {
+    match expr {
+        Expr::Column(column) => Some(&column.name),
+        Expr::Alias(alias) => column(&alias.expr),
+        Expr::Cast(cast) => column(&cast.expr),
+        Expr::ScalarFunction(call) if call.name() == "date_trunc" => match call.args.as_slice() {
+            [Expr::Literal(unit, _), value] if unit.to_string().eq_ignore_ascii_case("day") => {
+                column(value)
+            }
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Returns the columns that a condition limits to one value.
+fn equated(condition: &Expr) -> Vec<&str> {
+    let is_today = |e: &Expr| matches!(e, Expr::ScalarFunction(f) if f.name() == "current_date");
+    let sides = split_conjunction(condition).into_iter().flat_map(|term| match term {
+        Expr::BinaryExpr(b) if matches!(b.op, Operator::Eq | Operator::IsNotDistinctFrom) => {
+            vec![&b.left, &b.right]
+        }
+        Expr::BinaryExpr(b) if b.op == Operator::GtEq && is_today(&b.right) => vec![&b.left],
+        Expr::Between(b) if !b.negated && b.low == b.high => vec![&b.expr],
+        Expr::InList(list) if !list.negated && list.list.len() == 1 => vec![&list.expr],
+        Expr::InSubquery(list) if !list.negated => vec![&list.expr],
+        _ => Vec::new(),
+    });
+    sides.filter_map(|side| column(side)).collect()
+}
+
+/// Collects the Gold tables below `plan` whose day is not among the `fixed` columns.
+fn find_unfixed<'a>(plan: &'a LogicalPlan, mut fixed: Vec<&'a str>, found: &mut BTreeSet<String>) {
+    match plan {
+        LogicalPlan::TableScan(scan) => {
+            if !fixed.iter().any(|name| [COLUMN, "_built_at", "_snapshot"].contains(name)) {
+                found.extend(
+                    table_of(scan).filter(|(layer, _)| *layer == Layer::Gold).map(|(_, name)| name),
+                );
+            }
+        }
+        LogicalPlan::Filter(filter) => fixed.extend(equated(&filter.predicate)),
+        LogicalPlan::Join(join) => {
+            fixed.extend(join.on.iter().flat_map(|(left, right)| [left, right]).filter_map(column));
+            fixed.extend(join.filter.iter().flat_map(equated));
+        }
+        LogicalPlan::Projection(projection) => {
+            let outputs = projection.expr.iter().zip(projection.schema.fields());
+            let outputs = outputs.filter(|(_, field)| fixed.contains(&field.name().as_str()));
+            fixed = outputs.filter_map(|(expr, _)| column(expr)).collect();
+        }
+        // These reduce several days to one.
+        LogicalPlan::Aggregate(inner) if !inner.group_expr.iter().any(mentions_day) => return,
+        LogicalPlan::Window(window) if window.window_expr.iter().any(mentions_day) => return,
+        LogicalPlan::Distinct(_) => return,
+        _ => {}
+    }
+    for input in plan.inputs() {
+        find_unfixed(input, fixed.clone(), found);
+    }
+}

@@ -1,0 +1,28 @@
+//! How queries see marts, and how marts see their inputs.
+//!
+//! - [`packs`] finds the pack that defines a name, and the tables that `reads:` lends to a pack.
+//! - [`overlay`] derives sessions that replace tables with a [`relation`] or fix `now()`.
+//! - [`shape`] plans marts without reading them, and [`inputs`] reports the state of their inputs.
+//! - [`days`] and [`rates`] provide `MART__days` and `system.rates`.
+//! - [`trace`] follows result rows to Silver, one plan node at a time ([`trace_step`]).
+
+pub(crate) mod days;
+mod inputs;
+mod overlay;
+mod packs;
+pub(crate) mod rates;
+mod relation;
+mod shape;
+mod trace;
+mod trace_step;
+
+pub(crate) use inputs::{input_of, pseudo_input};
+pub use inputs::{last_build, stored_table, Input};
+pub(crate) use overlay::Overlay;
+pub use overlay::Substitute;
+pub use packs::{BuiltinPacks, LoadedPack, VIEWS};
+pub use relation::{table_of, Relation};
+pub(crate) use relation::{Computed, Named};
+pub use shape::MartShape;
+pub(crate) use shape::Shapes;
+pub use trace::Traced;

@@ -1,0 +1,211 @@
+//! Plans marts from their definitions, to find their columns and inputs or to compute their rows.
+
+use std::hash::{Hash as _, Hasher as _};
+use std::sync::atomic::Ordering;
+use std::sync::Arc;
+
+use arrow_schema::{DataType, Field, Schema, SchemaRef};
+use datafusion::common::ScalarValue;
+use datafusion::logical_expr::{lit, Expr, LogicalPlan, Projection};
+use futures::future::BoxFuture;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_storage::cache::Cache;
+use lakewright_storage::pack::{Clustering, Days, Mart};
+use lakewright_storage::table::schemas::gold_columns;
+use lakewright_storage::table::stored_schema::query_schema;
+
+use super::overlay::MartRows;
+use super::{days, LoadedPack, Relation};
+use crate::failure::query_error;
+use crate::table::resolve::Scope;
+use crate::{Planned, QuerySession};
+
+/// Maximum marts in a chain in which each reads the next.
+const MAX_CHAIN: usize = 32;
+/// The approximate size of a cached column or table name.
+const NAME_BYTES: usize = 160;
+const DAY_US: i64 = 86_400 * 1_000_000;
+
+/// Shapes by tenant and a digest of the mart and the pinned packs.
+pub(crate) type Shapes = Cache<(TenantId, u64), Arc<MartShape>>;
+
+/// What planning reveals about a mart.
+#[derive(Debug)]
+pub struct MartShape {
+    /// The columns of its query.
+    pub schema: SchemaRef,
+    /// The tables that it reads directly.
+    pub reads: Vec<(Layer, String)>,
+    /// The empty Silver tables among them that `reads:` lends.
+    pub lent: Vec<String>,
+    /// Likely mistakes in its query.
+    pub notices: Vec<String>,
+    /// Whether its rows depend on the metrics or rates of other packs.
+    pub uses_definitions: bool,
+    /// The length of the longest chain of marts that ends with it.
+    pub depth: usize,
+}
+
+fn invalid(message: String) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+impl Scope {
+    /// Returns a mart's shape, which does not depend on whether any mart has been built.
+    pub(super) fn shape<'a>(
+        &'a self,
+        pack: &'a Arc<LoadedPack>,
+        mart: &'a Mart,
+    ) -> BoxFuture<'a, Result<Arc<MartShape>, Error>> {
+        Box::pin(async move {
+            let mut digest = std::hash::DefaultHasher::new();
+            (pack.pack.hash(), mart.layer, &mart.name, self.overlay.trial).hash(&mut digest);
+            for pinned in self.packs()?.iter() {
+                pinned.pack.hash().hash(&mut digest);
+            }
+            let key = (self.tenant, digest.finish());
+            if let Some(known) = self.engine.shapes.get(&key) {
+                return Ok(known);
+            }
+            let mut scope = self.enter(pack, mart)?;
+            scope.overlay.rows = MartRows::Empty;
+            scope.overlay.substitutes.clear();
+            scope.overlay.uses_definitions = Arc::default();
+            let shape = Arc::new(scope.plan_shape(mart).await?);
+            let bytes = (shape.schema.fields().len() + shape.reads.len()) * NAME_BYTES;
+            self.engine.shapes.force_put(key, Arc::clone(&shape), bytes);
+            Ok(shape)
+        })
+    }
+
+    /// Returns the scope of a mart that the SQL being planned reads.
+    fn enter(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Self, Error> {
+        let chain = &self.overlay.chain;
+        // The first entry may be a query that only borrows the mart's scope, such as its explain query.
+        if let Some(at) = chain.iter().skip(1).position(|(layer, name)| mart.is(*layer, name)) {
+            let names: Vec<&str> = chain[at + 1..].iter().map(|(_, name)| name.as_str()).collect();
+            return Err(invalid(format!(
+                "marts cannot read each other in a cycle: {} -> {}",
+                names.join(" -> "),
+                mart.name
+            )));
+        }
+        Ok(self.of_mart(pack, mart))
+    }
+
+    async fn plan_shape(&self, mart: &Mart) -> Result<MartShape, Error> {
+        let session = self.session()?;
+        let planned = session.plan(&mart.sql).await?;
+        let reads = session.tables_of(&planned)?;
+        let summed = days::summed_over_days(planned.plan());
+        let (mut lent, mut notices, mut depth) = (Vec::new(), Vec::new(), 1);
+        for (layer, name) in &reads {
+            if matches!(layer, Layer::Silver | Layer::System) {
+                lent.extend(self.lent(name)?.map(|table| table.name));
+                continue;
+            }
+            let Some((pack, upstream)) = self.definition(*layer, days::base(*layer, name))? else {
+                return Err(invalid(format!(
+                    "mart {} reads {layer}.{name}; marts can read only Silver tables, system \
+                     tables and the marts of pinned packs",
+                    mart.name
+                )));
+            };
+            depth = depth.max(self.shape(&pack, &upstream).await?.depth + 1);
+            if summed.contains(name) && (upstream.days == Days::All || upstream.name != *name) {
+                notices.push(days::notice(name));
+            }
+        }
+        if depth > MAX_CHAIN {
+            return Err(invalid(format!(
+                "mart {} ends a chain of more than {MAX_CHAIN} marts; combine some of them",
+                mart.name
+            )));
+        }
+        let schema = match mart.clustering {
+            Some(_) => Arc::new(Clustering::schema()),
+            None => session.schema(&planned).await?,
+        };
+        let uses_definitions = self.overlay.uses_definitions.load(Ordering::Relaxed);
+        Ok(MartShape { schema, reads, lent, notices, uses_definitions, depth })
+    }
+
+    /// Returns the rows of a mart that the session does not read from its table.
+    pub(super) async fn unstored_mart(
+        &self,
+        layer: Layer,
+        name: &str,
+    ) -> Result<Option<Relation>, Error> {
+        let base = days::base(layer, name);
+        let Some((pack, mart)) = self.definition(layer, base)? else { return Ok(None) };
+        let own = self.overlay.pack.as_ref().filter(|own| own.pack.name() != pack.pack.name());
+        let own = own.and_then(|own| Some((own, own.mart(layer, base)?)));
+        if let Some((own, superseded)) = own.filter(|(_, superseded)| superseded.sql != mart.sql) {
+            self.note_definitions();
+            return self.computed(own, superseded, name).await.map(Some);
+        }
+        let is_built = self.find(layer, base)?.is_some();
+        match self.overlay.rows {
+            MartRows::Stored if is_built => return Ok(None),
+            MartRows::Stored if !self.overlay.is_in_mart() => {
+                let why = self.why_unbuilt(&pack, &mart).await?;
+                return Err(invalid(format!("mart {layer}.{base} has never been built: {why}")));
+            }
+            MartRows::Computed if is_built || self.is_required(&pack, &mart)? => {
+                return self.computed(&pack, &mart, name).await.map(Some);
+            }
+            _ => {}
+        }
+        let mut fields = gold_columns();
+        if layer == Layer::Gold {
+            fields.push(Field::new(days::COLUMN, DataType::Date32, true));
+        }
+        let shape = self.shape(&pack, &mart).await?;
+        fields.extend(shape.schema.fields().iter().map(|field| field.as_ref().clone()));
+        Ok(Some(Relation::empty(layer, name, query_schema(&Schema::new(fields)))))
+    }
+
+    async fn computed(
+        &self,
+        pack: &Arc<LoadedPack>,
+        mart: &Mart,
+        name: &str,
+    ) -> Result<Relation, Error> {
+        if mart.name != name || mart.clustering.is_some() {
+            return Err(invalid(format!("{}.{name} depends on earlier builds, so it cannot be computed from other rows than those stored", mart.layer)));
+        }
+        let session = self.enter(pack, mart)?.session()?;
+        let planned = self.with_build_columns(mart.layer, &session.plan(&mart.sql).await?)?;
+        let key = format!("{} {}.{name}", pack.pack.hash(), mart.layer);
+        let spool = Arc::clone(self.overlay.spools.lock().entry(key).or_default());
+        Relation::spooled(session, planned, spool).await
+    }
+
+    /// Adds the columns that a build stores with the rows of a mart's query.
+    fn with_build_columns(&self, layer: Layer, planned: &Planned) -> Result<Planned, Error> {
+        let now = self.overlay.now_us;
+        let mut columns = vec![
+            lit(ScalarValue::TimestampMicrosecond(Some(now), Some("UTC".into())))
+                .alias("_built_at"),
+            lit(ScalarValue::Int64(i64::try_from(self.version).ok())).alias("_snapshot"),
+        ];
+        if layer == Layer::Gold {
+            let day = ScalarValue::Date32(i32::try_from(now.div_euclid(DAY_US)).ok());
+            columns.push(lit(day).alias(days::COLUMN));
+        }
+        columns.extend(planned.plan().schema().columns().into_iter().map(Expr::Column));
+        let plan = Projection::try_new(columns, Arc::new(planned.plan().clone()));
+        Ok(Planned::new(LogicalPlan::Projection(plan.map_err(|e| query_error(&e))?)))
+    }
+}
+
+impl QuerySession {
+    /// Returns the columns and inputs of a mart. Fails if its query is invalid or part of a cycle.
+    pub async fn mart_shape(
+        &self,
+        pack: &Arc<LoadedPack>,
+        mart: &Mart,
+    ) -> Result<Arc<MartShape>, Error> {
+        self.scope.shape(pack, mart).await
+    }
+}

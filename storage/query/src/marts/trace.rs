@@ -1,0 +1,343 @@
+//! Traces rows of a result to the Silver rows that produced them, through any marts in between.
+
+use std::any::Any;
+use std::collections::{BTreeSet, HashSet, VecDeque};
+use std::sync::Arc;
+
+use arrow::compute::concat_batches;
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::{Array as _, RecordBatch, RecordBatchOptions};
+use arrow_schema::{ArrowError, Field, Schema};
+use datafusion::catalog::default_table_source::source_as_provider;
+use datafusion::common::tree_node::TreeNodeRecursion;
+use datafusion::logical_expr::LogicalPlan;
+use futures::future::BoxFuture;
+use futures::TryStreamExt as _;
+use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId};
+use lakewright_storage::catalog::keyspace::GoldBuilds;
+use lakewright_storage::catalog::Read as _;
+
+use super::trace_step::{split, steps, Rows, Search, Step};
+use super::{days, stored_table, table_of, Computed};
+use crate::failure::query_error;
+use crate::{Planned, QuerySession};
+
+/// The rows that each step follows, unless the caller's limit is higher.
+const STEP_ROWS: usize = 1_000;
+/// Maximum queries per trace.
+const MAX_QUERIES: usize = 500;
+/// The columns that identify a row of a stored table or of a grouping set.
+const IDENTITY: [&str; 9] = [
+    "_source_key",
+    "_key_scope",
+    "_address_shard",
+    "_address_offset",
+    "source_key",
+    "address_shard",
+    "address_offset",
+    days::COLUMN,
+    "__grouping_id",
+];
+
+/// A stored row that contributes to a result.
+#[derive(Clone, Debug)]
+pub struct Traced {
+    /// The qualified name of its table.
+    pub table: String,
+    /// Its source key.
+    pub key: String,
+    /// The scope of the key.
+    pub scope: String,
+    /// The source record.
+    pub address: RecordAddress,
+    /// The marts between the result and the row, starting at the result.
+    pub through: Vec<String>,
+    /// The row, with the columns that the query uses.
+    pub row: RecordBatch,
+}
+
+/// A query whose rows are being traced.
+struct Query {
+    session: QuerySession,
+    through: Vec<String>,
+    /// The names of the columns that it uses.
+    used: HashSet<String>,
+}
+
+#[derive(Default)]
+struct Trace {
+    limit: usize,
+    pending: VecDeque<(Arc<Query>, Step)>,
+    found: Vec<Traced>,
+    seen: HashSet<(String, String, RecordAddress)>,
+    notices: BTreeSet<String>,
+}
+
+fn failed(e: ArrowError) -> Error {
+    query_error(&e.into())
+}
+
+impl QuerySession {
+    /// Returns at most `limit` stored rows behind some rows of a query, and the reasons why others
+    /// may be missing. `rows` has enough of the query's columns to identify them.
+    pub fn trace<'a>(
+        &'a self,
+        planned: &'a Planned,
+        rows: &'a RecordBatch,
+        limit: usize,
+    ) -> BoxFuture<'a, Result<(Vec<Traced>, Vec<String>), Error>> {
+        Box::pin(async move {
+            let mut trace = Trace { limit, ..Trace::default() };
+            trace.begin(self.clone(), planned, rows, Vec::new())?;
+            let mut queries = 0;
+            while trace.found.len() < limit {
+                let Some((query, step)) = trace.pending.pop_front() else { break };
+                let (node, rows) = match step {
+                    Step::Known(node, rows) => (node, Some(rows)),
+                    Step::Search(_) if queries == MAX_QUERIES => {
+                        trace
+                            .notices
+                            .insert(format!("the trace stopped after {MAX_QUERIES} queries"));
+                        break;
+                    }
+                    Step::Search(search) => {
+                        queries += 1;
+                        (search.input.clone(), trace.search(&query.session, &search).await?)
+                    }
+                };
+                let Some(rows) = rows.filter(|rows| !is_empty(rows)) else { continue };
+                if let Some((layer, name)) = trace.descend(&query, &node, &rows)? {
+                    trace.enter_mart(&query, (layer, &name), &node, &rows).await?;
+                }
+            }
+            trace.found.truncate(limit);
+            Ok((trace.found, trace.notices.into_iter().collect()))
+        })
+    }
+}
+
+fn is_empty(rows: &Rows) -> bool {
+    rows.values().any(|values| values.is_empty())
+}
+
+/// Returns the rows as a batch with the node's column names.
+fn named(node: &Planned, rows: &Rows) -> Result<RecordBatch, Error> {
+    let schema = node.plan().schema();
+    let fields = rows
+        .iter()
+        .map(|(at, values)| Field::new(schema.field(*at).name(), values.data_type().clone(), true));
+    let schema = Arc::new(Schema::new(fields.collect::<Vec<_>>()));
+    let count =
+        RecordBatchOptions::new().with_row_count(Some(rows.values().next().map_or(1, |v| v.len())));
+    RecordBatch::try_new_with_options(schema, rows.values().cloned().collect(), &count)
+        .map_err(failed)
+}
+
+impl Trace {
+    fn begin(
+        &mut self,
+        session: QuerySession,
+        planned: &Planned,
+        rows: &RecordBatch,
+        through: Vec<String>,
+    ) -> Result<(), Error> {
+        if rows.num_rows() == 0 {
+            return Ok(());
+        }
+        let mut used: HashSet<String> = IDENTITY.map(str::to_owned).into();
+        used.extend(session.marts()?.into_iter().flat_map(|(_, mart)| mart.grain));
+        let walk = planned.plan().apply_with_subqueries(|node| {
+            match node {
+                LogicalPlan::Subquery(_) => {
+                    self.notices.insert(
+                        "rows that only a subquery in an expression reads are not listed"
+                            .to_owned(),
+                    );
+                }
+                // A group is identified by all of its keys, even those that the query drops.
+                LogicalPlan::Aggregate(_) => {
+                    used.extend(node.schema().fields().iter().map(|f| f.name().clone()))
+                }
+                _ => {}
+            }
+            node.apply_expressions(|expr| {
+                used.extend(expr.column_refs().into_iter().map(|column| column.name.clone()));
+                Ok(TreeNodeRecursion::Continue)
+            })
+        });
+        walk.map_err(|e| query_error(&e))?;
+        let fields = planned.plan().schema().fields().iter().enumerate();
+        let rows = fields
+            .filter_map(|(at, field)| Some((at, Arc::clone(rows.column_by_name(field.name())?))));
+        let step = Step::Known(planned.clone(), rows.collect());
+        self.pending.push_back((Arc::new(Query { session, through, used }), step));
+        Ok(())
+    }
+
+    /// Returns the rows that a search finds, or `None` if there are none.
+    async fn search(
+        &mut self,
+        session: &QuerySession,
+        search: &Search,
+    ) -> Result<Option<Rows>, Error> {
+        let most = self.limit.max(STEP_ROWS);
+        let mut stream = session.run(search.query.clone()).await?;
+        let (mut batches, mut count) = (Vec::new(), 0);
+        while let Some(batch) = stream.try_next().await? {
+            let batch = search.matches(&batch).map_err(failed)?;
+            let taken = batch.num_rows().min(most - count);
+            batches.extend((taken > 0).then(|| batch.slice(0, taken)));
+            count += taken;
+            if taken < batch.num_rows() {
+                self.notices.insert(format!(
+                    "only the first {most} rows of an intermediate result were followed"
+                ));
+                break;
+            }
+        }
+        let Some(first) = batches.first() else { return Ok(None) };
+        let all = concat_batches(&first.schema(), &batches).map_err(failed)?;
+        Ok(Some(search.columns.iter().copied().zip(all.columns().iter().cloned()).collect()))
+    }
+
+    /// Follows rows of a node to its inputs. Returns the mart that the node scans, if any.
+    fn descend(
+        &mut self,
+        query: &Arc<Query>,
+        node: &Planned,
+        rows: &Rows,
+    ) -> Result<Option<(Layer, String)>, Error> {
+        let plan = node.plan();
+        let is_complete = || {
+            let mut fields = plan.schema().fields().iter().enumerate();
+            fields.all(|(at, field)| rows.contains_key(&at) || !query.used.contains(field.name()))
+        };
+        let next = match plan {
+            LogicalPlan::Subquery(_) => return Ok(None),
+            LogicalPlan::RecursiveQuery(recursive) => {
+                self.notices.insert(format!(
+                    "the rows behind the recursive query {} are not listed; add an `explain` query to the mart",
+                    recursive.name
+                ));
+                return Ok(None);
+            }
+            LogicalPlan::TableScan(_) if !is_complete() => {
+                Search::completing(plan, rows, &query.used).map(|search| vec![Step::Search(search)])
+            }
+            LogicalPlan::TableScan(scan) => {
+                match table_of(scan) {
+                    Some((layer @ (Layer::Gold | Layer::Platinum), name)) => {
+                        return Ok(Some((layer, name)))
+                    }
+                    Some((layer, name)) => {
+                        self.collect(
+                            query,
+                            &format!("{layer}.{}", stored_table(layer, &name)),
+                            &named(node, rows)?,
+                        );
+                    }
+                    None => {
+                        let Ok(provider) = source_as_provider(&scan.source) else {
+                            return Ok(None);
+                        };
+                        if let Some(mart) =
+                            (provider.as_ref() as &dyn Any).downcast_ref::<Computed>()
+                        {
+                            let mut through = query.through.clone();
+                            through.push(scan.table_name.table().to_owned());
+                            self.begin(
+                                mart.session.clone(),
+                                &mart.planned,
+                                &named(node, rows)?,
+                                through,
+                            )?;
+                        }
+                    }
+                }
+                return Ok(None);
+            }
+            _ => steps(plan, rows, &query.used),
+        };
+        let next = next.map_err(|e| query_error(&e))?;
+        self.pending.extend(next.into_iter().map(|step| (Arc::clone(query), step)));
+        Ok(None)
+    }
+
+    /// Records the rows that have a source record. System tables name the columns without `_`.
+    fn collect(&mut self, query: &Query, table: &str, rows: &RecordBatch) {
+        let column =
+            |name: &str| rows.column_by_name(name).or_else(|| rows.column_by_name(&name[1..]));
+        for row in 0..rows.num_rows() {
+            let value = |name: &str| column(name).filter(|values| values.is_valid(row));
+            let text =
+                |name: &str| Some(value(name)?.as_string_opt::<i32>()?.value(row).to_owned());
+            let number = |name: &str| {
+                u64::try_from(value(name)?.as_primitive_opt::<Int64Type>()?.value(row)).ok()
+            };
+            let Some((shard, offset)) = number("_address_shard").zip(number("_address_offset"))
+            else {
+                continue;
+            };
+            let address = RecordAddress { shard: ShardId(shard), offset };
+            let key = text("_source_key").unwrap_or_default();
+            if self.seen.insert((table.to_owned(), key.clone(), address)) {
+                self.found.push(Traced {
+                    table: table.to_owned(),
+                    key,
+                    scope: text("_key_scope").unwrap_or_default(),
+                    address,
+                    through: query.through.clone(),
+                    row: rows.slice(row, 1),
+                });
+            }
+        }
+    }
+
+    /// Continues in the query of each build that wrote some of the rows.
+    async fn enter_mart(
+        &mut self,
+        query: &Query,
+        (layer, name): (Layer, &str),
+        node: &Planned,
+        rows: &Rows,
+    ) -> Result<(), Error> {
+        let scope = &query.session.scope;
+        let Some(table) = scope.find(layer, stored_table(layer, name))? else { return Ok(()) };
+        let name = format!("{layer}.{}", table.name);
+        let builds = match named(node, rows)?.column_by_name(days::COLUMN) {
+            Some(dates) => split(rows, dates).map_err(|e| query_error(&e))?,
+            None => vec![(0, rows.clone())],
+        };
+        for (date, rows) in builds {
+            let key = (table.id, u32::try_from(date).unwrap_or_default());
+            let Some(build) = scope.catalog.view().get::<GoldBuilds>(&key)? else { continue };
+            let opened = scope.engine.session_of_build(&table, &build, false);
+            let has_expired = opened.as_ref().is_err_and(|e| e.code == ErrorCode::Unmet);
+            if has_expired || build.snapshot > scope.version {
+                self.notices.insert(format!(
+                    "the build of {name} that was read is no longer available; showing newer rows"
+                ));
+            }
+            let (session, mart) = match has_expired {
+                true => scope.engine.session_of_build(&table, &build, true)?,
+                false => opened?,
+            };
+            if mart.clustering.is_some() {
+                self.notices.insert(format!("the rows behind {name} are not listed"));
+                continue;
+            }
+            let mut rows = named(node, &rows)?;
+            let grain: Option<Vec<usize>> =
+                mart.grain.iter().map(|c| rows.schema().index_of(c).ok()).collect();
+            if let Some(grain) = grain.filter(|grain| !grain.is_empty()) {
+                rows = rows.project(&grain).map_err(failed)?;
+            }
+            let planned = session.plan(&mart.sql).await?;
+            let mut through = query.through.clone();
+            through.push(name.clone());
+            self.begin(session, &planned, &rows, through)?;
+        }
+        Ok(())
+    }
+}
