@@ -1,28 +1,173 @@
-//! Checks that a pack's marts can be built from its tables before the pack is activated.
+//! Checks a pack's marts and metrics against a tenant's tables before the pack is pinned.
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, TenantId};
-use lakewright_query::{QueryEngine, SessionRequest, TableOverrides};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::marts::VIEWS;
+use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
 use lakewright_storage::catalog::command::TableSpec;
 use lakewright_storage::catalog::TableSnapshot;
-use lakewright_storage::pack::{Entity, Pack};
+use lakewright_storage::pack::{Entity, Mart};
 use lakewright_storage::table::stored_schema::encode_schema;
 
 use super::diff::planned;
-use crate::reads;
+use crate::refresh;
 
-/// Returns the marts that cannot be built from the pack's `tables`, with their errors. Columns
-/// removed from the pack count as missing, because they would be null in all new rows.
-pub async fn unbuildable(
+/// The result of a check.
+#[derive(Debug, Default)]
+pub struct Checked {
+    /// What prevents pinning, such as `mart totals`, with the cause.
+    pub refused: Vec<(String, Error)>,
+    /// Warnings.
+    pub notices: Vec<String>,
+}
+
+fn invalid(message: String) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Checks that the pack works with its `tables`, and that the marts of other packs keep working.
+pub async fn check(
     engine: &QueryEngine,
     tenant: TenantId,
-    pack: &Pack,
+    pack: &Arc<LoadedPack>,
     tables: &[TableSpec],
-) -> Result<Vec<(String, Error)>, Error> {
-    if pack.marts().is_empty() {
-        return Ok(Vec::new());
+) -> Result<Checked, Error> {
+    let (builtin, pinned) = (engine.options().builtin, engine.session(tenant, None)?);
+    let mut checked = Checked::default();
+    check_names(engine, &pinned, pack, &mut checked)?;
+    // Tests prove the built-in packs, which saves planning them for each tenant.
+    let is_builtin = pack.is_builtin(builtin);
+    let mut others = pinned.packs()?.to_vec();
+    others.retain(|other| other.pack.name() != pack.pack.name() && !other.is_builtin(builtin));
+    if is_builtin && others.is_empty() {
+        return Ok(checked);
     }
+    let trial = session(engine, tenant, pack, tables)?;
+    for mart in if is_builtin { &[][..] } else { pack.pack.marts() } {
+        let subject = format!("mart {}", mart.name);
+        match check_mart(&trial, pack, mart).await {
+            Ok(notices) => {
+                checked.notices.extend(notices.iter().map(|text| format!("{subject}: {text}")))
+            }
+            Err(e) => checked.refused.push((subject, e)),
+        }
+    }
+    for other in &others {
+        for mart in other.pack.marts() {
+            if other.pack.name() != VIEWS && reads_marts(&pinned, other, mart).await {
+                if let Err(e) = check_mart(&trial, other, mart).await {
+                    checked
+                        .refused
+                        .push((format!("mart {} of pack {}", mart.name, other.pack.name()), e));
+                }
+            }
+        }
+    }
+    if checked.refused.is_empty() {
+        let mut faults = lakewright_metrics::check(&engine.catalog().view(), tenant, &pack.files)?;
+        if faults.is_empty() && !is_builtin {
+            faults = trial.check_metrics(pack).await?;
+        }
+        checked.refused.extend(
+            faults.into_iter().map(|f| (format!("{}:{}", f.file, f.line), invalid(f.message))),
+        );
+    }
+    Ok(checked)
+}
+
+/// Returns whether a mart is valid and reads a mart or a metric.
+async fn reads_marts(session: &QuerySession, pack: &Arc<LoadedPack>, mart: &Mart) -> bool {
+    session
+        .mart_shape(pack, mart)
+        .await
+        .is_ok_and(|shape| shape.depth > 1 || shape.uses_definitions)
+}
+
+/// Checks the names in `reads`, and that no mart takes over the table of another pack's mart.
+fn check_names(
+    engine: &QueryEngine,
+    pinned: &QuerySession,
+    pack: &LoadedPack,
+    checked: &mut Checked,
+) -> Result<(), Error> {
+    let builtin = engine.options().builtin;
+    let known: Vec<&str> = builtin.iter().map(|(name, _)| *name).collect();
+    for name in pack.pack.reads().iter().filter(|name| !known.contains(&name.as_str())) {
+        let message =
+            format!("{name:?} is not a built-in pack; the built-in packs are {}", known.join(", "));
+        checked.refused.push(("reads".to_owned(), invalid(message)));
+    }
+    for mart in pack.pack.marts() {
+        let (subject, name) =
+            (format!("mart {}", mart.name), format!("{}.{}", mart.layer, mart.name));
+        let table =
+            engine.catalog().view().table_by_name(pinned.tenant(), mart.layer, &mart.name)?;
+        let is_built = table.is_some();
+        let Some((owner, other)) = pinned.mart(mart.layer, &mart.name)? else {
+            let writer =
+                table.and_then(|t| t.pack).map(|hash| engine.pack(&hash)).transpose()?.flatten();
+            if let Some(writer) = writer.filter(|w| {
+                mart.level() > 0 && mart.layer == Layer::Gold && w.pack.name() != pack.pack.name()
+            }) {
+                let message = format!("{name} still has the rows of pack {}; remove them with `lakewright table delete {name}`", writer.pack.name());
+                checked.refused.push((subject, invalid(message)));
+            }
+            continue;
+        };
+        let owner_name = owner.pack.name();
+        if owner_name == pack.pack.name() || other.sql == mart.sql {
+            continue;
+        }
+        match (pack.has_builtin_name(builtin), owner.has_builtin_name(builtin)) {
+            (true, false) => checked.notices.push(format!(
+                "{subject}: it is not stored, because pack {owner_name} defines {name}"
+            )),
+            (false, true) if !is_built => checked
+                .notices
+                .push(format!("{subject}: it replaces the {name} of pack {owner_name}")),
+            _ => {
+                let message =
+                    format!("pack {owner_name} already defines {name}; choose another name");
+                checked.refused.push((subject, invalid(message)));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Plans a mart and returns its warnings.
+async fn check_mart(
+    trial: &QuerySession,
+    pack: &Arc<LoadedPack>,
+    mart: &Mart,
+) -> Result<Vec<String>, Error> {
+    let shape = trial.mart_shape(pack, mart).await?;
+    // Without the newer keys, invalid columns fail the build, so that such a pack can still be pinned.
+    if mart.level() > 0 {
+        refresh::schema::columns(mart, &shape.schema)?;
+    }
+    let session = trial.for_mart(pack, mart)?;
+    for name in &mart.requires {
+        if !session.can_require(name)? {
+            return Err(invalid(format!("`requires` names {name}, which is neither a Silver table nor a stored system table")));
+        }
+    }
+    if !mart.by.is_empty() {
+        refresh::check_key(&session, mart).await?;
+    }
+    Ok(shape.notices.clone())
+}
+
+/// Opens a session in which the pack is pinned and its tables and all marts are empty. Columns
+/// removed from the pack count as missing, because they would be null in all new rows.
+pub fn session(
+    engine: &QueryEngine,
+    tenant: TenantId,
+    loaded: &Arc<LoadedPack>,
+    tables: &[TableSpec],
+) -> Result<QuerySession, Error> {
+    let pack = &loaded.pack;
     let mut overrides = TableOverrides::new();
     for spec in tables {
         let Some(entity) = pack.entities().iter().find(|e| e.name() == spec.subject) else {
@@ -39,13 +184,9 @@ pub async fn unbuildable(
         tenant,
         SessionRequest { overrides: Some(Arc::new(overrides)), ..SessionRequest::default() },
     )?;
-    let mut out = Vec::new();
-    for mart in pack.marts() {
-        if let Err(e) = reads(&session, mart).await {
-            out.push((mart.name.clone(), e));
-        }
-    }
-    Ok(out)
+    let definitions =
+        lakewright_metrics::with_pack(&engine.catalog().view(), tenant, &loaded.files)?;
+    session.with_pinned(loaded)?.with_definitions(definitions)?.with_empty_marts()
 }
 
 fn own_columns(entity: &Entity, spec: &TableSpec) -> Result<Vec<u8>, Error> {

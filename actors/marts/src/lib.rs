@@ -4,6 +4,7 @@
 //! - [`watch`] detects changes and runs builds for several tenants in parallel. [`plan`] schedules
 //!   a build after a burst of changes, periodically under continuous changes, and daily. Marts can
 //!   also be built on request.
+//! - [`chain`] orders marts that read each other and builds them from one snapshot.
 //! - [`build`] runs the query on one snapshot and writes the files. If [`grain`] finds no duplicate
 //!   keys, `CommitGold` replaces that day's rows. The catalog rejects a build of an older snapshot.
 //! - [`search`] indexes changed text and [`vectors`] embeds it. [`probe`] monitors recall and
@@ -11,16 +12,21 @@
 //! - [`check`], [`diff`] and [`drift`] evaluate packs against a tenant's tables and records.
 
 mod build;
+mod chain;
 pub mod check;
+pub mod closing;
 mod clusters;
 pub mod diff;
 pub mod drift;
 mod grain;
 mod plan;
 mod probe;
+mod refresh;
 mod search;
+mod task;
 mod vectors;
 mod watch;
+pub mod why;
 
 #[cfg(test)]
 #[path = "../../src/testing/mod.rs"]
@@ -30,81 +36,40 @@ mod testing;
 use std::time::Duration;
 
 use lakewright_proto::{CommitSeq, Error, Layer, RunId, TableId, TenantId};
+use lakewright_query::marts::{last_build, Input};
 use lakewright_query::QueryEngine;
 use lakewright_search::vectors_of;
-use lakewright_storage::catalog::keyspace::{
-    BronzeCommits, GoldBuilds, OpenRuns, PackPins, Queue, Runs,
-};
+use lakewright_storage::catalog::keyspace::{BronzeCommits, OpenRuns, PackPins, Queue, Runs};
 use lakewright_storage::catalog::records::{GoldBuild, GoldInput, RunMode};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Mart, SearchIndex};
 
-pub use build::{build, reads, Built};
+pub use build::Built;
+pub use chain::{build, status, Status};
 pub use plan::{when, State, When};
 pub use watch::{watch, JobKind};
 
 use lakewright_actors::services::Services;
-
-use self::watch::JobState;
 
 /// The debounce interval for indexes.
 const INDEX_DEBOUNCE: Duration = Duration::from_millis(300);
 /// An index may use this multiple of a mart's share of build time.
 const INDEX_SHARE_FACTOR: i64 = 5;
 
-/// A dataset that a pack derives from Silver.
+/// A part of a search index.
 #[derive(Clone, Debug)]
-pub enum Product {
-    /// A table built with SQL.
-    Mart(Mart),
-    /// A Platinum search index.
+enum Product {
+    /// The chunks and their keyword index.
     Index(SearchIndex),
-    /// The vectors of a search index.
+    /// The vectors.
     Vectors(SearchIndex),
 }
 
 impl Product {
     fn name(&self) -> String {
         match self {
-            Self::Mart(mart) => mart.name.clone(),
             Self::Index(index) => index.name.clone(),
             Self::Vectors(index) => vectors_of(&index.name),
-        }
-    }
-
-    fn layer(&self) -> Layer {
-        match self {
-            Self::Mart(mart) => mart.layer,
-            Self::Index(_) | Self::Vectors(_) => Layer::Platinum,
-        }
-    }
-
-    /// Returns the qualified name, such as `gold.pipeline_mart`.
-    fn qualified_name(&self) -> String {
-        format!("{}.{}", self.layer(), self.name())
-    }
-
-    fn debounce(&self) -> Duration {
-        match self {
-            Self::Mart(mart) => mart.debounce,
-            Self::Index(_) | Self::Vectors(_) => INDEX_DEBOUNCE,
-        }
-    }
-
-    /// Returns the input tables.
-    async fn reads(
-        &self,
-        engine: &QueryEngine,
-        tenant: TenantId,
-    ) -> Result<Vec<(Layer, String)>, Error> {
-        match self {
-            Self::Mart(mart) => {
-                let session = engine.session(tenant, None)?;
-                session.tables_of(&session.plan(&mart.sql).await?)
-            }
-            Self::Index(index) | Self::Vectors(index) => {
-                Ok(vec![(Layer::Silver, index.table.clone())])
-            }
         }
     }
 
@@ -114,10 +79,8 @@ impl Product {
         engine: &QueryEngine,
         tenant: TenantId,
         pack: &str,
-        now: i64,
     ) -> Result<Built, Error> {
         match self {
-            Self::Mart(mart) => build(services, engine, tenant, pack, mart, now).await,
             Self::Index(index) => {
                 Box::pin(search::build(services, engine, tenant, pack, index)).await
             }
@@ -126,58 +89,39 @@ impl Product {
             }
         }
     }
-}
 
-async fn state(
-    services: &Services,
-    engine: &QueryEngine,
-    tenant: TenantId,
-    pack: &str,
-    product: &Product,
-    kept: &mut JobState,
-    now: i64,
-) -> Result<State, Error> {
-    let reads = match &kept.reads {
-        Some(reads) => reads.clone(),
-        None => kept.reads.insert(product.reads(engine, tenant).await?).clone(),
-    };
-    if let Product::Vectors(index) = product {
-        let state = vectors::state(services, engine, tenant, pack, index).await?;
-        return Ok(State {
-            last: state.last.map(|build| GoldBuild { date: plan::day(now), ..build }),
-            waiting_since: *kept.waiting_since.get_or_insert(now),
-            ..state
-        });
-    }
-    let view = services.catalog.view();
-    let inputs = inputs(&view, tenant, &reads)?;
-    let changed_at = inputs.iter().map(|i| i.changed_at).max();
-    let loading = loading(&view, tenant, inputs.iter().map(|i| i.input.table))?;
-    let embedded = match product {
-        Product::Mart(mart) => embedded_inputs(&view, tenant, mart)?,
-        _ => None,
-    };
-    Ok(State {
-        inputs: embedded.unwrap_or_else(|| inputs.into_iter().map(|i| i.input).collect()),
-        changed_at: changed_at.unwrap_or_default(),
-        pack: pack.to_owned(),
-        last: match product {
-            Product::Mart(mart) => last(&view, tenant, mart)?.map(|build| match mart.layer {
-                Layer::Platinum => GoldBuild { date: plan::day(now), ..build },
-                _ => build,
-            }),
-            // Indexes are incremental and need no daily rebuild.
-            Product::Index(index) | Product::Vectors(index) => {
-                search::reusable(&view, tenant, index)?.map(|(_, build)| GoldBuild {
-                    date: plan::day(now),
-                    took_us: build.took_us / INDEX_SHARE_FACTOR,
-                    ..build
-                })
+    async fn state(
+        &self,
+        services: &Services,
+        engine: &QueryEngine,
+        tenant: TenantId,
+        pack: &str,
+        now: i64,
+    ) -> Result<State, Error> {
+        let state = match self {
+            Self::Vectors(index) => vectors::state(services, engine, tenant, pack, index).await?,
+            Self::Index(index) => {
+                let view = services.catalog.view();
+                let input = Input::of(&view, tenant, Layer::Silver, &index.table)?;
+                State {
+                    changed_at: input.as_ref().and_then(|i| i.changed_at).unwrap_or_default(),
+                    loading: loading(&view, tenant, input.iter().map(|i| i.state.table))?,
+                    inputs: input.into_iter().map(|i| i.state).collect(),
+                    pack: pack.to_owned(),
+                    last: search::reusable(&view, tenant, index)?.map(|(_, build)| GoldBuild {
+                        took_us: build.took_us / INDEX_SHARE_FACTOR,
+                        ..build
+                    }),
+                    waiting_since: now,
+                }
             }
-        },
-        loading,
-        waiting_since: *kept.waiting_since.get_or_insert(now),
-    })
+        };
+        // Indexes are incremental and need no daily rebuild.
+        Ok(State {
+            last: state.last.map(|build| GoldBuild { date: plan::day(now), ..build }),
+            ..state
+        })
+    }
 }
 
 /// For clusters that use embeddings, returns the fully embedded Silver state. It is empty while the
@@ -226,52 +170,10 @@ fn loading(
     Ok(false)
 }
 
-/// Returns whether a mart's inputs have changed since its last build.
-pub async fn is_stale(
-    services: &Services,
-    engine: &QueryEngine,
-    tenant: TenantId,
-    pack: &str,
-    mart: &Mart,
-    now: i64,
-) -> Result<bool, Error> {
-    let product = Product::Mart(mart.clone());
-    let state =
-        state(services, engine, tenant, pack, &product, &mut JobState::default(), now).await?;
-    Ok(when(&state, mart.debounce, now) != When::Never)
-}
-
 /// Returns the latest build of a mart.
 pub fn last(view: &View<'_>, tenant: TenantId, mart: &Mart) -> Result<Option<GoldBuild>, Error> {
     let Some(table) = view.table_by_name(tenant, mart.layer, &mart.name)? else { return Ok(None) };
-    Ok(view.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?.map(|(_, build)| build))
-}
-
-/// The current state of a Silver input table.
-struct Input {
-    input: GoldInput,
-    changed_at: i64,
-}
-
-/// Returns the state of the named Silver tables. A change table resolves to its base table.
-fn inputs(
-    view: &View<'_>,
-    tenant: TenantId,
-    reads: &[(Layer, String)],
-) -> Result<Vec<Input>, Error> {
-    let mut out: Vec<Input> = Vec::new();
-    for (_, name) in reads.iter().filter(|(layer, _)| *layer == Layer::Silver) {
-        let base = name.strip_suffix("__changes").unwrap_or(name);
-        let Some(table) = view.table_by_name(tenant, Layer::Silver, base)? else { continue };
-        if out.iter().any(|i| i.input.table == table.id) {
-            continue;
-        }
-        // Skip tables that have never had rows.
-        if table.version > 0 && table.updated_at > table.created_at {
-            out.push(Input { input: view.gold_input(&table)?, changed_at: table.updated_at });
-        }
-    }
-    Ok(out)
+    Ok(last_build(view, table.id)?)
 }
 
 #[cfg(test)]

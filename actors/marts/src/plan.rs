@@ -12,7 +12,7 @@ const MAX_DEBOUNCES: i64 = 3;
 /// value and slows the load.
 const LOADING: i64 = 60;
 /// The pause after a build is at least this multiple of its duration.
-const SHARE: i64 = 10;
+pub(crate) const SHARE: i64 = 10;
 /// The initial retry delay in microseconds. It doubles with each failure on the same inputs.
 const RETRY_DELAY: i64 = 60 * 1_000_000;
 /// The maximum retry delay.
@@ -54,9 +54,15 @@ pub fn day(now: i64) -> u32 {
 /// Schedules the next build. A burst of changes or a load triggers one build at its end, and
 /// continuous changes trigger periodic builds. A new day or pack version also triggers one.
 pub fn when(state: &State, debounce: Duration, now: i64) -> When {
-    if state.inputs.is_empty() {
-        return When::Never;
+    match due_at(state, debounce, now).filter(|_| !state.inputs.is_empty()) {
+        None => When::Never,
+        Some(at) if at <= now => When::Now,
+        Some(at) => When::At(at),
     }
+}
+
+/// Returns the time of the next build, or `None` if the last one is current.
+pub(crate) fn due_at(state: &State, debounce: Duration, now: i64) -> Option<i64> {
     let debounce = i64::try_from(debounce.as_micros()).unwrap_or(i64::MAX / 16);
     let quiet = state.changed_at.saturating_add(debounce);
     let patient_until =
@@ -66,17 +72,23 @@ pub fn when(state: &State, debounce: Duration, now: i64) -> When {
         Some(last) if last.date < day(now) || last.pack != state.pack => {
             last.built_at + last.took_us * SHARE
         }
-        Some(last) if last.inputs == state.inputs => return When::Never,
+        Some(last) if last.inputs == state.inputs => return None,
         Some(last) => quiet
             .min(patient_until(last.built_at, MAX_DEBOUNCES))
             .max(last.built_at + last.took_us * SHARE),
     };
-    let at = if state.loading { at.max(patient_until(state.waiting_since, LOADING)) } else { at };
-    if at <= now {
-        When::Now
-    } else {
-        When::At(at)
-    }
+    Some(if state.loading { at.max(patient_until(state.waiting_since, LOADING)) } else { at })
+}
+
+/// What the scheduler remembers about a pending build.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Pace {
+    /// Set if the last attempt failed.
+    pub failure: Option<Failure>,
+    /// When the build was first found to be pending.
+    pub waiting_since: Option<i64>,
+    /// The snapshot of a build that turned out not to be refreshable by key.
+    pub needs_full: Option<u64>,
 }
 
 /// Consecutive build failures on the same inputs.

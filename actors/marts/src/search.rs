@@ -333,9 +333,10 @@ pub async fn build(
         pack: pack.to_owned(),
         took_us: i64::try_from(took.as_micros()).unwrap_or(i64::MAX),
         built_at: 0,
+        refresh: None,
     };
     let spec = spec(tenant, &index.name, &index.table, &search_chunks())?;
-    let commit = CommitGold { tenant, spec, build, files: new_segments };
+    let commit = CommitGold { tenant, spec, build, files: new_segments, vectors: Vec::new() };
     services.catalog.propose("node", Command::CommitGold(commit)).await?;
     Ok(Built { rows, snapshot, took })
 }

@@ -3,3 +3,4 @@
 mod build;
 mod loading;
 mod plan;
+mod schedule;

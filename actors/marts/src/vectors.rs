@@ -273,11 +273,12 @@ pub async fn build(
         pack: pack.to_owned(),
         took_us: 0,
         built_at: 0,
+        refresh: None,
     };
     files.retain(|file| build.known.iter().all(|known| known.id != file.id));
     lakewright_storage::crash::point("platinum.files.written");
     let spec = spec(tenant, &name, &index.table, &search_vectors())?;
-    let commit = CommitGold { tenant, spec, build: record, files };
+    let commit = CommitGold { tenant, spec, build: record, files, vectors: Vec::new() };
     services.catalog.propose("node", Command::CommitGold(commit)).await?;
     outcome.map(|()| Built { rows, snapshot, took: begun.elapsed() })
 }

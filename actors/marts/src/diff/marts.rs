@@ -10,14 +10,14 @@ use arrow_array::{Array as _, RecordBatch};
 use arrow_schema::DataType;
 use lakewright_actors::error::WorkError;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_query::{QueryEngine, QueryOptions, QuerySession, SessionRequest};
+use lakewright_query::marts::stored_table;
+use lakewright_query::{LoadedPack, QueryEngine, QueryOptions, QuerySession, SessionRequest};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::deletion_vector::StoredDeletes;
-use lakewright_storage::pack::Mart;
+use lakewright_storage::pack::{Mart, Pack};
 
 use super::tables::Tables;
 use super::{Job, Progress};
-use crate::reads;
 
 /// Summary statistics for a mart column.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -102,22 +102,38 @@ impl Job<'_> {
                 },
             )
         };
-        let (before, after) = (session(&self.before)?, session(&self.after)?);
+        // Upstream marts are computed, because their tables have the rows of the pinned version.
+        let pinned = self.old.as_ref().map(|old| engine.pack(old.hash())).transpose()?.flatten();
+        let candidate = LoadedPack::new(Pack::clone(&self.ask.pack), Vec::new());
+        let before = session(&self.before)?.with_inline_marts()?;
+        let after = session(&self.after)?.with_pinned(&candidate)?.with_inline_marts()?;
+        let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
+        let mut changed: BTreeSet<String> = moved.iter().map(|name| (*name).to_owned()).collect();
+        for name in &names {
+            if old.get(*name).map(|m| &m.sql) != new.get(*name).map(|m| &m.sql) {
+                changed.insert((*name).clone());
+            }
+        }
+        if self.old.as_ref().is_some_and(|old| old.rates() != self.ask.pack.rates()) {
+            changed.insert("rates".to_owned());
+        }
         let mut out = Vec::new();
-        for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
-            let (old, new) = (old.get(name), new.get(name));
-            if old.map(|m| &m.sql) == new.map(|m| &m.sql)
-                && !has_changed_inputs(&before, old, moved).await
-            {
-                continue;
+        for name in names {
+            let (old, new) = (pinned.as_ref().zip(old.get(name)), new.get(name));
+            if let Some(mart) = new.filter(|_| !changed.contains(name)) {
+                if !after.is_required(&candidate, mart)?
+                    || !reads_any(&after, &candidate, mart, &changed).await?
+                {
+                    continue;
+                }
             }
             let was = match old {
                 // A mart that cannot be built has no baseline.
-                Some(mart) => totals(&before, mart).await.ok(),
+                Some((pack, mart)) => totals(&before, pack, mart).await.ok(),
                 None => None,
             };
             let is = match new {
-                Some(mart) => totals(&after, mart).await.map(Some),
+                Some(mart) => totals(&after, &candidate, mart).await.map(Some),
                 None => Ok(None),
             };
             out.push(compare_versions(name, was, is));
@@ -126,16 +142,28 @@ impl Job<'_> {
     }
 }
 
-/// Returns whether any input table of a mart changes.
-async fn has_changed_inputs(
+/// Returns whether a mart reads one of the `changed` tables, directly or through other marts.
+async fn reads_any(
     session: &QuerySession,
-    mart: Option<&Mart>,
-    moved: &BTreeSet<&str>,
-) -> bool {
-    let Some(mart) = mart.filter(|_| !moved.is_empty()) else { return false };
-    // Include a mart that fails to plan, so that its error is reported.
-    let Ok(tables) = reads(session, mart).await else { return true };
-    tables.iter().any(|(_, name)| moved.contains(name.strip_suffix("__changes").unwrap_or(name)))
+    pack: &Arc<LoadedPack>,
+    mart: &Mart,
+    changed: &BTreeSet<String>,
+) -> Result<bool, Error> {
+    let (mut pending, mut seen) = (vec![(Arc::clone(pack), mart.clone())], BTreeSet::new());
+    while let Some((pack, mart)) = pending.pop().filter(|_| !changed.is_empty()) {
+        // Include a mart that fails to plan, so that its error is reported.
+        let Ok(shape) = session.mart_shape(&pack, &mart).await else { return Ok(true) };
+        for (layer, name) in &shape.reads {
+            let name = stored_table(*layer, name);
+            if changed.contains(name) {
+                return Ok(true);
+            }
+            if seen.insert((*layer, name.to_owned())) {
+                pending.extend(session.mart(*layer, name)?);
+            }
+        }
+    }
+    Ok(false)
 }
 
 fn compare_versions(
@@ -164,9 +192,13 @@ fn compare_versions(
 }
 
 /// Computes a mart's row count and column statistics.
-async fn totals(session: &QuerySession, mart: &Mart) -> Result<Totals, Error> {
-    reads(session, mart).await?;
-    let schema = session.schema(&session.plan(&mart.sql).await?).await?;
+async fn totals(
+    session: &QuerySession,
+    pack: &Arc<LoadedPack>,
+    mart: &Mart,
+) -> Result<Totals, Error> {
+    let schema = Arc::clone(&session.mart_shape(pack, mart).await?.schema);
+    let session = session.for_mart(pack, mart)?;
     let mut aggregates = vec!["count(*)".to_owned()];
     for field in schema.fields() {
         let column = format!("\"{}\"", field.name().replace('"', "\"\""));

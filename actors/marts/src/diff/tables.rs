@@ -154,6 +154,7 @@ pub fn context(
     lookups: Option<Arc<Lookups>>,
 ) -> Result<SilverContext, WorkError> {
     Ok(SilverContext {
+        keeps_versions: entity.keeps_versions(),
         store: store.clone(),
         blocks: Arc::new(BlockCache::new(BLOCKS)),
         cluster: services.cluster.id,

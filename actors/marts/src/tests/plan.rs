@@ -30,6 +30,7 @@ fn built(at: i64, watermark: u64) -> Option<GoldBuild> {
         pack: "p".into(),
         took_us: S / 10,
         built_at: at,
+        refresh: None,
     };
     Some(build)
 }

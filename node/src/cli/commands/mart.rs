@@ -12,7 +12,8 @@ use crate::cli::Context;
 pub(crate) enum Cmd {
     /// List the tenant's marts and their build status.
     List,
-    /// Rebuild a mart now and wait for it to finish.
+    /// Rebuild a mart now, after the stale marts that it reads, and wait for it to finish.
+    #[command(visible_alias = "build")]
     Rebuild {
         /// Mart name.
         mart: String,
@@ -34,11 +35,16 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     ("STALE", "stale"),
                     ("BUILT AT", "built_at"),
                     ("SECONDS", "took_seconds"),
+                    ("REFRESH", "refresh"),
                     ("DESCRIPTION", "description"),
                 ];
                 ctx.out.list(&rows, &columns, "no marts; define them in a pack's marts.yaml")?;
                 for mart in marts.iter().filter(|m| !m.error.is_empty()) {
                     ctx.out.remark(&format!("{} cannot be built: {}", mart.name, mart.error));
+                }
+                for mart in marts.iter().filter(|m| m.error.is_empty() && !m.waiting.is_empty()) {
+                    ctx.out
+                        .remark(&format!("{} has never been built: {}", mart.name, mart.waiting));
                 }
                 Ok(())
             }

@@ -1,6 +1,8 @@
 //! Schedules builds. Each tenant's marts are built sequentially and several tenants run in
 //! parallel, so a slow mart delays only its own tenant.
 
+mod marts;
+
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,11 +20,13 @@ use lakewright_storage::catalog::Read as _;
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
 
-use super::plan::{day, Failure, DAY};
-use super::{probe, state, when, Product, When};
+use super::plan::{day, Failure, Pace, DAY};
+use super::{probe, when, Built, Product, When, INDEX_DEBOUNCE};
 
 /// The minimum interval between checks for changes.
 const EVERY: Duration = Duration::from_secs(1);
+/// The minimum interval before a check for a mart whose debounce interval has ended.
+const WHEN_DUE: Duration = Duration::from_millis(200);
 /// The maximum interval between checks, because a new day does not change the catalog.
 const IDLE: Duration = Duration::from_secs(60);
 /// Maximum tenants that build concurrently. Builds share the memory and threads of queries.
@@ -30,19 +34,23 @@ const MAX_TENANTS: usize = 4;
 
 /// In-memory scheduling state for one mart. It is recomputed after a restart.
 #[derive(Default)]
-pub struct JobState {
-    /// The tables that the query reads.
-    pub reads: Option<Vec<(Layer, String)>>,
+struct JobState {
     /// The pack version that this state belongs to.
     pack: String,
-    /// Set if the last build failed.
-    failure: Option<Failure>,
+    pace: Pace,
     /// When to check again if nothing changes.
     next: Option<i64>,
-    /// When a pending build was first detected.
-    pub waiting_since: Option<i64>,
     /// The synchronization state, for sinks only.
     follower: Option<Box<Follower>>,
+    /// The state of the restatement checks, for closed months only.
+    closings: crate::closing::Watch,
+}
+
+impl JobState {
+    fn succeeded(&mut self, table: &str, built: &Built) {
+        self.pace = Pace::default();
+        tracing::info!(table, rows = built.rows, took = ?built.took, "built derived table");
+    }
 }
 
 /// Scheduling state by mart name.
@@ -62,12 +70,14 @@ pub enum JobKind {
     Probes,
     /// Export to external vector stores.
     Sinks,
+    /// Checks of closed months for restatements.
+    Closings,
 }
 
 impl JobKind {
     /// All job kinds.
-    pub const ALL: [Self; 5] =
-        [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Sinks];
+    pub const ALL: [Self; 6] =
+        [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Sinks, Self::Closings];
 
     /// Returns the metrics label.
     fn label(self) -> &'static str {
@@ -77,6 +87,7 @@ impl JobKind {
             Self::Vectors => "vectors",
             Self::Probes => "probes",
             Self::Sinks => "sinks",
+            Self::Closings => "closings",
         }
     }
 }
@@ -134,7 +145,8 @@ pub async fn watch(
         if let Some(at) = turns.next() {
             let due =
                 Instant::now() + Duration::from_micros((at - clock()).clamp(0, DAY).unsigned_abs());
-            next = next.min(due.max(looked + EVERY));
+            let interval = if care == JobKind::Tables { WHEN_DUE } else { EVERY };
+            next = next.min(due.max(looked + interval));
         }
     }
 }
@@ -231,11 +243,22 @@ impl Builder {
     async fn build_due(&self, tenant: TenantId, mut marts: JobStates) -> JobStates {
         let looked = match self.care {
             JobKind::Sinks => Box::pin(self.follow_sinks(tenant, &mut marts)).await,
+            JobKind::Tables => {
+                self.build_marts(tenant, &mut marts, &[]).await.map_err(WorkError::from)
+            }
+            JobKind::Closings => {
+                let kept = marts.entry(String::new()).or_default();
+                kept.next =
+                    Box::pin(kept.closings.check(&self.services, &self.engine, tenant, self.clock))
+                        .await;
+                Ok(())
+            }
             _ => self.build_products(tenant, &mut marts).await,
         };
         if let Err(e) = looked {
             tracing::warn!(error = %e, care = ?self.care, "cannot check the tenant's jobs; will retry");
-            marts.values_mut().for_each(|kept| kept.next = Some((self.clock)()));
+            let retry_at = (self.clock)() + EVERY.as_micros() as i64;
+            marts.values_mut().for_each(|kept| kept.next = Some(retry_at));
         }
         marts
     }
@@ -266,10 +289,10 @@ impl Builder {
         tenant: TenantId,
         marts: &mut JobStates,
     ) -> Result<(), WorkError> {
-        let wanted = self.marts(tenant)?;
-        marts.retain(|name, _| wanted.iter().any(|(_, product)| product.qualified_name() == *name));
+        let wanted = self.products(tenant)?;
+        marts.retain(|name, _| wanted.iter().any(|(_, product)| product.name() == *name));
         for (pack, product) in wanted {
-            let kept = marts.entry(product.qualified_name()).or_default();
+            let kept = marts.entry(product.name()).or_default();
             if kept.pack != pack {
                 *kept = JobState { pack: pack.clone(), ..JobState::default() };
             }
@@ -292,21 +315,18 @@ impl Builder {
         Ok(())
     }
 
-    /// Returns the datasets that the tenant's packs define, each with its pack version.
-    fn marts(&self, tenant: TenantId) -> Result<Vec<(String, Product)>, WorkError> {
+    /// Returns the indexes that the tenant's packs define, each with its pack version.
+    fn products(&self, tenant: TenantId) -> Result<Vec<(String, Product)>, WorkError> {
         let pins = self.services.catalog.view().scan::<PackPins>(&tenant)?;
         let mut out = Vec::new();
         for (_, hash) in pins {
             let pack = self.services.packs.pack(&self.services.catalog, &hash)?;
             let indexes = pack.search().iter().cloned();
             let products: Vec<Product> = match self.care {
-                JobKind::Tables => pack.marts().iter().cloned().map(Product::Mart).collect(),
-                JobKind::Indexes | JobKind::Probes | JobKind::Sinks => {
-                    indexes.map(Product::Index).collect()
-                }
                 JobKind::Vectors => {
                     indexes.filter(|i| i.model.is_some()).map(Product::Vectors).collect()
                 }
+                _ => indexes.map(Product::Index).collect(),
             };
             out.extend(products.into_iter().map(|product| (hash.clone(), product)));
         }
@@ -321,40 +341,27 @@ impl Builder {
         kept: &mut JobState,
     ) {
         let (services, engine, now) = (&self.services, &self.engine, (self.clock)());
-        if let Some(pause) = kept.failure.as_ref().map(Failure::pause).filter(|at| *at > now) {
+        if let Some(pause) = kept.pace.failure.as_ref().map(Failure::pause).filter(|at| *at > now) {
             kept.next = Some(pause);
             return;
         }
         kept.next = None;
-        let state = match state(services, engine, tenant, pack, product, kept, now).await {
+        let name = product.name();
+        let table = (Layer::Platinum, name.as_str());
+        let mut state = match product.state(services, engine, tenant, pack, now).await {
             Ok(state) => state,
-            Err(e) => return self.record_failure(tenant, product, kept, &e, Vec::new(), now).await,
+            Err(e) => return self.record_failure(tenant, table, kept, &e, Vec::new(), now).await,
         };
-        // Each new day needs a build.
+        state.waiting_since = *kept.pace.waiting_since.get_or_insert(now);
         kept.next = state.last.is_some().then(|| (i64::from(day(now)) + 1) * DAY);
-        match when(&state, product.debounce(), now) {
-            When::Never => kept.waiting_since = None,
-            When::At(at) => kept.next = Some(at),
-            When::Now => {
-                match kept
-                    .failure
-                    .as_ref()
-                    .map(|f| f.retry_at(&state.inputs))
-                    .filter(|at| *at > now)
-                {
-                    Some(again) => kept.next = Some(again),
-                    None => match product.build(services, engine, tenant, pack, now).await {
-                        Ok(built) => {
-                            kept.failure = None;
-                            kept.waiting_since = None;
-                            tracing::info!(table = product.qualified_name(), rows = built.rows, took = ?built.took, "built derived table");
-                        }
-                        Err(e) => {
-                            self.record_failure(tenant, product, kept, &e, state.inputs, now).await
-                        }
-                    },
-                }
-            }
+        let retry_at = kept.pace.failure.as_ref().map(|f| f.retry_at(&state.inputs));
+        match (when(&state, INDEX_DEBOUNCE, now), retry_at.filter(|at| *at > now)) {
+            (When::Never, _) => kept.pace.waiting_since = None,
+            (When::At(at), _) | (When::Now, Some(at)) => kept.next = Some(at),
+            (When::Now, None) => match product.build(services, engine, tenant, pack).await {
+                Ok(built) => kept.succeeded(&format!("platinum.{name}"), &built),
+                Err(e) => self.record_failure(tenant, table, kept, &e, state.inputs, now).await,
+            },
         }
     }
 
@@ -362,29 +369,28 @@ impl Builder {
     async fn record_failure(
         &self,
         tenant: TenantId,
-        product: &Product,
+        (layer, name): (Layer, &str),
         kept: &mut JobState,
         e: &Error,
         inputs: Vec<GoldInput>,
         now: i64,
     ) {
-        tracing::warn!(table = product.qualified_name(), error = %e, "cannot build derived table; will retry");
-        kept.reads = None;
-        let first = kept.failure.is_none();
+        let table = format!("{layer}.{name}");
+        tracing::warn!(table, error = %e, "cannot build derived table; will retry");
+        let first = kept.pace.failure.is_none();
         // Do not back off on `NotFound`, because a missing model can appear without an input
         // change.
-        let before = kept.failure.take().filter(|_| e.code != ErrorCode::NotFound);
+        let before = kept.pace.failure.take().filter(|_| e.code != ErrorCode::NotFound);
         let failure = Failure::after(before, inputs, now);
         kept.next = Some(failure.retry_at(&failure.inputs));
-        kept.failure = Some(failure);
+        kept.pace.failure = Some(failure);
         if !first {
             return;
         }
         let message = format!(
-            "{} could not be built: {e}; retrying when its inputs change, and at least hourly",
-            product.qualified_name()
+            "{table} could not be built: {e}; retrying when its inputs change, and at least hourly"
         );
-        let alert = Alert::new(tenant, "mart_failed", product.name(), message);
+        let alert = Alert::new(tenant, "mart_failed", name.to_owned(), message);
         if let Err(e) = self.services.catalog.propose("node", Command::RaiseAlert(alert)).await {
             tracing::warn!(error = %Error::from(e), "an alert could not be raised");
         }

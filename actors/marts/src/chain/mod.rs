@@ -1,0 +1,278 @@
+//! Builds marts that read each other. All marts of a [`Round`] are built from one snapshot, and a
+//! mart is built only if its upstream marts are current at that snapshot, so it never combines an
+//! older mart with newer Silver rows.
+
+pub(crate) mod schedule;
+mod status;
+
+use std::sync::Arc;
+
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_query::marts::{stored_table, Input};
+use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
+use lakewright_storage::catalog::records::{GoldBuild, GoldInput};
+use lakewright_storage::catalog::View;
+use lakewright_storage::pack::Mart;
+use uuid::Uuid;
+
+use crate::build::Built;
+use crate::plan::day;
+use crate::task::{Mode, Task};
+use crate::{embedded_inputs, last, loading};
+pub use status::{status, Status};
+
+/// How often a requested build starts again because other builds replaced its upstream marts.
+const ATTEMPTS: usize = 8;
+
+/// A mart at the snapshot of a round.
+pub(crate) struct Node {
+    pub pack: Arc<LoadedPack>,
+    pub mart: Mart,
+    pub shape: Result<Arc<MartShape>, Error>,
+    /// The positions of the marts that it reads, which precede it.
+    pub upstream: Vec<usize>,
+    /// Its other inputs.
+    pub tables: Vec<Input>,
+    /// Whether a batch run is still loading one of them.
+    pub is_loading: bool,
+    pub last: Option<GoldBuild>,
+    /// The state of its own table, as downstream marts record it.
+    pub output: Option<GoldInput>,
+}
+
+impl Node {
+    /// Returns the qualified name.
+    pub fn name(&self) -> String {
+        format!("{}.{}", self.mart.layer, self.mart.name)
+    }
+
+    fn reads(&self, other: &Mart) -> bool {
+        let mut reads = self.shape.iter().flat_map(|shape| &shape.reads);
+        reads.any(|(layer, name)| other.is(*layer, stored_table(*layer, name)))
+    }
+
+    fn read_inputs(&mut self, view: &View<'_>, tenant: TenantId) -> Result<(), Error> {
+        let Ok(shape) = &self.shape else { return Ok(()) };
+        self.tables = shape.inputs(view, tenant)?;
+        self.is_loading = loading(view, tenant, self.tables.iter().map(|i| i.state.table))?;
+        if let Some(embedded) = embedded_inputs(view, tenant, &self.mart)? {
+            let changed_at = self.tables.iter().filter_map(|input| input.changed_at).max();
+            self.tables = embedded.into_iter().map(|state| Input { state, changed_at }).collect();
+        }
+        Ok(())
+    }
+
+    fn read_output(&mut self, view: &View<'_>, tenant: TenantId) -> Result<(), Error> {
+        self.last = last(view, tenant, &self.mart)?;
+        self.output = Input::of(view, tenant, self.mart.layer, &self.mart.name)?.map(|i| i.state);
+        Ok(())
+    }
+}
+
+/// The result of a mart's turn in a round.
+pub(crate) enum Outcome {
+    Built(Built),
+    /// Only a full build is possible, and the mode did not allow it.
+    NeedsFull,
+    /// An upstream mart is not current, or another build came first.
+    Skipped,
+}
+
+/// A tenant's marts at one snapshot, in build order. Marts whose `requires` is not met are left out.
+pub(crate) struct Round {
+    pub tenant: TenantId,
+    pub snapshot: u64,
+    /// The value of `now()` in every build, in microseconds since 1970.
+    pub now: i64,
+    pub nodes: Vec<Node>,
+}
+
+impl Round {
+    /// Reads the state of all marts, or of `target` and the marts that it depends on.
+    pub async fn open(
+        services: &Services,
+        session: &QuerySession,
+        target: Option<&Mart>,
+        now: i64,
+    ) -> Result<Self, Error> {
+        let tenant = session.tenant();
+        let mut round = Self { tenant, snapshot: 0, now, nodes: Vec::new() };
+        let mut rest = session.marts()?;
+        loop {
+            let added = {
+                // One view decides both, because the first rows of a table can make a mart required.
+                let view = services.catalog.view();
+                let mut added = Vec::new();
+                for (pack, mart) in std::mem::take(&mut rest) {
+                    let is_read =
+                        target.is_none() || round.nodes.iter().any(|node| node.reads(&mart));
+                    let is_wanted = target.is_some_and(|target| target.is(mart.layer, &mart.name))
+                        || is_read
+                            && (last(&view, tenant, &mart)?.is_some()
+                                || session.is_required(&pack, &mart)?);
+                    match is_wanted {
+                        true => added.push((pack, mart)),
+                        false => rest.push((pack, mart)),
+                    }
+                }
+                if added.is_empty() {
+                    round.read(&view)?;
+                    return Ok(round);
+                }
+                added
+            };
+            for (pack, mart) in added {
+                let shape = session.mart_shape(&pack, &mart).await;
+                let (upstream, tables) = (Vec::new(), Vec::new());
+                round.nodes.push(Node {
+                    pack,
+                    mart,
+                    shape,
+                    upstream,
+                    tables,
+                    is_loading: false,
+                    last: None,
+                    output: None,
+                });
+            }
+        }
+    }
+
+    fn read(&mut self, view: &View<'_>) -> Result<(), Error> {
+        self.snapshot = view.version()?;
+        self.nodes.sort_by_key(|node| {
+            (node.shape.as_ref().map_or(0, |s| s.depth), node.mart.by.is_empty())
+        });
+        for at in 0..self.nodes.len() {
+            let upstream = (0..at).filter(|i| self.nodes[at].reads(&self.nodes[*i].mart)).collect();
+            let node = &mut self.nodes[at];
+            node.upstream = upstream;
+            node.read_inputs(view, self.tenant)?;
+            node.read_output(view, self.tenant)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the inputs that a build of a mart would record.
+    pub fn inputs(&self, at: usize) -> Vec<GoldInput> {
+        let node = &self.nodes[at];
+        let marts = node.upstream.iter().filter_map(|i| self.nodes[*i].output.clone());
+        node.tables.iter().map(|input| input.state.clone()).chain(marts).collect()
+    }
+
+    /// Returns, for each mart, whether building it and its upstream marts would change nothing.
+    pub fn current(&self) -> Vec<bool> {
+        let mut current: Vec<bool> = Vec::with_capacity(self.nodes.len());
+        for (at, node) in self.nodes.iter().enumerate() {
+            let is_unchanged = node.last.as_ref().is_some_and(|last| {
+                (node.mart.layer == Layer::Platinum || last.date >= day(self.now))
+                    && last.pack == node.pack.pack.hash()
+                    && last.inputs == self.inputs(at)
+            });
+            current.push(
+                is_unchanged && node.shape.is_ok() && node.upstream.iter().all(|i| current[*i]),
+            );
+        }
+        current
+    }
+
+    /// Returns the marts that a mart reads directly or indirectly.
+    pub fn ancestors(&self, at: usize) -> Vec<usize> {
+        let mut found = self.nodes[at].upstream.clone();
+        for i in (0..at).rev() {
+            if found.contains(&i) {
+                found.extend(&self.nodes[i].upstream);
+                found.sort_unstable();
+                found.dedup();
+            }
+        }
+        found
+    }
+
+    /// Returns whether a mart has nothing to be built from, so that it is built only on request.
+    pub fn is_idle(&self, at: usize) -> bool {
+        let node = &self.nodes[at];
+        let is_constant = node.shape.as_ref().is_ok_and(|shape| shape.is_constant());
+        let is_maintained = node.mart.level() > 0 && node.last.is_some();
+        self.inputs(at).is_empty() && !is_constant && !is_maintained
+    }
+
+    /// Builds a mart if its upstream marts are current.
+    pub async fn build(
+        &mut self,
+        services: &Services,
+        engine: &QueryEngine,
+        at: usize,
+        mode: Mode,
+    ) -> Result<Outcome, Error> {
+        let shape = self.nodes[at].shape.clone()?;
+        // The table has no ID before its first build, so the lock is derived from its name.
+        let lock = TableId(Uuid::new_v5(&self.tenant.0, self.nodes[at].name().as_bytes()));
+        let _held = services.rebuilds.hold(lock).await;
+        let before = self.nodes[at].output.clone();
+        self.nodes[at].read_output(&services.catalog.view(), self.tenant)?;
+        let (node, current) = (&self.nodes[at], self.current());
+        let is_done = current[at]
+            || node.output != before
+                && node.last.as_ref().is_some_and(|last| last.snapshot > self.snapshot);
+        if is_done && mode != Mode::Full || node.upstream.iter().any(|i| !current[*i]) {
+            return Ok(Outcome::Skipped);
+        }
+        // The key was not checked against the SQL that another pack contributes.
+        let mode = match (mode, shape.uses_definitions) {
+            (Mode::KeyedOnly, true) => return Ok(Outcome::NeedsFull),
+            (_, true) => Mode::Full,
+            (mode, false) => mode,
+        };
+        let task = Task {
+            tenant: self.tenant,
+            pack: Arc::clone(&node.pack),
+            mart: node.mart.clone(),
+            now: self.now,
+            snapshot: self.snapshot,
+            inputs: self.inputs(at),
+            mode,
+        };
+        let built = Box::pin(crate::build::run(services, engine, &task)).await?;
+        self.nodes[at].read_output(&services.catalog.view(), self.tenant)?;
+        Ok(built.map_or(Outcome::NeedsFull, Outcome::Built))
+    }
+}
+
+/// Builds a mart in full for the day of `now`, after its stale upstream marts.
+pub async fn build(
+    services: &Services,
+    engine: &QueryEngine,
+    tenant: TenantId,
+    layer: Layer,
+    name: &str,
+    now: i64,
+) -> Result<Built, Error> {
+    for _ in 0..ATTEMPTS {
+        let session = engine.session(tenant, None)?;
+        let Some((_, mart)) = session.mart(layer, name)? else {
+            return Err(Error::new(ErrorCode::NotFound, format!("mart {name:?} does not exist")));
+        };
+        let mut round = Round::open(services, &session, Some(&mart), now).await?;
+        for at in 0..round.nodes.len() {
+            if round.nodes[at].mart.is(layer, name) {
+                if let Outcome::Built(built) = round.build(services, engine, at, Mode::Full).await?
+                {
+                    return Ok(built);
+                }
+            } else if !round.current()[at] {
+                if let Err(e) = round.build(services, engine, at, Mode::Auto).await {
+                    let message = format!(
+                        "{name} reads {}, which cannot be built: {}",
+                        round.nodes[at].name(),
+                        e.message
+                    );
+                    return Err(Error::new(e.code, message));
+                }
+            }
+        }
+    }
+    let message = format!("other builds keep replacing the marts that {name} reads; try again");
+    Err(Error::new(ErrorCode::Unavailable, message))
+}

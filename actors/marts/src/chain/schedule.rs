@@ -1,0 +1,130 @@
+//! Decides which marts of a round to build. Does no I/O.
+
+use lakewright_proto::Layer;
+use lakewright_storage::catalog::records::GoldBuild;
+
+use super::Round;
+use crate::plan::{day, due_at, Pace, State, SHARE};
+use crate::task::Mode;
+
+/// A keyed or downstream build of up to this many microseconds is not followed by a pause.
+pub(crate) const SHORT: i64 = 2_000_000;
+
+/// What to do with a mart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Action {
+    /// Nothing until an input changes or an upstream mart is built.
+    Rest,
+    /// Decide again at this time, in microseconds since 1970.
+    Wait(i64),
+    Build(Mode),
+}
+
+/// Returns the action for each mart, given each one's scheduling state.
+pub(crate) fn decide(round: &Round, paces: &[Pace]) -> Vec<Action> {
+    let current = round.current();
+    let retry_at = |at: usize| {
+        let retry_at = paces[at].failure.as_ref().map(|f| f.retry_at(&round.inputs(at)));
+        retry_at.filter(|time| *time > round.now)
+    };
+    let mut actions: Vec<Action> = Vec::with_capacity(current.len());
+    for (at, node) in round.nodes.iter().enumerate() {
+        let is_planned = |i: usize| matches!(actions[i], Action::Build(_));
+        // Whether an upstream mart has been built since this one was.
+        let is_ahead = |i: usize| {
+            let output = round.nodes[i].output.as_ref();
+            is_planned(i)
+                || output
+                    .is_some_and(|o| node.last.as_ref().is_none_or(|last| !last.inputs.contains(o)))
+        };
+        let follows = node.upstream.iter().any(|i| is_ahead(*i));
+        let mut action = match retry_at(at) {
+            _ if current[at] => Action::Rest,
+            Some(time) => Action::Wait(time),
+            // The build reports the error.
+            None if node.shape.is_err() => Action::Build(Mode::Auto),
+            None if !follows && round.is_idle(at) => Action::Rest,
+            None => on_its_own(round, at, &paces[at], follows),
+        };
+        if matches!(action, Action::Build(_)) {
+            // Under continuous changes, marts with different schedules are never current together.
+            // So the faster ones are built again once the slowest has had its turn.
+            let mut stale = round.ancestors(at);
+            stale.retain(|i| !current[*i] && !is_planned(*i));
+            if node.upstream.iter().all(|i| current[*i] || is_ahead(*i) || round.is_idle(*i))
+                && stale.iter().all(|i| retry_at(*i).is_none())
+            {
+                for i in stale {
+                    actions[i] = Action::Build(Mode::Auto);
+                }
+            } else {
+                action = Action::Rest;
+            }
+        }
+        actions.push(action);
+    }
+    actions
+}
+
+/// Returns the action for a stale mart, regardless of whether its upstream marts are ready.
+fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
+    let (node, now) = (&round.nodes[at], round.now);
+    let waiting_since = pace.waiting_since.unwrap_or(now);
+    let changed = node
+        .tables
+        .iter()
+        .filter(|i| node.last.as_ref().is_none_or(|last| !last.inputs.contains(&i.state)));
+    let changed_at = changed.map(|input| input.changed_at.unwrap_or(waiting_since)).max();
+    // The time of the next build if the last one counts as having taken `took_us`.
+    let due = |took_us: i64| {
+        if follows {
+            return Some(
+                node.last
+                    .as_ref()
+                    .filter(|_| took_us > 0)
+                    .map_or(now, |last| last.built_at + took_us * SHARE),
+            );
+        }
+        let last = node.last.clone().map(|last| GoldBuild {
+            date: if node.mart.layer == Layer::Platinum { day(now) } else { last.date },
+            took_us,
+            ..last
+        });
+        let state = State {
+            inputs: round.inputs(at),
+            changed_at: changed_at.unwrap_or_default(),
+            pack: node.pack.pack.hash().to_owned(),
+            last,
+            loading: node.is_loading,
+            waiting_since,
+        };
+        due_at(&state, node.mart.debounce, now)
+    };
+    let took = node.last.as_ref().map_or(0, |last| last.took_us);
+    let excess = (took - SHORT).max(0);
+    let Some(any) = due(if follows { excess } else { took }) else { return Action::Rest };
+    let base = node
+        .last
+        .as_ref()
+        .filter(|last| !node.mart.by.is_empty() && pace.needs_full != Some(last.snapshot));
+    match base.and_then(|last| due(if last.is_incremental() { excess } else { 0 })) {
+        _ if any <= now => Action::Build(Mode::Auto),
+        Some(keyed) if keyed <= now => Action::Build(Mode::KeyedOnly),
+        keyed => Action::Wait(keyed.unwrap_or(any)),
+    }
+}
+
+/// Returns the first of the `due` marts together with those that must share its snapshot.
+pub(crate) fn first_chain(round: &Round, due: &[usize]) -> Vec<usize> {
+    let mut chain: Vec<usize> = due.iter().take(1).copied().collect();
+    let reads = |a: usize, b: usize| round.nodes[a].upstream.contains(&b);
+    while let Some(next) = due
+        .iter()
+        .copied()
+        .find(|i| !chain.contains(i) && chain.iter().any(|j| reads(*i, *j) || reads(*j, *i)))
+    {
+        chain.push(next);
+    }
+    chain.sort_unstable();
+    chain
+}

@@ -1,0 +1,50 @@
+//! The description of one build of a mart.
+
+use std::sync::Arc;
+
+use lakewright_proto::{Error, TenantId};
+use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest};
+use lakewright_storage::catalog::records::GoldInput;
+use lakewright_storage::pack::Mart;
+
+/// Which rows a build computes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// All rows.
+    Full,
+    /// Those of changed keys if that is possible, and otherwise all.
+    Auto,
+    /// Those of changed keys if that is possible, and otherwise none.
+    KeyedOnly,
+}
+
+/// A build to run.
+#[derive(Clone, Debug)]
+pub struct Task {
+    pub tenant: TenantId,
+    pub pack: Arc<LoadedPack>,
+    pub mart: Mart,
+    /// The value of `now()`, in microseconds since 1970.
+    pub now: i64,
+    /// The catalog version at which Silver is read.
+    pub snapshot: u64,
+    /// The state of the inputs at that version.
+    pub inputs: Vec<GoldInput>,
+    pub mode: Mode,
+}
+
+impl Task {
+    /// Opens the session in which the mart's query runs.
+    pub fn session(
+        &self,
+        engine: &QueryEngine,
+        partitions: Option<usize>,
+    ) -> Result<QuerySession, Error> {
+        let (version, now_us) = (Some(self.snapshot), Some(self.now));
+        let request = SessionRequest { version, now_us, partitions, ..SessionRequest::default() };
+        engine
+            .open(self.tenant, request)?
+            .with_inputs(&self.inputs)?
+            .for_mart(&self.pack, &self.mart)
+    }
+}

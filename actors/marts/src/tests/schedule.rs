@@ -1,0 +1,136 @@
+//! Tests the scheduling of marts that read each other.
+#![expect(clippy::unwrap_used, reason = "tests")]
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use arrow_schema::Schema;
+use lakewright_proto::{Layer, TableId, TenantId};
+use lakewright_query::marts::Input;
+use lakewright_query::{LoadedPack, MartShape};
+use lakewright_storage::catalog::records::{GoldBuild, GoldInput};
+use lakewright_storage::pack::{Mart, Pack};
+use uuid::Uuid;
+
+use crate::chain::schedule::Action::{Build, Rest, Wait};
+use crate::chain::schedule::{decide, first_chain, Action};
+use crate::chain::{Node, Round};
+use crate::plan::{day, Failure, Pace, DAY};
+use crate::task::Mode::{Auto, KeyedOnly};
+
+const S: i64 = 1_000_000;
+const T: i64 = 20_000 * DAY;
+
+/// Returns marts that were built at `T`, given each one's debounce seconds and upstream marts. All
+/// read one Silver table.
+fn round(marts: &[(u64, &[usize])]) -> Round {
+    let files =
+        vec![("entities.yaml".into(), "pack: p".into()), ("marts.yaml".into(), "marts: []".into())];
+    let pack = LoadedPack::new(Pack::parse(&files).unwrap(), files);
+    let state = |id: usize| GoldInput::at_version(TableId(Uuid::from_u128(id as u128 + 1)), 1);
+    let mut round = Round { tenant: TenantId::generate(), snapshot: 1, now: T, nodes: Vec::new() };
+    for (at, (seconds, upstream)) in marts.iter().enumerate() {
+        let shape = MartShape {
+            schema: Arc::new(Schema::empty()),
+            reads: vec![(Layer::Silver, "t".to_owned())],
+            lent: Vec::new(),
+            notices: Vec::new(),
+            uses_definitions: false,
+            depth: 1,
+        };
+        round.nodes.push(Node {
+            pack: Arc::clone(&pack),
+            mart: Mart {
+                debounce: Duration::from_secs(*seconds),
+                ..Mart::new(Layer::Gold, format!("m{at}"), "")
+            },
+            shape: Ok(Arc::new(shape)),
+            upstream: upstream.to_vec(),
+            tables: vec![Input { state: state(100), changed_at: Some(T) }],
+            is_loading: false,
+            last: None,
+            output: Some(state(at)),
+        });
+        built(&mut round, at, 0);
+    }
+    round
+}
+
+fn built(round: &mut Round, at: usize, took_us: i64) {
+    let (inputs, pack) = (round.inputs(at), round.nodes[at].pack.pack.hash().to_owned());
+    let node = &mut round.nodes[at];
+    node.output.as_mut().unwrap().looked_up += 1;
+    node.last = Some(GoldBuild {
+        date: day(T),
+        snapshot: 1,
+        inputs,
+        files: Vec::new(),
+        rows: 0,
+        pack,
+        took_us,
+        built_at: round.now,
+        refresh: None,
+    });
+}
+
+/// Changes the Silver table and advances the clock by a second.
+fn change(round: &mut Round) {
+    for node in &mut round.nodes {
+        node.tables[0].state.looked_up += 1;
+        node.tables[0].changed_at = Some(round.now);
+    }
+    round.now += S;
+}
+
+fn actions(round: &Round) -> Vec<Action> {
+    decide(round, &vec![Pace::default(); round.nodes.len()])
+}
+
+#[test]
+fn a_downstream_mart_follows_without_its_own_debounce() {
+    let mut round = round(&[(1, &[]), (1, &[]), (3_600, &[0])]);
+    assert_eq!(actions(&round), [Rest; 3]);
+    change(&mut round);
+    assert_eq!(actions(&round), [Build(Auto); 3]);
+    assert_eq!(first_chain(&round, &[0, 1, 2]), [0, 2]);
+}
+
+#[test]
+fn a_mart_waits_for_a_stale_or_failed_upstream_mart() {
+    let mut round = round(&[(30, &[]), (0, &[0])]);
+    change(&mut round);
+    assert_eq!(actions(&round), [Wait(T + 30 * S), Rest]);
+    round.now = T + 40 * S;
+    let failed =
+        Pace { failure: Some(Failure::after(None, round.inputs(0), T)), ..Pace::default() };
+    assert_eq!(decide(&round, &[failed, Pace::default()]), [Wait(T + 60 * S), Rest]);
+}
+
+#[test]
+fn continuous_changes_do_not_starve_a_mart_with_two_upstream_schedules() {
+    let mut round = round(&[(2, &[]), (7, &[]), (0, &[0, 1])]);
+    let mut builds = [0; 3];
+    for _ in 0..63 {
+        change(&mut round);
+        for (at, action) in actions(&round).into_iter().enumerate() {
+            if matches!(action, Build(_)) {
+                built(&mut round, at, 0);
+                assert!(round.current()[at], "built from a stale mart");
+                builds[at] += 1;
+            }
+        }
+    }
+    assert_eq!(builds, [12, 3, 3]);
+}
+
+#[test]
+fn a_long_full_build_delays_only_the_next_full_build() {
+    let mut round = round(&[(1, &[]), (1, &[0])]);
+    round.nodes[0].mart.by = vec!["k".to_owned()];
+    built(&mut round, 0, 30 * S);
+    built(&mut round, 1, S);
+    change(&mut round);
+    assert_eq!(actions(&round), [Build(KeyedOnly), Build(Auto)]);
+    let refused = Pace { needs_full: Some(1), ..Pace::default() };
+    assert_eq!(decide(&round, &[refused, Pace::default()])[0], Wait(T + 300 * S));
+}

@@ -1,0 +1,163 @@
+//! Runs the due builds of a tenant's marts, one chain at a time. Keyed refreshes continue during
+//! the long build of another mart.
+
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use lakewright_proto::{Error, TenantId};
+use tokio::sync::Notify;
+
+use super::{Builder, JobState, JobStates};
+use crate::chain::schedule::{decide, first_chain, Action, SHORT};
+use crate::chain::{Node, Outcome, Round};
+use crate::plan::{day, Pace, DAY};
+use crate::task::Mode;
+
+/// How often keyed marts are checked while another mart is being built.
+const DURING_BUILDS: Duration = Duration::from_millis(500);
+
+impl Builder {
+    /// Builds each due mart once. `busy` names the marts of a chain that is being built; beside it,
+    /// only short builds run.
+    pub(super) fn build_marts<'a>(
+        &'a self,
+        tenant: TenantId,
+        jobs: &'a mut JobStates,
+        busy: &'a [String],
+    ) -> BoxFuture<'a, Result<(), Error>> {
+        Box::pin(async move {
+            if self.engine.packs(tenant)?.iter().all(|pinned| pinned.pack.marts().is_empty()) {
+                jobs.clear();
+                return Ok(());
+            }
+            let mut visited = busy.to_vec();
+            loop {
+                let session = self.engine.session(tenant, None)?;
+                let mut round = Round::open(&self.services, &session, None, (self.clock)()).await?;
+                let modes = plan(&round, jobs, !busy.is_empty());
+                let due: Vec<usize> = (0..modes.len())
+                    .filter(|at| {
+                        modes[*at].is_some() && !visited.contains(&round.nodes[*at].name())
+                    })
+                    .collect();
+                let chain = first_chain(&round, &due);
+                if chain.is_empty() {
+                    return Ok(());
+                }
+                let names: Vec<String> = chain.iter().map(|at| round.nodes[*at].name()).collect();
+                for (step, at) in chain.into_iter().enumerate() {
+                    let Some(mode) = modes[at] else { continue };
+                    let outcome = match busy.is_empty() {
+                        true => {
+                            self.build_and_refresh_others(
+                                &mut round,
+                                (at, mode),
+                                jobs,
+                                &names[step..],
+                            )
+                            .await
+                        }
+                        false => round.build(&self.services, &self.engine, at, mode).await,
+                    };
+                    self.record(&round, at, jobs.entry(names[step].clone()).or_default(), outcome)
+                        .await;
+                }
+                visited.extend(names);
+            }
+        })
+    }
+
+    async fn build_and_refresh_others(
+        &self,
+        round: &mut Round,
+        (at, mode): (usize, Mode),
+        jobs: &mut JobStates,
+        busy: &[String],
+    ) -> Result<Outcome, Error> {
+        let has_keyed =
+            round.nodes.iter().any(|n| !n.mart.by.is_empty() && !busy.contains(&n.name()));
+        let (tenant, done) = (round.tenant, Notify::new());
+        let build = async {
+            let outcome = round.build(&self.services, &self.engine, at, mode).await;
+            done.notify_one();
+            outcome
+        };
+        let others = async {
+            while has_keyed && tokio::time::timeout(DURING_BUILDS, done.notified()).await.is_err() {
+                if let Err(e) = self.build_marts(tenant, jobs, busy).await {
+                    tracing::warn!(error = %e, "cannot check the tenant's keyed marts; will retry");
+                }
+            }
+        };
+        futures::future::join(build, others).await.0
+    }
+
+    async fn record(
+        &self,
+        round: &Round,
+        at: usize,
+        job: &mut JobState,
+        outcome: Result<Outcome, Error>,
+    ) {
+        let node = &round.nodes[at];
+        match outcome {
+            Ok(Outcome::Built(built)) => job.succeeded(&node.name(), &built),
+            Ok(Outcome::NeedsFull) => {
+                job.pace.needs_full = node.last.as_ref().map(|last| last.snapshot)
+            }
+            Ok(Outcome::Skipped) => {}
+            // The pack was replaced during the build, so the error may not apply to the new one.
+            Err(_)
+                if self.engine.packs(round.tenant).is_ok_and(|all| {
+                    all.iter().all(|p| p.pack.hash() != node.pack.pack.hash())
+                }) => {}
+            Err(e) => {
+                let table = (node.mart.layer, node.mart.name.as_str());
+                self.record_failure(round.tenant, table, job, &e, round.inputs(at), round.now)
+                    .await;
+            }
+        }
+    }
+}
+
+/// Updates the state of each mart, and returns how to build those that are due.
+fn plan(round: &Round, jobs: &mut JobStates, is_short_only: bool) -> Vec<Option<Mode>> {
+    let mut before = std::mem::take(jobs);
+    let mut paces = Vec::with_capacity(round.nodes.len());
+    for ((at, node), is_current) in round.nodes.iter().enumerate().zip(round.current()) {
+        let job = before
+            .remove(&node.name())
+            .filter(|job| job.pack == node.pack.pack.hash() && !is_current);
+        let mut pace: Pace = job.map(|job| job.pace).unwrap_or_default();
+        if !is_current && !round.is_idle(at) {
+            pace.waiting_since.get_or_insert(round.now);
+        }
+        paces.push(pace);
+    }
+    let actions = decide(round, &paces);
+    let mut modes = Vec::with_capacity(actions.len());
+    for ((node, pace), action) in round.nodes.iter().zip(paces).zip(actions) {
+        let (next, mode) = match action {
+            // Each new day needs a build.
+            Action::Rest => {
+                (node.last.is_some().then(|| (i64::from(day(round.now)) + 1) * DAY), None)
+            }
+            Action::Wait(time) => (Some(time), None),
+            Action::Build(_) if is_short_only => (Some(round.now), short_mode(node, &pace)),
+            Action::Build(mode) => (Some(round.now), Some(mode)),
+        };
+        let pack = node.pack.pack.hash().to_owned();
+        jobs.insert(node.name(), JobState { pack, pace, next, ..JobState::default() });
+        modes.push(mode);
+    }
+    modes
+}
+
+/// Returns the mode in which a keyed or downstream mart is expected to be built quickly, if any.
+fn short_mode(node: &Node, pace: &Pace) -> Option<Mode> {
+    let last = node.last.as_ref()?;
+    if !node.mart.by.is_empty() {
+        return (pace.needs_full != Some(last.snapshot)).then_some(Mode::KeyedOnly);
+    }
+    (last.took_us <= SHORT && !node.upstream.is_empty()).then_some(Mode::Auto)
+}
