@@ -4,9 +4,12 @@ use std::collections::{HashMap, HashSet, VecDeque};
 
 use lakewright_api::admin as pb;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, RecordAddress, TableId, TenantId};
+use lakewright_query::marts::stored_table;
 use lakewright_storage::catalog::keyspace::{GoldBuilds, SilverCommits, TableIds};
-use lakewright_storage::catalog::records::{BronzeCommit, Table};
-use lakewright_storage::catalog::{Catalog, Cursor, Direction, LineageNode, Read as _, View};
+use lakewright_storage::catalog::records::{BronzeCommit, GoldInput, Table};
+use lakewright_storage::catalog::{
+    Catalog, Cursor, Direction, LineageEdge, LineageNode, Read as _, View,
+};
 use tonic::Request;
 
 use super::marts::day_text;
@@ -28,7 +31,7 @@ const EMPTY_PAGES: usize = 100;
 
 /// The starting point of a walk.
 enum Start {
-    Table(Box<Table>),
+    Tables(Vec<Table>),
     Commit(CommitSeq),
     Record(RecordAddress),
 }
@@ -60,7 +63,7 @@ impl AdminService {
         let tenant = caller.tenant.id;
         let start = match &r.from {
             Some(pb::walk_lineage_request::From::Table(name)) => {
-                Start::Table(Box::new(self.table(tenant, name)?))
+                Start::Tables(self.tables_behind(tenant, name).await?)
             }
             Some(pb::walk_lineage_request::From::Commit(seq)) => Start::Commit(CommitSeq(*seq)),
             Some(pb::walk_lineage_request::From::Address(address)) => {
@@ -92,6 +95,34 @@ impl AdminService {
         walked
             .map_err(|e| Error::new(ErrorCode::Internal, format!("the lineage task failed: {e}")))?
     }
+
+    /// Returns the named table, or the tables that a metric model or a view reads.
+    async fn tables_behind(&self, tenant: TenantId, name: &str) -> Result<Vec<Table>, Error> {
+        let missing = match self.built_table(tenant, name).await {
+            Ok(table) => return Ok(vec![table]),
+            Err(e) => e,
+        };
+        let session = self.engine().session(tenant, None)?;
+        let quoted: Vec<String> = name.split('.').map(super::explain::name).collect();
+        let planned = match session.plan(&format!("SELECT * FROM {}", quoted.join("."))).await {
+            Ok(planned) => planned,
+            Err(e) => return Err(if name.starts_with("metrics.") { e } else { missing }),
+        };
+        let mut tables: Vec<Table> = Vec::new();
+        for (layer, name) in session.tables_of(&planned)? {
+            let table = self.services().catalog.view().table_by_name(
+                tenant,
+                layer,
+                stored_table(layer, &name),
+            )?;
+            let table = table.filter(|t| layer != Layer::System && !tables.contains(t));
+            tables.extend(table);
+        }
+        match tables.is_empty() {
+            true => Err(missing),
+            false => Ok(tables),
+        }
+    }
 }
 
 impl Walk {
@@ -100,7 +131,14 @@ impl Walk {
         {
             let view = catalog.view();
             match start {
-                Start::Table(table) => self.begin_at_table(&view, &table)?,
+                Start::Tables(tables) => {
+                    for table in &tables {
+                        match self.seen.len() < self.limit {
+                            true => self.begin_at_table(&view, table)?,
+                            false => self.response.truncated = true,
+                        }
+                    }
+                }
                 Start::Commit(seq) => self.begin_at_commit(&view, seq)?,
                 Start::Record(address) => {
                     let seq = view.commit_of(address).map_err(Error::from)?.seq;
@@ -132,7 +170,7 @@ impl Walk {
                 let maximum = (self.limit / TABLE_COMMITS_SHARE).max(1);
                 let mut commits =
                     view.silver_commits(table.id, maximum + 1).map_err(Error::from)?;
-                self.response.truncated = commits.len() > maximum;
+                self.response.truncated |= commits.len() > maximum;
                 commits.truncate(maximum);
                 for (bucket, commit) in commits {
                     self.add(view, view.silver_node(table.id, bucket, &commit), None, 0)?;
@@ -168,12 +206,15 @@ impl Walk {
         let (mut at, mut empty) = (Some(Cursor::default()), 0);
         while let Some(from) = at {
             let view = catalog.view();
-            let maximum = (self.limit - self.seen.len() + 1).min(PAGE);
+            let maximum = (self.limit.saturating_sub(self.seen.len()) + 1).min(PAGE);
             let page = match record {
                 Some(commit) => view.bronze_edges(node, commit, self.way, from, maximum),
                 None => view.edges(node, self.way, from, maximum),
             };
-            let page = page.map_err(Error::from)?;
+            let mut page = page.map_err(Error::from)?;
+            if self.way == Direction::Up && page.next.is_none() {
+                page.edges.extend(earlier_day(&view, node)?);
+            }
             let mut read: HashMap<CommitSeq, BronzeCommit> =
                 page.commits.into_iter().map(|c| (c.seq, c)).collect();
             at = page.next;
@@ -273,7 +314,16 @@ impl Walk {
             LineageNode::Gold { table, date } => {
                 let name = self.name(view, *table)?;
                 let build = view.get::<GoldBuilds>(&(*table, *date)).map_err(Error::from)?;
+                let mut reads = Vec::new();
+                for input in build.iter().flat_map(|build| &build.inputs) {
+                    let table = view.get::<TableIds>(&input.table)?;
+                    reads.extend(table.map(|t| format!("{}.{}", t.layer, t.name)));
+                    reads.extend(
+                        (input.table == GoldInput::AUDIT).then(|| "system.audit_days".to_owned()),
+                    );
+                }
                 let at = build.map(|b| {
+                    fact("reads", reads.join(","));
                     fact("rows", b.rows.to_string());
                     fact("snapshot", b.snapshot.to_string());
                     fact("pack", b.pack);
@@ -300,6 +350,17 @@ impl Walk {
         self.next.push_back((node, record, depth));
         Ok(())
     }
+}
+
+/// Returns the edge from a mart's previous day. A build links only the commits since that day, so
+/// the walk reaches older sources through it.
+fn earlier_day(view: &View<'_>, node: &LineageNode) -> Result<Option<LineageEdge>, Error> {
+    let LineageNode::Gold { table, date: date @ 1.. } = *node else { return Ok(None) };
+    let earlier = view.previous::<GoldBuilds>(&table, &(table, date - 1))?;
+    Ok(earlier.map(|((_, date), _)| LineageEdge {
+        from: LineageNode::Gold { table, date },
+        to: node.clone(),
+    }))
 }
 
 fn id(node: &LineageNode) -> String {

@@ -1,7 +1,7 @@
 //! `lakewright explain`.
 
 use clap::{Args, Subcommand};
-use lakewright_api::admin::{ExplainRequest, ExplainResponse};
+use lakewright_api::admin::{ExplainRequest, ExplainResponse, SourceRow};
 use lakewright_proto::Error;
 use serde_json::{json, Value};
 
@@ -18,19 +18,18 @@ pub(crate) enum Cmd {
         /// Qualified table name, such as silver.partner_central_opportunity.
         table: String,
         /// The key of a Silver row; for a Gold row, COLUMN=VALUE for each column of its grain.
-        #[arg(required = true)]
         key: Vec<String>,
         #[command(flatten)]
         which: RowOptions,
     },
     /// Trace a value to its source, and show its derivation and history.
     Cell {
-        /// Qualified table name, such as silver.partner_central_opportunity.
+        /// Qualified table name, such as silver.partner_central_opportunity, or metrics.MODEL.
         table: String,
-        /// Column name.
+        /// Column or metric name.
         column: String,
-        /// The key of a Silver row; for a Gold row, COLUMN=VALUE for each column of its grain.
-        #[arg(required = true)]
+        /// The key of a Silver row; for a Gold row, COLUMN=VALUE for each column of its grain;
+        /// for a metric, DIMENSION=VALUE for each dimension of the group.
         key: Vec<String>,
         #[command(flatten)]
         which: RowOptions,
@@ -115,7 +114,10 @@ fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
         if e.contributing_now {
             ctx.out.remark("the original contributing rows have expired; showing the current rows");
         }
-        contributing(ctx, e, "no contributing rows, or the mart has no explain query")?;
+    }
+    if e.origin.is_none() {
+        contributing(ctx, e, "no contributing rows")?;
+        sources(ctx, e)?;
     }
     if e.truncated {
         out.remark("output truncated; increase --limit to see more");
@@ -123,14 +125,37 @@ fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
     Ok(())
 }
 
-/// Prints the contributing rows, using the columns of the last row.
+/// Prints where the source record of each Silver row is.
+fn sources(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
+    let row = |s: &SourceRow| {
+        let o = s.origin.clone().unwrap_or_default();
+        json!({ "table": s.table, "key": s.key, "through": s.through.join(" <- "), "address": o.address, "location": o.location })
+    };
+    let columns = [
+        ("SOURCE", "table"),
+        ("KEY", "key"),
+        ("THROUGH", "through"),
+        ("RECORD", "address"),
+        ("LOCATION", "location"),
+    ];
+    if !e.sources.is_empty() {
+        ctx.out.list(&e.sources.iter().map(row).collect::<Vec<_>>(), &columns, "")?;
+    }
+    for notice in &e.notices {
+        ctx.out.remark(notice);
+    }
+    Ok(())
+}
+
+/// Prints the contributing rows, which may come from tables with different columns.
 fn contributing(ctx: &Context, e: &ExplainResponse, none: &str) -> Result<(), Error> {
     let rows: Vec<Value> = e.contributing_json.iter().map(|r| shown(r)).collect();
-    let names: Vec<String> = rows
-        .last()
-        .and_then(Value::as_object)
-        .map(|o| o.keys().cloned().collect())
-        .unwrap_or_default();
+    let mut names: Vec<&String> = Vec::new();
+    for name in rows.iter().rev().filter_map(Value::as_object).flat_map(|row| row.keys()) {
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
     let columns: Vec<(&str, &str)> = names.iter().map(|n| (n.as_str(), n.as_str())).collect();
     ctx.out.list(&rows, &columns, none)
 }

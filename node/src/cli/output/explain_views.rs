@@ -13,6 +13,8 @@ pub(crate) fn mart(m: &api::Mart) -> Value {
         "name": m.name, "description": m.description, "pack": m.pack, "grain": m.grain, "stale": m.stale, "built_at": time(&m.built_at),
         "as_of_date": m.as_of_date, "rows": m.rows, "snapshot": m.snapshot,
         "took_seconds": m.took.map(|d| d.seconds as f64 + f64::from(d.nanos) / 1e9), "error": text(&m.error),
+        "days": m.days, "reads": m.reads, "waiting": text(&m.waiting),
+        "refresh": text(&m.refresh), "full_reason": text(&m.full_reason), "changed_keys": m.changed_keys,
     })
 }
 
@@ -24,6 +26,10 @@ pub(crate) fn origin(o: &api::RecordOrigin) -> Value {
         "payload_bytes": o.payload_bytes, "expired": o.expired,
         "payload": serde_json::from_str::<Value>(&text).unwrap_or_else(|_| json!(text)),
     })
+}
+
+fn source(s: &api::SourceRow) -> Value {
+    json!({ "table": s.table, "key": s.key, "scope": s.scope, "through": s.through, "origin": s.origin.as_ref().map(origin) })
 }
 
 pub(crate) fn row_change(c: &api::RowChange) -> Value {
@@ -51,7 +57,11 @@ pub(crate) fn explanation(e: &api::ExplainResponse) -> Value {
     if let Some(m) = &e.mart {
         fields.insert("mart".into(), mart(m));
     }
-    if e.mart.is_some() || !e.contributing_json.is_empty() {
+    if e.origin.is_none() {
+        fields.insert("sources".into(), e.sources.iter().map(source).collect());
+        fields.insert("notices".into(), json!(e.notices));
+    }
+    if e.origin.is_none() || !e.contributing_json.is_empty() {
         fields
             .insert("contributing".into(), e.contributing_json.iter().map(|r| parsed(r)).collect());
     }

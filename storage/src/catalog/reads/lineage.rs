@@ -122,7 +122,10 @@ impl View<'_> {
             (LineageNode::Gold { table, date }, Direction::Up) => {
                 self.gold_inputs(*table, *date, at, limit)
             }
-            _ => Ok(EdgePage::default()),
+            (LineageNode::Gold { table, date }, Direction::Down) => {
+                self.gold_outputs(*table, *date)
+            }
+            (LineageNode::Source { .. }, _) => Ok(EdgePage::default()),
         }
     }
 
@@ -171,6 +174,24 @@ impl View<'_> {
         all.sort_by_key(|(_, c)| std::cmp::Reverse(c.to));
         all.truncate(limit);
         Ok(all)
+    }
+
+    /// Returns the watermark that a Silver table had at a catalog version.
+    pub fn merged_at_version(&self, table: &Table, version: u64) -> Result<CommitSeq> {
+        let mut lowest = self.gold_input(table)?.watermark;
+        for bucket in 0..table.buckets {
+            let (mut low, mut high, mut found) = (0, lowest.0, CommitSeq(0));
+            while low < high {
+                let middle = low + (high - low).div_ceil(2);
+                let key = (table.id, bucket, CommitSeq(middle));
+                match self.previous::<SilverCommits>(&(table.id, bucket), &key)? {
+                    Some((_, commit)) if commit.version > version => high = middle - 1,
+                    earlier => (low, found) = (middle, earlier.map_or(found, |(_, c)| c.to)),
+                }
+            }
+            lowest = found;
+        }
+        Ok(lowest)
     }
 
     /// Returns the node for a Silver commit.
@@ -285,7 +306,44 @@ impl View<'_> {
         Ok(EdgePage { edges, ..EdgePage::default() })
     }
 
-    /// Returns edges from the Silver commits that are new since the previous day's build.
+    /// Returns the day of a mart that a build of another mart read, if it is still stored.
+    fn day_read(&self, mart: TableId, reader: &GoldBuild) -> Result<Option<u32>> {
+        // A Platinum build has no date of its own.
+        let date = match reader.date {
+            0 => u32::try_from(reader.built_at.div_euclid(DAY_US)).unwrap_or(0),
+            date => date,
+        };
+        Ok(self.previous::<GoldBuilds>(&mart, &(mart, date))?.map(|(_, build)| build.date))
+    }
+
+    /// Returns an edge to the build of each mart that read this one.
+    fn gold_outputs(&self, table: TableId, date: u32) -> Result<EdgePage> {
+        let mut page = EdgePage::default();
+        let latest = if date == 0 { u32::MAX } else { date };
+        for reader in self.derived_tables(table)? {
+            let Some((_, build)) = self.previous::<GoldBuilds>(&reader, &(reader, latest))? else {
+                continue;
+            };
+            if build.inputs.iter().any(|input| input.table == table)
+                && self.day_read(table, &build)? == Some(date)
+            {
+                let to = LineageNode::Gold { table: reader, date: build.date };
+                page.edges.push(LineageEdge { from: LineageNode::Gold { table, date }, to });
+            }
+        }
+        Ok(page)
+    }
+
+    /// Returns the Gold and Platinum tables of the tenant that owns a table.
+    fn derived_tables(&self, table: TableId) -> Result<Vec<TableId>> {
+        let tenant = self.table(table)?.tenant_id;
+        let mut tables = self.scan::<Tables>(&(tenant, Layer::Gold))?;
+        tables.extend(self.scan::<Tables>(&(tenant, Layer::Platinum))?);
+        Ok(tables.into_iter().map(|(_, table)| table.id).collect())
+    }
+
+    /// Returns edges from upstream marts, and from the Silver commits that are new since the
+    /// previous day's build.
     fn gold_inputs(&self, table: TableId, date: u32, at: Cursor, limit: usize) -> Result<EdgePage> {
         let Some(build) = self.get::<GoldBuilds>(&(table, date))? else {
             return Ok(EdgePage::default());
@@ -297,6 +355,14 @@ impl View<'_> {
         let to = LineageNode::Gold { table, date };
         let mut page = EdgePage::default();
         for (i, input) in (0u64..).zip(&build.inputs) {
+            if let Some(date) = self.day_read(input.table, &build)?.filter(|_| i << 32 >= at.0) {
+                if page.edges.len() == limit {
+                    page.next = Some(Cursor(i << 32, 0));
+                    return Ok(page);
+                }
+                let from = LineageNode::Gold { table: input.table, date };
+                page.edges.push(LineageEdge { from, to: to.clone() });
+            }
             let known = before
                 .iter()
                 .flat_map(|b| &b.inputs)
@@ -338,14 +404,11 @@ impl View<'_> {
     fn silver_outputs(&self, from: &LineageNode, commit: &SilverCommit) -> Result<EdgePage> {
         let LineageNode::Silver { table, .. } = from else { return Ok(EdgePage::default()) };
         let mut edges = Vec::new();
-        let tenant = self.table(*table)?.tenant_id;
-        let mut made = self.scan::<Tables>(&(tenant, Layer::Gold))?;
-        made.extend(self.scan::<Tables>(&(tenant, Layer::Platinum))?);
-        for (_, gold) in made {
-            if let Some(build) = self.first_build(gold.id, *table, commit)? {
+        for gold in self.derived_tables(*table)? {
+            if let Some(build) = self.first_build(gold, *table, commit)? {
                 edges.push(LineageEdge {
                     from: from.clone(),
-                    to: LineageNode::Gold { table: gold.id, date: build.date },
+                    to: LineageNode::Gold { table: gold, date: build.date },
                 });
             }
         }

@@ -1,11 +1,8 @@
-//! Traces a Gold row to its build and contributing Silver rows, by running the mart's explain query
-//! on the build's snapshot.
+//! Traces a Gold row to its build and to the rows that contributed to it, on the build's snapshot.
 
 use arrow_array::RecordBatch;
-use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
-use lakewright_query::QuerySession;
 use lakewright_storage::catalog::keyspace::GoldBuilds;
 use lakewright_storage::catalog::records::{GoldBuild, Table};
 use lakewright_storage::catalog::Read as _;
@@ -13,7 +10,7 @@ use lakewright_storage::pack::Mart;
 
 use super::{all_columns, cell, json, list, name, one_batch, require_column, text};
 use crate::admin::access::not_found;
-use crate::admin::data::marts::day_text;
+use crate::admin::data::marts::{day_text, message};
 use crate::admin::data::sql::quote;
 use crate::admin::service::AdminService;
 
@@ -24,26 +21,40 @@ impl AdminService {
         table: &Table,
         r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
-        let (pack, mart) = self.mart(tenant, &table.name)?;
-        let build = self.build_of(table, &r.date)?;
-        let session = self.engine().session(tenant, None)?;
+        let pinned = self.mart(tenant, &format!("{}.{}", table.layer, table.name))?;
+        let mut status = self.mart_status(tenant, &pinned).await?;
+        let (build, version) = self.build_of(table, &r.date)?;
+        let session = self.engine().session(tenant, Some(version))?;
+        let (_, mart) = self.engine().session_of_build(table, &build, true)?;
         let columns = all_columns(&session, table)?;
         require_column(table, &columns, &r.column)?;
-        let place = grain(&mart, &r.key)?;
+        let key = key_of(&mart, &r.key)?;
+        let mut conditions = vec!["true".to_owned()];
+        for (column, value) in &key {
+            require_column(table, &columns, column)?;
+            conditions.push(condition(column, value));
+        }
         let (layer, day) = (table.layer, day_text(build.date));
+        let (mut from, mut as_of) = (table.name.clone(), String::new());
         // Platinum tables have no `as_of_date`.
-        let (place, as_of) = match layer {
-            Layer::Gold => {
-                (format!("as_of_date = DATE {} AND {place}", quote(&day)), format!(" as of {day}"))
-            }
-            _ => (place, String::new()),
-        };
+        if layer == Layer::Gold {
+            conditions.push(format!("as_of_date = DATE {}", quote(&day)));
+            (from, as_of) = (format!("{from}__days"), format!(" as of {day}"));
+        }
         let sql = format!(
-            "SELECT {} FROM {layer}.{} WHERE {place} LIMIT 2",
+            "SELECT {} FROM {layer}.{} WHERE {} LIMIT 2",
             list(&columns),
-            name(&table.name)
+            name(&from),
+            conditions.join(" AND ")
         );
         let row = one_batch(session.collect(&sql).await?)?;
+        if row.num_rows() > 1 && mart.grain.is_empty() {
+            let message = format!(
+                "several rows of {layer}.{} match; add COLUMN=VALUE for more columns",
+                table.name
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
         if row.num_rows() != 1 {
             let key = r.key.join(" ");
             return Err(not_found(format_args!(
@@ -51,28 +62,37 @@ impl AdminService {
                 table.name
             )));
         }
-        let (contributing, truncated, contributing_now) =
-            self.contributing(tenant, &session, &mart, &build, &row, r.limit as usize).await?;
+        let key: Vec<usize> =
+            key.iter().filter_map(|(column, _)| columns.iter().position(|c| c == column)).collect();
+        let key = row.project(&key).map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
+        let limit = r.limit as usize;
+        let found = match self.contributing(table, &build, false, &key, limit).await {
+            Ok(found) => found,
+            // The snapshot's files may have expired.
+            Err(e) => {
+                tracing::info!(mart = mart.name, error = %e, "explaining with the newest snapshot");
+                self.contributing(table, &build, true, &key, limit).await?
+            }
+        };
+        let made_by = mart.columns.get(&r.column).cloned().unwrap_or_default();
+        // An earlier day is never rebuilt.
+        if status.last.as_ref().is_some_and(|last| last.date > build.date) {
+            (status.is_stale, status.error) = (false, None);
+        }
+        (status.pack, status.mart, status.last) = (build.pack.clone(), mart, Some(build));
         Ok(pb::ExplainResponse {
             table: format!("{layer}.{}", table.name),
             row_json: text(json(&row)?.first())?,
             column: r.column.clone(),
             value_json: cell(&row, &r.column)?,
-            made_by: if r.column.is_empty() {
-                String::new()
-            } else {
-                mart.columns.get(&r.column).cloned().unwrap_or_default()
-            },
-            mart: Some(self.mart_message(tenant, &pack, &mart).await?),
-            contributing_json: contributing,
-            truncated,
-            contributing_now,
-            ..pb::ExplainResponse::default()
+            made_by,
+            mart: Some(message(status)),
+            ..found
         })
     }
 
-    /// Returns the build for a date, or the latest build.
-    fn build_of(&self, table: &Table, date: &str) -> Result<GoldBuild, Error> {
+    /// Returns the build for a date, or the latest build, and a catalog version that has its rows.
+    fn build_of(&self, table: &Table, date: &str) -> Result<(GoldBuild, u64), Error> {
         let view = self.services().catalog.view();
         let builds = view.scan::<GoldBuilds>(&table.id).map_err(Error::from)?;
         let found = if date.is_empty() {
@@ -80,7 +100,8 @@ impl AdminService {
         } else {
             builds.into_iter().find(|(_, b)| day_text(b.date) == date)
         };
-        found.map(|(_, b)| b).ok_or_else(|| {
+        let version = view.version()?;
+        found.map(|(_, b)| (b, version)).ok_or_else(|| {
             not_found(format_args!(
                 "rows of {}.{} as of {}",
                 table.layer,
@@ -90,85 +111,60 @@ impl AdminService {
         })
     }
 
+    /// Lists the rows behind the mart's row with this key.
     async fn contributing(
         &self,
-        tenant: TenantId,
-        now: &QuerySession,
-        mart: &Mart,
+        table: &Table,
         build: &GoldBuild,
-        row: &RecordBatch,
+        is_current: bool,
+        key: &RecordBatch,
         limit: usize,
-    ) -> Result<(Vec<String>, bool, bool), Error> {
-        let Some(sql) = &mart.explain else { return Ok((Vec::new(), false, false)) };
-        let then = match self.engine().session(tenant, Some(build.snapshot)) {
-            Ok(then) => query_contributing_rows(&then, sql, mart, row, limit).await,
-            Err(e) => Err(e),
-        };
-        match then {
-            Ok((found, truncated)) => Ok((found, truncated, false)),
-            // The snapshot's files may have expired. Fall back to current data.
-            Err(e) => {
-                tracing::info!(mart = mart.name, error = %e, "explaining with the newest snapshot");
-                let (found, truncated) =
-                    query_contributing_rows(now, sql, mart, row, limit).await?;
-                Ok((found, truncated, true))
+    ) -> Result<pb::ExplainResponse, Error> {
+        let (session, mart) = self.engine().session_of_build(table, build, is_current)?;
+        let found = match &mart.explain {
+            Some(sql) => {
+                let planned = session.plan(sql).await?.bind_row(key, &mart.grain)?;
+                self.rows_and_sources(&session, planned, limit).await?
             }
-        }
+            None => self.sources(&session, &session.plan(&mart.sql).await?, key, limit).await?,
+        };
+        Ok(pb::ExplainResponse { contributing_now: is_current, ..found })
     }
 }
 
-async fn query_contributing_rows(
-    session: &QuerySession,
-    sql: &str,
-    mart: &Mart,
-    row: &RecordBatch,
-    limit: usize,
-) -> Result<(Vec<String>, bool), Error> {
-    let planned = session.plan(sql).await?.bind_row(row, &mart.grain)?;
-    let mut rows = session.run(planned).await?;
-    let mut out = Vec::new();
-    while let Some(batch) = rows.try_next().await? {
-        for row in json(&batch)? {
-            out.push(text(row)?);
-        }
-        if out.len() > limit {
-            out.truncate(limit);
-            return Ok((out, true));
-        }
-    }
-    Ok((out, false))
-}
-
-/// Converts `column=value` pairs to a SQL predicate on the grain. An empty value means null.
-fn grain(mart: &Mart, key: &[String]) -> Result<String, Error> {
-    let usage = || {
-        let columns: Vec<String> = mart.grain.iter().map(|c| format!("{c}=VALUE")).collect();
-        Error::new(
-            ErrorCode::InvalidArgument,
-            format!(
-                "identify a row of {}.{} with {}; use an empty value for null",
-                mart.layer,
-                mart.name,
-                columns.join(" ")
-            ),
-        )
+/// Parses `column=value` pairs, which must cover the grain if the mart has one.
+fn key_of(mart: &Mart, key: &[String]) -> Result<Vec<(String, String)>, Error> {
+    let is_grain = |pairs: &Vec<(String, String)>| {
+        mart.grain.is_empty()
+            || pairs.len() == mart.grain.len()
+                && mart.grain.iter().all(|column| pairs.iter().any(|(c, _)| c == column))
     };
-    let mut conditions = Vec::new();
-    for column in &mart.grain {
-        let value = key
-            .iter()
-            .find_map(|k| k.strip_prefix(column.as_str())?.strip_prefix('='))
-            .ok_or_else(usage)?;
-        conditions.push(if value.is_empty() {
-            format!("{} IS NULL", name(column))
-        } else {
-            // Let a date also match a timestamp on that day.
-            let (text, value) = (format!("arrow_cast({}, 'Utf8')", name(column)), quote(value));
-            format!("({text} = {value} OR {text} LIKE {value} || 'T%')")
-        });
+    pairs(key).filter(is_grain).ok_or_else(|| {
+        let columns: Vec<String> = mart.grain.iter().map(|c| format!("{c}=VALUE")).collect();
+        let columns =
+            if columns.is_empty() { "COLUMN=VALUE".to_owned() } else { columns.join(" ") };
+        let message = format!(
+            "identify a row of {}.{} with {columns}; use an empty value for null",
+            mart.layer, mart.name
+        );
+        Error::new(ErrorCode::InvalidArgument, message)
+    })
+}
+
+/// Splits `name=value` arguments.
+pub(super) fn pairs(key: &[String]) -> Option<Vec<(String, String)>> {
+    key.iter().map(|pair| pair.split_once('=').map(|(c, v)| (c.to_owned(), v.to_owned()))).collect()
+}
+
+/// Returns the SQL condition that a column has a value. An empty value means null.
+fn condition(column: &str, value: &str) -> String {
+    let text = format!("arrow_cast({}, 'Utf8')", name(column));
+    match value {
+        "" => format!("{} IS NULL", name(column)),
+        // A date also matches a timestamp on that day.
+        _ if value.parse::<chrono::NaiveDate>().is_ok() => {
+            format!("({text} = {0} OR {text} LIKE {0} || 'T%')", quote(value))
+        }
+        _ => format!("{text} = {}", quote(value)),
     }
-    if key.len() != mart.grain.len() || conditions.is_empty() {
-        return Err(usage());
-    }
-    Ok(conditions.join(" AND "))
 }

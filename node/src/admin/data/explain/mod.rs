@@ -2,6 +2,8 @@
 
 pub(crate) mod gold;
 pub(crate) mod lookup;
+mod metric;
+mod sources;
 
 use std::collections::BTreeMap;
 
@@ -39,7 +41,10 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
         let mut r = request.into_inner();
         r.limit = if r.limit == 0 { LIMIT } else { r.limit.min(MAX_LIMIT) };
-        let table = self.table(caller.tenant.id, &r.table)?;
+        if let Some(model) = r.table.strip_prefix("metrics.") {
+            return Box::pin(self.explain_metric(caller.tenant.id, model, &r)).await;
+        }
+        let table = self.built_table(caller.tenant.id, &r.table).await?;
         match table.layer {
             Layer::Silver => self.explain_silver(caller.tenant.id, &table, &r).await,
             // Each chunk or vector derives from one Silver row.
@@ -47,7 +52,9 @@ impl AdminService {
                 let rows = self.table(caller.tenant.id, &format!("silver.{}", table.subject))?;
                 self.explain_silver(caller.tenant.id, &rows, &r).await
             }
-            Layer::Gold | Layer::Platinum => self.explain_gold(caller.tenant.id, &table, &r).await,
+            Layer::Gold | Layer::Platinum => {
+                Box::pin(self.explain_gold(caller.tenant.id, &table, &r)).await
+            }
             other => Err(Error::new(
                 ErrorCode::InvalidArgument,
                 format!(
@@ -128,16 +135,26 @@ impl AdminService {
         address: RecordAddress,
         row: &Columns<'_>,
     ) -> Result<pb::RecordOrigin, Error> {
-        let services = self.services();
-        let mut out = pb::RecordOrigin {
-            address: address.to_string(),
+        let record = self.source_record(tenant, address).await?;
+        Ok(pb::RecordOrigin {
             run_id: row.text("_run_id", 0)?,
             pack: row.text("_pack", 0)?,
             version: row.number("_version", 0)?,
             bronze_commit: row.number("_commit_seq", 0)? as u64,
             ingested_at: Some(convert::time(row.time("_ingested_at", 0)?)),
-            ..pb::RecordOrigin::default()
-        };
+            ..record
+        })
+    }
+
+    /// Reads a record from Bronze.
+    async fn source_record(
+        &self,
+        tenant: TenantId,
+        address: RecordAddress,
+    ) -> Result<pb::RecordOrigin, Error> {
+        let services = self.services();
+        let mut out =
+            pb::RecordOrigin { address: address.to_string(), ..pb::RecordOrigin::default() };
         let shard = {
             let view = services.catalog.view();
             let shard = view.get::<Shards>(&address.shard).map_err(Error::from)?;
@@ -148,6 +165,11 @@ impl AdminService {
                 view.get::<Connectors>(&(tenant, shard.connector_id)).map_err(Error::from)?;
             out.connector = connector.map(|c| c.name).unwrap_or_default();
             out.stream = shard.stream.clone();
+            if let Ok(commit) = view.commit_of(address) {
+                (out.run_id, out.bronze_commit) = (commit.run.to_string(), commit.seq.0);
+                out.ingested_at = Some(convert::time(commit.committed_at));
+                out.pack = commit.pack;
+            }
             shard
         };
         let range = [(address.offset, 1)];

@@ -1,0 +1,210 @@
+"""Marts that read marts, system tables and borrowed tables, and tracing values through them."""
+
+from collections.abc import Iterator
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from lake import Node, wait_until
+from shop import BY_REGION, ENTITIES, NEVER, Shop, mart, sales
+
+TOTAL = "SELECT sum(n) AS n FROM regions"
+BOTH = "SELECT (SELECT sum(n) FROM regions) AS mart, (SELECT sum(n) FROM sale) AS silver"
+METRICS = """
+models:
+  - {name: areas, table: regions, dimensions: [region]}
+metrics:
+  - {name: units, model: areas, expression: SUM(n)}
+"""
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    node = Node(tmp_path_factory.mktemp("chains"), ["ingest.silver_commit_interval=100ms"])
+    node.start()
+    yield node
+    node.kill()
+
+
+@pytest.fixture(scope="module")
+def chain(node: Node) -> Shop:
+    """sale -> regions -> total, where the second mart is in another pack."""
+    shop = Shop(node, regions=mart(BY_REGION, grain=["region"]))
+    shop.pin("pack: above", {"total": mart(TOTAL, debounce_seconds=NEVER)}, METRICS)
+    shop.read(sales(a=("x", 1), b=("x", 2), c=("y", 40), gone=("y", 100), bad=("y", "many")))
+    shop.settle()
+    shop.read([*sales(c=("y", 4), d=(None, 8)), {"id": "gone", "op": "delete"}])
+    shop.settle()
+    return shop
+
+
+def test_a_downstream_mart_follows_without_its_debounce(chain: Shop) -> None:
+    assert chain.sql("SELECT n FROM total") == [(15,)]
+    assert chain.marts()["total"]["reads"] == ["gold.regions"]
+
+
+def test_a_stale_upstream_mart_is_never_mixed_with_newer_rows(node: Node) -> None:
+    marts = {"pair": mart(BOTH), "regions": mart(BY_REGION, debounce_seconds=NEVER)}
+    shop = Shop(node, **marts, witness=mart(BY_REGION, debounce_seconds=1))
+    shop.read(sales(a=("x", 1)))
+    shop.cli("mart", "build", "pair")
+    shop.read(sales(b=("x", 2)))
+    wait_until("an independent mart is built", lambda: not shop.marts()["witness"]["stale"], 60)
+    assert shop.sql("SELECT mart, silver FROM pair") == [(1, 1)]
+    assert shop.marts()["pair"]["stale"]
+    assert not shop.json("mart", "rebuild", "pair")["stale"]
+    assert shop.sql("SELECT mart, silver FROM pair") == [(3, 3)]
+
+
+@pytest.mark.parametrize(
+    ("marts", "message"),
+    [
+        ({"a": mart("SELECT n FROM b"), "b": mart("SELECT n FROM a")}, "cycle: a -> b -> a"),
+        ({"a": mart("SELECT n FROM a__days")}, "cycle: a -> a"),
+        ({"a": mart("SELECT email FROM system.users")}, "system.users"),
+        ({"a": mart("SELECT count(*) AS n FROM audit")}, "audit"),
+        ({"a": mart("SELECT count(*) AS n FROM bronze.files_sales")}, "can read only"),
+        ({"a": mart("SELECT count(*) AS n FROM daily_usage")}, "daily_usage"),
+        ({"a": mart(TOTAL, requires=["nothing"])}, "`requires` names nothing"),
+        ({"a": mart(TOTAL, grain=["nothing"])}, "does not return"),
+        ({"a": mart("SELECT max(id) AS id FROM sale", by="id")}, "mart a"),
+        ({"regions": mart("SELECT 1 AS n")}, "pack shop already defines gold.regions"),
+    ],
+)
+def test_invalid_marts_are_refused(chain: Shop, marts: dict[str, dict], message: str) -> None:
+    assert message in chain.refusal("pack: other", marts)
+
+
+def test_a_pack_cannot_break_the_marts_of_another(chain: Shop) -> None:
+    assert "cycle" in chain.refusal(ENTITIES, {"regions": mart("SELECT n FROM total")})
+    for marts in ({}, {"regions": mart("SELECT region FROM sale")}):
+        assert "mart total of pack above" in chain.refusal(ENTITIES, marts)
+    assert "not a built-in pack" in chain.refusal("pack: other\nreads: [shop]", {})
+
+
+def test_system_tables_and_rates_are_watched(node: Node) -> None:
+    marts = {
+        "rejected": mart("SELECT count(*) AS n FROM system.dead_letters"),
+        "checked": mart("SELECT count(*) AS n FROM data_quality_results"),
+        "acts": mart("SELECT sum(actions) AS n FROM system.audit_days"),
+        "fx": mart("SELECT valid_from, valid_to, rate FROM rates"),
+    }
+    shop = Shop(node, **marts)
+    other = "pack: other\nrates: {GBP: [{from: 2026-01-01, rate: %s}]}"
+    shop.pin(other % 2, {})
+    shop.cli("sql", "CREATE MATERIALIZED VIEW highest AS SELECT max(rate) AS rate FROM rates")
+    for n in (1, 2):
+        shop.pin(other % (n + 2), {})
+        shop.read(sales(**{f"good{n}": ("x", 1), f"bad{n}": ("x", "many")}))
+        shop.settle()
+        [(acts,)] = shop.sql("SELECT sum(actions) FROM system.audit_days")
+        found = shop.sql("SELECT r.n r, c.n c, a.n a FROM rejected r, checked c, acts a")
+        assert found == [(n, 2 * n, acts)]
+        assert shop.sql("SELECT * FROM highest") == [(n + 2,)]
+    assert shop.sql("SELECT valid_from, valid_to, rate FROM fx ORDER BY 1") == [
+        (date(2026, 1, 1), date(2026, 3, 1), Decimal("1.1")),
+        (date(2026, 3, 1), date(9999, 12, 31), Decimal("1.25")),
+    ]
+    sources = shop.json("explain", "cell", "gold.rejected", "n")["sources"]
+    assert sorted(s["origin"]["payload"]["id"] for s in sources) == ["bad1", "bad2"]
+    assert shop.passport("SELECT * FROM acts")["tables"][0]["through"] == ["system.audit_days"]
+
+
+def test_an_unrequired_mart_says_so_and_is_empty_downstream(node: Node) -> None:
+    shop = Shop(
+        node,
+        refunds=mart("SELECT count(*) AS n FROM refund", requires=["refund"]),
+        always=mart("SELECT count(*) AS n FROM refund"),
+        counts=mart(
+            "SELECT * FROM refunds UNION ALL SELECT * FROM always UNION ALL SELECT n FROM sale"
+        ),
+    )
+    assert "once refund has rows" in shop.error("sql", "SELECT * FROM always")
+    shop.read(sales(a=("x", 7)))
+    shop.settle()
+    why = "gold.refunds has never been built: it is built once refund has rows"
+    assert why in shop.error("sql", "SELECT * FROM refunds")
+    assert why in shop.error("explain", "cell", "gold.refunds", "n")
+    assert why.endswith(shop.marts()["refunds"]["waiting"])
+    assert shop.sql("SELECT n FROM counts ORDER BY n") == [(0,), (7,)]
+    shop.read([{"id": "a"}], "refunds")
+    shop.settle()
+    assert shop.sql("SELECT n FROM counts ORDER BY n") == [(1,), (1,), (7,)]
+
+
+def test_a_failed_upstream_mart_is_named(node: Node) -> None:
+    duplicated = mart("SELECT region, n FROM sale", grain=["region"])
+    shop = Shop(node, regions=duplicated, pair=mart(BOTH))
+    shop.read(sales(a=("x", 1), b=("x", 2)))
+    wait_until("the build fails", lambda: shop.marts()["pair"]["error"], 60)
+    assert "gold.regions could not be built" in shop.error("sql", "SELECT * FROM pair")
+    assert "pair reads gold.regions" in shop.error("mart", "rebuild", "pair")
+
+
+def test_reads_lends_empty_tables_until_the_pack_is_pinned(node: Node) -> None:
+    shop = Shop(node)
+    sql = "SELECT count(*) AS n FROM marketing_spend, (SELECT count(*) FROM crm_lead__history) h"
+    shop.pin("pack: other\nreads: [crm]", {"spend": mart(sql)})
+    shop.cli("mart", "rebuild", "spend")
+    assert shop.sql("SELECT n FROM spend") == [(0,)]
+    assert "not found" in shop.error("sql", "SELECT * FROM marketing_spend")
+    shop.cli("pack", "load", "crm", "--pin")
+    spend = {"day": "2026-01-01", "channel": "web", "campaign": "c", "amount": 5}
+    shop.read([spend], "marketing_spend")
+    wait_until("the real table is read", lambda: shop.sql("SELECT n FROM spend") == [(1,)], 90)
+
+
+def test_the_passport_reaches_silver_through_marts(chain: Shop) -> None:
+    [silver] = chain.passport("SELECT * FROM sale")["tables"]
+    for query in ("SELECT MEASURE(units) FROM metrics.areas", "SELECT * FROM total"):
+        [table] = chain.passport(query)["tables"]
+        assert [source["table"] for source in table["made_of"]] == ["sale"]
+        assert (table["open_dead_letters"], table["stale"]) == (1, False)
+        assert table["fresh_as_of"] == silver["fresh_as_of"]
+    assert table["through"] == ["gold.regions"]
+
+
+def test_lineage_passes_through_marts(chain: Shop) -> None:
+    for start in ("gold.total", "metrics.areas"):
+        up = chain.cli("lineage", "walk", start).stdout
+        assert "gold.regions of" in up and "source sales" in up
+    assert "gold.total of" in chain.cli("lineage", "walk", "silver.sale", "--down").stdout
+    edges = "SELECT from_kind FROM system.lineage WHERE \"table\" = 'gold.total'"
+    assert chain.sql(edges) == [("gold",)]
+
+
+@pytest.mark.parametrize(
+    ("cell", "value", "through"),
+    [
+        ("gold.total n", 15, ["gold.regions"]),
+        ("gold.regions n region=", 8, []),
+        ("metrics.areas units region=x", 3, ["gold.regions"]),
+        ("metrics.areas units", 15, ["gold.regions"]),
+    ],
+)
+def test_a_cell_leads_to_its_bytes(chain: Shop, cell: str, value: int, through: list[str]) -> None:
+    found = chain.json("explain", "cell", *cell.split())
+    assert found["notices"] == []
+    assert found["value"] == value == sum(s["origin"]["payload"]["n"] for s in found["sources"])
+    assert all(source["through"] == through for source in found["sources"])
+
+
+@pytest.mark.parametrize(
+    ("sql", "key", "keys"),
+    [
+        ("SELECT n % 2 AS k, avg(n) AS v FROM sale WHERE n < 8 GROUP BY 1", "k=0", "bc"),
+        ("SELECT region AS k, sum(n) AS v FROM sale GROUP BY ROLLUP (region)", "v=15", "abcd"),
+        ("SELECT region AS k, sum(n) AS v FROM sale GROUP BY ROLLUP (region)", "v=8", "d"),
+        ("SELECT s.id k, r.n v FROM sale s LEFT JOIN regions r USING (region)", "k=a", "ab"),
+        ("SELECT s.id k, t.n v FROM sale s LEFT JOIN sale t ON t.n = s.n * 2", "k=d", "d"),
+        ("SELECT id k, sum(n) OVER (PARTITION BY region) v FROM sale", "k=b", "ab"),
+        ("SELECT id k, n v FROM sale UNION ALL SELECT region, n FROM regions", "k=y", "c"),
+        ("SELECT id k, unnest([n, -n]) v FROM sale ORDER BY 2 LIMIT 2", "v=-4", "c"),
+        ("SELECT count(*) AS v FROM sale__history WHERE id = 'c'", "v=2", "cc"),
+        ("SELECT region k, MEASURE(units) v FROM metrics.areas GROUP BY 1", "k=x", "ab"),
+    ],
+)
+def test_a_materialized_view_is_traced(chain: Shop, sql: str, key: str, keys: str) -> None:
+    chain.cli("sql", f"CREATE OR REPLACE MATERIALIZED VIEW traced AS {sql}")
+    found = chain.json("explain", "cell", "gold.traced", "v", key)
+    assert "".join(sorted(source["key"] for source in found["sources"])) == keys

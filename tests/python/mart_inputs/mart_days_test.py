@@ -1,0 +1,80 @@
+"""Marts that were built on two days."""
+
+from collections.abc import Iterator
+
+import pytest
+from lake import Node, clock
+from shop import BY_REGION, Shop, mart, sales
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
+    node = Node(tmp_path_factory.mktemp("days"))
+    node.start()
+    try:
+        shop = Shop(
+            node,
+            newest=mart(BY_REGION, grain=["region"]),
+            every=mart(BY_REGION, grain=["region"], days="all"),
+            ones=mart("SELECT id FROM sale WHERE n = 1"),
+            refunds=mart("SELECT id FROM refund"),
+        )
+        shop.read(sales(a=("x", 1)))
+        shop.read([{"id": "a"}], "refunds")
+        shop.settle()
+        node.stop(60)
+        node.env = clock(86_400)
+        node.start()
+        shop.read(sales(a=("x", 2), b=("y", 4)))
+        shop.settle()
+        yield shop
+    finally:
+        node.kill()
+
+
+def test_a_latest_mart_shows_one_day_even_if_it_is_empty(shop: Shop) -> None:
+    assert shop.sql("SELECT sum(n) FROM newest") == [(6,)]
+    for table in ("newest__days", "every"):
+        days = shop.sql(f"SELECT sum(n) FROM {table} GROUP BY as_of_date ORDER BY as_of_date")
+        assert (days[0], days[-1]) == ((1,), (6,))
+    assert shop.sql("SELECT id FROM ones") == []
+    assert shop.sql("SELECT DISTINCT id FROM ones__days") == [("a",)]
+    assert shop.passport("SELECT * FROM newest")["tables"][0]["rows"] == 2
+
+
+@pytest.mark.parametrize(
+    ("query", "adds_days"),
+    [
+        ("SELECT sum(n) FROM every", True),
+        ("SELECT region, count(*) FROM newest__days GROUP BY 1", True),
+        ("SELECT sum(n) FROM every WHERE as_of_date > '2020-01-01'", True),
+        ("SELECT sum(s) FROM (SELECT sum(n) s FROM every GROUP BY as_of_date) d", True),
+        ("SELECT sum(n) FROM newest", False),
+        ("SELECT max(n) FROM every", False),
+        ("SELECT d, sum(n) FROM (SELECT as_of_date d, n FROM every) e GROUP BY d", False),
+        ("SELECT sum(n) FROM every WHERE as_of_date = current_date", False),
+        ("SELECT sum(n) FROM every WHERE as_of_date >= current_date", False),
+        ("SELECT sum(n) FROM every WHERE as_of_date = (SELECT max(as_of_date) FROM every)", False),
+    ],
+)
+def test_a_sum_over_days_has_a_notice(shop: Shop, query: str, adds_days: bool) -> None:
+    assert ("notices" in shop.passport(query)) == adds_days
+
+
+def test_the_cli_prints_the_notice_for_a_query_and_a_pack(shop: Shop) -> None:
+    query = "SELECT sum(n) AS n FROM every"
+    assert "adds the days together" in shop.cli("sql", query, as_json=False).stderr
+    assert "adds the days together" in shop.pin("pack: other", {"total": mart(query)})
+
+
+@pytest.mark.parametrize("table", ["gold.newest", "gold.every"])
+def test_explain_describes_the_build_of_the_given_day(shop: Shop, table: str) -> None:
+    [(day,)] = shop.sql(f"SELECT min(as_of_date) FROM {table}__days")
+    found = shop.json("explain", "cell", table, "n", "region=x", "--date", str(day))
+    assert (found["value"], found["mart"]["as_of_date"], found["mart"]["rows"]) == (1, str(day), 1)
+    [source] = found["sources"]
+    assert source["origin"]["payload"]["n"] == (2 if found.get("contributing_now") else 1)
+
+
+def test_lineage_reaches_the_source_on_a_day_without_records(shop: Shop) -> None:
+    assert "source refunds" in shop.cli("lineage", "walk", "gold.refunds").stdout
