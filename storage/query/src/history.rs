@@ -1,5 +1,5 @@
-//! Expands `TABLE__history` to a subquery over the table's changes. It returns every version of
-//! each Silver row, with the period in which that version was current.
+//! Expands `TABLE__history` and `TABLE__versions` to subqueries over the table's changes. The
+//! first lists the states of each row as the lake knew them, the second its versions at the source.
 
 use std::collections::HashSet;
 use std::ops::ControlFlow;
@@ -15,6 +15,11 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use super::session::QuerySession;
 
 const HISTORY: &str = "__history";
+const VERSIONS: &str = "__versions";
+const KEY: &str = "_key_scope, _source_key";
+const IS_VERSION: &str = "_change IN ('insert', 'update_after', 'version')";
+const NEWEST_FIRST: &str =
+    "_change_commit DESC, _changed_at DESC, _commit_seq DESC, _address_offset DESC";
 /// The columns that a history table adds.
 const OWN: [&str; 3] = ["valid_from", "known_from", "known_to"];
 /// The years 1 to 9999 in microseconds since 1970. Versions outside this range are not timestamps.
@@ -34,8 +39,8 @@ fn word(ident: &Ident) -> String {
     }
 }
 
-/// Returns the base Silver table of a history table reference.
-fn table_of(factor: &TableFactor) -> Option<String> {
+/// Returns the base Silver table and the suffix of a history table reference.
+fn table_of(factor: &TableFactor) -> Option<(String, &'static str)> {
     let TableFactor::Table { name, args: None, .. } = factor else { return None };
     let parts: Vec<&Ident> = name.0.iter().filter_map(|part| part.as_ident()).collect();
     let (schema, table) = match parts.as_slice() {
@@ -44,7 +49,8 @@ fn table_of(factor: &TableFactor) -> Option<String> {
         [] => return None,
     };
     let is_silver = schema.is_none_or(|schema| schema.value.eq_ignore_ascii_case("silver"));
-    word(table).strip_suffix(HISTORY).filter(|_| is_silver).map(str::to_owned)
+    let split = |suffix| Some((word(table).strip_suffix(suffix)?.to_owned(), suffix));
+    split(HISTORY).or_else(|| split(VERSIONS)).filter(|_| is_silver)
 }
 
 impl VisitorMut for Histories<'_> {
@@ -57,11 +63,11 @@ impl VisitorMut for Histories<'_> {
     }
 
     fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
-        let Some(table) = table_of(factor) else { return ControlFlow::Continue(()) };
-        if self.named.contains(&format!("{table}{HISTORY}")) {
+        let Some((table, suffix)) = table_of(factor) else { return ControlFlow::Continue(()) };
+        if self.named.contains(&format!("{table}{suffix}")) {
             return ControlFlow::Continue(());
         }
-        let subquery = match self.session.history(&table) {
+        let subquery = match self.session.history(&table, suffix) {
             Ok(Some(subquery)) => subquery,
             Ok(None) => return ControlFlow::Continue(()),
             Err(e) => {
@@ -72,7 +78,7 @@ impl VisitorMut for Histories<'_> {
         let TableFactor::Table { alias, .. } = factor else { return ControlFlow::Continue(()) };
         let alias = alias.take().unwrap_or_else(|| TableAlias {
             explicit: true,
-            name: Ident::new(format!("{table}{HISTORY}")),
+            name: Ident::new(format!("{table}{suffix}")),
             columns: Vec::new(),
             at: None,
         });
@@ -92,12 +98,12 @@ impl QuerySession {
 
     /// Builds the history query. Returns `None` if there is no change table or a real table has the
     /// name.
-    fn history(&self, table: &str) -> Result<Option<Box<Query>>, Error> {
+    fn history(&self, table: &str, suffix: &str) -> Result<Option<Box<Query>>, Error> {
         let changes = format!("{table}__changes");
         let find = |layer, name: &str| self.scope.find(layer, name).map_err(Error::from);
         let Some(changes) = find(Layer::Silver, &changes)? else { return Ok(None) };
         for layer in [Layer::Silver, Layer::Gold] {
-            if find(layer, &format!("{table}{HISTORY}"))?.is_some() {
+            if find(layer, &format!("{table}{suffix}"))?.is_some() {
                 return Ok(None);
             }
         }
@@ -106,19 +112,26 @@ impl QuerySession {
             .fields()
             .iter()
             .map(|f| f.name())
-            .filter(|name| !name.starts_with('_') && !OWN.contains(&name.as_str()));
+            .filter(|name| !name.starts_with('_'))
+            .filter(|name| suffix == VERSIONS || !OWN.contains(&name.as_str()));
         let columns: String = columns.map(|name| format!("\"{name}\", ")).collect();
         let traits = self.scope.keys.traits(&self.scope.catalog, self.scope.tenant, table);
-        let valid_from = if traits.map_err(Error::from)?.is_dated {
+        let traits = traits.map_err(Error::from)?;
+        let valid_from = if traits.is_dated {
             let (first, last) = TIMESTAMP_RANGE;
             format!("CASE WHEN \"_change_cause\" = 'lookup' THEN \"_changed_at\" WHEN \"_version\" BETWEEN {first} AND {last} THEN arrow_cast(\"_version\", 'Timestamp(Microsecond, Some(\"UTC\"))') END")
         } else {
             "\"_changed_at\"".to_owned()
         };
-        let sql = format!(
-            "SELECT {columns}valid_from, known_from, known_to FROM (SELECT {columns}{valid_from} AS valid_from, \"_changed_at\" AS known_from, lead(\"_changed_at\") OVER (PARTITION BY \"_key_scope\", \"_source_key\" ORDER BY \"_change_commit\", \"_changed_at\") AS known_to, \"_change\" AS \"__change\" FROM silver.\"{}\" WHERE \"_change\" <> 'update_before') AS h WHERE \"__change\" <> 'delete'",
-            changes.name
-        );
+        let changes = format!("silver.\"{table}__all_changes\"");
+        let sql = if suffix == VERSIONS {
+            versions(&changes, &columns)
+        } else if traits.keeps_versions {
+            let current = current_states(&changes, &columns, &valid_from);
+            format!("{current} UNION ALL {}", other_states(&changes, &columns, &valid_from))
+        } else {
+            current_states(&changes, &columns, &valid_from)
+        };
         match Parser::parse_sql(&PostgreSqlDialect {}, &sql).map(|mut parsed| parsed.pop()) {
             Ok(Some(Statement::Query(query))) => Ok(Some(query)),
             other => Err(Error::new(
@@ -127,4 +140,41 @@ impl QuerySession {
             )),
         }
     }
+}
+
+/// Selects each state that was the current row, with the period in which it was.
+fn current_states(changes: &str, columns: &str, valid_from: &str) -> String {
+    format!(
+        "SELECT {columns}valid_from, known_from, known_to FROM (
+           SELECT {columns}{valid_from} AS valid_from, _changed_at AS known_from, _change,
+             lead(_changed_at) OVER (PARTITION BY {KEY} ORDER BY _change_commit, _changed_at)
+               AS known_to
+           FROM {changes} WHERE _change IN ('insert', 'update_after', 'delete')
+         ) AS h WHERE _change <> 'delete'"
+    )
+}
+
+/// Selects each version that was never the current row, with an empty period.
+fn other_states(changes: &str, columns: &str, valid_from: &str) -> String {
+    format!(
+        "SELECT {columns}valid_from, _changed_at AS known_from, _changed_at AS known_to FROM (
+           SELECT {columns}{valid_from} AS valid_from, _changed_at, _change,
+             row_number() OVER (
+               PARTITION BY {KEY}, _version ORDER BY _change = 'version', {NEWEST_FIRST}
+             ) AS __rank
+           FROM {changes} WHERE {IS_VERSION}
+         ) AS h WHERE __rank = 1 AND _change = 'version'"
+    )
+}
+
+/// Selects the last delivery of each version of each key.
+fn versions(changes: &str, columns: &str) -> String {
+    let columns = format!("{columns}{KEY}, _version, _address_shard, _address_offset");
+    format!(
+        "SELECT {columns} FROM (
+           SELECT {columns},
+             row_number() OVER (PARTITION BY {KEY}, _version ORDER BY {NEWEST_FIRST}) AS __rank
+           FROM {changes} WHERE {IS_VERSION}
+         ) AS h WHERE __rank = 1"
+    )
 }

@@ -49,6 +49,7 @@ impl EntityChange {
         other("version", format!("{:?}", old.version()) == format!("{:?}", new.version()));
         other("version of those without one", old.older() == new.older());
         other("order within a version", old.then() == new.then());
+        other("versions", old.keeps_versions() || !new.keeps_versions());
         other("operation", format!("{:?}", old.operation()) == format!("{:?}", new.operation()));
         other("only", format!("{:?}", old.only()) == format!("{:?}", new.only()));
         other("streams", new.streams().iter().all(|s| old.streams().contains(s)));

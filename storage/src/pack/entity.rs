@@ -280,6 +280,7 @@ pub struct Entity {
     pub(super) is_rekeyed: bool,
     pub(super) scope: KeyScope,
     pub(super) version: Option<(Path, VersionType)>,
+    pub(super) keeps_versions: bool,
     pub(super) older: Option<Path>,
     pub(super) then: Option<Path>,
     pub(super) partition: Option<Path>,
@@ -330,6 +331,11 @@ impl Entity {
     /// Returns whether the key replaces any earlier key, including keys supplied by the source.
     pub fn is_rekeyed(&self) -> bool {
         self.is_rekeyed
+    }
+
+    /// Returns whether history also keeps versions that never became the current row.
+    pub fn keeps_versions(&self) -> bool {
+        self.keeps_versions
     }
 
     /// Returns the source of the key scope.

@@ -207,7 +207,7 @@ fn reports_unreadable_and_empty_packs() {
     "#);
     assert_snapshot!(errors("pack: a\nentities: []\n"), @r#"
     1 error
-      entities.yaml:2: the pack defines no entities
+      entities.yaml:2: the pack defines no entities, marts or metrics
     "#);
 }
 

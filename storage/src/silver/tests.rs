@@ -4,7 +4,7 @@
 mod edge_cases;
 mod upgrade;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray;
@@ -73,6 +73,7 @@ pub(super) fn context() -> SilverContext {
         changes_schema: Arc::new(Schema::new(changes)),
         by_content: false,
         revised_from: CommitSeq(0),
+        keeps_versions: false,
         lookups: None,
         now_us: 1_700_000_000_000_000,
     }
@@ -243,7 +244,13 @@ fn rows_of(b: &RecordBatch) -> Vec<(String, Row)> {
         .collect()
 }
 
-async fn replay(c: &SilverContext, delta: &SilverDelta, table: &mut BTreeMap<String, Row>) {
+/// Applies the changes to `table` and returns the key and version of each change row.
+async fn replay(
+    c: &SilverContext,
+    delta: &SilverDelta,
+    table: &mut BTreeMap<String, Row>,
+) -> Vec<(String, i64)> {
+    let mut versions = Vec::new();
     for file in &delta.changes {
         let columns = ["_change", "_source_key", "value", "_version", "_partition_at"];
         let batches: Vec<RecordBatch> = rows_between(&c.store, file, 0..file.rows, &columns)
@@ -259,7 +266,9 @@ async fn replay(c: &SilverContext, delta: &SilverDelta, table: &mut BTreeMap<Str
         for b in &batches {
             let kinds = b.column_by_name("_change").unwrap().as_string::<i32>().clone();
             for (i, (key, row)) in rows_of(b).into_iter().enumerate() {
+                versions.push((key.clone(), row.0));
                 match kinds.value(i) {
+                    "version" => assert!(c.keeps_versions),
                     "insert" => {
                         assert!(table.insert(key, row).is_none(), "an inserted key must be new")
                     }
@@ -274,10 +283,18 @@ async fn replay(c: &SilverContext, delta: &SilverDelta, table: &mut BTreeMap<Str
             }
         }
     }
+    versions
 }
 
 async fn run(sessions: Vec<Vec<Vec<Op>>>, compact_after: usize) {
-    let c = context();
+    for keeps_versions in [false, true] {
+        let c = SilverContext { keeps_versions, ..context() };
+        check_against_oracle(c, sessions.clone(), compact_after).await;
+    }
+}
+
+async fn check_against_oracle(c: SilverContext, sessions: Vec<Vec<Vec<Op>>>, compact_after: usize) {
+    let (mut delivered, mut recorded) = (BTreeSet::new(), BTreeSet::new());
     let mut state = BucketState { buckets: 1, ..BucketState::default() };
     let (mut oracle, mut total, mut changed) =
         (BTreeMap::new(), OutcomeCounts::default(), BTreeMap::new());
@@ -294,11 +311,15 @@ async fn run(sessions: Vec<Vec<Vec<Op>>>, compact_after: usize) {
             for o in &ops {
                 apply(&mut oracle, offset, o, &mut total);
                 offset += 1;
+                delivered.extend((!o.delete).then(|| (format!("k{}", o.key), o.version)));
             }
         }
         let delta = merge.finish().await.unwrap();
         state.advance(&delta).unwrap();
-        replay(&c, &delta, &mut changed).await;
+        recorded.extend(replay(&c, &delta, &mut changed).await);
+        if c.keeps_versions {
+            assert_eq!(recorded, delivered, "the changes have every version");
+        }
         if n == compact_after && !state.files.is_empty() {
             for inputs in [vec![state.files[0].id]] {
                 let plan = compact::CompactionPlan::of(inputs);

@@ -1,6 +1,7 @@
 """Rows and dead letters when records of the same key arrive again."""
 
 import json
+import random
 import uuid
 from collections.abc import Iterator
 from typing import Any
@@ -172,3 +173,50 @@ def test_upgrade_keeps_old_rows_until_they_change_or_are_rebuilt(
     node.cli("table", "rebuild", "silver.item")
     wait_until("the rebuild restores the row", lambda: ("a", 1) in items.rows(), 60)
     items.verify()
+
+
+ALL_VERSIONS = VERSIONED.replace("    operation:", "    versions: all\n    operation:")
+
+
+def version_records(keys: int) -> list[dict[str, Any]]:
+    """Returns three versions of each key in random order, some of them twice."""
+    records = [
+        {"shop": "s", "id": f"k{key}", "v": v, "n": key * 10 + v, "m": v}
+        for key in range(keys)
+        for v in (1, 2, 3)
+    ]
+    records += records[::7]
+    random.Random(1).shuffle(records)
+    return records
+
+
+def column(node: Node, query: str) -> list[Any]:
+    return sorted(value for (value,) in node.sql(query))
+
+
+@pytest.mark.parametrize("batches", [1, 3])
+def test_all_versions_are_kept_however_they_are_batched(node: Node, batches: int) -> None:
+    items, records = Items(node, ALL_VERSIONS), version_records(400)
+    for batch in range(batches):
+        items.read(*records[batch::batches])
+    versions = sorted({record["n"] for record in records})
+    assert column(node, "SELECT n FROM item__versions") == versions
+    assert column(node, "SELECT n FROM item__history") == versions
+    current = versions[2::3]
+    assert column(node, "SELECT n FROM item") == current
+    assert column(node, "SELECT n FROM item__history WHERE known_to IS NULL") == current
+    net = "SELECT sum(CASE WHEN _change = 'update_before' THEN -n ELSE n END) FROM item__changes"
+    assert column(node, net) == [sum(current)]
+
+
+def test_a_rebuild_recovers_versions_and_fills_their_new_columns(node: Node) -> None:
+    items = Items(node, VERSIONED)
+    items.read(*version_records(2))
+    assert column(node, "SELECT n FROM item__versions") == [3, 13]
+    directory = node.dir / items.tenant
+    widened = ALL_VERSIONS + "      - {name: m, type: int64, from: $.m}\n"
+    for pack, name in ((ALL_VERSIONS, "n % 10"), (widened, "coalesce(m, 0)")):
+        (directory / "entities.yaml").write_text(pack)
+        node.cli("pack", "load", str(directory), "--pin")
+        query = f"SELECT {name} FROM item__versions"
+        wait_until("the rebuild", lambda query=query: column(node, query) == [1, 1, 2, 2, 3, 3])

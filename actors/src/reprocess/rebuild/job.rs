@@ -9,6 +9,7 @@ use lakewright_storage::catalog::command::{Command, CommitRebuild};
 use lakewright_storage::catalog::keyspace::BronzeCommits;
 use lakewright_storage::catalog::records::{BronzeCommit, RebuildRequest, Table};
 use lakewright_storage::catalog::{Read as _, View};
+use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::silver::rebuild::compare::Side;
 use lakewright_storage::silver::rebuild::differences::write_differences;
@@ -246,6 +247,9 @@ async fn swap(
     scratch: &Scratch,
 ) -> Result<(), WorkError> {
     let sorting = SilverContext { store: scratch.store()?, ..context.clone() };
+    // The differences must sort after the changes that were merged during the rebuild. Without
+    // `lookups`, lookup columns are compared even if their refresh is pending.
+    let context = &SilverContext { now_us: now_us(), lookups: None, ..context.clone() };
     let sides = (Side { context, state: live }, Side { context, state: made });
     let (differences, changes) =
         write_differences(sides.0, sides.1, &sorting, &mut |_, _| ()).await?;

@@ -51,6 +51,7 @@ pub fn silver_context(
         changes_schema: decode_schema(&changes.name, &changes.schema_ipc)?,
         by_content: entity.is_some_and(|e| e.version().is_none()),
         revised_from,
+        keeps_versions: entity.is_some_and(Entity::keeps_versions),
         lookups: lookups.map(Arc::new),
         now_us: now_us(),
     })

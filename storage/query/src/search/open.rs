@@ -53,7 +53,10 @@ impl Scope {
     /// index has been redefined since. Hits are still checked against the session's rows.
     fn stored_tables(&self, name: &str) -> Result<[Option<Stored>; 2]> {
         let read = |at| -> Result<_> {
-            Ok([self.stored(name, name, at)?, self.stored(&vectors_of(name), name, at)?])
+            Ok([
+                self.stored_index(name, name, at)?,
+                self.stored_index(&vectors_of(name), name, at)?,
+            ])
         };
         let both = read(Some(self.version))?;
         if both.iter().flatten().all(Stored::fits) {
@@ -62,7 +65,7 @@ impl Scope {
         read(None)
     }
 
-    fn stored(&self, table: &str, index: &str, at: Option<u64>) -> Result<Option<Stored>> {
+    fn stored_index(&self, table: &str, index: &str, at: Option<u64>) -> Result<Option<Stored>> {
         let view = self.catalog.view();
         let Some(table) = view.table_by_name(self.tenant, Layer::Platinum, table)? else {
             return Ok(None);
@@ -109,7 +112,7 @@ impl Scope {
         let mut names = Vec::new();
         for name in self.names(Layer::Platinum)? {
             names.extend(
-                self.stored(&name, &name, None)?.and_then(|s| s.definition).map(|d| d.name),
+                self.stored_index(&name, &name, None)?.and_then(|s| s.definition).map(|d| d.name),
             );
         }
         Ok(names)

@@ -53,6 +53,8 @@ pub struct Pack {
     hash: String,
     name: String,
     entities: Vec<Entity>,
+    reads: Vec<String>,
+    rates: Arc<CurrencyRates>,
     marts: Vec<Mart>,
     search: Vec<SearchIndex>,
 }
@@ -72,7 +74,14 @@ impl Pack {
             .map_err(|e| error(e.location().map_or(0, |l| l.line() as u32), e.to_string()))?;
         let user_rates = rates::user_rates(files).map_err(PackFaults)?;
         let mut check = Validator { lines: Lines::new(text), at: (0, HEAD, 0), errors: Vec::new() };
-        let entities = check.pack(&raw, user_rates);
+        if raw.entities.is_empty() && files.len() == 1 {
+            let message = "the pack defines no entities, marts or metrics".to_owned();
+            return Err(error(check.lines.anywhere("entities"), message));
+        }
+        let mut rates = rates::validate(ENTITIES, &check.lines, &raw.rates, &mut check.errors);
+        rates.extend(user_rates);
+        let rates = Arc::new(rates);
+        let entities = check.pack(&raw, &rates);
         if !check.errors.is_empty() {
             check.errors.sort_by_key(|f| f.line);
             return Err(PackFaults(check.errors));
@@ -80,7 +89,15 @@ impl Pack {
         let mut marts = marts::parse(files).map_err(PackFaults)?;
         let (search, tables) = platinum::parse(files, &entities).map_err(PackFaults)?;
         marts.extend(tables);
-        Ok(Self { hash: hash(files), name: raw.pack, entities, marts, search })
+        Ok(Self {
+            hash: hash(files),
+            name: raw.pack,
+            entities,
+            reads: raw.reads,
+            rates,
+            marts,
+            search,
+        })
     }
 
     /// Returns the SHA-256 content hash that identifies the version.
@@ -98,8 +115,25 @@ impl Pack {
         &self.entities
     }
 
+    /// Returns the built-in packs whose tables the marts may read even if they are not pinned.
+    pub fn reads(&self) -> &[String] {
+        &self.reads
+    }
+
+    /// Returns the exchange rates.
+    pub fn rates(&self) -> &CurrencyRates {
+        &self.rates
+    }
+
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
+        if self.entities.is_empty()
+            || !self.reads.is_empty()
+            || self.entities.iter().any(Entity::keeps_versions)
+            || self.marts.iter().any(|mart| mart.level() >= 10)
+        {
+            return 10;
+        }
         let has_ascii_names = |e: &Entity| {
             e.name().is_ascii() && e.table.is_ascii() && e.fields.iter().all(|f| f.name.is_ascii())
         };
@@ -184,10 +218,7 @@ impl Validator<'_> {
         }
     }
 
-    fn pack(&mut self, raw: &RawPack, user_rates: CurrencyRates) -> Vec<Entity> {
-        let mut rates = rates::validate(ENTITIES, &self.lines, &raw.rates, &mut self.errors);
-        rates.extend(user_rates);
-        let rates = Arc::new(rates);
+    fn pack(&mut self, raw: &RawPack, rates: &Arc<CurrencyRates>) -> Vec<Entity> {
         let mut heads: Vec<(String, String)> = Vec::new();
         let mut entities = Vec::new();
         for (i, value) in raw.entities.iter().enumerate() {
@@ -200,18 +231,10 @@ impl Validator<'_> {
                 );
             }
             heads.push((e.name.clone(), e.table.clone()));
-            entities.extend(self.entity(i, &e, &rates));
+            entities.extend(self.entity(i, &e, rates));
         }
         self.references(raw, &entities);
         self.check_lookup_targets(raw, &entities);
-        if raw.entities.is_empty() {
-            let line = self.lines.anywhere("entities");
-            self.errors.push(PackFault {
-                file: ENTITIES.to_owned(),
-                line,
-                message: "the pack defines no entities".into(),
-            });
-        }
         entities
     }
 
@@ -296,6 +319,9 @@ impl Validator<'_> {
         if then.is_some() && !matches!(version, Some((_, VersionType::Timestamp))) {
             self.error("version:", "`then` requires a version of type timestamp");
         }
+        if raw.versions.is_some() && raw.version.is_none() {
+            self.error("versions:", "`versions: all` requires `version`");
+        }
         let partition = raw.partition.as_ref().and_then(|p| self.scalar_path(p, "a partition"));
         let operation = raw.operation.as_ref().and_then(|o| {
             Some(Operation {
@@ -359,6 +385,7 @@ impl Validator<'_> {
             is_rekeyed: raw.key.rekey,
             scope: scope?,
             version,
+            keeps_versions: raw.versions.is_some(),
             older,
             then,
             partition,

@@ -15,7 +15,18 @@ pub(crate) struct RawPack {
     #[serde(default)]
     pub rates: RawRates,
     /// Deserialized one by one, so that every error is reported.
+    #[serde(default)]
     pub entities: Vec<Value>,
+    #[serde(default)]
+    pub reads: Vec<String>,
+}
+
+/// The versions of a key that history keeps.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Versions {
+    /// Including those that arrived late or were replaced within a commit.
+    All,
 }
 
 /// The treatment of a column that is missing from a file.
@@ -49,6 +60,7 @@ pub(crate) struct RawEntity {
     pub streams: Vec<String>,
     pub key: RawKey,
     pub version: Option<RawVersion>,
+    pub versions: Option<Versions>,
     pub partition: Option<String>,
     pub operation: Option<RawOperation>,
     pub only: Option<RawOnly>,

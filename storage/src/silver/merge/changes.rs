@@ -1,5 +1,6 @@
 //! Writes the net change per key of a merge: an insert, a delete, or an update with before and
-//! after images. Rows are read back from the files instead of being buffered.
+//! after images. With `versions: all`, every other row of the new files is added as a version.
+//! Rows are read back from the files instead of being buffered.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -27,8 +28,10 @@ use crate::table::{BucketState, DataFile};
 const ROWS_PER_FILE: usize = 5_000;
 /// Splicing keeps a file's row groups. Below this row count their metadata outweighs the data, so
 /// such files are spliced only when there are few.
-const MIN_ROWS_PER_GROUP: usize = 256;
+const MIN_ROWS_PER_GROUP: u64 = 256;
 const FEW_FILES: usize = 2;
+/// The `_change` of a row that is not part of the net change.
+const VERSION: &str = "version";
 
 /// Changed rows by file. They arrive in key hash order and are sorted once.
 #[derive(Default)]
@@ -88,8 +91,25 @@ impl ChangedRows {
 /// The changed rows of one data file and their `_change` values.
 struct FileChanges<'a> {
     file: &'a DataFile,
-    rows: BTreeMap<u64, bool>,
+    rows: RoaringTreemap,
+    /// The rows of the net change, and whether each belongs to an update.
+    net: BTreeMap<u64, bool>,
     names: [&'static str; 2],
+}
+
+impl FileChanges<'_> {
+    fn change(&self, row: u64) -> &'static str {
+        self.net.get(&row).map_or(VERSION, |is_update| self.names[usize::from(*is_update)])
+    }
+
+    /// Keeps the first `count` rows and returns the others, if there are any.
+    fn split_off(&mut self, count: usize) -> Option<Self> {
+        let at = self.rows.select(count as u64)?;
+        let mut rows = self.rows.clone();
+        rows.remove_range(..at);
+        self.rows -= &rows;
+        Some(Self { file: self.file, rows, net: self.net.split_off(&at), names: self.names })
+    }
 }
 
 /// The inputs of one change file.
@@ -107,13 +127,18 @@ pub(crate) async fn write_changes(
     context: &SilverContext,
     state: &BucketState,
     added: &[DataFile],
-    changed: ChangedRows,
+    mut changed: ChangedRows,
     to: CommitSeq,
     cause: Cause,
 ) -> Result<Vec<DataFile>> {
     let files: HashMap<FileId, &DataFile> =
         state.files.iter().chain(added).map(|f| (f.id, f)).collect();
     let (mut copied, mut spliced) = (Vec::new(), Vec::new());
+    if context.keeps_versions {
+        for file in added {
+            changed.after.entry(file.id).or_default();
+        }
+    }
     let least = if changed.after.len() > FEW_FILES { MIN_ROWS_PER_GROUP } else { 0 };
     for (rows_by_file, names) in
         [(changed.before, ["delete", "update_before"]), (changed.after, ["insert", "update_after"])]
@@ -122,14 +147,20 @@ pub(crate) async fn write_changes(
             let file = files.get(&file).ok_or_else(|| {
                 StorageError::corrupt("a merge", format!("file {file} is not live"))
             })?;
-            let share = FileChanges { file, rows: rows.into_iter().collect(), names };
+            let net: BTreeMap<u64, bool> = rows.into_iter().collect();
+            let is_new = names[0] == "insert";
+            let rows = match is_new && context.keeps_versions {
+                true => (0..file.rows).collect(),
+                false => net.keys().copied().collect(),
+            };
+            let share = FileChanges { file, rows, net, names };
             // Hidden rows still take space, so mostly deleted files are copied instead of spliced.
             // Spliced rows come last so that before images precede after images.
-            let whole = names[0] == "insert" && share.rows.len() as u64 * 2 >= share.file.rows;
+            let whole = is_new && share.rows.len() * 2 >= share.file.rows;
             if whole && share.rows.len() >= least { &mut spliced } else { &mut copied }.push(share);
         }
     }
-    let total: usize = copied.iter().map(|s| s.rows.len()).sum();
+    let total: usize = copied.iter().map(|s| s.rows.len() as usize).sum();
     let workers = std::thread::available_parallelism()
         .map_or(1, usize::from)
         .min(total.div_ceil(ROWS_PER_FILE));
@@ -154,16 +185,15 @@ fn split(shares: Vec<FileChanges<'_>>, rows: usize) -> Vec<Vec<FileChanges<'_>>>
     let mut room = rows;
     for mut share in shares {
         loop {
-            let rest = share.rows.keys().nth(room).copied().map(|at| share.rows.split_off(&at));
-            room -= share.rows.len();
-            let (file, names) = (share.file, share.names);
+            let rest = share.split_off(room);
+            room -= share.rows.len() as usize;
             if let Some(part) = parts.last_mut() {
                 part.push(share);
             }
             let Some(rest) = rest else { break };
             parts.push(Vec::new());
             room = rows;
-            share = FileChanges { file, rows: rest, names };
+            share = rest;
         }
     }
     parts
@@ -188,7 +218,8 @@ async fn write_part(
         copy(context, share, rows, origin, &mut writer).await?;
     }
     for share in part.spliced {
-        splice(context, share.file, &share.rows, share.names, origin, &mut writer).await?;
+        splice(context, share.file, &share.rows, |row| share.change(row), origin, &mut writer)
+            .await?;
     }
     writer.finish(&context.footer(context.changes, id, span)).await
 }
@@ -232,7 +263,7 @@ fn read(
 ) -> BoxStream<'static, Result<RecordBatch>> {
     let (store, file, schema) =
         (context.store.clone(), share.file.clone(), Arc::clone(&context.changes_schema));
-    let wanted: RoaringTreemap = share.rows.keys().copied().collect();
+    let wanted = share.rows.clone();
     prefetch(async move {
         let columns: Vec<&str> = schema
             .fields()
@@ -251,12 +282,12 @@ async fn copy(
     origin: Origin,
     writer: &mut FileWriter,
 ) -> Result<()> {
-    let mut kinds = share.rows.values();
+    let mut rows = share.rows.iter();
     while let Some(batch) = batches.try_next().await? {
         let n = batch.num_rows();
         let mut change = StringBuilder::with_capacity(n, n * 12);
-        for kind in kinds.by_ref().take(n) {
-            change.append_value(share.names[usize::from(*kind)]);
+        for row in rows.by_ref().take(n) {
+            change.append_value(share.change(row));
         }
         let change: ArrayRef = Arc::new(change.finish());
         let mut out: Vec<ArrayRef> = Vec::with_capacity(context.changes_schema.fields().len());

@@ -50,6 +50,9 @@ pub struct SilverContext {
     /// and `_flags` and `_extra` count as content. Earlier commits keep the rules that they were
     /// merged under, so that verification reproduces them.
     pub revised_from: CommitSeq,
+    /// Whether the change table also receives versions that never become the current row. They are
+    /// written to the data files as deleted rows, from where the change files take them.
+    pub keeps_versions: bool,
     /// The table's lookups.
     pub lookups: Option<Arc<Lookups>>,
     /// The current time in microseconds since the Unix epoch.

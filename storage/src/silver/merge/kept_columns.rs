@@ -46,14 +46,17 @@ impl MergeSession {
         Ok(true)
     }
 
-    /// Records which rows of a batch were written.
+    /// Records which of the written rows of a batch are live.
     pub(crate) fn note_written(&mut self, batch: &MergeBatch, written: &[u32]) -> Result<()> {
         if !self.kept.is_on {
             return Ok(());
         }
         let number = self.kept.batches.len();
         for row in written {
-            self.kept.rows.insert(key(&batch.keys, *row as usize)?, (number, *row as usize));
+            let key = key(&batch.keys, *row as usize)?;
+            if self.slots.get(&key).is_some_and(|slot| slot.is_at(*row)) {
+                self.kept.rows.insert(key, (number, *row as usize));
+            }
         }
         self.kept.batches.push(batch.rows.clone());
         Ok(())

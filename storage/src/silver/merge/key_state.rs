@@ -96,6 +96,11 @@ impl KeyState {
         }
     }
 
+    /// Returns whether `row` of the current batch is the key's live row.
+    pub fn is_at(&self, row: u32) -> bool {
+        self.place == Some(Place::Batch(row))
+    }
+
     /// Applies a record, counts its outcome and returns the row changes.
     pub fn apply(&mut self, new: Incoming, counts: &mut OutcomeCounts) -> Effect {
         let Some(old) = self.entry else {

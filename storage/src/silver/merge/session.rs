@@ -176,8 +176,8 @@ impl MergeSession {
             .await
     }
 
-    /// Applies each row to its key's state. Returns the rows to write (at most one per key) and the
-    /// partition timestamp of every row.
+    /// Applies each row to its key's state. Returns the rows to write and the partition timestamp
+    /// of every row.
     fn decide(
         &mut self,
         commit: CommitSeq,
@@ -209,6 +209,7 @@ impl MergeSession {
                 partition_at: partitions.value(row),
                 state: State::Tombstone,
             };
+            let stale_before = counts.stale;
             let effect = slot.apply(
                 Incoming {
                     entry,
@@ -219,8 +220,11 @@ impl MergeSession {
                 },
                 counts,
             );
-            writes[row] = effect.writes;
-            keyed.push(slot.entry.map_or(0, |e| e.partition_at));
+            let is_late =
+                counts.stale > stale_before && batch.operations[row] == RecordOperation::Upsert;
+            writes[row] = effect.writes || is_late && self.context.keeps_versions;
+            // A tombstone may have no partition.
+            keyed.push(slot.place.and(slot.entry).unwrap_or(entry).partition_at);
             match effect.ends {
                 Some(Place::Old(file, old)) => {
                     self.dead_old.entry(file).or_default().insert(u64::from(old));
@@ -228,7 +232,9 @@ impl MergeSession {
                 Some(Place::New(file, old)) => {
                     self.dead_new.entry(file).or_default().insert(u64::from(old));
                 }
-                Some(Place::Batch(earlier)) => writes[earlier as usize] = false,
+                Some(Place::Batch(earlier)) => {
+                    writes[earlier as usize] = self.context.keeps_versions
+                }
                 None => {}
             }
         }
@@ -297,8 +303,10 @@ impl MergeSession {
             for (i, row) in (0u32..).zip(picked) {
                 let k = key(&batch.keys, *row as usize)?;
                 let place = whole.as_ref().map_or(i, |whole| whole.places[i as usize]);
-                if let Some(slot) = self.slots.get_mut(&k) {
+                if let Some(slot) = self.slots.get_mut(&k).filter(|slot| slot.is_at(*row)) {
                     slot.place = Some(Place::New(file, first + place));
+                } else {
+                    self.dead_new.entry(file).or_default().insert(u64::from(first + place));
                 }
             }
             if let Some(whole) = whole.as_ref().filter(|whole| !whole.dead.is_empty()) {

@@ -1,11 +1,11 @@
 //! Copies the encoded columns of a new Silver file into a change file. Rows replaced within the
 //! merge are hidden. Only the change metadata and columns with different nullability are encoded.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow_array::{new_null_array, Array as _, ArrayRef, StringArray};
 use arrow_schema::Field;
+use roaring::RoaringTreemap;
 
 use super::changes::{is_change_metadata, Origin};
 use super::context::SilverContext;
@@ -14,12 +14,12 @@ use crate::parquet::{FileReader, FileWriter, GroupColumn};
 use crate::table::schemas::FIELD_ID;
 use crate::table::DataFile;
 
-/// Appends a file's rows. `rows` maps each live row to the index of its change type in `names`.
+/// Appends a file's row groups and hides every row that is not in `rows`.
 pub(crate) async fn splice(
     context: &SilverContext,
     file: &DataFile,
-    rows: &BTreeMap<u64, bool>,
-    names: [&str; 2],
+    rows: &RoaringTreemap,
+    change_of: impl Fn(u64) -> &'static str,
     origin: Origin,
     writer: &mut FileWriter,
 ) -> Result<()> {
@@ -34,9 +34,7 @@ pub(crate) async fn splice(
         .collect();
     let mut first = 0;
     for (group, count) in reader.groups().into_iter().enumerate() {
-        let change: StringArray = (first..first + count)
-            .map(|row| Some(names[usize::from(rows.get(&row) == Some(&true))]))
-            .collect();
+        let change: StringArray = (first..first + count).map(|row| Some(change_of(row))).collect();
         let change: ArrayRef = Arc::new(change);
         let batch = reader.group(group, &read).await?;
         let mut chunks = reader.chunks(group, &chunks).await?.into_iter();
@@ -61,7 +59,7 @@ pub(crate) async fn splice(
         let shift = writer.rows();
         writer.hide(
             (first..first + count)
-                .filter(|row| !rows.contains_key(row))
+                .filter(|row| !rows.contains(*row))
                 .map(|row| shift + row - first),
         );
         writer.write_group(columns, count).await?;
