@@ -55,6 +55,21 @@ fn file_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
+/// A file without an extension is data if it is numbered, like `part-0000` but not `Makefile`.
+fn is_data(file: &Path) -> bool {
+    lakewright_sources::files::has_data_extension(&file_name(file))
+        || is_one_of(file.extension(), GENERIC_DATA)
+        || file.extension().is_none() && file_name(file).contains(char::is_numeric)
+}
+
+/// Returns whether the name of an unreadable file suggests that it has records.
+pub(super) fn may_have_records(file: &Path) -> bool {
+    match is_one_of(file.extension(), &["txt"]) {
+        true => !is_one_of(file.file_stem(), NOTICES),
+        false => is_data(file),
+    }
+}
+
 /// Returns whether a file is a `.txt` file in which most lines have no delimiter.
 fn is_prose(path: &Path) -> bool {
     let mut head = Vec::new();
@@ -97,12 +112,6 @@ fn split(ctx: &Context, dir: &Path, rest: &mut Vec<String>) -> Result<Vec<PathBu
     let mut files = Vec::new();
     list(dir, &mut HashSet::new(), &mut files)?;
     let is_document = |file: &PathBuf| is_one_of(file.extension(), DOCUMENTS);
-    // A file without an extension is data if it is numbered, like `part-0000` but not `Makefile`.
-    let is_data = |file: &PathBuf| {
-        lakewright_sources::files::has_data_extension(&file_name(file))
-            || is_one_of(file.extension(), GENERIC_DATA)
-            || file.extension().is_none() && file_name(file).contains(char::is_numeric)
-    };
     let has_data = !files.iter().all(|f| is_document(f) || is_one_of(f.extension(), IMAGES));
     if !files.iter().any(|f| is_document(f) && !(has_data && is_one_of(f.file_stem(), NOTICES))) {
         rest.push(dir.display().to_string());
@@ -113,7 +122,7 @@ fn split(ctx: &Context, dir: &Path, rest: &mut Vec<String>) -> Result<Vec<PathBu
         files.into_iter().partition(|file| is_document(file) || is_prose(file));
     others
         .retain(|file| !relative(file).iter().any(|part| part.to_string_lossy().starts_with('_')));
-    let (data, skipped): (Vec<_>, Vec<_>) = others.into_iter().partition(is_data);
+    let (data, skipped): (Vec<_>, Vec<_>) = others.into_iter().partition(|file| is_data(file));
     if let Some(first) = skipped.first() {
         ctx.out.remark(&format!(
             "skipped files that are neither documents nor data: {} ({} in total)",

@@ -13,6 +13,7 @@ use lakewright_proto::Error;
 use lakewright_sources::files::{archive_members, is_workbook};
 use serde_json::{json, Value};
 
+use super::documents::may_have_records;
 use super::input::{legacy_encoding, read_error, Input, Spooled};
 use super::{invalid, Hints};
 use crate::cli::commands::sql::text_rows;
@@ -49,15 +50,6 @@ pub(super) struct Group {
     columns: BTreeSet<String>,
     /// What the rows are, if the name clearly says so.
     subject: Option<String>,
-}
-
-fn is_data_file(path: &Path) -> bool {
-    let extension = path.extension().unwrap_or_default().to_string_lossy().to_lowercase();
-    match extension.as_str() {
-        "txt" => false,
-        "zip" | "zst" => true,
-        other => EXTENSIONS.contains(&other) || is_workbook(&path.to_string_lossy()),
-    }
 }
 
 fn is_month(word: &str) -> bool {
@@ -376,7 +368,7 @@ pub(super) async fn find(
     }
     for (path, why) in unread.iter().filter(|_| replaces) {
         let is_alike = |input: &Input| full_path(input).extension() == path.extension();
-        if is_data_file(path) || groups.iter().flat_map(|group| &group.inputs).any(is_alike) {
+        if may_have_records(path) || groups.iter().flat_map(|group| &group.inputs).any(is_alike) {
             return Err(invalid(format!("{why}; --replace needs records from every file")));
         }
     }
