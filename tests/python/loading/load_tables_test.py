@@ -83,11 +83,12 @@ def test_replace_keeps_the_rows_of_a_damaged_file(loader: Loader) -> None:
     loader.write("a.txt", "id,n / a,1 / b,2")
     loader.load_directory("--name", "meters")
     packed = gzip.compress(b"id,n\n" + b"".join(b"k%d,%d\n" % (i, i) for i in range(99)))
-    for name, content in (("b.csv.gz", packed[:-30]), ("b.txt", bytes(range(256)))):
+    binary = bytes(range(256))
+    for name, content in (("b.csv.gz", packed[:-30]), ("b.txt", binary), ("part-01", binary)):
         damaged = loader.directory / name
         damaged.write_bytes(content)
         options = (str(damaged), "--name", "meters", "--replace")
-        assert "every file" in loader.refusal("a.txt", "id,n / a,3 / c,4", *options)
+        assert "every file" in loader.refusal("a.csv", "id,n / a,3 / c,4", *options)
     assert loader.values("meters") == [1, 2]
 
 
@@ -121,3 +122,14 @@ def test_the_header_option_reports_dropped_lines(loader: Loader) -> None:
     assert loader.values("stock") == [1]
     loader.load("pairs.csv", "a,b / c,d", "--header", "none")
     assert loader.values("pairs", "column_1") == ["a", "c"]
+
+
+def test_a_table_of_another_pack_accepts_files_that_fit_it(loader: Loader) -> None:
+    loader.node.cli("pack", "load", "crm", "--pin")
+    file, name = "marketing_spend.csv", ("--name", "marketing_spend")
+    lines = "day,channel,campaign,{} / 2026-05-01,web,a,{} / 2026-05-02,web,a,2"
+    assert " ".join(name) in loader.refusal(file, lines.format("amount", 1))
+    loader.load(file, lines.format("amount", 1), *name)
+    loader.load(file, lines.format("amount", 3), *name)
+    assert "new columns: fee" in loader.refusal(file, lines.format("fee", 4), *name)
+    assert loader.values("marketing_spend", "amount::int") == [2, 3]

@@ -217,10 +217,17 @@ async fn tenant_slug(ctx: &Context, admin: &Admin) -> Result<String, Error> {
     Ok(tenant)
 }
 
-/// Returns the existing table, if any.
-async fn stored(to: &Destination<'_>, input: Option<&Input>) -> Result<Option<Stored>, Error> {
+/// Returns the existing table, if any. `is_chosen` is true if the user named it as the destination.
+async fn stored(
+    to: &Destination<'_>,
+    input: Option<&Input>,
+    is_chosen: bool,
+) -> Result<Option<Stored>, Error> {
     let row_keys = to.row_keys(input).await?;
-    let files = stored_pack(to.admin, to.tenant, to.table).await?;
+    let files = match is_chosen {
+        true => packs::chosen_pack(to.admin, to.tenant, to.table).await?,
+        false => stored_pack(to.admin, to.tenant, to.table).await?,
+    };
     (!files.is_empty()).then(|| Stored::new(files, to.table, row_keys)).transpose()
 }
 
@@ -239,7 +246,7 @@ async fn plan_all(
         // As in earlier releases, `a.b.csv` loads into `a`, unless other files use that name.
         if let Some(short) = group.short_name().filter(|_| args.hints.name.is_none()) {
             let to = Destination { ctx, admin, tenant, table: &short };
-            let is_own = match stored(&to, group.inputs.first()).await {
+            let is_own = match stored(&to, group.inputs.first(), false).await {
                 Ok(None) => stems.iter().filter(|stem| **stem == short).count() == 1,
                 Ok(Some(_)) => group.continues(ctx, tenant, &short).await?,
                 Err(e) if e.code == ErrorCode::InvalidArgument => false,
@@ -250,7 +257,8 @@ async fn plan_all(
             }
         }
         let destination = Destination { ctx, admin, tenant, table: &group.name };
-        let existing = stored(&destination, group.inputs.first()).await?;
+        let is_chosen = args.hints.name.as_ref() == Some(&group.name);
+        let existing = stored(&destination, group.inputs.first(), is_chosen).await?;
         plans.push(plan::plan(ctx, tenant, args, group, existing).await?);
     }
     Ok(plans)
@@ -259,7 +267,7 @@ async fn plan_all(
 /// Changes a table's key and waits for its rebuild from Bronze.
 async fn change_key(to: &Destination<'_>, columns: &[String]) -> Result<Value, Error> {
     let table = to.table;
-    let Some(mut target) = stored(to, None).await? else {
+    let Some(mut target) = stored(to, None, false).await? else {
         return Err(invalid(format!("table {table} does not exist; specify the files to load")));
     };
     let before = to.rebuilt().await?;

@@ -8,6 +8,7 @@ use lakewright_api::admin::{
     LoadPackRequest, PackFile,
 };
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::pack::{Entity, Pack};
 use tonic::{Code, Status};
 
 use super::invalid;
@@ -29,6 +30,38 @@ async fn describe(
 /// Returns the files of the pack `name`, in the version that its table uses. Empty if there is no
 /// such pack.
 pub(super) async fn stored_pack(admin: &Admin, tenant: &str, name: &str) -> Result<Files, Error> {
+    let files = defining_pack(admin, tenant, name).await?;
+    let Some(pack) = other_pack(&files, name) else { return Ok(files) };
+    let remedy = match accepts_files(&pack, name) {
+        true => format!(", or pass --name {name} to load into it"),
+        false => String::new(),
+    };
+    Err(invalid(format!(
+        "table {name} belongs to pack {}; choose another table with --name{remedy}",
+        pack.name()
+    )))
+}
+
+/// Like [`stored_pack`], but also returns another pack if its table accepts files.
+pub(super) async fn chosen_pack(admin: &Admin, tenant: &str, name: &str) -> Result<Files, Error> {
+    let files = defining_pack(admin, tenant, name).await?;
+    match other_pack(&files, name) {
+        Some(pack) if !accepts_files(&pack, name) => stored_pack(admin, tenant, name).await,
+        _ => Ok(files),
+    }
+}
+
+/// Returns the pack unless it is named after the table. `load` never changes such a pack.
+pub(super) fn other_pack(files: &Files, table: &str) -> Option<Pack> {
+    Pack::parse(files).ok().filter(|pack| pack.name() != table)
+}
+
+/// Returns whether the table is the only reader of a stream with its name.
+fn accepts_files(pack: &Pack, table: &str) -> bool {
+    pack.entities_for(table).map(Entity::table).eq([table])
+}
+
+async fn defining_pack(admin: &Admin, tenant: &str, name: &str) -> Result<Files, Error> {
     let version = match describe(admin, tenant, name).await {
         Ok(found) => found.table.map(|table| table.pack).filter(|hash| !hash.is_empty()),
         Err(s) if s.code() == Code::NotFound => None,
@@ -41,12 +74,6 @@ pub(super) async fn stored_pack(admin: &Admin, tenant: &str, name: &str) -> Resu
         Err(s) if s.code() == Code::NotFound => return Ok(Vec::new()),
         Err(s) => return Err(explain(&s)),
     };
-    if let Some(other) = found.pack.filter(|pack| pack.name != name) {
-        return Err(invalid(format!(
-            "table {name} belongs to pack {}; choose another table with --name",
-            other.name
-        )));
-    }
     Ok(found.files.into_iter().map(|f| (f.path, f.content)).collect())
 }
 

@@ -12,6 +12,7 @@ use lakewright_connector::RawBatch;
 use lakewright_proto::Error;
 
 use super::groups::Group;
+use super::packs::other_pack;
 use super::{invalid, overwrite, preview, Hints, LoadArgs};
 use crate::cli::output::Format;
 use crate::cli::Context;
@@ -183,5 +184,13 @@ pub(super) async fn plan(
     }
     target.identity = found.identity;
     let is_pack_changed = before.as_ref() != Some(&target.files);
+    if let Some(pack) = other_pack(&target.files, &group.name).filter(|_| is_pack_changed) {
+        return Err(invalid(format!(
+            "the files do not fit table {}, and `load` cannot change pack {}; they would need: {}",
+            group.name,
+            pack.name(),
+            found.notices.join("; ")
+        )));
+    }
     Ok(Plan { group, found, target, is_pack_changed })
 }
