@@ -13,7 +13,7 @@ def test_load_adds_a_model_from_the_hub(node: Node, tmp_path: Path) -> None:
     (docs / "login.md").write_text("# Login\n\nThe help desk resets forgotten passwords.")
     missing = node.cli("load", str(docs), "--model", "absent", check=False)
     assert missing.returncode and "model absent is not installed" in missing.stderr
-    again = node.cli("load", str(docs), check=False, timeout=60)
+    again = node.cli("load", str(docs), check=False, as_json=False, timeout=60)
     assert "model absent is not installed" in again.stderr
     node.cli("load", str(docs), "--model", "sentence-transformers/all-MiniLM-L6-v2", timeout=300)
     for query, title in [("vacation allowance", "Leave"), ("locked account", "Login")]:
