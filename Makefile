@@ -13,7 +13,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long reference sql-compare lint bench bench-stream bench-lineage bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -21,7 +21,7 @@ help: ## List the targets
 setup: ## Install the tools and Python environments for `make test`
 	@tests/tools/setup.sh test
 
-demo: ## Ingest from mock Partner Central, Marketplace and CRM servers and keep a mart up to date
+demo: ## Ingest from mock Partner Central, Marketplace and CRM servers, then query marts and metrics
 	@tests/tools/setup.sh demo
 	@echo "demo: building lakewright (the first build also compiles all dependencies)"
 	@cargo build -p lakewright-node --bin lakewright
@@ -83,6 +83,11 @@ bench-lineage: ## Measure lineage walks over 1,000,000 edges and `explain cell` 
 	@cargo build --release -p lakewright-node --bin lakewright
 	@$(VENV)/bin/python tests/bench/lineage.py $(LINEAGE_ARGS)
 	@$(VENV)/bin/python tests/bench/bench.py explain
+
+bench-gold: ## Measure incremental refresh, metric queries and revenue_mart (BENCH_ARGS="refresh" runs one)
+	@tests/tools/setup.sh python
+	@cargo build --release -p lakewright-node --bin lakewright
+	@$(VENV)/bin/python tests/bench/gold.py $(BENCH_ARGS)
 
 bench-cluster: ## Measure cluster overhead, batch transfer, commits, failover and placement (BENCH_ARGS="failover" runs one)
 	@tests/tools/setup.sh python

@@ -13,7 +13,10 @@ def test_the_demo_shows_streams_that_land_and_a_mart_that_moves(tmp_path):
     assert re.search(r"leads │\n.*\n│ \w+ +┆ +\d+", done.stdout), done.stdout
     # Deals of the CRM beside AWS's side of them, and what is sold in Marketplace.
     assert re.search(r"Closed Won +┆ launched", done.stdout) and "Backup for lakes" in done.stdout, done.stdout
-    before, after = re.search(r"7/7(.*)\.\.\. and \d+ seconds after 200 changes(.*)", done.stdout, re.S).groups()
+    before, after = re.search(r"7/8(.*)\.\.\. and \d+ seconds after 200 changes(.*)8/8", done.stdout, re.S).groups()
     stages = "prospect|qualified|validation|committed|launched|closed_lost"
     figures = lambda text: sorted(line for line in text.splitlines() if re.search(stages, line))
     assert figures(before) and figures(before) != figures(after), done.stdout
+    gold = done.stdout.partition("8/8")[2]
+    for row in (r"\d{4}-\d\d-01 +┆ +\d+\.\d\d ┆", r"events +┆ +[1-9]", r"audit +┆ +[1-9]", r"-01-01 +┆ +0\.\d", r"metric why mrr.*subscription"):
+        assert re.search(row, gold, re.S), (row, gold)

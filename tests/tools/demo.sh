@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Starts mock Partner Central, Marketplace and Salesforce servers and one node that ingests from them
 # with the real connectors. Then changes the source data, and fails unless the pipeline mart is updated.
+# Ends with the four marts and their metrics.
 # The node keeps running until Ctrl-C, unless `--exit` is given.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -41,7 +42,7 @@ rm -rf "$data"
 mkdir -p "$data"
 data=$(cd "$data" && pwd)
 
-heading "1/7 Starting a mock Partner Central API with recorded responses and $records generated opportunities"
+heading "1/8 Starting a mock Partner Central API with recorded responses and $records generated opportunities"
 python3 tests/tools/gen_opportunities.py -n "$records" -o "$data/generated.ndjson" >/dev/null
 # AWS identifies the partner's own spend entry as "Self".
 sed -i 's/"TargetCompany": *"Partner"/"TargetCompany":"Self"/' "$data/generated.ndjson"
@@ -58,7 +59,7 @@ shop=$!
 crm=$!
 echo "  Listening on $(mock_info 't["address"]'). One record changes every 10 seconds."
 
-heading "2/7 Starting one node with local storage and an embedded catalog"
+heading "2/8 Starting one node with local storage and an embedded catalog"
 "$lakewright" node --set node.data_dir="$data/node" --set admin.listen=127.0.0.1:0 --set flight.listen=127.0.0.1:0 \
   --set metrics.listen=127.0.0.1:0 --set cluster.listen=127.0.0.1:0 --set sources.directories="$data" --set sources.private_endpoints=true 2>"$data/node.log" &
 node=$!
@@ -68,7 +69,7 @@ export LAKEWRIGHT_SERVER=http://$(address admin) LAKEWRIGHT_FLIGHT=http://$(addr
 LAKEWRIGHT_TOKEN=$(cat "$data/node/admin.token")
 export LAKEWRIGHT_TOKEN
 
-heading "3/7 Creating a tenant and a user, loading a pack, and adding a connector"
+heading "3/8 Creating a tenant and a user, loading a pack, and adding a connector"
 "$lakewright" tenant create acme
 "$lakewright" user create --tenant acme --email you@acme.example --role operator --role engineer --role analyst
 LAKEWRIGHT_TOKEN=$("$lakewright" --output json token create --tenant acme --user you@acme.example | python3 -c 'import json,sys; print(json.load(sys.stdin)["secret"])')
@@ -88,10 +89,10 @@ EOF
 "$lakewright" connector create --tenant acme --name partner-central --kind partner-central --config "@$data/connector.json"
 "$lakewright" connector test --tenant acme partner-central
 
-heading "4/7 Ingesting raw records into Bronze, validating them, and merging them into Silver"
+heading "4/8 Ingesting raw records into Bronze, validating them, and merging them into Silver"
 "$lakewright" run start --tenant acme partner-central --follow
 
-heading "5/7 Querying the new tables"
+heading "5/8 Querying the new tables"
 "$lakewright" mart rebuild --tenant acme pipeline_mart >/dev/null
 "$lakewright" table list --tenant acme
 query="SELECT lifecycle_stage, COUNT(*) AS opportunities, SUM(expected_revenue_usd) AS expected_revenue_usd FROM partner_central_opportunity GROUP BY 1 ORDER BY 2 DESC"
@@ -99,14 +100,14 @@ printf '\n  %s\n' "$query"
 "$lakewright" sql "$query"
 "$lakewright" sql "SELECT status AS lead_status, COUNT(*) AS leads FROM partner_central_lead GROUP BY 1 ORDER BY 2 DESC"
 
-heading "6/7 Adding AWS Marketplace and Salesforce, and joining CRM deals with AWS opportunities"
+heading "6/8 Adding AWS Marketplace and Salesforce, and joining CRM deals with AWS opportunities"
 await "$data/shop.json" "$shop" "$data/shop.log"
 await "$data/crm.json" "$crm" "$data/crm.log"
 "$lakewright" pack load crm --pin --tenant acme
 (umask 077 && cat >"$data/shop-connector.json" <<EOF && cat >"$data/crm-connector.json" <<EOF2
 {"endpoint_url": "$(mock_info 't["address"]' shop)", "access_key_id": "AKIDEXAMPLE", "secret_access_key": "a secret", "product_codes": ["code-1"]}
 EOF
-{"url": "$(mock_info 't["address"]' crm)", "client_id": "demo", "client_secret": "a secret", "objects": ["Account", "Opportunity"]}
+{"url": "$(mock_info 't["address"]' crm)", "client_id": "demo", "client_secret": "a secret", "objects": ["Account", "Lead", "Opportunity"]}
 EOF2
 )
 "$lakewright" connector create --tenant acme --name marketplace --kind marketplace --config "@$data/shop-connector.json"
@@ -116,7 +117,7 @@ EOF2
 "$lakewright" sql "SELECT d.stage AS crm_stage, o.lifecycle_stage AS partner_central_stage, COUNT(*) AS deals FROM crm_deal d JOIN partner_central_opportunity o ON o.partner_opportunity_identifier = d.deal_id GROUP BY 1, 2 ORDER BY 3 DESC LIMIT 8"
 "$lakewright" sql "SELECT p.title, s.status, s.contract_value FROM subscription s JOIN marketplace_product p ON p.id = s.product_id ORDER BY 1"
 
-heading "7/7 Streaming changes from the source; gold.pipeline_mart is rebuilt automatically"
+heading "7/8 Streaming changes from the source; gold.pipeline_mart is rebuilt automatically"
 "$lakewright" run start --tenant acme partner-central --mode streaming >/dev/null
 mart="SELECT lifecycle_stage, SUM(opportunities) AS opportunities, SUM(entered) AS entered, SUM(moved_on) AS moved_on, SUM(pipeline_value_usd) AS pipeline_value_usd FROM gold.pipeline_mart WHERE as_of_date = (SELECT MAX(as_of_date) FROM gold.pipeline_mart) GROUP BY 1 ORDER BY 2 DESC"
 "$lakewright" sql "$mart"
@@ -137,6 +138,31 @@ while [ "$now" = "$first" ]; do
 done
 printf '  ... and %s seconds after 200 changes at the source:\n' "$((SECONDS - started))"
 "$lakewright" sql "$mart"
+
+heading "8/8 Adding three years of agreements and marketing spend, and querying the four marts"
+show() { printf '\n  %s\n' "$1" && "$lakewright" sql "$1"; }
+{
+  echo day,channel,campaign,amount
+  printf '2026-01-15,%s,launch,%s\n' Web $((records * 90)) Events $((records * 140)) Referral $((records * 20))
+} >"$data/spend.csv"
+"$lakewright" load --tenant acme "$data/spend.csv" --name marketing_spend >/dev/null 2>"$data/load.log" || { cat "$data/load.log" >&2; exit 1; }
+python3 tests/python/revenue/agreement_histories.py 200 "$data/agreements.ndjson"
+mkdir "$data/agreements"
+head -n -10 "$data/agreements.ndjson" >"$data/agreements/1.ndjson"
+"$lakewright" connector create --tenant acme --name agreements --kind files \
+  --config "{\"url\": \"$data/agreements\", \"stream\": \"marketplace_agreement\", \"settle_ms\": 0}"
+"$lakewright" run start --tenant acme agreements --follow >/dev/null
+since=$(date -u +%FT%T.%6NZ)
+tail -n 10 "$data/agreements.ndjson" >"$data/agreements/2.ndjson"
+"$lakewright" run start --tenant acme agreements --follow >/dev/null
+for name in revenue marketing compliance; do "$lakewright" mart rebuild --tenant acme "${name}_mart" >/dev/null; done
+show "$mart"
+show "SELECT month, SUM(opening_usd) AS opening, SUM(new_usd + reactivation_usd) AS won, SUM(expansion_usd + contraction_usd + fx_usd) AS changed, SUM(churn_usd) AS churned, SUM(mrr_usd) AS mrr FROM revenue_mart GROUP BY 1 ORDER BY 1 DESC LIMIT 6"
+show "SELECT channel, SUM(mqls) AS mqls, SUM(sqls) AS sqls, SUM(won_usd) AS won_usd, SUM(spend_usd) AS spend_usd FROM marketing_mart GROUP BY 1 ORDER BY 1"
+show "SELECT area, SUM(actions) AS actions, SUM(violations) AS violations, SUM(approvals) AS approvals FROM compliance_mart GROUP BY 1 ORDER BY 1"
+show "SELECT year, round(MEASURE(win_rate)::numeric, 3) AS win_rate FROM metrics.opportunities WHERE year IS NOT NULL GROUP BY 1 ORDER BY 1"
+printf '\n  lakewright metric why mrr --since %s\n' "$since"
+"$lakewright" metric why mrr --tenant acme --since "$since"
 
 if [ "$stay" = 0 ]; then exit; fi
 cat <<EOF
