@@ -8,7 +8,7 @@ import pytest
 from agreement_histories import generate
 from lake import Node
 from mrr_model import bridge
-from revenue_seller import RATES, TODAY, Seller, serve
+from revenue_seller import MARTS, RATES, TODAY, Seller, serve
 
 
 @pytest.fixture(scope="module")
@@ -30,6 +30,8 @@ def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
         assert seller.bridge() == bridge(arrivals[:end], RATES, TODAY)
         [(now,)] = node.sql("SELECT now()")
         done, known[now] = end, node.sql(mrr.format(""))
+    refreshes = [mart["refresh"] for mart in node.json("mart", "list") if mart["name"] in MARTS]
+    assert len(refreshes) == len(MARTS) and "full" not in refreshes
     node.cli("table", "rebuild", "silver.subscription")
     seller.build()
     assert seller.bridge() == bridge(arrivals, RATES, TODAY)

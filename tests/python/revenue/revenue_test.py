@@ -42,6 +42,7 @@ HISTORIES = {
     "cancellation": ([replace(YEAR, status="CANCELLED", updated=MAR)], [200] * 2 + [0] * 4),
     "return": ([QUARTER, signed("b", JUN, None, 0, fee=4900)], [200] * 3 + [0, 0, 49]),
     "to-usage": ([RENEWED, signed("b", APR, None, 0)], [200] * 3 + [0] * 3),
+    "no-term": ([signed("a", JAN, None, 600, status="EXPIRED", early_end=APR)], [0] * 6),
     "month-end": ([signed("a", date(2026, 1, 31), date(2026, 3, 15), 300)], [200] * 2 + [0] * 4),
     "ends-today": ([signed("a", date(2026, 5, 20), TODAY, 70)], [0] * 4 + [70, 0]),
     "starts-tomorrow": ([signed("a", date(2026, 6, 21), JUL, 70, updated=MAY)], [0] * 6),

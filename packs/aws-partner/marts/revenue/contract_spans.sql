@@ -27,9 +27,8 @@ WITH chained AS (
   GROUP BY customer_id, chain_id, agreement_id, status, currency, monthly_fee, has_value, start_at, end_day, next_start
 ), deliveries AS (
   SELECT subscriber_account_id AS customer_id, agreement_id, status, last_updated_at, contract_value,
-         -- Without the terms, end_date is the agreed end unless the agreement stopped early.
-         coalesce(agreed_end, CASE WHEN status = 'active' OR status IN ('expired', 'renewed') AND contract_value > 0
-                                   THEN end_date END) AS agreed_end,
+         -- Versions that were stored before the connector read terms have no agreed_end.
+         coalesce(agreed_end, CASE WHEN status = 'active' THEN end_date END) AS agreed_end,
          _commit_seq, _address_offset, _change_commit
   FROM silver.subscription__all_changes
   WHERE _change IN ('insert', 'update_after', 'version')
