@@ -123,7 +123,7 @@ case ${1:-build} in
   test-long)
     vector_stores
     test_tools
-    tool_venvs tap-postgres tap-rest source-faker ;;
+    tool_venvs tap-postgres tap-rest source-faker metricflow ;;
   bench)
     clients
     venv .venv-sail tests/bench/requirements-sail.txt ;;

@@ -1,0 +1,1 @@
+"""Metric definitions, the `metric` command, and comparisons with DuckDB and MetricFlow."""
