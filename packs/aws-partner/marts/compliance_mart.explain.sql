@@ -1,0 +1,28 @@
+-- Identifies validated records by their Bronze address, because their keys can name a person.
+WITH checks AS (
+  SELECT rejected_at AS checked_at, reason AS kind, 'rejected_record' AS counted_as, address_shard, address_offset FROM system.dead_letters
+  UNION ALL
+  SELECT checked_at, unnest(failed_rules), 'violation', address_shard, address_offset FROM system.data_quality_results
+  UNION ALL
+  SELECT checked_at, unnest(warnings), 'warning', address_shard, address_offset FROM system.data_quality_results
+),
+inputs AS (
+  SELECT
+    CAST(changed_at AS DATE) AS day, 'review' AS area, review_status AS kind,
+    'review' AS counted_as, pc_opportunity_id AS record, 1 AS events, review_seconds,
+    'partner_central_opportunity' AS _table, key_scope AS _key_scope, pc_opportunity_id AS _source_key
+  FROM gold.review_changes
+  UNION ALL
+  SELECT
+    CAST(invitation_date AS DATE), 'invitation', status, 'invitation' AS counted_as, invitation_id, 1, NULL,
+    'partner_central_invitation', _key_scope, _source_key
+  FROM silver.partner_central_invitation
+  WHERE status IN ('ACCEPTED', 'REJECTED') AND (catalog IS DISTINCT FROM 'Sandbox')
+  UNION ALL
+  SELECT day, 'audit', kind, 'action', NULL AS record, actions, NULL, NULL, NULL, NULL FROM system.audit_days
+  UNION ALL
+  SELECT CAST(checked_at AS DATE), 'quality', kind, counted_as, concat(address_shard, '/', address_offset), 1, NULL, NULL, NULL, NULL FROM checks
+)
+SELECT counted_as, record, events, review_seconds, _table, _key_scope, _source_key
+FROM inputs
+WHERE (day IS NOT DISTINCT FROM $1) AND area = $2 AND kind = $3

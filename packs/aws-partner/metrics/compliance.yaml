@@ -1,0 +1,50 @@
+models:
+  - name: compliance
+    description: Actions, rule violations and approvals by UTC day
+    table: compliance_mart
+    time: day
+    step: day
+    dimensions: [area, kind]
+
+metrics:
+  - name: actions
+    description: Number of actions by users, including refused ones
+    model: compliance
+    expression: SUM(actions)
+  - name: refused
+    description: Number of actions that were refused
+    model: compliance
+    expression: SUM(refused)
+  - name: violations
+    description: Number of times that a record failed a rule
+    model: compliance
+    expression: SUM(violations)
+  - name: warnings
+    description: Number of warnings about records
+    model: compliance
+    expression: SUM(warnings)
+  - name: rejected_records
+    description: Number of dead letters, open or closed
+    model: compliance
+    expression: SUM(rejected_records)
+  - name: submitted
+    description: Number of submissions of opportunities for review
+    model: compliance
+    expression: SUM(submitted)
+  - name: approvals
+    description: Number of approved reviews and accepted invitations
+    model: compliance
+    expression: SUM(approvals)
+  - name: rejections
+    description: Number of rejected reviews and invitations
+    model: compliance
+    expression: SUM(rejections)
+  - name: approval_rate
+    description: Share of decisions that were approvals
+    model: compliance
+    expression: SUM(approvals) / SUM(approvals + rejections)
+  - name: avg_review_days
+    description: Average days from an observed submission to its decision
+    model: compliance
+    expression: SUM(review_seconds) / SUM(timed_reviews * 86400)
+    missing: CASE WHEN area = 'review' THEN approvals + rejections - timed_reviews ELSE 0 END
