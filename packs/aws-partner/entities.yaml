@@ -1,6 +1,9 @@
 # Entities, field mappings and validation rules for AWS Partner Central and AWS Marketplace.
 pack: aws-partner
 
+# The revenue marts include usage if that pack is pinned.
+reads: [aws-usage]
+
 # USD per unit of each currency, by start date. Override per tenant with `lakewright pack load DIR --rates FILE --pin`.
 rates:
   USD:
@@ -12,6 +15,7 @@ entities:
     streams: [opportunity]
     key: {path: $.Id, scope: $.Catalog}
     version: {path: $.LastModifiedDate, type: timestamp}
+    versions: all
     partition: $.CreatedDate
     operation: {path: $._operation, delete: [delete, D], absent: [absent]}
     fields:
@@ -228,6 +232,7 @@ entities:
     only: {path: "$.Contexts[Type=Lead].Type | $.PayloadType", is: [Lead, LeadInvitation]}
     key: {path: "$.EngagementId | $.Id"}
     version: {path: "$.ModifiedAt | $.CreatedAt", type: timestamp, older: $.InvitationDate}
+    versions: all
     partition: "$.CreatedAt | $.InvitationDate"
     operation: {path: $._operation, delete: [delete], absent: [absent]}
     fields:
@@ -431,6 +436,7 @@ entities:
     streams: [marketplace_agreement]
     key: {path: $.agreementId}
     version: {path: $.lastUpdateTime, type: timestamp}
+    versions: all
     fields:
       - {name: id, type: uuid, from: $id}
       - {name: tenant_id, type: uuid, from: $tenant_id}
@@ -503,3 +509,36 @@ entities:
       - {name: payload_json, type: jsonb, from: $payload, payload: true}
       - {name: customer_identifier, type: string, from: $.UsageRecord.CustomerIdentifier, description: "identifies the customer if customer_account_id is null"}
     known: [$.UsageRecord, $.Status]
+
+  # The part of an invoice or credit memo that belongs to one agreement.
+  - name: MarketplaceInvoice
+    table: marketplace_invoice
+    streams: [marketplace_invoice]
+    key: {path: $.invoiceId, and: [$.agreementId]}
+    fields:
+      - {name: id, type: uuid, from: $id}
+      - {name: tenant_id, type: uuid, from: $tenant_id}
+      - {name: invoice_id, type: string, from: $.invoiceId}
+      - {name: agreement_id, type: string, from: $.agreementId}
+      - {name: invoice_type, type: enum, from: $.invoiceType, map: {INVOICE: invoice, CREDIT_MEMO: credit_memo}, flag_unknown: true}
+      - {name: issued_at, type: timestamp, from: $.issuedTime}
+      - {name: billing_year, type: int64, from: $.invoiceBillingPeriod.year}
+      - {name: billing_month, type: int64, from: $.invoiceBillingPeriod.month}
+      - {name: amount, type: 'decimal(38,2)', from: $.pricingCurrencyAmount.amount, on_error: round_and_flag, description: "amount before tax, with the sign that AWS reports"}
+      - {name: currency, type: enum, from: $.pricingCurrencyAmount.currencyCode}
+      - {name: invoicing_entity, type: string, from: $.invoicingEntity.legalName}
+    rules:
+      - {name: required_fields, type: schema, required: [issued_at]}
+    known: [$.pricingCurrencyAmount, $.invoicingEntity]
+
+  # The seller's corrections to the computed MRR.
+  - name: MrrOverride
+    table: mrr_override
+    streams: [mrr_override]
+    key: {path: $.agreement_id, and: [$.from_month]}
+    fields:
+      - {name: agreement_id, type: string, from: $.agreement_id}
+      - {name: from_month, type: date, from: $.from_month, description: "first day of the first month to which the override applies"}
+      - {name: mrr, type: 'decimal(38,2)', from: $.mrr, description: "MRR in the agreement's currency; null restores the computed MRR"}
+    rules:
+      - {name: mrr_not_negative, type: business, field: mrr, is: ">= 0"}

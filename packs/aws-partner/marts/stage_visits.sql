@@ -1,0 +1,81 @@
+-- All windows share one sort, newest version first, so lag() looks forward in time and lead() back.
+-- The current row is stacked on its history instead of joined, because a hash join cannot spill.
+WITH stacked AS (
+  SELECT
+    pc_opportunity_id, _key_scope AS key_scope, true AS is_current, _version,
+    0 AS _change_commit, NULL AS _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
+    partner_solution_id, close_date, is_closed, outcome = 'won' AS is_won, outcome = 'lost' AS is_lost, expected_revenue_usd
+  FROM silver.partner_central_opportunity
+  WHERE catalog IS DISTINCT FROM 'Sandbox'
+  UNION ALL
+  SELECT
+    pc_opportunity_id, _key_scope, false, _version,
+    _change_commit, _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
+    NULL, NULL, NULL, NULL, NULL, NULL
+  FROM silver.partner_central_opportunity__all_changes
+  WHERE _change IN ('insert', 'update_after', 'version')
+),
+attributed AS (
+  SELECT
+    *,
+    -- Null for deleted and Sandbox opportunities.
+    first_value(CASE WHEN is_current THEN _version END) OVER w AS current_version,
+    first_value(partner_solution_id) OVER w AS current_solution,
+    first_value(close_date) OVER w AS current_close_date,
+    lag(_version) OVER w AS newer_version
+  FROM stacked
+  WINDOW w AS (
+    PARTITION BY pc_opportunity_id, key_scope
+    ORDER BY is_current DESC, _version DESC, _change_commit DESC, _changed_at DESC, _commit_seq DESC, _address_offset DESC
+    ROWS UNBOUNDED PRECEDING
+  )
+),
+-- One row per version: its last delivery.
+versions AS (
+  SELECT *, lead(_version) OVER w IS NOT NULL AS seen_before, lead(lifecycle_stage) OVER w AS stage_before
+  FROM attributed
+  WHERE is_current OR (_version < current_version AND _version < newer_version)
+  WINDOW w AS (PARTITION BY pc_opportunity_id, key_scope ORDER BY is_current DESC, _version DESC ROWS UNBOUNDED PRECEDING)
+),
+-- The first version of each visit, and the current row for its value.
+starts AS (
+  SELECT *, lag(last_modified_at) OVER w AS next_at, lag(lifecycle_stage) OVER w AS next_stage
+  FROM versions
+  WHERE is_current OR NOT seen_before OR (stage_before IS DISTINCT FROM lifecycle_stage)
+  WINDOW w AS (PARTITION BY pc_opportunity_id, key_scope ORDER BY is_current DESC, _version DESC ROWS UNBOUNDED PRECEDING)
+),
+-- Times are in microseconds, so that sums are exact in any order.
+visits AS (
+  SELECT
+    *,
+    -- The start is known if the transition was observed or the opportunity was created in this stage.
+    CAST(CASE WHEN seen_before THEN last_modified_at WHEN last_modified_at <= created_at + INTERVAL '1 minute' THEN created_at END AS BIGINT) AS entered_at,
+    CAST(CASE WHEN next_stage IS DISTINCT FROM lifecycle_stage THEN next_at END AS BIGINT) AS left_at,
+    CASE WHEN lifecycle_stage = 'launched' AND seen_before AND (stage_before IS DISTINCT FROM 'launched')
+      THEN CAST(last_modified_at AS BIGINT) - CAST(created_at AS BIGINT) END AS age_at_win,
+    CASE lifecycle_stage
+      WHEN 'prospect' THEN next_stage IN ('qualified', 'technical_validation', 'business_validation', 'committed', 'launched')
+      WHEN 'qualified' THEN next_stage IN ('technical_validation', 'business_validation', 'committed', 'launched')
+      WHEN 'technical_validation' THEN next_stage IN ('business_validation', 'committed', 'launched')
+      WHEN 'business_validation' THEN next_stage IN ('committed', 'launched')
+      WHEN 'committed' THEN next_stage = 'launched'
+    END AS is_forward
+  FROM starts
+)
+SELECT
+  pc_opportunity_id, key_scope, lifecycle_stage,
+  current_solution AS partner_solution_id,
+  current_close_date AS close_date,
+  count(*) FILTER (WHERE is_current) AS opportunities,
+  count(*) FILTER (WHERE NOT is_closed) AS open_opportunities,
+  count(*) FILTER (WHERE is_won) AS won,
+  count(*) FILTER (WHERE is_lost) AS lost,
+  max(expected_revenue_usd) AS value_usd,
+  max(CASE WHEN is_forward THEN 1 ELSE 0 END) AS moved_on,
+  count(left_at) AS left_stage,
+  count(left_at) - count(left_at - entered_at) AS left_censored,
+  CAST(coalesce(sum(left_at - entered_at), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_in_stage,
+  count(age_at_win) AS timed_wins,
+  CAST(coalesce(sum(age_at_win), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_to_win
+FROM visits
+GROUP BY pc_opportunity_id, key_scope, lifecycle_stage, current_solution, current_close_date
