@@ -1,6 +1,9 @@
 # Common CRM entities. Where a field has two paths, the first is for Salesforce and the second for HubSpot.
 pack: crm
 
+# marketing_mart counts Partner Central leads if that pack is pinned.
+reads: [aws-partner]
+
 entities:
   - name: CrmAccount
     table: crm_account
@@ -33,6 +36,7 @@ entities:
     streams: [salesforce_contact, hubspot_contacts]
     key: {path: "$.Id | $.id"}
     version: *changed
+    versions: all
     partition: *created
     operation: *deleted
     fields:
@@ -50,6 +54,10 @@ entities:
       - {name: created_at, type: timestamp, from: "$.CreatedDate | $.createdAt"}
       - {name: modified_at, type: timestamp, from: "$.SystemModstamp | $.updatedAt"}
       - {name: payload_json, type: jsonb, from: $payload, payload: true}
+      - {name: hubspot_id, type: string, from: $.id, description: "contact_id of a HubSpot contact; null for Salesforce"}
+      - {name: source, type: enum, from: "$.LeadSource | $.properties.hs_analytics_source", description: "original source of the contact"}
+      - {name: mql_at, type: timestamp, from: $.properties.hs_v2_date_entered_marketingqualifiedlead, on_error: null_and_flag, description: "when the contact became a marketing qualified lead"}
+      - {name: sql_at, type: timestamp, from: $.properties.hs_v2_date_entered_salesqualifiedlead, on_error: null_and_flag, description: "when the contact became a sales qualified lead"}
     rules:
       - {name: required_fields, type: schema, required: [contact_id]}
     known: *known
@@ -59,6 +67,7 @@ entities:
     streams: [salesforce_lead]
     key: {path: $.Id}
     version: {path: $.SystemModstamp, type: timestamp}
+    versions: all
     partition: $.CreatedDate
     operation: *deleted
     fields:
@@ -78,6 +87,25 @@ entities:
       - {name: created_at, type: timestamp, from: $.CreatedDate}
       - {name: modified_at, type: timestamp, from: $.SystemModstamp}
       - {name: payload_json, type: jsonb, from: $payload, payload: true}
+      - name: is_mql
+        type: bool
+        from: $.Status
+        map:
+          MQL: "true"
+          Marketing Qualified: "true"
+          Marketing Qualified Lead: "true"
+          Contacted: "true"
+          Working: "true"
+          Working - Contacted: "true"
+          Qualified: "true"
+          SQL: "true"
+          Sales Qualified: "true"
+          Sales Qualified Lead: "true"
+          Converted: "true"
+          Closed - Converted: "true"
+        only_mapped: true
+        otherwise: "false"
+        description: "whether the status means that marketing has passed the lead to sales"
     rules:
       - {name: required_fields, type: schema, required: [lead_id]}
 
@@ -112,3 +140,21 @@ entities:
       - {name: required_fields, type: schema, required: [deal_id]}
       - {name: amount_not_negative, type: business, field: amount, is: ">= 0"}
     known: *known
+
+  # Supplied by the user, usually as a CSV file. The key does not depend on the connector, so a later file corrects
+  # an earlier one. A row without a campaign is identified by its day and channel.
+  - name: MarketingSpend
+    table: marketing_spend
+    streams: [marketing_spend]
+    key: {path: &day "$.day | $.Day", and: ["$.campaign | $.Campaign | $.day | $.Day"], scope: &channel "$.channel | $.Channel"}
+    operation: {path: $._operation, delete: [delete], absent: [absent]}
+    fields:
+      - {name: id, type: uuid, from: $id}
+      - {name: tenant_id, type: uuid, from: $tenant_id}
+      - {name: day, type: date, from: *day}
+      - {name: channel, type: string, from: *channel, description: "matches the source of leads and deals, ignoring case"}
+      - {name: campaign, type: string, from: "$.campaign | $.Campaign"}
+      - {name: amount, type: 'decimal(38,2)', from: "$.amount | $.Amount", on_error: round_and_flag}
+      - {name: currency, type: enum, from: "$.currency | $.Currency", description: "currency code; null means USD"}
+    rules:
+      - {name: required_fields, type: schema, required: [day]}

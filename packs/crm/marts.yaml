@@ -1,0 +1,38 @@
+# Gold tables. docs/marts/marketing.md defines their columns and assumptions.
+marts:
+  - name: marketing_mart
+    description: "leads, new customers and spend by month and channel"
+    sql: marts/marketing_mart.sql
+    explain: marts/marketing_mart.explain.sql
+    requires: &inputs [crm_lead, crm_contact, crm_deal, marketing_spend, partner_central_lead]
+    grain: [month, channel]
+    days: latest
+    debounce_seconds: 0
+    columns:
+      month: "the first day of the UTC month; null for records without a date"
+      channel: "the source in lower case, aws for Partner Central leads, or unknown"
+      leads: "number of leads created in the month"
+      mqls: "number of those leads that have ever been marketing or sales qualified"
+      sqls: "number of those leads that have ever been sales qualified"
+      new_customers: "number of accounts whose first won deal closed in the month"
+      won_usd: "amount of those deals"
+      spend_usd: "marketing spend"
+      unpriced: "number of those deals and spend rows that lack an amount or an exchange rate"
+      unpriced_spend: "number of spend rows among the unpriced"
+
+  - name: marketing_events
+    description: "one row for each lead, first won deal and spend row"
+    sql: marts/marketing_events.sql
+    requires: *inputs
+    grain: [source_table, key_scope, source_key]
+    days: latest
+    columns:
+      source_table: "the Silver table of the row"
+      key_scope: "_key_scope of the Silver row"
+      source_key: "_source_key of the Silver row"
+      event: "lead, customer or spend"
+      day: "UTC day of the lead's creation, the deal's close or the spend"
+      channel: "the source in lower case, aws for Partner Central leads, or unknown"
+      is_mql: "whether the lead has ever been marketing or sales qualified"
+      is_sql: "whether the lead has ever been sales qualified"
+      amount_usd: "amount of the deal or spend; null for leads, and without an amount or an exchange rate"

@@ -1,0 +1,74 @@
+-- Stacks each lead's current row on its history. Only the current row has a channel.
+WITH lead_states AS (
+  SELECT
+    'crm_lead' AS source_table, _key_scope AS key_scope, _source_key AS source_key, created_at,
+    coalesce(source, '') AS channel, is_mql, is_converted AS is_sql
+  FROM silver.crm_lead
+  UNION ALL
+  SELECT 'crm_lead', _key_scope, _source_key, NULL, NULL, is_mql, is_converted FROM silver.crm_lead__versions
+  UNION ALL
+  -- A Salesforce contact is not a lead, and often results from converting one.
+  SELECT 'crm_contact', _key_scope, _source_key, created_at, coalesce(source, ''), mql_at IS NOT NULL, sql_at IS NOT NULL
+  FROM silver.crm_contact
+  WHERE hubspot_id IS NOT NULL
+  UNION ALL
+  SELECT 'crm_contact', _key_scope, _source_key, NULL, NULL, mql_at IS NOT NULL, sql_at IS NOT NULL FROM silver.crm_contact__versions
+),
+-- An engagement is readable only after its invitation is accepted. A lead has no catalog of its own.
+aws_states AS (
+  SELECT
+    pc_lead_id, _key_scope AS key_scope, created_at, invitation_date,
+    coalesce(status NOT IN ('PENDING', 'REJECTED', 'EXPIRED'), created_at IS NOT NULL) AS is_mql,
+    status = 'Qualified' AS is_sql, false AS is_sandbox
+  FROM silver.partner_central_lead
+  UNION ALL
+  SELECT pc_lead_id, NULL, NULL, NULL, false, status = 'Qualified', false FROM silver.partner_central_lead__versions
+  UNION ALL
+  SELECT coalesce(engagement_id, invitation_id), NULL, NULL, NULL, status = 'ACCEPTED', false, catalog = 'Sandbox'
+  FROM silver.partner_central_invitation
+  WHERE payload_type = 'LeadInvitation'
+  UNION ALL
+  SELECT engagement_id, NULL, NULL, NULL, false, false, true FROM silver.partner_central_engagement WHERE arn LIKE '%:catalog/Sandbox/%'
+),
+leads AS (
+  SELECT source_table, key_scope, source_key, min(created_at) AS created_at, min(channel) AS channel, bool_or(is_mql) AS is_mql, bool_or(is_sql) AS is_sql
+  FROM lead_states
+  GROUP BY source_table, key_scope, source_key
+  HAVING min(channel) IS NOT NULL
+  UNION ALL
+  SELECT 'partner_central_lead', min(key_scope), pc_lead_id, coalesce(min(created_at), min(invitation_date)), 'aws', bool_or(is_mql), bool_or(is_sql)
+  FROM aws_states
+  GROUP BY pc_lead_id
+  HAVING min(key_scope) IS NOT NULL AND NOT bool_or(is_sandbox)
+),
+wins AS (
+  SELECT
+    _key_scope, _source_key, closes_at, source, amount, currency,
+    row_number() OVER (PARTITION BY _key_scope, account_id ORDER BY closes_at NULLS LAST, deal_id) AS nth
+  FROM silver.crm_deal
+  WHERE is_won AND account_id <> ''
+),
+amounts AS (
+  SELECT
+    'customer' AS event, 'crm_deal' AS source_table, _key_scope AS key_scope, _source_key AS source_key,
+    CAST(closes_at AS DATE) AS day, source AS channel, amount, upper(currency) AS currency
+  FROM wins
+  WHERE nth = 1
+  UNION ALL
+  SELECT 'spend', 'marketing_spend', _key_scope, _source_key, day, channel, amount, upper(currency) FROM silver.marketing_spend
+),
+events AS (
+  SELECT
+    a.event, a.source_table, a.key_scope, a.source_key, a.day, a.channel, false AS is_mql, false AS is_sql,
+    CASE WHEN coalesce(a.currency, '') IN ('', 'USD') THEN a.amount ELSE CAST(round(a.amount * r.rate, 2) AS DECIMAL(38, 2)) END AS amount_usd
+  FROM system.rates r
+  RIGHT JOIN amounts a ON r.currency = a.currency AND a.day >= r.valid_from AND a.day < r.valid_to
+  UNION ALL
+  SELECT 'lead', source_table, key_scope, source_key, CAST(created_at AS DATE), channel, (is_mql OR is_sql) IS TRUE, is_sql IS TRUE, NULL
+  FROM leads
+)
+SELECT
+  source_table, key_scope, source_key, event, day,
+  coalesce(nullif(lower(channel), ''), 'unknown') AS channel,
+  is_mql, is_sql, amount_usd
+FROM events
