@@ -234,6 +234,11 @@ def test_explain_lists_the_whole_chain(node: Node, mart: str, key: str) -> None:
     assert "replaced" in text and "900" in text and "renewal-a" not in text
 
 
+def test_explain_traces_a_span_to_its_source(node: Node) -> None:
+    key = ("agreement_id=amendment-a", f"last_updated_at={MAR}")
+    assert ".ndjson" in node.cli("explain", "cell", "gold.contract_spans", "mrr_local", *key).stdout
+
+
 def test_amortize_rounds_half_up_and_propagates_unknown_amounts(node: Node) -> None:
     steps = [(3, "false"), (2, "true"), (-99, "true"), ("NULL", "true"), (2, "true"), (2, "NULL")]
     values = ", ".join(f"({n}, {amount}, {carries})" for n, (amount, carries) in enumerate(steps))

@@ -1,14 +1,17 @@
 -- One row for the start of each agreement and for each amendment. See docs/marts/revenue.md.
 -- A second is added to each instant, so that an end at 23:59:59.999 is the following midnight.
-WITH chained AS (
+WITH subscriptions AS (
   SELECT subscriber_account_id AS customer_id, coalesce(initial_agreement_id, agreement_id) AS chain_id,
          agreement_id, status, coalesce(currency, 'USD') AS currency, coalesce(monthly_fee, 0) AS monthly_fee,
          contract_value IS NOT NULL AS has_value, instalment_days, instalment_amounts,
          coalesce(start_date, accepted_at, last_updated_at) AS start_at,
-         (coalesce(end_date, agreed_end) + INTERVAL '1 second')::date AS end_day
+         (coalesce(end_date, agreed_end) + INTERVAL '1 second')::date AS end_day,
+         resource_type, _version AS version, _commit_seq AS arrival
   FROM silver.subscription
+), chained AS (
   -- Two connectors may have read the same agreement.
-  QUALIFY row_number() OVER (PARTITION BY subscriber_account_id, agreement_id ORDER BY _version DESC, _commit_seq DESC) = 1
+  SELECT * FROM subscriptions
+  QUALIFY row_number() OVER (PARTITION BY customer_id, agreement_id ORDER BY version DESC, arrival DESC) = 1
     AND coalesce(status, '') NOT IN ('rolled_back', 'superseded')
     AND coalesce(resource_type, '') <> 'ProfessionalServicesProduct'
 ), followed AS (
