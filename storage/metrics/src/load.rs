@@ -62,8 +62,10 @@ pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<Pa
     }
     let before = for_tenant(view, tenant)?;
     let is_new = |fault: &&Fault| before.faults.iter().all(|f| f.origin.pack != fault.origin.pack);
-    let describe = |Fault { origin, message }: &Fault| {
-        origin.fault(format!("this version would break pack {}: {message}", origin.pack))
+    let describe = |fault: &Fault| PackFault {
+        file: "entities.yaml".to_owned(),
+        line: 0,
+        message: format!("this version would break pack {}: {fault}", fault.origin.pack),
     };
     Ok(others.iter().filter(is_new).map(describe).collect())
 }

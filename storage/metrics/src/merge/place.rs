@@ -100,7 +100,7 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
     if !found.iter().any(|(_, draft)| fits(draft)) {
         return Err(metric.expression.error(no_model(&found, metric)));
     }
-    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 6] = [
+    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 7] = [
         &fits,
         &|draft| {
             let known = draft.dimensions();
@@ -110,6 +110,7 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
         &|draft| is_same_pack(draft) && draft.model.origin.file == metric.origin.file,
         &has_columns,
         &|draft| !is_same_pack(draft) && draft.has_metric(&metric.name),
+        &|draft| is_builtin(&draft.model.origin.pack),
     ];
     for prefers in preferences {
         if found.iter().any(|(_, draft)| prefers(draft)) {
