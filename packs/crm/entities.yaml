@@ -141,18 +141,21 @@ entities:
       - {name: amount_not_negative, type: business, field: amount, is: ">= 0"}
     known: *known
 
-  # Supplied by the user, usually as a CSV file. The key does not depend on the connector, so a later file corrects
-  # an earlier one. A row without a campaign is identified by its day and channel.
+  # Supplied by the user, usually as a CSV file. `rekey` ignores row keys that the connector supplies, so that a
+  # later file corrects an earlier one. Key parts cannot be empty, so the day replaces a missing channel or campaign.
   - name: MarketingSpend
     table: marketing_spend
     streams: [marketing_spend]
-    key: {path: &day "$.day | $.Day", and: ["$.campaign | $.Campaign | $.day | $.Day"], scope: &channel "$.channel | $.Channel"}
+    key:
+      path: &day "$.day | $.Day"
+      and: ["$.channel | $.Channel | $.day | $.Day", "$.campaign | $.Campaign | $.day | $.Day"]
+      rekey: true
     operation: {path: $._operation, delete: [delete], absent: [absent]}
     fields:
       - {name: id, type: uuid, from: $id}
       - {name: tenant_id, type: uuid, from: $tenant_id}
       - {name: day, type: date, from: *day}
-      - {name: channel, type: string, from: *channel, description: "matches the source of leads and deals, ignoring case"}
+      - {name: channel, type: string, from: "$.channel | $.Channel", description: "matches the source of leads and deals, ignoring case"}
       - {name: campaign, type: string, from: "$.campaign | $.Campaign"}
       - {name: amount, type: 'decimal(38,2)', from: "$.amount | $.Amount", on_error: round_and_flag}
       - {name: currency, type: enum, from: "$.currency | $.Currency", description: "currency code; null means USD"}
