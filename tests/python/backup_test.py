@@ -234,6 +234,7 @@ def test_an_older_backup_names_files_that_are_deleted_since(tmp_path, records):
     node.setup()
     node.take_in(pieces[0])
     node.json("mart", "rebuild", "pipeline_mart", "--tenant", "acme")
+    node.json("mart", "rebuild", "compliance_mart", "--tenant", "acme")
     node.cli("backup", "create", token=node.admin())
     node.take_in(pieces[1])
     node.json("mart", "rebuild", "pipeline_mart", "--tenant", "acme")
