@@ -133,3 +133,11 @@ def test_a_table_of_another_pack_accepts_files_that_fit_it(loader: Loader) -> No
     loader.load(file, lines.format("amount", 3), *name)
     assert "new columns: fee" in loader.refusal(file, lines.format("fee", 4), *name)
     assert loader.values("marketing_spend", "amount::int") == [2, 3]
+
+
+def test_replace_is_refused_for_a_scoped_key(loader: Loader) -> None:
+    entity = "name: Till, table: tills, streams: [tills], key: {path: $.id, scope: $.shop}"
+    fields = ", ".join(f"{{name: {name}, type: string, from: $.{name}}}" for name in ("id", "shop"))
+    loader.write("entities.yaml", f"pack: tills / entities: [{{{entity}, fields: [{fields}]}}]")
+    loader.node.cli("pack", "load", str(loader.directory), "--pin")
+    assert "`scope`" in loader.refusal("tills.csv", "id,shop / a,x / b,x", "--replace")

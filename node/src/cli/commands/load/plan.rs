@@ -10,6 +10,7 @@ use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, spelling, S
 use lakewright_actors::packs::infer::{Inference, Table};
 use lakewright_connector::RawBatch;
 use lakewright_proto::Error;
+use lakewright_storage::pack::KeyScope;
 
 use super::groups::Group;
 use super::packs::other_pack;
@@ -181,6 +182,13 @@ pub(super) async fn plan(
             let notice = "the key changed, so the table is rebuilt from every record loaded so far";
             found.notices.push(notice.to_owned());
         }
+    }
+    // Absent rows are looked up only in the connector's own scope.
+    if args.replace && matches!(target.entity.scope(), KeyScope::Path(_)) {
+        return Err(invalid(format!(
+            "--replace cannot remove rows from {}, because its key has a `scope`",
+            group.name
+        )));
     }
     target.identity = found.identity;
     let is_pack_changed = before.as_ref() != Some(&target.files);
