@@ -1,9 +1,10 @@
 //! Scans the Parquet files of a table snapshot, skipping deleted rows.
 
+use std::collections::HashMap;
 use std::fmt;
 use std::sync::Arc;
 
-use arrow_schema::SchemaRef;
+use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::stats::Precision;
@@ -13,18 +14,19 @@ use datafusion::datasource::physical_plan::parquet::metadata::DFParquetMetadata;
 use datafusion::datasource::physical_plan::parquet::CachedParquetFileReaderFactory;
 use datafusion::datasource::physical_plan::{FileGroup, FileScanConfigBuilder, ParquetSource};
 use datafusion::datasource::source::DataSourceExec;
+use datafusion::datasource::table_schema::TableSchema;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::empty::EmptyExec;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, FileId, Layer, TenantId};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::catalog::{SilverFile, TableSnapshot};
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::error::{Result, StorageError};
-use lakewright_storage::table::schemas::time_of_appended;
+use lakewright_storage::table::schemas::{added_version, time_of_appended};
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parquet::file::metadata::ParquetMetaData;
 
@@ -35,14 +37,18 @@ use super::row_selection::without_deleted;
 pub(crate) const STORE_URL: &str = "lakewright://store";
 /// The column that clients use to read a change table incrementally.
 const COMMIT: &str = "_change_commit";
+/// The catalog version that added a row's file. See [`SnapshotTable::with_versions`].
+pub(crate) const FILE_VERSION: &str = "_file_version";
 /// Maximum concurrent footer reads.
 const FOOTERS: usize = 16;
 
 /// A table at a version.
 pub(crate) struct SnapshotTable {
     snapshot: TableSnapshot,
-    schema: SchemaRef,
+    schema: TableSchema,
     deletes: Arc<dyn DeletedRows>,
+    /// The values of [`FILE_VERSION`], if the table has that column.
+    versions: HashMap<FileId, u64>,
 }
 
 impl fmt::Debug for SnapshotTable {
@@ -80,7 +86,16 @@ impl SnapshotTable {
         }
         let schema =
             query_schema(decode_schema(&snapshot.table.name, &snapshot.table.schema_ipc)?.as_ref());
-        Ok(Self { snapshot, schema, deletes })
+        Ok(Self { snapshot, schema: schema.into(), deletes, versions: HashMap::new() })
+    }
+
+    /// Adds the hidden version column of repacked files, and [`FILE_VERSION`].
+    pub(crate) fn with_versions(self, versions: HashMap<FileId, u64>) -> Self {
+        let mut fields = self.schema.file_schema().fields().to_vec();
+        fields.push(Arc::new(added_version()));
+        let of_file = Arc::new(Field::new(FILE_VERSION, DataType::Int64, false));
+        let schema = TableSchema::new(query_schema(&Schema::new(fields)), vec![of_file]);
+        Self { schema, versions, ..self }
     }
 
     /// Returns the table's catalog record.
@@ -105,12 +120,12 @@ impl SnapshotTable {
 
     /// Returns the column that `DataFile::time_range` describes.
     fn time_column(&self) -> &'static str {
-        let has = |name| self.schema.column_with_name(name).is_some();
+        let has = |name| self.schema.file_schema().column_with_name(name).is_some();
         match self.snapshot.table.layer {
             Layer::Silver if has("_change") => "_changed_at",
             Layer::Silver if has("_partition_at") => "_partition_at",
             Layer::Bronze => "_ingested_at",
-            Layer::System => time_of_appended(&self.schema).unwrap_or(""),
+            Layer::System => time_of_appended(self.schema.file_schema()).unwrap_or(""),
             _ => "",
         }
     }
@@ -161,17 +176,20 @@ impl SnapshotTable {
             }
             file = file.with_extension(without_deleted(&groups, &deleted));
         }
-        Ok(file.with_statistics(Arc::new(self.statistics(std::slice::from_ref(&f)))))
+        if let Some(version) = self.versions.get(&f.file.id) {
+            file.partition_values.push((*version as i64).into());
+        }
+        Ok(file.with_statistics(Arc::new(Self::statistics_of(self.schema.file_schema(), &[f]))))
     }
 
-    fn statistics(&self, files: &[&SilverFile]) -> Statistics {
+    fn statistics_of(schema: &Schema, files: &[&SilverFile]) -> Statistics {
         let live = |f: &&SilverFile| {
             f.file.rows.saturating_sub(f.vector.as_ref().map_or(0, |v| v.cardinality)) as usize
         };
         Statistics {
             num_rows: Precision::Exact(files.iter().map(live).sum()),
             total_byte_size: Precision::Inexact(files.iter().map(|f| f.file.size as usize).sum()),
-            column_statistics: vec![ColumnStatistics::new_unknown(); self.schema.fields().len()],
+            column_statistics: vec![ColumnStatistics::new_unknown(); schema.fields().len()],
         }
     }
 }
@@ -197,7 +215,7 @@ async fn footer(state: &dyn Session, f: &SilverFile) -> DfResult<Arc<ParquetMeta
 #[async_trait]
 impl TableProvider for SnapshotTable {
     fn schema(&self) -> SchemaRef {
-        self.schema.clone()
+        self.schema.table_schema().clone()
     }
 
     fn table_type(&self) -> TableType {
@@ -220,7 +238,7 @@ impl TableProvider for SnapshotTable {
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
         let wanted = self.prune_files(state, filters).await?;
         if wanted.is_empty() {
-            let schema = datafusion::physical_plan::project_schema(&self.schema, projection)?;
+            let schema = datafusion::physical_plan::project_schema(&self.schema(), projection)?;
             return Ok(Arc::new(EmptyExec::new(schema)));
         }
         let mut files = Vec::with_capacity(wanted.len());
@@ -239,7 +257,7 @@ impl TableProvider for SnapshotTable {
         let groups = FileGroup::new(files).split_files(state.config().target_partitions());
         let config = FileScanConfigBuilder::new(url, Arc::new(source))
             .with_file_groups(groups)
-            .with_statistics(self.statistics(&wanted))
+            .with_statistics(Self::statistics_of(self.schema.table_schema(), &wanted))
             .with_projection_indices(projection.cloned())?
             .with_limit(if filters.is_empty() { limit } else { None })
             .build();

@@ -1,0 +1,166 @@
+//! Resolves a table name to its rows at an earlier instant.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use arrow_schema::{DataType, Field};
+use datafusion::datasource::ViewTable;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{
+    create_udf, ident, lit, ColumnarValue, Expr, LogicalPlanBuilder, Volatility,
+};
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_storage::catalog::reads::known_at::{Cut, Unknown};
+use lakewright_storage::catalog::records::Table;
+use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
+
+use super::appended::{Appended, ADDED};
+use super::{external, silver, unknown};
+use crate::failure::query_error;
+use crate::system::pages::in_catalog;
+use crate::system::{audit_days_at, SystemTable};
+use crate::{QuerySession, Relation, Substitute};
+
+/// The tables of a session at an instant.
+pub(super) struct PastTables {
+    /// Reads the current tables.
+    pub(super) session: QuerySession,
+    /// If set, change tables omit the commits up to this instant.
+    pub(super) since: Option<i64>,
+    pub(super) at: i64,
+    /// If set, only this Silver table and its change table are replaced.
+    pub(super) only: Option<String>,
+}
+
+impl Substitute for PastTables {
+    fn table<'a>(
+        &'a self,
+        layer: Layer,
+        name: &'a str,
+    ) -> BoxFuture<'a, Result<Option<Relation>, Error>> {
+        self.resolve(layer, name).boxed()
+    }
+}
+
+impl PastTables {
+    async fn resolve(&self, layer: Layer, name: &str) -> Result<Option<Relation>, Error> {
+        let (scope, at) = (&self.session.scope, self.at);
+        let base = (layer == Layer::Silver).then(|| name.trim_end_matches("__changes"));
+        if self.only.is_some() && self.only.as_deref() != base {
+            return Ok(None);
+        }
+        if layer == Layer::System && SystemTable::by_name(name).is_some() {
+            if name != "audit_days" {
+                return Err(without_history(&format!("system.{name}")));
+            }
+            let scope = scope.clone();
+            let rows = in_catalog(move || Ok(audit_days_at(&scope, at))).await??;
+            return Relation::from_batches(rows.schema(), vec![rows]).map(Some);
+        }
+        if self.session.mart(layer, name)?.is_some_and(|(_, mart)| mart.clustering.is_none()) {
+            return Ok(None);
+        }
+        let Some(table) = self.stored(layer, name)? else { return Ok(None) };
+        match layer {
+            Layer::Silver => self.silver(&table).await.map(Some),
+            Layer::System => {
+                let cut = scope.catalog.view().system_cut(&table, at)?;
+                let versions = 0..=self.version(&table, at, cut)?;
+                let rows = Appended::open(scope, table.clone()).await?.scan(&versions);
+                self.relation(&table, rows, &BTreeMap::new()).map(Some)
+            }
+            _ if table.updated_at <= at => Ok(None),
+            _ => {
+                let why = "its earlier rows are not kept";
+                Err(unknown(&format!("{layer}.{name}"), at, why, Some(table.updated_at)))
+            }
+        }
+    }
+
+    fn stored(&self, layer: Layer, name: &str) -> Result<Option<Table>, Error> {
+        let scope = &self.session.scope;
+        Ok(scope.catalog.view().table_by_name(scope.tenant, layer, name)?)
+    }
+
+    /// Plans a Silver table or its change table.
+    async fn silver(&self, table: &Table) -> Result<Relation, Error> {
+        let scope = &self.session.scope;
+        let (base, changes) = match table.changes {
+            Some(changes) => (table.clone(), scope.catalog.view().table(changes)?),
+            None => {
+                let name = table.name.strip_suffix("__changes").unwrap_or_default();
+                let base = self.stored(Layer::Silver, name)?;
+                (base.ok_or_else(|| without_history(&table.name))?, table.clone())
+            }
+        };
+        let version_at = |at| -> Result<u64, Error> {
+            let cut = scope.catalog.view().silver_cut(&base, at)?;
+            self.version(&base, at, cut)
+        };
+        let last = version_at(self.at)?;
+        let first = self.since.map(version_at).transpose()?.map_or(0, |version| version + 1);
+        let changes = Appended::open(scope, changes).await?;
+        let rows = match table.changes {
+            Some(_) => silver::rows_at(scope, table, &changes, last).await,
+            None => changes.scan(&(first..=last)),
+        };
+        let missing = match self.since {
+            Some(_) => BTreeMap::new(),
+            None => scope.catalog.view().unknown_columns(&base, self.at)?,
+        };
+        self.relation(table, rows, &missing)
+    }
+
+    fn version(&self, table: &Table, at: i64, cut: Cut) -> Result<u64, Error> {
+        let name = format!("{}.{}", table.layer, table.name);
+        let version = cut.map_err(|Unknown { why, first }| unknown(&name, at, why, first))?;
+        Ok(version.min(self.session.version()))
+    }
+
+    /// Gives the rows the table's columns.
+    fn relation(
+        &self,
+        table: &Table,
+        rows: DfResult<LogicalPlanBuilder>,
+        missing: &BTreeMap<String, Unknown>,
+    ) -> Result<Relation, Error> {
+        let rows = rows.map_err(|e| query_error(&e))?;
+        let schema = query_schema(decode_schema(&table.name, &table.schema_ipc)?.as_ref());
+        let column = |field: &Arc<Field>| {
+            let name = field.name();
+            let what = format!("column {name} of {}.{}", table.layer, table.name);
+            let payload =
+                Unknown { why: "the change table omits payloads", first: Some(table.updated_at) };
+            let is_kept = rows.schema().has_column_with_unqualified_name(name);
+            match missing.get(name).copied().or((!is_kept).then_some(payload)) {
+                Some(Unknown { why, first }) => failing(field, unknown(&what, self.at, why, first)),
+                None => ident(name),
+            }
+        };
+        let mut columns: Vec<Expr> = schema.fields().iter().map(column).collect();
+        if self.since.is_some() && table.is_appended() {
+            columns.push(ident(ADDED));
+        }
+        let plan = rows.project(columns).and_then(LogicalPlanBuilder::build);
+        let view = ViewTable::new(plan.map_err(|e| query_error(&e))?, None);
+        Ok(Relation::from_provider(Arc::new(view)))
+    }
+}
+
+/// Returns a column that fails when it is read. The optimizer removes it if the query does not need
+/// it, and cannot evaluate it early because it is volatile.
+fn failing(field: &Field, error: Error) -> Expr {
+    let fail =
+        move |_: &[ColumnarValue]| -> DfResult<ColumnarValue> { Err(external(error.clone())) };
+    let (arguments, result) = (vec![DataType::Utf8], field.data_type().clone());
+    create_udf("unknown_column", arguments, result, Volatility::Volatile, Arc::new(fail))
+        .call(vec![lit(field.name().as_str())])
+        .alias(field.name())
+}
+
+fn without_history(name: &str) -> Error {
+    let message = format!("{name} has no history, so it cannot be read as known at an instant");
+    Error::new(ErrorCode::InvalidArgument, message)
+}
