@@ -1,0 +1,226 @@
+//! Explains the change of a metric between two instants.
+//!
+//! The formula is split into [`terms`] that are sums over rows. [`compare`] evaluates each term per
+//! row at both instants, and [`trace`] follows the largest differences to their source [`records`].
+
+mod compare;
+mod plans;
+mod records;
+mod subject;
+mod terms;
+pub(crate) mod text;
+mod trace;
+
+use arrow::compute::kernels::cast_utils::string_to_datetime;
+pub use bigdecimal::BigDecimal;
+use futures::future::BoxFuture;
+use futures::{FutureExt as _, TryStreamExt as _};
+use lakewright_metrics::{Calendar, Definitions};
+use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_query::QuerySession;
+pub(crate) use plans::Plans;
+use subject::Subject;
+pub use text::difference;
+
+/// Why a row's contribution changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cause {
+    /// The source added or updated a record.
+    Source,
+    /// A record is dated before the first instant, but arrived after it.
+    LateRecord,
+    /// The source deleted a record.
+    Deletion,
+    /// A looked-up or joined row changed.
+    Lookup,
+    /// The table was rebuilt from Bronze.
+    Rebuild,
+    /// The change would have happened without new data for the row.
+    Time,
+    /// The Silver rows that changed cannot be identified.
+    Unknown,
+}
+
+impl Cause {
+    const ALL: [Self; 7] = [
+        Self::Source,
+        Self::LateRecord,
+        Self::Deletion,
+        Self::Lookup,
+        Self::Rebuild,
+        Self::Time,
+        Self::Unknown,
+    ];
+
+    /// Returns the name shown to users.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Source => "source",
+            Self::LateRecord => "late record",
+            Self::Deletion => "deletion",
+            Self::Lookup => "lookup",
+            Self::Rebuild => "rebuild",
+            Self::Time => "time",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
+/// The source record of a Silver row.
+#[derive(Clone, Debug)]
+pub struct Record {
+    /// The Silver table.
+    pub table: String,
+    /// The scope of the row's key.
+    pub scope: String,
+    /// The row's key.
+    pub key: String,
+    /// The Bronze address. For a deleted row, it is that of its last version.
+    pub address: String,
+    /// `None` if the row did not change.
+    pub cause: Option<Cause>,
+    /// Prefers changes to columns that are read, then the model's own table, then later commits.
+    rank: (bool, bool, u64),
+}
+
+/// A row, balance or distinct value whose contribution changed.
+#[derive(Clone, Debug)]
+pub struct Line {
+    /// The identifying columns and their values.
+    pub key: Vec<(String, Option<String>)>,
+    /// The contribution at the first instant.
+    pub before: Option<BigDecimal>,
+    /// The contribution at the second instant.
+    pub after: Option<BigDecimal>,
+    /// Their difference.
+    pub amount: BigDecimal,
+    /// The cause of the latest relevant change.
+    pub cause: Cause,
+    /// The most relevant source records.
+    pub records: Vec<Record>,
+    /// The encoded key.
+    id: String,
+    /// Its rows in the model at both instants.
+    rows: [Vec<text::Row>; 2],
+}
+
+/// The change of one part of a metric, such as a numerator.
+#[derive(Clone, Debug, Default)]
+pub struct PartChange {
+    /// The part's expression.
+    pub expression: String,
+    /// Whether the lines and the remainder add up to the change.
+    pub additive: bool,
+    /// The value at the first instant.
+    pub before: Option<String>,
+    /// The value at the second instant.
+    pub after: Option<String>,
+    /// The largest changes, in descending order.
+    pub lines: Vec<Line>,
+    /// The number of lines beyond the limit.
+    pub remaining: u64,
+    /// Their total amount.
+    pub remainder: BigDecimal,
+}
+
+/// The change of a metric.
+#[derive(Clone, Debug)]
+pub struct Change {
+    /// `MODEL.METRIC`.
+    pub metric: String,
+    /// The value at the first instant.
+    pub before: Option<String>,
+    /// The value at the second instant.
+    pub after: Option<String>,
+    /// The parts of its formula.
+    pub parts: Vec<PartChange>,
+}
+
+/// The lake at two instants. Its marts are computed once for all explanations.
+pub struct Period {
+    session: QuerySession,
+    since: i64,
+    until: i64,
+    before: QuerySession,
+    pub(crate) after: QuerySession,
+    /// The data of `before` with the clock of `after`.
+    aged: QuerySession,
+    changes: QuerySession,
+    pub(crate) plans: Plans,
+}
+
+impl Period {
+    /// Opens the sessions for two instants, in microseconds since 1970.
+    pub fn new(session: &QuerySession, since: i64, until: i64) -> Result<Self, Error> {
+        let (before, after) = (session.known_at(since)?, session.known_at(until)?);
+        if since > until {
+            let message = "--since must not be later than --until, which defaults to now";
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        let aged = session.known_at_with_clock(since, until)?;
+        Ok(Self {
+            session: session.clone(),
+            since,
+            until,
+            before,
+            after,
+            aged,
+            changes: session.changes_between(since, until)?,
+            plans: Plans::default(),
+        })
+    }
+
+    /// Explains a metric under SQL conditions, with at most `limit` lines for each part.
+    pub fn explain<'a>(
+        &'a self,
+        definitions: &'a Definitions,
+        metric: &'a str,
+        filters: &'a [String],
+        limit: usize,
+    ) -> BoxFuture<'a, Result<Change, Error>> {
+        async move {
+            let subject = Subject::new(self, definitions, metric, filters).await?;
+            let total = subject.total_sql(&subject.metric.name);
+            let before = self.value(&self.before, &total).await?;
+            let after = self.value(&self.after, &total).await?;
+            let mut parts = Vec::new();
+            let terms = terms::terms(&subject.metric.formula);
+            for term in &terms {
+                parts.push(Box::pin(compare::compare(self, &subject, term, limit)).await?);
+            }
+            let lines: Vec<_> = parts.iter_mut().flat_map(|part| &mut part.lines).collect();
+            Box::pin(trace::trace(self, &subject, lines)).await?;
+            for (part, term) in parts.iter_mut().zip(&terms) {
+                Box::pin(compare::drop_bystanders(self, &subject, term, &mut part.lines)).await?;
+                part.lines.sort_by_cached_key(|line| std::cmp::Reverse(line.amount.abs()));
+            }
+            let metric = format!("{}.{}", subject.model.name, subject.metric.name);
+            Ok(Change { metric, before, after, parts })
+        }
+        .boxed()
+    }
+
+    /// Returns the first value of a query.
+    async fn value(&self, session: &QuerySession, sql: &str) -> Result<Option<String>, Error> {
+        let planned = self.plans.plan(session, sql).await?;
+        let row = text::run(session, planned).await?.try_next().await?;
+        Ok(row.and_then(|row| row.into_iter().next().flatten()))
+    }
+
+    fn has_changes(&self, table: &str) -> bool {
+        self.changes.table_schema(Layer::Silver, &format!("{table}__changes")).is_ok()
+    }
+}
+
+/// Parses a date or timestamp. Without an offset, it is in the calendar's time zone.
+pub fn parse_instant(text: &str, calendar: &Calendar) -> Result<i64, Error> {
+    let zone: chrono_tz::Tz = calendar.zone.parse().unwrap_or(chrono_tz::UTC);
+    let parsed = string_to_datetime(&zone, text)
+        .or_else(|_| string_to_datetime(&zone, &format!("{text}:00")));
+    parsed.map(|at| at.timestamp_micros()).map_err(|_| {
+        let message = format!(
+            "invalid instant {text:?}; use a form such as 2026-03-02 or 2026-03-02T14:30:00Z"
+        );
+        Error::new(ErrorCode::InvalidArgument, message)
+    })
+}

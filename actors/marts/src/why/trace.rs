@@ -1,0 +1,188 @@
+//! Selects the Silver rows behind each line, and derives the line's cause from their changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use arrow::compute::cast;
+use arrow_array::{RecordBatch, StringArray};
+use futures::TryStreamExt as _;
+use lakewright_proto::{Error, Layer};
+use lakewright_query::{Planned, QuerySession};
+use lakewright_storage::pack::Mart;
+
+use super::records::{add_changed, add_unchanged, Selected, Selector};
+use super::subject::{silver_key, Base, Subject};
+use super::text::{self, failed, Row};
+use super::{Cause, Line, Period};
+
+/// Selected rows that are held before their changes are looked up.
+const MAX_PENDING: usize = 100_000;
+
+struct Tracer<'a> {
+    period: &'a Period,
+    subject: &'a Subject<'a>,
+    lines: Vec<&'a mut Line>,
+    pending: BTreeMap<Selector, Selected>,
+    /// Whether the Silver rows behind a row of the model can be identified.
+    is_traceable: bool,
+}
+
+/// Sets the cause and the source records of each line.
+pub(super) async fn trace<'a>(
+    period: &'a Period,
+    subject: &'a Subject<'a>,
+    lines: Vec<&'a mut Line>,
+) -> Result<(), Error> {
+    let mut tracer =
+        Tracer { period, subject, lines, pending: BTreeMap::new(), is_traceable: false };
+    if let Base::Mart(pack, mart) = &subject.base {
+        tracer.explain(&period.before.for_mart(pack, mart)?, mart, 0).await?;
+        tracer.explain(&period.after.for_mart(pack, mart)?, mart, 1).await?;
+    }
+    if !tracer.is_traceable {
+        for table in &subject.inputs {
+            let Ok(schema) = period.changes.table_schema(Layer::Silver, table) else { continue };
+            let key = subject.key.iter().filter(|name| schema.column_with_name(name).is_some());
+            let shared: Vec<_> = key.map(|name| (name.clone(), name.clone())).collect();
+            if !shared.is_empty() || subject.key.is_empty() {
+                tracer.is_traceable = true;
+                tracer.select_by(table, &shared, false);
+            }
+        }
+    }
+    for join in subject.model.joins.iter().filter(|join| subject.words.contains(&join.table)) {
+        tracer.select_by(&join.table, &join.on, true);
+    }
+    tracer.flush().await?;
+    for line in tracer.lines.into_iter().filter(|line| line.cause != Cause::Time) {
+        line.cause = match line.records.first().and_then(|record| record.cause) {
+            Some(cause) => cause,
+            None if matches!(subject.base, Base::Silver) => Cause::Time,
+            // Quality results, dead letters and the audit log only grow.
+            None if subject.reads_system => Cause::Source,
+            None => Cause::Unknown,
+        };
+    }
+    Ok(())
+}
+
+impl Tracer<'_> {
+    /// Returns the rows of the model at one instant, each with its lines.
+    fn rows(&self, side: usize) -> BTreeMap<Row, BTreeSet<usize>> {
+        let mut rows: BTreeMap<Row, BTreeSet<usize>> = BTreeMap::new();
+        for (i, line) in self.lines.iter().enumerate() {
+            // A new Silver row can remove a row from a mart, and a deleted one can add it.
+            let side = if line.rows[side].is_empty() { 1 - side } else { side };
+            for row in &line.rows[side] {
+                rows.entry(row.clone()).or_default().insert(i);
+            }
+        }
+        rows
+    }
+
+    fn select(&mut self, selector: Selector, values: Row, lines: &BTreeSet<usize>) {
+        self.pending.entry(selector).or_default().entry(values).or_default().extend(lines);
+    }
+
+    /// Selects the rows of `table` by pairs of one of its columns and a column of the model.
+    fn select_by(&mut self, table: &str, on: &[(String, String)], is_joined: bool) {
+        let columns = on.iter().map(|(column, _)| column.clone()).collect();
+        let selector = Selector { table: table.to_owned(), columns, is_joined };
+        let names = &self.subject.columns;
+        let places: Vec<usize> =
+            on.iter().filter_map(|(_, own)| names.iter().position(|name| name == own)).collect();
+        for (row, lines) in self.rows(0).into_iter().chain(self.rows(1)) {
+            let values = places.iter().map(|i| row.get(*i).cloned().flatten()).collect();
+            self.select(selector.clone(), values, &lines);
+        }
+    }
+
+    /// Selects the rows that the mart's `explain` query returns.
+    async fn explain(
+        &mut self,
+        session: &QuerySession,
+        mart: &Mart,
+        side: usize,
+    ) -> Result<(), Error> {
+        let rows = self.rows(side);
+        let Some(sql) = mart.explain.as_ref().filter(|_| !rows.is_empty()) else { return Ok(()) };
+        let mut keys = [silver_key(), vec!["_table".to_owned()]].concat();
+        for table in &self.subject.inputs {
+            keys.extend(session.primary_key(Layer::Silver, table)?);
+        }
+        let planned = session.plan(sql).await?.with_only(&keys)?;
+        for (row, lines) in rows {
+            let mut batches = session.run(self.bind(planned.clone(), mart, &row)?).await?;
+            while let Some(batch) = batches.try_next().await? {
+                self.select_explained(&batch, &lines)?;
+                if self.pending.values().map(Selected::len).sum::<usize>() >= MAX_PENDING {
+                    self.flush().await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn bind(&self, planned: Planned, mart: &Mart, row: &Row) -> Result<Planned, Error> {
+        if mart.grain.is_empty() {
+            return Ok(planned);
+        }
+        let mut columns = Vec::new();
+        for (name, value) in mart.grain.iter().zip(row) {
+            let field = self.subject.schema.field_with_name(name).map_err(failed)?;
+            let value = StringArray::from(vec![value.as_deref()]);
+            columns.push((name, cast(&value, field.data_type()).map_err(failed)?));
+        }
+        planned.bind_row(&RecordBatch::try_from_iter(columns).map_err(failed)?, &mart.grain)
+    }
+
+    /// Identifies explained rows by `_table` and their Silver key, or else by a primary key.
+    fn select_explained(
+        &mut self,
+        batch: &RecordBatch,
+        lines: &BTreeSet<usize>,
+    ) -> Result<(), Error> {
+        let project = |names: &[String]| {
+            let places: Option<Vec<usize>> =
+                names.iter().map(|name| batch.schema_ref().index_of(name).ok()).collect();
+            batch.project(&places.filter(|places| !places.is_empty())?).ok()
+        };
+        if let Some(keys) = project(&[silver_key(), vec!["_table".to_owned()]].concat()) {
+            self.is_traceable = true;
+            for mut row in text::rows(&keys)? {
+                let Some(table) = row.pop().flatten() else { continue };
+                let table = table.trim_start_matches("silver.").to_owned();
+                self.select(
+                    Selector { table, columns: silver_key(), is_joined: false },
+                    row,
+                    lines,
+                );
+            }
+            return Ok(());
+        }
+        for table in self.subject.inputs.clone() {
+            let primary = self.period.changes.primary_key(Layer::Silver, &table)?;
+            let mut choices = [silver_key(), primary, vec!["_source_key".to_owned()]].into_iter();
+            let Some((keys, columns)) = choices.find_map(|c| Some((project(&c)?, c))) else {
+                continue;
+            };
+            self.is_traceable = true;
+            let selector = Selector { table, columns, is_joined: false };
+            for row in text::rows(&keys)? {
+                self.select(selector.clone(), row, lines);
+            }
+        }
+        Ok(())
+    }
+
+    async fn flush(&mut self) -> Result<(), Error> {
+        let mut pending = std::mem::take(&mut self.pending);
+        pending.retain(|selector, _| self.period.has_changes(&selector.table));
+        for (selector, selected) in &pending {
+            add_changed(self.period, self.subject, selector, selected, &mut self.lines).await?;
+        }
+        for (selector, selected) in &pending {
+            add_unchanged(self.period, selector, selected, &mut self.lines).await?;
+        }
+        Ok(())
+    }
+}
