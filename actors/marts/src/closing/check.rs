@@ -1,0 +1,173 @@
+//! Compares a closing with the current figures and explains the differences.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use bigdecimal::Signed as _;
+use chrono::{DateTime, SecondsFormat};
+use lakewright_actors::services::Services;
+use lakewright_metrics::{Definitions, Formula};
+use lakewright_proto::Error;
+use lakewright_query::QueryEngine;
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::records::{Closing, ClosingCheck, Restatement};
+
+use super::figures::{self, Figure};
+use crate::why::{difference, text, BigDecimal, Cause, PartChange, Period};
+
+/// Figures that one alert lists and explains.
+const MAX_EXPLAINED: usize = 10;
+/// No further figure is explained after this time.
+const EXPLAIN_FOR: Duration = Duration::from_secs(10);
+/// Lines whose causes are determined for each part.
+const LINES: usize = 10;
+/// Maximum characters of a stored value or explanation.
+const MAX_TEXT: usize = 400;
+
+/// Returns the value of a figure at the last check.
+fn last_value<'a>(closing: &'a Closing, name: &str) -> Option<&'a str> {
+    closing.restated.get(name).map_or(closed_value(closing, name), |r| r.value.as_deref())
+}
+
+fn closed_value<'a>(closing: &'a Closing, name: &str) -> Option<&'a str> {
+    closing.figures.get(name)?.as_deref()
+}
+
+/// Records the figures that changed since the last check. A model that fails does not prevent the
+/// others from being checked.
+pub(super) async fn check(
+    services: &Services,
+    engine: &QueryEngine,
+    closing: &Closing,
+) -> Result<(), Error> {
+    let definitions = lakewright_metrics::for_tenant(&services.catalog.view(), closing.tenant)?;
+    let session = engine.session(closing.tenant, None)?;
+    let period = Period::new(&session, closing.known_at, session.present()?)?;
+    let (defined, removed): (Vec<&String>, Vec<&String>) =
+        closing.figures.keys().partition(|name| definitions.metric(name).is_ok());
+    let mut changed: Vec<(String, Figure)> =
+        removed.into_iter().map(|name| (name.clone(), Figure::default())).collect();
+    let mut outcome = Ok(());
+    for (model, metrics) in figures::by_model(defined) {
+        // Stored marts are cheap to read but may lag, so a difference is confirmed from Silver.
+        let stored =
+            figures::compute(&period.plans, &session, &model, &metrics, &closing.month).await;
+        if stored.is_ok_and(|all| all.iter().all(|(name, f)| f.equals(last_value(closing, name)))) {
+            continue;
+        }
+        match figures::compute(&period.plans, &period.after, &model, &metrics, &closing.month).await
+        {
+            Ok(exact) => changed.extend(exact),
+            Err(e) => outcome = Err(e),
+        }
+    }
+    changed.retain(|(name, figure)| !figure.equals(last_value(closing, name)));
+    if !changed.is_empty() {
+        let check = report(&period, &definitions, closing, changed).await;
+        services.catalog.propose("node", Command::NoteClosingCheck(check)).await?;
+    }
+    outcome
+}
+
+async fn report(
+    period: &Period,
+    definitions: &Definitions,
+    closing: &Closing,
+    mut changed: Vec<(String, Figure)>,
+) -> ClosingCheck {
+    // Plain aggregates come first, in the order of their definitions, as the others derive from them.
+    changed.sort_by_cached_key(|(name, _)| {
+        let metric = definitions.metric(name).ok().map(|(_, metric)| metric);
+        metric.map(|m| (!matches!(m.formula, Formula::Part(_)), m.origin.clone()))
+    });
+    let (mut restated, mut listed, begun) = (closing.restated.clone(), Vec::new(), Instant::now());
+    for (name, figure) in &changed {
+        let (closed, current) = (closed_value(closing, name), figure.value.as_deref());
+        let (old, new) = (closed.unwrap_or("null"), short(current.unwrap_or("null")));
+        if figure.equals(closed) {
+            restated.remove(name);
+            listed.push(format!("{name} is {old} again"));
+            continue;
+        }
+        let mut why = String::new();
+        if listed.len() < MAX_EXPLAINED && begun.elapsed() < EXPLAIN_FOR {
+            why = short(&explain(period, definitions, closing, name, figure.is_float).await);
+        }
+        let amount = difference(closed, current).map(|d| format!(" by {}", signed(&d)));
+        let cause = if why.is_empty() { String::new() } else { format!(" ({why})") };
+        listed.push(format!(
+            "{name} changed{} from {old} to {new}{cause}",
+            amount.unwrap_or_default()
+        ));
+        restated.insert(name.clone(), Restatement { value: current.map(short), why });
+    }
+    if listed.len() > MAX_EXPLAINED {
+        let rest = listed.split_off(MAX_EXPLAINED).len();
+        listed.push(format!("`lakewright metric closed {}` shows {rest} more", closing.month));
+    }
+    let Closing { tenant, month, known_at, .. } = closing.clone();
+    let example = changed.iter().map(|(name, _)| name).find(|name| restated.contains_key(*name));
+    let message = match example.or(restated.keys().next()) {
+        None => format!("the figures of {month} equal the closed figures again"),
+        Some(name) => format!(
+            "closed month {month} was restated: {}. List the rows with `lakewright metric why \
+             {name} --since {} --where \"{}\"`",
+            listed.join("; "),
+            DateTime::from_timestamp_micros(known_at)
+                .unwrap_or_default()
+                .to_rfc3339_opts(SecondsFormat::Micros, true),
+            figures::condition(&month)
+        ),
+    };
+    ClosingCheck { tenant, month, known_at, restated, message }
+}
+
+/// Summarizes the causes. It names no rows, because alerts have more readers than the data has.
+async fn explain(
+    period: &Period,
+    definitions: &Definitions,
+    closing: &Closing,
+    name: &str,
+    is_float: bool,
+) -> String {
+    let filters = [figures::condition(&closing.month)];
+    let change = match period.explain(definitions, name, &filters, LINES).await {
+        Ok(change) => change,
+        Err(e) => return e.message,
+    };
+    let (mut causes, closed) = (Vec::new(), closed_value(closing, name));
+    // The same data gives another figure only under other definitions.
+    let recomputed = Figure { value: change.before, is_float };
+    if !recomputed.equals(closed) {
+        let amount = difference(closed, recomputed.value.as_deref()).unwrap_or_default();
+        causes.push(format!("changed definitions or rates {}", signed(&amount)));
+    }
+    for part in change.parts.iter().filter(|part| !part.lines.is_empty()) {
+        let of = (change.parts.len() > 1).then(|| format!(" in {}", part.expression));
+        causes.push(format!("{}{}", by_cause(part), of.unwrap_or_default()));
+    }
+    causes.join(", ")
+}
+
+fn by_cause(part: &PartChange) -> String {
+    let mut amounts: BTreeMap<Cause, BigDecimal> = BTreeMap::new();
+    for line in &part.lines {
+        let total = amounts.entry(line.cause).or_default();
+        *total = text::sum(total, &line.amount);
+    }
+    let rest = (part.remaining > 0).then_some(("smaller changes", &part.remainder));
+    let all = amounts.iter().map(|(cause, amount)| (cause.name(), amount)).chain(rest);
+    let each = all.map(|(cause, amount)| match part.additive {
+        true => format!("{cause} {}", signed(amount)),
+        false => cause.to_owned(),
+    });
+    each.collect::<Vec<_>>().join(", ")
+}
+
+fn signed(amount: &BigDecimal) -> String {
+    format!("{}{}", if amount.is_positive() { "+" } else { "" }, amount.to_plain_string())
+}
+
+fn short(text: &str) -> String {
+    text.chars().take(MAX_TEXT).collect()
+}

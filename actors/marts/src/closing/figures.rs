@@ -1,0 +1,76 @@
+//! Computes and compares the figures of a month.
+
+use std::collections::BTreeMap;
+
+use futures::TryStreamExt as _;
+use lakewright_metrics::quote;
+use lakewright_proto::Error;
+use lakewright_query::QuerySession;
+
+use crate::why::{text, BigDecimal, Plans};
+
+/// The relative error allowed for floats, whose sums depend on the order of the rows.
+const TOLERANCE: f64 = 1e-12;
+
+/// The value of a metric.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Figure {
+    pub(super) value: Option<String>,
+    pub(super) is_float: bool,
+}
+
+impl Figure {
+    /// Compares numbers by value, because a wider column changes their text.
+    pub(super) fn equals(&self, other: Option<&str>) -> bool {
+        let (Some(a), Some(b)) = (self.value.as_deref(), other) else {
+            return self.value.as_deref() == other;
+        };
+        let floats = a.parse::<f64>().ok().zip(b.parse::<f64>().ok()).filter(|_| self.is_float);
+        a == b
+            || floats
+                .is_some_and(|(a, b)| (a - b).abs() <= TOLERANCE * a.abs().min(b.abs()).max(1.0))
+            || a.parse::<BigDecimal>().is_ok_and(|a| b.parse::<BigDecimal>().is_ok_and(|b| a == b))
+    }
+}
+
+/// Returns the condition that selects a month.
+pub(super) fn condition(month: &str) -> String {
+    format!("month = DATE '{month}-01'")
+}
+
+/// Groups `MODEL.METRIC` names by model.
+pub(super) fn by_model<'a>(
+    names: impl IntoIterator<Item = &'a String>,
+) -> BTreeMap<String, Vec<String>> {
+    let mut models: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (model, metric) in names.into_iter().filter_map(|name| name.split_once('.')) {
+        models.entry(model.to_owned()).or_default().push(metric.to_owned());
+    }
+    models
+}
+
+/// Computes metrics of one model, by `MODEL.METRIC`.
+pub(super) async fn compute(
+    plans: &Plans,
+    session: &QuerySession,
+    model: &str,
+    metrics: &[String],
+    month: &str,
+) -> Result<BTreeMap<String, Figure>, Error> {
+    let columns: Vec<String> = metrics.iter().map(|m| format!("MEASURE({})", quote(m))).collect();
+    let (columns, condition) = (columns.join(", "), condition(month));
+    let sql = format!("SELECT {columns} FROM metrics.{} WHERE {condition}", quote(model));
+    let mut figures = vec![Figure::default(); metrics.len()];
+    let mut batches = session.run(plans.plan(session, &sql).await?).await?;
+    while let Some(batch) = batches.try_next().await? {
+        for row in text::rows(&batch)? {
+            let floats = batch.schema_ref().fields().iter().map(|f| f.data_type().is_floating());
+            figures = row
+                .into_iter()
+                .zip(floats)
+                .map(|(value, is_float)| Figure { value, is_float })
+                .collect();
+        }
+    }
+    Ok(metrics.iter().map(|metric| format!("{model}.{metric}")).zip(figures).collect())
+}

@@ -1,0 +1,116 @@
+//! Closed months: computes the figures to store, and reports when they are restated.
+
+mod check;
+mod figures;
+mod watch;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::NaiveDate;
+use lakewright_actors::services::Services;
+use lakewright_metrics::Definitions;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::QueryEngine;
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::keyspace::PackPins;
+use lakewright_storage::catalog::records::Closing;
+use lakewright_storage::catalog::Read as _;
+pub use watch::Watch;
+
+use crate::why::{parse_instant, Plans};
+
+/// Maximum bytes of a figure. Only the minimum or maximum of a text column can be longer.
+const MAX_FIGURE_BYTES: usize = 256;
+
+fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Checks that a month is written as `YYYY-MM`.
+pub fn validate_month(month: &str) -> Result<(), Error> {
+    match format!("{month}-01").parse::<NaiveDate>() {
+        Ok(day) if day.format("%Y-%m").to_string() == month => Ok(()),
+        _ => Err(invalid(format!("invalid month {month:?}; use the form 2026-03"))),
+    }
+}
+
+/// Computes a month's figures as they are known now. Empty `metrics` means all that have months.
+/// The caller sets the revision and the user.
+pub async fn compute(
+    services: &Services,
+    engine: &QueryEngine,
+    tenant: TenantId,
+    month: &str,
+    metrics: &[String],
+) -> Result<Closing, Error> {
+    validate_month(month)?;
+    // Every commit up to the catalog's own time has been applied, so `known_at` is reproducible.
+    services.catalog.propose("node", Command::Tick).await?;
+    let (known_at, definitions, pins) = {
+        let view = services.catalog.view();
+        let definitions = lakewright_metrics::for_tenant(&view, tenant)?;
+        (view.store().clock()?.0, definitions, view.scan::<PackPins>(&tenant)?)
+    };
+    if parse_instant(&format!("{month}-01"), &definitions.calendar)? > known_at {
+        return Err(invalid(format!("month {month} has not begun")));
+    }
+    let session = engine.session(tenant, None)?.known_at(known_at)?;
+    let models = figures::by_model(&select(&definitions, metrics)?);
+    let (mut stored, plans) = (BTreeMap::new(), Plans::default());
+    for (model, metrics) in models {
+        let hint = "select other metrics with --metric";
+        let found =
+            figures::compute(&plans, &session, &model, &metrics, month).await.map_err(|e| {
+                Error::new(
+                    e.code,
+                    format!("cannot compute model {model}: {}; or {hint}", e.message),
+                )
+            })?;
+        for (name, figure) in found {
+            if figure.value.as_ref().is_some_and(|value| value.len() > MAX_FIGURE_BYTES) {
+                return Err(invalid(format!("{name} exceeds {MAX_FIGURE_BYTES} bytes; {hint}")));
+            }
+            stored.insert(name, figure.value);
+        }
+    }
+    if services.catalog.view().scan::<PackPins>(&tenant)? != pins {
+        let message = "a pack was pinned while the figures were computed; try again";
+        return Err(Error::new(ErrorCode::Conflict, message));
+    }
+    Ok(Closing {
+        tenant,
+        month: month.to_owned(),
+        revision: 1,
+        known_at,
+        closed_by: String::new(),
+        packs: pins.into_iter().map(|((_, name), hash)| (name, hash)).collect(),
+        figures: stored,
+        restated: BTreeMap::new(),
+    })
+}
+
+/// Returns the qualified names of the metrics to close.
+fn select(definitions: &Definitions, names: &[String]) -> Result<BTreeSet<String>, Error> {
+    let mut chosen = Vec::new();
+    for name in names {
+        let (model, metric) = definitions.metric(name)?;
+        if !metric.allows("month") {
+            return Err(invalid(format!("metric {name} has no dimension month")));
+        }
+        chosen.push((model, metric));
+    }
+    if names.is_empty() {
+        let dated = definitions.metrics().filter(|(model, _)| model.time.is_some());
+        chosen.extend(dated.filter(|(_, metric)| metric.allows("month")));
+    }
+    match chosen.len() {
+        0 => Err(invalid("no metric has the dimension month; give a model a `time` column")),
+        1..=Closing::MAX_FIGURES => {
+            Ok(chosen.iter().map(|(model, m)| format!("{}.{}", model.name, m.name)).collect())
+        }
+        _ => Err(invalid(format!(
+            "a closing is limited to {} figures; select them with --metric",
+            Closing::MAX_FIGURES
+        ))),
+    }
+}
