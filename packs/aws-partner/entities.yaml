@@ -535,7 +535,7 @@ entities:
   - name: MrrOverride
     table: mrr_override
     streams: [mrr_override]
-    key: {path: $.agreement_id, and: [$.from_month]}
+    key: {path: $.agreement_id, and: [$.from_month], rekey: true}
     fields:
       - {name: agreement_id, type: string, from: $.agreement_id}
       - {name: from_month, type: date, from: $.from_month, description: "first day of the first month to which the override applies"}
