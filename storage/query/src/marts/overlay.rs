@@ -42,6 +42,8 @@ pub(super) enum MartRows {
 pub(crate) struct Overlay {
     /// The value of `now()`, in microseconds since 1970.
     pub(crate) now_us: i64,
+    /// The instant at which the tables are read, if `known_at` selected one.
+    pub(crate) known_at: Option<i64>,
     pub(crate) partitions: Option<usize>,
     pub(super) packs: Arc<OnceLock<Arc<[Arc<LoadedPack>]>>>,
     /// The pack whose SQL is being planned.

@@ -15,7 +15,7 @@ use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
 use super::overlay::MartRows;
-use super::{days, LoadedPack, Relation};
+use super::{days, LoadedPack, Relation, VIEWS};
 use crate::failure::query_error;
 use crate::table::resolve::Scope;
 use crate::{Planned, QuerySession};
@@ -60,7 +60,9 @@ impl Scope {
         Box::pin(async move {
             let mut digest = std::hash::DefaultHasher::new();
             (pack.pack.hash(), mart.layer, &mart.name, self.overlay.trial).hash(&mut digest);
-            for pinned in self.packs()?.iter() {
+            // Views change often, and built-in marts do not read them.
+            let is_builtin = pack.is_builtin(self.options.builtin);
+            for pinned in self.packs()?.iter().filter(|p| !is_builtin || p.pack.name() != VIEWS) {
                 pinned.pack.hash().hash(&mut digest);
             }
             let key = (self.tenant, digest.finish());
@@ -174,11 +176,17 @@ impl Scope {
         if mart.name != name || mart.clustering.is_some() {
             return Err(invalid(format!("{}.{name} depends on earlier builds, so it cannot be computed from other rows than those stored", mart.layer)));
         }
-        let session = self.enter(pack, mart)?.session()?;
-        let planned = self.with_build_columns(mart.layer, &session.plan(&mart.sql).await?)?;
         let key = format!("{} {}.{name}", pack.pack.hash(), mart.layer);
         let spool = Arc::clone(self.overlay.spools.lock().entry(key).or_default());
-        Relation::spooled(session, planned, spool).await
+        if let Some(relation) = spool.planned() {
+            return Ok(relation);
+        }
+        let session = self.enter(pack, mart)?.session()?;
+        let planned = self.with_build_columns(mart.layer, &session.plan(&mart.sql).await?)?;
+        let planned = crate::known_at::with_earlier_days(self, mart, planned).await?;
+        let relation = Relation::spooled(session, planned, Arc::clone(&spool)).await?;
+        spool.share(&relation);
+        Ok(relation)
     }
 
     /// Adds the columns that a build stores with the rows of a mart's query.
