@@ -200,6 +200,7 @@ def test_a_cell_leads_to_its_bytes(chain: Shop, cell: str, value: int, through: 
         ("SELECT id k, sum(n) OVER (PARTITION BY region) v FROM sale", "k=b", "ab"),
         ("SELECT id k, n v FROM sale UNION ALL SELECT region, n FROM regions", "k=y", "c"),
         ("SELECT id k, unnest([n, -n]) v FROM sale ORDER BY 2 LIMIT 2", "v=-4", "c"),
+        ("SELECT to_timestamp(n)::timestamp k, n v FROM sale", "k=1970-01-01 00:00:02", "b"),
         ("SELECT count(*) AS v FROM sale__history WHERE id = 'c'", "v=2", "cc"),
         ("SELECT region k, MEASURE(units) v FROM metrics.areas GROUP BY 1", "k=x", "ab"),
     ],

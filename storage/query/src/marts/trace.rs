@@ -25,6 +25,8 @@ use crate::{Planned, QuerySession};
 
 /// The rows that each step follows, unless the caller's limit is higher.
 const STEP_ROWS: usize = 1_000;
+/// Up to this many rows of a mart are traced one by one with its explain query, if it has one.
+const EXPLAINED_ROWS: usize = 5;
 /// Maximum queries per trace.
 const MAX_QUERIES: usize = 500;
 /// The columns that identify a row of a stored table or of a grouping set.
@@ -323,19 +325,31 @@ impl Trace {
                 true => scope.engine.session_of_build(&table, &build, true)?,
                 false => opened?,
             };
+            let mut rows = named(node, &rows)?;
+            let mut through = query.through.clone();
+            through.push(name.clone());
+            // An explain query may read its own mart.
+            let is_explained = rows.num_rows() <= EXPLAINED_ROWS
+                && !query.through.contains(&name)
+                && !scope.overlay.is_in(layer, &table.name);
+            if let Some(sql) = mart.explain.as_ref().filter(|_| is_explained) {
+                let (planned, all) = (session.plan(sql).await?, named(node, &Rows::new())?);
+                for row in 0..rows.num_rows() {
+                    let bound = planned.clone().bind_row(&rows.slice(row, 1), &mart.grain)?;
+                    self.begin(session.clone(), &bound, &all, through.clone())?;
+                }
+                continue;
+            }
             if mart.clustering.is_some() {
                 self.notices.insert(format!("the rows behind {name} are not listed"));
                 continue;
             }
-            let mut rows = named(node, &rows)?;
             let grain: Option<Vec<usize>> =
                 mart.grain.iter().map(|c| rows.schema().index_of(c).ok()).collect();
             if let Some(grain) = grain.filter(|grain| !grain.is_empty()) {
                 rows = rows.project(&grain).map_err(failed)?;
             }
             let planned = session.plan(&mart.sql).await?;
-            let mut through = query.through.clone();
-            through.push(name.clone());
             self.begin(session, &planned, &rows, through)?;
         }
         Ok(())

@@ -122,6 +122,11 @@ fn prefilter(input: &LogicalPlan, expr: &Expr, values: &ArrayRef) -> Option<Expr
     }
     let values = (0..values.len()).map(|row| ScalarValue::try_from_array(values, row).ok());
     let mut values: Vec<ScalarValue> = values.collect::<Option<_>>()?;
+    // A single value makes the column constant, and DataFusion then drops it from sorts that later
+    // windows need. The extra rows are discarded by the exact comparison.
+    for extra in [i64::MIN, i64::MAX] {
+        values.push(ScalarValue::from(extra).cast_to(&kind).ok()?);
+    }
     values.sort_by(|a, b| a.partial_cmp(b).unwrap_or(std::cmp::Ordering::Equal));
     values.dedup();
     (values.len() <= 200).then(|| column.in_list(values.into_iter().map(lit).collect(), false))

@@ -165,6 +165,7 @@ fn condition(column: &str, value: &str) -> String {
         _ if value.parse::<chrono::NaiveDate>().is_ok() => {
             format!("({text} = {0} OR {text} LIKE {0} || 'T%')", quote(value))
         }
-        _ => format!("{text} = {}", quote(value)),
+        // A timestamp can be written as in JSON or as in SQL.
+        _ => format!("{} IN ({text}, CAST({} AS VARCHAR))", quote(value), name(column)),
     }
 }
