@@ -155,7 +155,8 @@ def test_closed_month_is_restated(node: Node) -> None:
     sales.json("metric", "reopen", "2024-03")
     assert sales.json("metric", "closed") == []
     audited = "SELECT kind, sum(actions) FROM system.audit_days WHERE kind LIKE '%month' GROUP BY 1"
-    assert [count for _, count in sales.sql(audited)] == [2, 1]
+    # Each count includes the denied attempt.
+    assert [count for _, count in sales.sql(audited)] == [3, 2]
 
 
 @pytest.mark.parametrize(
