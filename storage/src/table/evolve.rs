@@ -204,7 +204,13 @@ fn same_type(a: &Field, b: &Field) -> bool {
 /// Returns the column with a new ID, from which a list's element ID is derived.
 fn with_id(field: &Field, id: i32) -> Field {
     let data_type = match field.data_type() {
-        DataType::List(_) if id >= FIRST_FIELD_ID => text_list(ELEMENT_ID + id),
+        DataType::List(element) if id >= FIRST_FIELD_ID => match text_list(ELEMENT_ID + id) {
+            // Packs have only lists of text, but a mart can return any list.
+            DataType::List(text) => DataType::List(
+                text.as_ref().clone().with_data_type(element.data_type().clone()).into(),
+            ),
+            other => other,
+        },
         other => other.clone(),
     };
     let mut metadata = field.metadata().clone();
