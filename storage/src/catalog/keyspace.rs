@@ -108,10 +108,14 @@ spaces! {
     Erasures = 0x1c "erasures": TenantId => Erasure;
     /// Sinks by name.
     Sinks = 0x1d "sinks": (TenantId, String) => Sink;
+    /// Closed months by month and revision.
+    Closings = 0x1e "closings": (TenantId, String, u32) => Closing;
     /// Pack versions by content hash.
     Packs = 0x20 "packs": String => Pack;
     /// The pack versions that a tenant uses, by pack name.
     PackPins = 0x21 "pack_pins": (TenantId, String) => String;
+    /// The retained versions of a tenant's pack of views, oldest first.
+    ViewVersions = 0x22 "view_versions": TenantId => Vec<String>;
     /// Connector shards.
     Shards = 0x30 "shards": ShardId => Shard;
     /// Source shard to shard.
@@ -177,6 +181,8 @@ spaces! {
     TableQuality = 0x5d "standings": (TenantId, String) => QualitySummary;
     /// The last probe of each search index, by the table of its chunks.
     IndexProbes = 0x5e "index_probes": TableId => IndexProbe;
+    /// Rebuilds and added columns of Silver tables, by catalog time.
+    TableEvents = 0x5f "table_events": (TableId, u64) => TableEvent;
     /// Original responses by command ID.
     Answers = 0x70 "answers": CommandId => Answer;
     /// Responses by expiry time.
@@ -187,6 +193,10 @@ spaces! {
     AuditOf = 0x85 "audit_of": (TenantId, u64) => ();
     /// Number of audit entries per tenant.
     AuditCounts = 0x86 "audit_counts": TenantId => u64;
+    /// Counts of users' actions by UTC day and kind.
+    AuditDays = 0x87 "audit_days": (TenantId, u32, String) => AuditDay;
+    /// The progress of those counts.
+    AuditTallies = 0x88 "audit_tallies": TenantId => AuditTally;
     /// Alerts, by catalog time.
     Alerts = 0x81 "alerts": (TenantId, u64) => Alert;
     /// Number of alerts per tenant.

@@ -10,6 +10,7 @@ use crate::testing::node::a_node;
 
 pub(super) fn commit(seq: u64, shard: u64, first_offset: u64) -> BronzeCommit {
     BronzeCommit {
+        version: None,
         seq: CommitSeq(seq),
         tenant_id: TenantId::generate(),
         connector_id: ConnectorId::generate(),

@@ -288,6 +288,7 @@ async fn send_through_proxy(breaks: Disconnect) -> (Option<CommittedBatch>, usiz
 
 fn commit() -> BronzeCommit {
     BronzeCommit {
+        version: None,
         seq: CommitSeq(1),
         tenant_id: tenant(1),
         connector_id: ConnectorId::generate(),

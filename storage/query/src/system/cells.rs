@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use arrow_array::builder::{
-    BooleanBuilder, Float64Builder, Int64Builder, ListBuilder, StringBuilder,
+    BooleanBuilder, Date32Builder, Float64Builder, Int64Builder, ListBuilder, StringBuilder,
     TimestampMicrosecondBuilder, UInt64Builder,
 };
 use arrow_array::{ArrayRef, RecordBatch};
@@ -17,6 +17,8 @@ pub(crate) enum Kind {
     Number,
     Flag,
     Time,
+    /// Days since 1970.
+    Date,
     Real,
     /// An unsigned integer.
     Count,
@@ -69,6 +71,7 @@ pub(crate) fn schema(columns: &[(&str, Kind)]) -> SchemaRef {
             Kind::Flag => DataType::Boolean,
             Kind::Real => DataType::Float64,
             Kind::Time => DataType::Timestamp(TimeUnit::Microsecond, Some("UTC".into())),
+            Kind::Date => DataType::Date32,
             Kind::Count => DataType::UInt64,
             Kind::Texts => DataType::new_list(DataType::Utf8, true),
             Kind::Numbers => DataType::new_list(DataType::Int64, true),
@@ -120,6 +123,11 @@ fn column<'a>(kind: Kind, cells: impl Iterator<Item = &'a Cell>) -> ArrayRef {
             let mut b = TimestampMicrosecondBuilder::new();
             cells.for_each(|c| b.append_option(whole(c)));
             Arc::new(b.finish().with_timezone("UTC"))
+        }
+        Kind::Date => {
+            let mut b = Date32Builder::new();
+            cells.for_each(|c| b.append_option(whole(c).and_then(|n| n.try_into().ok())));
+            Arc::new(b.finish())
         }
         Kind::Count => {
             let mut b = UInt64Builder::new();

@@ -1,6 +1,7 @@
 //! The `system` tables that are views of the catalog. They show the tenant's current records
 //! regardless of the session's version, and never expose secrets or token hashes.
 
+mod audit_days;
 pub(crate) mod cells;
 pub(crate) mod files;
 pub(crate) mod lineage;
@@ -21,6 +22,7 @@ use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 
 use super::table::resolve::Scope;
+pub(crate) use audit_days::audit_days_at;
 use cells::{batch, schema, Kind};
 use pages::{in_catalog, ScanRequest};
 
@@ -37,16 +39,18 @@ pub(super) enum SystemTable {
     Lineage,
     Alerts,
     Audit,
+    AuditDays,
     Nodes,
     Passport,
     Storage,
     Indexes,
+    MartBuilds,
 }
 
-use Kind::{Flag, Number, Real, Text, Time};
+use Kind::{Date, Flag, Number, Real, Text, Time};
 
 impl SystemTable {
-    pub(super) const ALL: [Self; 14] = [
+    pub(super) const ALL: [Self; 16] = [
         Self::Tenants,
         Self::Users,
         Self::Connectors,
@@ -57,10 +61,12 @@ impl SystemTable {
         Self::Lineage,
         Self::Alerts,
         Self::Audit,
+        Self::AuditDays,
         Self::Nodes,
         Self::Passport,
         Self::Storage,
         Self::Indexes,
+        Self::MartBuilds,
     ];
 
     pub(super) fn by_name(name: &str) -> Option<Self> {
@@ -79,10 +85,12 @@ impl SystemTable {
             Self::Lineage => "lineage",
             Self::Alerts => "alerts",
             Self::Audit => "audit",
+            Self::AuditDays => "audit_days",
             Self::Nodes => "nodes",
             Self::Passport => "passport",
             Self::Storage => "storage",
             Self::Indexes => "indexes",
+            Self::MartBuilds => "mart_builds",
         }
     }
 
@@ -158,6 +166,18 @@ impl SystemTable {
                 ("recall", Real),
                 ("probed_at", Time),
             ],
+            Self::MartBuilds => &[
+                ("mart", Text),
+                ("as_of_date", Date),
+                ("built_at", Time),
+                ("snapshot", Number),
+                ("rows", Number),
+                ("files", Number),
+                ("took_ms", Number),
+                ("refresh", Text),
+                ("full_reason", Text),
+                ("changed_keys", Number),
+            ],
             Self::Lineage => lineage::COLUMNS,
             Self::Alerts => &[
                 ("at", Time),
@@ -168,6 +188,9 @@ impl SystemTable {
                 ("run_id", Text),
             ],
             Self::Audit => runs_and_audit::AUDIT_COLUMNS,
+            Self::AuditDays => {
+                &[("day", Date), ("kind", Text), ("actions", Number), ("refused", Number)]
+            }
             Self::Nodes => &[
                 ("node", Number),
                 ("version", Text),
@@ -208,6 +231,8 @@ impl SystemTable {
                 Ok(Vec::new())
             }
             Self::Alerts => short_tables::alerts(scope),
+            Self::AuditDays => audit_days::rows(scope),
+            Self::MartBuilds => short_tables::mart_builds(scope),
             Self::Nodes => short_tables::nodes(scope),
             Self::Passport => Ok(short_tables::passport(scope)),
             Self::Indexes => short_tables::indexes(scope),
@@ -222,9 +247,16 @@ pub(super) struct SystemProvider {
     schema: SchemaRef,
 }
 
+impl SystemProvider {
+    /// Returns the table's name.
+    pub(crate) fn name(&self) -> &'static str {
+        self.table.name()
+    }
+}
+
 impl fmt::Debug for SystemProvider {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "system.{}", self.table.name())
+        write!(f, "system.{}", self.name())
     }
 }
 

@@ -198,3 +198,27 @@ pub(crate) fn nodes(s: &Scope) -> Rows {
         number(version),
     ]])
 }
+
+/// Lists the last build of each day of each mart.
+pub(crate) fn mart_builds(s: &Scope) -> Rows {
+    let marts = s.catalog.view().scan::<Tables>(&(s.tenant, Layer::Gold))?;
+    let mut rows = Vec::new();
+    for (_, mart) in marts {
+        let builds = s.catalog.view().scan::<GoldBuilds>(&mart.id)?;
+        rows.extend(builds.iter().map(|(_, b)| {
+            vec![
+                text(&mart.name),
+                number(b.date),
+                number(b.built_at),
+                number(b.snapshot),
+                number(b.rows),
+                number(b.files.len()),
+                number(b.took_us / 1_000),
+                text(b.method()),
+                maybe(b.full_reason()),
+                b.changed_keys().map_or(Cell::Null, number),
+            ]
+        }));
+    }
+    Ok(rows)
+}

@@ -4,7 +4,10 @@ use lakewright_proto::{Error, TenantId};
 use uuid::Uuid;
 
 use crate::catalog::command::Envelope;
-use crate::catalog::keyspace::{Audit, AuditCounts, AuditOf};
+use crate::catalog::keyspace::{
+    Audit, AuditCounts, AuditDays, AuditOf, AuditTallies, Nodes, Tenants,
+};
+use crate::catalog::levels::all_support_level;
 use crate::catalog::records::AuditEntry;
 use crate::catalog::state::transaction::Tx;
 use crate::catalog::state::view::Read;
@@ -16,6 +19,9 @@ pub(crate) const MAX_AUDIT_ENTRIES: u64 = 100_000;
 pub(crate) const KEEP: i64 = 400 * 24 * 3_600 * 1_000_000;
 /// Maximum entries pruned per new entry: enough to clear a backlog, yet cheap to apply.
 const PRUNE_BATCH: usize = 4;
+/// Maximum entries counted per new entry. It exceeds `PRUNE_BATCH`, so that entries from before an
+/// upgrade are counted before they are pruned.
+const COUNT_BATCH: usize = 256;
 
 /// Records a command and prunes its tenant's oldest entries.
 pub(super) fn record(tx: &mut Tx<'_>, envelope: &Envelope, refused: Option<Error>) -> Result<()> {
@@ -32,6 +38,10 @@ pub(super) fn record(tx: &mut Tx<'_>, envelope: &Envelope, refused: Option<Error
     let (of, at) = (tenant.unwrap_or(TenantId(Uuid::nil())), tx.now as u64);
     tx.put::<Audit>(&at, &entry)?;
     tx.put::<AuditOf>(&(of, at), &())?;
+    // The level is unknown until the first node has registered.
+    if tx.has::<Tenants>(&of)? && !tx.all::<Nodes>()?.is_empty() && all_support_level(tx, 10)? {
+        count_days(tx, of, &entry)?;
+    }
     let mut count = tx.get::<AuditCounts>(&of)?.unwrap_or(0) + 1;
     let too_old = u64::try_from(tx.now - KEEP).unwrap_or(0);
     for (key, ()) in tx.between::<AuditOf>(&(of, 0), &(of, at), PRUNE_BATCH)? {
@@ -44,4 +54,23 @@ pub(super) fn record(tx: &mut Tx<'_>, envelope: &Envelope, refused: Option<Error
     }
     tx.put::<AuditCounts>(&of, &count)?;
     Ok(())
+}
+
+/// Adds a tenant's oldest uncounted entries to its daily counts.
+fn count_days(tx: &mut Tx<'_>, tenant: TenantId, newest: &AuditEntry) -> Result<()> {
+    let mut tally = tx.get::<AuditTallies>(&tenant)?.unwrap_or_default();
+    let (from, to) = ((tenant, tally.next), (tenant, u64::MAX));
+    for ((_, at), ()) in tx.between::<AuditOf>(&from, &to, COUNT_BATCH)? {
+        tally.next = at + 1;
+        let Some(entry) = tx.get::<Audit>(&at)? else { continue };
+        let Some((day, kind)) = entry.day_and_kind() else { continue };
+        let key = (tenant, day, kind);
+        let mut counts = tx.get::<AuditDays>(&key)?.unwrap_or_default();
+        counts.count(&entry);
+        tx.put::<AuditDays>(&key, &counts)?;
+    }
+    if newest.day_and_kind().is_some() {
+        tally.version = tx.version;
+    }
+    tx.put::<AuditTallies>(&tenant, &tally)
 }

@@ -111,7 +111,7 @@ fn run(tx: &mut Tx<'_>, key: (TenantId, RunId)) -> Result<(), ApplyError> {
 }
 
 /// Deletes a pack version for one tenant. The caller must check that no record depends on it.
-fn pack(tx: &mut Tx<'_>, tenant: TenantId, hash: &String) -> Result<(), ApplyError> {
+pub(super) fn pack(tx: &mut Tx<'_>, tenant: TenantId, hash: &String) -> Result<(), ApplyError> {
     let mut pack = tx.need::<Packs>(hash, || format!("pack {hash}"))?;
     if !pack.tenants.remove(&tenant) {
         return refuse(ErrorCode::NotFound, format!("pack {hash} is none that the tenant loaded"));

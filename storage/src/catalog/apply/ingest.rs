@@ -291,6 +291,7 @@ fn record(
         feeds,
         counts: *counts,
         committed_at: tx.now,
+        version: crate::catalog::levels::all_support_level(tx, 10)?.then_some(tx.version),
     };
     tx.put::<BronzeCommits>(&seq, &commit)?;
     Ok(seq)

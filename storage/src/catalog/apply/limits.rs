@@ -3,7 +3,7 @@
 use lakewright_proto::{ErrorCode, TenantId};
 use uuid::Uuid;
 
-use crate::catalog::command::Command;
+use crate::catalog::command::{Command, PinViews};
 use crate::catalog::keyspace::*;
 use crate::catalog::levels::all_support_level;
 use crate::catalog::records::Pack;
@@ -72,11 +72,13 @@ pub(super) fn admit(tx: &mut Tx<'_>, command: &Command) -> Result<(), ApplyError
             (token.tenant_id, &TOKENS, prefix_key::<TokenIds>(&token.tenant_id))
         }
         Command::StartRun { tenant, .. } => (*tenant, &RUNS, prefix_key::<Runs>(tenant)),
-        Command::PutPack(pack) => match pack.tenants.first() {
-            // Packs that predate the counter are ignored, as counting would read them all.
-            Some(tenant) if !is_of(tx, pack, *tenant)? => (*tenant, &PACKS, Vec::new()),
-            _ => return Ok(()),
-        },
+        Command::PutPack(pack) | Command::PinViews(PinViews { pack, .. }) => {
+            match pack.tenants.first() {
+                // Packs that predate the counter are ignored, as counting would read them all.
+                Some(tenant) if !is_of(tx, pack, *tenant)? => (*tenant, &PACKS, Vec::new()),
+                _ => return Ok(()),
+            }
+        }
         _ => return Ok(()),
     };
     if !all_support_level(tx, 5)? {

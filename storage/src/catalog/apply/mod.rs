@@ -9,6 +9,7 @@ mod alerts;
 mod anomalies;
 mod appended;
 pub(super) mod audit;
+mod closings;
 mod control;
 mod deleted;
 mod deletions;
@@ -29,7 +30,9 @@ mod runs;
 mod schedules;
 mod search;
 mod silver;
+mod table_events;
 mod tables;
+mod views;
 mod webhooks;
 
 pub use deletions::run_deletion_blocker;
@@ -171,6 +174,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         }
         Command::PutPack(p) => tables::put_pack(tx, p),
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
+        Command::PinViews(c) => views::pin(tx, c),
         Command::StartRun { .. } => runs::start(tx, command),
         Command::FinishRun { tenant, run, status, error, breaks, read_by } => {
             if let Some((shard, node)) = read_by {
@@ -213,7 +217,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::SettleAlerts { tenant, webhook, from, to, delivery } => {
             webhooks::settle(tx, *tenant, webhook, *from, *to, delivery)
         }
-        Command::CommitGold(c) => gold::commit(tx, c),
+        Command::CommitGold(c) => views::check_build(tx, c).and_then(|()| gold::commit(tx, c)),
         Command::CommitLookups(c) => lookups::commit(tx, c),
         Command::RequestRebuild { tenant, table, reason } => {
             rebuilds::request(tx, *tenant, *table, reason)
@@ -238,7 +242,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::HoldObjects { until } => restore::hold(tx, *until),
         Command::SwapSecret(s) => keys::swap_secret(tx, s),
         Command::Reseal(r) => keys::reseal(tx, r),
-        Command::NoteRead { .. } => Ok(Reply::Done),
+        Command::NoteRead { .. } | Command::Tick => Ok(Reply::Done),
+        Command::CloseMonth(closing) => closings::close(tx, closing),
+        Command::ReopenMonth(tenant, month) => closings::reopen(tx, *tenant, month),
+        Command::NoteClosingCheck(check) => closings::note_check(tx, check),
         Command::Delete { tenant, what } => deletions::delete(tx, *tenant, what),
         Command::Erase(tenant) => erasures::erase(tx, *tenant),
         Command::EraseTable { table, is_gone } => erasures::erase_table(tx, *table, *is_gone),

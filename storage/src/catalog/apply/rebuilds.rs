@@ -143,6 +143,9 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyE
     // Lookups may have become stale during the rebuild.
     state.looked_up.clear();
     table.rows = c.made.live_rows;
+    let previous = table.last_rebuild.as_ref().map(|rebuilt| rebuilt.at);
+    let event = TableEvent::Rebuilt { version: tx.version, previous };
+    super::table_events::record(tx, &table, &event)?;
     table.last_rebuild = Some(Rebuilt {
         pack: wanted.pack,
         upto: c.watermark,

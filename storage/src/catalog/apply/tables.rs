@@ -84,6 +84,7 @@ pub(super) fn ensure_table(
                     return refuse(ErrorCode::Conflict, what);
                 }
             }
+            super::table_events::record_added(tx, &table, spec, (old.as_ref(), new.as_ref()))?;
             table.schema_ipc = spec.schema_ipc.clone();
         }
         super::lookups::redefine(tx, &mut table, spec)?;
@@ -137,6 +138,9 @@ pub(super) fn ensure_table(
         // A new table consumes only future commits. A rebuild loads earlier ones.
         let watermark = CommitSeq(tx.cluster()?.last_commit_seq);
         tx.put::<Buckets>(&(table.id, 0), &Bucket { watermark, ..Bucket::default() })?;
+    }
+    if spec.rebuild.is_some() {
+        super::table_events::record(tx, &table, &TableEvent::CreatedLate)?;
     }
     let id = table.id;
     tx.put::<Tables>(&key, &table)?;

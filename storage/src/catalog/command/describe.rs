@@ -40,6 +40,7 @@ impl fmt::Display for Command {
             }
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
+            Self::PinViews(c) => f.write_str(&c.action),
             Self::StartRun { run, connector, stream, .. } => {
                 write!(f, "start run {run} of {connector}/{stream}")
             }
@@ -83,6 +84,10 @@ impl fmt::Display for Command {
             Self::DeleteWebhook { name, .. } => write!(f, "delete webhook {name}"),
             Self::CreateSink(s, _) => write!(f, "create sink {} of index {}", s.name, s.index),
             Self::DeleteSink(_, name) => write!(f, "delete sink {name}"),
+            Self::Tick => write!(f, "advance clock"),
+            Self::CloseMonth(c) => write!(f, "close month {} (revision {})", c.month, c.revision),
+            Self::ReopenMonth(_, month) => write!(f, "reopen month {month}"),
+            Self::NoteClosingCheck(c) => write!(f, "check month {}", c.month),
             Self::SettleSink(s) => write!(f, "settle sink {}", s.name),
             Self::NoteProbe(table, _) => write!(f, "note a probe of index {table}"),
             Self::NoteResolved(table, _) => write!(f, "note resolved dead letters of {table}"),
@@ -169,6 +174,8 @@ impl Command {
                 | Self::RaiseAlert(_)
                 | Self::SettleAlerts { .. }
                 | Self::SettleSink(_)
+                | Self::Tick
+                | Self::NoteClosingCheck(_)
                 | Self::NoteProbe(..)
                 | Self::NoteResolved(..)
                 | Self::TakeQuota(_)
@@ -204,12 +211,15 @@ impl Command {
             | Self::PinPack { tenant, .. }
             | Self::StartRun { tenant, .. }
             | Self::DeleteWebhook { tenant, .. }
+            | Self::CloseMonth(crate::catalog::records::Closing { tenant, .. })
+            | Self::ReopenMonth(tenant, _)
             | Self::DeleteSink(tenant, _)
             | Self::Delete { tenant, .. }
             | Self::ClearSchedule { tenant, .. }
             | Self::RequestRebuild { tenant, .. }
             | Self::NoteDenial { tenant, .. }
             | Self::FinishRun { tenant, .. } => Some(*tenant),
+            Self::PinViews(c) => Some(c.tenant),
             Self::AdoptRun(a) => Some(a.tenant),
             Self::SetSchedule(s) => Some(s.tenant_id),
             Self::CreateSink(s, _) => Some(s.tenant_id),

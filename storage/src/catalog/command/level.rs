@@ -10,9 +10,14 @@ impl Command {
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::PinViews(_) => 10,
             Self::CommitRebuild(CommitRebuild { revised: true, .. })
             | Self::NoteResolved(..)
             | Self::NoteDenial { .. } => 9,
+            Self::Tick
+            | Self::CloseMonth(_)
+            | Self::ReopenMonth(..)
+            | Self::NoteClosingCheck(_) => 10,
             Self::DeleteConnector { .. } => 1,
             Self::Reseal(_) => 2,
             Self::SwapSecret(_) => 9,
@@ -25,6 +30,7 @@ impl Command {
             | Self::Erased { .. } => 5,
             Self::UpdateConnector { forget, .. } if !forget.is_empty() => 5,
             Self::EndShard { next, .. } if !next.is_empty() => 5,
+            Self::CommitGold(c) if c.build.refresh.is_some() || !c.vectors.is_empty() => 10,
             Self::CommitGold(c) if c.spec.layer == Layer::Platinum => 5,
             // Older nodes deduplicate only the first condition.
             Self::RaiseAlert(a)

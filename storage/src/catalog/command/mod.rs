@@ -10,6 +10,7 @@ mod request;
 mod restore;
 mod sinks;
 mod table_spec;
+mod views;
 
 use lakewright_proto::{
     ClusterId, CommandId, ConnectorId, FileId, NodeId, RunId, ShardEpoch, ShardId, TableId,
@@ -25,6 +26,7 @@ pub use request::*;
 pub use restore::*;
 pub use sinks::SettleSink;
 pub use table_spec::TableSpec;
+pub use views::PinViews;
 
 use super::records::*;
 
@@ -450,6 +452,14 @@ pub enum Command {
     DeleteSink(TenantId, String),
     /// Records the result of a sink sync.
     SettleSink(SettleSink),
+    /// Advances the catalog's clock, so that no later commit can have an earlier time.
+    Tick,
+    /// Stores the next revision of a month's figures.
+    CloseMonth(super::records::Closing),
+    /// Deletes all closings of a month.
+    ReopenMonth(TenantId, String),
+    /// Records which figures of a closed month have changed.
+    NoteClosingCheck(super::records::ClosingCheck),
     /// Records a probe of a search index.
     NoteProbe(TableId, IndexProbe),
     /// Records how many dead letters of a Silver table were resolved without a replay.
@@ -465,4 +475,6 @@ pub enum Command {
     },
     /// Replaces a connector's secret on behalf of its source.
     SwapSecret(SwapSecret),
+    /// Changes a tenant's views.
+    PinViews(PinViews),
 }

@@ -55,6 +55,7 @@ pub(crate) fn remaining_keys(
         Schedules,
         Webhooks,
         Sinks,
+        Closings,
         PackPins,
         OpenRuns,
         QuietRuns,
@@ -62,6 +63,7 @@ pub(crate) fn remaining_keys(
         RunProfiles
     );
     all!(Histories, TableFreshness, TableQuality, Alerts, AlertCounts, Conditions, Counts);
+    all!(ViewVersions, AuditDays, AuditTallies);
     Ok(found.keys)
 }
 
@@ -134,6 +136,7 @@ impl<R: Read> KeyCollector<'_, R> {
             SilverCommits,
             GoldBuilds,
             IndexProbes,
+            TableEvents,
             LookupCommits
         );
         Ok(())

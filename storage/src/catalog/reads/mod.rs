@@ -4,6 +4,7 @@ pub(crate) mod audit;
 pub(crate) mod census;
 pub(crate) mod deletable;
 pub(crate) mod erasable;
+pub mod known_at;
 pub(crate) mod lineage;
 pub(crate) mod lookups;
 pub mod manifests;

@@ -298,6 +298,9 @@ pub struct BronzeCommit {
     pub counts: StreamCounts,
     /// When it was applied, microseconds since 1970, catalog time.
     pub committed_at: i64,
+    /// The resulting catalog version. Recorded from level 10 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u64>,
 }
 
 /// The last arrival of accepted source records for a Silver table. Replays do not count.

@@ -1,8 +1,10 @@
 //! Catalog record types. New fields need a serde default to keep older values readable.
 
+mod audit_days;
 mod cluster;
 mod control;
 mod gold;
+mod history;
 mod ingest;
 mod nodes;
 mod profile;
@@ -14,6 +16,7 @@ mod search;
 mod tables;
 mod webhook;
 
+pub use audit_days::{AuditDay, AuditTally};
 pub(crate) use cluster::serde_bytes_vec as bytes;
 pub use cluster::{
     Alert, Answer, AuditEntry, ClusterRecord, CreatedObject, RingKey, SealedSecret, BACKUP_NEW,
@@ -23,7 +26,8 @@ pub use cluster::{
 pub use control::{
     Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, Status, Tenant, Token, User,
 };
-pub use gold::{GoldBuild, GoldInput};
+pub use gold::{GoldBuild, GoldInput, Refresh};
+pub use history::{Closing, ClosingCheck, Restatement, TableEvent};
 pub use ingest::{
     Arrival, BronzeCommit, BronzeSource, EntityCounts, EntityLedger, LookupCommit, Run, RunMode,
     RunScope, RunStatus, RunWaits, Shard, ShardStatus, SilverCommit, BACKFILL_SHARD,

@@ -8,11 +8,13 @@ use parking_lot::Mutex;
 use uuid::Uuid;
 
 use crate::catalog::keyspace::{
-    Connectors, KeySpace, Nodes, OpenRuns, PackPins, Runs, Sinks, Tables, Tenants,
+    AuditTallies, Closings, Connectors, KeySpace, Nodes, OpenRuns, PackPins, Runs, Sinks, Tables,
+    Tenants,
 };
 
 /// Tenant-prefixed key spaces that determine a tenant's work.
-const OF_TENANTS: [u8; 7] = [
+const OF_TENANTS: [u8; 9] = [
+    AuditTallies::PREFIX,
     Tenants::PREFIX,
     Connectors::PREFIX,
     PackPins::PREFIX,
@@ -20,6 +22,7 @@ const OF_TENANTS: [u8; 7] = [
     OpenRuns::PREFIX,
     Tables::PREFIX,
     Sinks::PREFIX,
+    Closings::PREFIX,
 ];
 
 /// The last change of each tenant.

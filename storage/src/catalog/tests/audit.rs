@@ -6,6 +6,7 @@ use super::world::*;
 use crate::catalog::apply::audit::{KEEP, MAX_AUDIT_ENTRIES};
 use crate::catalog::command::*;
 use crate::catalog::keyspace::*;
+use crate::catalog::records::NodeRecord;
 use crate::catalog::state::transaction::Tx;
 use crate::catalog::Read;
 
@@ -71,4 +72,45 @@ fn the_entry_limit_evicts_only_within_the_tenant() {
     assert_eq!(acts(&w, Some(tenant())).len(), before);
     assert_eq!(w.store.view().get::<AuditCounts>(&tenant()).unwrap(), Some(MAX_AUDIT_ENTRIES));
     assert_eq!(acts(&w, Some(other)).len(), 1);
+}
+
+fn user_acts(w: &mut World, times: usize) {
+    for _ in 0..times {
+        let envelope = w.envelope(Command::DeleteWebhook { tenant: tenant(), name: "w".into() });
+        w.send(&Envelope { principal: "user@acme".into(), ..envelope }).unwrap_err();
+    }
+}
+
+fn daily(w: &World) -> Vec<u64> {
+    let days = w.store.audit_days(tenant()).unwrap();
+    assert!(days.iter().all(|(key, n)| key.1 == "delete_webhook" && n.actions == n.refused));
+    days.values().map(|counts| counts.actions).collect()
+}
+
+#[test]
+fn daily_counts_include_entries_from_before_the_upgrade_and_outlive_them() {
+    let mut w = World::new();
+    w.done(Command::PutNode(NodeRecord { level: 9, ..a_node(1) }));
+    user_acts(&mut w, 100);
+    let instant = w.now;
+    user_acts(&mut w, 1_000);
+    assert_eq!(daily(&w), [1_100]);
+    assert!(w.store.view().all::<AuditTallies>().unwrap().is_empty());
+    let then = w.store.audit_days_at(tenant(), instant).unwrap().unwrap();
+    assert_eq!(then.values().map(|counts| counts.actions).sum::<u64>(), 100);
+
+    w.done(Command::PutNode(NodeRecord { level: 10, ..a_node(1) }));
+    w.now += 2 * KEEP;
+    for n in 1..=300 {
+        user_acts(&mut w, 1);
+        assert_eq!(daily(&w), [1_100, n]);
+    }
+    assert_eq!(acts(&w, Some(tenant())).len(), 300);
+    assert_eq!(w.store.audit_days_at(tenant(), instant).unwrap(), None);
+
+    let version = w.store.view().audit_days_version(tenant()).unwrap();
+    act(&mut w, tenant(), "by the node");
+    assert_eq!(w.store.view().audit_days_version(tenant()).unwrap(), version);
+    user_acts(&mut w, 1);
+    assert!(w.store.view().audit_days_version(tenant()).unwrap() > version);
 }

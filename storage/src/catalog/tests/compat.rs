@@ -22,8 +22,16 @@ use crate::table::*;
 
 /// Frozen versions and the levels that their commands require. The current encoding must equal the
 /// newest sample of each value.
-const VERSIONS: &[(&str, u32)] =
-    &[("v001", 0), ("v002", 1), ("v003", 2), ("v004", 3), ("v005", 5), ("v006", 6), ("v007", 9)];
+const VERSIONS: &[(&str, u32)] = &[
+    ("v001", 0),
+    ("v002", 1),
+    ("v003", 2),
+    ("v004", 3),
+    ("v005", 5),
+    ("v006", 6),
+    ("v007", 9),
+    ("v008", 10),
+];
 
 fn dir(version: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/compat").join(version)
@@ -332,7 +340,11 @@ fn kind(command: &Command) -> String {
 /// Name and bytes of everything that is persisted today.
 fn today() -> Vec<(String, Vec<u8>)> {
     let (mut w, mut out) = everything();
+    out.extend(super::compat_samples::of_level_10());
     for (prefix, name) in ALL {
+        if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
+            continue;
+        }
         let pairs = w.store.view().raw_scan(&[*prefix]).unwrap();
         let (_, value) = pairs.into_iter().next().unwrap_or_else(|| panic!("no value of {name}"));
         // The original sample was a retired vector, and those now have a separate key space.
@@ -405,7 +417,8 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
         Some(("space", space)) => round_trip!(space.split('-').next().unwrap(), bytes;
             Cluster, Nodes, JoinTokens, ShardsRead, QuietRuns, PastRuns, Tenants, TenantSlugs, Users, UserEmails, Tokens, TokenIds, Connectors, ConnectorNames, Secrets, Packs, PackPins,
             Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
-            BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes),
+            BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
+            ViewVersions, AuditDays, AuditTallies, Closings, TableEvents),
         _ => panic!("{name} is not known"),
     }
 }

@@ -163,6 +163,7 @@ impl World {
         }];
         let named = files.iter().map(|f| f.id).collect();
         let build = GoldBuild {
+            refresh: None,
             date,
             snapshot,
             inputs,
@@ -172,7 +173,8 @@ impl World {
             took_us: 5,
             built_at: 0,
         };
-        CommitGold { tenant: tenant(), spec: spec(0x50, Layer::Gold, "funnel", None), build, files }
+        let spec = spec(0x50, Layer::Gold, "funnel", None);
+        CommitGold { tenant: tenant(), spec, build, files, vectors: Vec::new() }
     }
 
     /// A commit of `accepted` good records and `rejected` bad ones at `first`.
