@@ -122,7 +122,7 @@ def test_objects(connection, depth):
     if depth == "catalogs":
         return
     schemas = {s["db_schema_name"]: s["db_schema_tables"] for s in catalogs[0]["catalog_db_schemas"]}
-    assert set(schemas) == {"bronze", "silver", "gold", "platinum", "system"}
+    assert set(schemas) == {"bronze", "silver", "gold", "metrics", "platinum", "system"}
     if depth == "db_schemas":
         return
     tables = {t["table_name"]: t for t in schemas["silver"]}
@@ -135,7 +135,7 @@ def test_table_schema_and_types(connection):
     schema = connection.adbc_get_table_schema(TABLE, db_schema_filter="silver")
     assert "_version" in schema.names
     assert schema.names[-1].startswith("_") and not schema.names[0].startswith("_"), "a browser shows the table's own columns first"
-    assert set(connection.adbc_get_table_types()) == {"TABLE", "BASE TABLE", "SYSTEM TABLE"}
+    assert set(connection.adbc_get_table_types()) == {"TABLE", "BASE TABLE", "SYSTEM TABLE", "VIEW"}
     assert connection.adbc_get_info()["vendor_name"] == "Lakewright"
 
 

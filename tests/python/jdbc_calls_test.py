@@ -194,6 +194,7 @@ def test_columns_come_with_what_drivers_ask_beside_the_type(driver):
     schema = pa.ipc.read_schema(pa.py_buffer(table.to_pylist()[0]["table_schema"]))
     money = schema.field("expected_revenue_usd")
     told = {k.decode().removeprefix(KEY): v.decode() for k, v in money.metadata.items()}
+    assert told.pop("REMARKS")
     assert told == {
         "TYPE_NAME": "DECIMAL", "PRECISION": str(money.type.precision), "SCALE": str(money.type.scale), "IS_AUTO_INCREMENT": "0", "IS_CASE_SENSITIVE": "0",
         "IS_READ_ONLY": "1", "IS_SEARCHABLE": "1", "CATALOG_NAME": "acme", "SCHEMA_NAME": "silver", "TABLE_NAME": TABLE,
@@ -203,7 +204,7 @@ def test_columns_come_with_what_drivers_ask_beside_the_type(driver):
         assert set(driver.table("CommandGetTables", f4=kind).column("table_type").to_pylist()) == {kind}
     assert driver.table("CommandGetTables", f4="BASE TABLE").num_rows == driver.table("CommandGetTables", f4="TABLE").num_rows
     assert driver.table("CommandGetTables", f4="VIEW").num_rows == 0
-    assert driver.table("CommandGetDbSchemas", f2="%").num_rows == 5
+    assert driver.table("CommandGetDbSchemas", f2="%").num_rows == 6
     assert driver.table("CommandGetTables", f2="sil%", f3=TABLE.replace("_", "\\_")).num_rows == 1
 
 

@@ -32,6 +32,7 @@ fn column(field: &Field, table: Option<QualifiedName<'_>>) -> Field {
         put("CATALOG_NAME", catalog.to_owned());
         put("SCHEMA_NAME", schema.to_owned());
         put("TABLE_NAME", table.to_owned());
+        field.metadata().get("description").map(|text| put("REMARKS", text.clone()));
     }
     Field::new(field.name(), field.data_type().clone(), field.is_nullable()).with_metadata(metadata)
 }

@@ -1,5 +1,7 @@
 //! Catalog, schema, table and key metadata, as the caller's tenant sees it.
 
+use arrow::compute::kernels::comparison::like;
+use arrow_array::StringArray;
 use arrow_flight::sql::{
     CommandGetCatalogs, CommandGetDbSchemas, CommandGetTableTypes, CommandGetTables,
     ProstMessageExt,
@@ -7,8 +9,7 @@ use arrow_flight::sql::{
 use arrow_flight::{FlightDescriptor, FlightEndpoint, FlightInfo, Ticket};
 use arrow_schema::Schema;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_query::QuerySession;
-use lakewright_storage::table::stored_schema::user_columns_first;
+use lakewright_query::{QuerySession, SCHEMA_NAMES};
 use prost::Message;
 use tonic::{Response, Status};
 
@@ -21,7 +22,6 @@ pub(crate) type MetadataResponse = Result<Response<DataStream>, Status>;
 
 /// The table type name used by `information_schema`.
 const BASE: &str = "BASE TABLE";
-const SCHEMAS: [&str; 5] = ["bronze", "gold", "platinum", "silver", "system"];
 
 pub(crate) fn encoding_error(e: impl std::fmt::Display) -> Status {
     Error::new(ErrorCode::Internal, format!("cannot encode metadata: {e}")).into()
@@ -36,6 +36,12 @@ pub(crate) fn info<C: ProstMessageExt>(
     let endpoint = FlightEndpoint::new().with_ticket(Ticket::new(command.as_any().encode_to_vec()));
     let info = FlightInfo::new().try_with_schema(schema).map_err(encoding_error)?;
     Ok(Response::new(info.with_endpoint(endpoint).with_descriptor(descriptor)))
+}
+
+fn is_like(name: &str, pattern: Option<&str>) -> bool {
+    let Some(pattern) = pattern else { return true };
+    let matches = like(&StringArray::from(vec![name]), &StringArray::new_scalar(pattern));
+    matches.is_ok_and(|matches| matches.value(0))
 }
 
 impl FlightState {
@@ -59,31 +65,35 @@ impl FlightState {
         query: CommandGetDbSchemas,
     ) -> MetadataResponse {
         let mut builder = query.into_builder();
-        for name in SCHEMAS {
+        for name in SCHEMA_NAMES {
             builder.append(&session.slug, name);
         }
         builder.build().map(result_stream::batch).map_err(encoding_error)
     }
 
-    pub(crate) fn tables(&self, session: &SqlUser, query: CommandGetTables) -> MetadataResponse {
+    pub(crate) async fn tables(
+        &self,
+        session: &SqlUser,
+        query: CommandGetTables,
+    ) -> MetadataResponse {
         let include = query.include_schema;
         // Some clients filter by `BASE TABLE` instead of `TABLE`.
         let is_base = query.table_types.iter().any(|t| t == BASE)
             && !query.table_types.iter().any(|t| t == "TABLE");
-        let state = self.session(session)?;
+        let (schemas, names) =
+            (query.db_schema_filter_pattern.clone(), query.table_name_filter_pattern.clone());
+        // The columns of a metric model must be planned, so skip those that the builder would discard.
+        let with_columns = move |schema: &str, name: &str| {
+            include && is_like(schema, schemas.as_deref()) && is_like(name, names.as_deref())
+        };
+        let tables = self.session(session)?.tables(with_columns).await?;
         let mut builder = query.into_builder();
-        for t in state.tables()? {
-            let place = (session.slug.as_str(), t.layer.as_str(), t.name.as_str());
-            let schema = match include {
-                true => with_column_metadata(
-                    &user_columns_first(state.table_schema(t.layer, &t.name)?.as_ref()),
-                    Some(place),
-                ),
-                false => Schema::empty(),
-            };
+        for t in tables {
+            let place = (session.slug.as_str(), t.schema, t.name.as_str());
+            let schema = with_column_metadata(&t.columns, Some(place));
             let kind = if is_base && t.kind == "TABLE" { BASE } else { t.kind };
             builder
-                .append(&session.slug, t.layer.as_str(), &t.name, kind, &schema)
+                .append(&session.slug, t.schema, &t.name, kind, &schema)
                 .map_err(encoding_error)?;
         }
         builder.build().map(result_stream::batch).map_err(encoding_error)
@@ -94,6 +104,7 @@ impl FlightState {
         builder.append("TABLE");
         builder.append(BASE);
         builder.append("SYSTEM TABLE");
+        builder.append("VIEW");
         builder.build().map(result_stream::batch).map_err(encoding_error)
     }
 }

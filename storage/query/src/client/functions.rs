@@ -195,7 +195,9 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             maybe(column.and_then(|f| f.metadata().get("description")))
         }),
         one("pg_get_expr", 2..=3, Utf8, nothing),
-        one("pg_get_viewdef", 1..=2, Utf8, nothing),
+        one("pg_get_viewdef", 1..=2, Utf8, |a, args| {
+            maybe(a.relation(first(args))?.and_then(|r| r.view.as_ref()).map(|view| &view.sql))
+        }),
         one("pg_get_partkeydef", 1..=1, Utf8, nothing),
         one("pg_get_constraintdef", 1..=2, Utf8, |a, args| {
             maybe(a.key(first(args), |k, oid| k.oid == oid)?.map(|k| k.definition()))

@@ -5,6 +5,7 @@ mod evaluate;
 mod functions;
 mod identifiers;
 pub(crate) mod information;
+pub(crate) mod listing;
 pub(crate) mod pg_catalog;
 mod relations;
 mod rewrite;

@@ -1,10 +1,11 @@
 //! The relations visible to a session, with PostgreSQL-style OIDs.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use lakewright_proto::Layer;
+use datafusion::catalog::CatalogProvider as _;
+use lakewright_proto::{Error, Layer};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema, user_columns_first};
@@ -13,8 +14,11 @@ use super::identifiers::{parts, quoted};
 use super::table::{MetaTable, SCHEMAS};
 use crate::system::cells::schema;
 use crate::system::SystemTable;
-use crate::table::resolve::{Scope, SEARCH};
+use crate::table::resolve::{Scope, TenantCatalog, SEARCH};
+use crate::views::SavedView;
 
+/// The schema of metric models.
+pub(super) const METRICS: &str = "metrics";
 /// The first table OID. Lower values are reserved.
 const FIRST: i64 = 1 << 20;
 /// PostgreSQL's fixed OID for `pg_catalog`. `FIRST_SCHEMA` is its first user-assigned OID.
@@ -26,6 +30,7 @@ enum Source {
     Stored(Box<Table>),
     System(SystemTable),
     Meta(&'static MetaTable),
+    Derived(SchemaRef),
 }
 
 /// A table.
@@ -33,13 +38,19 @@ pub(super) struct Relation {
     pub(super) oid: i64,
     pub(super) schema: &'static str,
     pub(super) name: String,
+    /// The definition, if the relation is a view.
+    pub(super) view: Option<Arc<SavedView>>,
     source: Source,
 }
 
 impl Relation {
     /// Returns the columns in display order, with system columns last.
     pub(super) fn columns(&self) -> Result<SchemaRef> {
+        if let Some(view) = &self.view {
+            return Ok(view.schema());
+        }
         let schema = match &self.source {
+            Source::Derived(schema) => return Ok(Arc::clone(schema)),
             Source::Stored(table) => decode_schema(&table.name, &table.schema_ipc)?,
             Source::System(table) => schema(table.columns()),
             Source::Meta(table) => schema(table.columns),
@@ -70,7 +81,11 @@ impl Relation {
 
 /// Returns the schemas and their OIDs.
 pub(super) fn schemas() -> impl Iterator<Item = (&'static str, i64)> {
-    let own = SEARCH.iter().map(|l| l.as_str()).chain(["information_schema"]).zip(FIRST_SCHEMA..);
+    let own = SEARCH
+        .iter()
+        .map(|l| l.as_str())
+        .chain(["information_schema", METRICS])
+        .zip(FIRST_SCHEMA..);
     own.chain([("pg_catalog", PG_CATALOG)])
 }
 
@@ -92,36 +107,62 @@ fn assign_oid(taken: &mut HashSet<i64>, schema: &str, name: &str) -> i64 {
 
 /// Lists the relations that the session can read, by schema and name.
 pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
-    let mut taken = HashSet::new();
-    let mut out = Vec::new();
+    let views = scope.saved_views()?;
+    let (mut taken, mut out) = (HashSet::new(), Vec::new());
+    let mut add = |schema: &'static str, name: String, source: Source| {
+        let view = views.all.get(&name).filter(|_| schema == Layer::Gold.as_str()).cloned();
+        out.push(Relation {
+            oid: assign_oid(&mut taken, schema, &name),
+            schema,
+            name,
+            view,
+            source,
+        });
+    };
     for layer in SEARCH {
-        for name in scope.names(layer)? {
-            let system = SystemTable::by_name(&name).filter(|_| layer == Layer::System);
-            let source = match (system, scope.find(layer, &name)?) {
-                (Some(table), _) => Source::System(table),
-                (None, Some(table)) => Source::Stored(Box::new(table)),
-                (None, None) => continue,
-            };
-            out.push(Relation {
-                oid: assign_oid(&mut taken, layer.as_str(), &name),
-                schema: layer.as_str(),
-                name,
-                source,
-            });
+        let mut names: BTreeSet<String> = scope.names(layer)?.into_iter().collect();
+        if layer == Layer::Gold {
+            names.extend(views.all.keys().cloned());
         }
+        for name in names {
+            let system = SystemTable::by_name(&name).filter(|_| layer == Layer::System);
+            let source = match (system, scope.find(layer, &name)?, views.all.get(&name)) {
+                (Some(table), ..) => Source::System(table),
+                (None, Some(table), _) => Source::Stored(Box::new(table)),
+                (None, None, Some(view)) => Source::Derived(view.schema()),
+                (None, None, None) => continue,
+            };
+            add(layer.as_str(), name, source);
+        }
+    }
+    for (name, columns) in crate::metrics::untyped_models(scope) {
+        add(METRICS, name, Source::Derived(columns));
     }
     for (schema, tables) in SCHEMAS {
         for table in tables.iter().flat_map(|some| some.iter()) {
-            let oid = assign_oid(&mut taken, schema, table.name);
-            out.push(Relation {
-                oid,
-                schema,
-                name: table.name.to_owned(),
-                source: Source::Meta(table),
-            });
+            add(schema, table.name.to_owned(), Source::Meta(table));
         }
     }
     Ok(out)
+}
+
+/// Plans the selected metric models to find their column types. A model that cannot be planned is
+/// listed without columns, and querying it reports the cause.
+pub(super) async fn plan_models(
+    scope: &Scope,
+    all: &mut [Relation],
+    is_selected: &(dyn Fn(&str) -> bool + Sync),
+) -> Result<(), Error> {
+    for model in all {
+        if model.schema != METRICS || !is_selected(&model.name) {
+            continue;
+        }
+        let catalog = TenantCatalog(scope.session()?.with_empty_marts()?.scope);
+        let Some(models) = catalog.schema(METRICS) else { continue };
+        let table = models.table(&model.name).await.ok().flatten();
+        model.source = Source::Derived(table.map_or_else(|| schema(&[]), |table| table.schema()));
+    }
+    Ok(())
 }
 
 /// Resolves a SQL table name, such as `sale`, `silver.sale` or `"Sale"`.

@@ -1,7 +1,8 @@
 //! Rewrites `SHOW` statements for settings, schemas and filtered table lists to queries.
 
 use datafusion::sql::sqlparser::ast::{
-    ShowStatementFilter, ShowStatementFilterPosition, ShowStatementOptions, Statement,
+    ShowCreateObject, ShowStatementFilter, ShowStatementFilterPosition, ShowStatementOptions,
+    Statement,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
@@ -34,6 +35,17 @@ pub(super) fn query(statement: &Statement) -> Option<Statement> {
             if show_options.show_in.is_some() || show_options.filter_position.is_some() =>
         {
             tables(show_options)?
+        }
+        Statement::ShowViews { materialized, show_options, .. } => {
+            let condition = match materialized {
+                true => " AND table_name IN (SELECT matviewname FROM pg_catalog.pg_matviews)",
+                false => "",
+            };
+            format!("{} AND table_type = 'VIEW'{condition}", tables(show_options)?)
+        }
+        // DataFusion reads `information_schema.views` for SHOW CREATE TABLE.
+        Statement::ShowCreate { obj_type: ShowCreateObject::View, obj_name } => {
+            format!("SHOW CREATE TABLE {obj_name}")
         }
         _ => return None,
     };

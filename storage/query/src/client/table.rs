@@ -8,12 +8,12 @@ use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::datasource::memory::MemorySourceConfig;
 use datafusion::error::{DataFusionError, Result as DfResult};
-use datafusion::logical_expr::{Expr, TableType};
+use datafusion::logical_expr::{Expr, Operator, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_storage::error::{Result, StorageError};
 
-use super::pg_catalog::{empty, keys};
-use super::relations::{relations, Relation};
+use super::pg_catalog::{empty, keys, views};
+use super::relations::{plan_models, relations, Relation, METRICS};
 use super::{information, pg_catalog};
 use crate::system::cells::{batch, schema, Cell, Kind};
 use crate::system::pages::in_catalog;
@@ -38,7 +38,7 @@ pub(crate) struct MetaTable {
 /// The metadata schemas and their tables.
 pub(super) static SCHEMAS: [(&str, &[&[MetaTable]]); 2] = [
     ("information_schema", &[&information::TABLES]),
-    ("pg_catalog", &[&pg_catalog::TABLES, &keys::TABLES, &empty::TABLES]),
+    ("pg_catalog", &[&pg_catalog::TABLES, &keys::TABLES, &views::TABLES, &empty::TABLES]),
 ];
 
 /// Looks up a table by name, ignoring case.
@@ -48,8 +48,8 @@ pub(super) fn table(schema: &str, name: &str) -> Option<&'static MetaTable> {
 }
 
 impl MetaTable {
-    fn read(&self, scope: &Scope) -> Result<Vec<Vec<Cell>>> {
-        let known = Metadata { scope, relations: relations(scope)? };
+    fn read(&self, scope: &Scope, relations: Vec<Relation>) -> Result<Vec<Vec<Cell>>> {
+        let known = Metadata { scope, relations };
         (self.rows)(&known)?.into_iter().map(|given| self.row(given)).collect()
     }
 
@@ -98,16 +98,49 @@ impl TableProvider for MetaProvider {
         TableType::View
     }
 
+    fn supports_filters_pushdown(
+        &self,
+        filters: &[&Expr],
+    ) -> DfResult<Vec<TableProviderFilterPushDown>> {
+        let support = |filter: &&Expr| match equality(filter) {
+            Some(_) if self.table.name == "columns" => TableProviderFilterPushDown::Inexact,
+            _ => TableProviderFilterPushDown::Unsupported,
+        };
+        Ok(filters.iter().map(support).collect())
+    }
+
     async fn scan(
         &self,
         _state: &dyn Session,
         projection: Option<&Vec<usize>>,
-        _filters: &[Expr],
+        filters: &[Expr],
         _limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
         let (table, scope) = (self.table, self.scope.clone());
-        let read = in_catalog(move || batch(table.columns, &table.read(&scope)?)).await;
+        let all = in_catalog(move || relations(&scope)).await;
+        let mut all = all.map_err(|e| DataFusionError::External(Box::new(e)))?;
+        if ["columns", "pg_attribute"].contains(&table.name) {
+            // Planning models is slow, so skip those that the query excludes.
+            let is_selected = |model: &str| {
+                filters.iter().filter_map(equality).all(|(column, value)| match column {
+                    "table_schema" => value == METRICS,
+                    "table_name" => value == model,
+                    _ => true,
+                })
+            };
+            let planned = plan_models(&self.scope, &mut all, &is_selected).await;
+            planned.map_err(|e| DataFusionError::External(Box::new(e)))?;
+        }
+        let scope = self.scope.clone();
+        let read = in_catalog(move || batch(table.columns, &table.read(&scope, all)?)).await;
         let batch = read.map_err(|e| DataFusionError::External(Box::new(e)))?;
         Ok(MemorySourceConfig::try_new_exec(&[vec![batch]], self.schema(), projection.cloned())?)
     }
+}
+
+/// Returns the two sides of `column = 'text'`.
+fn equality(filter: &Expr) -> Option<(&str, &str)> {
+    let Expr::BinaryExpr(sides) = filter else { return None };
+    let value = sides.right.as_literal()?.try_as_str()??;
+    (sides.op == Operator::Eq).then_some((sides.left.try_as_col()?.name.as_str(), value))
 }

@@ -12,7 +12,7 @@ use lakewright_proto::Layer;
 use lakewright_storage::error::Result;
 use Kind::{Count, Text};
 
-use super::relations::schemas;
+use super::relations::{schemas, Relation};
 use super::table::{MetaTable, Metadata, SparseRow};
 use super::types;
 use crate::system::cells::{maybe, maybe_number, text, Cell, Kind};
@@ -48,8 +48,21 @@ pub(super) static TABLES: [MetaTable; 8] = [
             ("table_schema", Text),
             ("table_name", Text),
             ("definition", Text),
+            ("view_definition", Text),
         ],
-        rows: |_| Ok(Vec::new()),
+        rows: |known| {
+            let row = |r: &Relation| {
+                let sql = &r.view.as_ref()?.sql;
+                Some(vec![
+                    ("table_catalog", text(&known.scope.slug)),
+                    ("table_schema", text(r.schema)),
+                    ("table_name", text(&r.name)),
+                    ("definition", text(sql)),
+                    ("view_definition", text(sql)),
+                ])
+            };
+            Ok(known.relations.iter().filter_map(row).collect())
+        },
     },
     MetaTable { name: "columns", columns: COLUMNS, rows: columns },
     MetaTable { name: "schemata", columns: SCHEMATA, rows: schemata },
@@ -70,8 +83,10 @@ pub(super) static TABLES: [MetaTable; 8] = [
 /// Omits `pg_catalog`, which would clutter table listings.
 fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let catalog = &known.scope.slug;
-    let row = |schema: &str, name: &str| {
-        let kind = if schema == Layer::System.as_str() || schema == NAME {
+    let row = |schema: &str, name: &str, is_view: bool| {
+        let kind = if is_view {
+            "VIEW"
+        } else if schema == Layer::System.as_str() || schema == NAME {
             "SYSTEM TABLE"
         } else {
             "BASE TABLE"
@@ -83,9 +98,12 @@ fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("table_type", text(kind)),
         ]
     };
-    let own =
-        known.relations.iter().filter(|r| r.schema != "pg_catalog").map(|r| row(r.schema, &r.name));
-    Ok(own.chain(ENGINE_TABLES.iter().map(|name| row(NAME, name))).collect())
+    let own = known
+        .relations
+        .iter()
+        .filter(|r| r.schema != "pg_catalog")
+        .map(|r| row(r.schema, &r.name, r.view.is_some()));
+    Ok(own.chain(ENGINE_TABLES.iter().map(|name| row(NAME, name, false))).collect())
 }
 
 const SCHEMATA: &[(&str, Kind)] = &[

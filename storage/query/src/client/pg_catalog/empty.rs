@@ -12,21 +12,7 @@ const fn none(name: &'static str, columns: Columns) -> MetaTable {
     MetaTable { name, columns, rows: |_| Ok(Vec::new()) }
 }
 
-pub(crate) static TABLES: [MetaTable; 27] = [
-    none(
-        "pg_views",
-        &[("schemaname", Text), ("viewname", Text), ("viewowner", Text), ("definition", Text)],
-    ),
-    none(
-        "pg_matviews",
-        &[
-            ("schemaname", Text),
-            ("matviewname", Text),
-            ("matviewowner", Text),
-            ("ispopulated", Flag),
-            ("definition", Text),
-        ],
-    ),
+pub(crate) static TABLES: [MetaTable; 25] = [
     none(
         "pg_indexes",
         &[

@@ -3,6 +3,7 @@
 pub(crate) mod empty;
 pub(crate) mod keys;
 pub(crate) mod type_names;
+pub(crate) mod views;
 
 use lakewright_storage::error::Result;
 use Kind::{Flag, Number, Real, Text, Texts, Time};
@@ -71,7 +72,7 @@ pub(super) static TABLES: [MetaTable; 11] = [
                     ("tablespace", Cell::Null),
                 ]
             };
-            Ok(known.relations.iter().map(row).collect())
+            Ok(known.relations.iter().filter(|r| r.view.is_none()).map(row).collect())
         },
     },
     MetaTable {
@@ -204,7 +205,8 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let keys = keys::keys(known)?;
     let mut out = Vec::with_capacity(known.relations.len());
     for r in &known.relations {
-        let mut row = class(r.oid, r.schema, &r.name, "r", r.columns()?.fields().len(), r.rows());
+        let kind = r.view.as_ref().map_or("r", |view| if view.materialized { "m" } else { "v" });
+        let mut row = class(r.oid, r.schema, &r.name, kind, r.columns()?.fields().len(), r.rows());
         row.push((
             "relhasindex",
             Cell::Flag(keys.iter().any(|k| k.index.is_some() && k.table == r.oid)),
