@@ -12,7 +12,7 @@ pub use execution::running::FlightLimits;
 pub use execution::ticket::{Key, KeyRing};
 pub use server::serve;
 pub use session::auth::{Authenticate, SqlUser};
-pub use state::{BulkIngest, FlightParts, IfExists, ReadBarrier, Rows, Target};
+pub use state::{BulkIngest, FlightParts, IfExists, ReadBarrier, Rows, Target, ViewStore};
 
 #[cfg(test)]
 mod tests;

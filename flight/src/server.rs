@@ -31,6 +31,7 @@ fn service(parts: FlightParts, stopping: CancellationToken) -> FlightServiceServ
         plans: PlanCache::default(),
         polled_queries: PolledQueries::default(),
         tables: parts.tables,
+        views: parts.views,
         stopping,
     };
     FlightServiceServer::new(FlightGate::new(FlightSql::new(Arc::new(inner))))

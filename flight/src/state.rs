@@ -5,7 +5,8 @@ use std::sync::Arc;
 use arrow_array::RecordBatch;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_query::views::ViewStatement;
 use lakewright_query::QueryEngine;
 use tokio_util::sync::CancellationToken;
 
@@ -13,7 +14,7 @@ use crate::execution::plan_cache::PlanCache;
 use crate::execution::polled::PolledQueries;
 use crate::execution::running::{FlightLimits, RunningQueries};
 use crate::execution::ticket::KeyRing;
-use crate::session::auth::Authenticate;
+use crate::session::auth::{Authenticate, SqlUser};
 use crate::session::store::Sessions;
 
 /// A barrier for linearizable reads.
@@ -58,6 +59,18 @@ pub trait BulkIngest: Send + Sync + 'static {
     fn was_sent(&self, tenant: TenantId, table: &str) -> Result<bool, Error>;
 }
 
+/// Stores views.
+#[async_trait]
+pub trait ViewStore: Send + Sync + 'static {
+    /// Executes a statement for a user whose search path starts with `first`.
+    async fn change(
+        &self,
+        user: &SqlUser,
+        first: Option<Layer>,
+        statement: &ViewStatement,
+    ) -> Result<(), Error>;
+}
+
 /// The service's dependencies.
 pub struct FlightParts {
     /// The query engine.
@@ -70,6 +83,8 @@ pub struct FlightParts {
     pub keys: Arc<dyn KeyRing>,
     /// The bulk ingestion handler. `None` makes the service read-only.
     pub tables: Option<Arc<dyn BulkIngest>>,
+    /// The handler of view statements. `None` rejects them.
+    pub views: Option<Arc<dyn ViewStore>>,
     /// Limits.
     pub limits: FlightLimits,
 }
@@ -85,6 +100,7 @@ pub(crate) struct FlightState {
     pub(crate) plans: PlanCache,
     pub(crate) polled_queries: PolledQueries,
     pub(crate) tables: Option<Arc<dyn BulkIngest>>,
+    pub(crate) views: Option<Arc<dyn ViewStore>>,
     /// Cancels calls that are waiting for clients, which would otherwise block shutdown.
     pub(crate) stopping: CancellationToken,
 }

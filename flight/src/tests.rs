@@ -116,6 +116,7 @@ impl World {
         let parts = FlightParts {
             engine: lake.engine.clone(),
             current: Arc::new(Alone),
+            views: None,
             auth,
             keys: Arc::new(Ring),
             tables: None,

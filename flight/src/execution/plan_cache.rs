@@ -25,6 +25,13 @@ pub(crate) struct PlannedQuery {
     pub(crate) passport: Arc<Passport>,
 }
 
+impl PlannedQuery {
+    /// Returns whether the query reads neither a table nor a view.
+    pub(crate) fn is_constant(&self, sql: &str) -> Result<bool, Error> {
+        Ok(self.planned.reads_nothing()? && !self.query.views()?.may_be_read_by(sql))
+    }
+}
+
 /// Returns whether a plan is independent of the current time and the session's last query.
 pub(crate) fn is_reusable(sql: &str, planned: &Planned) -> Result<bool, Error> {
     Ok(!planned.depends_on_now()? && !sql.to_ascii_lowercase().contains("passport"))

@@ -12,3 +12,4 @@ pub(crate) mod service;
 pub(crate) mod settings;
 pub(crate) mod statements;
 pub(crate) mod table_keys;
+mod views;

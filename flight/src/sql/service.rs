@@ -224,7 +224,8 @@ impl FlightSqlService for FlightSql {
     }
 
     async fn do_get_tables(&self, query: CommandGetTables, r: Request<Ticket>) -> Data {
-        self.parts.tables(&self.caller(&r)?.who, query)
+        let caller = self.caller(&r)?;
+        self.parts.tables(&caller.who, query).await
     }
 
     async fn do_get_table_types(&self, query: CommandGetTableTypes, r: Request<Ticket>) -> Data {

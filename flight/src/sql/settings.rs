@@ -1,9 +1,15 @@
-//! Session statements: `SET`, `RESET`, `SHOW`, `BEGIN`, `COMMIT` and deferred `DROP TABLE`.
+//! Statements that are not queries: `SET`, `RESET`, `SHOW`, `BEGIN`, `COMMIT`, deferred
+//! `DROP TABLE` and changes to views.
 
+use std::sync::Arc;
+
+use arrow_array::RecordBatch;
+use arrow_schema::{Schema, SchemaRef};
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::views::ViewStatement;
 use tonic::metadata::{Ascii, MetadataValue};
 
-use crate::session::options::{Options, NAMES};
+use crate::session::options::{self, Options, NAMES};
 use crate::session::store::Caller;
 use crate::state::FlightState;
 
@@ -24,9 +30,27 @@ pub(crate) enum Setting {
     End,
     /// `DROP TABLE name`, deferred until a replacement is ingested.
     Drop(String),
+    /// `CREATE VIEW` and related statements.
+    View(ViewStatement),
 }
 
 impl Setting {
+    /// Returns the result's columns. JDBC treats a statement without columns as an update.
+    pub(crate) fn schema(&self) -> SchemaRef {
+        match self {
+            Self::View(_) => Arc::new(Schema::empty()),
+            _ => options::schema(),
+        }
+    }
+
+    /// Returns the result of the executed statement.
+    pub(crate) fn result(&self, caller: &Caller) -> Result<RecordBatch, Error> {
+        match self {
+            Self::View(_) => Ok(RecordBatch::new_empty(self.schema())),
+            _ => options::result_batch(&caller.state.options(), &caller.slug, self.name()),
+        }
+    }
+
     /// Returns the option name, if any.
     pub(crate) fn name(&self) -> Option<&str> {
         match self {
@@ -62,6 +86,7 @@ impl FlightState {
                 state.transact(false, None);
                 state.dropped.lock().end()?;
             }
+            Setting::View(view) => return self.change_view(caller, view).await.map(|()| None),
             Setting::Drop(table) => return self.drop_table(caller, table).map(|()| None),
         }
         Ok(self.sessions.keep(caller))
@@ -99,7 +124,10 @@ pub(crate) fn setting(sql: &str) -> Result<Option<Setting>, Error> {
     Ok(match verb.to_ascii_lowercase().as_str() {
         "set" => Some(set(rest)?),
         "reset" => Some(reset(rest)),
-        "drop" => strip_word(rest, "table").and_then(table_of_silver).map(Setting::Drop),
+        "drop" if strip_word(rest, "table").is_some() => {
+            strip_word(rest, "table").and_then(table_of_silver).map(Setting::Drop)
+        }
+        "create" | "drop" | "refresh" | "alter" => ViewStatement::parse(sql)?.map(Setting::View),
         "discard" if rest.eq_ignore_ascii_case("all") => Some(Setting::Reset),
         "show" if NAMES.contains(&name(rest).as_str()) && !is_postgres(&name(rest)) => {
             Some(Setting::Show(name(rest)))

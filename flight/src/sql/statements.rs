@@ -18,14 +18,13 @@ use tonic::{Response, Status};
 use uuid::Uuid;
 
 use super::column_metadata::with_column_metadata;
-use super::settings::setting;
+use super::settings::{setting, Setting};
 use crate::execution::parameters::{self, message};
 use crate::execution::plan_cache::{is_reusable, Constant, PlannedQuery};
 use crate::execution::polled::StartedQuery;
 use crate::execution::result_stream::{self, DataStream};
 use crate::execution::ticket::{now, open, sign, system_time, Claims, Use, NEVER, TICKET_LIFE};
 use crate::session::auth::SqlUser;
-use crate::session::options;
 use crate::session::store::Caller;
 use crate::state::FlightState;
 
@@ -47,7 +46,7 @@ impl FlightState {
             let cookie = self.apply_setting(caller, &setting).await?;
             let claims = self.new_claims(caller, Use::Ticket, sql, None, None);
             let mut answer =
-                Response::new(self.build_flight_info(&claims, &options::schema(), descriptor)?);
+                Response::new(self.build_flight_info(&claims, &setting.schema(), descriptor)?);
             cookie.map(|c| answer.metadata_mut().insert("set-cookie", c));
             return Ok(answer);
         }
@@ -120,6 +119,8 @@ impl FlightState {
             || ready.query.version() != version
             || ready.query.tenant() != caller.tenant_id
             || ready.query.withheld() != caller.hidden.as_slice()
+            // Views can change while a transaction keeps its version.
+            || options.snapshot.is_some() && ready.query.views()?.may_be_read_by(&claims.sql)
         {
             return Ok(None);
         }
@@ -229,6 +230,9 @@ impl FlightState {
         let mut claims = self.verify_handle(caller, handle)?;
         claims.query = Uuid::new_v4();
         claims.options = caller.state.options();
+        if let Some(Setting::View(statement)) = setting(&claims.sql)? {
+            self.change_view(caller, &statement).await?;
+        }
         self.catch_up_if_fresh(&claims).await?;
         self.execute(caller, claims).await
     }
@@ -239,11 +243,7 @@ impl FlightState {
         claims: Claims,
     ) -> Result<Response<DataStream>, Status> {
         if let Some(setting) = setting(&claims.sql)? {
-            return Ok(result_stream::batch(options::result_batch(
-                &caller.state.options(),
-                &caller.slug,
-                setting.name(),
-            )?));
+            return Ok(result_stream::batch(setting.result(caller)?));
         }
         let started = match self.polled_queries.take(claims.query).await {
             Some(started) => started?,
@@ -336,7 +336,7 @@ impl FlightState {
             (_, Ok(Some(p))) => self.verify_handle(caller, &p.prepared_statement_handle)?.sql,
             _ => return Ok(None),
         };
-        Ok(if setting(&sql)?.is_some() { Some(message(&options::schema())?) } else { None })
+        Ok(setting(&sql)?.map(|setting| message(&setting.schema())).transpose()?)
     }
 
     /// Extends a ticket's expiry.
@@ -363,8 +363,8 @@ impl FlightState {
         sql: String,
     ) -> Result<ActionCreatePreparedStatementResult, Status> {
         let claims = self.new_claims(caller, Use::Handle, sql, None, None);
-        let (dataset_schema, parameter_schema) = if setting(&claims.sql)?.is_some() {
-            (message(&with_column_metadata(&options::schema(), None))?, message(&Schema::empty())?)
+        let (dataset_schema, parameter_schema) = if let Some(setting) = setting(&claims.sql)? {
+            (message(&with_column_metadata(&setting.schema(), None))?, message(&Schema::empty())?)
         } else if let Some(constant) = self
             .plans
             .constant(caller.tenant_id, &claims.sql)
@@ -384,7 +384,7 @@ impl FlightState {
                 let passport = Arc::new(query.passport(&planned).await?);
                 let ready = PlannedQuery { query, planned, passport };
                 // The result may depend on the time zone.
-                if claims.options.zone.is_none() && ready.planned.reads_nothing()? {
+                if claims.options.zone.is_none() && ready.is_constant(&claims.sql)? {
                     let constant = Constant { ready: ready.clone(), schemas: schemas.clone() };
                     self.plans.keep_constant(caller.tenant_id, &claims.sql, constant);
                 }

@@ -2,6 +2,7 @@
 
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_query::views::Views;
 use lakewright_search::index_of;
 use lakewright_storage::catalog::command::Deletion;
 
@@ -17,6 +18,16 @@ impl AdminService {
     ) -> Result<DeletionPlan, Error> {
         let table = self.table(caller.tenant.id, name)?;
         let shown = format!("{}.{}", table.layer, table.name);
+        let views = self.views(caller.tenant.id)?;
+        if table.layer == Layer::Gold && views.all.contains_key(&table.name) {
+            let message = format!("{shown} is a materialized view; use DROP VIEW");
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        let readers = views.readers(|read| read == shown);
+        if !readers.is_empty() {
+            let message = format!("views read {shown}; drop {} first", Views::list(&readers));
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
         let pins =
             self.services().catalog.view().pinned_packs(caller.tenant.id).map_err(Error::from)?;
         for record in pins {

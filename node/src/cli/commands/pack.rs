@@ -9,7 +9,7 @@ use lakewright_api::admin::{
     PackFile, PackPlanEntry, PinPackRequest, PlanPackRequest,
 };
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::pack::RATES;
+use lakewright_storage::pack::{MARTS, RATES};
 use serde_json::{json, Value};
 
 use super::{load, pack_diff, pack_drift};
@@ -185,7 +185,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 })
                 .await;
             match response {
-                Ok(done) => plan(ctx, &done.into_inner().plan),
+                Ok(done) => plan(ctx, &done.get_ref().plan, &done.get_ref().notices),
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Pack, &tenant, &pack, status).await)
                 }
@@ -197,7 +197,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .plan_pack(PlanPackRequest { tenant: tenant.clone(), pack: name, files })
                 .await
             {
-                Ok(found) => plan(ctx, &found.into_inner().plan),
+                Ok(found) => plan(ctx, &found.get_ref().plan, &found.get_ref().notices),
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Pack, &tenant, &pack, status).await)
                 }
@@ -227,7 +227,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     }
 }
 
-fn plan(ctx: &Context, plan: &[PackPlanEntry]) -> Result<(), Error> {
+fn plan(ctx: &Context, plan: &[PackPlanEntry], notices: &[String]) -> Result<(), Error> {
+    notices.iter().for_each(|notice| ctx.out.remark(notice));
     let rows: Vec<_> = plan.iter().map(views::plan).collect();
     ctx.out.list(
         &rows,
@@ -321,15 +322,17 @@ async fn load_dir(
             lines.join("\n")
         )));
     }
+    response.notices.iter().for_each(|notice| ctx.out.remark(notice));
     let Some(pack) = response.pack else {
         return ctx.out.summary("the pack is valid; nothing was stored", &json!({ "faults": [] }));
     };
     if pin && !check && pin_tenant.is_empty() {
         // The token's own tenant.
-        admin
+        let pinned = admin
             .pin_pack(PinPackRequest { pack: pack.hash.clone(), ..Default::default() })
             .await
             .map_err(|s| crate::cli::client::explain(&s))?;
+        pinned.get_ref().notices.iter().for_each(|notice| ctx.out.remark(notice));
     }
     let user = if pin_tenant.is_empty() { "the token's tenant" } else { &pin_tenant };
     let did = if check {
@@ -385,15 +388,26 @@ pub(crate) fn read_dir(dir: &Path) -> Result<Vec<PackFile>, Error> {
             }
         }
     }
-    files.sort_by(|a, b| a.path.cmp(&b.path));
     if !files.iter().any(|f| f.path == "entities.yaml") {
-        return Err(invalid(format!("{} is not a pack: it has no entities.yaml", dir.display())));
+        files.push(default_entities(dir, &files)?);
     }
+    files.sort_by(|a, b| a.path.cmp(&b.path));
     let bytes: usize = files.iter().map(|f| f.content.len()).sum();
     if bytes > MAX_BYTES {
         return Err(invalid(format!("the pack is {bytes} bytes; the limit is {MAX_BYTES}")));
     }
     Ok(files)
+}
+
+/// Names a pack that has only marts or metrics after its directory.
+fn default_entities(dir: &Path, files: &[PackFile]) -> Result<PackFile, Error> {
+    let defines = |f: &PackFile| f.path == MARTS || lakewright_metrics::is_metrics_file(&f.path);
+    let full = dir.canonicalize().unwrap_or_default();
+    let Some(name) = full.file_name().filter(|_| files.iter().any(defines)) else {
+        return Err(invalid(format!("{} is not a pack: it has no entities.yaml", dir.display())));
+    };
+    let content = format!("pack: {}\n", json!(name.to_string_lossy())).into_bytes();
+    Ok(PackFile { path: "entities.yaml".to_owned(), content })
 }
 
 fn invalid(message: String) -> Error {

@@ -1,9 +1,8 @@
 //! `lakewright sql`: runs a query over Flight SQL.
 
-use std::io::{IsTerminal as _, Read as _};
+use std::io::{IsTerminal as _, Read as _, Write as _};
 
 use arrow::util::display::array_value_to_string;
-use arrow_array::cast::AsArray as _;
 use arrow_array::RecordBatch;
 use arrow_flight::error::FlightError;
 use arrow_flight::sql::client::FlightSqlServiceClient;
@@ -12,11 +11,13 @@ use arrow_schema::ArrowError;
 use clap::Args;
 use futures::TryStreamExt as _;
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::views::ViewStatement;
 
 use crate::cli::client::explain;
 use crate::cli::output::sql::Printer;
 use crate::cli::output::{Format, Output};
 use crate::cli::Context;
+use crate::platform::terminal::printable;
 
 #[derive(Debug, Args)]
 pub(crate) struct SqlArgs {
@@ -37,12 +38,7 @@ pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
         None if terminal => None,
         _ => Some(read_stdin()?),
     };
-    let mut client = connect(ctx).await?;
-    let tenant = ctx.tenant();
-    // Sessions expose only the tenant's slug, so an ID cannot be checked.
-    if !tenant.is_empty() && tenant.parse::<uuid::Uuid>().is_err() {
-        check_tenant(&mut client, &tenant).await?;
-    }
+    let mut client = connect_to_tenant(ctx).await?;
     match query {
         Some(query) => {
             let info = begin(&mut client, query).await?;
@@ -59,35 +55,36 @@ async fn connect(ctx: &Context) -> Result<Client, Error> {
     Ok(client)
 }
 
-/// Fails if `--tenant` differs from the token's tenant, which queries always use.
-async fn check_tenant(client: &mut Client, wanted: &str) -> Result<(), Error> {
-    let info =
-        begin(client, "SELECT catalog_name FROM information_schema.schemata LIMIT 1".to_owned())
-            .await?;
-    let Some(ticket) = info.endpoint.into_iter().next().and_then(|e| e.ticket) else {
-        return Ok(());
-    };
-    let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
-    while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {
-        let own = batch
-            .column(0)
-            .as_string_opt::<i32>()
-            .filter(|_| batch.num_rows() > 0)
-            .map(|names| names.value(0));
-        if let Some(own) = own.filter(|own| *own != wanted) {
-            let message = format!(
-                "the token can only query tenant {own:?}; use a token for {wanted:?} or omit \
-                 --tenant"
-            );
-            return Err(Error::new(ErrorCode::InvalidArgument, message));
-        }
+/// Connects, and fails if `--tenant` differs from the token's tenant, which queries always use.
+pub(super) async fn connect_to_tenant(ctx: &Context) -> Result<Client, Error> {
+    let mut client = connect(ctx).await?;
+    let wanted = ctx.tenant();
+    if wanted.is_empty() {
+        return Ok(client);
     }
-    Ok(())
+    let name = wanted.parse::<uuid::Uuid>().map_or_else(|_| wanted.clone(), |id| id.to_string());
+    let query = "SELECT slug, tenant_id FROM system.tenants".to_owned();
+    let own = fetch_text(&mut client, query).await?.pop().unwrap_or_default();
+    if own.contains(&name) {
+        return Ok(client);
+    }
+    let message = format!(
+        "the token can only query tenant {:?}; use a token for {wanted:?} or omit --tenant",
+        own.first().map_or("", String::as_str)
+    );
+    Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
-/// Plans a statement, retrying once if the connection was closed. Planning has no side effects.
+/// Plans a statement, retrying once if the connection was closed. A change to a view takes effect
+/// in this call, so it is not repeated if its outcome is unknown.
 pub(crate) async fn begin(client: &mut Client, query: String) -> Result<FlightInfo, Error> {
     match client.execute(query.clone(), None).await.map_err(|e| explain_flight(&e)) {
+        Err(e)
+            if e.code == ErrorCode::UnknownOutcome
+                && matches!(ViewStatement::parse(&query), Ok(Some(_))) =>
+        {
+            return Err(e)
+        }
         Err(e) if matches!(e.code, ErrorCode::Unavailable | ErrorCode::UnknownOutcome) => {}
         planned => return planned,
     }
@@ -101,6 +98,19 @@ pub(crate) async fn show(
     out: Output,
     max_rows: usize,
 ) -> Result<(), Error> {
+    // Only queries have a passport.
+    if info.app_metadata.is_empty()
+        && info.clone().try_decode_schema().is_ok_and(|s| s.fields().is_empty())
+    {
+        out.remark("OK");
+        return Ok(());
+    }
+    let passport: serde_json::Value =
+        serde_json::from_slice(&info.app_metadata).unwrap_or_default();
+    for notice in passport["notices"].as_array().into_iter().flatten().filter_map(|n| n.as_str()) {
+        // Ignore a closed standard error.
+        let _ = writeln!(std::io::stderr(), "notice: {}", printable(notice));
+    }
     let mut printer =
         Printer::new(out, if out.format() == Format::Table { max_rows } else { usize::MAX });
     for endpoint in info.endpoint {
@@ -120,9 +130,12 @@ pub(crate) async fn show(
 
 /// Runs a query and returns its values as text. Nulls become empty strings.
 pub(super) async fn text_rows(ctx: &Context, query: String) -> Result<Vec<Vec<String>>, Error> {
-    let mut client = connect(ctx).await?;
+    fetch_text(&mut connect(ctx).await?, query).await
+}
+
+async fn fetch_text(client: &mut Client, query: String) -> Result<Vec<Vec<String>>, Error> {
     let mut rows = Vec::new();
-    for endpoint in begin(&mut client, query).await?.endpoint {
+    for endpoint in begin(client, query).await?.endpoint {
         let Some(ticket) = endpoint.ticket else { continue };
         let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
         while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {

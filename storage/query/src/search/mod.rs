@@ -40,14 +40,14 @@ fn invalid(message: impl Into<String>) -> Error {
 }
 
 /// Returns a unique table name, because DataFusion distinguishes scans only by name.
-fn table_name(number: usize) -> String {
-    format!("call_{number}")
+fn table_name(view: &str, number: usize) -> String {
+    format!("call_{number}{view}")
 }
 
 /// Collects the search calls in a statement and replaces them with table names.
-struct Calls(Vec<Call>);
+struct Calls<'a>(Vec<Call>, &'a str);
 
-impl VisitorMut for Calls {
+impl VisitorMut for Calls<'_> {
     type Break = Error;
 
     fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<Error> {
@@ -57,7 +57,9 @@ impl VisitorMut for Calls {
         let Some(function) = Function::named(name) else { return ControlFlow::Continue(()) };
         let Some(args) = args.take() else { return ControlFlow::Continue(()) };
         *name = ObjectName::from(
-            [SEARCH_CATALOG, SEARCH_CATALOG, &table_name(self.0.len())].map(Ident::new).to_vec(),
+            [SEARCH_CATALOG, SEARCH_CATALOG, &table_name(self.1, self.0.len())]
+                .map(Ident::new)
+                .to_vec(),
         );
         alias.get_or_insert_with(|| TableAlias {
             explicit: true,
@@ -80,7 +82,8 @@ impl QuerySession {
         &self,
         statement: &mut Statement,
     ) -> Result<Option<Opaque<SessionState>>, Error> {
-        let mut calls = Calls(Vec::new());
+        let view = self.scope.views.suffix();
+        let mut calls = Calls(Vec::new(), &view);
         if let ControlFlow::Break(e) = statement.visit(&mut calls) {
             return Err(e);
         }
@@ -96,7 +99,7 @@ impl QuerySession {
         for (number, call) in calls.0.into_iter().enumerate() {
             let index = self.search_index(&call.index).await?;
             let table = Arc::new(SearchTable::new(self, index, call)?);
-            tables.register_table(table_name(number), table).map_err(|e| query_error(&e))?;
+            tables.register_table(table_name(&view, number), table).map_err(|e| query_error(&e))?;
         }
         own.register_schema(SEARCH_CATALOG, Arc::new(tables)).map_err(|e| query_error(&e))?;
         let catalogs = MemoryCatalogProviderList::new();

@@ -32,7 +32,7 @@ impl AdminService {
     ) -> Result<ReceiverStream<StreamItem<pb::DiffPackProgress>>, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
-        let pack = Arc::new(self.pack_or_files(caller.tenant.id, &r.pack, r.files)?);
+        let pack = Arc::new(self.pack_or_files(caller.tenant.id, &r.pack, r.files)?.pack.clone());
         let records = if r.records == 0 { RECORDS } else { r.records };
         let ask = DiffRequest { tenant: caller.tenant.id, pack, records };
         let turn = self.acquire_verify_permit(caller.tenant.id).await?;

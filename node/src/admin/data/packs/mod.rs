@@ -3,16 +3,21 @@
 pub(crate) mod delete;
 pub(crate) mod diff;
 pub(crate) mod infer;
+mod view_pack;
+pub(crate) mod views;
+
+use std::sync::Arc;
 
 use lakewright_actors::packs::tables::{plan_for, EntityPlan};
 use lakewright_api::admin as pb;
-use lakewright_marts::check::unbuildable;
+use lakewright_marts::check;
 use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::LoadedPack;
 use lakewright_storage::catalog::command::{Command, Requester, TableSpec};
 use lakewright_storage::catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_storage::catalog::records::{Pack as Record, PackFile};
 use lakewright_storage::catalog::Read as _;
-use lakewright_storage::pack::{Pack, PackFaults, RATES};
+use lakewright_storage::pack::{Pack, PackFault, PackFaults, RATES};
 use tonic::Request;
 
 use crate::admin::access::{not_found, principal};
@@ -33,22 +38,16 @@ impl AdminService {
         let caller = self.caller(&request, &pin, Action::ManagePacks)?;
         let mut r = request.into_inner();
         let by = self.requester(&caller, &r.request_id, &r)?;
-        let pack =
-            match self.read_files((!pin.is_empty()).then_some(caller.tenant.id), &mut r.files)? {
-                Ok(pack) => pack,
-                Err(faults) => {
-                    let fault = |f: &lakewright_storage::pack::PackFault| pb::PackFault {
-                        file: f.file.clone(),
-                        line: f.line,
-                        message: f.message.clone(),
-                    };
-                    return Ok(pb::LoadPackResponse {
-                        pack: None,
-                        faults: faults.0.iter().map(fault).collect(),
-                        existed: false,
-                    });
-                }
-            };
+        let pack = self.read_files((!pin.is_empty()).then_some(caller.tenant.id), &mut r.files)?;
+        let loaded = match pack {
+            Ok(pack) => with_files(pack, r.files),
+            Err(faults) => return Ok(rejection(&faults.0)),
+        };
+        let faults = self.metric_faults(caller.tenant.id, &loaded, r.check_only).await?;
+        if !faults.is_empty() {
+            return Ok(rejection(&faults));
+        }
+        let pack = &loaded.pack;
         let hash = pack.hash().to_owned();
         let stored = self.services().catalog.view().get::<Packs>(&hash).map_err(Error::from)?;
         let first = self.services().catalog.previous_result(&by)?;
@@ -65,18 +64,20 @@ impl AdminService {
             );
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
-        let record = new_record(&pack, r.files, caller.tenant.id);
+        let record = new_record(&loaded, caller.tenant.id);
+        let mut notices = Vec::new();
         if !r.check_only {
             self.services().catalog.require_level(pack.level())?;
             self.make(&by, Command::PutPack(record.clone())).await?;
             if !pin.is_empty() {
-                self.pin(&by.step("pin"), caller.tenant.id, &pack).await?;
+                notices = self.pin(&by.step("pin"), caller.tenant.id, &loaded).await?.notices;
             }
         }
         Ok(pb::LoadPackResponse {
             pack: Some(self.pack_message(&record, &caller.principal)?),
             faults: Vec::new(),
             existed,
+            notices,
         })
     }
 
@@ -212,23 +213,61 @@ impl AdminService {
         let pack = pack.map_err(|e| {
             Error::new(ErrorCode::InvalidArgument, format!("pack {}: {e}", record.hash))
         })?;
-        if pack.hash() != record.hash {
+        let pack = with_files(pack, files);
+        if pack.pack.hash() != record.hash {
             // The tenant's exchange rates produce a distinct version.
-            record = new_record(&pack, files, caller.tenant.id);
+            record = new_record(&pack, caller.tenant.id);
             self.propose(&caller.principal, "", Command::PutPack(record.clone())).await?;
         }
-        let plan = self.pin(&by, caller.tenant.id, &pack).await?;
-        Ok(pb::PinPackResponse { pack: Some(self.pack_message(&record, &caller.principal)?), plan })
+        let pb::PlanPackResponse { plan, notices } = self.pin(&by, caller.tenant.id, &pack).await?;
+        Ok(pb::PinPackResponse {
+            pack: Some(self.pack_message(&record, &caller.principal)?),
+            plan,
+            notices,
+        })
+    }
+
+    /// Returns the errors in a pack's metric files. Pinning plans the metrics, so that is done here
+    /// only if the pack is just being checked.
+    async fn metric_faults(
+        &self,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+        check_only: bool,
+    ) -> Result<Vec<PackFault>, Error> {
+        // A shared pack can extend packs that only other tenants have pinned.
+        let is_shared = tenant == self.services().cluster.system_tenant && !check_only;
+        if is_shared
+            || !pack.files.iter().any(|(path, _)| lakewright_metrics::is_metrics_file(path))
+        {
+            return Ok(Vec::new());
+        }
+        let faults =
+            lakewright_metrics::check(&self.services().catalog.view(), tenant, &pack.files)?;
+        if !faults.is_empty() || !check_only {
+            return Ok(faults);
+        }
+        let (tables, _) = plan_for(self.services(), tenant, &pack.pack)?;
+        check::session(self.engine(), tenant, pack, &tables)?.check_metrics(pack).await
     }
 
     async fn pin(
         &self,
         by: &Requester,
         tenant: TenantId,
-        pack: &Pack,
-    ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let (tables, plan) = self.plan(tenant, pack).await?;
-        let refused: Vec<_> = plan
+        pack: &Arc<LoadedPack>,
+    ) -> Result<pb::PlanPackResponse, Error> {
+        if let Some(change) = Box::pin(self.restored_views(tenant, pack)).await? {
+            let action = format!("restore views from pack {}", pack.pack.hash());
+            self.pin_views(by, tenant, &change, action).await?;
+            for name in &change.builds {
+                self.build_view(tenant, name).await?;
+            }
+            return Ok(pb::PlanPackResponse::default());
+        }
+        let (tables, planned) = self.plan(tenant, pack).await?;
+        let refused: Vec<_> = planned
+            .plan
             .iter()
             .filter(|p| p.action() == pb::PackPlanAction::Refused)
             .map(|p| format!("{}: {}", p.entity, p.reason))
@@ -239,9 +278,13 @@ impl AdminService {
                 format!("the pack cannot be used:\n- {}", refused.join("\n- ")),
             ));
         }
-        let command = Command::PinPack { tenant, hash: pack.hash().to_owned(), tables };
+        self.services().catalog.require_level(pack.pack.level())?;
+        let command = Command::PinPack { tenant, hash: pack.pack.hash().to_owned(), tables };
         self.make(by, command).await?;
-        Ok(plan)
+        if let Err(e) = Box::pin(self.update_view_types(tenant, &pack.pack)).await {
+            tracing::warn!(error = %e, "cannot update the column types of views");
+        }
+        Ok(planned)
     }
 
     pub(crate) async fn plan_pack(
@@ -251,28 +294,26 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
         let pack = self.pack_or_files(caller.tenant.id, &r.pack, r.files)?;
-        Ok(pb::PlanPackResponse { plan: self.plan(caller.tenant.id, &pack).await?.1 })
+        if Box::pin(self.restored_views(caller.tenant.id, &pack)).await?.is_some() {
+            let notice = "Pinning this version replaces all views of the tenant.".to_owned();
+            return Ok(pb::PlanPackResponse { plan: Vec::new(), notices: vec![notice] });
+        }
+        Ok(self.plan(caller.tenant.id, &pack).await?.1)
     }
 
-    /// Returns the pack's table specifications and migration plan. The plan lists a mart only if it
-    /// cannot be built.
+    /// Returns the pack's table specifications and migration plan. The plan lists a mart, metric or
+    /// view only if it would fail.
     async fn plan(
         &self,
         tenant: TenantId,
-        pack: &Pack,
-    ) -> Result<(Vec<TableSpec>, Vec<pb::PackPlanEntry>), Error> {
-        let (tables, plans) = plan_for(self.services(), tenant, pack)?;
-        let mut entries: Vec<_> = plans.into_iter().map(entry).collect();
-        for (mart, why) in unbuildable(self.engine(), tenant, pack, &tables).await? {
-            let action = pb::PackPlanAction::Refused.into();
-            entries.push(pb::PackPlanEntry {
-                entity: format!("mart {mart}"),
-                action,
-                reason: why.message,
-                ..Default::default()
-            });
-        }
-        Ok((tables, entries))
+        pack: &Arc<LoadedPack>,
+    ) -> Result<(Vec<TableSpec>, pb::PlanPackResponse), Error> {
+        let (tables, plans) = plan_for(self.services(), tenant, &pack.pack)?;
+        let mut plan: Vec<_> = plans.into_iter().map(entry).collect();
+        let checked = Box::pin(check::check(self.engine(), tenant, pack, &tables)).await?;
+        plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
+        plan.extend(Box::pin(self.view_conflicts(tenant, pack, &tables)).await?);
+        Ok((tables, pb::PlanPackResponse { plan, notices: checked.notices }))
     }
 
     /// Parses the supplied files, or loads the named pack if there are none.
@@ -281,12 +322,15 @@ impl AdminService {
         tenant: TenantId,
         name: &str,
         mut files: Vec<pb::PackFile>,
-    ) -> Result<Pack, Error> {
+    ) -> Result<Arc<LoadedPack>, Error> {
         if files.is_empty() {
-            return self.parsed(&self.pack(tenant, name)?);
+            let record = self.pack(tenant, name)?;
+            let pack = self.parsed(&record)?;
+            let files = record.files.into_iter().map(|f| (f.path, f.content));
+            return Ok(LoadedPack::new(pack, files.collect()));
         }
         let pack = self.read_files(Some(tenant), &mut files)?;
-        pack.map_err(|faults| {
+        pack.map(|pack| with_files(pack, files)).map_err(|faults| {
             Error::new(ErrorCode::InvalidArgument, format!("the pack has {faults}"))
         })
     }
@@ -327,14 +371,37 @@ impl AdminService {
     }
 }
 
-fn new_record(pack: &Pack, files: Vec<pb::PackFile>, tenant: TenantId) -> Record {
+fn with_files(pack: Pack, files: Vec<pb::PackFile>) -> Arc<LoadedPack> {
+    LoadedPack::new(pack, files.into_iter().map(|f| (f.path, f.content)).collect())
+}
+
+fn new_record(loaded: &LoadedPack, tenant: TenantId) -> Record {
     Record {
-        hash: pack.hash().to_owned(),
-        name: pack.name().to_owned(),
-        files: files.into_iter().map(|f| PackFile { path: f.path, content: f.content }).collect(),
+        hash: loaded.pack.hash().to_owned(),
+        name: loaded.pack.name().to_owned(),
+        files: loaded
+            .files
+            .iter()
+            .cloned()
+            .map(|(path, content)| PackFile { path, content })
+            .collect(),
         created_at: lakewright_storage::clock::now_us(),
         tenants: [tenant].into(),
     }
+}
+
+fn rejection(faults: &[PackFault]) -> pb::LoadPackResponse {
+    let fault = |f: &PackFault| pb::PackFault {
+        file: f.file.clone(),
+        line: f.line,
+        message: f.message.clone(),
+    };
+    pb::LoadPackResponse { faults: faults.iter().map(fault).collect(), ..Default::default() }
+}
+
+fn refusal(entity: String, reason: String) -> pb::PackPlanEntry {
+    let action = pb::PackPlanAction::Refused.into();
+    pb::PackPlanEntry { entity, action, reason, ..Default::default() }
 }
 
 fn entry(plan: EntityPlan) -> pb::PackPlanEntry {

@@ -1,0 +1,225 @@
+//! Checks changed views and the views that read them, and derives their types and dependencies.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use arrow_schema::DataType;
+use datafusion::sql::parser::Statement as DfStatement;
+use datafusion::sql::sqlparser::ast::Statement;
+use futures::FutureExt as _;
+use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_sql::rewrite::limits;
+use lakewright_storage::paths::validate_table;
+
+use super::expand::{check_size, check_text, positions, system_source};
+use super::invalid;
+use super::saved::{SavedView, Views, DAY_COLUMN};
+use crate::engine::SessionRequest;
+use crate::failure::query_error;
+use crate::session::QuerySession;
+use crate::table::resolve::search;
+
+/// Maximum plain views per tenant.
+const MAX_VIEWS: usize = 1_000;
+/// Maximum materialized views per tenant.
+const MAX_MATERIALIZED_VIEWS: usize = 20;
+
+/// A checked change to a tenant's views.
+pub struct ViewChange {
+    /// All views after the change.
+    pub views: Views,
+    /// The materialized views whose tables must be dropped, each before those that it reads.
+    pub drops: Vec<String>,
+    /// The materialized views that must be built, each after those that it reads.
+    pub builds: Vec<String>,
+}
+
+impl QuerySession {
+    /// Checks the views that differ from `old`, and their readers. The session must hide no table.
+    pub async fn check_views(&self, old: &Views, mut views: Views) -> Result<ViewChange, Error> {
+        check_counts(&views)?;
+        let names = old.all.keys().chain(views.all.keys());
+        let changed: BTreeSet<String> =
+            names.filter(|name| old.all.get(*name) != views.all.get(*name)).cloned().collect();
+        let affected = views.in_order(with_readers(&views, &changed));
+        for name in &affected {
+            if !old.all.contains_key(name) {
+                self.require_free_name(name)?;
+            }
+            match self.check_view(&mut views, name).await {
+                Err(e) if changed.len() > 1 || !changed.contains(name) => {
+                    let message = format!("the change would break view {name}: {}", e.message);
+                    return Err(Error::new(e.code, message));
+                }
+                checked => checked?,
+            }
+        }
+        let stored = |views: &Views, name: &String| {
+            views.all.get(name).filter(|view| view.materialized).map(|view| view.columns.clone())
+        };
+        let is_reshaped = |name: &&String| {
+            stored(old, name).is_some_and(|columns| Some(columns) != stored(&views, name))
+        };
+        let reshaped: BTreeSet<String> = affected.iter().filter(is_reshaped).cloned().collect();
+        let mut drops = old.in_order(with_readers(old, &reshaped));
+        drops.retain(|name| stored(old, name).is_some());
+        drops.reverse();
+        let builds = affected.into_iter().filter(|name| stored(&views, name).is_some()).collect();
+        Ok(ViewChange { views, drops, builds })
+    }
+
+    /// Plans views against the session's tables and updates their types. Returns those that fail.
+    pub async fn recheck_views(
+        &self,
+        views: &mut Views,
+        names: BTreeSet<String>,
+    ) -> Vec<(String, Error)> {
+        let mut broken = Vec::new();
+        for name in views.in_order(names) {
+            if let Err(e) = self.check_view(views, &name).await {
+                broken.push((name, e));
+            }
+        }
+        broken
+    }
+
+    async fn check_view(&self, views: &mut Views, name: &str) -> Result<(), Error> {
+        let Some(mut view) = views.all.get(name).map(|view| SavedView::clone(view)) else {
+            return Ok(());
+        };
+        view.reads = self.relations_in(&view.sql, None).await?;
+        let mut candidate = views.clone();
+        candidate.all.insert(name.to_owned(), Arc::new(view.clone()));
+        let session = self.checking(candidate, name)?;
+        let planned = session.plan(&view.sql).await?;
+        if !planned.parameters()?.is_empty() {
+            return Err(invalid("a view cannot have parameters"));
+        }
+        let types = session.schema(&planned).await?;
+        let positions = positions(&view, planned.plan().schema())?;
+        for ((column, kind), at) in view.columns.iter_mut().zip(positions) {
+            let data_type = types.field(at).data_type();
+            if view.materialized && matches!(data_type, DataType::Interval(_)) {
+                return Err(invalid(format!("a materialized view cannot store the interval {column}; use extract(epoch FROM ...)")));
+            }
+            *kind = data_type.to_string();
+        }
+        // Metrics and searches read tables that the text does not name.
+        let stored = session.tables_of(&planned)?;
+        view.reads.extend(stored.iter().map(|(layer, table)| format!("{layer}.{}", base(table))));
+        views.all.insert(name.to_owned(), Arc::new(view));
+        Ok(())
+    }
+
+    /// Returns the column names of a new view's query.
+    pub(super) async fn output_names(
+        &self,
+        views: &Views,
+        name: &str,
+        view: &SavedView,
+    ) -> Result<Vec<String>, Error> {
+        let (session, sql) = (self.checking(views.clone(), name)?, view.sql.clone());
+        let names = async move {
+            let plan = session.logical_plan(&sql).await?;
+            check_size(&plan)?;
+            Ok(plan.schema().fields().iter().map(|field| field.name().clone()).collect())
+        };
+        self.run_on_query_pool(names.boxed()).await
+    }
+
+    /// Checks a view's dependencies and returns a session that plans it among unsaved views.
+    fn checking(&self, views: Views, name: &str) -> Result<Self, Error> {
+        if views.sources(name).contains(&format!("gold.{name}")) {
+            return Err(invalid(format!("view {name} would read itself")));
+        }
+        let is_materialized = views.all.get(name).is_some_and(|view| view.materialized);
+        let restricted = system_source(&views, name, SessionRequest::default().hidden);
+        if let Some(table) = restricted.filter(|_| is_materialized) {
+            return Err(invalid(format!(
+                "a materialized view cannot read {table}, because every analyst can read its rows"
+            )));
+        }
+        let columns = views.all.get(name).into_iter().flat_map(|view| &view.columns);
+        let mut reserved = columns.filter(|(column, _)| {
+            column == DAY_COLUMN || column.starts_with('_') && column != "_extra"
+        });
+        if let Some((column, _)) = reserved.next().filter(|_| is_materialized) {
+            return Err(invalid(format!(
+                "the column name {column} is reserved in a materialized view; rename it with AS"
+            )));
+        }
+        check_text(&views, name, self.state.config().options().sql_parser.dialect.as_ref())?;
+        let mut session = self.inside_view(name)?;
+        session.scope.views.candidate = Some(Arc::new(views));
+        Ok(session)
+    }
+
+    /// Returns the relations that a query names, as `schema.name`, with `first` leading the search
+    /// path. A name without a table is assumed to be a view.
+    pub async fn relations_in(
+        &self,
+        sql: &str,
+        first: Option<Layer>,
+    ) -> Result<BTreeSet<String>, Error> {
+        let (session, sql) = (self.clone(), sql.to_owned());
+        self.run_on_query_pool(async move { session.named_relations(&sql, first) }.boxed()).await
+    }
+
+    fn named_relations(&self, sql: &str, first: Option<Layer>) -> Result<BTreeSet<String>, Error> {
+        let dialect = self.state.config().options().sql_parser.dialect;
+        limits::check_text(sql, dialect.as_ref())?;
+        let statement = self.state.sql_to_statement(sql, &dialect).map_err(|e| query_error(&e))?;
+        if !matches!(&statement, DfStatement::Statement(s) if matches!(**s, Statement::Query(_))) {
+            return Err(invalid("a view must be defined by a query"));
+        }
+        let mut found = BTreeSet::new();
+        for named in self.state.resolve_table_references(&statement).map_err(|e| query_error(&e))? {
+            let table = base(named.table());
+            let schema = match named.schema() {
+                Some(schema) => schema,
+                None => self.layer_of(table, first)?.unwrap_or(Layer::Gold).as_str(),
+            };
+            found.insert(format!("{schema}.{table}"));
+        }
+        Ok(found)
+    }
+
+    /// Returns the first schema on the search path that has a table.
+    pub fn layer_of(&self, name: &str, first: Option<Layer>) -> Result<Option<Layer>, Error> {
+        Ok(self.scope.locate(&search(first), name)?)
+    }
+
+    /// Gold comes first on the search path, so a view with a table's name would redirect the
+    /// queries and marts of other users.
+    pub(super) fn require_free_name(&self, name: &str) -> Result<(), Error> {
+        validate_table(name).map_err(|e| invalid(e.message.replacen("table", "view", 1)))?;
+        if name.starts_with("pg_") {
+            return Err(invalid("names that start with pg_ are reserved for system tables"));
+        }
+        let Some(layer) = self.layer_of(name, None)? else { return Ok(()) };
+        let message = format!("table {layer}.{name} already exists; give the view another name");
+        Err(Error::new(ErrorCode::AlreadyExists, message))
+    }
+}
+
+/// Removes a suffix such as `__history`, whose relation exists as long as its table.
+fn base(name: &str) -> &str {
+    name.split_once("__").map_or(name, |(table, _)| table)
+}
+
+fn with_readers(views: &Views, names: &BTreeSet<String>) -> BTreeSet<String> {
+    names | &views.readers(|read| read.strip_prefix("gold.").is_some_and(|v| names.contains(v)))
+}
+
+fn check_counts(views: &Views) -> Result<(), Error> {
+    let materialized = views.all.values().filter(|view| view.materialized).count();
+    let limit = if materialized > MAX_MATERIALIZED_VIEWS {
+        format!("{MAX_MATERIALIZED_VIEWS} materialized views")
+    } else if views.all.len() - materialized > MAX_VIEWS {
+        format!("{MAX_VIEWS} views")
+    } else {
+        return Ok(());
+    };
+    let message = format!("a tenant can have at most {limit}; drop those that are unused");
+    Err(Error::new(ErrorCode::ResourceExhausted, message))
+}

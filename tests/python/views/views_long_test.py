@@ -1,0 +1,73 @@
+"""Views at their limits, across restarts and upgrades, and in a cluster."""
+
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from cluster import Cluster
+from lake import Node, wait_until
+from view_shop import Shop
+
+
+def test_limits(node: Node) -> None:
+    shop = Shop(node)
+    shop.sql("CREATE VIEW d0 AS SELECT 0 AS n")
+    for n in range(1, 32):
+        shop.sql(f"CREATE VIEW d{n} AS SELECT n + 1 AS n FROM d{n - 1}")
+    assert shop.sql("SELECT n FROM d31") == [(31,)]
+    assert "at most 32 deep" in shop.error("CREATE VIEW deeper AS SELECT n FROM d31")
+    shop.sql("CREATE VIEW wide AS " + " UNION ALL ".join(["SELECT n FROM d0"] * 30))
+    wider = " UNION ALL ".join(["SELECT n FROM wide"] * 30)
+    assert "plan nodes" in shop.error(f"CREATE VIEW wider AS {wider}")
+    for n in range(33, 1000):
+        shop.sql(f"CREATE VIEW v{n} AS SELECT {n} AS n")
+    assert "at most 1000 views" in shop.error("CREATE VIEW extra AS SELECT 1")
+    for n in range(20):
+        shop.sql(f"CREATE MATERIALIZED VIEW m{n} AS SELECT n FROM v999")
+    assert "at most 20 materialized" in shop.error("CREATE MATERIALIZED VIEW extra AS SELECT 1")
+    shop.sql("CREATE OR REPLACE VIEW v999 AS SELECT 7 AS n")
+    assert shop.sql("SELECT n FROM m19") == [(7,)]
+
+
+def test_views_require_the_upgrade_and_survive_a_crash(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "9"}
+    node.start()
+    try:
+        shop = Shop(node)
+        assert "newer lakewright" in shop.error("CREATE VIEW v AS SELECT 1")
+        audit = "SELECT * FROM system.audit_days WHERE kind <> 'create_view'"
+        before = shop.sql(audit)
+        node.stop()
+        node.env = {}
+        node.start()
+        shop.sql("CREATE MATERIALIZED VIEW m AS SELECT sum(amount) AS n FROM sale")
+        shop.sql("CREATE VIEW v AS SELECT n FROM m")
+        node.kill()
+        node.start()
+        assert shop.sql("SELECT n FROM v") == [(45,)]
+        assert before and shop.sql(audit) == before
+    finally:
+        node.kill()
+
+
+def test_changes_through_different_nodes_are_all_kept(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path)
+    try:
+        cluster.start()
+        token = Shop(cluster.nodes[0]).token
+
+        def create(node: Node) -> None:
+            for n in range(8):
+                node.sql(f"CREATE VIEW v{node.id}_{n} AS SELECT amount FROM sale", token)
+            query = f"SELECT sum(amount) FROM v{node.id}_7"
+            node.sql(f"CREATE MATERIALIZED VIEW m{node.id} AS {query}", token)
+            assert node.sql(f"SELECT * FROM m{node.id}", token) == [(45,)]
+
+        with ThreadPoolExecutor(3) as pool:
+            list(pool.map(create, cluster.nodes))
+        wait_until(
+            "every node lists every view",
+            lambda: all(len(node.sql("SHOW VIEWS", token)) == 27 for node in cluster.nodes),
+        )
+    finally:
+        cluster.close()
