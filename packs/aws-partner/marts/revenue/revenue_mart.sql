@@ -5,23 +5,24 @@ WITH contracts AS (
          CASE WHEN mrr_usd > 0 THEN revalued_usd END AS revalued_usd, usage_usd, billed_usd, unpriced
   FROM gold.contract_mart
 ), chains AS (
-  SELECT *, max(mrr_usd) OVER (PARTITION BY customer_id, chain_id ORDER BY n ROWS UNBOUNDED PRECEDING) > 0 AS has_had_mrr
+  SELECT *, CASE WHEN in_force AND max(mrr_usd) OVER chain > 0 THEN n END AS active_n
   FROM contracts
+  WINDOW chain AS (PARTITION BY customer_id, chain_id ORDER BY n ROWS UNBOUNDED PRECEDING)
 ), customers AS (
-  SELECT customer_id, n, sum(mrr_usd) AS mrr_usd, sum(revalued_usd) AS revalued_usd, sum(usage_usd) AS usage_usd,
-         sum(billed_usd) AS billed_usd, sum(unpriced) AS unpriced,
-         max(CASE WHEN in_force AND has_had_mrr THEN n END) AS active_n
+  -- Windows share one sort, whereas GROUP BY would need memory for a group per customer and month.
+  SELECT customer_id, n, sum(mrr_usd) OVER same_month AS mrr_usd, sum(revalued_usd) OVER same_month AS revalued_usd,
+         sum(usage_usd) OVER same_month AS usage_usd, sum(billed_usd) OVER same_month AS billed_usd,
+         sum(unpriced) OVER same_month AS unpriced,
+         lead(n) OVER so_far AS next_n, max(active_n) OVER so_far AS last_active_n
   FROM chains
-  GROUP BY customer_id, n
-), neighbours AS (
-  SELECT *, lead(n) OVER customer AS next_n, max(active_n) OVER customer AS last_active_n
-  FROM customers
-  WINDOW customer AS (PARTITION BY customer_id ORDER BY n ROWS UNBOUNDED PRECEDING)
+  WINDOW same_month AS (PARTITION BY customer_id ORDER BY n RANGE CURRENT ROW),
+         so_far AS (PARTITION BY customer_id ORDER BY n ROWS UNBOUNDED PRECEDING)
 ), repeated AS (
   -- Twelve consecutive rows follow each active month, so lag() never carries MRR across a gap.
   SELECT *, unnest(range(n, least(next_n, greatest(n + 1, last_active_n + 13),
                                   greatest(n, datediff(month, DATE '1900-01-01', current_date)) + 1))) AS month_n
-  FROM neighbours
+  FROM customers
+  WHERE next_n IS DISTINCT FROM n
 ), months AS (
   SELECT customer_id, month_n, last_active_n,
          coalesce(CASE WHEN month_n = n THEN mrr_usd END, 0)::decimal(18, 2) AS mrr_usd,
