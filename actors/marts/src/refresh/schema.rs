@@ -26,7 +26,9 @@ pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
         ));
     }
     for field in query.fields() {
-        if field.name().starts_with('_') || field.name() == "as_of_date" {
+        // `SELECT *` from a Silver table includes `_extra`.
+        let is_system = field.name().starts_with('_') && field.name() != "_extra";
+        if is_system || field.name() == "as_of_date" {
             let message = format!(
                 "mart {} has a column {:?}; as_of_date and names that start with _ are reserved",
                 mart.name,

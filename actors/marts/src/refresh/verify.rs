@@ -56,7 +56,7 @@ impl Digest {
 fn digests(batch: &RecordBatch) -> Result<Vec<Digest>> {
     let columns = batch.schema_ref().fields().iter().zip(batch.columns());
     let (floats, exact): (Vec<_>, Vec<_>) = columns
-        .filter(|(field, _)| !field.name().starts_with('_'))
+        .filter(|(field, _)| !matches!(field.name().as_str(), "_built_at" | "_snapshot"))
         .map(|(_, column)| column.clone())
         .partition(|column| column.data_type().is_floating());
     let row = |hash: u128| Digest { exact: hash as u64, ..Digest::default() };
