@@ -1,0 +1,75 @@
+"""Marts with a `by` key equal DuckDB after every change, and unsafe queries are refused."""
+
+from collections.abc import Iterator
+
+import pytest
+from lake import Node, wait_until
+from refresh_queries import COMMON, REFUSED
+from refresh_shop import SETTINGS, TOTALS, Shop, mart, start_on, write_pack
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    node = start_on(Node(tmp_path_factory.mktemp("refresh"), SETTINGS))
+    yield node
+    node.kill()
+
+
+def test_incremental_builds_equal_duckdb(node: Node) -> None:
+    shop = Shop(node, COMMON)
+    for table in ("sale", "refund", "sale"):
+        shop.change(table)
+        assert (shop.wrong(), shop.reasons()) == ({}, {})
+
+    shop.send("product", shop.record(shop.rows["sale"][500]["product_id"], label="new"))
+    wait_until("the lookup is applied", lambda: node.sql("SELECT 1 FROM sale WHERE label = 'new'"))
+    assert shop.wrong() == {}
+    assert set(shop.reasons()) <= {"labelled"}
+
+
+def test_status_reports_how_each_mart_was_built(node: Node) -> None:
+    marts = {
+        "totals": mart(TOTALS),
+        "reader": mart("SELECT customer, n FROM totals"),
+        "timed": mart("SELECT customer FROM sale WHERE now() IS NOT NULL"),
+        "limited": mart("SELECT customer FROM sale WHERE id < (SELECT count(*) FROM refund)"),
+    }
+    shop = Shop(node, marts)
+    assert shop.reasons()["totals"] == "the first build"
+
+    shop.send("sale", shop.record(900, customer="new"))
+    assert shop.reasons() == {"timed": "the query uses now(), which can change at any time"}
+    builds = "SELECT refresh, changed_keys, files FROM system.mart_builds WHERE mart = 'reader'"
+    assert node.sql(builds) == [("incremental", 1, 2)]
+    rewritten = "SELECT customer FROM totals WHERE _snapshot > (SELECT min(_snapshot) FROM totals)"
+    assert node.sql(rewritten) == [("new",)]
+
+    node.cli("mart", "rebuild", "totals")
+    shop.send("refund", shop.record(200))
+    reasons = shop.reasons()
+    assert reasons["totals"] == "a rebuild was requested"
+    assert reasons["reader"] == "gold.totals was rewritten in full"
+    assert reasons["limited"] == "silver.refund changed and is not joined on the key"
+
+    shop.send("sale", *(shop.record(key) for key in range(100)))
+    assert shop.reasons()["totals"].startswith("at least a fifth of the keys changed")
+    assert shop.wrong() == {}
+
+
+def test_unsafe_queries_are_refused_with_the_cause(node: Node) -> None:
+    node.token, unexpected = node.tenant("refused"), {}
+    for sql, cause in REFUSED.items():
+        pack = write_pack(node.dir / "refused", {"unsafe": mart(sql)})
+        done = node.cli("pack", "load", pack, "--pin", check=False)
+        if done.returncode == 0 or cause not in done.stderr:
+            unexpected[sql] = done.stderr
+    assert unexpected == {}
+
+
+def test_recursive_query_keeps_columns_that_its_reader_omits(node: Node) -> None:
+    node.token = node.tenant("recursive")
+    for names, union in (("", "UNION ALL"), ("(k, n)", "UNION")):
+        sql = f"""WITH RECURSIVE r{names} AS (
+            SELECT 'a' AS k, 2 AS n {union} SELECT k, n - 1 FROM r WHERE n > 0)
+            SELECT k, count(*) FROM r GROUP BY 1"""
+        assert node.sql(sql) == [("a", 3)]
