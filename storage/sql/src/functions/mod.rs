@@ -36,6 +36,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
     {
         state.register_udf(Arc::new(function))?;
     }
+    state.register_udwf(Arc::new(time::amortize::amortize()))?;
     state.register_udtf("generate_series", Arc::new(series::SeriesTable { has_end: true }));
     state.register_udtf("range", Arc::new(series::SeriesTable { has_end: false }));
     state.register_relation_planner(Arc::new(pivot::Pivots))?;

@@ -13,6 +13,7 @@ use datafusion::sql::sqlparser::ast::{
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
+use crate::rewrite::names::aggregates::is_aggregate;
 use crate::rewrite::precedence::take_expr;
 
 /// Rewrites queries whose sort keys are shadowed.
@@ -32,7 +33,8 @@ impl VisitorMut for ShadowedSortKeys {
             return ControlFlow::Continue(());
         };
         if let SetExpr::Select(select) = query.body.as_mut() {
-            if select.distinct.is_none() && has_shadowed_key(select, order) {
+            let has_shadowed_call = name_shadowed_calls(select, order);
+            if select.distinct.is_none() && (has_shadowed_call || has_shadowed_key(select, order)) {
                 if let Some(whole) = wrap_in_subquery(select, order) {
                     **select = whole;
                 }
@@ -54,6 +56,41 @@ fn is_same(a: &Ident, b: &Ident) -> bool {
     a.value.eq_ignore_ascii_case(&b.value)
 }
 
+fn contains(expr: &Expr, wanted: impl Fn(&Expr) -> bool) -> bool {
+    let visit =
+        |part: &Expr| if wanted(part) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) };
+    visit_expressions(expr, visit).is_break()
+}
+
+/// Returns whether an expression aggregates an unqualified column.
+fn aggregates(expr: &Expr, column: &Ident) -> bool {
+    contains(expr, |call| {
+        matches!(call, Expr::Function(f) if f.over.is_none() && is_aggregate(f))
+            && contains(call, |e| matches!(e, Expr::Identifier(name) if is_same(name, column)))
+    })
+}
+
+/// Replaces the key in `sum(v) AS v ... ORDER BY sum(v)` with the alias, because DataFusion would
+/// take the alias for the argument. Returns whether such a key differs from the output column.
+fn name_shadowed_calls(select: &Select, order: &mut [OrderByExpr]) -> bool {
+    let aliased = || {
+        select.projection.iter().filter_map(|item| match item {
+            SelectItem::ExprWithAlias { expr, alias } => Some((expr, alias)),
+            _ => None,
+        })
+    };
+    let mut remains = false;
+    for by in order {
+        if aliased().any(|(expr, alias)| aggregates(&by.expr, alias) && aggregates(expr, alias)) {
+            match aliased().find(|(expr, _)| **expr == by.expr) {
+                Some((_, alias)) => by.expr = Expr::Identifier(alias.clone()),
+                None => remains = true,
+            }
+        }
+    }
+    remains
+}
+
 /// Returns whether ORDER BY references a qualified column that an output alias shadows.
 fn has_shadowed_key(select: &Select, order: &[OrderByExpr]) -> bool {
     let hides = |name: &Ident| {
@@ -62,16 +99,8 @@ fn has_shadowed_key(select: &Select, order: &[OrderByExpr]) -> bool {
             .iter()
             .any(|item| matches!(item, SelectItem::ExprWithAlias { expr, alias } if last(expr).is_none() && is_same(alias, name)))
     };
-    let is_shadowed = |by: &OrderByExpr| {
-        visit_expressions(&by.expr, |part| match part {
-            Expr::CompoundIdentifier(parts) if parts.last().is_some_and(hides) => {
-                ControlFlow::Break(())
-            }
-            _ => ControlFlow::Continue(()),
-        })
-        .is_break()
-    };
-    order.iter().any(is_shadowed)
+    let is_shadowed = |part: &Expr| matches!(part, Expr::CompoundIdentifier(parts) if parts.last().is_some_and(hides));
+    order.iter().any(|by| contains(&by.expr, is_shadowed))
 }
 
 /// Moves the output columns and sort keys into a subquery and returns the outer SELECT.

@@ -21,7 +21,7 @@ use datafusion_functions_aggregate_common::aggregate::groups_accumulator::prim_o
 
 /// Field metadata key that marks an integer sum. PostgreSQL returns `numeric` for it, so division
 /// must not truncate.
-pub(crate) const TOTAL: &str = "lakewright.total";
+pub const TOTAL: &str = "lakewright.total";
 
 /// Returns the replacement for DataFusion's `sum`.
 pub fn sum() -> AggregateUDF {

@@ -4,6 +4,7 @@ pub(crate) mod checked;
 pub mod dependencies;
 pub(crate) mod grouping_keys;
 pub(crate) mod null_keys;
+pub(crate) mod recursive_columns;
 pub(crate) mod same_names;
 pub mod set_operations;
 pub(crate) mod top_order;
@@ -20,6 +21,7 @@ use checked::Checked;
 use dependencies::WithFixedDependencies;
 use grouping_keys::GroupingKeys;
 use null_keys::NullKeys;
+use recursive_columns::RecursiveColumns;
 use same_names::GuardedPushdown;
 use top_order::TopOrder;
 
@@ -28,6 +30,7 @@ pub fn analysis() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
     let mut rules = Analyzer::new().rules;
     // Must run before any rule rewrites and aliases an expression.
     rules.insert(0, Arc::new(GroupingKeys));
+    rules.push(Arc::new(RecursiveColumns));
     rules
 }
 

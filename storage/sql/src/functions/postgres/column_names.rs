@@ -4,12 +4,13 @@
 //!   resolves columns by their inner names.
 //! - In `SELECT status, sum(amount) * 2 … GROUP BY 1 ORDER BY 2`, DataFusion can resolve a column
 //!   of the grouped query only by name.
+//! - In `GROUP BY ROLLUP (1, 2)`, DataFusion takes the positions for constants.
 
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Expr, Ident, OrderByKind, Query, SelectItem, SetExpr, Statement, TableAlias, TableFactor,
-    Value, VisitMut, VisitorMut,
+    Expr, GroupByExpr, Ident, OrderByKind, Query, Select, SelectItem, SetExpr, Statement,
+    TableAlias, TableFactor, Value, VisitMut, VisitorMut,
 };
 
 use crate::rewrite::precedence::take_expr;
@@ -29,6 +30,11 @@ impl VisitorMut for Names {
             name_inside(&mut table.query.body, &table.alias);
         }
         name_ordered(query);
+        ControlFlow::Continue(())
+    }
+
+    fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
+        resolve_set_positions(select);
         ControlFlow::Continue(())
     }
 
@@ -66,6 +72,32 @@ fn first_select(body: &mut SetExpr) -> Option<&mut Vec<SelectItem>> {
     }
 }
 
+/// Returns the index of the output column that a number refers to.
+fn position(key: &Expr) -> Option<usize> {
+    let Expr::Value(value) = key else { return None };
+    let Value::Number(place, _) = &value.value else { return None };
+    place.parse::<usize>().ok()?.checked_sub(1)
+}
+
+fn resolve_set_positions(select: &mut Select) {
+    let GroupByExpr::Expressions(groups, _) = &mut select.group_by else { return };
+    for group in groups {
+        let (Expr::Rollup(sets) | Expr::Cube(sets) | Expr::GroupingSets(sets)) = group else {
+            continue;
+        };
+        // Positions after a wildcard are not known yet.
+        let outputs = select.projection.iter().map_while(|item| match item {
+            SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. } => Some(expr),
+            _ => None,
+        });
+        for key in sets.iter_mut().flatten() {
+            if let Some(output) = position(key).and_then(|place| outputs.clone().nth(place)) {
+                *key = output.clone();
+            }
+        }
+    }
+}
+
 fn name_ordered(query: &mut Query) {
     let Some(OrderByKind::Expressions(keys)) = query.order_by.as_ref().map(|order| &order.kind)
     else {
@@ -73,11 +105,7 @@ fn name_ordered(query: &mut Query) {
     };
     let SetExpr::Select(select) = query.body.as_mut() else { return };
     for key in keys {
-        let Expr::Value(value) = &key.expr else { continue };
-        let Value::Number(place, _) = &value.value else { continue };
-        let Some(place) = place.parse::<usize>().ok().and_then(|place| place.checked_sub(1)) else {
-            continue;
-        };
+        let Some(place) = position(&key.expr) else { continue };
         let Some(SelectItem::UnnamedExpr(expr)) = select.projection.get(place) else { continue };
         if matches!(expr, Expr::Identifier(_) | Expr::CompoundIdentifier(_) | Expr::Value(_)) {
             continue;

@@ -1,5 +1,6 @@
 //! Date and time functions with microsecond precision.
 
+pub(super) mod amortize;
 pub(crate) mod between;
 pub(crate) mod bins;
 pub(crate) mod clock;

@@ -18,8 +18,13 @@ static AGGREGATES: LazyLock<HashSet<String>> = LazyLock::new(|| {
     let names = all_default_aggregate_functions()
         .into_iter()
         .flat_map(|f| [vec![f.name().to_owned()], f.aliases().to_vec()].concat());
-    names.collect()
+    names.chain(["measure".to_owned()]).collect()
 });
+
+/// Returns whether a function has the name of an aggregate.
+pub(crate) fn is_aggregate(function: &Function) -> bool {
+    AGGREGATES.contains(&function.name.to_string().to_ascii_lowercase())
+}
 
 /// Gives each aggregate and window call in a SELECT a unique name.
 pub(crate) fn dedupe_names(statement: &mut Statement) {
@@ -114,10 +119,9 @@ impl VisitorMut for Calls {
     }
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
-        let is_aggregate = |f: &Function| {
-            f.over.is_some() || AGGREGATES.contains(&f.name.to_string().to_ascii_lowercase())
-        };
-        if self.depth > 0 || !matches!(&*expr, Expr::Function(f) if is_aggregate(f)) {
+        if self.depth > 0
+            || !matches!(&*expr, Expr::Function(f) if f.over.is_some() || is_aggregate(f))
+        {
             return ControlFlow::Continue(());
         }
         let (name, written) = (default_name(expr, self.has_single_table).0, expr.to_string());
