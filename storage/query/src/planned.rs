@@ -35,6 +35,8 @@ pub struct Planned {
     optimized: Arc<OnceLock<Opaque<LogicalPlan>>>,
     /// Set if the query runs once per parameter row.
     each: Option<ParameterRows>,
+    /// The plan as written, if its metrics must be expanded again once `known_at` is bound.
+    deferred: Option<Opaque<LogicalPlan>>,
 }
 
 /// An unbound query and its parameter rows.
@@ -46,7 +48,16 @@ struct ParameterRows {
 
 impl Planned {
     pub(super) fn new(plan: LogicalPlan) -> Self {
-        Self { plan: Opaque::new(plan), optimized: Arc::default(), each: None }
+        Self { plan: Opaque::new(plan), optimized: Arc::default(), each: None, deferred: None }
+    }
+
+    /// Makes the query run `written`. The present plan then only describes the result.
+    pub(super) fn defer(self, written: LogicalPlan) -> Self {
+        Self { deferred: Some(Opaque::new(written)), ..self }
+    }
+
+    pub(super) fn deferred(&self) -> Option<&LogicalPlan> {
+        self.deferred.as_deref()
     }
 
     pub(super) fn plan(&self) -> &LogicalPlan {
@@ -113,7 +124,8 @@ impl Planned {
 
     /// Returns the parameters in order, with their inferred types.
     pub fn parameters(&self) -> Result<Vec<(String, Option<DataType>)>, Error> {
-        let mut found = self.plan.get_parameter_types().map_err(|e| query_error(&e))?;
+        let plan = self.deferred().unwrap_or(self.plan());
+        let mut found = plan.get_parameter_types().map_err(|e| query_error(&e))?;
         for (name, of) in searches::parameters(&self.plan).map_err(|e| query_error(&e))? {
             found.entry(name).or_insert(of);
         }
@@ -191,6 +203,11 @@ impl Planned {
     }
 
     fn with_values(&self, values: Vec<ScalarValue>) -> Result<Self, Error> {
+        if let Some(written) = self.deferred() {
+            let written = Self::new(written.clone()).with_values(values.clone())?;
+            let described = Self::new(self.plan().clone()).with_values(values)?;
+            return Ok(described.defer(written.plan().clone()));
+        }
         let failed = |e| query_error(&e);
         let plan = searches::bind(self.plan().clone(), &values).map_err(failed)?;
         if !plan.get_parameter_names().map_err(failed)?.is_empty() {

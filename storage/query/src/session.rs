@@ -4,6 +4,7 @@ use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
 use datafusion::error::DataFusionError;
 use datafusion::execution::{SendableRecordBatchStream, SessionState};
+use datafusion::logical_expr::LogicalPlan;
 use datafusion::physical_plan::execute_stream;
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::sql::parser::Statement as DfStatement;
@@ -13,7 +14,7 @@ use futures::{FutureExt, StreamExt, TryStreamExt};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_sql::cancel::{CancelGuard, CancelToken};
 use lakewright_sql::rewrite::limits;
-use lakewright_sql::rewrite::names::star::{is_hidden, number_placeholders, omit_hidden, Hidden};
+use lakewright_sql::rewrite::names::star::{number_placeholders, omit_hidden, Hidden};
 use lakewright_sql::rewrite::read_only::{read_only, read_only_error};
 use lakewright_storage::shares::TenantShare;
 use tokio::task::JoinSet;
@@ -24,8 +25,6 @@ use super::failure::{query_error, with_tables};
 use super::memory::budget::DiskShare;
 use super::memory::check_literals;
 use super::opaque::Opaque;
-use super::passport::tables_read::{passport, tables_read};
-use super::passport::Passport;
 use super::pausing::pausing;
 use super::planned::Planned;
 use super::stream::{
@@ -42,17 +41,6 @@ pub struct QuerySession {
     pub(super) scope: Scope,
     pub(super) slug: String,
     pub(super) disk: DiskShare,
-}
-
-/// An entry in a table listing.
-#[derive(Clone, Debug)]
-pub struct TableListing {
-    /// The table's schema.
-    pub layer: Layer,
-    /// The table's name.
-    pub name: String,
-    /// `TABLE`, or `SYSTEM TABLE`.
-    pub kind: &'static str,
 }
 
 impl QuerySession {
@@ -88,7 +76,7 @@ impl QuerySession {
     }
 
     /// Runs `work` on the query thread pool, if there is one, subject to the query timeout.
-    async fn run_on_query_pool<T: Send + 'static>(
+    pub(crate) async fn run_on_query_pool<T: Send + 'static>(
         &self,
         work: BoxFuture<'static, Result<T, Error>>,
     ) -> Result<T, Error> {
@@ -117,6 +105,27 @@ impl QuerySession {
     }
 
     async fn plan_sql(&self, sql: &str) -> Result<Planned, Error> {
+        let plan = match self.logical_plan(sql).await {
+            Ok(plan) => plan,
+            Err(error) => return Err(self.explain_bare_metric(sql, error).await),
+        };
+        let planned = self.expand_metrics(plan).await?;
+        // Optimize on the query pool, because it can be slow. Errors are reported when the plan is
+        // used.
+        let _ = planned.optimized(&self.state);
+        Ok(planned)
+    }
+
+    /// Returns the plan of a query as written, in which metrics have not been expanded.
+    pub(crate) fn logical_plan<'a>(
+        &'a self,
+        sql: &'a str,
+    ) -> BoxFuture<'a, Result<LogicalPlan, Error>> {
+        // Boxed, because views and models are planned recursively.
+        self.resolve_sql(sql).boxed()
+    }
+
+    async fn resolve_sql(&self, sql: &str) -> Result<LogicalPlan, Error> {
         let sql_dialect = self.state.config().options().sql_parser.dialect;
         limits::check_text(sql, sql_dialect.as_ref())?;
         let mut statement =
@@ -144,18 +153,15 @@ impl QuerySession {
             self.expand_history_tables(s)?;
             self.rewrite(s, sql)?;
         }
-        let plan = with_searches
+        let state = self.with_views(&statement, with_searches).await?;
+        let plan = state
             .as_ref()
             .unwrap_or(&self.state)
             .statement_to_plan(statement)
             .await
             .map_err(|e| with_tables(query_error(&e), || self.table_names()))?;
         read_only(&plan)?;
-        let planned = Planned::new(plan);
-        // Optimize on the query pool, because it can be slow. Errors are reported when the plan is
-        // used.
-        let _ = planned.optimized(&self.state);
-        Ok(planned)
+        Ok(plan)
     }
 
     /// Validates a statement and applies the compatibility rewrites. `EXPLAIN` uses the same path.
@@ -168,11 +174,15 @@ impl QuerySession {
     }
 
     fn table_names(&self) -> Vec<(Layer, String)> {
+        let views = self.views().unwrap_or_default();
         SEARCH
             .iter()
             .flat_map(|l| {
                 self.scope.names(*l).unwrap_or_default().into_iter().map(|name| (*l, name))
             })
+            .chain(
+                views.all.iter().filter(|v| !v.1.materialized).map(|v| (Layer::Gold, v.0.clone())),
+            )
             .collect()
     }
 
@@ -201,29 +211,8 @@ impl QuerySession {
                 [catalog, schema, table] if *catalog == self.slug => (layer(schema), table),
                 _ => continue,
             };
-            let sql_name = name.to_string();
-            for l in layers {
-                if l == Layer::System && SystemTable::by_name(table).is_some() {
-                    break;
-                }
-                let Some(found) = self.scope.find(l, table).map_err(Error::from)? else { continue };
-                if !matches!(l, Layer::Bronze | Layer::System) {
-                    let schema = lakewright_storage::table::stored_schema::decode_schema(
-                        &found.name,
-                        &found.schema_ipc,
-                    )
-                    .map_err(Error::from)?;
-                    hidden.insert(
-                        sql_name,
-                        schema
-                            .fields()
-                            .iter()
-                            .map(|f| f.name().clone())
-                            .filter(|n| is_hidden(n))
-                            .collect(),
-                    );
-                }
-                break;
+            if let Some(columns) = self.scope.hidden_columns(&layers, table).map_err(Error::from)? {
+                hidden.insert(name.to_string(), columns.into_iter().collect());
             }
         }
         Ok(hidden)
@@ -236,23 +225,6 @@ impl QuerySession {
         }
         let (session, planned) = (self.clone(), planned.clone());
         self.run_on_query_pool(async move { Ok(client_schema(planned.optimized(&session.state)?.schema().as_arrow())) }.boxed()).await
-    }
-
-    /// Returns the distinct stored tables that a query reads.
-    pub fn tables_of(&self, planned: &Planned) -> Result<Vec<(Layer, String)>, Error> {
-        tables_read(planned.plan())
-    }
-
-    /// Builds a query's passport from the catalog without running it.
-    pub async fn passport(&self, planned: &Planned) -> Result<Passport, Error> {
-        let tables = tables_read(planned.plan())?;
-        if tables.is_empty() {
-            return passport(&self.scope, &tables).map_err(Error::from);
-        }
-        let scope = self.scope.clone();
-        let read = move || passport(&scope, &tables).map_err(Error::from);
-        let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
-        tokio::task::spawn_blocking(read).await.map_err(failed)?
     }
 
     /// Returns a table's primary key columns in order. Empty if it has no key or does not exist.
@@ -274,7 +246,11 @@ impl QuerySession {
         planned: &Planned,
         cancel: &CancelToken,
     ) -> Result<SendableRecordBatchStream, Error> {
-        let plan = planned.optimized(&self.state)?;
+        let expanded = match planned.deferred() {
+            Some(plan) => Some(self.expand_metrics(plan.clone()).await?),
+            None => None,
+        };
+        let plan = expanded.as_ref().unwrap_or(planned).optimized(&self.state)?;
         // A plain search needs no physical plan.
         if let Some((search, columns)) = super::search::table::as_plain_search(plan) {
             let rows = search.rows(Some(&columns)).await.map_err(|e| query_error(&e))?;
@@ -363,23 +339,6 @@ impl QuerySession {
     pub async fn collect(&self, sql: &str) -> Result<Vec<RecordBatch>, Error> {
         let planned = self.plan(sql).await?;
         self.run(planned).await?.try_collect().await
-    }
-
-    /// Lists the tenant's tables, ordered by schema and name.
-    pub fn tables(&self) -> Result<Vec<TableListing>, Error> {
-        let mut out = Vec::new();
-        for layer in SEARCH {
-            let kind = if layer == Layer::System { "SYSTEM TABLE" } else { "TABLE" };
-            out.extend(
-                self.scope
-                    .names(layer)
-                    .map_err(Error::from)?
-                    .into_iter()
-                    .map(|name| TableListing { layer, name, kind }),
-            );
-        }
-        out.sort_by(|a, b| (a.layer.as_str(), &a.name).cmp(&(b.layer.as_str(), &b.name)));
-        Ok(out)
     }
 
     /// Returns a table's schema.

@@ -1,0 +1,124 @@
+//! Finds the rows from which one value of a metric is computed.
+
+use datafusion::common::internal_err;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::utils::{conjunction, disjunction};
+use datafusion::logical_expr::{lit, LogicalPlan};
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_metrics::{quote, SCHEMA};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::nearest::suggestion;
+
+use super::formula::Measure;
+use super::instants::Instants;
+use super::plans::{filter, intern, project};
+use super::provider::no_model;
+use super::rows::{self, Needs};
+use super::selection::{is_read, Selection};
+use super::time::{self, Timeline};
+use crate::failure::query_error;
+use crate::planned::Planned;
+use crate::session::QuerySession;
+
+/// One value of a metric.
+#[derive(Debug)]
+pub struct MetricCell {
+    /// Returns one row, whose only column has the metric's name.
+    pub value: Planned,
+    /// Returns the key and the inputs of each row that counts in a part of the metric.
+    pub rows: Planned,
+    /// The metric's expression.
+    pub definition: String,
+}
+
+impl QuerySession {
+    /// Plans the value of a metric for the given dimension values. An empty value means null.
+    pub fn metric_cell<'a>(
+        &'a self,
+        model: &'a str,
+        metric: &'a str,
+        key: &'a [(String, String)],
+    ) -> BoxFuture<'a, Result<MetricCell, Error>> {
+        cell(self, model, metric, key).boxed()
+    }
+}
+
+fn statement(model: &str, metric: &str, key: &[(String, String)]) -> String {
+    let mut conditions = vec!["true".to_owned()];
+    conditions.extend(key.iter().map(|(name, value)| match value.as_str() {
+        "" => format!("{} IS NULL", quote(name)),
+        _ => format!("{} = '{}'", quote(name), value.replace('\'', "''")),
+    }));
+    let (model, metric, conditions) = (quote(model), quote(metric), conditions.join(" AND "));
+    format!("SELECT MEASURE({metric}) AS {metric} FROM {SCHEMA}.{model} WHERE {conditions}")
+}
+
+async fn cell(
+    session: &QuerySession,
+    model: &str,
+    metric: &str,
+    key: &[(String, String)],
+) -> Result<MetricCell, Error> {
+    let definitions = session.definitions()?;
+    let found = definitions.model(model).ok_or_else(|| no_model(&definitions, model))?;
+    let measure = Measure::named(found, metric).ok_or_else(|| {
+        let names: Vec<&str> = found.metrics.iter().map(|m| m.name.as_str()).collect();
+        let message = format!("model {model} has no metric {metric}{}", suggestion(metric, &names));
+        Error::new(ErrorCode::NotFound, message)
+    })?;
+    let written = session.logical_plan(&statement(model, metric, key)).await?;
+    let value = session.expand_metrics(written.clone()).await?;
+    let rows = contributing(session, &written, measure).await.map_err(|e| query_error(&e))?;
+    let (expression, timing) = (&measure.metric.expression, measure.metric.timing);
+    let definition =
+        if timing.is_plain() { expression.clone() } else { format!("{expression} [{timing}]") };
+    Ok(MetricCell { value, rows: Planned::new(rows), definition })
+}
+
+async fn contributing(
+    session: &QuerySession,
+    written: &LogicalPlan,
+    measure: Measure<'_>,
+) -> DfResult<LogicalPlan> {
+    let Some(read) = super::find(written, is_read)? else {
+        return internal_err!("expected a model");
+    };
+    let mut selection = Selection::of(&read, 0)?;
+    let mut instants = Instants::new(session);
+    let instant = instants.take(&mut selection)?.pop().flatten();
+    let session = instants.session(instant)?;
+    let model = &selection.table.model;
+
+    let mut names = model.key.clone();
+    for name in &measure.metric.columns {
+        intern(&mut names, name.clone());
+    }
+    // Only Silver tables have these columns.
+    for name in ["_key_scope", "_source_key"] {
+        let probe = Needs { values: vec![quote(name)], ..Needs::default() };
+        if rows::select(session, model, &probe, instant).await.is_ok() {
+            intern(&mut names, name.to_owned());
+        }
+    }
+    let values = names.iter().map(|name| quote(name)).collect();
+    let mut needs = Needs { columns: selection.reads(&selection.conditions), values };
+    needs.add(measure.formula());
+    let rows = rows::plan(session, &selection, &needs, instant).await?;
+
+    let timeline = Timeline { session, selection: &selection, rows: &rows };
+    let is_timed = time::is_timed(measure);
+    let (mut timings, mut parts) = (Vec::new(), Vec::new());
+    for part in measure.formula().parts() {
+        let own = rows::condition(part).map(|sql| rows.value(&sql)).transpose()?;
+        let in_period = is_timed
+            .then(|| time::belongs(intern(&mut timings, timeline.effective(part.timing, &[]))));
+        parts.push(conjunction(own.into_iter().chain(in_period)).unwrap_or_else(|| lit(true)));
+    }
+    let plan = match is_timed {
+        true => timeline.join(timeline.candidates()?, &[], timings)?,
+        false => filter(rows.plan.clone(), selection.conditions.clone())?,
+    };
+    let columns = names.iter().map(|name| Ok(rows.value(&quote(name))?.alias(name)));
+    project(filter(plan, Vec::from_iter(disjunction(parts)))?, columns.collect::<DfResult<_>>()?)
+}

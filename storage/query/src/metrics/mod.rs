@@ -1,0 +1,133 @@
+//! The schema `metrics` and the aggregate `MEASURE`.
+//!
+//! A query is first planned as if a model were a table and its metrics were columns ([`provider`]).
+//! [`guard`] then rejects any use of a metric that would return a wrong number. Finally, each read
+//! of a model ([`selection`]) is replaced by a plan over the model's tables ([`rows`]) that
+//! aggregates the parts of each metric ([`aggregate`], [`time`]) and combines them ([`formula`]).
+
+mod aggregate;
+mod cell;
+mod check;
+mod formula;
+mod functions;
+mod guard;
+mod instants;
+mod plans;
+mod provider;
+mod rows;
+mod selection;
+mod time;
+
+use std::sync::Arc;
+
+use datafusion::common::tree_node::{Transformed, TreeNodeRecursion};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::LogicalPlan;
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_metrics::Definitions;
+use lakewright_proto::Error;
+
+pub use cell::MetricCell;
+pub(crate) use functions::register;
+pub(crate) use provider::{model_of, schema, untyped_models};
+
+use crate::failure::query_error;
+use crate::planned::Planned;
+use crate::session::QuerySession;
+use aggregate::Grouping;
+use instants::Instants;
+use selection::Selection;
+
+impl QuerySession {
+    /// Returns the tenant's models and metrics.
+    pub fn definitions(&self) -> Result<Arc<Definitions>, Error> {
+        provider::definitions(&self.scope)
+    }
+
+    /// Returns a session that uses these definitions instead of those in the tenant's packs.
+    pub fn with_definitions(&self, definitions: Arc<Definitions>) -> Result<Self, Error> {
+        let mut scope = self.scope.clone();
+        scope.definitions = Some(definitions);
+        scope.session()
+    }
+
+    /// Replaces the models in a plan with queries of their tables.
+    pub(crate) fn expand_metrics(
+        &self,
+        plan: LogicalPlan,
+    ) -> BoxFuture<'_, Result<Planned, Error>> {
+        async move { expand(self, plan).await.map_err(|e| query_error(&e)) }.boxed()
+    }
+}
+
+async fn expand(session: &QuerySession, written: LogicalPlan) -> DfResult<Planned> {
+    let is_model = |node: &LogicalPlan| matches!(node, LogicalPlan::TableScan(scan) if model_of(scan).is_some());
+    if find(&written, is_model)?.is_none() {
+        return Ok(Planned::new(written));
+    }
+    guard::check(&written)?;
+    let mut instants = Instants::new(session);
+    let mut plan = written.clone();
+    // A replacement keeps the subqueries of its conditions, so a later round finds their models.
+    for number in 0_usize.. {
+        let Some(read) = find(&plan, selection::is_read)? else { break };
+        let mut replacement = Some(replace(&read, number, &mut instants).await?);
+        let replaced = plan.transform_down_with_subqueries(|node| {
+            Ok(match replacement.take_if(|_| selection::is_read(&node)) {
+                Some(new) => Transformed::yes(new),
+                None => Transformed::no(node),
+            })
+        });
+        plan = replaced?.data;
+    }
+    let is_final =
+        !instants.is_unbound && plan.get_parameter_names()? == written.get_parameter_names()?;
+    let planned = Planned::new(plan);
+    Ok(if is_final { planned } else { planned.defer(written) })
+}
+
+/// Returns the first matching node, from the top down.
+fn find(plan: &LogicalPlan, matches: fn(&LogicalPlan) -> bool) -> DfResult<Option<LogicalPlan>> {
+    let mut found = None;
+    plan.apply_with_subqueries(|node| {
+        if found.is_none() && matches(node) {
+            found = Some(node.clone());
+        }
+        Ok(if found.is_some() { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
+    })?;
+    Ok(found)
+}
+
+/// Returns a plan with the columns of `read` that has one branch for each `known_at` instant.
+async fn replace(
+    read: &LogicalPlan,
+    number: usize,
+    instants: &mut Instants<'_>,
+) -> DfResult<LogicalPlan> {
+    let mut selection = Selection::of(read, number)?;
+    let chosen = instants.take(&mut selection)?;
+    let grouping = match read {
+        LogicalPlan::Aggregate(aggregate) => Some(Grouping::new(aggregate, &selection)?),
+        _ => None,
+    };
+    if let Some(grouping) = grouping.as_ref().filter(|_| chosen.len() > 1) {
+        grouping.require_known_at(&chosen)?;
+    }
+    let mut branches = Vec::new();
+    for instant in chosen {
+        let session = instants.session(instant)?;
+        match &grouping {
+            Some(grouping) => {
+                let rows = rows::plan(session, &selection, &grouping.needs(), instant).await?;
+                branches.extend(grouping.plan(session, &rows)?);
+            }
+            None => {
+                let (needs, columns) = selection.preview()?;
+                let rows = rows::plan(session, &selection, &needs, instant).await?;
+                branches.push((plans::filter(rows.plan, selection.conditions.clone())?, columns));
+            }
+        }
+    }
+    plans::conform(branches, read.schema())
+}

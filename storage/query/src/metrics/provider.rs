@@ -1,0 +1,232 @@
+//! Presents each model as a table whose columns are its dimensions and metrics.
+
+use std::any::Any;
+use std::sync::{Arc, LazyLock};
+
+use arrow_schema::{DataType, Field, Schema, SchemaRef, TimeUnit};
+use async_trait::async_trait;
+use datafusion::catalog::default_table_source::source_as_provider;
+use datafusion::catalog::{SchemaProvider, Session, TableProvider};
+use datafusion::common::plan_err;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{Expr, LogicalPlan, TableScan, TableType};
+use datafusion::physical_plan::ExecutionPlan;
+use lakewright_metrics::{Calendar, Definitions, Metric, Model, KNOWN_AT, MISSING, SCHEMA};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::cache::Cache;
+use lakewright_storage::nearest::suggestion;
+use xxhash_rust::xxh3::Xxh3;
+
+use super::formula::{Calls, Measure};
+use super::plans::{external, project};
+use super::rows::{self, Needs};
+use crate::failure::query_error;
+use crate::session::QuerySession;
+use crate::table::resolve::{Scope, SEARCH};
+
+/// The memory for cached model schemas, and the estimate for a column with its definition.
+const CACHE_BYTES: u64 = 16 << 20;
+const COLUMN_BYTES: usize = 1024;
+
+/// Caches tables by [`fingerprint`], because finding the column types plans every metric.
+static TABLES: LazyLock<Cache<u128, Arc<ModelTable>>> = LazyLock::new(|| Cache::new(CACHE_BYTES));
+
+pub(super) fn definitions(scope: &Scope) -> Result<Arc<Definitions>, Error> {
+    match &scope.definitions {
+        Some(definitions) => Ok(Arc::clone(definitions)),
+        None => Ok(lakewright_metrics::for_tenant(&scope.catalog.view(), scope.tenant)?),
+    }
+}
+
+/// Returns the tenant's models without planning them. Every column has the type `Null`.
+pub(crate) fn untyped_models(scope: &Scope) -> Vec<(String, SchemaRef)> {
+    let untyped = |model: &Arc<Model>| (model.name.clone(), Arc::new(Schema::new(fields(model))));
+    definitions(scope).iter().flat_map(|all| &all.models).map(untyped).collect()
+}
+
+/// Returns a model's columns without their types.
+fn fields(model: &Model) -> Vec<Field> {
+    let field = |name: &str| Field::new(name, DataType::Null, true);
+    let described = |name: &str, text: String| {
+        field(name).with_metadata([("description".to_owned(), text)].into())
+    };
+    let mut fields: Vec<Field> = model.dimensions.iter().map(|name| field(name)).collect();
+    fields.extend(model.grains.iter().map(|grain| field(grain.name())));
+    fields.push(field(KNOWN_AT));
+    fields.extend(model.metrics.iter().map(|m| described(&m.name, m.description.clone())));
+    for Metric { name, .. } in &model.metrics {
+        let text = format!("The number of rows that {name} omits for lack of a value or a rate");
+        fields.push(described(&format!("{name}{MISSING}"), text));
+    }
+    fields
+}
+
+/// Returns the schema `metrics`.
+pub(crate) fn schema(scope: &Scope) -> Arc<dyn SchemaProvider> {
+    Arc::new(Models(scope.clone()))
+}
+
+/// Returns the model that a scan reads.
+pub(crate) fn model_of(scan: &TableScan) -> Option<Arc<Model>> {
+    ModelTable::of(scan).map(|table| table.model)
+}
+
+#[derive(Debug)]
+struct Models(Scope);
+
+#[async_trait]
+impl SchemaProvider for Models {
+    fn table_names(&self) -> Vec<String> {
+        untyped_models(&self.0).into_iter().map(|(name, _)| name).collect()
+    }
+
+    async fn table(&self, name: &str) -> DfResult<Option<Arc<dyn TableProvider>>> {
+        let definitions = definitions(&self.0).map_err(external)?;
+        let model =
+            definitions.model(name).ok_or_else(|| external(no_model(&definitions, name)))?;
+        let key = fingerprint(&self.0, model, &definitions.calendar).map_err(external)?;
+        if let Some(known) = TABLES.get(&key) {
+            return Ok(Some(known));
+        }
+        let session = self.0.session().and_then(|s| s.with_empty_marts()).map_err(external)?;
+        let (schema, is_complete) = columns(&session, model).await.map_err(|e| {
+            let Error { code, message, .. } = query_error(&e);
+            external(Error::new(code, format!("model {name} ({}): {message}", model.origin)))
+        })?;
+        let weight = schema.fields().len() * COLUMN_BYTES;
+        let calendar = definitions.calendar.clone();
+        let table = Arc::new(ModelTable { model: Arc::clone(model), calendar, schema });
+        if is_complete {
+            TABLES.put(key, Arc::clone(&table), weight);
+        }
+        Ok(Some(table))
+    }
+
+    fn table_exist(&self, name: &str) -> bool {
+        definitions(&self.0).is_ok_and(|all| all.model(name).is_some())
+    }
+}
+
+pub(super) fn no_model(definitions: &Definitions, name: &str) -> Error {
+    let prefix = format!("model {name}:");
+    let hint = if let Some(fault) =
+        definitions.faults.iter().find(|f| f.message.starts_with(&prefix))
+    {
+        format!("; its definition is invalid: {fault}")
+    } else if let Ok((model, _)) = definitions.metric(name) {
+        format!("; {name} is a metric. Use: SELECT MEASURE({name}) FROM {SCHEMA}.{}", model.name)
+    } else {
+        let names: Vec<&str> = definitions.models.iter().map(|m| m.name.as_str()).collect();
+        suggestion(name, &names)
+    };
+    Error::new(ErrorCode::InvalidArgument, format!("table \"{SCHEMA}.{name}\" not found{hint}"))
+}
+
+/// Hashes everything on which a model's column types depend.
+fn fingerprint(scope: &Scope, model: &Arc<Model>, calendar: &Calendar) -> Result<u128, Error> {
+    let mut hash = Xxh3::new();
+    // The cached table keeps the model alive, so its address is not reused.
+    hash.update(format!("{} {:p} {calendar:?}", scope.tenant, Arc::as_ptr(model)).as_bytes());
+    for loaded in scope.packs()?.iter() {
+        hash.update(loaded.pack.hash().as_bytes());
+    }
+    for name in model.joins.iter().map(|join| &join.table).chain([&model.table]) {
+        for layer in SEARCH {
+            if let Some(table) = scope.find(layer, name)? {
+                hash.update(&table.schema_ipc);
+            }
+        }
+    }
+    Ok(hash.digest128())
+}
+
+/// Returns a model's columns, and whether all of its metrics could be planned.
+async fn columns(session: &QuerySession, model: &Model) -> DfResult<(SchemaRef, bool)> {
+    let rows = rows::select(session, model, &Needs::dimensions(model), None).await?;
+    let mut types = Vec::new();
+    for name in &model.dimensions {
+        types.push(rows.schema().field_with_unqualified_name(name)?.data_type().clone());
+    }
+    types.extend(model.grains.iter().map(|_| DataType::Date32));
+    types.push(DataType::Timestamp(TimeUnit::Microsecond, Some("UTC".into())));
+
+    let all = totals(session, model, &model.metrics).await.ok();
+    let mut missing = Vec::new();
+    for (at, metric) in model.metrics.iter().enumerate() {
+        let pair = |plan: &LogicalPlan, at: usize| {
+            [2 * at, 2 * at + 1].map(|at| plan.schema().field(at).data_type().clone())
+        };
+        let [value, count] = match &all {
+            Some(all) => pair(all, at),
+            // A metric that cannot be planned fails only the queries that use it.
+            None => totals(session, model, std::slice::from_ref(metric))
+                .await
+                .map_or([DataType::Float64, DataType::Int64], |plan| pair(&plan, 0)),
+        };
+        types.push(value);
+        missing.push(count);
+    }
+    types.extend(missing);
+    let fields: Vec<Field> =
+        fields(model).into_iter().zip(types).map(|(field, of)| field.with_data_type(of)).collect();
+    Ok((Arc::new(Schema::new(fields)), all.is_some() || model.metrics.is_empty()))
+}
+
+/// Plans each metric followed by its `__missing` column. The plan has the types of the results,
+/// but ignores `at`, `window` and `ago`.
+pub(super) async fn totals(
+    session: &QuerySession,
+    model: &Model,
+    metrics: &[Metric],
+) -> DfResult<LogicalPlan> {
+    let both = |metric| [false, true].map(|is_missing| Measure { metric, is_missing });
+    let measures: Vec<Measure<'_>> = metrics.iter().flat_map(both).collect();
+    let mut needs = Needs::default();
+    measures.iter().for_each(|measure| needs.add(measure.formula()));
+    let plan = rows::select(session, model, &needs, None).await?;
+    let rows = rows::Rows { plan, values: needs.values };
+    let mut calls = Calls::new(session, &rows);
+    let mut results = Vec::new();
+    for (at, measure) in measures.into_iter().enumerate() {
+        results.push(calls.measure(measure, None)?.alias(format!("result{at}")));
+    }
+    let functions = calls.list.into_iter().map(|call| call.function).collect();
+    let (plan, values) = super::formula::aggregate(rows.plan.clone(), Vec::new(), functions)?;
+    project(plan, super::formula::resolve(&results, &values)?)
+}
+
+/// A model as a table. It is never scanned.
+#[derive(Clone, Debug)]
+pub(super) struct ModelTable {
+    pub(super) model: Arc<Model>,
+    pub(super) calendar: Calendar,
+    pub(super) schema: SchemaRef,
+}
+
+impl ModelTable {
+    pub(super) fn of(scan: &TableScan) -> Option<Self> {
+        let provider = source_as_provider(&scan.source).ok()?;
+        (provider.as_ref() as &dyn Any).downcast_ref::<Self>().cloned()
+    }
+}
+
+#[async_trait]
+impl TableProvider for ModelTable {
+    fn schema(&self) -> SchemaRef {
+        Arc::clone(&self.schema)
+    }
+
+    fn table_type(&self) -> TableType {
+        TableType::View
+    }
+
+    async fn scan(
+        &self,
+        _: &dyn Session,
+        _: Option<&Vec<usize>>,
+        _: &[Expr],
+        _: Option<usize>,
+    ) -> DfResult<Arc<dyn ExecutionPlan>> {
+        plan_err!("{SCHEMA}.{} cannot be read in this part of a query", self.model.name)
+    }
+}

@@ -1,0 +1,295 @@
+//! Plans the rows of a model, with only the columns and joins that a query needs.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use arrow_schema::DataType;
+use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
+use datafusion::common::{internal_datafusion_err, plan_err, Column, ScalarValue};
+use datafusion::datasource::provider_as_source;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::utils::merge_schema;
+use datafusion::logical_expr::{
+    ident, lit, Expr, ExprSchemable as _, LogicalPlan, LogicalPlanBuilder, Volatility,
+};
+use lakewright_metrics::{quote, Formula, Grain, Join, Model, Part, KNOWN_AT};
+use lakewright_proto::{Error, Layer};
+
+use super::functions::single_match;
+use super::plans::{external, intern, outputs, project, unaliased};
+use super::selection::Selection;
+use super::time::calendar::Period;
+use crate::marts::Relation;
+use crate::planned::Planned;
+use crate::session::QuerySession;
+use crate::table::resolve::search;
+
+/// The column that has the first day of the step in which a row's time falls.
+pub(super) const STEP: &str = "__step";
+const TIME: &str = "__time";
+/// The alias of a joined table, followed by the join's position.
+const JOIN: &str = "__join";
+const MATCHES: &str = "__matches";
+
+/// The columns to compute for each row.
+#[derive(Debug, Default)]
+pub(super) struct Needs {
+    /// Dimensions, grains, `known_at` and [`STEP`].
+    pub(super) columns: BTreeSet<String>,
+    /// SQL expressions.
+    pub(super) values: Vec<String>,
+}
+
+impl Needs {
+    /// Asks for all dimensions and the time.
+    pub(super) fn dimensions(model: &Model) -> Self {
+        let columns = model.dimensions.iter().cloned().chain([STEP.to_owned()]).collect();
+        Self { columns, values: Vec::new() }
+    }
+
+    /// Adds the inputs of a formula.
+    pub(super) fn add(&mut self, formula: &Formula) {
+        for part in formula.parts() {
+            for sql in argument(part).into_iter().chain(condition(part)) {
+                intern(&mut self.values, sql);
+            }
+            if !part.timing.is_plain() {
+                self.columns.insert(STEP.to_owned());
+            }
+        }
+    }
+
+    fn time<'a>(&self, model: &'a Model) -> Option<&'a String> {
+        let has_grain = model.grains.iter().any(|grain| self.columns.contains(grain.name()));
+        model.time.as_ref().filter(|_| has_grain || self.columns.contains(STEP))
+    }
+}
+
+fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}
+
+/// Returns the SQL of the value that a part aggregates.
+pub(super) fn argument(part: &Part) -> Option<String> {
+    let argument = part.argument.as_ref()?;
+    Some(match &part.filter {
+        // The condition may protect the argument, as in `SUM(a / b) WHERE b <> 0`.
+        Some(filter) if !argument.chars().all(|c| is_word(c) || c == '"') => {
+            format!("CASE WHEN ({filter}) THEN ({argument}) END")
+        }
+        _ => argument.clone(),
+    })
+}
+
+/// Returns the SQL that is true for the rows that a part aggregates.
+pub(super) fn condition(part: &Part) -> Option<String> {
+    part.filter.as_ref().map(|filter| format!("({filter}) IS TRUE"))
+}
+
+/// A model's rows.
+pub(super) struct Rows {
+    pub(super) plan: LogicalPlan,
+    /// The SQL of the plan's first columns.
+    pub(super) values: Vec<String>,
+}
+
+impl Rows {
+    /// Returns the column that has the value of an SQL expression.
+    pub(super) fn value(&self, sql: &str) -> DfResult<Expr> {
+        let at = self.values.iter().position(|known| known == sql);
+        let at = at.ok_or_else(|| internal_datafusion_err!("{sql} was not selected"))?;
+        Ok(Expr::from(self.plan.schema().qualified_field(at)))
+    }
+}
+
+/// Plans the rows under the selection's alias. The selection's conditions are not applied.
+pub(super) async fn plan(
+    session: &QuerySession,
+    selection: &Selection,
+    needs: &Needs,
+    instant: Option<i64>,
+) -> DfResult<Rows> {
+    let (model, calendar) = (&selection.table.model, &selection.table.calendar);
+    let mut plan = select(session, model, needs, instant).await?;
+    let mut columns = outputs(&plan);
+    if let Some(time) = needs.time(model) {
+        let mut step = ident(TIME);
+        let period = Period::new(model.step.unwrap_or(Grain::Day), calendar);
+        if step.get_type(plan.schema().as_ref())? != DataType::Date32 {
+            // A mart's periods start at midnight UTC, which is the previous day further west.
+            let is_period = (model.step.is_some() || model.key.contains(time))
+                && session.mart(Layer::Gold, &model.table).map_err(external)?.is_some();
+            step = period.of(step, if is_period { "UTC" } else { &calendar.zone });
+        } else if period.grain != Grain::Day {
+            step = period.of(step, "UTC");
+        }
+        for grain in model.grains.iter().filter(|grain| needs.columns.contains(grain.name())) {
+            columns.push(period.widen(step.clone(), *grain).alias(grain.name()));
+        }
+        columns.push(step.alias(STEP));
+    }
+    if needs.columns.contains(KNOWN_AT) {
+        let now = session.state.execution_props().query_execution_start_time;
+        let at = instant.or(now.map(|now| now.timestamp_micros()));
+        columns
+            .push(lit(ScalarValue::TimestampMicrosecond(at, Some("UTC".into()))).alias(KNOWN_AT));
+    }
+    if columns.len() > plan.schema().fields().len() {
+        plan = project(plan, columns)?;
+    }
+    let plan = LogicalPlanBuilder::from(plan).alias(selection.alias.clone())?.build()?;
+    Ok(Rows { plan, values: needs.values.clone() })
+}
+
+/// Plans the values, the dimensions and the time of each row, for use in a plan of `reader`.
+pub(super) async fn select(
+    reader: &QuerySession,
+    model: &Model,
+    needs: &Needs,
+    instant: Option<i64>,
+) -> DfResult<LogicalPlan> {
+    let session = model_session(reader, model).map_err(external)?;
+    let plan = session.logical_plan(&statement(model, needs)).await.map_err(external)?;
+    if let Some(time) = needs.time(model) {
+        let of = plan.schema().field_with_unqualified_name(TIME)?.data_type();
+        if !matches!(of, DataType::Date32 | DataType::Timestamp(..)) {
+            return plan_err!("time column {time} must be a date or a timestamp, but is {of}");
+        }
+    }
+    let plan = check_matches(plan, model)?;
+    let mut plan = session.expand_metrics(plan).await.map_err(external)?.plan().clone();
+    if instant.is_some() {
+        plan = session.fix_now(plan).map_err(external)?;
+    }
+    if session.scope.session_settings.zone == reader.scope.session_settings.zone
+        || !depends_on_zone(&plan)?
+    {
+        return Ok(plan);
+    }
+    let rows = Relation::isolated(&session, Planned::new(plan)).await.map_err(external)?;
+    let scan = LogicalPlanBuilder::scan("__rows", provider_as_source(rows.provider()), None)?;
+    let columns = scan.schema().columns().into_iter();
+    project(scan.build()?, columns.map(|c| Expr::Column(c.clone()).alias(c.name)).collect())
+}
+
+/// Returns a session in which a model's SQL means the same for every reader.
+fn model_session(reader: &QuerySession, model: &Model) -> Result<QuerySession, Error> {
+    let mut others = reader.definitions()?.as_ref().clone();
+    // A model that reads itself through a view must fail instead of recursing.
+    others.models.retain(|other| other.name != model.name);
+    let mut scope = reader.scope.clone();
+    let zone = &others.calendar.zone;
+    Arc::make_mut(&mut scope.session_settings).zone = (zone != "UTC").then(|| zone.as_str().into());
+    scope.search = search(None);
+    scope.definitions = Some(Arc::new(others));
+    let packs = scope.packs()?;
+    scope.overlay.pack =
+        packs.iter().find(|loaded| loaded.pack.name() == model.origin.pack).cloned();
+    scope.session()
+}
+
+fn table_name(schema: Option<&String>, table: &str) -> String {
+    schema.map_or_else(|| quote(table), |schema| format!("{}.{}", quote(schema), quote(table)))
+}
+
+fn statement(model: &Model, needs: &Needs) -> String {
+    let values = needs.values.iter().enumerate();
+    let mut items: Vec<String> =
+        values.map(|(at, sql)| format!("({sql}) AS __value{at}")).collect();
+    for name in model.dimensions.iter().filter(|name| needs.columns.contains(*name)) {
+        let computed = model.computed.iter().find(|(computed, _)| computed == name);
+        let sql = computed.map_or_else(|| quote(name), |(_, sql)| sql.clone());
+        items.push(format!("{sql} AS {}", quote(name)));
+    }
+    items.extend(needs.time(model).map(|time| format!("{} AS {TIME}", quote(time))));
+    let items = if items.is_empty() { "1 AS __row".to_owned() } else { items.join(", ") };
+    let mut rest = model.filter.as_ref().map(|sql| format!(" WHERE ({sql})")).unwrap_or_default();
+    // Last to first, because a join may need a column of an earlier one.
+    for (at, join) in model.joins.iter().enumerate().rev() {
+        if join.take.iter().any(|(name, _)| mentions(&items, name) || mentions(&rest, name)) {
+            rest.insert_str(0, &join_clause(join, at));
+        }
+    }
+    format!("SELECT {items} FROM {}{rest}", table_name(model.schema.as_ref(), &model.table))
+}
+
+/// Returns whether SQL may refer to a column.
+fn mentions(sql: &str, column: &str) -> bool {
+    sql.contains(&quote(column))
+        || sql.split(|c| !is_word(c)).any(|word| word.eq_ignore_ascii_case(column))
+}
+
+/// Joins a table that is grouped by the join key, so that rows cannot multiply.
+fn join_clause(join: &Join, at: usize) -> String {
+    let (mut items, mut keys, mut on) = (Vec::new(), Vec::new(), Vec::new());
+    for (key, (theirs, ours)) in join.on.iter().enumerate() {
+        items.push(format!("t.{} AS __on{at}_{key}", quote(theirs)));
+        keys.push(format!("t.{}", quote(theirs)));
+        on.push(format!("{} = __on{at}_{key}", quote(ours)));
+    }
+    for (name, theirs) in &join.take {
+        items.push(format!("min(t.{}) AS {}", quote(theirs), quote(name)));
+    }
+    format!(
+        " LEFT JOIN (SELECT {}, count(*) AS {MATCHES}{at} FROM {} AS t GROUP BY {}) AS {JOIN}{at} ON {}",
+        items.join(", "),
+        table_name(join.schema.as_ref(), &join.table),
+        keys.join(", "),
+        on.join(" AND ")
+    )
+}
+
+/// Makes each use of a joined column fail for a row that has several matches.
+fn check_matches(plan: LogicalPlan, model: &Model) -> DfResult<LogicalPlan> {
+    let checked = |expr: &Expr| {
+        let Expr::Column(column) = expr else { return None };
+        let at: usize = column.relation.as_ref()?.table().strip_prefix(JOIN)?.parse().ok()?;
+        let join = model.joins.get(at)?;
+        join.take.iter().find(|(name, _)| *name == column.name)?;
+        let keys: Vec<&str> = join.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
+        let message = format!(
+            "a row of model {} matches more than one row of {} on ({}); remove the duplicates, or \
+             join on a unique key in {}",
+            model.name,
+            join.table,
+            keys.join(", "),
+            model.origin
+        );
+        let matches = Column::new(column.relation.clone(), format!("{MATCHES}{at}"));
+        Some(single_match(expr.clone(), Expr::Column(matches), message))
+    };
+    let replace = |e: Expr| Ok(checked(&e).map_or(Transformed::no(e), Transformed::yes));
+    let replaced = plan.transform_up(|node| {
+        let is_projection = matches!(node, LogicalPlan::Projection(_));
+        node.map_expressions(|e| {
+            match &e {
+                // The planner drops an alias that repeats the column's name.
+                Expr::Column(column) if is_projection => Ok(match checked(&e) {
+                    Some(new) => {
+                        Transformed::yes(new.alias_qualified(column.relation.clone(), &column.name))
+                    }
+                    None => Transformed::no(e),
+                }),
+                _ => e.transform_up(replace),
+            }
+        })
+    });
+    Ok(replaced?.data)
+}
+
+/// Returns whether a plan computes with timestamps, so that the session's zone may affect it.
+fn depends_on_zone(plan: &LogicalPlan) -> DfResult<bool> {
+    let mut found = false;
+    plan.apply_with_subqueries(|node| {
+        let schema = merge_schema(&node.inputs());
+        let is_zoned = |e: &Expr| {
+            Ok(matches!(e.get_type(&schema), Ok(DataType::Timestamp(_, Some(_))))
+                || matches!(e, Expr::ScalarFunction(f) if f.func.signature().volatility == Volatility::Stable))
+        };
+        node.apply_expressions(|e| {
+            found |= !matches!(unaliased(e), Expr::Column(_)) && e.exists(is_zoned)?;
+            Ok(TreeNodeRecursion::Continue)
+        })
+    })?;
+    Ok(found)
+}
