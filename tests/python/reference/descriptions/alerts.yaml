@@ -10,6 +10,10 @@ sections:
     anomaly_rejects: A run rejects more records than usual, or one of a connector's first runs rejects all records.
     anomaly_values: An `enum` column has a value that no recent run had.
     ledger_residue: The totals in a run's ledger do not balance.
+  Closed months:
+    metric_restated: A figure of a [closed month](../guides/metric-history.md#restatements) changes. The message gives the amount and the causes.
+    metric_restored: All figures of a closed month equal their closed values again.
+    metric_check_failed: The current figures of a closed month cannot be computed.
   Connectors and runs:
     connector_broken: A connector is disabled because it keeps failing. The message gives the cause and the recovery steps.
     run_failed: One stream cannot be read. The connector's other streams continue.
@@ -53,6 +57,7 @@ sections:
   Tables, search and sinks:
     rebuild_rejected: A rebuild rejects records that the table previously contained.
     rebuild_failed: A rebuild fails. It is retried every minute.
+    mart_differs: The [daily verification](../guides/incremental-marts.md#daily-verification) finds that a mart differs from a full build.
     mart_failed: A mart, a search index or its vectors cannot be built.
     embedding_refused: The [embedding service](../guides/search.md#embedding-models) refuses some texts.
     index_late: A [search index](../guides/search.md#freshness-and-recall) falls behind its table.

@@ -15,6 +15,12 @@ Tenants:
     Sinks per tenant: <MAX_SINKS>
   proto/src/ids.rs:
     Tenant slug, or name of a connector, webhook or sink: <s.len() <= ?> characters
+Metric history:
+  storage/src/catalog/records/history.rs:
+    Closings per tenant: <MAX>
+    Figures per closing: <MAX_FIGURES>
+  node/src/admin/data/metrics/why.rs:
+    Rows per part in `metric why`: <MAX_ROWS>
 Retention:
   storage/src/catalog/apply/alerts.rs:
     Alerts per tenant: The latest <MAX_ALERTS>
@@ -47,11 +53,31 @@ SQL:
     Character comparisons by `levenshtein` per batch: <PAIRS>
   storage/query/src/client/settings.rs:
     Session setting value: <MAX_VALUE_BYTES|bytes>; longer values are truncated
+Views:
+  storage/query/src/views/check.rs:
+    Plain views per tenant: <MAX_VIEWS>
+    Materialized views per tenant: <MAX_MATERIALIZED_VIEWS>
+  storage/query/src/views/statement.rs:
+    Length of a view statement: <MAX_VIEW_SQL|bytes>
+  storage/query/src/views/saved.rs:
+    All view definitions of a tenant: <MAX_PACK_BYTES|bytes>
+  storage/query/src/views/expand.rs:
+    Nesting of views: <MAX_VIEW_DEPTH>
+    Plan nodes of an expanded view: <MAX_VIEW_NODES>
+  storage/src/catalog/apply/views.rs:
+    Versions of a tenant's views: The latest <KEPT_VERSIONS>
 Flight SQL:
   flight/src/execution/running.rs:
     Message size: "<message_bytes: ? }|bytes>"
   flight/src/execution/parameters.rs:
     Bound parameters: <MAX_BYTES|bytes>
+  storage/query/src/metrics/instants.rs:
+    Instants in a `known_at` list: <MAX_INSTANTS>
+  storage/query/src/metrics/aggregate.rs:
+    Grouping sets for a metric with `at`, `window` or `ago`: <MAX_TIMED_SETS>
+  storage/query/src/metrics/time/steps.rs:
+    Different `at`, `window` and `ago` settings per aggregate: <TIMING_BITS>
+    Pairs of a period and a step that it reads: <MAX_STEPS>
   storage/query/src/planned.rs:
     Parameter rows per execution: <MAX_ROWS>
   flight/src/sql/repeated.rs:
@@ -74,11 +100,20 @@ Packs and tables:
     Bronze source name (`kind.stream`): <s.len() <= ? && s.split_once> bytes
   storage/src/pack/fields.rs:
     Decimal precision: <..=?).contains(&precision)> digits
+  storage/query/src/marts/shape.rs:
+    Marts in a chain: <MAX_CHAIN>
   storage/src/pack/marts.rs:
     SQL file of a mart: <MAX_SQL|bytes>
     "`debounce_seconds`": <..=?).contains(&seconds)>
-  actors/marts/src/build.rs:
+  actors/marts/src/refresh/output.rs:
     Rows per mart build: <MAX_ROWS>
+    Rows of a mart with a `by` key: <MAX_KEYED_ROWS>
+  storage/query/src/keyed/mod.rs:
+    Keys per incremental build: <MAX_KEYS>
+  actors/marts/src/refresh/changes.rs:
+    Changed key values per input of an incremental build: <MAX_CHANGED_BYTES|bytes>
+  storage/src/catalog/apply/gold.rs:
+    "Days kept with `days: latest`, besides month ends": <DAYS_KEPT>
   storage/src/silver/lookups/mod.rs:
     Lookup matches per batch: <MAX_MATCHES>
   actors/src/packs/infer/types/columns.rs:
@@ -220,7 +255,7 @@ Administration:
   actors/src/alerts/webhooks/send.rs:
     Webhook response time: <TIMEOUT|seconds>
     Webhook `Retry-After`: <MAX_RETRY_AFTER|seconds>
-  actors/marts/src/watch.rs:
+  actors/marts/src/watch/mod.rs:
     Tenants building marts concurrently per node: <MAX_TENANTS>
   node/src/admin/service.rs:
     Concurrent table verifications and pack diffs per node: <MAX_VERIFICATIONS>
@@ -228,3 +263,20 @@ Administration:
     Join token lifetime: <LONGEST_TTL_S|seconds>
   node/src/cluster/leader/plan/mod.rs:
     Voting nodes: <MAX_VOTERS>
+Metric definitions:
+  storage/metrics/src/parse/yaml.rs:
+    File size: <MAX_FILE_BYTES|bytes>
+  storage/metrics/src/parse/mod.rs:
+    Models per pack: <MAX_MODELS>
+    Metrics per pack: <MAX_METRICS>
+    Joins per model: <MAX_JOINS>
+  storage/metrics/src/parse/sql.rs:
+    Expression or condition: <MAX_EXPRESSION_BYTES|bytes>
+  storage/metrics/src/parse/expression.rs:
+    Operands of a metric and the metrics that it uses: <MAX_OPERANDS>
+  storage/metrics/src/merge/metric.rs:
+    SQL of a metric and the metrics that it uses: <MAX_METRIC_BYTES|bytes>
+  storage/metrics/src/merge/place.rs:
+    Depth of metric references: <MAX_DEPTH>
+  storage/metrics/src/parse/values.rs:
+    Length of a window or offset: <MAX_SPAN_YEARS> years

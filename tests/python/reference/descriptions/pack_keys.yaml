@@ -7,15 +7,17 @@ RawPack:
     pack: Pack name.
     rates: Exchange rates by currency code, for `first_of` columns.
     entities: One entity per Silver table.
+    reads: Built-in packs whose tables the marts read. The tables are empty until that pack is pinned.
 RawEntity:
   title: Entity
-  nested: {fields: Vec<RawField>, rules: Vec<RawRule>, lookups: Vec<RawLookup>, missing: String}
+  nested: {fields: Vec<RawField>, rules: Vec<RawRule>, lookups: Vec<RawLookup>, missing: String, versions: String}
   keys:
     name: Entity name, shown in ledgers and quality results.
     table: Silver table name.
     streams: The connector streams to map.
     key: Identifies the row to upsert.
     version: Orders the records of a key. By default, a later read wins.
+    versions: "`all` keeps [every version](../concepts/layers.md#source-versions) in history."
     partition: Path of the timestamp that partitions the table. Defaults to the ingestion time.
     operation: Identifies records that delete a row.
     only: Maps only the matching records. Deletes always pass.
@@ -114,7 +116,11 @@ RawMarts:
     marts: Gold tables. See [Build marts](../guides/marts.md).
 RawMart:
   title: Mart
+  nested: {by: Vec<String>, days: String, requires: Vec<String>}
   keys:
+    by: The column or columns by which the mart is [refreshed incrementally](../guides/incremental-marts.md).
+    days: "The [days](../guides/marts.md#days) that a query reads, `latest` or `all`. Defaults to `latest` with `by` or `requires`, and otherwise to `all`."
+    requires: The mart is not built until one of these tables has had rows.
     name: Table name.
     description: Table description.
     sql: The query's file, relative to the pack directory.

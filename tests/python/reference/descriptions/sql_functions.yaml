@@ -49,6 +49,11 @@ sections:
     listagg(value [, separator]) [WITHIN GROUP (ORDER BY key)]: Concatenates the values as strings.
     percentile_cont(fraction) WITHIN GROUP (ORDER BY value); quantile_cont(value, fraction): The interpolated percentile, for a constant fraction from 0 to 1.
     percentile_disc(fraction) WITHIN GROUP (ORDER BY value): The first value at or above the percentile.
+  Metrics:
+    measure(metric): An aggregate that computes a [metric](../guides/metric-queries.md) for each group.
+    plain(value): Returns its argument, and allows `sum` and `avg` over the computed values of a non-additive metric.
+  Window functions:
+    amortize(amount, start, end, carries): An integer amount per month between two dates, rounded half up and at least 0. If `carries` is true, the rest of the previous row's term is added to the amount. See [Revenue](../marts/revenue.md#how-mrr-is-computed).
   System information:
     current_database(); current_catalog: The database name.
     current_schema; current_schemas(include_implicit): The current schema, or the entire search path.
@@ -65,8 +70,9 @@ sections:
     pg_table_is_visible(oid); pg_type_is_visible(oid): Whether the name resolves without a schema.
     to_regclass(name): A table's OID, or null.
     pg_encoding_to_char(encoding): Always `UTF8`.
-    pg_is_in_recovery(): Always true, because SQL is read-only.
-    obj_description(oid [, catalog]); shobj_description(oid, catalog); pg_get_expr(expression, oid); pg_get_viewdef(oid); pg_get_partkeydef(oid): Always null. Provided for PostgreSQL clients.
+    pg_is_in_recovery(): Always true, because SQL cannot change tables.
+    pg_get_viewdef(view): The query that defines a view.
+    obj_description(oid [, catalog]); shobj_description(oid, catalog); pg_get_expr(expression, oid); pg_get_partkeydef(oid): Always null. Provided for PostgreSQL clients.
 
 # Arguments of the DataFusion functions for which the node reports no syntax, or a wrong one.
 overrides:

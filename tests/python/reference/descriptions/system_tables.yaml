@@ -17,6 +17,14 @@ audit:
     done: Whether the action succeeded.
     refused: The error, if the action was rejected.
     command_id: ID of the catalog command.
+audit_days:
+  about: The number of audited actions of users, by day and kind.
+  note: Names no user, needs no `admin` role and is kept after audit entries expire.
+  columns:
+    day: The UTC date.
+    kind: The action, such as `create_user` or `pin_pack`. A denied call has the name of the call.
+    actions: Number of actions, including refused ones.
+    refused: Number of refused or denied actions.
 connectors:
   about: Connectors and their status.
   columns:
@@ -94,6 +102,17 @@ lineage:
     table: The output table, as `schema.name`. Null for edges into Bronze.
     bucket, watermark: The Silver bucket and the last Bronze commit in its merge.
     job: The job that wrote the output.
+mart_builds:
+  about: The last build of each retained day of each mart.
+  columns:
+    mart, as_of_date: The mart and the UTC day.
+    built_at: Time of the commit.
+    snapshot: The catalog version that the build read.
+    rows, files: Size of the result.
+    took_ms: Duration in milliseconds.
+    refresh: "`full` or `incremental`."
+    full_reason: Why the build was full.
+    changed_keys: Keys that an incremental build recomputed.
 nodes:
   about: The node that runs the query.
   note: To list all nodes, use `lakewright cluster status`.
@@ -118,6 +137,14 @@ passport:
     open_dead_letters: Rejected records that no replay, rebuild or later record has resolved.
     built_at: For a mart, the time of its latest build.
     stale: For a mart, whether a rebuild is due.
+rates:
+  about: Exchange rates of the pinned packs.
+  note: A mart sees only the rates of its own pack.
+  columns:
+    pack, currency: Pack name and currency code.
+    valid_from, valid_to: The period of the rate. The end is exclusive, and 9999-12-31 for the latest rate.
+    rate: US dollars per unit.
+    rate_e8: The rate multiplied by 100,000,000, for integer arithmetic.
 runs:
   about: Ingestion runs and their [ledgers](../concepts/runs.md#the-ledger).
   columns:

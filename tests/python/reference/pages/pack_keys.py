@@ -8,10 +8,12 @@ from reference import descriptions, rust
 from reference.markdown import code, section_link, table
 
 FILE = "pack_keys.yaml"
+METRICS_FILE = "metric_keys.yaml"
+HEADINGS = ("Key", "Type", "Required", "Description")
 INTRO = """# Pack keys
 
-A pack is a directory with [entities.yaml](#entitiesyaml) and, optionally, [marts.yaml](#martsyaml)
-and [platinum.yaml](#platinumyaml). Booleans default to false. See
+A pack is a directory with [entities.yaml](#entitiesyaml) and, optionally, [marts.yaml](#martsyaml),
+[platinum.yaml](#platinumyaml) and [metrics.yaml](#metricsyaml). Booleans default to false. See
 [Write a pack](../guides/packs.md) for examples and the [path syntax](../guides/packs.md#paths), and
 [Limits](limits.md#packs-and-tables) for sizes and ranges.
 """
@@ -55,8 +57,8 @@ def render() -> Iterator[str]:
     for attributes, name, body in re.findall(DECLARATION, source, re.M | re.S):
         if converted := re.search(r'from = "(\w+)"', attributes):
             aliases[name] = converted[1]
-        else:
-            declared[name] = list(keys(attributes, body))
+        elif found := list(keys(attributes, body)):
+            declared[name] = found
     sections = descriptions.load(FILE)
     descriptions.require_match(FILE, declared, sections)
     names = SCALARS | {name: section_link(section["title"]) for name, section in sections.items()}
@@ -72,4 +74,20 @@ def render() -> Iterator[str]:
         for key in declared[name]:
             kind = type_name(nested.get(key.name, key.rust_type), names)
             rows.append((code(key.name), kind, "yes" if key.required else "", about[key.name]))
-        yield table(("Key", "Type", "Required", "Description"), rows)
+        yield table(HEADINGS, rows)
+    yield from metric_sections()
+
+
+def metric_sections() -> Iterator[str]:
+    source = rust.source("storage/metrics/src/parse/mod.rs")
+    declared = dict(re.findall(r"const (\w+_KEYS):([^;]+);", source))
+    sections = descriptions.load(METRICS_FILE)
+    descriptions.require_match(METRICS_FILE, declared, sections)
+    for name, section in sections.items():
+        title, about, required = section["title"], section["keys"], section.get("required", [])
+        accepted = re.findall(r'"(\w+)"', declared[name])
+        descriptions.require_match(f"{METRICS_FILE}: {name}", accepted, about)
+        yield f"## {title}" if title.endswith(".yaml") else f"### {title}"
+        yield section.get("note", "")
+        rows = [(code(k), about[k][0], "yes" if k in required else "", about[k][1]) for k in about]
+        yield table(HEADINGS, rows)

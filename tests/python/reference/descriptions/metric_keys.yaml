@@ -1,0 +1,48 @@
+# One section per list of keys in storage/metrics/src/parse/mod.rs. Each key has a type and a text.
+FILE_KEYS:
+  title: metrics.yaml
+  note: Files in `metrics/` have the same keys. See [Define metrics](../guides/metric-definitions.md).
+  keys:
+    calendar: ["[Calendar](#calendar)", The calendar of all of the tenant's models.]
+    models: ["list of [Metric model](#metric-model)", Tables in the schema `metrics`.]
+    metrics: ["list of [Metric](#metric)", Metrics of any of the tenant's models.]
+CALENDAR_KEYS:
+  title: Calendar
+  keys:
+    zone: [string, IANA time zone in which timestamps become days. Defaults to UTC.]
+    fiscal_year_starts: [integer or string, Number or name of the first month. Defaults to 1.]
+MODEL_KEYS:
+  title: Metric model
+  required: [name, table]
+  keys:
+    name: [string, Table name in the schema `metrics`.]
+    description: [string, Table description.]
+    table: [string, The table that supplies the rows. It may include a schema.]
+    where: [string, SQL condition that selects the rows.]
+    key: [list of string, Identifies a row in `metric why`. Defaults to the entity's key or the mart's grain.]
+    time: [string, The date or timestamp column from which the time dimensions are derived.]
+    step: [string, "The interval between values of `time`: `day`, `week`, `month`, `quarter` or `year`."]
+    dimensions: [list of string, Columns for grouping and filtering.]
+    words: [map of map of string, The SQL condition for each column and word.]
+    joins: ["list of [Join](#join)", Left joins that add dimensions.]
+    missing: [map of list of string, Maps a SQL count of omitted rows to the columns that it covers.]
+JOIN_KEYS:
+  title: Join
+  required: [table, "on", take]
+  keys:
+    table: [string, The joined table. A row must have at most one match.]
+    "on": [map of string, Maps columns of the joined table to columns of the model.]
+    take: [map of string, Maps new names to columns of the joined table.]
+METRIC_KEYS:
+  title: Metric
+  required: [name, expression]
+  keys:
+    name: [string, Column name in the model.]
+    description: [string, Column description.]
+    model: [string, Defaults to the model that has the expression's columns.]
+    expression: [string, Arithmetic over aggregates and other metrics.]
+    dimensions: [list of string, Restricts grouping and filtering. Defaults to all of the model's dimensions.]
+    at: [string, Reads a balance at the `first` or `last` step of each period.]
+    window: [string, "A length such as `12 months`, or `year_to_date` or `all`."]
+    ago: [string, An offset such as `1 year`.]
+    missing: [string, The SQL count per row that `NAME__missing` sums.]
