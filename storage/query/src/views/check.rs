@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use arrow_schema::DataType;
+use arrow_schema::{DataType, Schema};
 use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
 use futures::FutureExt as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_storage::paths::validate_table;
+use lakewright_storage::table::evolve::widens;
 
 use super::expand::{check_size, check_text, positions, system_source};
 use super::invalid;
@@ -55,10 +56,11 @@ impl QuerySession {
             }
         }
         let stored = |views: &Views, name: &String| {
-            views.all.get(name).filter(|view| view.materialized).map(|view| view.columns.clone())
+            views.all.get(name).filter(|view| view.materialized).map(|view| view.schema())
         };
         let is_reshaped = |name: &&String| {
-            stored(old, name).is_some_and(|columns| Some(columns) != stored(&views, name))
+            let new = stored(&views, name);
+            stored(old, name).is_some_and(|old| new.is_none_or(|new| !keeps_table(&old, &new)))
         };
         let reshaped: BTreeSet<String> = affected.iter().filter(is_reshaped).cloned().collect();
         let mut drops = old.in_order(with_readers(old, &reshaped));
@@ -200,6 +202,16 @@ impl QuerySession {
         let message = format!("table {layer}.{name} already exists; give the view another name");
         Err(Error::new(ErrorCode::AlreadyExists, message))
     }
+}
+
+/// Returns whether a materialized view's table, with its earlier days, can take the new columns.
+fn keeps_table(old: &Schema, new: &Schema) -> bool {
+    old.fields().len() == new.fields().len()
+        && old.fields().iter().zip(new.fields()).all(|(old, new)| {
+            let (from, to) = (old.data_type(), new.data_type());
+            // A mart would convert floats to the column's decimal type.
+            old.name() == new.name() && (from == to || widens(from, to) && !to.is_floating())
+        })
 }
 
 /// Removes a suffix such as `__history`, whose relation exists as long as its table.

@@ -96,7 +96,7 @@ impl QuerySession {
         Ok(Arc::new(ViewTable::new(LogicalPlan::Projection(plan), None)))
     }
 
-    /// Returns an empty table that stands for a materialized view while a change is checked, because
+    /// Returns an empty table that represents a materialized view while a change is checked, because
     /// its stored columns may be outdated.
     fn stand_in(
         &self,
