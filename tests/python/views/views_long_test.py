@@ -1,11 +1,13 @@
-"""Views at their limits, across restarts and upgrades, and in a cluster."""
+"""Views at their limits, across restarts, upgrades and restores, and in a cluster."""
 
+import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from backup_test import Lost
 from cluster import Cluster
-from lake import Node, wait_until
-from view_shop import Shop
+from lake import Node, clock, wait_until
+from view_shop import ENTITIES, GOLD, Shop
 
 
 def test_limits(node: Node) -> None:
@@ -46,6 +48,38 @@ def test_views_require_the_upgrade_and_survive_a_crash(tmp_path: Path) -> None:
         node.start()
         assert shop.sql("SELECT n FROM v") == [(45,)]
         assert before and shop.sql(audit) == before
+
+        node.stop()
+        node.env = clock(86_400)
+        node.start()
+        wider = ENTITIES.replace("int64", '"decimal(30,2)"')
+        shop.cli("pack", "load", shop.pack({"entities.yaml": wider}), "--pin")
+        shop.sql("REFRESH MATERIALIZED VIEW m")
+        assert [str(n) for (n,) in shop.sql("SELECT n FROM m__days")] == ["45.00", "45.00"]
+    finally:
+        node.kill()
+
+
+def test_a_restore_rebuilds_a_view_whose_files_were_replaced(tmp_path: Path) -> None:
+    node = Lost(tmp_path)
+    node.start()
+    try:
+        shop = Shop(node, GOLD | {"regions.sql": "SELECT MEASURE(total) n FROM metrics.sales"})
+        shop.cli("mart", "rebuild", "regions")
+        built = shop.sql("SELECT _built_at FROM regions")
+        shop.sql("CREATE MATERIALIZED VIEW m AS SELECT n FROM regions")
+        assert shop.sql("SELECT _built_at FROM regions") == built, "a view rebuilt the mart"
+        node.cli("backup", "create", token=node.admin())
+        replaced = [path for path in node.objects("gold") if "/mart=m/" in path]
+        shop.sql("CREATE OR REPLACE MATERIALIZED VIEW m AS SELECT n + 1 AS n FROM regions")
+        node.kill()
+        shutil.rmtree(node.data)
+        assert replaced
+        for path in replaced:
+            (node.lake / path).unlink()
+        node.restore("--yes")
+        node.start()
+        wait_until("the rebuild", lambda: shop.sql("SELECT n FROM m") == [(45,)], 120)
     finally:
         node.kill()
 

@@ -121,6 +121,13 @@ def test_a_star_over_a_mart(shop: Shop) -> None:
     assert shop.sql("SELECT * FROM outermost") == [("x", 0)]
 
 
+def test_a_natural_join_ignores_build_columns(shop: Shop) -> None:
+    shop.sql("CREATE MATERIALIZED VIEW tops AS SELECT region, max(amount) m FROM sale GROUP BY 1")
+    query = "SELECT region, tops.m, r.n FROM gold.tops NATURAL JOIN regions AS r ORDER BY 1"
+    assert shop.sql(query) == [("north", 30, 2), ("south", 5, 1)]
+    shop.sql("DROP VIEW tops")
+
+
 def test_a_view_keeps_its_order(shop: Shop) -> None:
     shop.sql("CREATE VIEW ranked AS SELECT id, region FROM sale ORDER BY amount")
     assert shop.sql("SELECT id FROM ranked LIMIT 2") == [("c",), ("a",)]

@@ -79,15 +79,16 @@ pub async fn adopt(
     let (mut adopted, mut refused) = (0, Vec::new());
     let newest = newest(&inventory.gold);
     for (table, last) in incomplete(services, inventory)? {
-        if newest.get(&(table.id, last.date)).is_some_and(|(at, _)| *at >= last.snapshot) {
-            continue;
+        if newest.get(&(table.id, last.date)).is_none_or(|(at, _)| *at < last.snapshot) {
+            let why =
+                "the files of its last day in the backup were deleted, so that day has no rows";
+            refused.push((table.root.clone(), why.to_owned()));
         }
-        let why = "the files of its last day in the backup were deleted, so that day has no rows";
-        refused.push((table.root.clone(), why.to_owned()));
+        // The day is emptied even if it has a later build, because that build may be refused.
         let refresh = restored(&last);
         let build = GoldBuild { inputs: Vec::new(), files: Vec::new(), rows: 0, refresh, ..last };
-        let command = Command::CommitGold(command(&table, build, Vec::new()));
-        services.catalog.propose("restore", command).await.map_err(Error::from)?;
+        let why = propose(services, command(&table, build, Vec::new())).await?;
+        refused.extend(why.map(|why| (table.root, why)));
     }
     for ((table, date), (snapshot, file)) in newest {
         let record = {
@@ -110,18 +111,22 @@ pub async fn adopt(
             continue;
         }
         let command = commit(file, &record, date, snapshot, last.as_ref().and_then(restored))?;
-        match services
-            .catalog
-            .propose("restore", Command::CommitGold(command))
-            .await
-            .map_err(|e| Failure::from(Error::from(e)))
-        {
-            Ok(_) => adopted += 1,
-            Err(Failure::Refused(why)) => refused.push((file.path.clone(), why)),
-            Err(Failure::Fatal(e)) => return Err(e),
+        match propose(services, command).await? {
+            None => adopted += 1,
+            Some(why) => refused.push((file.path.clone(), why)),
         }
     }
     Ok((adopted, refused))
+}
+
+/// Commits a build, or returns why the catalog refused it.
+async fn propose(services: &Services, commit: CommitGold) -> Result<Option<String>, Error> {
+    let result = services.catalog.propose("restore", Command::CommitGold(commit)).await;
+    match result.map_err(|e| Failure::from(Error::from(e))) {
+        Ok(_) => Ok(None),
+        Err(Failure::Refused(why)) => Ok(Some(why)),
+        Err(Failure::Fatal(e)) => Err(e),
+    }
 }
 
 /// Empties a search index with missing segments so that it is rebuilt at startup.

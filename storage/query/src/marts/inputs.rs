@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lakewright_proto::{Error, Layer, TableId, TenantId};
-use lakewright_storage::catalog::keyspace::{Alerts, GoldBuilds, PackPins};
+use lakewright_storage::catalog::keyspace::{Alerts, GoldBuilds, PackPins, ViewVersions};
 use lakewright_storage::catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::error::Result as StorageResult;
@@ -101,8 +101,10 @@ pub(crate) fn pseudo_input(
     if id == GoldInput::AUDIT {
         return Ok(GoldInput::at_version(id, view.audit_days_version(tenant)?));
     }
-    let hashes: String =
-        view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, hash)| hash).collect();
+    // Views change often and define neither metrics nor rates.
+    let views = view.get::<ViewVersions>(&tenant)?.unwrap_or_default();
+    let pinned = view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, hash)| hash);
+    let hashes: String = pinned.filter(|hash| !views.contains(hash)).collect();
     Ok(GoldInput::at_version(id, xxhash_rust::xxh3::xxh3_64(hashes.as_bytes())))
 }
 
