@@ -2,7 +2,6 @@
 
 pub(crate) mod actions;
 pub(crate) mod calls;
-pub(crate) mod column_metadata;
 pub(crate) mod gate;
 pub(crate) mod ingest;
 pub(crate) mod metadata;
@@ -11,5 +10,4 @@ pub(crate) mod server_info;
 pub(crate) mod service;
 pub(crate) mod settings;
 pub(crate) mod statements;
-pub(crate) mod table_keys;
 mod views;

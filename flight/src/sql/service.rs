@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::actions::{self, CLOSE_SESSION};
 use super::calls::{connection, FlightSql, Info};
-use super::table_keys::TableFilter;
+use super::metadata::table_keys::{self, TableFilter};
 use super::{ingest, server_info};
 use crate::execution::parameters;
 use crate::execution::result_stream;
@@ -165,7 +165,7 @@ impl FlightSqlService for FlightSql {
         query: CommandGetPrimaryKeys,
         r: Request<FlightDescriptor>,
     ) -> Info {
-        self.metadata_info(&query, &super::table_keys::primary_keys(), r)
+        self.metadata_info(&query, &table_keys::primary_keys(), r)
     }
 
     async fn get_flight_info_exported_keys(
@@ -173,7 +173,7 @@ impl FlightSqlService for FlightSql {
         query: CommandGetExportedKeys,
         r: Request<FlightDescriptor>,
     ) -> Info {
-        self.metadata_info(&query, &super::table_keys::foreign_keys(), r)
+        self.metadata_info(&query, &table_keys::foreign_keys(), r)
     }
 
     async fn get_flight_info_imported_keys(
@@ -181,7 +181,7 @@ impl FlightSqlService for FlightSql {
         query: CommandGetImportedKeys,
         r: Request<FlightDescriptor>,
     ) -> Info {
-        self.metadata_info(&query, &super::table_keys::foreign_keys(), r)
+        self.metadata_info(&query, &table_keys::foreign_keys(), r)
     }
 
     async fn get_flight_info_cross_reference(
@@ -189,7 +189,7 @@ impl FlightSqlService for FlightSql {
         query: CommandGetCrossReference,
         r: Request<FlightDescriptor>,
     ) -> Info {
-        self.metadata_info(&query, &super::table_keys::foreign_keys(), r)
+        self.metadata_info(&query, &table_keys::foreign_keys(), r)
     }
 
     async fn get_flight_info_xdbc_type_info(
@@ -241,17 +241,17 @@ impl FlightSqlService for FlightSql {
     }
 
     async fn do_get_primary_keys(&self, query: CommandGetPrimaryKeys, r: Request<Ticket>) -> Data {
-        super::table_keys::primary_key_rows(&self.parts, &self.caller(&r)?.who, &query)
+        table_keys::primary_key_rows(&self.parts, &self.caller(&r)?.who, &query)
     }
 
     async fn do_get_exported_keys(&self, q: CommandGetExportedKeys, r: Request<Ticket>) -> Data {
         let side = TableFilter { catalog: q.catalog, schema: q.db_schema, table: q.table };
-        super::table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, Some(side), None)
+        table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, Some(side), None)
     }
 
     async fn do_get_imported_keys(&self, q: CommandGetImportedKeys, r: Request<Ticket>) -> Data {
         let side = TableFilter { catalog: q.catalog, schema: q.db_schema, table: q.table };
-        super::table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, None, Some(side))
+        table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, None, Some(side))
     }
 
     async fn do_get_cross_reference(
@@ -261,12 +261,7 @@ impl FlightSqlService for FlightSql {
     ) -> Data {
         let to = TableFilter { catalog: q.pk_catalog, schema: q.pk_db_schema, table: q.pk_table };
         let from = TableFilter { catalog: q.fk_catalog, schema: q.fk_db_schema, table: q.fk_table };
-        super::table_keys::foreign_key_rows(
-            &self.parts,
-            &self.caller(&r)?.who,
-            Some(to),
-            Some(from),
-        )
+        table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, Some(to), Some(from))
     }
 
     async fn do_get_xdbc_type_info(

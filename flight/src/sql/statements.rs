@@ -17,7 +17,7 @@ use prost::Message;
 use tonic::{Response, Status};
 use uuid::Uuid;
 
-use super::column_metadata::with_column_metadata;
+use super::metadata::columns::with_column_metadata;
 use super::settings::{setting, Setting};
 use crate::execution::parameters::{self, message};
 use crate::execution::plan_cache::{is_reusable, Constant, PlannedQuery};

@@ -1,5 +1,8 @@
 //! Catalog, schema, table and key metadata, as the caller's tenant sees it.
 
+pub(crate) mod columns;
+pub(crate) mod table_keys;
+
 use arrow::compute::kernels::comparison::like;
 use arrow_array::StringArray;
 use arrow_flight::sql::{
@@ -13,7 +16,7 @@ use lakewright_query::{QuerySession, SCHEMA_NAMES};
 use prost::Message;
 use tonic::{Response, Status};
 
-use super::column_metadata::with_column_metadata;
+use self::columns::with_column_metadata;
 use crate::execution::result_stream::{self, DataStream};
 use crate::session::auth::SqlUser;
 use crate::state::FlightState;

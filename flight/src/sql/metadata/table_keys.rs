@@ -8,7 +8,7 @@ use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_proto::Layer;
 use lakewright_query::ForeignKey;
 
-use super::metadata::{encoding_error, MetadataResponse};
+use super::{encoding_error, MetadataResponse};
 use crate::execution::result_stream;
 use crate::session::auth::SqlUser;
 use crate::state::FlightState;
