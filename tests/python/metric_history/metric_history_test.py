@@ -94,6 +94,10 @@ def test_causes_and_source_bytes(node: Node) -> None:
     [(_, payload)] = sales.sql(row["records"][0]["bytes_sql"])
     assert json.loads(payload) == late
 
+    # This mart has no explain query, and Silver has only one of its two grain columns.
+    sales.ingest(deal("april", 1, account="raised", closes="2024-04-02"))
+    assert sales.causes("monthly_total", since) == expected | {"april": (1, "source")}
+
 
 def test_rebuild_and_added_column(node: Node) -> None:
     sales = Sales(node)
@@ -106,6 +110,7 @@ def test_rebuild_and_added_column(node: Node) -> None:
     wait_until("the table is rebuilt", lambda: sales.sql("SELECT tax FROM deal") == [(2,)])
     assert sales.causes("total", since) == {"d": (2, "rebuild")}
     assert sales.causes("balance", since) == {"d": (2, "rebuild")}
+    assert sales.causes("monthly_total", since) == {"d": (2, "rebuild")}
     refusal = sales.error("sql", measure("taxes", since))
     [first] = re.findall(r"column tax .* first instant that works is (\S+Z)", refusal)
     assert sales.sql(measure("taxes", first)) == [(2,)]

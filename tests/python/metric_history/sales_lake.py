@@ -58,6 +58,7 @@ models:
     dimensions: [id, stage, region]
     joins: [{table: account, on: {account_id: account_id}, take: {tier: tier}}]
   - {name: books, table: running, time: month, step: month, dimensions: [account_id]}
+  - {name: months, table: monthly, time: month, step: month}
   - {name: tables, table: counts, dimensions: [what]}
 metrics:
   - {name: total, model: deals, expression: SUM(amount)}
@@ -69,6 +70,7 @@ metrics:
   - {name: rolling, model: deals, expression: SUM(amount), window: 2 months}
   - {name: due, model: deals, expression: SUM(amount) WHERE closes <= current_date}
   - {name: balance, model: books, expression: SUM(booked), at: last}
+  - {name: monthly_total, model: months, expression: SUM(amount)}
   - {name: counted, model: tables, expression: SUM(n)}
 """
 COUNTED = [

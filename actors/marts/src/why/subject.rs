@@ -32,6 +32,8 @@ pub(super) struct Subject<'a> {
     /// The user's `WHERE` clause, if any.
     filter: String,
     pub(super) base: Base,
+    /// The query for all rows of the model's table.
+    pub(super) table_sql: String,
     /// The columns of the model's table.
     pub(super) schema: SchemaRef,
     /// The Silver tables behind the model's table.
@@ -103,6 +105,7 @@ impl<'a> Subject<'a> {
             metric,
             filter,
             base,
+            table_sql: sql,
             schema,
             inputs,
             reads_system,

@@ -1,5 +1,6 @@
 //! Selects the Silver rows behind each line, and derives the line's cause from their changes.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use arrow::compute::cast;
@@ -16,13 +17,17 @@ use super::{Cause, Line, Period};
 
 /// Selected rows that are held before their changes are looked up.
 const MAX_PENDING: usize = 100_000;
+/// Maximum lines that are traced through a plan, which takes several queries for each.
+const MAX_FOLLOWED_LINES: usize = 100;
+/// Maximum Silver rows that are found in this way for one row of the model.
+const MAX_FOLLOWED_ROWS: usize = 10_000;
 
 struct Tracer<'a> {
     period: &'a Period,
     subject: &'a Subject<'a>,
     lines: Vec<&'a mut Line>,
     pending: BTreeMap<Selector, Selected>,
-    /// Whether the Silver rows behind a row of the model can be identified.
+    /// Whether the mart's `explain` query has identified Silver rows.
     is_traceable: bool,
 }
 
@@ -39,13 +44,19 @@ pub(super) async fn trace<'a>(
         tracer.explain(&period.after.for_mart(pack, mart)?, mart, 1).await?;
     }
     if !tracer.is_traceable {
+        let same: Vec<_> = subject.key.iter().map(|name| (name.clone(), name.clone())).collect();
         for table in &subject.inputs {
             let Ok(schema) = period.changes.table_schema(Layer::Silver, table) else { continue };
-            let key = subject.key.iter().filter(|name| schema.column_with_name(name).is_some());
-            let shared: Vec<_> = key.map(|name| (name.clone(), name.clone())).collect();
-            if !shared.is_empty() || subject.key.is_empty() {
-                tracer.is_traceable = true;
-                tracer.select_by(table, &shared, false);
+            // A part of the key would also select the rows of other lines.
+            if subject.key.iter().all(|name| schema.column_with_name(name).is_some()) {
+                tracer.select_by(table, &same, false);
+            }
+        }
+        if !matches!(subject.base, Base::Silver) && !subject.key.is_empty() {
+            tracer.flush().await?;
+            // The amounts are still useful if their causes are unknown.
+            if let Err(e) = Box::pin(tracer.follow_plan()).await {
+                tracing::warn!(error = %e, "cannot trace the changed rows of a metric");
             }
         }
     }
@@ -114,9 +125,7 @@ impl Tracer<'_> {
             let mut batches = session.run(self.bind(planned.clone(), mart, &row)?).await?;
             while let Some(batch) = batches.try_next().await? {
                 self.select_explained(&batch, &lines)?;
-                if self.pending.values().map(Selected::len).sum::<usize>() >= MAX_PENDING {
-                    self.flush().await?;
-                }
+                self.flush_if_full().await?;
             }
         }
         Ok(())
@@ -126,13 +135,57 @@ impl Tracer<'_> {
         if mart.grain.is_empty() {
             return Ok(planned);
         }
+        planned.bind_row(&self.typed_key(row)?, &mart.grain)
+    }
+
+    /// Returns the part of a row's key that is in the model's table, with that table's types.
+    fn typed_key(&self, row: &Row) -> Result<RecordBatch, Error> {
         let mut columns = Vec::new();
-        for (name, value) in mart.grain.iter().zip(row) {
-            let field = self.subject.schema.field_with_name(name).map_err(failed)?;
+        for (name, value) in self.subject.key.iter().zip(row) {
+            let Ok(field) = self.subject.schema.field_with_name(name) else { continue };
             let value = StringArray::from(vec![value.as_deref()]);
             columns.push((name, cast(&value, field.data_type()).map_err(failed)?));
         }
-        planned.bind_row(&RecordBatch::try_from_iter(columns).map_err(failed)?, &mart.grain)
+        RecordBatch::try_from_iter(columns).map_err(failed)
+    }
+
+    /// Selects the rows behind the largest unexplained lines, as `explain cell` finds them.
+    async fn follow_plan(&mut self) -> Result<(), Error> {
+        let (period, subject) = (self.period, self.subject);
+        let mut open: Vec<usize> = (0..self.lines.len()).collect();
+        open.retain(|i| {
+            let line = &self.lines[*i];
+            !line.records.iter().any(|record| record.cause.is_some() || line.cause == Cause::Time)
+        });
+        open.sort_by_cached_key(|i| Reverse(self.lines[*i].amount.abs()));
+        open.truncate(MAX_FOLLOWED_LINES);
+        if open.is_empty() {
+            return Ok(());
+        }
+        for (side, session) in [(0, &period.before), (1, &period.after)] {
+            let (session, sql) = match &subject.base {
+                Base::Mart(pack, mart) => (session.for_mart(pack, mart)?, mart.sql.as_str()),
+                _ => (session.clone(), subject.table_sql.as_str()),
+            };
+            let planned = session.plan(sql).await?;
+            for (row, lines) in self.rows(side) {
+                if !open.iter().any(|line| lines.contains(line)) {
+                    continue;
+                }
+                let key = self.typed_key(&row)?;
+                let (traced, _) = session.trace(&planned, &key, MAX_FOLLOWED_ROWS).await?;
+                for found in traced {
+                    self.select_key(&found.table, vec![Some(found.scope), Some(found.key)], &lines);
+                }
+                self.flush_if_full().await?;
+            }
+        }
+        Ok(())
+    }
+
+    fn select_key(&mut self, table: &str, key: Row, lines: &BTreeSet<usize>) {
+        let table = table.trim_start_matches("silver.").to_owned();
+        self.select(Selector { table, columns: silver_key(), is_joined: false }, key, lines);
     }
 
     /// Identifies explained rows by `_table` and their Silver key, or else by a primary key.
@@ -150,12 +203,7 @@ impl Tracer<'_> {
             self.is_traceable = true;
             for mut row in text::rows(&keys)? {
                 let Some(table) = row.pop().flatten() else { continue };
-                let table = table.trim_start_matches("silver.").to_owned();
-                self.select(
-                    Selector { table, columns: silver_key(), is_joined: false },
-                    row,
-                    lines,
-                );
+                self.select_key(&table, row, lines);
             }
             return Ok(());
         }
@@ -170,6 +218,13 @@ impl Tracer<'_> {
             for row in text::rows(&keys)? {
                 self.select(selector.clone(), row, lines);
             }
+        }
+        Ok(())
+    }
+
+    async fn flush_if_full(&mut self) -> Result<(), Error> {
+        if self.pending.values().map(Selected::len).sum::<usize>() >= MAX_PENDING {
+            self.flush().await?;
         }
         Ok(())
     }

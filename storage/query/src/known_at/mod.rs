@@ -21,6 +21,7 @@ pub(crate) use days::with_earlier_days;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::clock::{cluster_us, now_us};
 pub(crate) use spool::Spool;
+pub(crate) use tables::unknown_column;
 use tables::PastTables;
 
 use crate::failure::query_error;

@@ -23,6 +23,8 @@ use crate::system::pages::in_catalog;
 use crate::system::{audit_days_at, SystemTable};
 use crate::{QuerySession, Relation, Substitute};
 
+const UNKNOWN_COLUMN: &str = "unknown_column";
+
 /// The tables of a session at an instant.
 pub(super) struct PastTables {
     /// Reads the current tables.
@@ -155,9 +157,16 @@ fn failing(field: &Field, error: Error) -> Expr {
     let fail =
         move |_: &[ColumnarValue]| -> DfResult<ColumnarValue> { Err(external(error.clone())) };
     let (arguments, result) = (vec![DataType::Utf8], field.data_type().clone());
-    create_udf("unknown_column", arguments, result, Volatility::Volatile, Arc::new(fail))
+    create_udf(UNKNOWN_COLUMN, arguments, result, Volatility::Volatile, Arc::new(fail))
         .call(vec![lit(field.name().as_str())])
         .alias(field.name())
+}
+
+/// Returns the name of a column that fails when it is read.
+pub(crate) fn unknown_column(expr: &Expr) -> Option<String> {
+    let Expr::Alias(alias) = expr else { return None };
+    let Expr::ScalarFunction(call) = alias.expr.as_ref() else { return None };
+    (call.name() == UNKNOWN_COLUMN).then(|| alias.name.clone())
 }
 
 fn without_history(name: &str) -> Error {

@@ -21,6 +21,7 @@ use lakewright_storage::catalog::Read as _;
 use super::trace_step::{split, steps, Rows, Search, Step};
 use super::{days, stored_table, table_of, Computed};
 use crate::failure::query_error;
+use crate::known_at::unknown_column;
 use crate::{Planned, QuerySession};
 
 /// The rows that each step follows, unless the caller's limit is higher.
@@ -149,6 +150,7 @@ impl Trace {
         }
         let mut used: HashSet<String> = IDENTITY.map(str::to_owned).into();
         used.extend(session.marts()?.into_iter().flat_map(|(_, mart)| mart.grain));
+        let mut unknown: HashSet<String> = HashSet::new();
         let walk = planned.plan().apply_with_subqueries(|node| {
             match node {
                 LogicalPlan::Subquery(_) => {
@@ -164,11 +166,13 @@ impl Trace {
                 _ => {}
             }
             node.apply_expressions(|expr| {
+                unknown.extend(unknown_column(expr));
                 used.extend(expr.column_refs().into_iter().map(|column| column.name.clone()));
                 Ok(TreeNodeRecursion::Continue)
             })
         });
         walk.map_err(|e| query_error(&e))?;
+        used.retain(|name| !unknown.contains(name));
         let fields = planned.plan().schema().fields().iter().enumerate();
         let rows = fields
             .filter_map(|(at, field)| Some((at, Arc::clone(rows.column_by_name(field.name())?))));
