@@ -186,9 +186,9 @@ impl QuerySession {
             .collect()
     }
 
-    /// Excludes system columns from `SELECT *`. Skips the catalog lookups if there is no `*`.
+    /// Excludes system columns from `SELECT *` and natural joins, if the statement has any.
     fn omit_hidden(&self, statement: &mut Statement, sql: &str) -> Result<(), Error> {
-        if sql.contains('*') {
+        if sql.contains('*') || sql.to_ascii_lowercase().contains("natural") {
             omit_hidden(statement, &self.hidden(statement)?);
         }
         Ok(())

@@ -9,6 +9,8 @@ use datafusion::sql::sqlparser::ast::{
     SelectItemQualifiedWildcardKind, Statement, TableFactor, TableWithJoins, Value, ValueWithSpan,
     VisitMut, VisitorMut, WildcardAdditionalOptions,
 };
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::parser::Parser;
 
 /// System columns that `SELECT *` includes: unmapped fields and change table metadata.
 const SHOWN: [&str; 4] = ["_extra", "_change", "_change_commit", "_changed_at"];
@@ -49,7 +51,8 @@ impl VisitorMut for Omit<'_> {
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         let mut relations = Vec::new();
-        for from in &select.from {
+        for from in &mut select.from {
+            self.narrow_natural_join(from);
             self.relations(from, &mut relations);
         }
         let items = std::mem::take(&mut select.projection);
@@ -67,6 +70,29 @@ struct Relation {
 }
 
 impl Omit<'_> {
+    /// Keeps a natural join of marts from comparing their build times, which would match no rows.
+    fn narrow_natural_join(&self, from: &mut TableWithJoins) {
+        let is_natural = |op: &JoinOperator| constraint(op) == Some(&JoinConstraint::Natural);
+        let Some(last) = from.joins.iter().rposition(|j| is_natural(&j.join_operator)) else {
+            return;
+        };
+        let joined = from.joins[..=last].iter_mut().map(|join| &mut join.relation);
+        let mut marts: Vec<_> = joined.chain([&mut from.relation]).collect();
+        marts.retain(|factor| {
+            let mut found = Vec::new();
+            self.factor(factor, Vec::new(), &mut found);
+            found.iter().flat_map(|r| &r.hidden).any(|column| column == "_built_at")
+        });
+        if marts.len() < 2 {
+            return;
+        }
+        for mart in marts {
+            if let Some(subquery) = as_subquery(mart) {
+                *mart = subquery;
+            }
+        }
+    }
+
     fn relations(&self, from: &TableWithJoins, out: &mut Vec<Relation>) {
         self.factor(&from.relation, Vec::new(), out);
         for join in &from.joins {
@@ -100,17 +126,28 @@ impl Omit<'_> {
     }
 }
 
-fn using_columns(op: &JoinOperator) -> Vec<String> {
-    let constraint = match op {
+/// Returns `(SELECT * FROM table)` under the table's name or alias.
+fn as_subquery(table: &TableFactor) -> Option<TableFactor> {
+    let TableFactor::Table { name, alias, .. } = table else { return None };
+    let alias = alias.as_ref().map_or(name.0.last()?.to_string(), ToString::to_string);
+    let sql = format!("(SELECT * FROM {name}) {alias}");
+    Parser::new(&GenericDialect {}).try_with_sql(&sql).ok()?.parse_table_factor().ok()
+}
+
+fn constraint(op: &JoinOperator) -> Option<&JoinConstraint> {
+    Some(match op {
         JoinOperator::Join(c)
         | JoinOperator::Inner(c)
         | JoinOperator::Left(c)
         | JoinOperator::LeftOuter(c) => c,
         JoinOperator::Right(c) | JoinOperator::RightOuter(c) | JoinOperator::FullOuter(c) => c,
-        _ => return Vec::new(),
-    };
-    match constraint {
-        JoinConstraint::Using(names) => names.iter().map(last_name).collect(),
+        _ => return None,
+    })
+}
+
+fn using_columns(op: &JoinOperator) -> Vec<String> {
+    match constraint(op) {
+        Some(JoinConstraint::Using(names)) => names.iter().map(last_name).collect(),
         _ => Vec::new(),
     }
 }
