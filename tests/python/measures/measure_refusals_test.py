@@ -1,5 +1,7 @@
 """A query that would aggregate a metric wrongly fails, and the error has a query that works."""
 
+from pathlib import Path
+
 import pytest
 
 from measures.shop import Shop
@@ -77,6 +79,11 @@ def test_suggestion_keeps_keys_and_conditions(shop: Shop) -> None:
         (f"SELECT MEASURE(buyer) {FROM}", "must be a metric column"),
         (f"SELECT MEASURE(win_rat) {FROM}", "did you mean win_rate"),
         ("SELECT 1 FROM metrics.sale", "did you mean sales"),
+        (f"{RATE} {FROM} WHERE year = 2024", "compared with a number"),
+        (f"{RATE} {FROM} WHERE month BETWEEN 1 AND 3", "compared with a number"),
+        (f"{RATE} {FROM} GROUP BY year HAVING 2024 <= year", "compared with a number"),
+        (f"{RATE} FILTER (WHERE quarter IN (1, 2)) {FROM}", "compared with a number"),
+        (f"{RATE} {FROM} WHERE stage != 'closed'", "only definitions can use words"),
         (f"{RATE} {FROM} WHERE known_at < now()", "using = or IN"),
         (f"{RATE} {FROM} WHERE known_at = now() OR buyer = 'a'", "using = or IN"),
         (f"{RATE} {FROM} WHERE known_at = 2026", "requires a timestamp"),
@@ -88,3 +95,28 @@ def test_suggestion_keeps_keys_and_conditions(shop: Shop) -> None:
 )
 def test_error_names_the_cause(shop: Shop, query: str, reason: str) -> None:
     assert reason in shop.error(query)
+
+
+def test_explicit_comparisons_are_allowed(shop: Shop) -> None:
+    conditions = "stage::text != 'closed' AND extract(year FROM year) = 2024 AND day > month + 3"
+    shop.compare(f"{RATE} {FROM} WHERE {conditions}")
+
+
+def pin_error(shop: Shop, directory: Path, definitions: str) -> str:
+    (directory / "entities.yaml").write_text("pack: extra\n")
+    (directory / "metrics.yaml").write_text(definitions)
+    return shop.node.cli("pack", "load", str(directory), "--pin", check=False).stderr
+
+
+@pytest.mark.parametrize("argument", ["unnest([1, 2])", "stddev(units)"])
+def test_definition_cannot_change_the_rows(shop: Shop, tmp_path: Path, argument: str) -> None:
+    metrics = f"metrics: [{{name: x, model: sales, expression: 'SUM({argument})'}}]"
+    assert "must have one value per row" in pin_error(shop, tmp_path, metrics)
+
+
+@pytest.mark.parametrize("kind", ["VIEW", "MATERIALIZED VIEW"])
+def test_model_cannot_read_a_view(shop: Shop, tmp_path: Path, kind: str) -> None:
+    shop.sql(f"CREATE {kind} saved AS SELECT id FROM party")
+    error = pin_error(shop, tmp_path, "models: [{name: x, table: saved}]")
+    shop.sql(f"DROP {kind} saved")
+    assert "model x: it cannot read view saved" in error

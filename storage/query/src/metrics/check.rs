@@ -41,7 +41,18 @@ async fn check(session: &QuerySession, candidate: &LoadedPack) -> Result<Vec<Pac
         fault
     };
     let mut faults = Vec::new();
+    let views = session.views()?;
     for model in &models {
+        let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
+        let view = joined.chain([(&model.schema, &model.table)]).find(|(schema, table)| {
+            schema.as_deref().is_none_or(|schema| schema == "gold")
+                && views.all.contains_key(table.trim_end_matches("__days"))
+        });
+        if let Some((_, view)) = view {
+            let cause = format!("it cannot read view {view}, which an analyst may change");
+            faults.push(fault(&model.origin, format!("model {}: {cause}; use a mart", model.name)));
+            continue;
+        }
         let rows = rows::select(&session, model, &Needs::dimensions(model), None).await;
         if let Some(cause) = failure(&session, rows)? {
             faults.push(fault(&model.origin, format!("model {}: {cause}", model.name)));

@@ -156,6 +156,7 @@ pub(super) async fn select(
             return plan_err!("time column {time} must be a date or a timestamp, but is {of}");
         }
     }
+    require_scalars(&plan)?;
     let plan = check_matches(plan, model)?;
     let mut plan = session.expand_metrics(plan).await.map_err(external)?.plan().clone();
     if instant.is_some() {
@@ -172,10 +173,22 @@ pub(super) async fn select(
     project(scan.build()?, columns.map(|c| Expr::Column(c.clone()).alias(c.name)).collect())
 }
 
+/// Rejects a value that would change the number of rows, and with it every other metric.
+fn require_scalars(plan: &LogicalPlan) -> DfResult<()> {
+    match plan {
+        LogicalPlan::Projection(projection) => require_scalars(&projection.input),
+        LogicalPlan::Aggregate(_) | LogicalPlan::Unnest(_) => plan_err!(
+            "an argument or condition must have one value per row; move aggregates and \
+             set-returning functions to a mart"
+        ),
+        _ => Ok(()),
+    }
+}
+
 /// Returns a session in which a model's SQL means the same for every reader.
 fn model_session(reader: &QuerySession, model: &Model) -> Result<QuerySession, Error> {
     let mut others = reader.definitions()?.as_ref().clone();
-    // A model that reads itself through a view must fail instead of recursing.
+    // A model that reads itself through a mart must fail instead of recursing.
     others.models.retain(|other| other.name != model.name);
     let mut scope = reader.scope.clone();
     let zone = &others.calendar.zone;

@@ -1,5 +1,6 @@
 //! Rejects queries that would aggregate a metric wrongly, by tracing the origin of every column.
 
+mod comparisons;
 mod origins;
 pub(super) mod refusal;
 
@@ -107,6 +108,10 @@ impl Guard {
         let names = plan.inputs().into_iter().flat_map(|input| input.schema().columns());
         let columns = names.zip(below.concat()).collect();
         let inputs = Inputs { schema: merge_schema(&plan.inputs()), columns };
+        let models: Vec<_> = self.scans.iter().map(|scan| &*scan.table.model).collect();
+        for expr in plan.expressions() {
+            comparisons::check(&expr, &inputs, &models)?;
+        }
         match plan {
             LogicalPlan::TableScan(scan) => {
                 if let Some(table) = ModelTable::of(scan) {
