@@ -13,6 +13,7 @@ models:
     table: contract_mart
     time: month
     step: month
+    until: today
     dimensions: [agreement_id, customer_id, chain_id, product_id, offer_id, currency, pc_opportunity_id, partner_solution_id, aws_origin]
     joins: [{table: marketplace_product, on: {id: product_id}, take: {product: title}}]
     missing:

@@ -119,7 +119,7 @@ pub struct Model {
     pub description: String,
     /// The schema of `table`, if the definition gives one.
     pub schema: Option<String>,
-    /// The unquoted name of the table, mart or view that supplies the rows.
+    /// The unquoted name of the table or mart that supplies the rows.
     pub table: String,
     /// The SQL condition that selects the rows. It may use joined columns.
     pub filter: Option<String>,
@@ -129,6 +129,8 @@ pub struct Model {
     pub time: Option<String>,
     /// The interval between values of `time`. It is never a fiscal grain.
     pub step: Option<Grain>,
+    /// Whether the table covers every step up to today, including those without rows.
+    pub until_today: bool,
     /// The time dimensions: none without `time`, and none that is finer than `step`.
     pub grains: Vec<Grain>,
     /// The other dimensions: columns of the table, then all joined columns.

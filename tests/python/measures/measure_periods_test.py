@@ -120,6 +120,23 @@ def test_running_total_without_time_includes_undated_rows(shop: Shop) -> None:
     shop.compare(query % "running", query % "deals")
 
 
+def test_lower_bound_after_the_newest_row(shop: Shop) -> None:
+    shop.compare(
+        f"SELECT MEASURE(running), MEASURE(rolling) {FROM} WHERE month >= '2025-03-01'",
+        f"SELECT count(day), NULL {FROM}",
+    )
+
+
+def test_balance_until_today_does_not_repeat_the_newest_step(shop: Shop) -> None:
+    shop.compare(
+        """SELECT year, MEASURE(held) FROM metrics.stock
+            WHERE year >= '2024-01-01' GROUP BY ROLLUP (year)""",
+        """SELECT DATE '2024-01-01', count(*) FROM sale
+            WHERE sold_on BETWEEN '2024-12-01' AND '2024-12-31'
+            UNION ALL VALUES (DATE '2025-01-01', 0), (NULL, 0)""",
+    )
+
+
 def test_empty_model(shop: Shop) -> None:
     query = "SELECT month, MEASURE(n), MEASURE(last_n) FROM metrics.nothing GROUP BY ROLLUP (month)"
     assert shop.sql(query) == [(None, 0, 0)]

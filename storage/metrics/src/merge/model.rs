@@ -38,6 +38,7 @@ impl Draft<'_> {
             table: raw.table.value.name.clone(),
             key: shape.key.clone(),
             step: raw.step,
+            until_today: raw.until_today,
             origin: raw.origin.clone(),
             ..Model::default()
         };

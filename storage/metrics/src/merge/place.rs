@@ -144,7 +144,7 @@ fn no_model(drafts: &[(usize, &Draft<'_>)], metric: &RawMetric) -> String {
     if let Some(name) = expression.columns.iter().find(|name| !known.contains(name)) {
         let mut hint = suggestion(name, &known);
         if !hint.ends_with('?') && drafts().any(|draft| !draft.shape.is_complete) {
-            hint = "; if the model reads a view or `SELECT *`, set `model`".to_owned();
+            hint = "; if the model reads a mart that uses `SELECT *`, set `model`".to_owned();
         }
         return format!("column {name} was not found in any model{hint}");
     }

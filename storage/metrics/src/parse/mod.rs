@@ -32,6 +32,7 @@ const MODEL_KEYS: &[&str] = &[
     "key",
     "time",
     "step",
+    "until",
     "dimensions",
     "words",
     "joins",
@@ -60,6 +61,7 @@ pub(crate) struct RawModel {
     pub(crate) key: Option<Names>,
     pub(crate) time: Option<Located<String>>,
     pub(crate) step: Option<Grain>,
+    pub(crate) until_today: bool,
     pub(crate) dimensions: Names,
     /// The column, the word and its condition.
     pub(crate) words: Vec<(String, String, Located<Sql>)>,
@@ -194,6 +196,10 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
     if let (None, Some(step)) = (&time, &step) {
         return Err(step.error("`step` requires `time`"));
     }
+    let until = node.optional("until", values::today)?;
+    if let (None, Some(until)) = (&step, &until) {
+        return Err(until.error("`until` requires `step`"));
+    }
     let mut words = Vec::new();
     for (column, of_column) in node.entries_at("words")? {
         for (word, condition) in of_column.entries(&format!("`words.{column}`"))? {
@@ -218,6 +224,7 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         key: node.names_at("key")?,
         time,
         step: value(step),
+        until_today: until.is_some(),
         dimensions: node.names_at("dimensions")?.unwrap_or_default(),
         words,
         joins: joins.iter().map(join).collect::<Result<_, _>>()?,

@@ -46,6 +46,13 @@ pub(super) fn step(text: &str) -> Result<Grain, String> {
         .ok_or_else(|| format!("expected day, week, month, quarter or year, found {text:?}"))
 }
 
+pub(super) fn today(text: &str) -> Result<(), String> {
+    match text {
+        "today" => Ok(()),
+        _ => Err(format!("expected today, found {text:?}")),
+    }
+}
+
 pub(super) fn at(text: &str) -> Result<At, String> {
     match text {
         "first" => Ok(At::First),

@@ -83,6 +83,7 @@ fn rejects_invalid_models_and_calendars() {
     let cases = [
         ("    time: opened", "column opened does not exist in deal"),
         ("    step: month", "requires `time`"),
+        ("    until: today", "requires `step`"),
         ("    key: [z]", "column z"),
         ("    where: stage = 'lost'", "'lost' is neither"),
         ("    words: {stage: {closed: z}}", "column z"),

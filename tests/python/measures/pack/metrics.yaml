@@ -5,6 +5,7 @@ models:
     where: stage IS DISTINCT FROM 'test'
     time: sold_on
     dimensions: [buyer, stage]
+    words: {stage: {closed: stage != 'open'}}
     joins:
       - {table: party, on: {id: buyer}, take: {region: region}}
       - {table: party, on: {id: seller}, take: {seller_region: region}}
@@ -16,6 +17,7 @@ models:
     time: sold_on
     step: month
     dimensions: [buyer, stage]
+  - {name: stock, table: sale, time: sold_on, step: month, until: today}
   - {name: payments, table: sale, time: paid_at, dimensions: [paid_at]}
   - {name: nothing, table: sale, where: id < 0, time: sold_on, dimensions: [buyer]}
 metrics:
@@ -42,6 +44,7 @@ metrics:
   - {name: growth, model: sales, expression: total / earlier - 1}
   - {name: balance, model: books, expression: SUM(amount), at: last}
   - {name: trailing_year, model: books, expression: SUM(amount), window: 12 months}
+  - {name: held, model: stock, expression: COUNT(*), at: last}
   - {name: paid, model: payments, expression: SUM(amount)}
   - {name: evenings, model: payments, expression: COUNT(*) WHERE extract(hour FROM paid_at) >= 18}
   - {name: paid_so_far, model: payments, expression: SUM(amount), window: all}

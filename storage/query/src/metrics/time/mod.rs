@@ -214,6 +214,7 @@ impl Timeline<'_> {
             signature: Signature::variadic_any(Volatility::Immutable),
             step: self.step(),
             is_regular: table.model.step.is_some(),
+            until_today: table.model.until_today,
             timings,
             today: now.map_or(0, |now| now.timestamp().div_euclid(86_400) as i32),
         };

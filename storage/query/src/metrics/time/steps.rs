@@ -42,6 +42,8 @@ pub(super) struct Steps {
     pub(super) step: Period,
     /// Whether the model declares its step. Otherwise only the days that have rows are steps.
     pub(super) is_regular: bool,
+    /// Whether today's step is treated as if it had rows.
+    pub(super) until_today: bool,
     pub(super) timings: Vec<Timing>,
     pub(super) today: i32,
 }
@@ -51,6 +53,10 @@ impl Steps {
         let (Some(&first), Some(&last)) = (steps.iter().min(), steps.iter().max()) else {
             return Ok(steps);
         };
+        let current = self.step.start(self.today)?;
+        if self.until_today && current > last {
+            steps.push(current);
+        }
         // The margins complete the first and last periods, and reveal an unbounded condition.
         let margin = after(last.max(self.today), Span::Months(36))?;
         let mut end = margin;
@@ -202,6 +208,13 @@ impl PartitionEvaluator for Steps {
         let mut rows: Vec<usize> =
             (0..count).filter(|at| chosen.is_valid(*at) && chosen.value(*at)).collect();
         let is_unbounded = rows.iter().any(|at| steps[*at] > horizon);
+        // Without an upper bound, time ends with the period of the newest row. If that precedes
+        // all chosen steps, time ends today, because windows and offsets still read earlier rows.
+        let first = rows.iter().map(|at| steps[*at]).filter(|step| *step != NO_STEP).min();
+        let end = known.last().filter(|_| is_unbounded).map(|&newest| match first {
+            Some(first) if first > newest => first.max(self.today),
+            _ => newest,
+        });
         rows.sort_unstable_by_key(|at| (keys.row(*at), steps[*at]));
         let mut periods: Vec<&[usize]> =
             rows.chunk_by(|a, b| keys.row(*a) == keys.row(*b)).collect();
@@ -213,8 +226,7 @@ impl PartitionEvaluator for Steps {
             if let Some(period) = periods.next_if(|period| period[0] == row) {
                 let mut ranges =
                     self.ranges(period.iter().map(|at| steps[*at]).filter(|s| *s != NO_STEP))?;
-                // Without an upper bound, time ends with the period of the newest row.
-                if let Some(&last) = known.last().filter(|_| is_unbounded) {
+                if let Some(last) = end {
                     ranges.retain(|range| range.start <= last);
                     if let Some(range) = ranges.last_mut().filter(|range| range.end > horizon) {
                         range.end = self.step.next(last)?;
