@@ -187,19 +187,21 @@ impl Destination<'_> {
             config_json: config.to_string(),
             ..Default::default()
         };
-        match admin.clone().create_connector(request).await {
-            Ok(_) => Ok(()),
-            Err(s) if s.code() == Code::AlreadyExists => {
-                let request = UpdateConnectorRequest {
-                    tenant: tenant.to_owned(),
-                    connector: table.to_owned(),
-                    config_json: config.to_string(),
-                    ..Default::default()
-                };
-                admin.clone().update_connector(request).await.map(|_| ()).map_err(|s| explain(&s))
+        // Creating an existing connector would be audited as a refused action.
+        if self.row_keys(None).await?.is_none() {
+            match admin.clone().create_connector(request).await {
+                Ok(_) => return Ok(()),
+                Err(s) if s.code() == Code::AlreadyExists => {}
+                Err(s) => return Err(explain(&s)),
             }
-            Err(s) => Err(explain(&s)),
         }
+        let request = UpdateConnectorRequest {
+            tenant: tenant.to_owned(),
+            connector: table.to_owned(),
+            config_json: config.to_string(),
+            ..Default::default()
+        };
+        admin.clone().update_connector(request).await.map(|_| ()).map_err(|s| explain(&s))
     }
 
     /// Runs the connector and waits for it to finish.
