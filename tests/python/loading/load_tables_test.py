@@ -132,7 +132,15 @@ def test_a_table_of_another_pack_accepts_files_that_fit_it(loader: Loader) -> No
     loader.load(file, lines.format("amount", 1), *name)
     loader.load(file, lines.format("amount", 3), *name)
     assert "new columns: fee" in loader.refusal(file, lines.format("fee", 4), *name)
+    assert "pack crm" in loader.refusal(file, lines.format("amount", 5), *name, "--append")
     assert loader.values("marketing_spend", "amount::int") == [2, 3]
+    repeated = lines.format("amount", 6) + " / 2026-05-02,ads,a,7 / 2026-05-02,web,a,8"
+    loader.write(file, repeated)
+    done = loader.node.cli("load", str(loader.directory / file), *name, as_json=False)
+    assert "1 records repeat the key day,channel,campaign" in done.stderr
+    assert loader.values("marketing_spend", "amount::int") == [6, 7, 8]
+    refused = "SELECT sum(refused) FROM system.audit_days WHERE kind = 'create_connector'"
+    assert loader.node.sql(refused) == [(0,)]
 
 
 def test_replace_is_refused_for_a_scoped_key(loader: Loader) -> None:

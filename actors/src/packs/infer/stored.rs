@@ -225,8 +225,8 @@ impl Stored {
     /// Returns the indexes of the key columns in `table`, or none if one is missing.
     pub(super) fn key_in(&self, table: &Table) -> Vec<usize> {
         let find = |path: &Path| {
-            let is_read = |f: &Field| sources(path).any(|s| fold_name(s) == fold_name(&f.from));
-            table.fields.iter().position(is_read)
+            let names = || table.fields.iter().map(|field| fold_name(&field.from));
+            sources(path).find_map(|source| names().position(|name| name == fold_name(source)))
         };
         self.key_paths().map(find).collect::<Option<_>>().unwrap_or_default()
     }

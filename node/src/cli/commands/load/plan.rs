@@ -132,6 +132,21 @@ fn respell(table: &mut Stored, group: &Group) -> Result<Vec<String>, Error> {
     Ok(notices)
 }
 
+/// Prevents a load from bypassing the key of another pack's table, on which its marts depend.
+fn enforce_key(stored: &mut Stored, appends: bool) -> Result<(), Error> {
+    let table = stored.entity.table();
+    let pack = other_pack(&stored.files, table).filter(|_| stored.identity.is_keyed());
+    let Some(pack) = pack else { return Ok(()) };
+    if appends {
+        return Err(invalid(format!(
+            "cannot append to {table} because pack {} defines its key; omit --append",
+            pack.name()
+        )));
+    }
+    stored.identity = Identity::Declared;
+    Ok(())
+}
+
 /// Plans the load of a group into a new or `stored` table.
 pub(super) async fn plan(
     ctx: &Context,
@@ -142,6 +157,9 @@ pub(super) async fn plan(
 ) -> Result<Plan, Error> {
     if let Some(stored) = stored.as_ref().filter(|_| args.hints.header.is_none()) {
         group.match_header(stored).await;
+    }
+    if let Some(stored) = &mut stored {
+        enforce_key(stored, args.append)?;
     }
     let before = stored.as_ref().map(|stored| stored.files.clone());
     let respelled = stored.as_mut().map(|stored| respell(stored, &group)).transpose()?;
