@@ -17,6 +17,8 @@ COMMON = {
         UNION ALL SELECT payee, -amount FROM refund) GROUP BY 1"""),
     "joined": mart(f"""SELECT customer, total, paid
         FROM totals LEFT JOIN {REFUNDS} r ON r.payee IS NOT DISTINCT FROM customer"""),
+    "with_days": mart("""SELECT customer, total FROM totals
+        UNION ALL SELECT total::text, n FROM totals__days"""),
     "rekeyed": mart("SELECT id, place * 2 AS twice FROM ranked", by="id"),
     "states": mart("""SELECT customer, count(*) AS n, count(known_to) AS ended
         FROM sale__history GROUP BY 1"""),
@@ -83,6 +85,10 @@ REFUSED = {
     "SELECT DISTINCT ON (product_id) customer FROM sale": "DISTINCT ON",
     "SELECT customer, random() AS n FROM sale": "random()",
     "SELECT customer FROM sale UNION ALL SELECT id FROM refund": "cast them to one type",
+    """SELECT n / 2 AS customer FROM (SELECT NULL AS n UNION ALL SELECT amount FROM sale
+       UNION ALL SELECT id * 1.5 FROM refund)""": "cast them to one type",
+    """SELECT n / 2 AS customer FROM (SELECT amount AS n FROM sale
+       UNION ALL SELECT CASE WHEN id > 0 THEN id ELSE 0.5 END FROM refund)""": "CASE that converts",
     "SELECT a.customer FROM sale a JOIN sale b ON a.amount = b.amount": "is not on the key",
     "SELECT a.customer FROM sale a JOIN sale b ON a.customer = b.customer OR a.id = 1": "all keys",
     "SELECT customer FROM sale WHERE amount > (SELECT avg(amount) FROM sale)": "all keys",

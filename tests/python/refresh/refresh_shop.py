@@ -177,6 +177,7 @@ class Shop:
                     peer.register(table, cursor.fetch_arrow_table())
             for name, keys in self.marts.items():
                 peer.execute(f"CREATE TABLE {name} AS {keys['sql']}")
+                peer.execute(f"CREATE VIEW {name}__days AS FROM {name}")
                 expected = Counter(peer.execute(f"FROM {name}").fetchall())
                 cursor.execute(f"SELECT * EXCEPT (as_of_date) FROM gold.{name}")
                 if (got := Counter(cursor.fetchall())) != expected:

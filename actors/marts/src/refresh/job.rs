@@ -156,11 +156,8 @@ fn keyed(session: &QuerySession, planned: &Planned, mart: &Mart) -> Result<Keyed
         return Err(Error::new(ErrorCode::InvalidArgument, "the mart has no `by` key"));
     }
     KeyedQuery::new(session, planned, &mart.by).map_err(|e| {
-        let (name, by, why) = (&mart.name, mart.by.join(", "), e.message);
-        Error::new(
-            e.code,
-            format!("mart {name} cannot be refreshed by {by}: {why} (or remove `by`)"),
-        )
+        let (by, why) = (mart.by.join(", "), e.message);
+        Error::new(e.code, format!("the query cannot be refreshed by {by}: {why} (or remove `by`)"))
     })
 }
 

@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
-use datafusion::common::tree_node::TreeNodeRecursion;
+use arrow_schema::DataType;
+use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
 use datafusion::common::{plan_err, DFSchema};
 use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::type_coercion::other::get_coerce_type_for_case_expression;
 use datafusion::logical_expr::utils::{find_window_exprs, split_conjunction};
 use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, Join, LogicalPlan, Window};
 
@@ -96,20 +98,58 @@ pub(super) fn ignores_key(join: &Join, side: &DFSchema, by: &[String]) -> bool {
         && by.iter().any(|name| used.iter().all(|c| c.name != *name))
 }
 
+/// Returns the types of an expression in a node's inputs. A nested union reports the type of its
+/// first branch, so a null type is followed further.
+fn branch_types(plan: &LogicalPlan, expr: &Expr) -> Vec<DataType> {
+    let mut types = Vec::new();
+    for input in plan.inputs() {
+        let own = match plan {
+            LogicalPlan::Union(_) | LogicalPlan::RecursiveQuery(_) => {
+                rename(expr, plan.schema(), input.schema())
+            }
+            _ => below(plan, expr),
+        };
+        let Some(own) = own else { continue };
+        match own.get_type(input.schema()) {
+            Ok(DataType::Null) => types.extend(branch_types(input, &own)),
+            found => types.extend(found.ok()),
+        }
+    }
+    types
+}
+
 /// Rejects a union that converts the key, because its scans would be filtered by other values.
 pub(super) fn check_branch_types(plan: &LogicalPlan, key: &[Expr]) -> DfResult<()> {
     for name in key.iter().flat_map(Expr::column_refs) {
-        let part = Expr::Column(name.clone());
-        let of = |input: &LogicalPlan| {
-            rename(&part, plan.schema(), input.schema())?.get_type(input.schema()).ok()
-        };
-        let mut types = plan.inputs().into_iter().filter_map(of).filter(|of| !of.is_null());
+        let mut types = branch_types(plan, &Expr::Column(name.clone())).into_iter();
         let Some(first) = types.next() else { continue };
         if let Some(other) = types.find(|other| !are_interchangeable(&first, other)) {
             return plan_err!("{name} has types {first} and {other} in the branches of a UNION; cast them to one type");
         }
     }
     Ok(())
+}
+
+/// Rejects a key that is computed from a CASE whose first result is converted. The plan reports the
+/// type of that result, which hides the conversion from the checks of joins and unions.
+pub(super) fn check_case_types(schema: &DFSchema, key: &[Expr]) -> DfResult<()> {
+    let check = |expr: &Expr| {
+        if let (Expr::Case(case), Ok(first)) = (expr, expr.get_type(schema)) {
+            let results = case.when_then_expr.iter().map(|(_, then)| then).chain(&case.else_expr);
+            let types: Vec<_> = results.filter_map(|e| e.get_type(schema).ok()).collect();
+            let common = get_coerce_type_for_case_expression(&types, None);
+            if let Some(other) =
+                common.filter(|of| *of != first && !are_interchangeable(&first, of))
+            {
+                return plan_err!(
+                    "the key depends on a CASE that converts {first} to {other}; cast its results \
+                     to one type"
+                );
+            }
+        }
+        Ok(TreeNodeRecursion::Continue)
+    };
+    key.iter().try_for_each(|part| part.apply_children(|operand| operand.apply(check)).map(drop))
 }
 
 /// Returns a node's inputs for changes that keep their schemas.

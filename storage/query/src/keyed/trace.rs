@@ -18,15 +18,15 @@ use super::columns::{are_interchangeable, rename};
 use super::equality::{copy_into_joins, in_inputs, of_correlation, translate};
 use super::key_set::KeySet;
 use super::nodes::{
-    check_branch_types, each, has_subqueries, ignores_key, input_key, inputs_mut,
+    check_branch_types, check_case_types, each, has_subqueries, ignores_key, input_key, inputs_mut,
     is_partitioned_by, listed_key, positions, record_of,
 };
 use super::stability::unstable_function;
-use crate::table_of;
+use crate::marts::{stored_table, table_of};
 
 /// A scan whose rows each affect one key.
 pub(super) struct Source {
-    /// The table. A change table counts as its base table.
+    /// The table. `TABLE__changes` and `MART__days` count as their base tables.
     pub table: (Layer, String),
     pub scan: TableScan,
     /// The key, over the scan's columns.
@@ -120,6 +120,7 @@ impl Trace {
 
     fn unary(&mut self, plan: &mut LogicalPlan, key: &[Expr]) -> DfResult<()> {
         let key = input_key(plan, key)?;
+        plan.inputs().iter().try_for_each(|input| check_case_types(input.schema(), &key))?;
         if let LogicalPlan::Window(window) = &*plan {
             if !is_partitioned_by(window, &key) {
                 let Some((record, key)) = record_of(window, &key) else {
@@ -219,9 +220,8 @@ impl Trace {
         let fields = scan.projected_schema.fields().iter();
         self.scanned.extend(fields.map(|f| format!("{} {}", f.name(), f.data_type())));
         if let Some((layer, name)) = table_of(scan) {
-            let base =
-                name.strip_suffix("__all_changes").or_else(|| name.strip_suffix("__changes"));
-            return Ok(Some((layer, base.unwrap_or(&name).to_owned())));
+            let base = name.strip_suffix("__all_changes").unwrap_or(&name);
+            return Ok(Some((layer, stored_table(layer, base).to_owned())));
         }
         let provider = source_as_provider(&scan.source)?;
         if let Some(work) = (provider.as_ref() as &dyn Any).downcast_ref::<CteWorkTable>() {
