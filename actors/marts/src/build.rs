@@ -72,6 +72,9 @@ async fn by_key(
     let why = match stored {
         _ if task.mart.by.is_empty() => "the mart has no `by` key",
         _ if matches!(task.mode, Mode::Full) => "a rebuild was requested",
+        _ if matches!(task.mode, Mode::Unchecked) => {
+            "the query reads metrics or definitions of other packs"
+        }
         None => "the first build",
         Some(stored) if stored.build.pack != task.pack.pack.hash() => "the pack changed",
         Some(stored) if stored.build.date != day(task.now) => "the first build of the day",

@@ -12,6 +12,8 @@ use lakewright_storage::pack::Mart;
 pub enum Mode {
     /// All rows.
     Full,
+    /// All rows, because the key was not checked against the SQL that other packs contribute.
+    Unchecked,
     /// Those of changed keys if that is possible, and otherwise all.
     Auto,
     /// Those of changed keys if that is possible, and otherwise none.

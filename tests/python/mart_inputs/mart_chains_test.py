@@ -164,6 +164,29 @@ def test_the_passport_reaches_silver_through_marts(chain: Shop) -> None:
     assert table["through"] == ["gold.regions"]
 
 
+def test_the_first_rows_of_an_input_make_the_passport_stale(node: Node) -> None:
+    ids = mart("SELECT id FROM sale UNION ALL SELECT id FROM refund", debounce_seconds=NEVER)
+    shop = Shop(node, ids=ids, reader=mart("SELECT id FROM ids"))
+
+    def stale() -> list[bool]:
+        return [table["stale"] for table in shop.passport("SELECT 1 FROM ids, reader")["tables"]]
+
+    shop.read(sales(a=("x", 1)))
+    shop.cli("mart", "rebuild", "reader")
+    assert stale() == [False, False]
+    shop.read([{"id": "r"}], "refunds")
+    assert stale() == [True, True]
+
+
+def test_a_keyed_mart_of_metrics_reports_why_it_is_built_in_full(node: Node) -> None:
+    shop = Shop(node, regions=mart(BY_REGION))
+    sql = "SELECT region, MEASURE(units) AS n FROM metrics.areas GROUP BY 1"
+    shop.pin("pack: above", {"measured": mart(sql, by="region")}, METRICS)
+    shop.read(sales(a=("x", 1)))
+    shop.settle()
+    assert shop.marts()["measured"]["full_reason"].startswith("the query reads metrics")
+
+
 def test_lineage_passes_through_marts(chain: Shop) -> None:
     for start in ("gold.total", "metrics.areas"):
         up = chain.cli("lineage", "walk", start).stdout

@@ -219,11 +219,10 @@ impl Round {
         if is_done && mode != Mode::Full || node.upstream.iter().any(|i| !current[*i]) {
             return Ok(Outcome::Skipped);
         }
-        // The key was not checked against the SQL that another pack contributes.
         let mode = match (mode, shape.uses_definitions) {
             (Mode::KeyedOnly, true) => return Ok(Outcome::NeedsFull),
-            (_, true) => Mode::Full,
-            (mode, false) => mode,
+            (Mode::Auto, true) => Mode::Unchecked,
+            (mode, _) => mode,
         };
         let task = Task {
             tenant: self.tenant,

@@ -1,5 +1,5 @@
 //! Finds the tables that a plan reads and builds their passports. This takes a few catalog lookups
-//! per table and no scans.
+//! per table, the cached shape of each mart, and no scans.
 
 use std::any::Any;
 use std::collections::HashSet;
@@ -17,7 +17,7 @@ use lakewright_storage::error::Result;
 
 use super::{BuildPassport, Passport, TablePassport};
 use crate::failure::query_error;
-use crate::marts::{days, input_of, last_build, pseudo_input, table_of, Computed};
+use crate::marts::{days, input_of, last_build, pseudo_input, table_of, Computed, Input};
 use crate::search::table::SearchTable;
 use crate::table::resolve::Scope;
 use crate::{Planned, QuerySession};
@@ -44,7 +44,43 @@ impl QuerySession {
         let scope = self.scope.clone();
         let read = move || passport(&scope, &tables, &summed).map_err(Error::from);
         let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
-        tokio::task::spawn_blocking(read).await.map_err(failed)?
+        let mut passport = tokio::task::spawn_blocking(read).await.map_err(failed)??;
+        for table in passport.tables.iter_mut().filter(|table| table.layer == Layer::Gold) {
+            if let Some(build) = table.build.as_mut().filter(|build| !build.stale) {
+                build.stale = Box::pin(self.has_new_input(&table.table)).await?;
+            }
+        }
+        Ok(passport)
+    }
+
+    /// Returns whether an input of a Gold mart, or of an upstream mart, was first written after the
+    /// mart's last build. The build has no record of such an input.
+    async fn has_new_input(&self, name: &str) -> std::result::Result<bool, Error> {
+        let (tenant, mut pending, mut seen) =
+            (self.scope.tenant, vec![name.to_owned()], HashSet::new());
+        while let Some(name) = pending.pop() {
+            let name = days::base(Layer::Gold, &name);
+            let found = self.mart(Layer::Gold, name)?.filter(|_| seen.insert(name.to_owned()));
+            let Some((pack, mart)) = found else { continue };
+            let table = self.scope.find(Layer::Gold, name)?;
+            if table.is_none() && !self.is_required(&pack, &mart)? {
+                continue;
+            }
+            // The stored rows remain readable if the mart's query has become invalid.
+            let Ok(shape) = self.mart_shape(&pack, &mart).await else { return Ok(true) };
+            let view = self.scope.catalog.view();
+            let mut inputs = shape.inputs(&view, tenant)?;
+            for (_, upstream) in shape.reads.iter().filter(|(layer, _)| *layer == Layer::Gold) {
+                inputs.extend(Input::of(&view, tenant, Layer::Gold, upstream)?);
+                pending.push(upstream.clone());
+            }
+            let build = table.map(|table| last_build(&view, table.id)).transpose()?.flatten();
+            let recorded = build.map(|build| build.inputs).unwrap_or_default();
+            if inputs.iter().any(|input| !recorded.contains(&input.state)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 }
 
