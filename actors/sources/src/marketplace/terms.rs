@@ -1,6 +1,6 @@
 //! Derives an agreement's end, fee and payment schedule from its accepted terms. Does no I/O.
 
-use chrono::{DateTime, Days, FixedOffset, Months, SecondsFormat};
+use chrono::{DateTime, Days, FixedOffset, Months, SecondsFormat, TimeDelta};
 use serde_json::{json, Value};
 
 /// The places of a contract's duration, in order of preference.
@@ -30,7 +30,7 @@ pub fn attach(agreement: &mut Value, terms: Vec<Value>) {
     let fee = find("/recurringPaymentTerm").filter(|term| term["billingPeriod"] == "Monthly");
     let schedule = find("/paymentScheduleTerm/schedule").and_then(Value::as_array);
     let instalment = |item: &Value| {
-        let day = item["chargeDate"].as_str().and_then(|at| at.get(..10));
+        let day = item["chargeDate"].as_str().and_then(day_of);
         json!({"day": day, "amount": item["chargeAmount"]})
     };
     let instalments: Option<Vec<Value>> = schedule.map(|all| all.iter().map(instalment).collect());
@@ -38,6 +38,12 @@ pub fn attach(agreement: &mut Value, terms: Vec<Value>) {
     agreement["termSummary"] =
         json!({"agreedEnd": end, "monthlyFee": fee, "instalments": instalments});
     agreement["acceptedTerms"] = terms.into();
+}
+
+/// Returns the UTC date one second later, as the revenue mart does for every instant.
+fn day_of(instant: &str) -> Option<String> {
+    let at = DateTime::parse_from_rfc3339(instant).ok()?.to_utc();
+    Some((at + TimeDelta::seconds(1)).date_naive().to_string())
 }
 
 /// Adds an ISO 8601 duration of years, months, weeks and days.
@@ -60,6 +66,12 @@ mod tests {
     //! Tests of the agreed end.
 
     use super::*;
+
+    #[test]
+    fn last_second_of_a_day_belongs_to_the_next() {
+        assert_eq!(day_of("2026-03-31T23:59:59.999Z").as_deref(), Some("2026-04-01"));
+        assert_eq!(day_of("2026-03-31T23:59:58Z").as_deref(), Some("2026-03-31"));
+    }
 
     #[test]
     fn stopped_agreement_has_the_end_of_its_terms() {
