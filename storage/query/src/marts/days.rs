@@ -120,12 +120,12 @@ fn equated(condition: &Expr) -> Vec<&str> {
 /// Collects the Gold tables below `plan` whose day is not among the `fixed` columns.
 fn find_unfixed<'a>(plan: &'a LogicalPlan, mut fixed: Vec<&'a str>, found: &mut BTreeSet<String>) {
     match plan {
-        LogicalPlan::TableScan(scan) => {
-            if !fixed.iter().any(|name| [COLUMN, "_built_at", "_snapshot"].contains(name)) {
-                found.extend(
-                    table_of(scan).filter(|(layer, _)| *layer == Layer::Gold).map(|(_, name)| name),
-                );
-            }
+        LogicalPlan::TableScan(scan)
+            if !fixed.iter().any(|name| [COLUMN, "_built_at", "_snapshot"].contains(name)) =>
+        {
+            found.extend(
+                table_of(scan).filter(|(layer, _)| *layer == Layer::Gold).map(|(_, name)| name),
+            );
         }
         LogicalPlan::Filter(filter) => fixed.extend(equated(&filter.predicate)),
         LogicalPlan::Join(join) => {

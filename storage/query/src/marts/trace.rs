@@ -81,6 +81,8 @@ fn failed(e: ArrowError) -> Error {
     query_error(&e.into())
 }
 
+type TracedRows = (Vec<Traced>, Vec<String>);
+
 impl QuerySession {
     /// Returns at most `limit` stored rows behind some rows of a query, and the reasons why others
     /// may be missing. `rows` has enough of the query's columns to identify them.
@@ -89,7 +91,7 @@ impl QuerySession {
         planned: &'a Planned,
         rows: &'a RecordBatch,
         limit: usize,
-    ) -> BoxFuture<'a, Result<(Vec<Traced>, Vec<String>), Error>> {
+    ) -> BoxFuture<'a, Result<TracedRows, Error>> {
         Box::pin(async move {
             let mut trace = Trace { limit, ..Trace::default() };
             trace.begin(self.clone(), planned, rows, Vec::new())?;
