@@ -22,6 +22,7 @@ MODEL_KEYS:
     key: [list of string, Identifies a row in `metric why`. Defaults to the entity's key or the mart's grain.]
     time: [string, The date or timestamp column from which the time dimensions are derived.]
     step: [string, "The interval between values of `time`: `day`, `week`, `month`, `quarter` or `year`."]
+    until: [string, "`today` continues the steps beyond the newest row, to the current UTC date. Requires `step`."]
     dimensions: [list of string, Columns for grouping and filtering.]
     words: [map of map of string, The SQL condition for each column and word.]
     joins: ["list of [Join](#join)", Left joins that add dimensions.]
