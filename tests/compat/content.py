@@ -28,7 +28,10 @@ def tables(node, token, made):
                 columns.setdefault((schema, table), []).append(f'"{column}"')
         for (schema, table), names in columns.items():
             name = f"{schema}.{table}"
-            until = UNTIL.get(name) or UNTIL.get(schema)
+            # The newest build changes every day, and the compliance mart with every audited call.
+            if (schema, f"{table}__days") in columns or table.startswith("compliance_mart"):
+                continue
+            until = UNTIL.get(name) or '"as_of_date"' in names and UNTIL.get(schema)
             cursor.execute(f"SELECT {', '.join(names)} FROM {name}" + (f" WHERE {until.format(made=made)}" if until else ""))
             rows = cursor.fetch_arrow_table()
             cells = {c: [json.dumps(v, default=str) for v in rows[c].to_pylist()] for c in rows.column_names}

@@ -29,6 +29,7 @@ def fill(node):
     threading.Thread(target=server.serve_forever, daemon=True).start()
     tokens = {slug: node.tenant(slug) for slug in ("acme", "globex")}
     opportunities(node, tokens["acme"])
+    analytics(node)
     deals(node, tokens["globex"])
     tokens["initech"] = notes(node)
     floats(node)
@@ -58,7 +59,26 @@ def opportunities(node, token):
     node.cli("connector", "pause", "bucket")
     node.cli("schedule", "set", "opportunities", "0 3 1 1 *", "--zone", "Europe/Berlin")
     load(node, "acme", "opportunities")
-    wait_until("the mart is built of all rows", lambda: all(m["rows"] and not m["stale"] for m in node.json("mart", "list")), 180)
+    wait_for_marts(node)
+
+
+def analytics(node):
+    """Stores a view, a materialized view, an incremental build and a closed month."""
+    node.cli("sql", "CREATE VIEW won AS SELECT pc_opportunity_id FROM partner_central_opportunity WHERE outcome = 'won'")
+    node.cli("sql", "CREATE MATERIALIZED VIEW wins AS SELECT count(*) AS n FROM won")
+    source = node.source / "opportunities"
+    record = json.loads((source / "1.ndjson").read_text().partition("\n")[0])
+    (source / "2.ndjson").write_text(json.dumps(record | {"LastModifiedDate": "2026-12-01T00:00:00Z"}))
+    load(node, "acme", "opportunities")
+    wait_for_marts(node)
+    node.cli("metric", "close", "2026-03", "--metric", "win_rate")
+
+
+def wait_for_marts(node):
+    def current():
+        marts = node.json("mart", "list")
+        return any(m["rows"] for m in marts) and not any(m["stale"] for m in marts)
+    wait_until("the marts are current", current, 180)
 
 
 def deals(node, token):

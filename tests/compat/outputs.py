@@ -4,7 +4,7 @@
 QUESTIONS = {
     "admin": ["status", "cluster status", "tenant list", "tenant show acme", "user list --tenant acme", "token list --tenant acme", "backup list", "audit"],
     "acme": ["connector list", "connector show opportunities", "schedule list", "mart list", "pack list", "pack plan aws-partner", "pack drift", "model list", "sink list",
-             "table list", "table describe silver.partner_central_opportunity", "quality scores"],
+             "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed"],
     "globex": ["run list", "run show {run}", "webhook list", "quality results", "quality alerts", "deadletter list", "deadletter show {letter}",
                "explain row silver.deal D-2", "explain cell silver.deal amount D-2", "lineage walk silver.deal"],
 }
