@@ -12,7 +12,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, TableScan, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_metrics::{Calendar, Definitions, Metric, Model, KNOWN_AT, MISSING, SCHEMA};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::nearest::suggestion;
 use xxhash_rust::xxh3::Xxh3;
@@ -41,7 +41,16 @@ pub(super) fn definitions(scope: &Scope) -> Result<Arc<Definitions>, Error> {
 /// Returns the tenant's models without planning them. Every column has the type `Null`.
 pub(crate) fn untyped_models(scope: &Scope) -> Vec<(String, SchemaRef)> {
     let untyped = |model: &Arc<Model>| (model.name.clone(), Arc::new(Schema::new(fields(model))));
-    definitions(scope).iter().flat_map(|all| &all.models).map(untyped).collect()
+    let is_listed = |model: &&Arc<Model>| !reads_unbuilt_mart(scope, model);
+    definitions(scope).iter().flat_map(|all| &all.models).filter(is_listed).map(untyped).collect()
+}
+
+/// Such a model is not listed, because clients expect every listed table to be readable.
+fn reads_unbuilt_mart(scope: &Scope, model: &Model) -> bool {
+    model.joins.iter().map(|join| &join.table).chain([&model.table]).any(|table| {
+        matches!(scope.definition(Layer::Gold, table), Ok(Some(_)))
+            && matches!(scope.find(Layer::Gold, table), Ok(None))
+    })
 }
 
 /// Returns a model's columns without their types.
