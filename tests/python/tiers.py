@@ -126,6 +126,7 @@ SERIAL = [
 # Workers take one file at a time. The slowest files start first, so that workers finish together.
 SLOWEST = [
     "snapshot",
+    "demo",
     "recovery/crash_sample",
     "partner_central",
     "search",
