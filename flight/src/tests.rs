@@ -198,7 +198,7 @@ async fn statements_metadata_and_graceful_shutdown() {
         .get_db_schemas(CommandGetDbSchemas { catalog: None, db_schema_filter_pattern: None })
         .await
         .unwrap();
-    assert_eq!(total(&fetch(&mut c, info).await.unwrap()), 5);
+    assert_eq!(total(&fetch(&mut c, info).await.unwrap()), 6);
     let tables = CommandGetTables {
         catalog: None,
         db_schema_filter_pattern: Some("silver".into()),
@@ -209,7 +209,7 @@ async fn statements_metadata_and_graceful_shutdown() {
     let info = c.get_tables(tables).await.unwrap();
     assert_eq!(total(&fetch(&mut c, info).await.unwrap()), 2);
     let info = c.get_table_types().await.unwrap();
-    assert_eq!(total(&fetch(&mut c, info).await.unwrap()), 3);
+    assert_eq!(total(&fetch(&mut c, info).await.unwrap()), 4);
     let info = c.get_sql_info(vec![SqlInfo::FlightSqlServerName]).await.unwrap();
     assert_eq!(total(&fetch(&mut c, info).await.unwrap()), 1);
     let info = c

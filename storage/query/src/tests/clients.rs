@@ -201,7 +201,7 @@ async fn show_and_describe_statements_succeed() {
     assert_eq!(texts(&lake, &t, "SHOW TABLES FROM silver LIKE 'opp%s'").await.len(), 1);
     assert_eq!(texts(&lake, &t, "SHOW COLUMNS FROM silver.opportunity").await.len(), 5);
     assert_eq!(texts(&lake, &t, "DESCRIBE opportunity").await.len(), 5);
-    assert_eq!(texts(&lake, &t, "SHOW SCHEMAS").await.len(), 5);
+    assert_eq!(texts(&lake, &t, "SHOW SCHEMAS").await.len(), 6);
     for sql in [
         "SELECT * FROM system.passport()",
         "SELECT current_user, * FROM pg_class",
