@@ -9,6 +9,7 @@ totals of contract_mart; a Python model checks the bridge of some customers from
 import argparse
 import json
 import math
+import shutil
 import statistics
 import sys
 import tempfile
@@ -91,7 +92,10 @@ class Tenant:
     def __init__(self, node: lake.Node, slug: str, stream: str) -> None:
         self.node, self.slug, self.source = node, slug, node.source / slug
         self.source.mkdir()
-        node.setup(slug, url=str(self.source), stream=stream)
+        # At this size, the Platinum graph exceeds the default memory budget.
+        gold_only = shutil.ignore_patterns("platinum*")
+        pack = shutil.copytree(ROOT / "packs" / "aws-partner", node.dir / slug, ignore=gold_only)
+        node.setup(slug, pack=pack, url=str(self.source), stream=stream)
         self.cursor, self.duckdb = node.connect().cursor(), duckdb.connect()
 
     def sql(self, query: str) -> list[tuple]:
