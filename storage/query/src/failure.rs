@@ -13,6 +13,11 @@ use super::table::resolve::SEARCH_PATH;
 /// Maximum number of table names to suggest.
 const MAX_SUGGESTIONS: usize = 3;
 
+/// Wraps an error so that it passes through DataFusion unchanged.
+pub(crate) fn external(error: impl Into<Error>) -> DataFusionError {
+    DataFusionError::External(Box::new(error.into()))
+}
+
 /// Converts a DataFusion error to an error code and message.
 pub fn query_error(e: &DataFusionError) -> Error {
     let root = e.find_root();

@@ -24,6 +24,7 @@ pub(crate) use spool::Spool;
 pub(crate) use tables::unknown_column;
 use tables::PastTables;
 
+use crate::failure::external;
 use crate::failure::query_error;
 use crate::{Planned, QuerySession};
 
@@ -122,8 +123,4 @@ pub(crate) fn unknown(what: &str, at: i64, why: &str, first: Option<i64>) -> Err
         "{what} is not known at {at}, because {why}; the first instant that works is {first}"
     );
     Error::new(ErrorCode::InvalidArgument, message)
-}
-
-fn external(e: impl Into<Error>) -> DataFusionError {
-    DataFusionError::External(Box::new(e.into()))
 }

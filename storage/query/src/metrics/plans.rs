@@ -4,20 +4,16 @@ use std::sync::Arc;
 
 use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
 use datafusion::common::{Column, DFSchema};
-use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
     ident, Expr, ExprSchemable as _, Filter, LogicalPlan, Projection, Subquery, Union,
 };
-use lakewright_proto::Error;
+
+pub(super) use crate::failure::external;
 
 /// A plan and the result columns that are computed from it.
 pub(super) type Branch = (LogicalPlan, Vec<Expr>);
-
-/// Wraps an error so that it reaches the client unchanged.
-pub(super) fn external(error: Error) -> DataFusionError {
-    DataFusionError::External(Box::new(error))
-}
 
 pub(super) fn project(input: LogicalPlan, columns: Vec<Expr>) -> DfResult<LogicalPlan> {
     Projection::try_new(columns, Arc::new(input)).map(LogicalPlan::Projection)

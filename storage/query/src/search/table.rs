@@ -12,7 +12,7 @@ use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNodeRecursion};
 use datafusion::common::ScalarValue;
 use datafusion::datasource::memory::MemorySourceConfig;
-use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, TableType};
 use datafusion::physical_plan::{project_schema, ExecutionPlan};
 use futures::future::{BoxFuture, FutureExt as _};
@@ -22,6 +22,7 @@ use lakewright_sql::rewrite::names::star::is_hidden;
 use super::call::{Call, Function};
 use super::open::OpenIndex;
 use super::searcher::{Searcher, ALIKE, KEY, PASSAGE, RANK, SCORE};
+use crate::failure::external;
 use crate::session::QuerySession;
 
 /// One call of `search` or `similar`.
@@ -36,10 +37,6 @@ impl fmt::Debug for SearchTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "a search of {}", self.call.index)
     }
-}
-
-fn external(e: Error) -> DataFusionError {
-    DataFusionError::External(Box::new(e))
 }
 
 impl SearchTable {
@@ -74,9 +71,7 @@ impl SearchTable {
         let rows = async move {
             let schema = project_schema(&self.schema, projection)?;
             match self.call.request().map_err(external)? {
-                Some(request) => {
-                    self.searcher.execute(&request, &schema).await.map_err(|e| external(e.into()))
-                }
+                Some(request) => self.searcher.execute(&request, &schema).await.map_err(external),
                 None => Ok(RecordBatch::new_empty(schema)),
             }
         };
