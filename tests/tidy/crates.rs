@@ -7,12 +7,13 @@ use std::process::Command;
 use super::{assert_none, root};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 17] = [
+const LAYERS: [&str; 23] = [
     "packaging/workspace-hack",
     "proto",
     "proto/api",
     "storage/numeric",
     "storage",
+    "storage/iceberg",
     "storage/metrics",
     "storage/sql",
     "storage/search",
@@ -22,7 +23,12 @@ const LAYERS: [&str; 17] = [
     "actors",
     "actors/sinks",
     "actors/marts",
+    "actors/publish",
+    "actors/erasure",
+    "actors/lifecycle",
     "flight",
+    "flight/postgres",
+    "node/console",
     "node",
     "tests",
 ];

@@ -220,11 +220,14 @@ fn the_container_recipe_matches_the_workspace() {
     let needed = members.chain(["Cargo.toml", "Cargo.lock", ".cargo", "packs"].map(str::to_owned));
     let is_copied = |path: &String| copied.iter().any(|own| Path::new(path).starts_with(own));
     assert_none("the container recipe does not copy", needed.filter(|p| !is_copied(p)).collect());
-    let ports = read("cluster.toml")
+    // A listener whose address is empty by default has its port in the setting's comment.
+    let configuration = read("cluster.toml");
+    let mut ports: Vec<&str> = configuration
         .lines()
-        .filter_map(|l| l.strip_prefix("listen = ")?.trim_matches('"').rsplit_once(':'))
-        .map(|(_, port)| port.to_owned())
-        .collect::<Vec<_>>();
+        .filter(|l| l.starts_with("listen = ") || l.starts_with("# Listen address"))
+        .filter_map(|l| l.split_once("127.0.0.1:")?.1.split(['"', ' ']).next())
+        .collect();
+    ports.sort_unstable();
     assert_eq!(lines("EXPOSE "), [ports.join(" ")]);
     let rust = workspace["workspace"]["package"]["rust-version"].as_str().unwrap().to_owned();
     assert!(lines("FROM ")[0].contains(&format!("rust:{rust}-")), "the Rust versions differ");
