@@ -2,7 +2,7 @@
 //! process kill itself (SIGKILL, nothing is flushed) the n-th time it passes that point.
 
 /// Every point, in the order a record passes them. Tests kill the node at each.
-pub const POINTS: [&str; 15] = [
+pub const POINTS: [&str; 22] = [
     "fetch.done",
     "bronze.file.written",
     "bronze.commit.before",
@@ -18,6 +18,13 @@ pub const POINTS: [&str; 15] = [
     "gold.files.written",
     "platinum.files.written",
     "gold.commit.after",
+    "lance.files.written",
+    "lance.commit.after",
+    "publish.files.written",
+    "publish.commit.after",
+    "publish.announced",
+    "erasure.step.done",
+    "erasure.file.deleted",
 ];
 
 /// Kills the process if this crash point is armed. Does nothing in release builds.

@@ -28,8 +28,8 @@ fn named_or_folded(
 pub fn positions_move_with_files(view: &View<'_>) -> Result<()> {
     let manifests: Vec<Manifest> = view.all::<Manifests>()?.into_iter().map(|(_, m)| m).collect();
     for (id, shard) in view.all::<Shards>()? {
-        let mut next = 0;
-        for ((_, at), seq) in view.scan::<Offsets>(&id)? {
+        let mut next = view.first_retained(id)?;
+        for ((_, at), seq) in view.between::<Offsets>(&(id, next), &(id, u64::MAX), usize::MAX)? {
             let commit = view.bronze_commit(seq)?;
             let BronzeSource::Read { first_offset, count, .. } = commit.source else {
                 return Err(broken("1", format!("offset {at} of shard {id} resolves to a replay")));
@@ -105,7 +105,7 @@ pub fn live_rows_add_up(view: &View<'_>) -> Result<()> {
             view.table(key.0)?.last_rebuild.map_or((CommitSeq(0), 0), |r| (r.upto, r.live_rows));
         let commits =
             view.scan::<SilverCommits>(&key)?.into_iter().filter(|((.., to), _)| *to > base.0);
-        let counted: i128 = i128::from(base.1)
+        let counted: i128 = i128::from(base.1) - i128::from(bucket.removed_rows)
             + commits
                 .map(|(_, c)| i128::from(c.outcomes.inserted) - i128::from(c.outcomes.deleted))
                 .sum::<i128>();
@@ -114,7 +114,8 @@ pub fn live_rows_add_up(view: &View<'_>) -> Result<()> {
         let deleted: i128 =
             state.deletion_vectors.iter().map(|v| i128::from(v.cardinality)).sum::<i128>();
         let live = i128::from(bucket.live_rows);
-        if live != counted || live != rows - deleted {
+        // Retention drops the commit records that hold the outcomes.
+        if live != counted && view.get::<Expiries>(&key.0)?.is_none() || live != rows - deleted {
             return Err(broken("2", format!("{live} live rows, {counted} by outcomes, {rows} - {deleted} in files, in bucket {key:?}")));
         }
         let vectors: HashSet<FileId> = state.deletion_vectors.iter().map(|v| v.data_file).collect();
@@ -203,11 +204,19 @@ pub fn lineage_is_closed(view: &View<'_>) -> Result<()> {
         view.all::<Queue>()?.into_iter().map(|(k, ())| k).collect();
     for ((table, bucket, to), commit) in view.all::<SilverCommits>()? {
         let inputs = view.all_edges(&view.silver_node(table, bucket, &commit), Direction::Up)?;
-        if inputs.is_empty() {
+        if inputs.is_empty() && view.retained_offsets(&view.table(table)?)?.is_none() {
             return Err(broken("8", format!("Silver commit {to} of table {table} has no input")));
         }
     }
     for (seq, commit) in &commits {
+        // Lineage ends where retention has dropped commit records.
+        let mut is_cut = view.first_retained(commit.shard)? > 0;
+        for table in &commit.feeds {
+            is_cut |= view.expiry(*table)?.before > commit.committed_at;
+        }
+        if is_cut {
+            continue;
+        }
         let node = view.bronze_node(commit)?;
         if view.all_edges(&node, Direction::Up)?.is_empty() {
             return Err(broken("8", format!("Bronze commit {seq} has no source")));

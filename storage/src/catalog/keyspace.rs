@@ -203,8 +203,34 @@ spaces! {
     AlertCounts = 0x82 "alert_counts": TenantId => u64;
     /// Start times of active alert conditions by kind and subject.
     Conditions = 0x83 "conditions": (TenantId, String, String) => i64;
+    /// Requests to erase a person, by number.
+    SubjectErasures = 0x98 "subject_erasures": (TenantId, u32) => SubjectErasure;
+    /// HMACs of the keys of erased rows, by request.
+    ErasedKeys = 0x99 "erased_keys": (TenantId, u32, [u8; 32]) => ();
+    /// The files that an unfinished erasure has replaced, by path.
+    RewrittenFiles = 0x9a "rewritten_files": (TenantId, u32, String) => RewrittenFile;
+    /// Counters that invalidate caches after an erasure.
+    ErasureCounters = 0x9b "erasure_counters": TenantId => ErasureCounter;
+    /// Uncommitted files that an erasure has deleted, with the time.
+    BannedFiles = 0x9c "banned_files": (TenantId, FileId) => i64;
+    /// Retention and tiering policies.
+    LifecyclePolicies = 0x90 "lifecycle_policies": TenantId => LifecyclePolicy;
+    /// Legal holds by name.
+    Holds = 0x91 "holds": (TenantId, String) => Hold;
+    /// What retention has removed from each table.
+    Expiries = 0x92 "expiries": TableId => Expiry;
+    /// Stubs of a shard's expired records, in offset order.
+    ExpiredRanges = 0x93 "expired_ranges": ShardId => Vec<ExpiredRange>;
+    /// Data files outside the Standard storage class.
+    FileTiers = 0x94 "file_tiers": (TableId, FileId) => FileTier;
     /// Webhooks by name.
     Webhooks = 0x84 "webhooks": (TenantId, String) => Webhook;
+    /// The range of queued lineage events, for tenants with an OpenLineage webhook.
+    LineageQueues = 0xa4 "lineage_queues": TenantId => LineageQueue;
+    /// Lineage events that await delivery, by number.
+    LineageEvents = 0xa5 "lineage_events": (TenantId, u64) => LineageEvent;
+    /// Iceberg tables by layer and name.
+    Publications = 0xa0 "publications": (TenantId, Layer, String) => Publication;
 }
 
 #[cfg(test)]

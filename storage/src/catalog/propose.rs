@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use lakewright_proto::{CommandId, Error, ErrorCode};
 use parking_lot::Mutex;
 
+use super::command::statistics::STATISTICS_LEVEL;
 use super::command::{Command, Envelope, Reply, Requester, REQUEST_LEVEL};
 use super::keyspace::Answers;
 use super::levels::{all_support_level, check_command};
@@ -110,7 +111,12 @@ impl Catalog {
 
     /// Proposes a command. If the response is lost, retries idempotently with the same ID. The
     /// outcome is unknown only if the retries also fail.
-    pub async fn propose(&self, principal: &str, command: Command) -> Result<Reply, ProposeError> {
+    pub async fn propose(
+        &self,
+        principal: &str,
+        mut command: Command,
+    ) -> Result<Reply, ProposeError> {
+        command.limit_statistics(|| self.supports_level(STATISTICS_LEVEL).unwrap_or(false));
         self.propose_envelope(&Envelope::new(principal, command)).await
     }
 
@@ -165,6 +171,8 @@ impl Catalog {
         let fault = |e: crate::StorageError| ProposeError::NotDone(e.into());
         self.require_level(level).map_err(ProposeError::NotDone)?;
         let bytes = encode_command(envelope).map_err(fault)?;
+        // In the log, a command that cannot be decoded would stop every node.
+        super::decode_command(&bytes).map_err(fault)?;
         let mut lost = None;
         for attempt in 0..=MAX_RETRIES {
             if attempt > 0 {

@@ -5,6 +5,7 @@ use lakewright_proto::{ConnectorId, ErrorCode, RunId, TenantId, TokenId, UserId}
 use super::tables::ensure_table;
 use crate::catalog::command::{Command, Reply, TableSpec};
 use crate::catalog::keyspace::*;
+use crate::catalog::levels::all_support_level;
 use crate::catalog::records::*;
 use crate::catalog::state::transaction::{refuse, ApplyError, Tx};
 use crate::catalog::state::view::Read;
@@ -75,6 +76,11 @@ pub(super) fn create_tenant(tx: &mut Tx<'_>, tenant: &Tenant, tables: &[TableSpe
     tenant.created_at = tx.now;
     tx.put::<TenantSlugs>(&tenant.slug, &tenant.id)?;
     tx.put::<Tenants>(&tenant.id, &tenant)?;
+    // Without a registered node the level is unknown, and the entry may be from an old log.
+    if !tx.all::<Nodes>()?.is_empty() && all_support_level(tx, 11)? {
+        let policy = LifecyclePolicy { retention: true, ..LifecyclePolicy::default() };
+        tx.put::<LifecyclePolicies>(&tenant.id, &policy)?;
+    }
     for spec in tables {
         ensure_table(tx, tenant.id, spec, None)?;
     }

@@ -2,11 +2,13 @@
 
 use lakewright_proto::{CommitSeq, ErrorCode, Layer, TableId, TenantId};
 
+use super::lifecycle::check_hold;
 use super::limits::{decrement, installation, TENANTS};
 use super::tables::table_by_id;
 use crate::catalog::command::Reply;
 use crate::catalog::keyspace::*;
 use crate::catalog::reads::erasable::{remaining_keys, remaining_table_keys, LATE_US};
+use crate::catalog::reads::lake::lifecycle::hold_on;
 use crate::catalog::records::*;
 use crate::catalog::state::transaction::{refuse, ApplyError, Tx};
 use crate::catalog::state::view::Read as _;
@@ -26,6 +28,7 @@ pub(super) fn begin(tx: &mut Tx<'_>, id: TenantId) -> Result<(), ApplyError> {
             "the tenant `system` is the installation's own: it stays",
         );
     }
+    check_hold(tx.scan::<Holds>(&id)?.pop().map(|(_, hold)| hold))?;
     for (hash, mut pack) in tx.all::<Packs>()? {
         if pack.tenants.remove(&id) {
             match pack.tenants.is_empty() {
@@ -71,6 +74,10 @@ pub(super) fn begin_table(
     let shown = format!("{}.{}", table.layer, table.name);
     if table.tenant_id != tenant {
         return refuse(ErrorCode::NotFound, format!("table {id} does not exist"));
+    }
+    check_hold(hold_on(tx, &table, true)?)?;
+    if let Some(changes) = table.changes {
+        check_hold(hold_on(tx, &table_by_id(tx, changes)?, true)?)?;
     }
     if !matches!(table.layer, Layer::Gold | Layer::Platinum) && table.buckets == 0 {
         return refuse(

@@ -7,6 +7,7 @@ use super::silver::apply_delta;
 use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
 use crate::catalog::command::{CommitGold, Reply};
 use crate::catalog::keyspace::*;
+use crate::catalog::reads::lake::lifecycle::hold_on;
 use crate::catalog::records::*;
 use crate::catalog::state::transaction::{refuse, ApplyError, Tx};
 use crate::catalog::state::view::Read;
@@ -37,6 +38,12 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
             format!("a build has at most {max_files} files, each named once"),
         );
     }
+    // A build without inputs is constant or comes from a restore.
+    let floor = tx.get::<ErasureCounters>(&c.tenant)?.map_or(0, |counter| counter.floor);
+    if c.build.snapshot < floor && !c.build.inputs.is_empty() {
+        let why = format!("a person was erased during the build of {}", c.spec.name);
+        return refuse(ErrorCode::Conflict, why);
+    }
     let id = ensure_table(tx, c.tenant, &c.spec, Some(&c.build.pack))?;
     let mut table = table_by_id(tx, id)?;
     if let Some((later, _)) =
@@ -57,7 +64,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
             format!("gold.{} changed during its incremental build", table.name),
         );
     }
-    if last.is_none() && c.build.is_latest_only() {
+    if last.is_none() && c.build.is_latest_only() && hold_on(tx, &table, true)?.is_none() {
         expire_days(tx, &mut table, c.build.date)?;
     }
     let before = last.as_ref().map(|last| last.files.clone()).unwrap_or_default();
@@ -100,7 +107,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
     record(tx, table, &c.build)
 }
 
-fn watermark(build: &GoldBuild) -> CommitSeq {
+pub(super) fn watermark(build: &GoldBuild) -> CommitSeq {
     build.inputs.iter().map(|i| i.watermark).max().unwrap_or_default()
 }
 
@@ -112,7 +119,7 @@ fn record(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, App
 }
 
 /// Removes a build's rows, and its files except for `kept`.
-fn retire(
+pub(super) fn retire(
     tx: &mut Tx<'_>,
     table: &mut Table,
     build: &GoldBuild,

@@ -18,18 +18,23 @@ mod fold;
 mod gold;
 mod ingest;
 mod keys;
+mod lifecycle;
 pub(super) mod limits;
+pub(super) mod lineage;
 mod lookups;
 mod nodes;
+mod publish;
 pub(super) mod quiet;
 mod quotas;
 mod rebuilds;
 mod repack;
 mod restore;
+mod rewrite;
 mod runs;
 mod schedules;
 mod search;
 mod silver;
+mod subject;
 mod table_events;
 mod tables;
 mod views;
@@ -175,6 +180,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::PutPack(p) => tables::put_pack(tx, p),
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
         Command::PinViews(c) => views::pin(tx, c),
+        Command::Lifecycle(c) => lifecycle::apply(tx, c),
+        Command::Publish(c) => publish::apply(tx, c),
+        Command::Rewrite(c) => rewrite::apply(tx, c),
+        Command::Subject(c) => subject::apply(tx, c),
         Command::StartRun { .. } => runs::start(tx, command),
         Command::FinishRun { tenant, run, status, error, breaks, read_by } => {
             if let Some((shard, node)) = read_by {
@@ -217,7 +226,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::SettleAlerts { tenant, webhook, from, to, delivery } => {
             webhooks::settle(tx, *tenant, webhook, *from, *to, delivery)
         }
-        Command::CommitGold(c) => views::check_build(tx, c).and_then(|()| gold::commit(tx, c)),
+        Command::CommitGold(c) => views::check_build(tx, c)
+            .and_then(|()| gold::commit(tx, c))
+            .and_then(|reply| lineage::note_build(tx, c).map(|()| reply)),
+        Command::NoteLineage(tenant, fact) => lineage::note(tx, *tenant, fact.clone()),
         Command::CommitLookups(c) => lookups::commit(tx, c),
         Command::RequestRebuild { tenant, table, reason } => {
             rebuilds::request(tx, *tenant, *table, reason)

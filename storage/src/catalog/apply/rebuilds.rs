@@ -129,6 +129,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyE
     super::ingest::add_system_files(tx, table.tenant_id, c.watermark, &c.quality, &c.dead_letters)?;
     table.pending_rebuild = None;
     state.live_rows = c.made.live_rows;
+    state.removed_rows = 0;
     let queue = tx.between::<Queue>(
         &(c.table, CommitSeq(c.watermark.0 + 1)),
         &(c.table, CommitSeq(u64::MAX)),

@@ -100,6 +100,7 @@ pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyEr
     };
     tx.put::<Runs>(&(*tenant, *run), &record)?;
     tx.put::<OpenRuns>(&(*tenant, *connector, record.open_name()), run)?;
+    super::lineage::note_run(tx, &record)?;
     Ok(Reply::Run { shards: ids, scan })
 }
 
@@ -191,6 +192,7 @@ pub(super) fn finish(
     }
     tx.put::<Runs>(&key, &run)?;
     if status != RunStatus::Settling {
+        super::lineage::note_run(tx, &run)?;
         return Ok(super::quiet::prune_empty_runs(tx, &run)?);
     }
     try_finalize(tx, tenant, id)
@@ -269,6 +271,7 @@ fn try_finalize(tx: &mut Tx<'_>, tenant: TenantId, id: RunId) -> Result<(), Appl
     }
     super::anomalies::compare(tx, &run)?;
     tx.put::<Runs>(&(tenant, id), &run)?;
+    super::lineage::note_run(tx, &run)?;
     Ok(super::quiet::prune_empty_runs(tx, &run)?)
 }
 

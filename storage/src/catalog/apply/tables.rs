@@ -194,6 +194,10 @@ pub(super) fn add_file(
         );
     }
     check_object(tx, table, &file.path)?;
+    if tx.has::<BannedFiles>(&(table.tenant_id, file.id))? {
+        let why = format!("an erasure deleted the uncommitted file {}; write it again", file.path);
+        return refuse(ErrorCode::Conflict, why);
+    }
     let key = (table.id, bucket, file.id);
     if tx.get::<Files>(&key)?.is_some() {
         return refuse(ErrorCode::Conflict, format!("file {} is in the table already", file.path));
@@ -337,6 +341,9 @@ pub(super) fn forget_files(tx: &mut Tx<'_>, files: &[(u64, FileId)]) -> Result<R
             continue;
         };
         tx.remove::<Dropped>(key);
+        if tx.has::<FileTiers>(&(dropped.table, key.1))? {
+            tx.remove::<FileTiers>(&(dropped.table, key.1));
+        }
         oldest = oldest.max(forget(tx, key.1, &dropped)?);
     }
     let mut cluster = tx.cluster()?;

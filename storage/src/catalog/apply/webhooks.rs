@@ -29,8 +29,12 @@ pub(super) fn create(tx: &mut Tx<'_>, webhook: &Webhook) -> Done {
             format!("a tenant has at most {MAX_WEBHOOKS} webhooks; delete one"),
         );
     }
-    // Earlier alerts are not delivered.
-    let new = Webhook { created_at: tx.now, next: tx.now as u64, ..webhook.clone() };
+    // Earlier alerts and events are not delivered.
+    let next = match webhook.format {
+        WebhookFormat::Alerts => tx.now as u64,
+        WebhookFormat::OpenLineage => super::lineage::enable(tx, webhook.tenant_id)?,
+    };
+    let new = Webhook { created_at: tx.now, next, ..webhook.clone() };
     tx.put::<Webhooks>(&key, &new)?;
     Ok(Reply::Done)
 }
@@ -39,6 +43,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, tenant: TenantId, name: &str) -> Done {
     let key = (tenant, name.to_owned());
     tx.need::<Webhooks>(&key, || format!("webhook {name:?}"))?;
     tx.remove::<Webhooks>(&key);
+    super::lineage::trim(tx, tenant)?;
     Ok(Reply::Done)
 }
 
@@ -66,6 +71,10 @@ pub(super) fn settle(
         }
         settled => {
             (webhook.next, webhook.attempts, webhook.retry_at) = (to, 0, 0);
+            if !webhook.format.is_alerts() {
+                // Events are numbered consecutively, so the others were dropped from a full queue.
+                webhook.given_up += (to - from).saturating_sub(1);
+            }
             match settled {
                 Delivery::Delivered => {
                     webhook.delivered += 1;
@@ -80,5 +89,6 @@ pub(super) fn settle(
         }
     }
     tx.put::<Webhooks>(&key, &webhook)?;
+    super::lineage::trim(tx, tenant)?;
     Ok(Reply::Done)
 }

@@ -41,6 +41,10 @@ impl fmt::Display for Command {
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
             Self::PinViews(c) => f.write_str(&c.action),
+            Self::Lifecycle(c) => write!(f, "{c}"),
+            Self::Publish(c) => write!(f, "{c}"),
+            Self::Rewrite(c) => write!(f, "{c}"),
+            Self::Subject(c) => write!(f, "{c}"),
             Self::StartRun { run, connector, stream, .. } => {
                 write!(f, "start run {run} of {connector}/{stream}")
             }
@@ -117,6 +121,7 @@ impl fmt::Display for Command {
                 write!(f, "run {run} goes on with shard {shard}")
             }
             Self::ShardRead { run, shard, .. } => write!(f, "shard {shard} is read in run {run}"),
+            Self::NoteLineage(..) => f.write_str("queue a lineage event"),
             Self::SettleAlerts { webhook, from, .. } => {
                 write!(f, "settle alert {from} of webhook {webhook}")
             }
@@ -158,7 +163,17 @@ impl fmt::Debug for Command {
 impl Command {
     /// Returns whether the command is audited. Pipeline commits appear in lineage instead.
     pub fn is_audited(&self) -> bool {
-        !matches!(
+        match self {
+            Self::Lifecycle(c) => c.is_audited(),
+            Self::Publish(_) => false,
+            Self::Rewrite(c) => c.is_audited(),
+            Self::Subject(c) => c.is_audited(),
+            _ => !self.is_routine(),
+        }
+    }
+
+    fn is_routine(&self) -> bool {
+        matches!(
             self,
             Self::CommitBronze(_)
                 | Self::CommitReplay(_)
@@ -174,6 +189,7 @@ impl Command {
                 | Self::RaiseAlert(_)
                 | Self::SettleAlerts { .. }
                 | Self::SettleSink(_)
+                | Self::NoteLineage(..)
                 | Self::Tick
                 | Self::NoteClosingCheck(_)
                 | Self::NoteProbe(..)
@@ -220,6 +236,10 @@ impl Command {
             | Self::NoteDenial { tenant, .. }
             | Self::FinishRun { tenant, .. } => Some(*tenant),
             Self::PinViews(c) => Some(c.tenant),
+            Self::Lifecycle(c) => c.tenant(),
+            Self::Publish(c) => c.tenant(),
+            Self::Rewrite(c) => c.tenant(),
+            Self::Subject(c) => c.tenant(),
             Self::AdoptRun(a) => Some(a.tenant),
             Self::SetSchedule(s) => Some(s.tenant_id),
             Self::CreateSink(s, _) => Some(s.tenant_id),

@@ -10,6 +10,9 @@ impl Command {
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::Publish(_) | Self::Lifecycle(_) | Self::Subject(_) | Self::Rewrite(_) => 11,
+            Self::NoteLineage(..) => 11,
+            Self::CreateWebhook(w) if !w.format.is_alerts() => 11,
             Self::PinViews(_) => 10,
             Self::CommitRebuild(CommitRebuild { revised: true, .. })
             | Self::NoteResolved(..)

@@ -4,11 +4,13 @@ mod commits;
 mod delete;
 pub(crate) mod describe;
 mod keys;
+mod lake;
 mod level;
 mod reply;
 mod request;
 mod restore;
 mod sinks;
+pub(super) mod statistics;
 mod table_spec;
 mod views;
 
@@ -21,6 +23,7 @@ use serde::{Deserialize, Serialize};
 pub use commits::*;
 pub use delete::*;
 pub use keys::*;
+pub use lake::*;
 pub use reply::*;
 pub use request::*;
 pub use restore::*;
@@ -477,4 +480,14 @@ pub enum Command {
     SwapSecret(SwapSecret),
     /// Changes a tenant's views.
     PinViews(PinViews),
+    /// Records what is published as Iceberg.
+    Publish(PublishCommand),
+    /// Changes storage tiers, retention or legal holds.
+    Lifecycle(LifecycleCommand),
+    /// Advances the erasure of a data subject.
+    Subject(SubjectCommand),
+    /// Replaces files with rewritten ones.
+    Rewrite(RewriteCommand),
+    /// Queues a lineage event that no other command implies.
+    NoteLineage(TenantId, super::records::LineageFact),
 }

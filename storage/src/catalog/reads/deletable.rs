@@ -94,18 +94,27 @@ impl View<'_> {
     /// Returns up to 4,096 objects dropped at least `keep_us` ago, oldest first, each with its
     /// `ForgetFiles` key and the path to delete first. Returns none during a restore hold.
     pub fn sweep_due(&self, now_us: i64, keep_us: i64) -> Result<Vec<(u64, FileId, String)>> {
+        let due = self.sweep_due_after(None, now_us, keep_us)?;
+        Ok(due.into_iter().map(|((at, id), d)| (at, id, d.path)).collect())
+    }
+
+    /// Continues [`Self::sweep_due`] after a key, so that a sweep can pass objects that it keeps.
+    pub fn sweep_due_after(
+        &self,
+        after: Option<(u64, FileId)>,
+        now_us: i64,
+        keep_us: i64,
+    ) -> Result<Vec<((u64, FileId), DroppedFile)>> {
         if self.holds_objects(now_us)? {
             return Ok(Vec::new());
         }
         let Ok(until) = u64::try_from(now_us.saturating_sub(keep_us)) else {
             return Ok(Vec::new());
         };
-        let due = self.between::<Dropped>(
-            &(0, FileId(Uuid::nil())),
-            &(until, FileId(Uuid::max())),
-            MAX_DUE,
-        )?;
-        Ok(due.into_iter().map(|((at, id), d)| (at, id, d.path)).collect())
+        let from = after.unwrap_or((0, FileId(Uuid::nil())));
+        let mut due = self.between::<Dropped>(&from, &(until, FileId(Uuid::max())), MAX_DUE)?;
+        due.retain(|(key, _)| Some(*key) != after);
+        Ok(due)
     }
 
     /// Returns a table's referenced objects, excluding dropped ones.

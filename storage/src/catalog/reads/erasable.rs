@@ -54,7 +54,11 @@ pub(crate) fn remaining_keys(
         Secrets,
         Schedules,
         Webhooks,
+        LineageQueues,
+        LineageEvents,
         Sinks,
+        LifecyclePolicies,
+        Holds,
         Closings,
         PackPins,
         OpenRuns,
@@ -64,6 +68,7 @@ pub(crate) fn remaining_keys(
     );
     all!(Histories, TableFreshness, TableQuality, Alerts, AlertCounts, Conditions, Counts);
     all!(ViewVersions, AuditDays, AuditTallies);
+    all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles);
     Ok(found.keys)
 }
 
@@ -117,6 +122,7 @@ impl<R: Read> KeyCollector<'_, R> {
         for (key, ()) in self.under::<Replays>(&shard)? {
             self.keys.extend([BronzeCommits::key(&key.1), Replays::key(&key)]);
         }
+        self.all::<ExpiredRanges>(&shard)?;
         self.all::<Packed>(&shard)
     }
 
@@ -137,6 +143,8 @@ impl<R: Read> KeyCollector<'_, R> {
             GoldBuilds,
             IndexProbes,
             TableEvents,
+            Expiries,
+            FileTiers,
             LookupCommits
         );
         Ok(())

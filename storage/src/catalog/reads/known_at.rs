@@ -1,9 +1,9 @@
-//! Maps an instant to the catalog version that a table had then. Commit records are kept for the
-//! life of a table, and their times increase with their keys.
+//! Maps an instant to the catalog version that a table had then. Commit records are kept until
+//! they expire, and their times increase with their keys.
 
 use std::collections::BTreeMap;
 
-use lakewright_proto::CommitSeq;
+use lakewright_proto::{CommitSeq, Layer};
 
 use crate::catalog::keyspace::{
     BronzeCommits, KeySpace, LookupCommits, SilverCommits, TableEvents,
@@ -29,6 +29,13 @@ pub type Cut = std::result::Result<u64, Unknown>;
 
 fn before_upgrade(first: i64) -> Unknown {
     Unknown { why: "an earlier release did not record all of its commits", first: Some(first) }
+}
+
+impl Unknown {
+    /// Describes a state that retention has made incomplete.
+    pub fn expired(first: i64) -> Self {
+        Self { why: "its history has expired under the retention policy", first: Some(first) }
+    }
 }
 
 /// A table's events with their times, oldest first.
@@ -62,6 +69,13 @@ struct Boundary<V> {
 impl View<'_> {
     /// Returns the version of a Silver table and of its change table at an instant.
     pub fn silver_cut(&self, table: &Table, at: i64) -> Result<Cut> {
+        let rows = self.expiry(table.id)?;
+        let changes = table.changes.map(|id| self.expiry(id)).transpose()?.unwrap_or_default();
+        // Expired rows leave no change rows, so no earlier state that had them can be restored.
+        let kept_from = rows.removed_at.unwrap_or(rows.before).max(rows.before).max(changes.before);
+        if kept_from > at.max(0) {
+            return Ok(Err(Unknown::expired(kept_from)));
+        }
         let events = self.events(table)?;
         if let Some(first) = events.unrecorded_rebuild(table).filter(|time| *time > at) {
             return Ok(Err(before_upgrade(first)));
@@ -82,7 +96,11 @@ impl View<'_> {
             next.extend(merges.after.map(|(_, commit)| commit.version));
             next.extend(self.next_refresh(table, bucket, at)?);
         }
-        Ok(Ok(next.into_iter().min().map_or(u64::MAX, |version| version - 1)))
+        let cut = next.into_iter().min().map_or(u64::MAX, |version| version - 1);
+        Ok(match changes.removed_at {
+            Some(removed) if cut < changes.version => Err(Unknown::expired(removed)),
+            _ => Ok(cut),
+        })
     }
 
     /// Returns the version of the quality results or dead letters at an instant. Bronze commits and
@@ -90,6 +108,12 @@ impl View<'_> {
     pub fn system_cut(&self, table: &Table, at: i64) -> Result<Cut> {
         if table.updated_at <= at {
             return Ok(Ok(u64::MAX));
+        }
+        for bronze in self.tables(table.tenant_id)?.iter().filter(|t| t.layer == Layer::Bronze) {
+            let kept_from = self.expiry(bronze.id)?.before;
+            if kept_from > at.max(0) {
+                return Ok(Err(Unknown::expired(kept_from)));
+            }
         }
         let old = self.bisect::<BronzeCommits>(CommitSeq, |seq| seq.0, |c| c.version.is_some())?;
         let mut first = old.before.map(|(_, commit)| commit.committed_at);
@@ -122,6 +146,13 @@ impl View<'_> {
             }
         }
         Ok(unknown)
+    }
+
+    /// Returns the watermark of a bucket's last merge before an instant, or 0.
+    pub fn merged_before(&self, table: &Table, bucket: u32, at: i64) -> Result<CommitSeq> {
+        let key = |n| (table.id, bucket, CommitSeq(n));
+        let found = self.bisect::<SilverCommits>(key, |key| key.2 .0, |c| c.committed_at >= at)?;
+        Ok(CommitSeq(found.before.map_or(0, |(seq, _)| seq)))
     }
 
     /// Returns when the full lookup refresh that was requested at `requested` last changed rows.

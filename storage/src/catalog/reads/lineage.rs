@@ -264,7 +264,7 @@ impl View<'_> {
                 page.edges.push(LineageEdge { from, to: to.clone() });
             }
             BronzeSource::Replay { offsets } => {
-                let mut covered = at.0;
+                let mut covered = at.0.max(self.first_retained(commit.shard)?);
                 while let Some(offset) = offsets.get(offsets.partition_point(|o| *o < covered)) {
                     if page.edges.len() == limit {
                         page.next = Some(Cursor(covered, 0));

@@ -23,7 +23,10 @@ pub struct LookupSource {
 impl LookupSource {
     /// Returns whether the source has unapplied changes.
     pub fn has_changed(&self) -> bool {
-        self.changes.files > 0 && self.changes.version > self.since
+        // A table whose changes have all expired has no files.
+        let was_written =
+            self.changes.files > 0 || self.changes.updated_at > self.changes.created_at;
+        was_written && self.changes.version > self.since
     }
 }
 
@@ -62,19 +65,17 @@ impl View<'_> {
 
     /// Returns a Silver table's progress, which marts compare to detect changes.
     pub fn gold_input(&self, table: &Table) -> Result<GoldInput> {
-        let mut watermark = None;
+        let (mut watermark, mut rebuilt_at) =
+            (None, table.last_rebuild.as_ref().map(|r| r.at).max(self.last_expiry(table)?));
         for bucket in 0..table.buckets {
-            let at =
-                self.get::<Buckets>(&(table.id, bucket))?.map(|b| b.watermark).unwrap_or_default();
+            let state = self.get::<Buckets>(&(table.id, bucket))?.unwrap_or_default();
+            // A rewrite leaves no change rows, so its readers must start over.
+            rebuilt_at = rebuilt_at.max(state.rewritten_at);
+            let at = state.watermark;
             watermark = Some(watermark.map_or(at, |w: CommitSeq| w.min(at)));
         }
         let (watermark, looked_up) = (watermark.unwrap_or_default(), self.last_lookup(table)?);
-        Ok(GoldInput {
-            table: table.id,
-            watermark,
-            looked_up,
-            rebuilt_at: table.last_rebuild.as_ref().map(|r| r.at),
-        })
+        Ok(GoldInput { table: table.id, watermark, looked_up, rebuilt_at })
     }
 
     /// Returns the catalog version of the last lookup refresh that changed rows, or 0.

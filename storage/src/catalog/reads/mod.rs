@@ -5,6 +5,7 @@ pub(crate) mod census;
 pub(crate) mod deletable;
 pub(crate) mod erasable;
 pub mod known_at;
+pub mod lake;
 pub(crate) mod lineage;
 pub(crate) mod lookups;
 pub mod manifests;

@@ -42,12 +42,13 @@ pub fn repack_due(
         .into_iter()
         .filter(|(_, t)| t.layer == Layer::Bronze && t.files >= 2 && mine(t.tenant_id))
     {
-        let entries: Vec<FileEntry> = view
-            .scan::<Files>(&(table.id, 0u32))?
-            .into_iter()
-            .map(|(_, e)| e)
-            .filter(|e| e.removed.is_none())
-            .collect();
+        let mut entries = Vec::new();
+        for (_, entry) in view.scan::<Files>(&(table.id, 0u32))? {
+            // Rewriting a tiered file incurs retrieval and early-deletion fees.
+            if entry.removed.is_none() && view.tier(table.id, entry.file.id)?.is_none() {
+                entries.push(entry);
+            }
+        }
         for (shard, first, inputs) in due(entries, now_us) {
             if plans.len() == limit {
                 return Ok(plans);
@@ -155,6 +156,7 @@ mod tests {
             time_range: (0, 0),
             created_at: NOON,
             hidden: None,
+            statistics: Vec::new(),
         };
         let range = |i| FileRange::Offsets { shard: ShardId(shard), first: at(i), count: 10 };
         sizes

@@ -6,13 +6,17 @@ mod control;
 mod gold;
 mod history;
 mod ingest;
+mod lifecycle;
+mod lineage;
 mod nodes;
 mod profile;
+mod publish;
 mod quality;
 mod quota;
 mod schedule;
 pub mod sealed;
 mod search;
+mod subject;
 mod tables;
 mod webhook;
 
@@ -32,17 +36,21 @@ pub use ingest::{
     Arrival, BronzeCommit, BronzeSource, EntityCounts, EntityLedger, LookupCommit, Run, RunMode,
     RunScope, RunStatus, RunWaits, Shard, ShardStatus, SilverCommit, BACKFILL_SHARD,
 };
+pub use lifecycle::*;
+pub use lineage::*;
 pub use nodes::{JoinToken, NodeRecord, NodeState};
 pub use profile::{
     Distinct, EntityProfile, History, KnownValues, MAX_COLUMNS, MAX_ENUMS, MAX_VALUES,
     MAX_VALUE_BYTES,
 };
+pub use publish::*;
 pub use quality::{valid_counts, QualitySummary};
 pub use quota::{Quota, QuotaClass, QuotaGrant, QuotaLimit, QuotaRequest, QuotaSlot};
 pub use schedule::{Fired, Schedule};
 pub use search::{IndexProbe, Sink, SinkKind};
+pub use subject::*;
 pub use tables::{
     Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,
-    PackedFile, RebuildRequest, Rebuilt, Table, TableLookups, TableName,
+    PackedFile, Pause, RebuildRequest, Rebuilt, Table, TableLookups, TableName,
 };
-pub use webhook::{Delivery, Webhook};
+pub use webhook::{Delivery, Webhook, WebhookFormat};

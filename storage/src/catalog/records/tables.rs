@@ -230,6 +230,24 @@ pub struct Bucket {
     /// For each lookup source, the catalog version up to which its changes are applied.
     #[serde(default)]
     pub looked_up: BTreeMap<TableId, u64>,
+    /// Live rows that rewrites have removed since the last rebuild.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub removed_rows: u64,
+    /// Catalog time of the last rewrite, which changes rows without writing change rows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rewritten_at: Option<i64>,
+    /// The last pause that was not ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pause: Option<Pause>,
+}
+
+/// A request that merges wait while a bucket is rewritten.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pause {
+    /// The epoch of the rewrite. The pause ends with it.
+    pub epoch: ShardEpoch,
+    /// The catalog version of the last renewal.
+    pub renewed: u64,
 }
 
 /// A Bronze file that holds the records of several commits.

@@ -5,7 +5,24 @@ use serde::{Deserialize, Serialize};
 
 use super::cluster::SealedSecret;
 
-/// An endpoint that receives a tenant's alerts in order.
+/// What a webhook receives.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WebhookFormat {
+    /// Signed alerts.
+    #[default]
+    Alerts,
+    /// OpenLineage run events.
+    OpenLineage,
+}
+
+impl WebhookFormat {
+    /// Returns whether this is the default format.
+    pub fn is_alerts(&self) -> bool {
+        *self == Self::Alerts
+    }
+}
+
+/// An endpoint that receives a tenant's alerts or lineage events in order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Webhook {
     /// The tenant.
@@ -16,7 +33,7 @@ pub struct Webhook {
     pub url: String,
     /// Kinds of alerts that are sent; empty: all.
     pub kinds: Vec<String>,
-    /// The signing secret.
+    /// The signing secret, or the API key of an OpenLineage server, which may be empty.
     pub secret: SealedSecret,
     /// Microseconds since 1970.
     pub created_at: i64,
@@ -32,6 +49,9 @@ pub struct Webhook {
     pub delivered: u64,
     /// Alerts whose delivery failed permanently.
     pub given_up: u64,
+    /// What it receives. Absent before catalog level 11.
+    #[serde(default, skip_serializing_if = "WebhookFormat::is_alerts")]
+    pub format: WebhookFormat,
 }
 
 /// The result of a delivery attempt.

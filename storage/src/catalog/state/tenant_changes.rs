@@ -7,13 +7,10 @@ use lakewright_proto::TenantId;
 use parking_lot::Mutex;
 use uuid::Uuid;
 
-use crate::catalog::keyspace::{
-    AuditTallies, Closings, Connectors, KeySpace, Nodes, OpenRuns, PackPins, Runs, Sinks, Tables,
-    Tenants,
-};
+use crate::catalog::keyspace::*;
 
 /// Tenant-prefixed key spaces that determine a tenant's work.
-const OF_TENANTS: [u8; 9] = [
+const OF_TENANTS: &[u8] = &[
     AuditTallies::PREFIX,
     Tenants::PREFIX,
     Connectors::PREFIX,
@@ -22,7 +19,11 @@ const OF_TENANTS: [u8; 9] = [
     OpenRuns::PREFIX,
     Tables::PREFIX,
     Sinks::PREFIX,
+    LineageQueues::PREFIX,
     Closings::PREFIX,
+    LifecyclePolicies::PREFIX,
+    Holds::PREFIX,
+    SubjectErasures::PREFIX,
 ];
 
 /// The last change of each tenant.

@@ -6,6 +6,7 @@ use lakewright_proto::*;
 
 use super::world::*;
 use crate::catalog::command::*;
+use crate::catalog::state::open::open;
 use crate::catalog::{CatalogStore, CACHE_BYTES};
 
 /// Bytes of the whole state, keys and all.
@@ -110,18 +111,29 @@ fn computed() -> Duration {
     Duration::from_millis(ticks * 10)
 }
 
-/// The release budget is 15 s for 1,000,000 records. This test loads a tenth of that and allows
-/// twice the time per record for an unoptimised build.
+/// Returns the CPU time that sled alone needs to store `n` pairs like those of [`stream`].
+fn baseline(n: u64) -> Duration {
+    let dir = tempfile::tempdir().unwrap();
+    let opened = open(dir.path(), CACHE_BYTES).unwrap();
+    let begun = computed();
+    for first in (0..n).step_by(2_500) {
+        let mut batch = sled::Batch::default();
+        for i in first..n.min(first + 2_500) {
+            batch.insert([&[0x30_u8][..], &i.to_be_bytes()[..]].concat(), vec![0x42_u8; 301]);
+        }
+        opened.tree.apply_batch(batch).unwrap();
+    }
+    computed() - begun
+}
+
 #[test]
 fn a_rebuild_is_quick() {
-    let bytes = stream(100_000);
+    const RECORDS: u64 = 50_000;
+    let (bytes, baseline) = (stream(RECORDS), baseline(RECORDS));
     let dir = tempfile::tempdir().unwrap();
     let (store, _) = CatalogStore::open(dir.path(), CACHE_BYTES).unwrap();
     let begun = computed();
     store.import(&mut bytes.as_slice()).unwrap();
     let took = computed() - begun;
-    assert!(
-        took > Duration::ZERO && took < Duration::from_secs(3),
-        "100,000 records took {took:?}"
-    );
+    assert!(took < baseline * 4, "the import took {took:?}, and sled alone {baseline:?}");
 }

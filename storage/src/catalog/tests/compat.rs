@@ -31,6 +31,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v006", 6),
     ("v007", 9),
     ("v008", 10),
+    ("v009", 11),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -328,6 +329,7 @@ fn a_file() -> DataFile {
         time_range: (1, 2),
         created_at: 3,
         hidden: None,
+        statistics: Vec::new(),
     }
 }
 
@@ -341,6 +343,7 @@ fn kind(command: &Command) -> String {
 fn today() -> Vec<(String, Vec<u8>)> {
     let (mut w, mut out) = everything();
     out.extend(super::compat_samples::of_level_10());
+    out.extend(super::compat_samples::of_level_11());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
@@ -418,7 +421,9 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
             Cluster, Nodes, JoinTokens, ShardsRead, QuietRuns, PastRuns, Tenants, TenantSlugs, Users, UserEmails, Tokens, TokenIds, Connectors, ConnectorNames, Secrets, Packs, PackPins,
             Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
             BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
-            ViewVersions, AuditDays, AuditTallies, Closings, TableEvents),
+            ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
+            LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers,
+            SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
         _ => panic!("{name} is not known"),
     }
 }

@@ -1,6 +1,6 @@
-//! Samples of the records and commands of level 10, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 and 11, for the tests in `compat`.
 
-use lakewright_proto::CommandId;
+use lakewright_proto::{CommandId, FileId};
 
 use super::world::*;
 use crate::catalog::command::*;
@@ -49,5 +49,96 @@ pub(super) fn of_level_10() -> Vec<(String, Vec<u8>)> {
         command("CloseMonth", Command::CloseMonth(closing)),
         command("NoteClosingCheck", Command::NoteClosingCheck(check)),
         command("CommitGold-refreshed", Command::CommitGold(refreshed)),
+    ]
+}
+
+pub(super) fn of_level_11() -> Vec<(String, Vec<u8>)> {
+    let webhook = Webhook { format: WebhookFormat::OpenLineage, ..a_webhook("lineage") };
+    let lineage = vec![
+        space::<LineageQueues>(&LineageQueue { first: 1, next: 2 }),
+        space::<LineageEvents>(&LineageEvent { at: 1, fact: LineageFact::Test }),
+        command("NoteLineage", Command::NoteLineage(tenant(), LineageFact::Test)),
+        command("CreateWebhook-lineage", Command::CreateWebhook(webhook)),
+    ];
+    [lineage, of_publishing(), of_lifecycle(), of_erasure()].concat()
+}
+
+fn of_publishing() -> Vec<(String, Vec<u8>)> {
+    use super::publish::{commit, publication, step};
+    let mut w = World::new();
+    let first = commit(&w, false);
+    w.done(first.clone());
+    let acknowledge = step(&w, PublishStep::Acknowledge(Some("glue".into())));
+    w.done(acknowledge.clone());
+    w.done(commit(&w, false));
+    let fail = step(&w, PublishStep::Fail { message: "m".into(), alert: Some("a".into()) });
+    w.done(fail.clone());
+    vec![
+        space::<Publications>(&publication(&w).unwrap()),
+        command("Publish-commit", first),
+        command("Publish-acknowledge", acknowledge),
+        command("Publish-fail", fail),
+        command("Publish-cleaned", step(&w, PublishStep::Cleaned(1))),
+        command("Publish-withdraw", step(&w, PublishStep::Withdraw(None))),
+        command("Publish-forget", step(&w, PublishStep::Forget)),
+    ]
+}
+
+fn of_lifecycle() -> Vec<(String, Vec<u8>)> {
+    let old = LifecyclePolicy::default();
+    let new = LifecyclePolicy { retention: true, ..old };
+    let hold =
+        Hold { name: "h".into(), reason: "r".into(), scope: HoldScope::Tenant, placed_at: 1 };
+    let tiers = vec![(FileId(id(2)), StorageClass::GlacierIr)];
+    let lifecycle = |name, c| command(name, Command::Lifecycle(c));
+    vec![
+        space::<LifecyclePolicies>(&new),
+        space::<Holds>(&hold),
+        space::<Expiries>(&Expiry::default()),
+        space::<ExpiredRanges>(&vec![ExpiredRange { end: 3, expired: (1, 2) }]),
+        space::<FileTiers>(&FileTier::default()),
+        lifecycle("Lifecycle-policy", LifecycleCommand::SetPolicy { tenant: tenant(), old, new }),
+        lifecycle("Lifecycle-hold", LifecycleCommand::PlaceHold(tenant(), hold)),
+        lifecycle("Lifecycle-tiered", LifecycleCommand::Tiered(bronze(), tiers)),
+    ]
+}
+
+fn of_erasure() -> Vec<(String, Vec<u8>)> {
+    let shape = TermShape { tag: 1, lead: 2, length: 3, ignores_case: true };
+    let request = SubjectErasure {
+        tenant: tenant(),
+        number: 1,
+        terms: vec![SubjectTerm { scope: TermScope::Field, hmac: [4; 32], shape, is_email: true }],
+        reference: "r".into(),
+        requested_by: "u".into(),
+        requested_at: 5,
+        step: ErasureStep::Find,
+        waiting_for: None,
+        cleared: 0,
+        completed_at: None,
+        is_lifted: false,
+    };
+    let digest = FileDigest { path: "p".into(), sha256: "s".into() };
+    let file =
+        RewrittenFile { table: "t".into(), rows: 1, before: digest.clone(), after: vec![digest] };
+    let appended = Box::new(RewriteAppended {
+        table: bronze(),
+        files: vec![(FileId(id(2)), None)],
+        rebuild: vec![silver()],
+        receipt: RewriteReceipt { request: 1, files: vec![file.clone()] },
+    });
+    let (from, to) = (ErasureStep::Find, ErasureStep::Rewrite);
+    let advance = SubjectCommand::Advance { tenant: tenant(), request: 1, from, to };
+    let pause = RewriteCommand::Pause { table: silver(), bucket: 0 };
+    vec![
+        space::<SubjectErasures>(&request),
+        space::<ErasedKeys>(&()),
+        space::<RewrittenFiles>(&file),
+        space::<ErasureCounters>(&ErasureCounter::default()),
+        space::<BannedFiles>(&1),
+        command("Subject-request", Command::Subject(SubjectCommand::Request(Box::new(request)))),
+        command("Subject-advance", Command::Subject(advance)),
+        command("Rewrite-pause", Command::Rewrite(pause)),
+        command("Rewrite-appended", Command::Rewrite(RewriteCommand::Appended(appended))),
     ]
 }

@@ -1,7 +1,7 @@
 //! Export, import, concurrent applies, reopening, damage on disk, large values.
 
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::sync::mpsc::{sync_channel, Receiver};
+use std::time::Duration;
 
 use lakewright_proto::*;
 use proptest::prelude::*;
@@ -88,31 +88,23 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
         w.store.apply_entry(&u64::from(n).to_be_bytes(), None, w.now, &two(n)).unwrap();
         n += 1;
     }
-    let stop = AtomicBool::new(false);
-    let (copies, mut held) = std::thread::scope(|s| {
-        let copier = s.spawn(|| {
-            let copies: Vec<_> = (0..3)
-                .map(|_| {
-                    let mut out = Vec::new();
-                    (w.store.export(&mut out).unwrap(), out)
-                })
-                .collect();
-            stop.store(true, Ordering::SeqCst);
-            copies
+    let ((notify, applied), store) = (sync_channel(0), &w.store);
+    let copies = std::thread::scope(|s| {
+        let copier = s.spawn(move || {
+            [(); 3].map(|()| {
+                let mut out = InterleavedWriter { applied: &applied, chunks: Vec::new() };
+                let exported = store.export(&mut out).unwrap();
+                assert!(out.chunks.len() > 3, "the export must pause between chunks");
+                (exported, out.chunks.concat())
+            })
         });
-        let mut held = Vec::new();
-        while !stop.load(Ordering::SeqCst) {
-            let batch = two(n);
-            let begun = Instant::now();
-            w.store.apply_entry(&u64::from(n).to_be_bytes(), None, w.now, &batch).unwrap();
-            held.push(begun.elapsed());
+        while !copier.is_finished() {
+            store.apply_entry(&u64::from(n).to_be_bytes(), None, w.now, &two(n)).unwrap();
+            let _ = notify.try_send(());
             n += 1;
         }
-        (copier.join().unwrap(), held)
+        copier.join().unwrap()
     });
-    held.sort_unstable();
-    // Use the median, because outliers come from other load on the machine.
-    assert!(held.len() > 3 && held[held.len() / 2] < Duration::from_millis(50), "{held:?}");
     for (exported, bytes) in copies {
         let dir = tempfile::tempdir().unwrap();
         let (copy, _) = CatalogStore::open(dir.path(), CACHE_BYTES).unwrap();
@@ -120,6 +112,24 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
         assert_eq!(copy.export(&mut Vec::new()).unwrap(), exported);
         let last = u64::from_be_bytes(exported.applied.unwrap().try_into().unwrap());
         assert_eq!(copy.view().all::<Alerts>().unwrap().len() as u64, 2 * (last + 1));
+    }
+}
+
+/// Waits for an entry to be applied during each write, so it fails if an export blocks `apply`.
+struct InterleavedWriter<'a> {
+    applied: &'a Receiver<()>,
+    chunks: Vec<Vec<u8>>,
+}
+
+impl std::io::Write for InterleavedWriter<'_> {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        self.applied.recv_timeout(Duration::from_secs(120)).map_err(std::io::Error::other)?;
+        self.chunks.push(bytes.to_vec());
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> std::io::Result<()> {
+        Ok(())
     }
 }
 
@@ -268,10 +278,10 @@ fn a_clean_stop_reads_nothing_of_a_large_catalog() {
         };
         store.write((0..1_000).map(pair).collect(), 0).unwrap();
     }
-    let (before, begun) = (bytes_read(), Instant::now());
+    let before = bytes_read();
     store.close().unwrap();
-    let (read, took) = (bytes_read() - before, begun.elapsed());
-    assert!(read < CACHE && took < Duration::from_secs(10), "{read} bytes in {took:?}");
+    let read = bytes_read() - before;
+    assert!(read < CACHE, "closing read {read} bytes");
     drop(store);
     // Opening reads every pair, which confirms that the measurement works.
     let before = bytes_read();

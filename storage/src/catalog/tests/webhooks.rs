@@ -3,9 +3,11 @@
 use lakewright_proto::ErrorCode;
 
 use super::world::*;
+use crate::catalog::apply::lineage::MAX_LINEAGE_EVENTS;
 use crate::catalog::command::Command;
-use crate::catalog::keyspace::Alerts;
-use crate::catalog::records::{Alert, Delivery};
+use crate::catalog::keyspace::{Alerts, LineageEvents};
+use crate::catalog::records::{Alert, Delivery, LineageFact, Webhook, WebhookFormat};
+use crate::catalog::Read as _;
 
 fn settle(from: u64, to: u64, delivery: Delivery) -> Command {
     Command::SettleAlerts { tenant: tenant(), webhook: "ops".into(), from, to, delivery }
@@ -61,4 +63,26 @@ fn webhooks_have_unique_names_and_a_tenant_limit() {
         ErrorCode::NotFound
     );
     w.done(Command::CreateWebhook(a_webhook("one-more")));
+}
+
+#[test]
+fn lineage_events_are_bounded_and_kept_only_while_awaited() {
+    let mut w = World::new();
+    let note = || Command::NoteLineage(tenant(), LineageFact::Test);
+    let delete = |name: &str| Command::DeleteWebhook { tenant: tenant(), name: name.into() };
+    let queued = |w: &World| w.store.view().scan::<LineageEvents>(&tenant()).unwrap().len() as u64;
+    for name in ["ops", "slow"] {
+        let format = WebhookFormat::OpenLineage;
+        w.done(Command::CreateWebhook(Webhook { format, ..a_webhook(name) }));
+    }
+    for _ in 0..MAX_LINEAGE_EVENTS + 2 {
+        w.done(note());
+    }
+    w.done(settle(0, 3, Delivery::Delivered));
+    assert_eq!((queued(&w), w.webhook("ops").given_up), (MAX_LINEAGE_EVENTS, 2));
+    w.done(delete("slow"));
+    assert_eq!(queued(&w), MAX_LINEAGE_EVENTS - 1);
+    w.done(delete("ops"));
+    w.done(note());
+    assert_eq!(queued(&w), 0);
 }

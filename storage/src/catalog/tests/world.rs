@@ -149,6 +149,7 @@ impl World {
             time_range: (self.now, self.now),
             created_at: self.now,
             hidden: None,
+            statistics: Vec::new(),
         }
     }
 
@@ -431,6 +432,7 @@ pub fn a_webhook(name: &str) -> Webhook {
         last_error: None,
         delivered: 0,
         given_up: 0,
+        format: Default::default(),
     }
 }
 /// The tables that a tenant has from the start.
