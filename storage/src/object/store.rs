@@ -13,6 +13,7 @@ use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{MultipartUpload, ObjectMeta, ObjectStore, ObjectStoreExt, PutMode, PutPayload};
 
+use super::bucket::classes::Classes;
 use super::bucket::uploads::Uploads;
 use super::bucket::{probe, s3};
 use super::config::{StoreConfig, StoreUrl};
@@ -185,6 +186,17 @@ impl Store {
             Some(uploads) => uploads.abort(is_abandoned).await,
             None => Ok(0),
         }
+    }
+
+    /// Returns whether the store has storage classes, which a local directory does not.
+    pub fn has_classes(&self) -> bool {
+        self.uploads.is_some()
+    }
+
+    /// Returns a client that changes storage classes.
+    pub async fn classes(&self) -> Result<Classes, Error> {
+        let none = || Error::new(ErrorCode::InvalidArgument, "only S3 has storage classes");
+        Classes::open(self.uploads.as_deref().ok_or_else(none)?).await
     }
 
     /// Reads a whole object into memory. Use only for small objects.

@@ -9,7 +9,7 @@ use crate::object::config::StoreConfig;
 /// A normalized bucket endpoint. Users may include or omit the bucket name. For virtual-hosted
 /// requests, `object_store` needs it in the endpoint, whereas the AWS SDK adds it.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Address {
+pub struct Address {
     /// The endpoint without the bucket name, or `None` for the regional AWS endpoint.
     pub endpoint: Option<String>,
     /// Whether requests are virtual-hosted.

@@ -2,8 +2,8 @@
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_s3::types::{
-    ExpirationStatus, IntelligentTieringConfiguration, IntelligentTieringStatus, LifecycleRule,
-    TransitionStorageClass as Class,
+    BucketVersioningStatus, ExpirationStatus, IntelligentTieringConfiguration,
+    IntelligentTieringStatus, LifecycleRule, TransitionStorageClass as Class,
 };
 use aws_sdk_s3::Client;
 use lakewright_proto::{Error, ErrorCode};
@@ -84,6 +84,29 @@ pub(crate) async fn check(client: &Client, lake: &Lake<'_>) -> Result<Vec<String
     Ok(warnings)
 }
 
+/// Returns a warning if the bucket is known to keep deleted and replaced objects indefinitely.
+pub(crate) async fn versioning_warning(client: &Client, lake: &Lake<'_>) -> Option<String> {
+    let versioning = client.get_bucket_versioning().bucket(lake.bucket).send().await.ok()?;
+    versioning.status.filter(|status| *status == BucketVersioningStatus::Enabled)?;
+    let rules = client.get_bucket_lifecycle_configuration().bucket(lake.bucket).send().await;
+    let expires = rules.ok().and_then(|found| found.rules).unwrap_or_default().iter().any(|rule| {
+        let scope = scope_of(rule);
+        *rule.status() == ExpirationStatus::Enabled
+            && rule.noncurrent_version_expiration().is_some()
+            && !scope.tagged
+            && lake.root().starts_with(scope.prefix)
+    });
+    (!expires).then(|| {
+        format!(
+            "bucket {} has versioning enabled, so it keeps expired and erased data, and files \
+             are not moved to cheaper storage classes; add a lifecycle rule with \
+             NoncurrentVersionExpiration for {:?}",
+            lake.bucket,
+            lake.root()
+        )
+    })
+}
+
 /// Returns a warning if rules cannot be read, for example because the store does not support them
 /// or access is denied. A bucket without rules needs no warning.
 fn unreadable_warning<E, R>(
@@ -108,7 +131,7 @@ where
 }
 
 impl Lake<'_> {
-    fn root(&self) -> String {
+    pub(crate) fn root(&self) -> String {
         if self.prefix.is_empty() {
             String::new()
         } else {

@@ -130,7 +130,10 @@ pub async fn check_bucket(
     prefix: &str,
 ) -> Result<Vec<String>> {
     check_reachable(config, store, bucket).await?;
-    Ok(lifecycle::check(&client(config, bucket, store).await?, &Lake { bucket, prefix }).await?)
+    let (client, lake) = (client(config, bucket, store).await?, Lake { bucket, prefix });
+    let mut warnings = lifecycle::check(&client, &lake).await?;
+    warnings.extend(lifecycle::versioning_warning(&client, &lake).await);
+    Ok(warnings)
 }
 
 fn bucket_error<E, R>(
