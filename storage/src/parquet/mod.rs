@@ -7,6 +7,7 @@ mod origin;
 mod pages;
 mod profile;
 mod reader;
+mod summaries;
 mod writer;
 
 #[cfg(test)]

@@ -59,6 +59,11 @@ impl Profile {
         }
     }
 
+    /// Returns whether the catalog keeps column statistics, as it does for current rows.
+    pub(super) fn has_summaries(&self) -> bool {
+        *self == Self::Gold || self.time_column() == "_partition_at"
+    }
+
     pub(super) fn time_column(&self) -> &str {
         match self {
             Self::Bronze => "_ingested_at",
@@ -70,7 +75,8 @@ impl Profile {
     /// Returns writer properties, using `sample` to choose the dictionary columns.
     pub(super) fn properties(&self, sample: &RecordBatch) -> Result<WriterProperties> {
         let b = WriterProperties::builder()
-            .set_created_by(concat!("lakewright ", env!("CARGO_PKG_VERSION")).to_owned())
+            // Java readers ignore text statistics unless this has the form `NAME version X`.
+            .set_created_by(concat!("lakewright version ", env!("CARGO_PKG_VERSION")).to_owned())
             .set_compression(Compression::ZSTD(ZstdLevel::try_new(1)?))
             .set_data_page_size_limit(1 << 20)
             .set_statistics_truncate_length(Some(64))

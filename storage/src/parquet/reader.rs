@@ -75,6 +75,11 @@ impl FileReader {
         self.select(columns, None)
     }
 
+    /// Returns the metadata of the row groups, including their statistics.
+    pub fn row_groups(&self) -> &[RowGroupMetaData] {
+        self.metadata.metadata().row_groups()
+    }
+
     /// How many rows each row group has.
     pub fn groups(&self) -> Vec<u64> {
         self.metadata

@@ -12,6 +12,7 @@ use super::footer::Footer;
 use super::groups::{GroupColumn, Groups};
 use super::pages::Pages;
 use super::profile::{file_schema, Profile};
+use super::summaries::Summaries;
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
 use crate::object::parts::{PartWriter, PART_BYTES};
@@ -32,6 +33,7 @@ pub struct FileWriter {
     time_range: Option<(i64, i64)>,
     memory: usize,
     hidden: RoaringTreemap,
+    summaries: Summaries,
 }
 
 /// The encoder is created with the first rows and moved to the blocking pool while busy.
@@ -56,6 +58,11 @@ impl FileWriter {
         let time_column = schema.index_of(profile.time_column())?;
         Ok(Self {
             parts: PartWriter::new(store, key.to_string()),
+            summaries: if profile.has_summaries() {
+                Summaries::of(&schema)
+            } else {
+                Summaries::default()
+            },
             key,
             schema,
             time_column,
@@ -99,6 +106,7 @@ impl FileWriter {
         }
         self.widen_time_range(batch.columns().get(self.time_column))?;
         self.rows += batch.num_rows() as u64;
+        self.summaries.add(&batch);
         let (schema, profile) = (self.schema.clone(), self.profile.clone());
         self.encode(move |encoder| {
             let mut groups = match encoder {
@@ -237,6 +245,7 @@ impl FileWriter {
             time_range: self.time_range.unwrap_or((0, 0)),
             created_at,
             hidden,
+            statistics: self.summaries.finish(self.rows),
         })
     }
 }

@@ -5,6 +5,7 @@ pub mod evolve;
 mod outcome;
 pub mod schemas;
 mod silver;
+pub mod statistics;
 pub mod stored_schema;
 pub mod tiers;
 
@@ -13,6 +14,8 @@ pub use silver::{BucketState, DeletionVectorRef, IndexRun, SilverDelta};
 
 use lakewright_proto::FileId;
 use serde::{Deserialize, Serialize};
+
+use statistics::ColumnSummary;
 
 /// An immutable Parquet file referenced by the catalog.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +37,9 @@ pub struct DataFile {
     /// Rows that were never visible to readers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden: Option<HiddenRows>,
+    /// Column statistics, for all but the smallest Silver and Gold files.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub statistics: Vec<ColumnSummary>,
 }
 
 /// Rows hidden at write time by a deletion vector embedded in the file.
@@ -48,6 +54,11 @@ pub struct HiddenRows {
 }
 
 impl DataFile {
+    /// Returns the statistics of a column, if the file has them.
+    pub fn summary(&self, column: &str) -> Option<&ColumnSummary> {
+        self.statistics.iter().find(|summary| summary.column == column)
+    }
+
     /// Returns the row count without hidden rows, ignoring later deletes.
     pub fn visible_rows(&self) -> u64 {
         self.rows.saturating_sub(self.hidden.map_or(0, |h| h.rows))
