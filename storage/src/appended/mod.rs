@@ -38,10 +38,15 @@ pub fn due(view: &View<'_>, table: &Table) -> Result<Vec<RepackGroup>> {
         .into_iter()
         .map(|(_, e)| e)
         .filter(|e| e.removed.is_none());
-    Ok(select_groups(entries)
-        .into_iter()
-        .map(|files| RepackGroup { table: table.clone(), files })
-        .collect())
+    let mut groups = Vec::new();
+    for files in select_groups(entries) {
+        // Rewriting a tiered file incurs retrieval and early-deletion fees.
+        let tiers = files.iter().map(|e| view.tier(table.id, e.file.id));
+        if tiers.collect::<Result<Vec<_>>>()?.iter().all(Option::is_none) {
+            groups.push(RepackGroup { table: table.clone(), files });
+        }
+    }
+    Ok(groups)
 }
 
 fn select_groups(entries: impl Iterator<Item = FileEntry>) -> Vec<Vec<FileEntry>> {

@@ -11,6 +11,9 @@ pub type Key = [u8; 16];
 /// Bytes of an encoded entry.
 pub const ENTRY_BYTES: usize = 96;
 
+/// The content hash of an expired row's tombstone.
+const EXPIRED: u128 = u128::from_be_bytes(*b"retention-expiry");
+
 /// Whether the key has a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -48,6 +51,17 @@ impl Entry {
     /// Returns whether the row was removed because a complete listing lacked it.
     pub fn is_absent(&self) -> bool {
         self.state == State::Tombstone && self.version == i64::MIN
+    }
+
+    /// Returns the tombstone of a row that retention removes at `watermark`.
+    #[must_use]
+    pub fn expire(self, watermark: CommitSeq) -> Self {
+        Self { commit: watermark, hash: EXPIRED, state: State::Tombstone, ..self }
+    }
+
+    /// Returns whether retention removed the row.
+    pub fn is_expired(&self) -> bool {
+        self.state == State::Tombstone && self.hash == EXPIRED
     }
 
     /// Appends the encoding.

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use lakewright_proto::FileId;
+
 use super::cache::{BlockCache, FOOTER};
 use super::entry::{Entry, Key, ENTRY_BYTES};
 use super::writer::{probes, MAGIC};
@@ -62,6 +64,14 @@ impl RunReader {
             blocks,
             words,
         })
+    }
+
+    /// Describes a stored run that the catalog does not list.
+    pub async fn describe(store: &Store, id: FileId, path: String, size: u64) -> Result<IndexRun> {
+        let run = IndexRun { id, path, size, entries: 0, level_order: 0 };
+        let footer = read_footer(store, &run).await?;
+        let count = footer.last_chunk::<24>().and_then(|counts| counts.first_chunk::<8>());
+        Ok(IndexRun { entries: count.map_or(0, |n| u64::from_le_bytes(*n)), ..run })
     }
 
     /// The run.

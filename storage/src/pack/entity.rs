@@ -161,6 +161,8 @@ pub struct FieldDef {
     pub payload: bool,
     /// Whether the column contains PII.
     pub pii: bool,
+    /// Whether the column identifies the person that the row is about.
+    pub personal: bool,
     /// Whether the type is `enum`, for which new values are reported.
     pub enumerated: bool,
     /// The description shown to users.

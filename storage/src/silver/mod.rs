@@ -18,13 +18,14 @@ pub mod merge;
 mod read;
 pub mod rebuild;
 
+pub use lookups::copies::Copies;
 pub use lookups::Lookups;
 pub use merge::context::SilverContext;
 pub use merge::live_keys::live_keys;
 pub use merge::session::{MergeBatch, MergeSession, COLUMN_NAME_SEPARATOR};
 pub use merge::shared_payloads::PackedPayload;
 pub use read::{live_rows, rows_at, rows_between};
-pub(crate) use rebuild::verify::conform;
+pub use rebuild::verify::conform;
 
 #[cfg(test)]
 mod tests;

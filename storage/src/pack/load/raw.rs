@@ -154,6 +154,8 @@ pub(crate) struct RawField {
     #[serde(default)]
     pub pii: bool,
     #[serde(default)]
+    pub personal: bool,
+    #[serde(default)]
     pub payload: bool,
     pub description: Option<String>,
     pub references: Option<String>,

@@ -29,6 +29,16 @@ pub(super) struct RawFeatures {
     pii: bool,
 }
 
+impl Mart {
+    /// Returns whether the `features` section defines the table.
+    pub fn is_features(&self) -> bool {
+        let (name, text) = TIMES[2];
+        self.layer == Layer::Platinum
+            && self.sql.ends_with("__history\"")
+            && self.columns.iter().any(|column| column.0 == name && column.1 == text)
+    }
+}
+
 impl RawFeatures {
     /// Validates the definition and returns a mart over the Silver table's history.
     pub fn validate(self, entities: &[Entity]) -> Result<Mart, String> {

@@ -9,6 +9,7 @@
 //! A column with both `from` and `lookup` prefers the record's value. That value is also stored in
 //! `_record_NAME` for later refreshes.
 
+pub(crate) mod copies;
 pub(crate) mod refresh;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -157,11 +158,7 @@ impl Lookups {
 
     /// Fills the `_record_` columns of rows that predate them. The stored value counts as the
     /// record's until the table is rebuilt. `was` is the rows' original schema.
-    pub(super) fn fill_record_columns(
-        &self,
-        was: &Schema,
-        rows: RecordBatch,
-    ) -> Result<RecordBatch> {
+    pub fn fill_record_columns(&self, was: &Schema, rows: RecordBatch) -> Result<RecordBatch> {
         let mut columns = rows.columns().to_vec();
         let mut is_same = true;
         for field in &self.fields {

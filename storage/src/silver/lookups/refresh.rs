@@ -35,11 +35,20 @@ impl MergeSession {
         if affected_keys.iter().all(Tuples::is_empty) {
             return Ok((0, true));
         }
+        self.refresh_rows(Some(&affected_keys)).await
+    }
+
+    /// Like [`Self::refresh`], but examines every row, for a source whose changes are incomplete.
+    pub async fn refresh_all(&mut self) -> Result<(u64, bool)> {
+        self.refresh_rows(None).await
+    }
+
+    async fn refresh_rows(&mut self, keys: Option<&[Tuples]>) -> Result<(u64, bool)> {
+        let Some(lookups) = self.context.lookups.clone() else { return Ok((0, true)) };
         let mut written = 0;
         for file in self.state.files.clone() {
             let rows =
-                affected_rows(&self.context.store, &self.state, &lookups, &file, &affected_keys)
-                    .await?;
+                affected_rows(&self.context.store, &self.state, &lookups, &file, keys).await?;
             if rows.is_empty() {
                 continue;
             }
@@ -146,13 +155,13 @@ impl MergeSession {
     }
 }
 
-/// Returns the live rows of a file that have one of the given join keys.
+/// Returns the live rows of a file that have one of the given join keys, or all live rows.
 async fn affected_rows(
     store: &Store,
     state: &BucketState,
     lookups: &Lookups,
     file: &DataFile,
-    affected_keys: &[Tuples],
+    affected_keys: Option<&[Tuples]>,
 ) -> Result<RoaringTreemap> {
     let deleted = match state.deletion_vectors.iter().find(|v| v.data_file == file.id) {
         Some(v) => deletion_vector::read(store, v).await?,
@@ -162,6 +171,7 @@ async fn affected_rows(
     columns.sort_unstable();
     columns.dedup();
     let mut live = (0..file.rows).filter(|r| !deleted.contains(*r));
+    let Some(affected_keys) = affected_keys else { return Ok(live.collect()) };
     let mut rows = RoaringTreemap::new();
     let mut batches = live_rows(store, file, &deleted, Some(&columns)).await?;
     while let Some(batch) = batches.try_next().await? {

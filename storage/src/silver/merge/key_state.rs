@@ -115,8 +115,14 @@ impl KeyState {
         };
         let is_older = new.precedes(&old);
         // Among equal source versions a delete wins, because the upsert may be a redelivery.
-        let outranks_tombstone =
-            if new.by_position { !is_older } else { new.entry.version > old.version };
+        let outranks_tombstone = if old.is_expired() {
+            // A new delivery restores an expired row. A rebuild of earlier commits does not.
+            new.entry.commit > old.commit && new.entry.version >= old.version
+        } else if new.by_position {
+            !is_older
+        } else {
+            new.entry.version > old.version
+        };
         match (self.place.is_some(), new.ends()) {
             // Live, upsert.
             (true, false) => {

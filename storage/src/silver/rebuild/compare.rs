@@ -106,6 +106,8 @@ async fn compare_index(live: Side<'_>, rebuilt: Side<'_>, out: &mut Comparison) 
     while let Some((left, right)) = pairs.next().await? {
         out.keys += u64::from(left.is_some());
         match (left, right) {
+            // Which of several absences removed a row can depend on expired records.
+            (Some(l), Some(r)) if l.is_absent() && r.is_absent() => {}
             (Some(l), Some(r)) => {
                 let differing = differing(&l, &r);
                 if !differing.is_empty() {

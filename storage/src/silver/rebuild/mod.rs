@@ -1,14 +1,18 @@
 //! Rebuilds a Silver table with the regular merge, for comparison with the live table. Temporary
 //! objects are stored under a separate prefix and then deleted.
 
+pub mod carry;
 pub mod compare;
 pub mod differences;
 pub(crate) mod digest;
+pub mod salvage;
 pub mod samples;
 pub mod verify;
 
+use std::collections::HashSet;
+
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_proto::{CommitSeq, NodeId};
+use lakewright_proto::{CommitSeq, FileId, NodeId};
 use uuid::Uuid;
 
 use super::merge::context::SilverContext;
@@ -34,6 +38,9 @@ pub struct Rebuild {
     bytes: usize,
     outcomes: Vec<(CommitSeq, OutcomeCounts)>,
     changes: Option<Vec<DataFile>>,
+    /// Files of the live table that placeholders point to.
+    borrowed: HashSet<FileId>,
+    decisions: Option<carry::Decisions>,
 }
 
 impl Rebuild {
@@ -53,12 +60,24 @@ impl Rebuild {
             bytes: 0,
             outcomes: Vec::new(),
             changes: None,
+            borrowed: HashSet::new(),
+            decisions: None,
         }
     }
 
     /// Starts a rebuild that also writes change rows, for tables whose history is read.
     pub fn with_changes(context: SilverContext) -> Self {
         Self { changes: Some(Vec::new()), ..Self::new(context) }
+    }
+
+    /// Takes over what Bronze can no longer reproduce. Call this before the first commit. The
+    /// context's store must be able to read the live table.
+    pub async fn carry(&mut self, from: carry::Carry<'_>) -> Result<()> {
+        self.borrowed = from.live.files.iter().map(|file| file.id).collect();
+        if !self.context.by_content {
+            self.decisions = Some(Box::pin(carry::Decisions::of(&self.context, from.live)).await?);
+        }
+        Box::pin(from.seed(&self.context, &mut self.state)).await
     }
 
     /// Applies all batches of a commit. Commits must be applied in order.
@@ -76,7 +95,10 @@ impl Rebuild {
         if batches.is_empty() {
             session.apply_empty(commit)?;
         }
-        for batch in batches {
+        for mut batch in batches {
+            if let Some(decisions) = &self.decisions {
+                Box::pin(decisions.weaken_deletes(commit, &mut batch)).await?;
+            }
             self.rows += batch.rows.num_rows() as u64;
             self.bytes += batch.rows.get_array_memory_size();
             session.apply(commit, batch).await?;
@@ -107,6 +129,9 @@ impl Rebuild {
     /// Finishes the rebuild and returns the bucket and the outcomes of each commit.
     pub async fn finish(mut self) -> Result<(BucketState, Vec<(CommitSeq, OutcomeCounts)>)> {
         self.end_session().await?;
+        if !self.borrowed.is_empty() {
+            Box::pin(carry::release(&self.context, &mut self.state, &self.borrowed)).await?;
+        }
         Ok((self.state, self.outcomes))
     }
 

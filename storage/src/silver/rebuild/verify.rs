@@ -113,7 +113,7 @@ async fn duplicate(
 
 /// Converts a batch to the table's schema, matching columns by name and filling new ones with
 /// nulls.
-pub(crate) fn conform(batch: &RecordBatch, schema: &SchemaRef) -> Result<RecordBatch> {
+pub fn conform(batch: &RecordBatch, schema: &SchemaRef) -> Result<RecordBatch> {
     if batch.schema_ref() == schema {
         return Ok(batch.clone());
     }

@@ -1,0 +1,261 @@
+//! Starts a rebuild from the live table when part of its Bronze has expired.
+//!
+//! Rows and tombstones whose record has expired are carried over. Every other row becomes a
+//! placeholder: an index entry that points into the live table and loses to the row's own record.
+//! That record thus inherits the partition and the omitted columns that expired records gave it.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::{RecordBatch, StringArray};
+use futures::TryStreamExt as _;
+use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
+use roaring::RoaringTreemap;
+
+use super::verify::conform;
+use crate::error::{Result, StorageError};
+use crate::keyindex::{record_id, Entry, Key, KeyIndex, Merged, RunWriter, State};
+use crate::paths::SilverPart;
+use crate::silver::merge::context::SilverContext;
+use crate::silver::merge::open_files::{span, Files, Rows};
+use crate::silver::merge::session::{add_run, column, key, MergeBatch};
+use crate::silver::read::{live_rows, rows_at};
+use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
+
+const COLUMNS: [&str; 6] =
+    ["_address_shard", "_address_offset", "_commit_seq", "_version", "_source_key", "_key_scope"];
+
+/// The first retained offset of each shard that has expired records.
+pub type Retained = HashMap<ShardId, u64>;
+
+/// The table that a rebuild starts from.
+pub struct Carry<'a> {
+    /// The live bucket. Its key index decides which rows are live.
+    pub live: &'a BucketState,
+    /// The extent of Bronze.
+    pub retained: &'a Retained,
+    /// Whether the rebuild is a verification, in which records keep their order.
+    pub verifies: bool,
+}
+
+/// A live row with the record that wrote it. A redelivery can advance `entry` beyond that record.
+struct Row {
+    number: u64,
+    entry: Entry,
+    record: (i64, CommitSeq, RecordAddress),
+}
+
+pub(super) fn has_expired(retained: &Retained, address: RecordAddress) -> bool {
+    retained.get(&address.shard).is_some_and(|first| address.offset < *first)
+}
+
+impl Carry<'_> {
+    /// Fills an empty bucket. Holds the index entries of one file at a time.
+    pub(super) async fn seed(&self, c: &SilverContext, state: &mut BucketState) -> Result<()> {
+        let is_carried = |e: &Entry| {
+            e.state == State::Tombstone
+                && (self.verifies || e.is_expired() || has_expired(self.retained, e.address))
+        };
+        state.index = filter_index(c, &self.live.index, &is_carried).await?;
+        let index = KeyIndex::open(&c.store, &self.live.index, &c.blocks).await?;
+        for file in &self.live.files {
+            let rows = indexed_rows(c, &index, file).await?;
+            state.live_rows += rows.len() as u64;
+            // After a restore, rows can be newer than the watermark. They wait for their records.
+            let (mut copied, mut entries) = (Vec::new(), Vec::new());
+            for row in rows {
+                if has_expired(self.retained, row.record.2) {
+                    copied.push((row.number, row.entry));
+                } else if row.record.1 > self.live.watermark {
+                    copied.push((row.number, self.placeholder(&row)));
+                } else {
+                    entries.push(self.placeholder(&row));
+                }
+            }
+            let added = self.copy(c, file, &mut copied).await?;
+            let mut delta = SilverDelta { added, ..SilverDelta::default() };
+            delta.added.push(file.clone());
+            entries.extend(copied.into_iter().map(|(_, entry)| entry));
+            entries.sort_unstable_by_key(|entry| entry.key);
+            let own = KeyIndex::open(&c.store, &state.index, &c.blocks).await?;
+            add_run(c, state, own.runs(), entries, &mut delta).await?;
+            state.advance(&delta)?;
+        }
+        if state.live_rows != self.live.live_rows {
+            let why = format!(
+                "the key index locates {} of {} rows, and Bronze no longer has all records",
+                state.live_rows, self.live.live_rows
+            );
+            return Err(StorageError::corrupt(format!("table {}", c.name), why));
+        }
+        Ok(())
+    }
+
+    fn placeholder(&self, row: &Row) -> Entry {
+        let (version, commit, address) = match self.verifies {
+            true => row.record,
+            false => (i64::MIN, CommitSeq(0), RecordAddress { offset: 0, ..row.record.2 }),
+        };
+        Entry { version, commit, address, hash: !row.entry.hash, ..row.entry }
+    }
+
+    /// Copies rows in the table's current schema and points their entries to the copies.
+    async fn copy(
+        &self,
+        c: &SilverContext,
+        file: &DataFile,
+        rows: &mut [(u64, Entry)],
+    ) -> Result<Vec<DataFile>> {
+        let Some(at) = rows.first().map(|(_, entry)| entry.partition_at) else {
+            return Ok(Vec::new());
+        };
+        let span = span(self.live.watermark, self.live.watermark);
+        let wanted: RoaringTreemap = rows.iter().map(|(number, _)| *number).collect();
+        let (mut files, mut rows) = (Files::compacted(), rows.iter_mut());
+        let mut batches = rows_at(&c.store, file, &wanted, None).await?;
+        while let Some(stored) = batches.try_next().await? {
+            let (mut batch, count) = (conform(&stored, &c.schema)?, stored.num_rows());
+            if let Some(lookups) = &c.lookups {
+                batch = lookups.fill_record_columns(stored.schema_ref(), batch)?;
+            }
+            if !self.verifies {
+                let mut columns = batch.columns().to_vec();
+                columns[c.schema.index_of("_origin")?] =
+                    Arc::new(StringArray::from(vec!["carried"; count]));
+                batch = RecordBatch::try_new(batch.schema(), columns)?;
+            }
+            let part = Rows { at, rows: batch, payload: None };
+            for (number, first) in files.append(c, vec![part], span).await? {
+                let file = files.ids()[number as usize];
+                for (row, (_, entry)) in (first..first + count as u32).zip(rows.by_ref()) {
+                    entry.state = State::Live { file, row };
+                }
+            }
+        }
+        files.finish(c, span).await
+    }
+}
+
+/// The live table's key index and watermark, which show how each key's records were decided.
+pub(super) struct Decisions(KeyIndex, CommitSeq);
+
+impl Decisions {
+    /// Copies the index, because a rebuild can outlast its runs.
+    pub(super) async fn of(c: &SilverContext, live: &BucketState) -> Result<Self> {
+        let runs = filter_index(c, &live.index, &|_| true).await?;
+        Ok(Self(KeyIndex::open(&c.store, &runs, &c.blocks).await?, live.watermark))
+    }
+
+    /// Turns a delete into an absence if a later record won without a higher version. Such a
+    /// delete may have lost to an expired record, and would now block the winner.
+    pub(super) async fn weaken_deletes(
+        &self,
+        commit: CommitSeq,
+        batch: &mut MergeBatch,
+    ) -> Result<()> {
+        let mut deletes: BTreeMap<Key, Vec<usize>> = BTreeMap::new();
+        for (row, operation) in batch.operations.iter().enumerate() {
+            if *operation == RecordOperation::Delete {
+                deletes.entry(key(&batch.keys, row)?).or_default().push(row);
+            }
+        }
+        let (keys, mut winners) = (deletes.keys().copied().collect::<Vec<_>>(), Vec::new());
+        self.0.lookup(&keys, |entry| winners.push(entry)).await?;
+        let offsets = column(&batch.rows, "_address_offset")?.as_primitive::<Int64Type>();
+        for winner in winners {
+            for row in deletes.remove(&winner.key).unwrap_or_default() {
+                let position = (commit, offsets.value(row) as u64);
+                // An absence may itself be a delete that an earlier rebuild weakened.
+                let has_lost = position < (winner.commit, winner.address.offset)
+                    || winner.is_absent() && commit <= self.1;
+                if has_lost && batch.versions.value(row) >= winner.version {
+                    batch.operations[row] = RecordOperation::Absent;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the rows of a file that the index points to, in file order.
+async fn indexed_rows(c: &SilverContext, index: &KeyIndex, file: &DataFile) -> Result<Vec<Row>> {
+    let (mut keys, mut records, mut scratch) = (Vec::<Key>::new(), Vec::new(), Vec::new());
+    let mut batches = live_rows(&c.store, file, &RoaringTreemap::new(), Some(&COLUMNS)).await?;
+    while let Some(batch) = batches.try_next().await? {
+        let numbers =
+            |at: usize| column(&batch, COLUMNS[at]).map(|a| a.as_primitive::<Int64Type>());
+        let (shards, offsets) = (numbers(0)?, numbers(1)?);
+        let (commits, versions) = (numbers(2)?, numbers(3)?);
+        let names = column(&batch, "_source_key")?.as_string::<i32>();
+        let scopes = column(&batch, "_key_scope")?.as_string::<i32>();
+        for i in 0..batch.num_rows() {
+            keys.push(record_id(
+                c.tenant,
+                &c.entity,
+                scopes.value(i),
+                names.value(i),
+                &mut scratch,
+            ));
+            let shard = ShardId(shards.value(i) as u64);
+            let address = RecordAddress { shard, offset: offsets.value(i) as u64 };
+            records.push((versions.value(i), CommitSeq(commits.value(i) as u64), address));
+        }
+    }
+    keys.sort_unstable();
+    keys.dedup();
+    let mut rows = Vec::new();
+    let found = |entry: Entry| match entry.state {
+        State::Live { file: id, row } if id == file.id => {
+            let record = records.get(row as usize);
+            rows.extend(record.map(|&record| Row { number: u64::from(row), entry, record }));
+        }
+        _ => {}
+    };
+    index.lookup(&keys, found).await?;
+    rows.sort_unstable_by_key(|row: &Row| row.number);
+    Ok(rows)
+}
+
+/// Removes the live table's files from a rebuilt bucket, with the placeholders that no record
+/// has replaced.
+pub(super) async fn release(
+    c: &SilverContext,
+    state: &mut BucketState,
+    borrowed: &HashSet<FileId>,
+) -> Result<()> {
+    let is_own =
+        |e: &Entry| !matches!(e.state, State::Live { file, .. } if borrowed.contains(&file));
+    state.index = filter_index(c, &state.index, &is_own).await?;
+    state.files.retain(|file| !borrowed.contains(&file.id));
+    state.deletion_vectors.retain(|vector| !borrowed.contains(&vector.data_file));
+    let deleted: u64 = state.deletion_vectors.iter().map(|vector| vector.cardinality).sum();
+    state.live_rows = state.files.iter().map(|file| file.rows).sum::<u64>() - deleted;
+    Ok(())
+}
+
+/// Starts a run that has room for all entries of `runs`.
+pub(super) fn run_writer(c: &SilverContext, runs: &[IndexRun]) -> RunWriter {
+    let (id, expected) = (FileId::generate(), runs.iter().map(|run| run.entries).sum());
+    RunWriter::new(&c.store, id, c.key(SilverPart::Index, id).to_string(), 1, expected)
+}
+
+/// Writes the selected entries of an index as one run, or none if there are no such entries.
+async fn filter_index(
+    c: &SilverContext,
+    runs: &[IndexRun],
+    keeps: &(dyn Fn(&Entry) -> bool + Sync),
+) -> Result<Vec<IndexRun>> {
+    let index = KeyIndex::open(&c.store, runs, &c.blocks).await?;
+    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, None);
+    while let Some(entry) = entries.next().await? {
+        if keeps(&entry) {
+            writer.get_or_insert_with(|| run_writer(c, runs)).add(&entry).await?;
+        }
+    }
+    match writer {
+        Some(writer) => Ok(vec![writer.finish().await?]),
+        None => Ok(Vec::new()),
+    }
+}
