@@ -1,0 +1,19 @@
+//! Converts the errors of the Iceberg library.
+
+use std::fmt::Display;
+
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::StorageError;
+
+pub(crate) fn invalid(cause: impl Display) -> StorageError {
+    Error::new(ErrorCode::Internal, format!("cannot write Iceberg metadata: {cause}")).into()
+}
+
+/// Returns whether an object is missing or damaged, so that a retry cannot succeed.
+pub(crate) fn is_lost(error: &StorageError) -> bool {
+    matches!(
+        error,
+        StorageError::Corrupt { .. }
+            | StorageError::ObjectStore(object_store::Error::NotFound { .. })
+    )
+}

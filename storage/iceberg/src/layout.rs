@@ -1,0 +1,90 @@
+//! Names the objects of an Iceberg table: `NUMBER-UUID.TAG.EXTENSION`.
+//!
+//! Trino requires the number and the UUID in the name of a metadata file. The first half of the
+//! UUID is the catalog version that the writer read, and the tag is a digest of the object's inputs.
+
+use std::fmt::Write as _;
+
+use lakewright_storage::catalog::SilverFile;
+use lakewright_storage::clock::cluster_us;
+use lakewright_storage::error::Result;
+use lakewright_storage::object::Store;
+use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_128;
+
+pub(crate) const METADATA: &str = ".metadata.json";
+pub(crate) const MANIFEST_LIST: &str = ".list.avro";
+
+/// Generates the keys of one attempt to publish.
+pub(crate) struct Names {
+    pub(crate) directory: String,
+    number: i32,
+    id: Uuid,
+}
+
+impl Names {
+    /// `previous` is the key of the last metadata file.
+    pub(crate) fn new(directory: &str, previous: Option<&str>, version: u64) -> Self {
+        let last = previous.and_then(|key| file_name(key).split('-').next()?.parse::<i32>().ok());
+        let number = last.map_or(0, |last| last.saturating_add(1));
+        let id = Uuid::from_u64_pair(version, Uuid::new_v4().as_u64_pair().1);
+        Self { directory: directory.to_owned(), number, id }
+    }
+
+    pub(crate) fn metadata(&self, suffix: &str) -> String {
+        format!("{}/metadata/{:05}-{}{suffix}", self.directory, self.number, self.id)
+    }
+
+    /// Here the number is the current time, by which the orphan sweep finds abandoned uploads.
+    pub(crate) fn data(&self, suffix: &str) -> String {
+        format!("{}/data/{}-{}{suffix}", self.directory, cluster_us(), self.id)
+    }
+}
+
+pub(crate) fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Returns the catalog version in a name, or `None` for any other kind of object.
+pub(crate) fn version_of(path: &str) -> Option<u64> {
+    let (_, id) = file_name(path).split('.').next()?.split_once('-')?;
+    Some(Uuid::parse_str(id).ok()?.as_u64_pair().0)
+}
+
+/// Returns the tag in a name, or `None` for one of the table's own data files.
+pub(crate) fn tag_of(path: &str) -> Option<&str> {
+    version_of(path).and(file_name(path).split('.').nth(1))
+}
+
+pub(crate) fn digest(bytes: impl AsRef<[u8]>) -> String {
+    format!("{:032x}", xxh3_128(bytes.as_ref()))
+}
+
+/// Identifies the contents of a data file.
+pub(crate) fn data_tag(path: &str, size: u64) -> String {
+    digest(format!("data {} {size}", file_name(path)))
+}
+
+/// Identifies the deleted rows of a data file.
+pub(crate) fn deletes_tag(SilverFile { file, vector }: &SilverFile) -> String {
+    let mut inputs = format!("deletes {} {}", file.path, file.size);
+    if let Some(vector) = vector {
+        let _ = write!(inputs, " {} {}", vector.path, vector.cardinality);
+    }
+    digest(inputs)
+}
+
+/// Returns the key of a manifest or manifest list, even if the lake has moved since it was named.
+pub(crate) fn metadata_key(directory: &str, location: &str) -> String {
+    format!("{directory}/metadata/{}", file_name(location))
+}
+
+pub(crate) fn hint_key(directory: &str) -> String {
+    metadata_key(directory, "version-hint.text")
+}
+
+/// Points readers that have no catalog to a metadata file.
+pub async fn write_hint(store: &Store, directory: &str, metadata: &str) -> Result<()> {
+    let stem = file_name(metadata).trim_end_matches(METADATA).to_owned();
+    store.put(&hint_key(directory), stem.into()).await
+}

@@ -1,0 +1,182 @@
+//! Writes a snapshot and the metadata file that makes it current.
+
+mod history;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use iceberg::spec::{ManifestContentType, ManifestFile, Schema, TableMetadata};
+use lakewright_proto::Layer;
+use lakewright_storage::catalog::reads::lake::publish::Publishable;
+use lakewright_storage::catalog::records::{IcebergMetadata, SnapshotPin};
+use lakewright_storage::catalog::SilverFile;
+use lakewright_storage::error::{Result, StorageError};
+use lakewright_storage::object::Store;
+use lakewright_storage::table::stored_schema::decode_schema;
+use serde_json::json;
+use tokio::sync::OnceCell;
+use uuid::Uuid;
+
+use crate::avro::read_list;
+use crate::data::Writer;
+use crate::error::{invalid, is_lost};
+use crate::layout::{Names, METADATA};
+use crate::manifests::totals;
+use crate::schema;
+use history::{History, Snapshot, CATALOG_TIME};
+
+/// A table version to publish.
+pub struct Request<'a> {
+    /// The lake.
+    pub store: &'a Store,
+    /// The table and its previous publication.
+    pub target: &'a Publishable,
+    /// The catalog version and time at which the table was read.
+    pub read: SnapshotPin,
+    /// The cluster's incarnation.
+    pub incarnation: u32,
+    /// The current time in microseconds since 1970.
+    pub now: i64,
+    /// Whether to omit all earlier snapshots.
+    pub purge: bool,
+}
+
+/// Writes the metadata of `files`. Readers do not see it until it is committed to the catalog.
+pub async fn write(request: &Request<'_>, mut files: Vec<SilverFile>) -> Result<IcebergMetadata> {
+    files.retain(|f| f.file.rows > 0);
+    if let Some(previous) = request.target.metadata() {
+        match Box::pin(write_after(request, previous, &mut files)).await {
+            // Everything can be derived again from the data files.
+            Err(e) if is_lost(&e) => {}
+            result => return result,
+        }
+    }
+    Box::pin(write_with(request, History::default(), &mut files)).await
+}
+
+async fn write_after(
+    request: &Request<'_>,
+    previous: &IcebergMetadata,
+    files: &mut [SilverFile],
+) -> Result<IcebergMetadata> {
+    let mut history: History = serde_json::from_slice(&request.store.get(&previous.key).await?)
+        .map_err(|e| StorageError::corrupt(&previous.key, e.to_string()))?;
+    // A moved lake has other paths, and a restored one may lack the objects of earlier snapshots.
+    if previous.store != request.store.location("") || previous.incarnation != request.incarnation {
+        history.snapshots.clear();
+    }
+    write_with(request, history, files).await
+}
+
+async fn write_with(
+    request: &Request<'_>,
+    mut history: History,
+    files: &mut [SilverFile],
+) -> Result<IcebergMetadata> {
+    let Request { store, target, read, .. } = *request;
+    let (table, directory) = (&target.table, target.name.iceberg_directory(&target.table));
+    let stored_schema = decode_schema(&table.name, &table.schema_ipc)?;
+    let writer = Writer {
+        store,
+        names: Names::new(&directory, target.metadata().map(|m| m.key.as_str()), read.version),
+        snapshot: i64::try_from(read.version).map_err(invalid)?,
+        schema: Arc::new(history.adopt(schema::convert(&stored_schema)?)?),
+        stored_schema,
+        hides_versions: table.layer == Layer::Silver && table.is_append_only(),
+        revision: target.publication.as_ref().map_or(0, |p| p.revision),
+        leftovers: OnceCell::new(),
+    };
+    let previous = match history.snapshots.last() {
+        Some(last) => read_list(store, &directory, &last.manifest_list).await?,
+        None => Vec::new(),
+    };
+    let manifests = writer.manifests(files, &previous).await?;
+    if request.purge {
+        history.snapshots.clear();
+    }
+    let (parent, schema_id) = (history.snapshots.last(), writer.schema.schema_id());
+    if manifests != previous || parent.is_none_or(|parent| parent.schema_id != schema_id) {
+        let parent_snapshot_id = parent.map(|parent| parent.snapshot_id);
+        let snapshot = Snapshot {
+            snapshot_id: writer.snapshot,
+            parent_snapshot_id,
+            sequence_number: writer.snapshot,
+            timestamp_ms: request.now / 1_000,
+            summary: summary(&previous, &manifests, writer.snapshot, read.at),
+            manifest_list: writer.write_list(parent_snapshot_id, manifests).await?,
+            schema_id,
+        };
+        history.snapshots.push(snapshot);
+    }
+    history.expire(request.now);
+    let (current, older) = history.snapshots.split_last().ok_or_else(|| invalid("no snapshot"))?;
+    let key = writer.names.metadata(METADATA);
+    let encoded = encode(request, &history, &writer.schema, current.snapshot_id)?;
+    store.put(&key, encoded.into()).await?;
+    let snapshot = SnapshotPin { at: read.at, ..current.pin() };
+    Ok(IcebergMetadata {
+        key,
+        store: store.location(""),
+        incarnation: request.incarnation,
+        fingerprint: table.fingerprint(),
+        published_at: request.now,
+        snapshot,
+        oldest: older.first().map_or(snapshot, Snapshot::pin),
+    })
+}
+
+fn summary(
+    old: &[ManifestFile],
+    new: &[ManifestFile],
+    id: i64,
+    at: i64,
+) -> BTreeMap<String, String> {
+    use ManifestContentType::{Data, Deletes};
+    let (data, deletes) = (totals(new, Data, id), totals(new, Deletes, id));
+    let removed = (totals(old, Data, id).files + data.added).saturating_sub(data.files);
+    let is_append = removed == 0 && deletes == totals(old, Deletes, id);
+    let pairs = [
+        ("operation", if is_append { "append" } else { "overwrite" }.to_owned()),
+        ("added-data-files", data.added.to_string()),
+        ("total-data-files", data.files.to_string()),
+        ("total-records", data.rows.to_string()),
+        ("total-delete-files", deletes.files.to_string()),
+        ("total-position-deletes", deletes.rows.to_string()),
+        ("total-equality-deletes", "0".to_owned()),
+        (CATALOG_TIME, at.to_string()),
+    ];
+    pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+}
+
+/// Encodes the metadata file. The library's builder would renumber the columns, so the library
+/// only validates the result.
+fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) -> Result<Vec<u8>> {
+    let Publishable { name, table, .. } = request.target;
+    let logged =
+        |s: &Snapshot| json!({ "snapshot-id": s.snapshot_id, "timestamp-ms": s.timestamp_ms });
+    let metadata = json!({
+        "format-version": 2,
+        "table-uuid": Uuid::new_v5(&table.id.0, name.name.as_bytes()),
+        "location": request.store.location(&table.root),
+        "last-sequence-number": request.read.version,
+        "last-updated-ms": request.now / 1_000,
+        "last-column-id": schema.highest_field_id(),
+        "schemas": history.schemas,
+        "current-schema-id": schema.schema_id(),
+        "partition-specs": [{ "spec-id": 0, "fields": [] }],
+        "default-spec-id": 0,
+        "last-partition-id": 999,
+        "sort-orders": [{ "order-id": 0, "fields": [] }],
+        "default-sort-order-id": 0,
+        // Other engines then refuse to expire snapshots or remove files.
+        "properties": { "gc.enabled": "false" },
+        "current-snapshot-id": id,
+        "refs": { "main": { "snapshot-id": id, "type": "branch" } },
+        "snapshots": history.snapshots,
+        "snapshot-log": history.snapshots.iter().map(logged).collect::<Vec<_>>(),
+        "metadata-log": [],
+    });
+    let encoded = serde_json::to_vec(&metadata).map_err(invalid)?;
+    serde_json::from_slice::<TableMetadata>(&encoded).map_err(invalid)?;
+    Ok(encoded)
+}

@@ -1,0 +1,1 @@
+"""Tables published as Iceberg."""
