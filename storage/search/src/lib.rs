@@ -11,6 +11,7 @@
 //! - [`embed`] computes embeddings with a [`service`], or with a model that [`models`] loads and
 //!   [`encoder`] runs. Vectors are stored in separate segments by text ID, so unchanged text is
 //!   embedded only once.
+//! - [`export`] copies the live vectors to a dataset that other Lance tools can open.
 //!
 //! `lakewright-query` checks hits against the session's snapshot, so a row never matches by
 //! outdated text.
@@ -19,6 +20,7 @@ pub mod analysis;
 pub mod chunks;
 pub mod embed;
 pub mod encoder;
+pub mod export;
 mod flat;
 pub mod index;
 pub mod models;

@@ -162,7 +162,7 @@ impl SegmentDir {
         Ok(Self(path))
     }
 
-    fn uri(&self) -> String {
+    pub fn uri(&self) -> String {
         self.0.display().to_string()
     }
 }

@@ -158,6 +158,18 @@ impl Segments {
         closed
     }
 
+    /// Closes a tenant's indexes, which deletes their local copies once no query uses them.
+    pub async fn close(&self, tenant: lakewright_proto::TenantId) -> Result<()> {
+        let root = lakewright_storage::paths::platinum_root(tenant, "");
+        let is_own = |open: &mut Open| open.folders.iter().any(|f| f.starts_with(&root));
+        let closed: Vec<Open> = self.indexes.lock().extract_if(.., is_own).collect();
+        blocking(move || {
+            drop(closed);
+            Ok(())
+        })
+        .await
+    }
+
     /// Returns the usage and limit in bytes, for memory and for disk.
     pub fn budgets(&self) -> [(u64, u64); 2] {
         let (memory, disk) = sizes(&self.indexes.lock());

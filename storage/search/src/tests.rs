@@ -73,6 +73,7 @@ impl Lake {
             time_range: (0, 0),
             created_at: 0,
             hidden: None,
+            statistics: Vec::new(),
         }
     }
 
