@@ -1,0 +1,172 @@
+//! The state of a node's publisher, and the rules for when a table is due.
+
+use std::collections::HashMap;
+use std::future::Future;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use lakewright_actors::services::jobs::after;
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_storage::catalog::command::{Command, PublishCommand};
+use lakewright_storage::catalog::keyspace::Publications;
+use lakewright_storage::catalog::reads::lake::publish::Publishable;
+use lakewright_storage::catalog::records::{
+    IcebergMetadata, Publication, TableName, SNAPSHOT_GRACE_US,
+};
+use lakewright_storage::catalog::Read as _;
+use lakewright_storage::clock::cluster_us;
+use tokio::sync::{Mutex, Semaphore};
+
+use super::mirror::Mirror;
+
+/// The catalog level that introduced publications.
+pub(super) const LEVEL: u32 = 11;
+/// Tables whose metadata a node writes at the same time.
+const MAX_WRITERS: usize = 8;
+/// Concurrent calls to the external catalog.
+const MAX_MIRROR_CALLS: usize = 8;
+
+/// The settings of the publisher.
+#[derive(Clone, Copy, Debug)]
+pub struct Options {
+    /// Whether new snapshots are published.
+    pub enabled: bool,
+    /// The minimum interval between two snapshots of a table.
+    pub interval: Duration,
+}
+
+type Locks = HashMap<(TenantId, String), Weak<Mutex<()>>>;
+
+/// Publishes tables as Iceberg. Any node can publish any table.
+pub struct Publisher {
+    pub(super) services: Arc<Services>,
+    pub(super) options: Options,
+    pub(super) mirror: Option<Arc<dyn Mirror>>,
+    pub(super) writers: Semaphore,
+    pub(super) mirror_calls: Semaphore,
+    locks: parking_lot::Mutex<Locks>,
+}
+
+impl Publisher {
+    /// Creates the node's publisher.
+    pub fn new(
+        services: Arc<Services>,
+        options: Options,
+        mirror: Option<Arc<dyn Mirror>>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            services,
+            options,
+            mirror,
+            writers: Semaphore::new(MAX_WRITERS),
+            mirror_calls: Semaphore::new(MAX_MIRROR_CALLS),
+            locks: parking_lot::Mutex::default(),
+        })
+    }
+
+    /// Returns the lock that serializes this node's work on a table.
+    pub(super) fn lock_of(&self, name: &TableName) -> Arc<Mutex<()>> {
+        let mut locks = self.locks.lock();
+        locks.retain(|_, lock| lock.strong_count() > 0);
+        let slot = locks.entry((name.tenant_id, name.qualified())).or_default();
+        let lock = slot.upgrade().unwrap_or_default();
+        *slot = Arc::downgrade(&lock);
+        lock
+    }
+
+    /// Starts work on the background pools. It continues if the returned future is dropped.
+    pub(super) fn detach(
+        &self,
+        tenant: TenantId,
+        work: impl Future<Output = Result<(), Error>> + Send + 'static,
+    ) -> futures::future::BoxFuture<'static, Result<(), Error>> {
+        let (pools, stop) = (&self.services.work, self.services.stop_fetching.clone());
+        let work = pools.clone().of_tenant(tenant, Box::pin(work));
+        let task = pools.spawn(async move {
+            let stopping = || Err(Error::new(ErrorCode::Unavailable, "the node is stopping"));
+            stop.run_until_cancelled(work).await.unwrap_or_else(stopping)
+        });
+        Box::pin(
+            async move { task.await.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))? },
+        )
+    }
+
+    pub(super) async fn propose(&self, command: PublishCommand) -> Result<(), Error> {
+        self.services.catalog.propose("node", Command::Publish(command)).await?;
+        Ok(())
+    }
+
+    pub(super) fn target(&self, name: &TableName) -> Result<Option<Publishable>, Error> {
+        Ok(self.services.catalog.view().publishable(name)?)
+    }
+
+    /// Returns the stored publication, which may be that of a dropped table.
+    pub(super) fn record(&self, name: &TableName) -> Result<Option<Publication>, Error> {
+        Ok(self.services.catalog.view().get::<Publications>(&name.key())?)
+    }
+
+    /// Returns a tenant's tables, and the publications whose table no longer exists.
+    pub(super) fn survey(
+        &self,
+        tenant: TenantId,
+    ) -> Result<(Vec<Publishable>, Vec<Publication>), Error> {
+        let view = self.services.catalog.view();
+        let tables = view.publishable_tables(tenant)?;
+        let exists =
+            |p: &Publication| tables.iter().any(|t| t.table.id == p.table && t.name == p.name);
+        let all = view.scan::<Publications>(&tenant)?.into_iter().map(|(_, p)| p);
+        let dropped = all.filter(|p| !exists(p)).collect();
+        Ok((tables, dropped))
+    }
+
+    /// Returns the metadata unless the lake has been moved or restored since it was written.
+    pub(super) fn usable<'a>(&self, target: &'a Publishable) -> Option<&'a IcebergMetadata> {
+        let Services { store, cluster, .. } = self.services.as_ref();
+        target
+            .metadata()
+            .filter(|m| m.store == store.location("") && m.incarnation == cluster.incarnation)
+    }
+
+    /// Returns whether a table is published without a request. Idle tenants have many empty tables,
+    /// which only an external catalog needs in advance.
+    pub(super) fn is_wanted(&self, target: &Publishable) -> bool {
+        target.publication.is_some()
+            || self.options.enabled && (target.table.files > 0 || self.mirror.is_some())
+    }
+
+    /// Returns when a table needs new metadata, either for a change or to expire snapshots.
+    pub(super) fn write_due(&self, target: &Publishable, interval: Duration) -> Option<i64> {
+        let Some(metadata) = self.usable(target) else { return Some(0) };
+        if !metadata.describes(&target.table) {
+            // The clock may have been set back.
+            let is_future = metadata.published_at > after(cluster_us(), interval);
+            return Some(if is_future { 0 } else { after(metadata.published_at, interval) });
+        }
+        let has_history = self.options.enabled && metadata.oldest != metadata.snapshot;
+        has_history.then_some(metadata.published_at + SNAPSHOT_GRACE_US)
+    }
+
+    pub(super) fn mirror_id(&self) -> Option<String> {
+        self.mirror.as_ref().map(|mirror| mirror.id())
+    }
+
+    pub(super) fn is_announced(&self, p: &Publication) -> bool {
+        p.announced
+            .as_ref()
+            .is_some_and(|a| a.revision == p.revision && a.mirror == self.mirror_id())
+    }
+
+    /// Returns when a table next needs any work.
+    pub(super) fn due(&self, target: &Publishable, now: i64) -> Option<i64> {
+        let write = self.write_due(target, self.options.interval);
+        let Some(p) = &target.publication else { return write };
+        let has_garbage = p.oldest_pin(now).is_some_and(|pin| pin.version > p.cleaned);
+        if has_garbage || p.failure.is_some() || !self.is_announced(p) {
+            let last =
+                self.usable(target).map_or(0, |m| after(m.published_at, self.options.interval));
+            return write.into_iter().chain([last]).min();
+        }
+        p.released.iter().map(|(_, until)| *until).filter(|until| now < *until).chain(write).min()
+    }
+}

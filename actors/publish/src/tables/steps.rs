@@ -1,0 +1,249 @@
+//! The steps that bring one Iceberg table up to date. Callers hold the table's lock.
+
+use std::future::Future;
+use std::time::Duration;
+
+use lakewright_iceberg::{delete_all, delete_unused, write, write_hint, Request};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::catalog::command::{PublishCommand, PublishStep};
+use lakewright_storage::catalog::reads::lake::publish::Publishable;
+use lakewright_storage::catalog::records::{Publication, SnapshotPin, TableName, MAX_PIN_US};
+use lakewright_storage::clock::cluster_us;
+use lakewright_storage::{crash, StorageError};
+
+use super::mirror::Published;
+use super::publisher::Publisher;
+
+/// How long publishing may fail before an alert is raised, in microseconds.
+const ALERT_AFTER_US: i64 = 3_600 * 1_000_000;
+const MIRROR_TIMEOUT: Duration = Duration::from_secs(60);
+/// Attempts when another node publishes the same table.
+const ATTEMPTS: usize = 4;
+/// The maximum length of a stored error, in characters.
+const MAX_MESSAGE: usize = 1_000;
+
+pub(super) fn not_found(name: &TableName) -> Error {
+    Error::new(ErrorCode::NotFound, format!("table {} does not exist", name.qualified()))
+}
+
+pub(super) fn disabled() -> Error {
+    let message = "Iceberg publishing is turned off; set publish.enabled = true";
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+fn command(target: &Publishable, step: PublishStep) -> PublishCommand {
+    let revision = target.publication.as_ref().map_or(0, |p| p.revision);
+    PublishCommand { name: target.name.clone(), table: target.table.id, revision, step }
+}
+
+impl Publisher {
+    /// Publishes a table if it has changed and its snapshot is older than `interval`, and records
+    /// any failure.
+    pub(super) async fn update(&self, name: &TableName, interval: Duration) -> Result<(), Error> {
+        let mut result = Ok(());
+        for _ in 0..ATTEMPTS {
+            result = Box::pin(self.try_update(name, interval)).await;
+            if !result.as_ref().is_err_and(|e| e.code == ErrorCode::Conflict) {
+                break;
+            }
+        }
+        if let Err(e) = &result {
+            if let Err(e) = Box::pin(self.note_failure(name, e)).await {
+                tracing::warn!(table = name.qualified(), error = %e, "cannot record a failure to publish");
+            }
+        }
+        result
+    }
+
+    async fn try_update(&self, name: &TableName, interval: Duration) -> Result<(), Error> {
+        let (record, target) = (self.record(name)?, self.target(name)?);
+        if let Some(old) = record {
+            let is_dropped = target.as_ref().is_none_or(|t| t.table.id != old.table);
+            if is_dropped || old.current.is_none() && !self.options.enabled {
+                self.withdraw(&old).await?;
+                self.forget(name).await?;
+                if !self.options.enabled {
+                    return Ok(());
+                }
+            }
+        }
+        let Some(target) = target else { return Ok(()) };
+        let is_due = self.write_due(&target, interval).is_some_and(|at| at <= cluster_us());
+        if is_due || self.is_missing(&target).await? {
+            if let Err(e) = Box::pin(self.commit(name, false)).await {
+                if let Some(withdrawn) = self.record(name)?.filter(Publication::is_withdrawn) {
+                    self.unlist(&withdrawn).await?;
+                    self.withdraw(&withdrawn).await?;
+                }
+                return Err(e);
+            }
+        }
+        Box::pin(self.announce(name)).await
+    }
+
+    /// Returns whether someone has deleted the current metadata file.
+    async fn is_missing(&self, target: &Publishable) -> Result<bool, Error> {
+        let Some(metadata) = target.metadata() else { return Ok(true) };
+        match self.services.store.head(&metadata.key).await {
+            Ok(_) => Ok(false),
+            Err(StorageError::ObjectStore(object_store::Error::NotFound { .. })) => Ok(true),
+            Err(e) => Err(e.into()),
+        }
+    }
+
+    /// Writes the metadata of the table's current version and commits it.
+    pub(super) async fn commit(&self, name: &TableName, purge: bool) -> Result<(), Error> {
+        if !self.options.enabled {
+            return Err(disabled());
+        }
+        let _permit = self.writers.acquire().await;
+        let services = &self.services;
+        let (target, snapshot, read, is_newest_day) = {
+            let view = services.catalog.view();
+            let target = view.publishable(name)?.ok_or_else(|| not_found(name))?;
+            let (at, version) = view.store().clock()?;
+            let snapshot = view.table_snapshot(&target.table, Some(version))?;
+            let is_newest_day =
+                name.name == target.table.name && view.is_latest_only(&target.table)?;
+            (target, snapshot, SnapshotPin { version, at }, is_newest_day)
+        };
+        // Catalog time never decreases, and Iceberg rejects snapshots that are out of order.
+        let last = target.metadata().map_or(0, |metadata| metadata.published_at);
+        let now = cluster_us().max(read.at).max(last);
+        let (store, incarnation) = (&services.store, services.cluster.incarnation);
+        let mut snapshot =
+            snapshot.with_folded(store.inner().as_ref(), &services.manifests).await?;
+        if is_newest_day {
+            snapshot.keep_newest_day();
+        }
+        let request = Request { store, target: &target, read, incarnation, now, purge };
+        let metadata = Box::new(write(&request, snapshot.files).await?);
+        crash::point("publish.files.written");
+        self.propose(command(&target, PublishStep::Commit { metadata, purge })).await?;
+        crash::point("publish.commit.after");
+        Ok(())
+    }
+
+    /// Points the version hint and the external catalog to the current metadata.
+    async fn announce(&self, name: &TableName) -> Result<(), Error> {
+        let mut may_be_stale = false;
+        for _ in 0..ATTEMPTS {
+            let Some(target) = self.target(name)? else { break };
+            let Some((p, metadata)) = target.publication.as_ref().zip(target.metadata()) else {
+                break;
+            };
+            if self.is_announced(p) && p.failure.is_none() && !may_be_stale {
+                break;
+            }
+            self.services.check_store().await?;
+            write_hint(&self.services.store, &p.directory, &metadata.key).await?;
+            if let Some(mirror) = &self.mirror {
+                let published = self.load(&target).await?;
+                if let Err(e) = self.call_mirror(mirror.update(&published)).await {
+                    // The snapshot that the external catalog has is no longer protected.
+                    if p.failure.as_ref().is_some_and(|f| cluster_us() - f.since >= MAX_PIN_US) {
+                        self.unlist(p).await?;
+                    }
+                    return Err(e);
+                }
+            }
+            crash::point("publish.announced");
+            match self.propose(command(&target, PublishStep::Acknowledge(self.mirror_id()))).await {
+                // Another node has published since, and its announcement may have been overwritten.
+                Err(e) if e.code == ErrorCode::Conflict => may_be_stale = true,
+                result => return result,
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn load(&self, target: &Publishable) -> Result<Published, Error> {
+        let found = target.publication.as_ref().zip(self.usable(target));
+        let (p, current) = found.ok_or_else(|| not_found(&target.name))?;
+        let metadata = serde_json::from_slice(&self.services.store.get(&current.key).await?)
+            .map_err(|e| StorageError::corrupt(&current.key, e.to_string()))?;
+        Ok(Published {
+            name: p.name.clone(),
+            tenant_slug: p.tenant_slug.clone(),
+            table: p.table,
+            root: target.table.root.clone(),
+            metadata_location: current.location(),
+            metadata,
+        })
+    }
+
+    async fn call_mirror(
+        &self,
+        call: impl Future<Output = Result<(), Error>>,
+    ) -> Result<(), Error> {
+        let limited = async {
+            let _permit = self.mirror_calls.acquire().await;
+            call.await
+        };
+        let late = format!("the external catalog did not respond within {MIRROR_TIMEOUT:?}");
+        let result = tokio::time::timeout(MIRROR_TIMEOUT, limited).await;
+        result.map_err(|_| Error::new(ErrorCode::Unavailable, late))?
+    }
+
+    /// Deletes the objects that only expired snapshots use.
+    pub(super) async fn clean(&self, name: &TableName) -> Result<(), Error> {
+        let (now, store) = (cluster_us(), &self.services.store);
+        let Some(p) = self.record(name)? else { return Ok(()) };
+        let oldest = p.oldest_pin(now).map_or(0, |pin| pin.version);
+        if oldest <= p.cleaned || self.services.catalog.view().holds_objects(now)? {
+            return Ok(());
+        }
+        self.services.check_store().await?;
+        delete_unused(store, &p.directory, oldest).await?;
+        self.propose(PublishCommand::on(&p, PublishStep::Cleaned(oldest))).await
+    }
+
+    /// Ends all snapshots of a table and deletes their objects.
+    pub(super) async fn withdraw(&self, p: &Publication) -> Result<(), Error> {
+        // The new revision fences every publisher that could still use the objects.
+        self.propose(PublishCommand::on(p, PublishStep::Withdraw(None))).await?;
+        self.services.check_store().await?;
+        let Some(p) = self.record(&p.name)?.filter(Publication::is_withdrawn) else {
+            let message = format!("{} was published concurrently", p.name.qualified());
+            return Err(Error::new(ErrorCode::Conflict, message));
+        };
+        Ok(delete_all(&self.services.store, &p.directory, p.revision).await?)
+    }
+
+    async fn unlist(&self, p: &Publication) -> Result<(), Error> {
+        match &self.mirror {
+            Some(mirror) => self.call_mirror(mirror.remove(&p.tenant_slug, &p.name)).await,
+            None => Ok(()),
+        }
+    }
+
+    async fn forget(&self, name: &TableName) -> Result<(), Error> {
+        let Some(p) = self.record(name)?.filter(Publication::is_withdrawn) else { return Ok(()) };
+        self.unlist(&p).await?;
+        self.propose(PublishCommand::on(&p, PublishStep::Forget)).await
+    }
+
+    async fn note_failure(&self, name: &TableName, error: &Error) -> Result<(), Error> {
+        let message: String = error.message.chars().take(MAX_MESSAGE).collect();
+        let (shown, known) = (name.qualified(), self.record(name)?);
+        let failure = known.as_ref().and_then(|p| p.failure.as_ref());
+        let is_overdue =
+            failure.is_some_and(|f| !f.alerted && cluster_us() - f.since >= ALERT_AFTER_US);
+        if !is_overdue && failure.is_some_and(|f| f.message == message) {
+            return Ok(());
+        }
+        tracing::warn!(tenant = %name.tenant_id, table = shown, %error, "failed to publish a table; will retry");
+        let alert = is_overdue.then(|| {
+            format!(
+                "the Iceberg table {shown} has been out of date for over an hour, and its files \
+                 are kept for at most 7 days: {message}"
+            )
+        });
+        let step = PublishStep::Fail { message, alert };
+        match (known, self.target(name)?) {
+            (Some(p), _) => self.propose(PublishCommand::on(&p, step)).await,
+            (None, Some(target)) => self.propose(command(&target, step)).await,
+            (None, None) => Ok(()),
+        }
+    }
+}
