@@ -1,0 +1,173 @@
+//! Handles catalog requests. As in Flight SQL, the token alone determines the tenant, and the
+//! caller needs permission to query.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_publish::tables::{names, Publisher};
+use lakewright_storage::catalog::records::TableName;
+use serde_json::{json, Value};
+use tonic::body::Body;
+use tonic::codegen::http::request::Parts;
+use tonic::codegen::http::{header, HeaderMap, Method, Request, Response};
+use tonic::server::NamedService;
+
+use super::credentials::StoreAccess;
+use super::policy::scope;
+use super::response::{respond, Failure};
+use super::route::{no_such_table, Route, ENDPOINTS, NAMESPACES};
+use crate::admin::AdminService;
+use crate::auth::{authorize, Action, Authenticator, Principal};
+use crate::cluster::log::ClusterLog;
+use crate::raft::MetaLog as _;
+use crate::startup::RunningNode;
+
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The Iceberg REST catalog.
+#[derive(Clone)]
+pub struct RestCatalog {
+    admin: AdminService,
+    authenticator: Authenticator,
+    log: ClusterLog,
+    publisher: Arc<Publisher>,
+    store: Arc<StoreAccess>,
+}
+
+impl RestCatalog {
+    /// Creates the catalog.
+    pub fn new(
+        parts: &RunningNode,
+        admin: AdminService,
+        authenticator: Authenticator,
+        publisher: Arc<Publisher>,
+    ) -> Result<Self, Error> {
+        let store = Arc::new(StoreAccess::new(&parts.config)?);
+        Ok(Self { admin, authenticator, log: parts.links.log.clone(), publisher, store })
+    }
+
+    async fn caller(&self, headers: &HeaderMap) -> Result<Principal, Error> {
+        // Catch up with the leader so that recently revoked tokens are rejected.
+        if !self.log.is_alone() {
+            self.log.read_index().await?;
+        }
+        let token = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
+        let caller = self.authenticator.header(token.unwrap_or_default())?;
+        let allowed = authorize(&caller, Action::QueryData, caller.tenant_id);
+        self.admin.denials().audit(&caller, "iceberg_rest", allowed)?;
+        Ok(caller)
+    }
+
+    async fn handle(&self, request: &Parts) -> Result<Option<Value>, Failure> {
+        let caller = self.caller(&request.headers).await?;
+        let is_head = request.method == Method::HEAD;
+        let body = match Route::parse(&request.method, &request.uri)? {
+            Route::Config { warehouse: Some(name) } if name != caller.tenant_slug => {
+                let own = &caller.tenant_slug;
+                let message = format!("warehouse {name:?} does not exist; this token's is {own:?}");
+                return Err(Failure::missing("NoSuchWarehouseException", message));
+            }
+            Route::Config { .. } => {
+                json!({ "defaults": self.store.address, "overrides": {}, "endpoints": ENDPOINTS })
+            }
+            Route::Namespaces { parent: None } => json!({ "namespaces": NAMESPACES.map(|n| [n]) }),
+            Route::Namespaces { parent: Some(_) } => json!({ "namespaces": [] }),
+            Route::Namespace(layer) => json!({ "namespace": [layer], "properties": {} }),
+            Route::Tables(layer) => {
+                let identifier = |t: &TableName| json!({ "namespace": [layer], "name": t.name });
+                let all: Vec<Value> = self.tables(&caller, layer)?.iter().map(identifier).collect();
+                json!({ "identifiers": all })
+            }
+            Route::Table(layer, name) | Route::Credentials(layer, name) if is_head => {
+                return self.find(&caller, layer, &name).map(|_| None);
+            }
+            Route::Table(layer, name) => {
+                let table = self.find(&caller, layer, &name)?;
+                self.load(&caller, &table, wants_credentials(&request.headers)).await?
+            }
+            Route::Credentials(layer, name) => {
+                let table = self.find(&caller, layer, &name)?;
+                let vended = self.credentials(&caller, &table).await?;
+                json!({ "storage-credentials": vended.as_slice() })
+            }
+            Route::Views => json!({ "identifiers": [] }),
+            Route::ScanReport => return Ok(None),
+        };
+        Ok((!is_head).then_some(body))
+    }
+
+    fn tables(&self, caller: &Principal, layer: Layer) -> Result<Vec<TableName>, Error> {
+        let all = names(&self.admin.services().catalog.view(), caller.tenant_id)?;
+        Ok(all.into_iter().map(|(name, _)| name).filter(|name| name.layer == layer).collect())
+    }
+
+    fn find(&self, caller: &Principal, layer: Layer, name: &str) -> Result<TableName, Failure> {
+        let table = TableName { tenant_id: caller.tenant_id, layer, name: name.to_owned() };
+        let found = self.admin.services().catalog.view().publishable(&table);
+        found
+            .map_err(Error::from)?
+            .map(|_| table)
+            .ok_or_else(|| no_such_table(layer.as_str(), name))
+    }
+
+    async fn load(
+        &self,
+        caller: &Principal,
+        table: &TableName,
+        vend: bool,
+    ) -> Result<Value, Error> {
+        let published = self.publisher.current(table).await?;
+        let mut result = json!({ "metadata-location": published.metadata_location, "config": {} });
+        result["metadata"] = published.metadata;
+        if vend {
+            if let Some(vended) = self.credentials(caller, table).await? {
+                // Older clients read only `config`.
+                result["config"] = vended["config"].clone();
+                result["storage-credentials"] = json!([vended]);
+            }
+        }
+        Ok(result)
+    }
+
+    async fn credentials(
+        &self,
+        caller: &Principal,
+        table: &TableName,
+    ) -> Result<Option<Value>, Error> {
+        let url = self.admin.services().store.location(&scope(table));
+        let vended = self.store.vend(caller, &url).await?;
+        Ok(vended.map(|config| json!({ "prefix": url, "config": config })))
+    }
+}
+
+fn wants_credentials(headers: &HeaderMap) -> bool {
+    let mut modes = headers.get_all("x-iceberg-access-delegation").into_iter();
+    modes.any(|value| value.to_str().is_ok_and(|list| list.contains("vended-credentials")))
+}
+
+impl NamedService for RestCatalog {
+    const NAME: &'static str = "iceberg";
+}
+
+impl tower::Service<Request<Body>> for RestCatalog {
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Response<Body>, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request<Body>) -> Self::Future {
+        let (catalog, (request, _)) = (self.clone(), request.into_parts());
+        Box::pin(async move {
+            let result = tokio::time::timeout(TIMEOUT, Box::pin(catalog.handle(&request))).await;
+            let late = || Error::new(ErrorCode::Unavailable, "the request timed out; try again");
+            Ok(respond(result.unwrap_or_else(|_| Err(late().into()))))
+        })
+    }
+}
