@@ -1,0 +1,6 @@
+//! `lakewright retention`, `lakewright hold` and `lakewright storage`.
+
+pub(crate) mod hold;
+mod policy;
+pub(crate) mod retention;
+pub(crate) mod storage;
