@@ -1,7 +1,7 @@
 //! Keeps Gold marts and Platinum search indexes up to date with Silver, and runs pack diffs and
 //! drift checks.
 //!
-//! - [`watch`] detects changes and runs builds for several tenants in parallel. [`plan`] schedules
+//! - [`Builder`] detects changes and runs builds for several tenants in parallel. [`plan`] schedules
 //!   a build after a burst of changes, periodically under continuous changes, and daily. Marts can
 //!   also be built on request.
 //! - [`chain`] orders marts that read each other and builds them from one snapshot.
@@ -18,6 +18,7 @@ pub mod closing;
 mod clusters;
 pub mod diff;
 pub mod drift;
+pub mod erase;
 mod grain;
 mod plan;
 mod probe;
@@ -47,7 +48,7 @@ use lakewright_storage::pack::{Mart, SearchIndex};
 pub use build::Built;
 pub use chain::{build, status, Status};
 pub use plan::{when, State, When};
-pub use watch::{watch, JobKind};
+pub use watch::{Builder, JobKind};
 
 use lakewright_actors::services::Services;
 

@@ -66,6 +66,9 @@ pub fn reusable(
     index: &SearchIndex,
 ) -> Result<Option<(Table, GoldBuild)>, Error> {
     let Some((table, build)) = last(view, tenant, &index.name)? else { return Ok(None) };
+    if build.snapshot < view.erasure_floor(&tenant)? {
+        return Ok(None);
+    }
     let version = segment_format(view)?.version(&index.fingerprint());
     let files = view.table_snapshot(&table, None)?.files;
     Ok(files.iter().all(|f| version_of(&f.file) == version).then_some((table, build)))
@@ -271,6 +274,7 @@ pub async fn put(
         time_range: (now, now),
         created_at: now,
         hidden: None,
+        statistics: Vec::new(),
     })
 }
 

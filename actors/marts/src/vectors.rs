@@ -5,6 +5,8 @@
 //! accumulate alongside the old ones. The build that completes them switches the version and drops
 //! the old vectors.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_actors::services::Services;
@@ -281,4 +283,48 @@ pub async fn build(
     let commit = CommitGold { tenant, spec, build: record, files, vectors: Vec::new() };
     services.catalog.propose("node", Command::CommitGold(commit)).await?;
     outcome.map(|()| Built { rows, snapshot, took: begun.elapsed() })
+}
+
+/// Rewrites the segments that still hold vectors of removed texts. This needs no model.
+pub async fn compact(
+    services: &Services,
+    engine: &QueryEngine,
+    tenant: TenantId,
+    index: &SearchIndex,
+) -> Result<(), Error> {
+    let name = vectors_of(&index.name);
+    let (snapshot, (_, chunks), (last, known)) = {
+        let view = services.catalog.view();
+        (view.version()?, stored(&view, tenant, &index.name)?, stored(&view, tenant, &name)?)
+    };
+    let Some(last) = last else { return Ok(()) };
+    let (mut ids, mut files, mut rows) = (Vec::new(), Vec::new(), 0);
+    let versions: BTreeSet<&str> = known.iter().map(version_of).collect();
+    for version in versions {
+        let own: Vec<_> = known.iter().filter(|f| version_of(f) == version).cloned().collect();
+        let store = services.store.inner().as_ref();
+        let open = engine.segments().open(store, chunks.clone(), own.clone()).await?;
+        rows = open.vectors().count().max(rows);
+        for (at, (file, live)) in own.iter().zip(open.vectors().sizes()).enumerate() {
+            if live as u64 == file.rows {
+                ids.push(file.id);
+            } else if live > 0 {
+                let open = Arc::clone(&open);
+                let kept = blocking(move || {
+                    let (mut texts, mut numbers) = (Vec::new(), Vec::new());
+                    open.vectors().read(at, &mut texts, &mut numbers)?;
+                    vectors::batch(texts, numbers, open.vectors().width().unwrap_or(1))
+                });
+                let new =
+                    put(services, engine, tenant, (&name, version), None, kept.await?).await?;
+                ids.push(new.id);
+                files.push(new);
+            }
+        }
+    }
+    let build = GoldBuild { snapshot, files: ids, rows: rows as u64, ..last };
+    let spec = spec(tenant, &name, &index.table, &search_vectors())?;
+    let commit = CommitGold { tenant, spec, build, files, vectors: Vec::new() };
+    services.catalog.propose("node", Command::CommitGold(commit)).await?;
+    Ok(())
 }

@@ -54,6 +54,18 @@ pub struct Follower {
 }
 
 impl Follower {
+    /// Lists a sink again and returns when it equals its index.
+    pub async fn synchronize(
+        services: &Services,
+        engine: &QueryEngine,
+        sink: &Sink,
+    ) -> Result<(), Error> {
+        let mut follower = Self { is_checked: true, ..Self::default() };
+        let now = lakewright_storage::clock::now_us();
+        while follower.advance(services, engine, sink, now).await? == now {}
+        Ok(())
+    }
+
     /// Runs one time slice. Returns when to run again if the index does not change.
     pub async fn follow(
         &mut self,

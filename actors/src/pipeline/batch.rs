@@ -72,9 +72,11 @@ pub struct Pipeline {
     targets: Vec<Target>,
     projection: SchemaRef,
     layout: Layout,
+    /// Whether the source's keys are row positions in files.
+    pub(super) has_positional_keys: bool,
 }
 
-fn internal_error(e: ArrowError) -> Error {
+pub(super) fn internal_error(e: ArrowError) -> Error {
     Error::new(ErrorCode::Internal, format!("record validation failed: {e}"))
 }
 
@@ -110,7 +112,14 @@ impl Pipeline {
                 layout.mark_numbers(&path);
             }
         }
-        Ok(Self { context, pack: pack.hash().to_owned(), targets, projection, layout })
+        Ok(Self {
+            context,
+            pack: pack.hash().to_owned(),
+            targets,
+            projection,
+            layout,
+            has_positional_keys: false,
+        })
     }
 
     /// Returns the pack version.
@@ -143,6 +152,22 @@ impl Pipeline {
         let input = bronze::from_rows(rows).map_err(internal_error)?;
         let checked_at = if input.ingested_at.is_empty() { 0 } else { input.ingested_at.value(0) };
         self.check(&input, rows.clone(), None, checked_at)
+    }
+
+    /// Validates Bronze rows that have yet to be written.
+    pub(super) fn normalise_unwritten(&self, rows: RecordBatch) -> Result<PipelineOutput, Error> {
+        let input = bronze::from_rows(&rows).map_err(internal_error)?;
+        let payload = Arc::new(Pages::of(&input.payload).map_err(Error::from)?);
+        let checked_at = input.ingested_at.values().first().copied().unwrap_or_default();
+        self.check(&input, rows, Some(&payload), checked_at)
+    }
+
+    pub(super) fn entities(&self) -> impl Iterator<Item = &Entity> {
+        self.targets.iter().map(|target| &target.entity)
+    }
+
+    pub(super) fn key_scope(&self) -> &str {
+        &self.context.key_scope
     }
 
     fn check(
@@ -230,6 +255,10 @@ impl Pipeline {
             scanner = Scanner::new(&self.layout);
             scans = scan_all(&mut scanner, &texts.json, &mut rejects);
         }
+        // The scan rejects the empty payload of a stub, but a stub is not a dead letter.
+        let is_erased = |row: &usize| input.format.value(*row) == bronze::ERASED;
+        let erased: Vec<usize> = rejects.keys().copied().filter(is_erased).collect();
+        rejects.retain(|row, _| !is_erased(row));
         let (json, as_received) = (texts.json, texts.as_received);
         let Scanner { gather, captures, mismatches, .. } = scanner;
         let decoded = gather.finish(&self.projection, n)?;
@@ -245,6 +274,7 @@ impl Pipeline {
             json: &json,
             pages: pages.filter(|_| as_received),
             rejects: &rejects,
+            erased: &erased,
             marks: &texts.marks,
             scans: &scans,
             layout: &self.layout,
@@ -287,6 +317,7 @@ impl Pipeline {
             }
             entities.push(checked.batch);
         }
+        counts.unmapped = erased.len() as u64;
         if !self.targets.is_empty() && self.targets.iter().all(|t| t.entity.only().is_some()) {
             counts.unmapped = taken.iter().filter(|taken| !**taken).count() as u64;
         }

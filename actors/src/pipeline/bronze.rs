@@ -18,6 +18,9 @@ use lakewright_storage::table::schemas;
 
 use super::Context;
 
+/// The payload format of an erased record's stub.
+pub const ERASED: &str = "erased";
+
 /// Pipeline input, from a source or from Bronze.
 pub struct Input {
     /// The records' shard.

@@ -108,6 +108,8 @@ pub struct Records<'a> {
     pub pages: Option<&'a Arc<Pages>>,
     /// Records rejected for all entities.
     pub rejects: &'a BTreeMap<usize, Reject>,
+    /// The stubs of erased records, which belong to no entity.
+    pub erased: &'a [usize],
     /// Flags that apply to all entities.
     pub marks: &'a [(u32, &'static str)],
     /// Each record's shape and whether it has duplicate keys.
@@ -173,7 +175,11 @@ pub fn check(
     if r.format.iter().any(is_csv) {
         rows.set_csv_rows(r.format.iter().map(is_csv).collect());
     }
-    if let Some(absent) = record_identity::absent(entity, r, &operations)? {
+    let mut absent = record_identity::absent(entity, r, &operations)?;
+    for row in r.erased {
+        absent.get_or_insert_with(|| vec![false; len])[*row] = true;
+    }
+    if let Some(absent) = absent {
         rows.exclude(absent);
     }
     rules::refuse(entity, r.decoded, &mut rows)?;

@@ -8,13 +8,14 @@
 //!    quality results, dead letters and profiles.
 //!
 //! [`Pipeline`] runs these steps for a batch, and [`entity`] for each entity. [`bronze`] builds the
-//! raw rows, and [`pack_cache`] caches compiled packs.
+//! raw rows, and [`pack_cache`] caches compiled packs. [`subject`] recognizes erased people.
 
 mod batch;
 pub mod bronze;
 pub mod entity;
 pub mod pack_cache;
 pub mod scan;
+pub mod subject;
 pub mod values;
 pub mod verdict;
 

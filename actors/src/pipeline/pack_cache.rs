@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::catalog::keyspace::{Connectors, Packs};
 use lakewright_storage::catalog::records::{Run, Shard};
@@ -12,9 +12,17 @@ use lakewright_storage::pack::Pack;
 use crate::error::WorkError;
 use crate::pipeline::{Context, Pipeline};
 
+/// Maximum bytes of cached matchers.
+const ERASED_BYTES: u64 = 128 << 20;
+
+/// A matcher with the erasure generation and the pack versions that it was built from.
+type Erased = ((u64, Vec<String>), Arc<super::subject::Subject>);
+
 /// Compiled packs by content hash, weighted by the size of their files.
 pub struct PackCache {
     packs: Cache<String, Arc<Pack>>,
+    /// One matcher per tenant for all of its erased people.
+    pub(crate) erased: Cache<TenantId, Erased>,
 }
 
 impl Default for PackCache {
@@ -26,7 +34,7 @@ impl Default for PackCache {
 impl PackCache {
     /// Creates a cache with a budget in bytes.
     pub fn new(budget: u64) -> Self {
-        Self { packs: Cache::new(budget) }
+        Self { packs: Cache::new(budget), erased: Cache::new(ERASED_BYTES) }
     }
 
     /// Returns the bytes used and the limit.
@@ -124,5 +132,8 @@ pub fn pipeline(
         key_scope_is_explicit,
         scan: scan as i64,
     };
-    Pipeline::new(pack, &shard.stream, context).map_err(|e| WorkError::Broken(e.to_string()))
+    let mut pipeline = Pipeline::new(pack, &shard.stream, context)
+        .map_err(|e| WorkError::Broken(e.to_string()))?;
+    pipeline.has_positional_keys = config["row_keys"] == true;
+    Ok(pipeline)
 }

@@ -46,6 +46,16 @@ pub async fn replay(
     for a in addresses {
         by_shard.entry(a.shard).or_default().push(a.offset);
     }
+    for (shard, offsets) in &mut by_shard {
+        let first = services.catalog.view().first_retained(*shard)?;
+        offsets.retain(|offset| *offset >= first);
+    }
+    by_shard.retain(|_, offsets| !offsets.is_empty());
+    if by_shard.is_empty() {
+        let message = "the source records of these dead letters have expired from Bronze; \
+                       ingest them again";
+        return Err(Error::new(ErrorCode::NotFound, message));
+    }
     let (first_run, connector) = {
         let view = services.catalog.view();
         let run = view.run(tenant, of).map_err(Error::from)?;

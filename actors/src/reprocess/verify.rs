@@ -7,11 +7,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
 
 use lakewright_proto::{CommitSeq, NodeId, ShardEpoch, TableId};
-use lakewright_storage::catalog::keyspace::{BronzeCommits, SilverCommits};
+use lakewright_storage::catalog::keyspace::{BronzeCommits, Buckets, SilverCommits};
 use lakewright_storage::catalog::records::{BronzeCommit, SilverCommit, Table};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::Store;
+use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::compare::{compare, Comparison, Side};
 use lakewright_storage::silver::rebuild::verify as index;
 use lakewright_storage::silver::rebuild::verify::Report as IndexReport;
@@ -147,8 +148,9 @@ async fn rebuild_and_compare(
             break (pinned, live);
         }
     };
+    let retained = services.catalog.view().retained_offsets(&pinned.table)?;
     let rebuilt = SilverContext {
-        store: scratch.store()?,
+        store: if retained.is_some() { scratch.overlay()? } else { scratch.store()? },
         blocks: Arc::new(BlockCache::new(BLOCKS)),
         epoch: ShardEpoch(0),
         ..live.clone()
@@ -156,6 +158,9 @@ async fn rebuild_and_compare(
     let watermark = pinned.state.watermark;
     let mut report = Report { watermark, ..Report::default() };
     let mut rebuild = Rebuild::new(rebuilt.clone());
+    if let Some(retained) = &retained {
+        rebuild.carry(Carry { live: &pinned.state, retained, verifies: true }).await?;
+    }
     let mut from = CommitSeq(0);
     loop {
         let (page, next) = commits(services, &pinned.table, from, watermark)?;
@@ -190,7 +195,13 @@ async fn rebuild_and_compare(
     let (ours, theirs) =
         (Side { context: &live, state: &pinned.state }, Side { context: &rebuilt, state: &state });
     report.comparison = compare(ours, theirs, &on_read).await?;
-    compare_outcomes(services, &pinned, &outcomes, &mut report.comparison)?;
+    // Outcomes depend on all earlier records.
+    if retained.is_none() {
+        compare_outcomes(services, &pinned, &outcomes, &mut report.comparison)?;
+    }
+    if services.catalog.view().retained_offsets(&pinned.table)? != retained {
+        return Err(WorkError::Superseded("records expired during the verification; retry".into()));
+    }
     Ok(report)
 }
 
@@ -258,6 +269,8 @@ fn compare_outcomes(
     let base = pinned.table.last_rebuild.as_ref().map_or(CommitSeq(0), |r| r.upto);
     let mut at = outcomes.partition_point(|(seq, _)| *seq <= base);
     let mut from = CommitSeq(base.0 + 1);
+    let state = services.catalog.view().get::<Buckets>(&(table, bucket))?;
+    let rewritten_at = state.and_then(|state| state.rewritten_at);
     loop {
         let page = services.catalog.view().between::<SilverCommits>(
             &(table, bucket, from),
@@ -270,7 +283,10 @@ fn compare_outcomes(
             let end = outcomes.partition_point(|(seq, _)| *seq <= commit.to);
             let mut now = OutcomeCounts::default();
             outcomes[at.min(end)..end].iter().for_each(|(_, o)| now.add(o));
-            if reached.is_some_and(|r| r != commit.from) || now != commit.outcomes {
+            // The recorded outcomes include records that were erased later.
+            let is_erased =
+                rewritten_at > Some(commit.committed_at) && now.total() < commit.outcomes.total();
+            if reached.is_some_and(|r| r != commit.from) || now != commit.outcomes && !is_erased {
                 out.fault(describe_outcome_mismatch(&commit, &now));
             }
             (at, reached) = (end, Some(commit.to));

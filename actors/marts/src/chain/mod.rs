@@ -6,13 +6,18 @@ pub(crate) mod schedule;
 mod status;
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use lakewright_actors::services::Services;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput};
-use lakewright_storage::catalog::View;
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::keyspace::LineageQueues;
+use lakewright_storage::catalog::records::{
+    BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable,
+};
+use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::Mart;
 use uuid::Uuid;
 
@@ -24,6 +29,8 @@ pub use status::{status, Status};
 
 /// How often a requested build starts again because other builds replaced its upstream marts.
 const ATTEMPTS: usize = 8;
+/// Maximum characters of an error in a lineage event.
+const MAX_ERROR: usize = 1_000;
 
 /// A mart at the snapshot of a round.
 pub(crate) struct Node {
@@ -200,6 +207,47 @@ impl Round {
 
     /// Builds a mart if its upstream marts are current.
     pub async fn build(
+        &mut self,
+        services: &Services,
+        engine: &QueryEngine,
+        at: usize,
+        mode: Mode,
+    ) -> Result<Outcome, Error> {
+        let begun = Instant::now();
+        let outcome = self.try_build(services, engine, at, mode).await;
+        if let Err(cause) = &outcome {
+            if let Err(e) = self.note_failure(services, at, cause, begun).await {
+                tracing::warn!(error = %e, "cannot queue the lineage event of a failed build");
+            }
+        }
+        outcome
+    }
+
+    /// Queues a lineage event. For a successful build, its commit does that.
+    async fn note_failure(
+        &self,
+        services: &Services,
+        at: usize,
+        cause: &Error,
+        begun: Instant,
+    ) -> Result<(), Error> {
+        if services.catalog.view().get::<LineageQueues>(&self.tenant)?.is_none() {
+            return Ok(());
+        }
+        let Node { pack, mart, .. } = &self.nodes[at];
+        let pack = Some(pack.pack.hash().to_owned());
+        let fact = BuildFact {
+            table: LineageTable { layer: mart.layer, name: mart.name.clone(), version: 0, pack },
+            inputs: Vec::new(),
+            took_us: i64::try_from(begun.elapsed().as_micros()).unwrap_or_default(),
+            outcome: Err(cause.message.chars().take(MAX_ERROR).collect()),
+        };
+        let command = Command::NoteLineage(self.tenant, LineageFact::Build(Box::new(fact)));
+        services.catalog.propose("node", command).await?;
+        Ok(())
+    }
+
+    async fn try_build(
         &mut self,
         services: &Services,
         engine: &QueryEngine,

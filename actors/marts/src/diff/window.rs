@@ -41,8 +41,14 @@ impl Window {
     ) -> Result<Self, WorkError> {
         let shards = shards(&services.catalog.view(), tenant, streams)?;
         let of = shards.iter().map(|s| s.next_offset).sum();
-        let whole =
-            Self { tenant, streams: streams.to_vec(), from: CommitSeq(0), skip: 0, upto, of };
+        // Once records have expired, no window is whole.
+        let mut from = CommitSeq(0);
+        for shard in &shards {
+            if services.catalog.view().first_retained(shard.id)? > 0 {
+                from = CommitSeq(1);
+            }
+        }
+        let whole = Self { tenant, streams: streams.to_vec(), from, skip: 0, upto, of };
         if of <= limit {
             return Ok(whole);
         }

@@ -43,6 +43,20 @@ impl From<ArrowError> for Fallback {
     }
 }
 
+/// Returns the mart's query. That of a feature table omits the rows that have expired.
+fn retained_sql(services: &Services, task: &Task) -> Result<String, Error> {
+    let (mart, view) = (&task.mart, services.catalog.view());
+    let table =
+        view.table_by_name(task.tenant, mart.layer, &mart.name)?.filter(|_| mart.is_features());
+    Ok(match table.map(|table| view.expiry(table.id)).transpose()?.unwrap_or_default().before {
+        0 => mart.sql.clone(),
+        before => format!(
+            "{} WHERE known_to IS NULL OR arrow_cast(known_to, 'Int64') >= {before}",
+            mart.sql
+        ),
+    })
+}
+
 /// A planned build.
 pub(crate) struct Job<'a> {
     pub(super) services: &'a Services,
@@ -98,7 +112,7 @@ impl<'a> Job<'a> {
         session: QuerySession,
     ) -> Result<Self, Error> {
         let begun = Instant::now();
-        let planned = session.plan(&task.mart.sql).await?;
+        let planned = session.plan(&retained_sql(services, task)?).await?;
         Ok(Self {
             services,
             mart: &task.mart,

@@ -145,7 +145,7 @@ async fn decimal_columns_keep_their_type_and_reject_lossy_values() {
         "2.5::decimal(5, 2)",
         "round(5.0::double / 2, 2)",
         "2.5::decimal(4, 1)",
-        "1.0::double / 0.0",
+        "'Infinity'::double",
     ] {
         built(money).await.unwrap();
     }

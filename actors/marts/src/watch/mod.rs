@@ -3,13 +3,15 @@
 
 mod marts;
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
+use futures::FutureExt as _;
 use lakewright_actors::error::WorkError;
-use lakewright_actors::services::{metrics, Services};
+use lakewright_actors::services::jobs::{Cadence, TenantJob};
+use lakewright_actors::services::Services;
 use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_sinks::Follower;
@@ -17,24 +19,19 @@ use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::keyspace::{PackPins, Runs, Sinks, Tenants};
 use lakewright_storage::catalog::records::{Alert, GoldInput, Status};
 use lakewright_storage::catalog::Read as _;
-use tokio::task::{Id, JoinError, JoinSet};
-use tokio::time::Instant;
+use lakewright_storage::clock::cluster_us;
 
 use super::plan::{day, Failure, Pace, DAY};
 use super::{probe, when, Built, Product, When, INDEX_DEBOUNCE};
 
-/// The minimum interval between checks for changes.
+/// The delay before the first check, and after a failed one.
 const EVERY: Duration = Duration::from_secs(1);
-/// The minimum interval before a check for a mart whose debounce interval has ended.
-const WHEN_DUE: Duration = Duration::from_millis(200);
-/// The maximum interval between checks, because a new day does not change the catalog.
-const IDLE: Duration = Duration::from_secs(60);
 /// Maximum tenants that build concurrently. Builds share the memory and threads of queries.
 const MAX_TENANTS: usize = 4;
 
 /// In-memory scheduling state for one mart. It is recomputed after a restart.
 #[derive(Default)]
-struct JobState {
+pub struct JobState {
     /// The pack version that this state belongs to.
     pack: String,
     pace: Pace,
@@ -93,150 +90,46 @@ impl JobKind {
 }
 
 /// Runs the jobs of one kind for a tenant.
-#[derive(Clone)]
-struct Builder {
+pub struct Builder {
     care: JobKind,
     services: Arc<Services>,
     engine: Arc<QueryEngine>,
     clock: fn() -> i64,
 }
 
-/// Queues tenants and limits concurrent builds.
-struct Scheduler {
-    builder: Builder,
-    /// The state of tenants that are not building.
-    states: HashMap<TenantId, JobStates>,
-    /// Queued tenants, in order.
-    waiting: VecDeque<TenantId>,
-    building: JoinSet<JobStates>,
-    /// The tenant of each running task, and whether it has changed since the task started.
-    tenants: HashMap<Id, (TenantId, bool)>,
-    /// The catalog version at the last check.
-    seen: u64,
-}
+impl TenantJob for Builder {
+    type State = JobStates;
 
-/// Runs due jobs until the node stops. `clock` returns Unix microseconds.
-pub async fn watch(
-    services: Arc<Services>,
-    engine: Arc<QueryEngine>,
-    care: JobKind,
-    clock: fn() -> i64,
-) {
-    let mut changed = services.catalog.store().subscribe();
-    let mut turns =
-        Scheduler::new(Builder { care, services: Arc::clone(&services), engine, clock });
-    let mut looked = Instant::now();
-    let mut next = looked + EVERY;
-    loop {
-        tokio::select! {
-            () = services.stop_fetching.cancelled() => return,
-            Some(built) = turns.building.join_next_with_id() => turns.built(built),
-            _ = changed.changed() => next = next.min(looked + EVERY),
-            () = tokio::time::sleep_until(next) => {
-                if let Err(e) = turns.find_due() {
-                    tracing::warn!(error = %e, "cannot check for due builds; will retry");
-                }
-                looked = Instant::now();
-                next = looked + IDLE;
-            }
-        }
-        turns.begin();
-        metrics::turns(care.label(), (turns.building.len(), MAX_TENANTS));
-        if let Some(at) = turns.next() {
-            let due =
-                Instant::now() + Duration::from_micros((at - clock()).clamp(0, DAY).unsigned_abs());
-            let interval = if care == JobKind::Tables { WHEN_DUE } else { EVERY };
-            next = next.min(due.max(looked + interval));
-        }
-    }
-}
-
-impl Scheduler {
-    fn new(builder: Builder) -> Self {
-        let (states, waiting) = (HashMap::new(), VecDeque::new());
-        Self {
-            builder,
-            states,
-            waiting,
-            building: JoinSet::new(),
-            tenants: HashMap::new(),
-            seen: 0,
-        }
+    fn name(&self) -> &'static str {
+        self.care.label()
     }
 
-    /// Returns the earliest scheduled check.
-    fn next(&self) -> Option<i64> {
-        self.states.values().flat_map(HashMap::values).filter_map(|kept| kept.next).min()
+    fn cadence(&self) -> Cadence {
+        Cadence { start_after: EVERY, min_interval: Duration::ZERO, max_tenants: MAX_TENANTS }
     }
 
-    /// Queues the tenants that have changed or are due.
-    fn find_due(&mut self) -> Result<(), WorkError> {
-        let (catalog, now) = (&self.builder.services.catalog, (self.builder.clock)());
-        let (version, changed) = {
-            let view = catalog.view();
-            (view.version()?, view.store().tenants_changed_after(self.seen))
-        };
-        let changed = match changed {
-            Some(changed) => changed,
-            None => catalog.tenants()?,
-        };
-        let is_due =
-            |marts: &JobStates| marts.values().any(|kept| kept.next.is_some_and(|at| at <= now));
-        let due = self.states.iter().filter(|(_, marts)| is_due(marts)).map(|(tenant, _)| *tenant);
-        let candidates: HashSet<TenantId> = changed.into_iter().chain(due).collect();
-        let mine = self.builder.services.homes();
-        let mut waiting: HashSet<TenantId> = self.waiting.iter().copied().collect();
-        for tenant in candidates {
-            if !mine(tenant) || !self.builder.has_marts(tenant)? {
-                self.states.remove(&tenant);
-            } else if let Some((_, again)) =
-                self.tenants.values_mut().find(|(building, _)| *building == tenant)
-            {
-                *again = true;
-            } else if waiting.insert(tenant) {
-                self.waiting.push_back(tenant);
-            }
-        }
-        self.seen = version;
-        Ok(())
-    }
-
-    /// Starts queued builds up to the concurrency limit.
-    fn begin(&mut self) {
-        while self.building.len() < MAX_TENANTS {
-            let Some(tenant) = self.waiting.pop_front() else { return };
-            let (builder, marts) =
-                (self.builder.clone(), self.states.remove(&tenant).unwrap_or_default());
-            let workers = builder.services.work.clone();
-            let build = async move { builder.build_due(tenant, marts).await };
-            let task = self.building.spawn(workers.of_tenant(tenant, build));
-            self.tenants.insert(task.id(), (tenant, false));
-        }
-    }
-
-    fn built(&mut self, built: Result<(Id, JobStates), JoinError>) {
-        let (id, marts) = built.unwrap_or_else(|e| {
-            tracing::error!(error = %e, "build task failed; will retry after the next change");
-            (e.id(), JobStates::new())
-        });
-        let Some((tenant, again)) = self.tenants.remove(&id) else { return };
-        // Drop the state of tenants without data until some arrives.
-        if marts.values().any(|kept| kept.next.is_some()) {
-            self.states.insert(tenant, marts);
-        }
-        if again {
-            self.waiting.push_back(tenant);
-        }
-    }
-}
-
-impl Builder {
     /// Returns whether a tenant is active, has had a run and uses a pack.
-    fn has_marts(&self, tenant: TenantId) -> Result<bool, WorkError> {
+    fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
         let view = self.services.catalog.view();
         Ok(view.next::<Runs>(&tenant, &(tenant, RunId(uuid::Uuid::nil())))?.is_some()
             && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active)
             && view.next::<PackPins>(&tenant, &(tenant, String::new()))?.is_some())
+    }
+
+    async fn run(&self, tenant: TenantId, states: &mut JobStates) -> Result<Option<i64>, Error> {
+        *states = self.build_due(tenant, std::mem::take(states)).boxed().await;
+        let next = states.values().filter_map(|kept| kept.next).min();
+        if next.is_none() {
+            states.clear();
+        }
+        Ok(next)
+    }
+}
+
+impl Builder {
+    /// Creates the job of one kind.
+    pub fn new(services: Arc<Services>, engine: Arc<QueryEngine>, care: JobKind) -> Self {
+        Self { care, services, engine, clock: cluster_us }
     }
 
     /// Runs a tenant's due jobs and returns the updated state.

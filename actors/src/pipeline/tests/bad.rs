@@ -111,12 +111,17 @@ fn with_keys(count: usize, more: &str) -> String {
 
 #[test]
 fn many_keys_do_not_take_quadratic_time() {
-    let record = with_keys(200_000, r#","k7":2"#);
-    let started = std::time::Instant::now();
-    let output = run(&shop(), &[record]);
-    assert_eq!(cell(&output.entities[0].rows, "_flags", 0), "[duplicate_keys]");
-    // A quadratic scan would take minutes.
-    assert!(started.elapsed().as_secs() < 20);
+    let cpu_time = |records: usize| {
+        let (pipeline, records) =
+            (shop(), vec![with_keys(100_000 / records, r#","k7":2"#); records]);
+        let started = cpu_time::ThreadTime::now();
+        let output = run(&pipeline, &records);
+        assert_eq!(cell(&output.entities[0].rows, "_flags", 0), "[duplicate_keys]");
+        started.elapsed()
+    };
+    // Both have as many keys in total. A quadratic scan would make the ratio about 200.
+    let (many, one) = (cpu_time(200), cpu_time(1));
+    assert!(one < many * 15, "one record took {one:?}, and 200 records {many:?}");
 }
 
 #[test]

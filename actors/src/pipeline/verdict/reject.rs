@@ -1,5 +1,8 @@
 //! Reasons for rejecting a record.
 
+use arrow_array::cast::AsArray as _;
+use arrow_array::RecordBatch;
+
 /// The closed set of reasons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
@@ -20,6 +23,17 @@ pub enum Reason {
 }
 
 impl Reason {
+    /// Every reason.
+    pub const ALL: [Self; 7] = [
+        Self::Schema,
+        Self::Parse,
+        Self::InvalidUtf8,
+        Self::Oversize,
+        Self::OutOfRange,
+        Self::TooDeep,
+        Self::Internal,
+    ];
+
     /// Returns the value of `dead_letters.reason`.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -30,6 +44,22 @@ impl Reason {
             Self::OutOfRange => "out_of_range",
             Self::TooDeep => "too_deep",
             Self::Internal => "internal",
+        }
+    }
+}
+
+/// Numbers of dead letters, in the order of [`Reason::ALL`].
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct ReasonCounts(pub [u64; Reason::ALL.len()]);
+
+impl ReasonCounts {
+    /// Counts rows of the `dead_letters` table.
+    pub fn add(&mut self, dead_letters: &RecordBatch) {
+        let column = dead_letters.column_by_name("reason").and_then(|c| c.as_string_opt::<i32>());
+        for name in column.into_iter().flatten().flatten() {
+            if let Some(at) = Reason::ALL.iter().position(|reason| reason.as_str() == name) {
+                self.0[at] += 1;
+            }
         }
     }
 }

@@ -11,11 +11,14 @@ use lakewright_storage::catalog::records::{BronzeCommit, RebuildRequest, Table};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
+use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::compare::Side;
 use lakewright_storage::silver::rebuild::differences::write_differences;
+use lakewright_storage::silver::rebuild::salvage::salvage;
 use lakewright_storage::silver::rebuild::{Rebuild, Scratch};
 use lakewright_storage::silver::{MergeBatch, SilverContext};
 use lakewright_storage::table::{BucketState, DataFile};
+use lakewright_storage::StorageError;
 use roaring::RoaringTreemap;
 
 use super::rejected::{rejected_in, RejectedRecords};
@@ -50,7 +53,12 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         "rebuilding table from Bronze"
     );
     let context = rebuild_context(services, &record, &state)?;
-    let rebuild = Rebuild::new(context.clone());
+    let mut rebuild = Rebuild::new(context.clone());
+    // Nothing expires while a rebuild is pending.
+    let retained = services.catalog.view().retained_offsets(&record)?;
+    if let Some(retained) = &retained {
+        rebuild.carry(Carry { live: &state, retained, verifies: false }).await?;
+    }
     let mut job = Job {
         services,
         table: record,
@@ -127,7 +135,19 @@ pub async fn rebuild_lost_table(
         lookups: context.lookups.as_ref().map(|l| Arc::new(l.without_tables())),
         ..context
     };
-    let rebuild = Rebuild::new(context.clone());
+    let mut rebuild = Rebuild::new(context.clone());
+    let retained = services.catalog.view().retained_offsets(&table)?;
+    if let Some(retained) = &retained {
+        // Damage to one table must not stop the restore of the others.
+        let classify = |e: StorageError| match e {
+            StorageError::Corrupt { .. } => WorkError::Broken(e.to_string()),
+            _ => WorkError::from(e),
+        };
+        let live = Box::pin(salvage(&context, table.created_at, state.watermark, retained))
+            .await
+            .map_err(classify)?;
+        rebuild.carry(Carry { live: &live, retained, verifies: false }).await.map_err(classify)?;
+    }
     let mut job = Job {
         services,
         table,

@@ -20,12 +20,12 @@ async fn rebuild_is_superseded_when_the_table_moves() {
     let ask = || Command::RequestRebuild { tenant: w.tenant, table, reason: "test".into() };
     w.propose(ask()).await;
     w.propose(Command::Assign { shards: vec![], buckets: vec![(table, 0, NodeId(2))] }).await;
-    let outcome = job::rebuild(&w.services, table).await;
+    let outcome = Box::pin(job::rebuild(&w.services, table)).await;
     assert!(
         matches!(&outcome, Err(WorkError::Superseded(why)) if why.contains("another node")),
         "{outcome:?}"
     );
     w.propose(Command::Assign { shards: vec![], buckets: vec![(table, 0, NodeId(1))] }).await;
-    job::rebuild(&w.services, table).await.unwrap();
+    Box::pin(job::rebuild(&w.services, table)).await.unwrap();
     assert!(w.table("purchase").pending_rebuild.is_none());
 }

@@ -1,0 +1,9 @@
+//! Removes the copies of a person's values outside Bronze, Silver and the append-only tables.
+
+pub mod gold;
+pub mod objects;
+pub mod quotes;
+pub mod staged;
+pub mod traces;
+
+pub use traces::is_distinctive;

@@ -1,0 +1,243 @@
+//! Runs the steps of a tenant's unfinished erasures on its home node.
+
+mod report;
+
+use std::collections::HashMap;
+use std::future::Future;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt as _;
+use lakewright_actors::pipeline::subject::ErasureKey;
+use lakewright_actors::services::jobs::{Cadence, TenantJob};
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::QueryEngine;
+use lakewright_sinks::Follower;
+use lakewright_storage::catalog::command::SubjectCommand;
+use lakewright_storage::catalog::keyspace::{ErasureCounters, Sinks, Tenants};
+use lakewright_storage::catalog::records::{ErasureStep, SubjectErasure};
+use lakewright_storage::catalog::Read as _;
+use lakewright_storage::clock::cluster_us;
+
+use crate::commands::{add_keys, propose, rewritten};
+use crate::derived::{gold, objects, quotes, staged};
+use crate::journal::{self, Entry};
+use crate::request::{self, Person};
+use crate::{certificate, rewrite};
+
+const SECOND: i64 = 1_000_000;
+/// Maximum characters of the reason for a delay.
+const MAX_REASON: usize = 500;
+/// How often a node checks whether it holds copies of erased texts.
+const COPY_CHECK: Duration = Duration::from_secs(2);
+
+/// A catalog backup in the object store.
+pub struct KeptBackup {
+    /// Its ID.
+    pub id: String,
+    /// Its catalog version.
+    pub version: u64,
+    /// Microseconds since 1970.
+    pub created_at: i64,
+    /// When scheduled backups will have displaced it. `None` without a schedule.
+    pub expires_at: Option<i64>,
+}
+
+/// The parts of a node that an erasure needs.
+pub trait Host: Send + Sync + 'static {
+    /// Replaces everything that was published for outside readers with the current rows.
+    fn republish(&self, tenant: TenantId) -> impl Future<Output = Result<(), Error>> + Send;
+    /// Backs up the catalog.
+    fn back_up(&self) -> impl Future<Output = Result<(), Error>> + Send;
+    /// Lists the backups.
+    fn backups(&self) -> impl Future<Output = Result<Vec<KeptBackup>, Error>> + Send;
+}
+
+/// The job.
+pub struct Eraser<H> {
+    /// The node's shared state.
+    pub services: Arc<Services>,
+    /// Rebuilds marts and indexes.
+    pub engine: Arc<QueryEngine>,
+    /// The rest of the node.
+    pub host: H,
+}
+
+impl<H: Host> TenantJob for Eraser<H> {
+    /// The failures and the time of the next attempt, by request.
+    type State = HashMap<u32, (u32, i64)>;
+
+    fn name(&self) -> &'static str {
+        "erasure"
+    }
+
+    fn cadence(&self) -> Cadence {
+        Cadence {
+            start_after: Duration::ZERO,
+            min_interval: Duration::from_millis(200),
+            max_tenants: 2,
+        }
+    }
+
+    fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
+        Ok(!self.open(tenant)?.is_empty()
+            && self.services.catalog.view().get::<Tenants>(&tenant)?.is_some())
+    }
+
+    async fn run(&self, tenant: TenantId, retries: &mut Self::State) -> Result<Option<i64>, Error> {
+        for number in self.open(tenant)? {
+            let (failures, due) = retries.get(&number).copied().unwrap_or_default();
+            let begun = cluster_us();
+            if due <= begun && !self.finish(tenant, number).boxed().await? {
+                // A step that fails after a long scan must not occupy the node.
+                let pause = (SECOND << failures.min(5)).max(cluster_us() - begun);
+                retries.insert(number, (failures.saturating_add(1), cluster_us() + pause));
+            }
+        }
+        let open = self.open(tenant)?;
+        retries.retain(|number, _| open.contains(number));
+        Ok(retries.values().map(|(_, due)| *due).min())
+    }
+}
+
+impl<H: Host> Eraser<H> {
+    fn open(&self, tenant: TenantId) -> Result<Vec<u32>, Error> {
+        let counter = self.services.catalog.view().get::<ErasureCounters>(&tenant)?;
+        Ok(counter.unwrap_or_default().open.into_keys().collect())
+    }
+
+    /// Runs a request's remaining steps. Returns false if it must be tried again.
+    async fn finish(&self, tenant: TenantId, number: u32) -> Result<bool, Error> {
+        let services = &self.services;
+        loop {
+            let request = request::get(services, tenant, number)?;
+            if !request.step.is_open() || !services.is_home(tenant) {
+                return Ok(true);
+            }
+            let mut person =
+                Person::new(services, tenant, ErasureKey::open(services, tenant)?, &request.terms)?;
+            let Err(e) = self.step(&request, &mut person).boxed().await else { continue };
+            let why: String = match person.mentions().text(e.message.as_bytes()) {
+                true => format!("an error ({:?}) that quotes the subject", e.code),
+                false => e.message.chars().take(MAX_REASON).collect(),
+            };
+            if request.waiting_for.as_ref() != Some(&why) {
+                tracing::warn!(%tenant, erasure = number, why, "an erasure is delayed; will retry");
+                propose(services, SubjectCommand::Wait(tenant, number, why)).await?;
+            }
+            return Ok(false);
+        }
+    }
+
+    async fn step(&self, request: &SubjectErasure, person: &mut Person<'_>) -> Result<(), Error> {
+        let (services, tenant, number) = (&self.services, request.tenant, request.number);
+        let mut entry = Entry::of(services, request).await?;
+        person.findings = entry.findings.clone();
+        if request.step < ErasureStep::Verify {
+            person.check_holds().boxed().await?;
+        }
+        let to = match request.step {
+            ErasureStep::Find => {
+                if !person.findings.traces.is_empty() {
+                    // After a restore, they are compared with the recovered records.
+                    rewrite::wait_for_silver(services, tenant, &person.subject()).boxed().await?;
+                }
+                person.survey().boxed().await?;
+                if request::get(services, tenant, number)?.step != ErasureStep::Find {
+                    return Ok(());
+                }
+                entry.findings = person.findings.clone();
+                entry.write(services, true).await?;
+                add_keys(services, tenant, number, &Vec::from_iter(entry.findings.keys)).await?;
+                ErasureStep::Rewrite
+            }
+            ErasureStep::Rewrite => {
+                rewrite::erase(services, tenant, &person.subject(), number).boxed().await?;
+                ErasureStep::Rebuild
+            }
+            ErasureStep::Rebuild => {
+                let rebuilt = lakewright_marts::erase::rebuild(services, &self.engine, tenant)
+                    .boxed()
+                    .await?;
+                gold::erase(services, request, &person.traces(), &rebuilt).boxed().await?;
+                ErasureStep::Purge
+            }
+            ErasureStep::Purge => {
+                entry.rows.extend(report::rows_by_table(&rewritten(services, request)?));
+                entry.write(services, true).await?;
+                self.purge(request, person).boxed().await?;
+                ErasureStep::Verify
+            }
+            _ => return self.verify(request, person).boxed().await,
+        };
+        lakewright_storage::crash::point("erasure.step.done");
+        propose(
+            services,
+            SubjectCommand::Advance { tenant, request: number, from: request.step, to },
+        )
+        .await
+    }
+
+    async fn purge(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
+        let (services, tenant) = (&self.services, request.tenant);
+        quotes::clear(services, request, &person.quotes()).await?;
+        // The list comes first, so that the new snapshots and the backup need none of its files.
+        let obsolete = objects::obsolete(services, tenant, &person.quotes()).await?;
+        self.host.republish(tenant).await?;
+        self.host.back_up().await?;
+        objects::delete(services, &obsolete).await?;
+        Ok(self.engine.segments().close(tenant).await?)
+    }
+
+    async fn verify(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
+        let (services, tenant, number) = (&self.services, request.tenant, request.number);
+        self.engine.sweep_disk_cache().await;
+        let sinks = services.catalog.view().scan::<Sinks>(&tenant)?;
+        for (_, sink) in sinks {
+            Follower::synchronize(services, &self.engine, &sink).boxed().await.map_err(|e| {
+                Error::new(
+                    e.code,
+                    format!("sink {} must be repaired or deleted: {}", sink.name, e.message),
+                )
+            })?;
+        }
+        let mentions = person.mentions();
+        staged::check_inboxes(services, request, &mentions).await?;
+        let kept_uploads = staged::delete_uploads(services, request).await?;
+
+        let floor = services.catalog.view().erasure_floor(&tenant)?;
+        let mut found = rewrite::find(services, tenant, &person.subject()).await?;
+        found.tables.extend(gold::count(services, tenant, &person.traces(), floor).await?);
+        if let Some((layer, name)) = found.tables.keys().next() {
+            let (from, to) = (ErasureStep::Verify, ErasureStep::Rewrite);
+            propose(services, SubjectCommand::Advance { tenant, request: number, from, to })
+                .await?;
+            let why =
+                format!("the rescan found rows in {layer}.{name}, so the erasure is repeated");
+            return Err(Error::new(ErrorCode::Conflict, why));
+        }
+        let mut rescan = rewrite::rescan(services, tenant, &mentions).await?;
+        rescan.hits.retain(|path| !journal::contains(path));
+        let checks =
+            report::Checks { found, rescan, kept_uploads, backups: self.host.backups().await? };
+        let content = report::certificate(services, request, &mentions, &checks)?;
+        let signature = certificate::issue(services, request, &person.key, content).await?;
+        lakewright_storage::crash::point("erasure.step.done");
+        propose(services, SubjectCommand::Certify(tenant, number, signature)).await
+    }
+}
+
+/// Deletes this node's unpacked search segments of tenants that erase someone, until it stops.
+pub async fn close_local_copies(services: Arc<Services>, engine: Arc<QueryEngine>) {
+    let mut seen = 0;
+    while tokio::time::timeout(COPY_CHECK, services.stop_fetching.cancelled()).await.is_err() {
+        let counters = services.catalog.view().all::<ErasureCounters>().unwrap_or_default();
+        let before = seen;
+        for (tenant, counter) in counters {
+            if counter.generation > before && engine.segments().close(tenant).await.is_ok() {
+                seen = counter.generation.max(seen);
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! A copy of each request in the object store, from which a restore learns about erasures that are
+//! newer than its backup.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures::TryStreamExt as _;
+use lakewright_actors::services::Services;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_storage::catalog::command::SubjectCommand;
+use lakewright_storage::catalog::keyspace::{Secrets, SubjectErasures, Tenants};
+use lakewright_storage::catalog::records::{
+    ErasureStep, SealedSecret, SubjectErasure, SubjectTerm,
+};
+use lakewright_storage::catalog::Read as _;
+use serde::{Deserialize, Serialize};
+
+use crate::commands::{add_keys, propose};
+
+const FOLDER: &str = "_erasures";
+const FILE: &str = "request.json";
+
+/// The number of rows that were erased after a backup, by tenant and qualified table name.
+pub type ErasedRows = BTreeMap<(TenantId, String), u64>;
+
+/// Returns the prefix of a request's objects.
+pub(crate) fn folder(request: &SubjectErasure) -> String {
+    format!("system/tenant_id={}/{FOLDER}/{}", request.tenant, request.number)
+}
+
+/// Returns whether an object is a journal entry or a certificate.
+pub fn contains(path: &str) -> bool {
+    path.split('/').nth(2) == Some(FOLDER)
+}
+
+/// What is known about a person beyond the identifiers in the request.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Findings {
+    /// HMACs of the keys of their rows.
+    pub keys: BTreeSet<[u8; 32]>,
+    /// The values that occurred only in their rows.
+    pub traces: Vec<SubjectTerm>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Entry {
+    request: SubjectErasure,
+    /// The tenant's erasure key, encrypted with the cluster key.
+    key: SealedSecret,
+    pub findings: Findings,
+    /// Erased rows by table.
+    pub rows: BTreeMap<String, u64>,
+}
+
+impl Entry {
+    /// Returns the entry of a request, which is empty if it has not been written.
+    pub async fn of(services: &Services, request: &SubjectErasure) -> Result<Self, Error> {
+        let key =
+            services.catalog.view().get::<Secrets>(&SubjectErasure::secret_key(request.tenant))?;
+        let key =
+            key.ok_or_else(|| Error::new(ErrorCode::NotFound, "the erasure key does not exist"))?;
+        let (findings, rows) =
+            match Self::read(services, &format!("{}/{FILE}", folder(request))).await {
+                Ok(old) if old.request.terms == request.terms => (old.findings, old.rows),
+                Err(e) if e.code != ErrorCode::NotFound => return Err(e),
+                _ => Default::default(),
+            };
+        Ok(Self { request: request.clone(), key, findings, rows })
+    }
+
+    async fn read(services: &Services, path: &str) -> Result<Self, Error> {
+        serde_json::from_slice(&services.store.get(path).await?)
+            .map_err(|e| Error::new(ErrorCode::DataLoss, format!("{path} cannot be read: {e}")))
+    }
+
+    /// Replaces the stored entry or, without `replace`, only creates it.
+    pub async fn write(&self, services: &Services, replace: bool) -> Result<(), Error> {
+        let path = format!("{}/{FILE}", folder(&self.request));
+        let bytes = serde_json::to_vec(self)
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot encode {path}: {e}")))?;
+        if replace {
+            services.store.put(&path, bytes.into()).await?;
+        } else {
+            services.store.put_if_absent(&path, bytes.into()).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Adds the erasures that a restored catalog lacks. The node repeats them when it starts.
+pub async fn reinstate(services: &Services) -> Result<ErasedRows, Error> {
+    let (mut erased, mut objects) = (ErasedRows::new(), services.store.list("system"));
+    while let Some(object) = objects.try_next().await? {
+        let path = object.location.to_string();
+        if !contains(&path) || !path.ends_with(FILE) {
+            continue;
+        }
+        let Entry { mut request, key, findings, rows } = Entry::read(services, &path).await?;
+        let (tenant, number) = (request.tenant, request.number);
+        let known = services.catalog.view().get::<SubjectErasures>(&(tenant, number))?;
+        let is_known =
+            known.is_some_and(|k| !k.step.is_open() && (k.is_lifted || !request.is_lifted));
+        if is_known || services.catalog.view().get::<Tenants>(&tenant)?.is_none() {
+            continue;
+        }
+        let at = SubjectErasure::secret_key(tenant);
+        if services.catalog.view().get::<Secrets>(&at)?.is_none() {
+            let opened = services.secrets.open(tenant, at.1, &at.2, &key);
+            opened.map_err(|e| Error::new(e.code, format!("{path}: {}", e.message)))?;
+            propose(services, SubjectCommand::CreateKey(tenant, key)).await?;
+        }
+        if !request.is_lifted {
+            (request.step, request.waiting_for) = (ErasureStep::Find, None);
+        }
+        propose(services, SubjectCommand::Reinstate(Box::new(request))).await?;
+        add_keys(services, tenant, number, &Vec::from_iter(findings.keys)).await?;
+        for (table, count) in rows {
+            *erased.entry((tenant, table)).or_default() += count;
+        }
+    }
+    Ok(erased)
+}

@@ -1,0 +1,16 @@
+//! Erasure of one person's data.
+//!
+//! A [`request`] stores HMACs of the person's identifiers, which suppresses their records at
+//! ingestion. The [`job`] then runs the steps of an erasure, each of which can be repeated after a
+//! crash: it finds the rows, [`rewrite`]s their files, rebuilds what was derived from them, deletes
+//! the old objects and signs a [`certificate`]. The [`journal`] keeps requests across a restore.
+
+pub mod certificate;
+mod commands;
+mod derived;
+pub mod job;
+pub mod journal;
+pub mod request;
+pub mod rewrite;
+
+pub use request::hash_subject;

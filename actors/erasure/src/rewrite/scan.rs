@@ -1,0 +1,205 @@
+//! Finds the subject's rows in one file of a Silver, change or system table.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use arrow::array::{Array as _, BooleanArray, Int64Array, RecordBatch, StringArray};
+use arrow::compute::filter_record_batch;
+use futures::TryStreamExt as _;
+use lakewright_proto::ShardId;
+use lakewright_storage::catalog::records::Table;
+use lakewright_storage::error::Result;
+use lakewright_storage::keyindex::{record_id, Key};
+use lakewright_storage::silver::{conform, Copies};
+use lakewright_storage::table::stored_schema::decode_schema;
+use lakewright_storage::table::{DataFile, DeletionVectorRef};
+use roaring::RoaringTreemap;
+
+use super::files::{self, blocking, column};
+use super::rescan::has_text;
+use super::search::{addresses, key_of, project, Address, Addresses, Search};
+use super::target::Target;
+
+/// Identifies both images of an update by key scope, source key, commit and time.
+pub(super) type Update = (String, String, i64, i64);
+
+/// The hits in one file.
+#[derive(Default)]
+pub(super) struct FileHits {
+    /// The rows to remove.
+    pub rows: RoaringTreemap,
+    /// The rows whose lookup values must be replaced.
+    pub copies: RoaringTreemap,
+    /// Whether a filler may hold one of the subject's payloads. A filler is a deleted row that has
+    /// the payload of a rejected or superseded record, and the other columns of an adjacent row.
+    pub has_fillers: bool,
+    /// The IDs of the subject's keys.
+    pub keys: HashSet<Key>,
+    /// The updates that lose an image, if their key is shared with other people.
+    pub updates: HashSet<Update>,
+}
+
+impl FileHits {
+    pub fn count(&self) -> u64 {
+        (&self.rows | &self.copies).len()
+    }
+
+    pub fn is_clean(&self) -> bool {
+        self.count() == 0 && !self.has_fillers
+    }
+}
+
+/// Returns the update to which a change row belongs, if any.
+pub(super) fn update_of(rows: &RecordBatch, row: usize) -> Result<Option<Update>> {
+    if !column::<StringArray>(rows, "_change")?.value(row).starts_with("update") {
+        return Ok(None);
+    }
+    let (scope, key) = key_of(rows, row)?;
+    let commit = column::<Int64Array>(rows, "_change_commit")?.value(row);
+    let at = column::<arrow::array::TimestampMicrosecondArray>(rows, "_changed_at")?.value(row);
+    Ok(Some((scope.to_owned(), key.to_owned(), commit, at)))
+}
+
+/// Scans a file of `table`, which is the target's Silver table or its change table.
+pub(super) async fn entity_file(
+    search: &mut Search,
+    (target, copies): (&Target, Option<&Copies>),
+    table: &Table,
+    (file, vector): (&DataFile, Option<&DeletionVectorRef>),
+) -> Result<FileHits> {
+    let mut found = FileHits::default();
+    if search.clean.contains(&file.id) {
+        return Ok(found);
+    }
+    let schema = decode_schema(&target.table.name, &target.table.schema_ipc)?;
+    let dead = files::deleted(&search.services.store, vector).await?;
+    let may_have_fillers = search.is_first_pass
+        && table.buckets > 0
+        && !target.payloads.is_empty()
+        && !dead.is_empty();
+    let (mut first, mut seen) = (0, Addresses::default());
+    let mut batches = files::open(&search.services.store, file).await?.stream(None)?;
+    while let Some(batch) = batches.try_next().await? {
+        let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
+        let own = project(&batch, |column| target.is_own(column))?;
+        let mut hits = blocking(move || Ok(subject.rows(&name, &own)?)).await?;
+        for (row, address) in addresses(&batch, "_address")?.into_iter().enumerate() {
+            let position = first + row as u64;
+            found.has_fillers |=
+                may_have_fillers && !seen.insert(address) && search.is_near(address);
+            if hits[row] || search.records.contains(address) {
+                found.rows.insert(position);
+            }
+            // A deleted row may be a filler, whose key and address belong to someone else.
+            if dead.contains(position) {
+                hits[row] = false;
+                continue;
+            }
+            if hits[row] && search.bronze_file(address).is_none() {
+                search.expired.insert(address);
+            }
+            collect_key(search, target, (&batch, row), hits[row])?;
+            hits[row] = found.rows.contains(position);
+            if hits[row] && search.owns_key(&target.table.name, &batch, row)? {
+                found.keys.insert(id_of(target, &batch, row)?);
+                let key = key_of(&batch, row)?.1.to_owned();
+                search.entity_keys.insert((target.table.subject.clone(), key));
+            } else if hits[row] && table.buckets == 0 {
+                found.updates.extend(update_of(&batch, row)?);
+            }
+        }
+        if target.is_source && hits.contains(&true) {
+            let rows = conform(&filter_record_batch(&batch, &BooleanArray::from(hits))?, &schema)?;
+            search.origins.entry(target.table.name.clone()).or_default().push(rows);
+        }
+        if let Some(copies) = copies {
+            let rows = conform(&batch, &schema)?;
+            found.copies.extend(copies.rows(&rows)?.into_iter().map(|row| first + row as u64));
+        }
+        first += batch.num_rows() as u64;
+    }
+    Ok(finish(search, table, file, found))
+}
+
+fn id_of(target: &Target, rows: &RecordBatch, row: usize) -> Result<Key> {
+    let (scope, key) = key_of(rows, row)?;
+    Ok(record_id(target.table.tenant_id, &target.table.subject, scope, key, &mut Vec::new()))
+}
+
+/// Adds a row's key if the row, or a rejected version of it, identifies the subject.
+fn collect_key(
+    search: &mut Search,
+    target: &Target,
+    (rows, row): (&RecordBatch, usize),
+    is_match: bool,
+) -> Result<()> {
+    if search.request.is_some() {
+        return Ok(());
+    }
+    let name = &target.table.name;
+    let is_own = match is_match {
+        true => !target.is_shared || search.matches(name, (rows, row), |c| target.is_mapped(c))?,
+        false => {
+            !search.rejected.is_empty() && search.rejected.contains(&id_of(target, rows, row)?)
+        }
+    };
+    if is_own {
+        search.add_key(name, rows, row)?;
+    }
+    Ok(())
+}
+
+/// Scans a file of quality results or dead letters.
+pub(super) async fn system_file(
+    search: &mut Search,
+    table: &Table,
+    file: &DataFile,
+) -> Result<FileHits> {
+    let (mut found, mut first) = (FileHits::default(), 0);
+    if search.clean.contains(&file.id) {
+        return Ok(found);
+    }
+    let is_quality = table.name == "data_quality_results";
+    let columns = ["address_shard", "address_offset", "entity", "source_key", "payload", "detail"];
+    let mut batches = files::open(&search.services.store, file).await?.stream(Some(&columns))?;
+    while let Some(batch) = batches.try_next().await? {
+        let texts = project(&batch, |name| name != "entity")?;
+        for (row, address) in addresses(&batch, "address")?.into_iter().enumerate() {
+            let is_hit = match search.bronze_file(address) {
+                Some(_) if is_quality && search.markers.contains(address) => false,
+                Some(_) => search.records.contains(address),
+                None => {
+                    let mut cells = texts.columns().iter().map(|column| column.slice(row, 1));
+                    search.expired.contains(address)
+                        || is_expired_version(search, (&batch, row), address)?
+                        || cells.any(|cell| has_text(&search.subject, &cell))
+                }
+            };
+            if is_hit {
+                found.rows.insert(first + row as u64);
+            }
+        }
+        first += batch.num_rows() as u64;
+    }
+    Ok(finish(search, table, file, found))
+}
+
+/// Returns whether a result has outlived its Bronze record and has one of the subject's keys. Its
+/// key scope is unknown, but it is past its retention period in any case.
+fn is_expired_version(
+    search: &Search,
+    (rows, row): (&RecordBatch, usize),
+    (shard, offset): Address,
+) -> Result<bool> {
+    let text = |name: &str| column::<StringArray>(rows, name).map(|all| all.value(row).to_owned());
+    Ok(search.entity_keys.contains(&(text("entity")?, text("source_key")?))
+        && offset < search.services.catalog.view().first_retained(ShardId(shard))?)
+}
+
+fn finish(search: &mut Search, table: &Table, file: &DataFile, found: FileHits) -> FileHits {
+    search.count(table, file, found.count());
+    if found.is_clean() {
+        search.clean.insert(file.id);
+    }
+    found
+}

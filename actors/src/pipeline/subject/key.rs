@@ -1,0 +1,69 @@
+//! A tenant's erasure key, and the hashing of identifiers with it.
+
+use hmac::digest::KeyInit;
+use hmac::{Hmac, Mac};
+use lakewright_storage::catalog::records::{SubjectTerm, TermScope, TermShape};
+use sha2::{Digest, Sha256, Sha512};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use super::text::{fold, words};
+
+/// The secret from which a tenant's HMACs and its signing key are derived.
+#[derive(Clone)]
+pub struct ErasureKey {
+    mac: Hmac<Sha256>,
+    seed: u64,
+}
+
+impl ErasureKey {
+    /// Returns a new random secret.
+    pub fn generate() -> String {
+        hex::encode(rand::random::<[u8; 32]>())
+    }
+
+    /// Derives the key from a secret.
+    pub fn new(secret: &str) -> Self {
+        let key = Self { mac: KeyInit::new(&Sha512::digest(secret)), seed: 0 };
+        Self { seed: xxh3_64_with_seed(&key.hmac(&["tag"]), 0), ..key }
+    }
+
+    /// Returns the seed of the key pair that signs certificates.
+    pub fn signing_seed(&self) -> [u8; 32] {
+        self.hmac(&["signature"])
+    }
+
+    /// Hashes the key of a Silver row.
+    pub fn row(&self, table: &str, scope: &str, key: &str) -> [u8; 32] {
+        self.hmac(&["row", table, scope, key])
+    }
+
+    /// Hashes an identifier. Returns `None` if it has neither a letter nor a digit.
+    pub fn term(&self, scope: TermScope, value: &str) -> Option<SubjectTerm> {
+        let value = value.trim();
+        let (folded, has_space) = (fold(value), value.contains(' '));
+        let (lead, word) = words(&folded).next()?;
+        let is_email = !has_space && value.find('@').is_some_and(|at| at > 0);
+        // IDs that differ only in case can belong to different people.
+        let ignores_case = is_email || has_space || scope == TermScope::Mention;
+        let shape = TermShape { tag: self.tag(word), lead, length: value.len(), ignores_case };
+        let hmac = self.value(if ignores_case { folded.as_ref() } else { value });
+        Some(SubjectTerm { scope, hmac, shape, is_email })
+    }
+
+    pub(super) fn value(&self, value: &str) -> [u8; 32] {
+        self.hmac(&["value", value])
+    }
+
+    pub(super) fn tag(&self, word: &str) -> u16 {
+        xxh3_64_with_seed(word.as_bytes(), self.seed) as u16
+    }
+
+    fn hmac(&self, parts: &[&str]) -> [u8; 32] {
+        let mut mac = self.mac.clone();
+        for part in parts {
+            mac.update(&(part.len() as u32).to_be_bytes());
+            mac.update(part.as_bytes());
+        }
+        mac.finalize().into_bytes().into()
+    }
+}
