@@ -175,12 +175,7 @@ pub async fn prune(store: &Store, keep: usize, now_us: i64) -> Result<usize, Err
     let old = listing.backups.iter().skip(keep.max(1));
     let mut deleted = 0;
     for backup in old {
-        // Delete the record first so that an incomplete backup is never listed.
-        store
-            .delete(&Key::Backup { backup: backup.id, part: None }.to_string())
-            .await
-            .map_err(Error::from)?;
-        delete_parts(store, backup.id).await?;
+        delete(store, backup.id).await?;
         deleted += 1;
     }
     for id in listing.unfinished {
@@ -193,6 +188,14 @@ pub async fn prune(store: &Store, keep: usize, now_us: i64) -> Result<usize, Err
         }
     }
     Ok(deleted)
+}
+
+/// Deletes a backup.
+pub async fn delete(store: &Store, id: FileId) -> Result<(), Error> {
+    // Delete the record first so that an incomplete backup is never listed.
+    store.delete(&Key::Backup { backup: id, part: None }.to_string()).await.map_err(Error::from)?;
+    delete_parts(store, id).await?;
+    Ok(())
 }
 
 async fn delete_parts(store: &Store, backup: FileId) -> Result<(), Error> {

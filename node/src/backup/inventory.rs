@@ -175,12 +175,18 @@ async fn names(
     };
     for manifest in folded {
         match manifests::load(store.inner().as_ref(), &manifest).await {
-            Ok(entries) => known.extend(
-                entries
-                    .iter()
-                    .filter(|e| written_at(&e.file.path).is_some_and(|at| at >= since))
-                    .map(|e| e.file.id),
-            ),
+            Ok(entries) => {
+                for entry in entries {
+                    let (table, path) = (manifest.table, entry.file.path.clone());
+                    if written_at(&path).is_some_and(|at| at >= since) {
+                        known.insert(entry.file.id);
+                    }
+                    // Erasure and retention also delete folded files.
+                    if entry.removed.is_none() {
+                        named.insert(path.clone(), Missing { table, path, entry: Some(entry) });
+                    }
+                }
+            }
             // This is reported later, as a missing object or when the table is read.
             Err(e) if matches!(e.code(), ErrorCode::DataLoss | ErrorCode::NotFound) => {}
             Err(e) => return Err(e.into()),

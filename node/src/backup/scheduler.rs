@@ -34,6 +34,8 @@ pub struct Backups {
     writing: Mutex<()>,
     /// Time of the newest known backup in microseconds since the Unix epoch, or 0 if unknown.
     written_at: AtomicI64,
+    /// The last backup that `create_extra` wrote.
+    extra: Mutex<Option<lakewright_proto::FileId>>,
     /// Start time in microseconds since the Unix epoch.
     begun_at: i64,
 }
@@ -46,6 +48,7 @@ impl Backups {
             raft,
             kept: usize::try_from(kept).unwrap_or(usize::MAX),
             writing: Mutex::default(),
+            extra: Mutex::default(),
             written_at: AtomicI64::new(0),
             begun_at: now_us(),
         }
@@ -78,6 +81,21 @@ impl Backups {
         }
         tracing::info!(backup = %backup.id, version = backup.version, bytes = backup.size, "the catalog was backed up");
         Ok(backup)
+    }
+
+    /// Creates a backup that replaces the previous extra one if the gap stays below `every`, so
+    /// that frequent extra backups do not displace the scheduled ones.
+    pub async fn create_extra(&self, every: Duration) -> Result<(), Error> {
+        let mut extra = self.extra.lock().await;
+        let before = self.list().await?.backups;
+        let previous = extra.replace(self.create().await?.id);
+        if let [last, older, ..] = before.as_slice() {
+            let is_close = every.is_zero() || !due_in(older.created_at, now_us(), every).is_zero();
+            if previous == Some(last.id) && is_close {
+                archive::delete(&self.services.store, last.id).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Publishes the time of the newest backup as a metric.

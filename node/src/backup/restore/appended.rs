@@ -42,6 +42,7 @@ pub async fn restore(
     services: &Services,
     inventory: &Inventory,
     table: &Table,
+    mut erased: u64,
     out: &mut Repaired,
 ) -> Result<(), Error> {
     let missing: Vec<&str> =
@@ -65,8 +66,12 @@ pub async fn restore(
         {
             let shown = piece.rows();
             let first = piece.files.first().map(|e| e.file.path.clone()).unwrap_or_default();
-            match replace(services, table, &piece).await {
-                Ok(rows) if rows == shown => out.appended_files += piece.files.len() as u64,
+            match replace(services, table, &piece, erased).await {
+                // Rows that were erased after the backup are not lost.
+                Ok(rows) if rows + erased >= shown => {
+                    erased -= shown.saturating_sub(rows);
+                    out.appended_files += piece.files.len() as u64;
+                }
                 Ok(rows) => {
                     let why = format!(
                         "{} of {shown} rows starting at this file cannot be recovered",
@@ -135,7 +140,12 @@ fn span(file: &UnreferencedFile) -> Option<RangeInclusive<u64>> {
 }
 
 /// Writes and commits a replacement file and returns its row count.
-async fn replace(services: &Services, table: &Table, piece: &Piece<'_>) -> Result<u64, Failure> {
+async fn replace(
+    services: &Services,
+    table: &Table,
+    piece: &Piece<'_>,
+    erased: u64,
+) -> Result<u64, Failure> {
     let versions = piece.files.iter().map(FileEntry::versions);
     let first = versions.clone().map(|(first, _)| first).min().unwrap_or_default();
     let last = versions.map(|(_, last)| last).max().unwrap_or_default();
@@ -154,7 +164,7 @@ async fn replace(services: &Services, table: &Table, piece: &Piece<'_>) -> Resul
         RepackGroup { table: table.clone(), files: piece.source.map(entry).into_iter().collect() };
     let output = write_rows(&services.store, &stretch, &(first..=last), key, &label).await?;
     let rows = output.rows;
-    if piece.has_kept && rows != piece.rows() {
+    if piece.has_kept && !(rows..=rows + erased).contains(&piece.rows()) {
         return Err(Failure::Refused(format!(
             "replacement file {} has {rows} rows, expected {}",
             output.path,
@@ -179,6 +189,7 @@ fn entry(found: &UnreferencedFile) -> FileEntry {
         time_range: (0, 0),
         created_at: found.written_at,
         hidden: None,
+        statistics: Vec::new(),
     };
     FileEntry { file, range: FileRange::Versions { first, last }, added: last, removed: None }
 }
@@ -211,6 +222,7 @@ mod tests {
             time_range: (0, 0),
             created_at: 0,
             hidden: None,
+            statistics: Vec::new(),
         };
         FileEntry {
             file,

@@ -194,6 +194,7 @@ impl<'a> CommitBuilder<'a> {
                 time_range: self.time_range,
                 created_at: found.written_at,
                 hidden: None,
+                statistics: Vec::new(),
             });
         }
         Ok(CommitBronze {

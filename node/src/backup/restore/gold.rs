@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::NaiveDate;
 use lakewright_actors::services::Services;
 use lakewright_proto::{CommitSeq, Error, FileId, Layer, TableId};
-use lakewright_storage::catalog::command::{Command, CommitGold, TableSpec};
+use lakewright_storage::catalog::command::{
+    Command, CommitGold, ReplaceDay, SubjectCommand, TableSpec,
+};
 use lakewright_storage::catalog::keyspace::{GoldBuilds, TableIds};
 use lakewright_storage::catalog::records::{GoldBuild, Refresh, Table};
 use lakewright_storage::catalog::Read as _;
@@ -38,7 +40,7 @@ fn newest(files: &[UnreferencedFile]) -> BTreeMap<(TableId, u32), (u64, &Unrefer
     newest
 }
 
-/// Returns each mart's last build in the backup if some of its objects were deleted since.
+/// Returns the builds in the backup of which some objects were deleted since.
 fn incomplete(
     services: &Services,
     inventory: &Inventory,
@@ -47,15 +49,19 @@ fn incomplete(
     let missing: BTreeSet<&str> = inventory.missing.iter().map(|m| m.path.as_str()).collect();
     let mut found = Vec::new();
     for id in inventory.missing.iter().map(|m| m.table).collect::<BTreeSet<_>>() {
-        let Some((_, last)) = view.previous::<GoldBuilds>(&id, &(id, u32::MAX))? else { continue };
         let table = view.table(id)?;
+        if table.layer != Layer::Gold {
+            continue;
+        }
         let files = view.table_snapshot(&table, None)?.files;
-        let mut paths = files
-            .iter()
-            .filter(|f| last.files.contains(&f.file.id))
-            .flat_map(|f| f.vector.iter().map(|v| &v.path).chain([&f.file.path]));
-        if table.layer == Layer::Gold && paths.any(|path| missing.contains(path.as_str())) {
-            found.push((table, last));
+        for (_, build) in view.scan::<GoldBuilds>(&id)? {
+            let mut paths = files
+                .iter()
+                .filter(|f| build.files.contains(&f.file.id))
+                .flat_map(|f| f.vector.iter().map(|v| &v.path).chain([&f.file.path]));
+            if paths.any(|path| missing.contains(path.as_str())) {
+                found.push((table.clone(), build));
+            }
         }
     }
     Ok(found)
@@ -79,6 +85,22 @@ pub async fn adopt(
     let (mut adopted, mut refused) = (0, Vec::new());
     let newest = newest(&inventory.gold);
     for (table, last) in incomplete(services, inventory)? {
+        let later =
+            services.catalog.view().previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?;
+        if later.is_some_and(|(_, later)| later.date > last.date) {
+            // An erasure has rewritten this earlier day, or it has expired.
+            let copy = newest.get(&(table.id, last.date));
+            let copy = copy.map(|(at, file)| commit(file, &table, last.date, *at, None));
+            let file = copy.transpose()?.and_then(|mut copy| copy.files.pop());
+            if file.is_none() && !last.is_latest_only() {
+                let why = "the files of an earlier day were deleted, so that day has no rows";
+                refused.push((table.root.clone(), why.to_owned()));
+            }
+            let day = Box::new(ReplaceDay { table: table.id, build: last, file, evidence: None });
+            let command = Command::Subject(SubjectCommand::ReplaceDay(table.tenant_id, day));
+            services.catalog.propose("restore", command).await?;
+            continue;
+        }
         if newest.get(&(table.id, last.date)).is_none_or(|(at, _)| *at < last.snapshot) {
             let why =
                 "the files of its last day in the backup were deleted, so that day has no rows";
@@ -183,6 +205,7 @@ fn commit(
         time_range: (file.written_at, file.written_at),
         created_at: file.written_at,
         hidden: None,
+        statistics: Vec::new(),
     };
     // The inputs are unknown, so the build counts as stale and the current day is rebuilt.
     let pack = file.footer.pack.clone().or_else(|| table.pack.clone()).unwrap_or_default();

@@ -175,7 +175,7 @@ impl Restore {
         let catalog =
             Catalog::new(Arc::clone(&state), Arc::new(RaftProposer(Arc::new(raft.meta_log()))));
 
-        let report = self.recover_data(&raft, catalog, incarnation, progress).await?;
+        let report = Box::pin(self.recover_data(&raft, catalog, incarnation, progress)).await?;
         raft.shutdown().await?;
         state.close().map_err(Error::from)?;
         // Nodes of the old incarnation may connect as soon as this one starts.
@@ -217,7 +217,8 @@ impl Restore {
                 inventory.missing.len()
             ));
         }
-        report.repaired = repair::repair(&services, &inventory).await?;
+        let erased = lakewright_erasure::journal::reinstate(&services).await?;
+        report.repaired = Box::pin(repair::repair(&services, &inventory, &erased)).await?;
         (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
         adopt(&services, &inventory, plan, &mut report, progress).await?;
         report.runs = end_runs(&services).await?;

@@ -2,16 +2,19 @@
 //! Bronze, changes, quality results and dead letters are recovered from repacked files, and Silver
 //! is rebuilt from Bronze.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
 use futures::TryStreamExt as _;
 use lakewright_actors::maintenance::repack_bronze::follow;
 use lakewright_actors::services::Services;
+use lakewright_erasure::journal::ErasedRows;
+use lakewright_lifecycle::retention::{self, Mode};
+use lakewright_lifecycle::Pass;
 use lakewright_proto::{Error, FileId, Layer, ShardId, TableId};
-use lakewright_storage::catalog::command::{Command, ReplaceBronze};
+use lakewright_storage::catalog::command::{Command, LifecycleCommand, ReplaceBronze};
 use lakewright_storage::catalog::keyspace::Shards;
-use lakewright_storage::catalog::records::{FileRange, Shard, Table};
+use lakewright_storage::catalog::records::{FileRange, LifecyclePolicy, Shard, Table};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::parquet::{FileReader, FileWriter, Footer, Origin, Owner, Profile, Span};
 use lakewright_storage::paths::Key;
@@ -37,15 +40,27 @@ pub struct Repaired {
 }
 
 /// Repairs missing objects, starting with Bronze because Silver is rebuilt from it.
-pub async fn repair(services: &Arc<Services>, inventory: &Inventory) -> Result<Repaired, Error> {
+pub async fn repair(
+    services: &Arc<Services>,
+    inventory: &Inventory,
+    erased: &ErasedRows,
+) -> Result<Repaired, Error> {
     let mut out = Repaired::default();
     let mut remade = BTreeMap::<TableId, Table>::new();
     let (mut grown, mut emptied) = (remade.clone(), remade.clone());
+    let mut lost_bronze = BTreeMap::<TableId, HashSet<FileId>>::new();
+    let expired = expire_again(services, inventory).await?;
     for missing in &inventory.missing {
+        if missing.entry.as_ref().is_some_and(|entry| expired.contains(&entry.file.id)) {
+            continue;
+        }
         let table = services.catalog.view().table(missing.table).map_err(Error::from)?;
         if table.buckets > 0 {
             remade.insert(table.id, table);
             continue;
+        }
+        if let Some(entry) = &missing.entry {
+            lakewright_erasure::rewrite::unfold_entry(services, table.id, entry).await?;
         }
         match &missing.entry {
             // The `gold` module handles marts.
@@ -59,7 +74,10 @@ pub async fn repair(services: &Arc<Services>, inventory: &Inventory) -> Result<R
                         .await
                     {
                         Ok(()) => out.bronze_files += 1,
-                        Err(Failure::Refused(why)) => out.lost.push((missing.path.clone(), why)),
+                        Err(Failure::Refused(why)) => {
+                            lost_bronze.entry(table.id).or_default().insert(entry.file.id);
+                            out.lost.push((missing.path.clone(), why));
+                        }
                         Err(Failure::Fatal(e)) => return Err(e),
                     }
                 }
@@ -73,11 +91,20 @@ pub async fn repair(services: &Arc<Services>, inventory: &Inventory) -> Result<R
             )),
         }
     }
+    let mut tenants_with_gaps = HashSet::new();
+    for (id, files) in lost_bronze {
+        let table = services.catalog.view().table(id)?;
+        if !expire_lost(services, &table, files).await? {
+            tenants_with_gaps.insert(table.tenant_id);
+        }
+    }
     for table in emptied.into_values() {
         super::gold::empty(services, &table).await?;
     }
     for table in grown.into_values() {
-        appended::restore(services, inventory, &table, &mut out).await?;
+        let erased = erased.get(&(table.tenant_id, format!("{}.{}", table.layer, table.name)));
+        appended::restore(services, inventory, &table, erased.copied().unwrap_or(0), &mut out)
+            .await?;
     }
     for table in remade.into_values() {
         let name = format!("silver.{} of tenant {}", table.name, table.tenant_id);
@@ -90,6 +117,15 @@ pub async fn repair(services: &Arc<Services>, inventory: &Inventory) -> Result<R
         {
             Ok(()) => out.rebuilt.push(name),
             Err(e) => match Failure::from(e) {
+                Failure::Fatal(e) if tenants_with_gaps.contains(&table.tenant_id) => {
+                    let why = format!(
+                        "cannot rebuild {name}: {}. The store lacks Bronze files that this backup \
+                         needs, for example because they expired after a legal hold was \
+                         released; restore a later backup, or put the files back",
+                        e.message
+                    );
+                    return Err(Error::new(e.code, why));
+                }
                 Failure::Fatal(e) => return Err(e),
                 Failure::Refused(why) => {
                     out.lost.push((name, format!("cannot rebuild from Bronze: {why}")))
@@ -98,6 +134,60 @@ pub async fn repair(services: &Arc<Services>, inventory: &Inventory) -> Result<R
         }
     }
     Ok(out)
+}
+
+/// Applies retention to the marts and append-only tables that lack files, which may have expired
+/// after the backup. Returns the expired files.
+async fn expire_again(
+    services: &Arc<Services>,
+    inventory: &Inventory,
+) -> Result<BTreeSet<FileId>, Error> {
+    let tables: BTreeSet<TableId> = inventory.missing.iter().map(|missing| missing.table).collect();
+    let mut expired = BTreeSet::new();
+    for id in tables {
+        let table = services.catalog.view().table(id)?;
+        if !table.is_append_only() && table.layer != Layer::Gold {
+            continue;
+        }
+        let mut pass = Pass::open(services, table.tenant_id)?;
+        let missing = inventory.missing.iter().filter_map(|missing| missing.entry.as_ref());
+        pass.missing = Some(missing.map(|entry| entry.file.id).collect());
+        match retention::of_table(&pass, &table, Mode::Now).await {
+            Ok(due) => expired.extend(due.files.into_keys()),
+            Err(e) => tracing::warn!(table = table.name, error = %e, "cannot apply retention"),
+        }
+    }
+    Ok(expired)
+}
+
+/// Expires the lost files at the start of each shard, which a policy newer than the backup may have
+/// deleted. A rebuild then takes their rows from Silver's files. Returns whether all have expired.
+async fn expire_lost(
+    services: &Arc<Services>,
+    table: &Table,
+    files: HashSet<FileId>,
+) -> Result<bool, Error> {
+    if !services.catalog.view().supports_level(11)? {
+        return Ok(false);
+    }
+    let (tenant, count) = (table.tenant_id, files.len());
+    let mut pass = Pass::open(services, tenant)?;
+    let original = pass.policy;
+    let shortest = LifecyclePolicy { retention: true, bronze_days: 1, ..original };
+    pass.policy = shortest;
+    pass.missing = Some(files);
+    // A missing manifest fails the dry run, and has already been reported.
+    let plan = Box::pin(retention::of_table(&pass, table, Mode::DryRun)).await;
+    if plan.unwrap_or_default().files.is_empty() {
+        return Ok(false);
+    }
+    // The catalog checks expiry against its policy. No node starts from an unfinished restore, so
+    // the temporary policy never applies to other files.
+    let set = |old, new| Command::Lifecycle(LifecycleCommand::SetPolicy { tenant, old, new });
+    services.catalog.propose("restore", set(original, shortest)).await?;
+    let due = Box::pin(retention::of_table(&pass, table, Mode::Now)).await?;
+    services.catalog.propose("restore", set(shortest, original)).await?;
+    Ok(due.files.len() == count)
 }
 
 /// Recreates a Bronze file from the repacked file that contains its records.
