@@ -48,17 +48,6 @@ pub struct TableState<'a> {
     pub alerted: bool,
 }
 
-/// The age of a table that has a rule.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Age {
-    /// Its tenant.
-    pub tenant: TenantId,
-    /// Its name.
-    pub table: String,
-    /// Microseconds since a record was last accepted.
-    pub us: i64,
-}
-
 /// Caches rules by pack hash, so that each pack is parsed once.
 pub type Rules = HashMap<String, Arc<Vec<AgeRule>>>;
 
@@ -66,21 +55,9 @@ pub type Rules = HashMap<String, Arc<Vec<AgeRule>>>;
 pub async fn watch(services: Arc<Services>, clock: fn() -> i64) {
     let mut rules = Rules::new();
     loop {
-        match check_tenants(
-            &services.catalog,
-            &services.packs,
-            &services.homes(),
-            clock(),
-            &mut rules,
-        )
-        .await
-        {
-            Ok(ages) => ages
-                .iter()
-                .for_each(|a| crate::services::metrics::age(&services, a.tenant, &a.table, a.us)),
-            Err(e) => {
-                tracing::warn!(error = %e, "freshness check failed; will retry")
-            }
+        let (catalog, homes) = (&services.catalog, services.homes());
+        if let Err(e) = check_tenants(catalog, &services.packs, &homes, clock(), &mut rules).await {
+            tracing::warn!(error = %e, "freshness check failed; will retry");
         }
         tokio::select! {
             () = tokio::time::sleep(INTERVAL) => {}
@@ -89,15 +66,14 @@ pub async fn watch(services: Arc<Services>, clock: fn() -> i64) {
     }
 }
 
-/// Checks the active tenants selected by `mine` and raises alerts. Returns the ages of tables that
-/// have a rule.
+/// Checks the active tenants selected by `mine` and raises alerts.
 pub async fn check_tenants(
     catalog: &Catalog,
     packs: &PackCache,
     mine: &(dyn Fn(TenantId) -> bool + Sync),
     clock: i64,
     rules: &mut Rules,
-) -> Result<Vec<Age>, WorkError> {
+) -> Result<(), WorkError> {
     let tenants: Vec<TenantId> = catalog
         .view()
         .all::<Tenants>()?
@@ -105,7 +81,7 @@ pub async fn check_tenants(
         .filter(|(_, t)| t.status == Status::Active)
         .map(|(id, _)| id)
         .collect();
-    let (mut ages, mut used) = (Vec::new(), HashSet::new());
+    let mut used = HashSet::new();
     for (n, tenant) in tenants.into_iter().filter(|t| mine(*t)).enumerate() {
         if n % TENANTS_PER_YIELD == TENANTS_PER_YIELD - 1 {
             tokio::task::yield_now().await;
@@ -119,7 +95,7 @@ pub async fn check_tenants(
                 continue;
             }
         };
-        for alert in snapshot.alerts(tenant, clock, &mut ages) {
+        for alert in snapshot.alerts(tenant, clock) {
             tracing::warn!(%tenant, kind = alert.kind, table = alert.subject, message = alert.message, "freshness");
             catalog
                 .propose("node", Command::RaiseAlert(alert))
@@ -128,7 +104,7 @@ pub async fn check_tenants(
         }
     }
     rules.retain(|hash, _| used.contains(hash));
-    Ok(ages)
+    Ok(())
 }
 
 /// A snapshot of a tenant's freshness state.
@@ -192,7 +168,7 @@ fn read_snapshot(
 }
 
 impl TenantSnapshot {
-    fn alerts(&self, tenant: TenantId, clock: i64, ages: &mut Vec<Age>) -> Vec<Alert> {
+    fn alerts(&self, tenant: TenantId, clock: i64) -> Vec<Alert> {
         // This is the timestamp that a new alert would get.
         let now = clock.max(self.now);
         let mut tables: Vec<&String> = self.rules.keys().chain(self.alerted.iter()).collect();
@@ -202,9 +178,6 @@ impl TenantSnapshot {
         for table in tables {
             let rule = self.rules.get(table);
             let arrived = self.arrived.get(table).copied();
-            if let (Some(_), Some(at)) = (rule, arrived) {
-                ages.push(Age { tenant, table: table.clone(), us: now - at });
-            }
             alerts.extend(evaluate(
                 now,
                 &TableState { table, rule, arrived, alerted: self.alerted.contains(table) },
@@ -268,12 +241,9 @@ mod tests {
     use super::*;
     use crate::testing::catalog::*;
 
-    /// Returns the table ages in hours, at `hours` after the start.
-    async fn ages(w: &World, rules: &mut Rules, hours: i64) -> Vec<i64> {
-        let found =
-            check_tenants(&w.catalog, &w.packs, &|_| true, w.at(hours), rules).await.unwrap();
-        // Round, because each command advances catalog time by a microsecond.
-        found.iter().map(|a| (a.us + HOUR / 2) / HOUR).collect()
+    /// Checks freshness at `hours` after the start.
+    async fn check(w: &World, rules: &mut Rules, hours: i64) {
+        check_tenants(&w.catalog, &w.packs, &|_| true, w.at(hours), rules).await.unwrap();
     }
 
     fn rule() -> AgeRule {
@@ -333,25 +303,26 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let (w, mut rules) = (World::open(dir.path(), START), Rules::new());
         let shard = w.start().await;
-        assert!(ages(&w, &mut rules, 1_000).await.is_empty(), "a table without records has no age");
+        check(&w, &mut rules, 1_000).await;
         w.record(shard, 0, 1_000).await;
-        assert_eq!(ages(&w, &mut rules, 1_024).await, [24]);
+        check(&w, &mut rules, 1_024).await;
         assert!(w.kinds().is_empty());
-        assert_eq!(ages(&w, &mut rules, 1_025).await, [25], "the stricter rule applies");
-        ages(&w, &mut rules, 1_026).await;
+        check(&w, &mut rules, 1_025).await;
+        assert_eq!(w.kinds(), ["freshness"], "the stricter rule applies");
+        check(&w, &mut rules, 1_026).await;
         assert_eq!(w.kinds(), ["freshness"]);
 
         w.catalog.store().close().unwrap();
         drop(w);
         let (w, mut rules) = (World::open(dir.path(), START + 1_100 * HOUR), Rules::new());
-        assert_eq!(ages(&w, &mut rules, 1_100).await, [100]);
+        check(&w, &mut rules, 1_100).await;
         assert_eq!(w.kinds(), ["freshness"], "a restart must not repeat the alert");
 
         w.record(shard, 1, 1_101).await;
-        assert_eq!(ages(&w, &mut rules, 1_102).await, [1]);
-        ages(&w, &mut rules, 1_103).await;
+        check(&w, &mut rules, 1_102).await;
+        check(&w, &mut rules, 1_103).await;
         assert_eq!(w.kinds(), ["freshness", "freshness_restored"]);
-        ages(&w, &mut rules, 1_200).await;
+        check(&w, &mut rules, 1_200).await;
         assert_eq!(w.kinds(), ["freshness", "freshness_restored", "freshness"]);
         assert!(w
             .catalog
@@ -372,20 +343,21 @@ mod tests {
         let (w, mut rules) = (World::open(dir.path(), START), Rules::new());
         let shard = w.start().await;
         w.record(shard, 0, 0).await;
-        ages(&w, &mut rules, 30).await;
+        check(&w, &mut rules, 30).await;
         let without: String = PACK
             .lines()
             .filter(|l| !l.contains("freshness") && !l.contains("rules:"))
             .map(|l| format!("{l}\n"))
             .collect();
         w.pin(&without).await;
-        assert!(ages(&w, &mut rules, 31).await.is_empty());
+        check(&w, &mut rules, 31).await;
         assert_eq!(w.kinds(), ["freshness", "freshness_restored"]);
         w.pin(PACK).await;
         w.done(suspend(Status::Suspended)).await;
-        assert!(ages(&w, &mut rules, 32).await.is_empty());
+        check(&w, &mut rules, 32).await;
+        assert_eq!(w.kinds().len(), 2, "a suspended tenant is skipped");
         w.done(suspend(Status::Active)).await;
-        assert_eq!(ages(&w, &mut rules, 33).await, [33]);
+        check(&w, &mut rules, 33).await;
         assert_eq!(w.kinds(), ["freshness", "freshness_restored", "freshness"]);
     }
 }

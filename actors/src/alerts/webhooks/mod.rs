@@ -100,8 +100,12 @@ async fn serve_tenant(
 
 fn due(services: &Services, now: i64) -> Result<Vec<Webhook>, WorkError> {
     let view = services.catalog.view();
-    let due: Vec<Webhook> =
-        view.all::<Webhooks>()?.into_iter().map(|(_, w)| w).filter(|w| w.retry_at <= now).collect();
+    let due: Vec<Webhook> = view
+        .all::<Webhooks>()?
+        .into_iter()
+        .map(|(_, w)| w)
+        .filter(|w| w.format.is_alerts() && w.retry_at <= now)
+        .collect();
     let mut active = HashSet::new();
     for w in &due {
         if view.get::<Tenants>(&w.tenant_id)?.is_some_and(|t| t.status == Status::Active) {
@@ -136,55 +140,78 @@ async fn serve(
             };
             // The stored attempt count applies only to the first pending alert.
             let attempts = if from == webhook.next { webhook.attempts } else { 0 };
-            match sender.send(&webhook.url, secret, at, &alert, clock()).await {
-                Ok(()) => Delivery::Delivered,
-                Err(DeliveryError { why, is_final: true, .. }) => {
-                    let error = format!(
-                        "{why}, so the webhook is disabled; run `lakewright webhook delete \
-                         {name}`, then recreate it if needed"
-                    );
-                    Delivery::Failed { error, retry_at: NEVER }
-                }
-                Err(DeliveryError { why: error, after, .. }) => {
-                    match next_attempt(attempts, clock(), at, after) {
-                        Some(retry_at) => Delivery::Failed { error, retry_at },
-                        None => Delivery::GivenUp { error },
-                    }
-                }
-            }
+            let sent = sender.send(&webhook.url, secret, at, &alert, clock()).await;
+            delivery_of(sent, name, attempts, at, clock())
         } else {
             Delivery::Passed
         };
-        let failed = matches!(step, Delivery::Failed { .. });
-        let end = match &step {
-            Delivery::Failed { error, retry_at: NEVER } => {
-                Some(Alert::new(tenant, "webhook_gone", name, error.as_str()))
-            }
-            _ => None,
-        };
         sent += usize::from(step == Delivery::Delivered);
-        log_delivery(services, &webhook, &alert, &step);
-        let to = if failed { from } else { at + 1 };
-        let settle =
-            Command::SettleAlerts { tenant, webhook: name.to_owned(), from, to, delivery: step };
-        match services.catalog.propose("node", settle).await {
-            Ok(_) => {}
-            // The webhook was deleted, or another node served it.
-            Err(e) => match Error::from(e) {
-                e if matches!(e.code, ErrorCode::NotFound | ErrorCode::Conflict) => break,
-                e => return Err(e.into()),
-            },
-        }
-        if let Some(alert) = end {
-            // The tenant's other webhooks deliver this alert.
-            services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
-        }
-        if failed {
+        if !settle(services, &webhook, (from, at), &alert.kind, step).await? {
             break;
         }
-        from = to;
+        from = at + 1;
     }
     Ok(sent)
+}
+
+/// Decides how webhook `name` continues with message `at`, which had failed `attempts` times before.
+pub fn delivery_of(
+    sent: Result<(), DeliveryError>,
+    name: &str,
+    attempts: u32,
+    at: u64,
+    now: i64,
+) -> Delivery {
+    match sent {
+        Ok(()) => Delivery::Delivered,
+        Err(DeliveryError { why, is_final: true, .. }) => {
+            let error = format!(
+                "{why}, so the webhook is disabled; run `lakewright webhook delete {name}`, then \
+                 recreate it if needed"
+            );
+            Delivery::Failed { error, retry_at: NEVER }
+        }
+        Err(DeliveryError { why: error, after, .. }) => {
+            match next_attempt(attempts, now, at, after) {
+                Some(retry_at) => Delivery::Failed { error, retry_at },
+                None => Delivery::GivenUp { error },
+            }
+        }
+    }
+}
+
+/// Records an attempt to deliver message `at` with the cursor at `from`. Returns whether the next
+/// message may follow.
+pub async fn settle(
+    services: &Services,
+    webhook: &Webhook,
+    (from, at): (u64, u64),
+    kind: &str,
+    step: Delivery,
+) -> Result<bool, Error> {
+    let (tenant, name) = (webhook.tenant_id, webhook.name.as_str());
+    let failed = matches!(step, Delivery::Failed { .. });
+    let end = match &step {
+        Delivery::Failed { error, retry_at: NEVER } => {
+            Some(Alert::new(tenant, "webhook_gone", name, error.as_str()))
+        }
+        _ => None,
+    };
+    log_delivery(services, webhook, kind, &step);
+    let to = if failed { from } else { at + 1 };
+    let settle =
+        Command::SettleAlerts { tenant, webhook: name.to_owned(), from, to, delivery: step };
+    match services.catalog.propose("node", settle).await.map_err(Error::from) {
+        Ok(_) => {}
+        // The webhook was deleted, or another node served it.
+        Err(e) if matches!(e.code, ErrorCode::NotFound | ErrorCode::Conflict) => return Ok(false),
+        Err(e) => return Err(e),
+    }
+    if let Some(alert) = end {
+        // The tenant's other webhooks deliver this alert.
+        services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+    }
+    Ok(!failed)
 }
 
 fn next_pending_alert(
@@ -196,13 +223,13 @@ fn next_pending_alert(
     Ok(found.map(|((_, at), alert)| (at, alert)))
 }
 
-fn log_delivery(services: &Services, webhook: &Webhook, alert: &Alert, step: &Delivery) {
+fn log_delivery(services: &Services, webhook: &Webhook, kind: &str, step: &Delivery) {
     match step {
         Delivery::Failed { error, .. } => {
-            tracing::warn!(tenant = %webhook.tenant_id, webhook = webhook.name, kind = alert.kind, error, "webhook delivery failed");
+            tracing::warn!(tenant = %webhook.tenant_id, webhook = webhook.name, kind, error, "webhook delivery failed");
         }
         Delivery::GivenUp { error } => {
-            tracing::error!(tenant = %webhook.tenant_id, webhook = webhook.name, kind = alert.kind, error, "webhook delivery failed permanently");
+            tracing::error!(tenant = %webhook.tenant_id, webhook = webhook.name, kind, error, "webhook delivery failed permanently");
         }
         Delivery::Delivered | Delivery::Passed => {}
     }

@@ -7,7 +7,7 @@ use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::catalog::records::Alert;
 use lakewright_storage::network::NetworkPolicy;
 use reqwest::header::RETRY_AFTER;
-use reqwest::{redirect, Client, StatusCode, Url};
+use reqwest::{redirect, Client, RequestBuilder, StatusCode, Url};
 use serde_json::json;
 
 use super::sign::sign;
@@ -24,6 +24,8 @@ pub struct DeliveryError {
     pub why: String,
     /// Whether the receiver rejects all further alerts.
     pub is_final: bool,
+    /// Whether the receiver rejects the content of this request.
+    pub is_invalid: bool,
     /// The delay requested by `Retry-After`.
     pub after: Duration,
 }
@@ -115,16 +117,34 @@ impl Sender {
         let request = self
             .client
             .post(url)
-            .header("content-type", "application/json")
             .header("webhook-id", &id)
             .header("webhook-timestamp", seconds.to_string())
             .header("webhook-signature", signature)
             .body(body);
-        match request.send().await {
+        Self::post(request, now_us).await
+    }
+
+    /// Posts a JSON document, with a bearer token unless that is empty.
+    pub async fn send_json(
+        &self,
+        url: &str,
+        token: &str,
+        body: String,
+        now_us: i64,
+    ) -> Result<(), DeliveryError> {
+        let url = check_url(url, self.reach).map_err(|e| e.message)?;
+        let request = self.client.post(url).body(body);
+        Self::post(if token.is_empty() { request } else { request.bearer_auth(token) }, now_us)
+            .await
+    }
+
+    async fn post(request: RequestBuilder, now_us: i64) -> Result<(), DeliveryError> {
+        match request.header("content-type", "application/json").send().await {
             Ok(response) if response.status().is_success() => Ok(()),
             Ok(response) => Err(DeliveryError {
                 why: format!("the endpoint returned {}", response.status()),
                 is_final: response.status() == StatusCode::GONE,
+                is_invalid: matches!(response.status().as_u16(), 400 | 413 | 422),
                 after: response
                     .headers()
                     .get(RETRY_AFTER)

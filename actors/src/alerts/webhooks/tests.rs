@@ -87,6 +87,7 @@ async fn hook(lake: &Lake, tenant: TenantId, name: &str, url: &str, kinds: &[&st
         last_error: None,
         delivered: 0,
         given_up: 0,
+        format: Default::default(),
     };
     lake.propose(Command::CreateWebhook(webhook)).await;
 }
