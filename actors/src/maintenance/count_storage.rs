@@ -12,29 +12,44 @@ use crate::services::Services;
 
 /// The initial delay, which avoids competing with startup.
 const INITIAL_DELAY: Duration = Duration::from_secs(60);
-const INTERVAL: Duration = Duration::from_secs(3_600);
+/// Gauges expire unless they are set again, so a measurement is republished at this interval.
+const REPEAT_EVERY: Duration = Duration::from_secs(300);
+/// The number of those intervals between measurements.
+const REPEATS: u32 = 12;
 
 /// Counts until the node stops.
 pub async fn watch(services: Arc<Services>) {
-    let mut wait = INITIAL_DELAY;
-    loop {
+    let (mut wait, mut measured) = (INITIAL_DELAY, Vec::new());
+    for step in (0..REPEATS).cycle() {
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
             () = services.stop_fetching.cancelled() => return,
         }
-        let dropped = DroppedObjects::read(&services.catalog).await;
-        match dropped.and_then(|dropped| Ok((services.catalog.tenants()?, dropped))) {
-            Ok((tenants, dropped)) => {
-                for tenant in tenants.into_iter().filter(|tenant| services.is_home(*tenant)) {
-                    if let Err(e) = count(&services, &dropped, tenant).await {
-                        tracing::warn!(%tenant, error = %e, "failed to measure the tenant's storage usage; will retry");
-                    }
-                }
+        if step == 0 {
+            match count_all(&services).await {
+                Ok(all) => measured = all,
+                Err(e) => tracing::warn!(error = %e, "tenants could not be read"),
             }
-            Err(e) => tracing::warn!(error = %e, "tenants could not be read"),
         }
-        wait = INTERVAL;
+        for (tenant, usage) in &measured {
+            crate::services::metrics::storage(&services, *tenant, usage);
+        }
+        wait = REPEAT_EVERY;
     }
+}
+
+async fn count_all(services: &Services) -> Result<Vec<(TenantId, Usage)>, WorkError> {
+    let (dropped, mut all) = (DroppedObjects::read(&services.catalog).await?, Vec::new());
+    for tenant in services.catalog.tenants()?.into_iter().filter(|tenant| services.is_home(*tenant))
+    {
+        match count(services, &dropped, tenant).await {
+            Ok(layers) => all.extend(layers.into_iter().map(|usage| (tenant, usage))),
+            Err(e) => {
+                tracing::warn!(%tenant, error = %e, "failed to measure the tenant's storage usage; will retry");
+            }
+        }
+    }
+    Ok(all)
 }
 
 /// Measures one tenant's usage and updates its metrics.

@@ -1,13 +1,18 @@
 //! Deletes dropped files after a day, when no reader can still need them. See
 //! [`super::delete_orphans`] for files that were never committed.
+//!
+//! Data files are kept longer while a published Iceberg snapshot may name them. They stay in
+//! `Dropped`, which also protects them from the orphan sweep.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, StreamExt};
 use futures::TryStreamExt as _;
-use lakewright_proto::FileId;
-use lakewright_storage::catalog::command::Command;
+use lakewright_proto::{FileId, TableId};
+use lakewright_storage::catalog::command::{Command, PublishCommand, PublishStep};
+use lakewright_storage::catalog::records::{DroppedFile, Publication, MAX_PIN_US};
 use lakewright_storage::paths::UPLOAD_ROOT;
 
 use crate::error::WorkError;
@@ -51,25 +56,78 @@ async fn sweep_uploads(services: &Services) -> Result<(), WorkError> {
     Ok(())
 }
 
-/// Sweeps until nothing is due, since busy tables drop more files than one round deletes.
 async fn sweep_all(services: &Services) -> Result<usize, WorkError> {
-    let mut swept = 0;
     // One node sweeps for the whole cluster.
-    while services.is_home(services.cluster.system_tenant) && !services.stop_fetching.is_cancelled()
-    {
-        let (now, _) = services.catalog.view().store().clock()?;
-        match sweep_once(services, now).await? {
-            0 => break,
-            n => swept += n,
-        }
+    if !services.is_home(services.cluster.system_tenant) {
+        return Ok(0);
+    }
+    let (now, _) = services.catalog.view().store().clock()?;
+    sweep_once(services, now).await
+}
+
+/// Deletes the objects that are due and returns their count. `now` is catalog time in microseconds
+/// since 1970.
+pub async fn sweep_once(services: &Services, now: i64) -> Result<usize, WorkError> {
+    let (mut swept, mut after) = (0, None);
+    while !services.stop_fetching.is_cancelled() {
+        let page = services.catalog.view().sweep_due_after(after, now, KEEP_US)?;
+        let Some((last, _)) = page.last() else { break };
+        after = Some(*last);
+        let due = unpublished(services, page, now).await?;
+        swept += delete(services, due).await?;
+        tokio::task::yield_now().await;
     }
     Ok(swept)
 }
 
-/// Deletes one round of objects, then their catalog entries, so that a crash causes a retry. `now`
-/// is catalog time in microseconds since 1970.
-pub async fn sweep_once(services: &Services, now: i64) -> Result<usize, WorkError> {
-    let due = services.catalog.view().sweep_due(now, KEEP_US)?;
+/// Selects the objects that no Iceberg snapshot needs.
+async fn unpublished(
+    services: &Services,
+    page: Vec<((u64, FileId), DroppedFile)>,
+    now: i64,
+) -> Result<Vec<(u64, FileId, String)>, WorkError> {
+    let mut tables: HashMap<TableId, Vec<_>> = HashMap::new();
+    let mut due = Vec::new();
+    for ((at, id), dropped) in page {
+        // Snapshots do not name deletion vectors, index runs or manifests.
+        match dropped.path.ends_with(".parquet") {
+            true => tables.entry(dropped.table).or_default().push((at, id, dropped.path)),
+            false => due.push((at, id, dropped.path)),
+        }
+    }
+    for (table, mut files) in tables {
+        let publications = services.catalog.view().publications_of(table)?;
+        files.retain(|file| !publications.iter().any(|p| is_pinned(p, file.0 as i64, now)));
+        let Some(newest) = files.last().map(|file| file.0 as i64) else { continue };
+        for publication in &publications {
+            if publication.current.as_ref().is_some_and(|c| c.snapshot.at < newest) {
+                withdraw(services, publication).await?;
+            }
+        }
+        due.extend(files);
+    }
+    Ok(due)
+}
+
+fn is_pinned(publication: &Publication, dropped_at: i64, now: i64) -> bool {
+    let oldest = publication.oldest_pin(now).filter(|_| now - dropped_at < MAX_PIN_US);
+    publication.in_grace(now).chain(oldest).any(|pin| pin.at < dropped_at)
+}
+
+/// Ends a publication whose current snapshot is about to lose a file.
+async fn withdraw(services: &Services, publication: &Publication) -> Result<(), WorkError> {
+    let name = publication.name.qualified();
+    let alert = format!(
+        "the Iceberg table {name} was withdrawn because it has been out of date for 7 days; run \
+         `lakewright table publish {name}` to publish it again or to see the cause"
+    );
+    let command = PublishCommand::on(publication, PublishStep::Withdraw(Some(alert)));
+    services.catalog.propose("node", Command::Publish(command)).await?;
+    Ok(())
+}
+
+/// Deletes objects, then their catalog entries, so that a crash causes a retry.
+async fn delete(services: &Services, due: Vec<(u64, FileId, String)>) -> Result<usize, WorkError> {
     if due.is_empty() {
         return Ok(0);
     }

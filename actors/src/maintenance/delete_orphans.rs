@@ -10,8 +10,8 @@ use futures::stream::{self, StreamExt, TryStreamExt};
 use lakewright_proto::{FileId, TableId};
 use lakewright_storage::catalog::keyspace::TableIds;
 use lakewright_storage::catalog::reads::manifests;
-use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::{is_orphan, Read as _, ReferencedFiles};
+use lakewright_storage::catalog::records::{Table, ICEBERG_DIRECTORY};
+use lakewright_storage::catalog::{is_orphan, Read as _, ReferencedFiles, ORPHAN_AGE_US};
 use lakewright_storage::paths::{manifest_root, strip_scratch_prefix, Key};
 
 use crate::error::WorkError;
@@ -103,15 +103,22 @@ pub async fn sweep_uploads(services: &Services) -> Result<u64, WorkError> {
         now
     };
     services.check_store().await?;
-    // Use the time in the file ID, because some stores misreport when an upload began.
+    // Use the time in the name, because some stores misreport when an upload began.
     let is_abandoned = |key: &str| {
         strip_scratch_prefix(key).parse().is_ok_and(|key: Key| is_orphan(key.file(), false, now))
+            || iceberg_time(key).is_some_and(|at| at < now - ORPHAN_AGE_US)
     };
     let aborted = services.store.abort_uploads(is_abandoned).await?;
     if aborted > 0 {
         tracing::info!(uploads = aborted, "aborted incomplete multipart uploads");
     }
     Ok(aborted)
+}
+
+/// Returns the time in the name of an Iceberg table's converted copy or delete file.
+fn iceberg_time(key: &str) -> Option<i64> {
+    let (_, below) = key.split_once(&format!("/{ICEBERG_DIRECTORY}/"))?;
+    below.strip_suffix(".parquet")?.rsplit('/').next()?.split_once('-')?.0.parse().ok()
 }
 
 /// Sweeps a table's objects and manifests. `now` is catalog time in microseconds since 1970.

@@ -8,7 +8,7 @@ use futures::stream::{StreamExt, TryStreamExt};
 use lakewright_proto::TenantId;
 use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::keyspace::{DroppedTables, Erasures};
-use lakewright_storage::catalog::records::Table;
+use lakewright_storage::catalog::records::{Table, ICEBERG_DIRECTORY};
 use lakewright_storage::catalog::{Read as _, LATE_US, ORPHAN_AGE_US};
 use lakewright_storage::paths::{manifest_root, tenant_roots};
 
@@ -94,6 +94,11 @@ pub async fn erase_table(
         table.clone()
     };
     sweep_table(services, &swept, now).await?;
+    // An interrupted first publication leaves objects that the publisher has no record of.
+    let mut left = services.store.list(&format!("{}/{ICEBERG_DIRECTORY}", swept.root));
+    while let Some(object) = left.try_next().await? {
+        services.store.delete(object.location.as_ref()).await?;
+    }
     for root in [&swept.root, &manifests] {
         if services.store.list(root).try_next().await?.is_some() {
             return Ok(());

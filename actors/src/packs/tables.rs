@@ -117,6 +117,10 @@ pub fn plan(
             // An empty table can change its key.
             change.iter_mut().for_each(|c| c.refused.clear());
         }
+        if let Some((table, change)) = table.as_ref().filter(|t| t.files > 0).zip(change.as_mut()) {
+            let refusal = needs_expired_records(view, table, entity, change)?;
+            change.refused.extend(refusal);
+        }
         if let Some(other) = table.as_ref().filter(|t| t.subject != entity.name()) {
             let why = format!(
                 "table {} belongs to entity {}; choose a different table for {}",
@@ -153,6 +157,31 @@ pub fn plan(
         });
     }
     Ok((specs, plans))
+}
+
+/// Returns why a change is refused, if applying or reverting it needs records that have expired.
+fn needs_expired_records(
+    view: &View<'_>,
+    table: &Table,
+    entity: &Entity,
+    change: &EntityChange,
+) -> Result<Option<String>, Error> {
+    let order = ["key", "version", "version of those without one", "order within a version"];
+    let reordered = change.other.iter().find(|what| order.contains(&what.as_str()));
+    for shard in shards(view, table.tenant_id, &table.streams)? {
+        let action = match reordered {
+            Some(what) => format!("change the {what}"),
+            None if entity.streams().contains(&shard.stream) => continue,
+            None => format!("remove stream {}", shard.stream),
+        };
+        if view.first_retained(shard.id)? > 0 {
+            return Ok(Some(format!(
+                "cannot {action}, because source records of the table have expired from Bronze; \
+                 give the entity another name and table"
+            )));
+        }
+    }
+    Ok(None)
 }
 
 /// Measures the Bronze data of an entity's streams.

@@ -9,12 +9,15 @@ use lakewright_storage::catalog::Read as _;
 use lakewright_storage::usage::Usage;
 use metrics::{counter, gauge, histogram, Label};
 
+use crate::pipeline::verdict::reject::{Reason, ReasonCounts};
 use crate::services::Services;
 
 /// Records committed to Bronze.
 pub const RECORDS: &str = "lakewright_records_total";
 /// Payload bytes committed to Bronze.
 pub const BYTES: &str = "lakewright_bytes_total";
+/// Dead letters committed, by reason.
+pub const REJECTED: &str = "lakewright_rejected_records_total";
 /// Commit latency in seconds.
 pub const COMMIT_SECONDS: &str = "lakewright_commit_seconds";
 /// Records merged into Silver.
@@ -39,9 +42,6 @@ pub const LAG: &str = "lakewright_silver_lag_commits";
 pub const TURNS_USED: &str = "lakewright_turns_used";
 /// The limit on concurrent heavy jobs of one kind.
 pub const TURNS_LIMIT: &str = "lakewright_turns_limit";
-
-/// Seconds since a Silver table with a freshness rule last accepted a record.
-pub const AGE: &str = "lakewright_table_age_seconds";
 
 /// Webhook delivery attempts, by outcome.
 pub const DELIVERIES: &str = "lakewright_webhook_deliveries_total";
@@ -78,6 +78,7 @@ pub(crate) fn bronze_commit(
     shard: &Shard,
     records: u64,
     bytes: u64,
+    reasons: ReasonCounts,
     took: Duration,
 ) {
     let mut labels = vec![
@@ -86,10 +87,19 @@ pub(crate) fn bronze_commit(
     ];
     counter!(RECORDS, labels.clone()).increment(records);
     counter!(BYTES, labels.clone()).increment(bytes);
+    rejected(&labels, reasons);
     labels.push(Label::new("layer", "bronze"));
     histogram!(COMMIT_SECONDS, labels).record(took.as_secs_f64());
     credit(services);
     tenant_credit(services, shard.tenant_id);
+}
+
+fn rejected(connector: &[Label], counts: ReasonCounts) {
+    for (reason, count) in Reason::ALL.into_iter().zip(counts.0) {
+        let mut labels = connector.to_vec();
+        labels.push(Label::new("reason", reason.as_str()));
+        counter!(REJECTED, labels).increment(count);
+    }
 }
 
 pub(crate) fn silver_commit(services: &Services, table: &Table, took: Duration) {
@@ -135,6 +145,7 @@ pub(crate) fn broken(
 pub(crate) fn announce(services: &Services, of: TenantId, id: ConnectorId) {
     let labels = vec![tenant(services, of), connector(services, of, id)];
     counter!(RECORDS, labels.clone()).increment(0);
+    rejected(&labels, ReasonCounts::default());
     counter!(BYTES, labels).increment(0);
     for what in ["connector", "shard"] {
         announce_child(services, what, of, Some(id));
@@ -192,12 +203,6 @@ pub fn turns(work: &'static str, (used, limit): (usize, usize)) {
 /// Records a tenant's credit usage.
 pub(crate) fn tenant_credit(services: &Services, of: TenantId) {
     gauge!(TENANT_CREDIT, vec![tenant(services, of)]).set(services.credit.in_use_by(of) as f64);
-}
-
-/// Records a table's age, given in microseconds.
-pub(crate) fn age(services: &Services, of: TenantId, table: &str, us: i64) {
-    gauge!(AGE, vec![tenant(services, of), Label::new("table", table.to_owned())])
-        .set(us as f64 / 1e6);
 }
 
 pub(crate) fn delivery(services: &Services, webhook: &Webhook, what: &Delivery) {

@@ -1,5 +1,7 @@
 //! State shared by a node's actors: the catalog, store, budgets, sources and shutdown signals.
 
+pub mod erased;
+pub mod jobs;
 pub mod metrics;
 pub mod outages;
 pub mod rebuilds;

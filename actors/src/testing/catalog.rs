@@ -227,6 +227,7 @@ impl World {
             time_range: (0, 0),
             created_at: START + hours * HOUR,
             hidden: None,
+            statistics: Vec::new(),
         };
         let pack = self.catalog.view().pinned_packs(tenant()).unwrap().remove(0).hash;
         self.done(Command::CommitBronze(CommitBronze {

@@ -36,6 +36,10 @@ fn table(lake: &Lake, s: &Stream) -> Table {
     lake.services.catalog.view().table(s.shard.bronze_table).unwrap()
 }
 
+fn iceberg_copy(table: &Table, micros: i64) -> String {
+    format!("{}/_iceberg/data/{micros}-{}.a.b.parquet", table.root, Uuid::from_u128(7))
+}
+
 async fn objects(lake: &Lake) -> usize {
     lake.services.store.inner().list(None).count().await
 }
@@ -56,6 +60,7 @@ async fn deletes_only_old_unreferenced_lakewright_objects() {
         bronze(&s, FileId::generate()).replace(".parquet", ".parquet.tmp"),
         bronze(&s, FileId::generate()).replace("/year=", "/archive/year="),
         format!("{}/README.txt", table.root),
+        iceberg_copy(&table, now_us()),
         // A different source whose root has the same prefix.
         bronze(&s, FileId::generate()).replace("source=files.notes/", "source=files.notes2/"),
     ];
@@ -289,7 +294,8 @@ async fn aborts_only_abandoned_uploads() {
             scratch(NodeId(1), Uuid::new_v4()),
             old()
         )]);
-        let left: Vec<String> = left.collect();
+        let copy = |age: i64| iceberg_copy(&table(&lake, &s), now_us() - age);
+        let left: Vec<String> = left.chain([copy(ORPHAN_AGE_US + HOUR)]).collect();
         stream::iter(&left)
             .map(|key| begin(store, key))
             .buffer_unordered(8)
@@ -298,6 +304,7 @@ async fn aborts_only_abandoned_uploads() {
         let going = [
             begin(store, &bronze(&s, FileId::generate())).await,
             begin(store, &format!("{}/README.txt", table(&lake, &s).root)).await,
+            begin(store, &copy(HOUR)).await,
             begin(&neighbour, &old()).await,
         ];
 

@@ -1,10 +1,15 @@
 //! Compaction of a bucket by its owner, between two merges, under the same epoch.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use lakewright_proto::{ShardEpoch, TableId};
 use lakewright_storage::catalog::command::{Command, CommitCompaction, Reply};
+use lakewright_storage::catalog::keyspace::FileTiers;
+use lakewright_storage::catalog::Read as _;
+use lakewright_storage::clock::cluster_us;
 use lakewright_storage::silver::compact;
+use lakewright_storage::table::BucketState;
 
 use super::context::silver_context;
 use crate::error::WorkError;
@@ -39,7 +44,7 @@ async fn compact_once(
         let view = services.catalog.view();
         (view.table(table)?, view.bucket_state(table, bucket)?)
     };
-    let Some(plan) = compact::plan(&state) else { return Ok(false) };
+    let Some(plan) = compact::plan(&candidates(services, table, &state)?) else { return Ok(false) };
     services.outages.check().map_err(WorkError::Lake)?;
     tracing::debug!(table = record.name, inputs = plan.inputs().len(), "compacting");
     let context = silver_context(services, &record, bucket, epoch)?;
@@ -47,6 +52,24 @@ async fn compact_once(
     let command = CommitCompaction { table, bucket, epoch, inputs, delta };
     services.catalog.propose("node", Command::CommitCompaction(command)).await?;
     Ok(true)
+}
+
+/// Omits tiered files, unless a quarter of their rows is deleted and no early-deletion fee applies.
+fn candidates(
+    services: &Services,
+    table: TableId,
+    state: &BucketState,
+) -> Result<BucketState, WorkError> {
+    let tiers = services.catalog.view().scan::<FileTiers>(&table)?;
+    let tiers: HashMap<_, _> = tiers.into_iter().map(|((_, file), tier)| (file, tier)).collect();
+    let deleted: HashMap<_, _> =
+        state.deletion_vectors.iter().map(|v| (v.data_file, v.cardinality)).collect();
+    let mut state = state.clone();
+    state.files.retain(|file| {
+        let is_sparse = deleted.get(&file.id).is_some_and(|rows| rows * 4 >= file.rows);
+        tiers.get(&file.id).is_none_or(|tier| is_sparse && tier.is_paid(cluster_us()))
+    });
+    Ok(state)
 }
 
 /// Claims and compacts a bucket. Any running merge is superseded and restarts on demand.

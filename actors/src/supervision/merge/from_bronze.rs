@@ -84,13 +84,14 @@ pub fn offsets_of(commit: &BronzeCommit) -> Vec<(u64, u64)> {
 }
 
 /// Returns the distinct Bronze files that cover these ascending ranges, searching manifests too.
+/// Expired records are skipped.
 pub async fn bronze_files(
     services: &Services,
     shard: &Shard,
     ranges: &[(u64, u64)],
 ) -> Result<Vec<DataFile>, WorkError> {
     let mut files = Vec::new();
-    let mut covered = 0;
+    let mut covered = services.catalog.view().first_retained(shard.id)?;
     for (first, count) in ranges {
         let (from, end) = (covered.max(*first), first.saturating_add(*count));
         if from >= end {

@@ -58,7 +58,10 @@ async fn follow(
     let pieces = pieces(
         added_files(&services.catalog, &services.store, source.changes.id, &versions).await?,
     );
-    let mut rest = pieces.as_slice();
+    // After an expiry, the changes no longer list every row that the source has had.
+    let is_full =
+        source.since == 0 && services.catalog.view().last_expiry(&source.table)?.is_some();
+    let mut rest = if is_full { &[] } else { pieces.as_slice() };
     loop {
         let (now, later) = rest.split_at(next_pieces(rest));
         let state: BucketState = services.catalog.view().bucket_state(record.id, bucket)?;
@@ -80,7 +83,10 @@ async fn follow(
                     .await?;
             changed.extend(batches.try_collect::<Vec<_>>().await?);
         }
-        let (written, whole) = session.refresh(&source.table.name, &changed).await?;
+        let (written, whole) = match is_full {
+            true => session.refresh_all().await?,
+            false => session.refresh(&source.table.name, &changed).await?,
+        };
         let delta = if written > 0 { session.finish().await? } else { SilverDelta::default() };
         crash::point("silver.lookups.before");
         let is_end = whole && later.is_empty();

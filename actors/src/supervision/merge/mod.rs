@@ -8,12 +8,14 @@ pub mod context;
 pub mod from_bronze;
 mod lookups;
 mod message;
+mod pause;
 mod run;
 mod state;
 
 pub use actor::{MergeActor, MergeArgs};
 pub use compact::compact_now;
 pub use message::{MergeEnd, MergeMsg};
+pub use pause::PAUSE_TIMEOUT;
 
 #[cfg(test)]
 mod tests;

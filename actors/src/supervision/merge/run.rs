@@ -34,6 +34,7 @@ pub(super) async fn merge_bucket(
     table: TableId,
     bucket: u32,
 ) -> Result<MergeEnd, WorkError> {
+    super::pause::wait(&services, table, bucket).await?;
     let held = services.rebuilds.hold(table).await;
     let claim = Command::ClaimBucket { table, bucket, node: services.node };
     let Reply::Epoch(epoch) = services.catalog.propose("node", claim).await? else {

@@ -19,6 +19,7 @@ use crate::error::WorkError;
 use crate::handover::buffer::CommittedBatch;
 use crate::handover::credit::Permit;
 use crate::handover::remote::{CommitTicket, RemoteBatch};
+use crate::pipeline::verdict::reject::ReasonCounts;
 use crate::placement::UnitId;
 
 /// Buffered records and their metadata, ready to commit.
@@ -32,6 +33,7 @@ pub(super) struct PendingCommit {
     pub bronze: Option<OpenFile>,
     pub quality: Option<OpenFile>,
     pub dead_letters: Option<OpenFile>,
+    pub rejected: ReasonCounts,
     pub counts: StreamCounts,
     pub entities: Vec<EntityBuffer>,
     pub permits: Vec<Arc<Permit>>,
@@ -112,6 +114,7 @@ impl PendingCommit {
             &self.shard,
             self.records,
             self.bytes,
+            self.rejected,
             started.elapsed(),
         );
         posted.into_iter().for_each(|p| p.committed(seq));

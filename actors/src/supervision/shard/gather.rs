@@ -28,6 +28,7 @@ use super::state::{is_due, BufferStats, Pressure};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
 use crate::pipeline::verdict::missing_columns;
+use crate::pipeline::verdict::reject::ReasonCounts;
 use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::services::Services;
 
@@ -119,6 +120,7 @@ struct CommitBuffer {
     bronze: Option<OpenFile>,
     quality: Option<OpenFile>,
     dead_letters: Option<OpenFile>,
+    rejected: ReasonCounts,
     counts: StreamCounts,
     entities: Vec<EntityBuffer>,
     /// Files already checked for missing columns.
@@ -141,6 +143,7 @@ impl CommitBuffer {
             bronze: None,
             quality: None,
             dead_letters: None,
+            rejected: ReasonCounts::default(),
             counts: StreamCounts::default(),
             entities: Vec::new(),
             missing: BTreeSet::new(),
@@ -187,6 +190,7 @@ impl CommitBuffer {
         };
         let at = |column: &str| Profile::System { time_column: column.to_owned() };
         let (quality, dead) = (system("data_quality_results"), system("dead_letters"));
+        self.rejected.add(&output.dead_letters);
         // Encoding dominates, so write the three files concurrently.
         tokio::try_join!(
             append(
@@ -314,6 +318,7 @@ impl CommitBuffer {
             bronze: self.bronze.take(),
             quality: self.quality.take(),
             dead_letters: self.dead_letters.take(),
+            rejected: std::mem::take(&mut self.rejected),
             counts: std::mem::take(&mut self.counts),
             entities: std::mem::take(&mut self.entities),
             permits: std::mem::take(&mut self.permits),

@@ -373,12 +373,15 @@ impl ReadLoop {
         let absent = batch.operation.as_ref().is_some_and(|o| o.contains(&RecordOperation::Absent));
         let is_of_export = self.reader.follows_exports() && !absent;
         let export = is_of_export.then(|| (self.export.clone(), self.checks.token()));
-        let (workers, tenant) = (self.services.work.clone(), self.shard.tenant_id);
+        let (services, tenant) = (Arc::clone(&self.services), self.shard.tenant_id);
         let checking = tokio::task::spawn_blocking(move || {
             let begun = ThreadTime::now();
-            let output = pipeline.normalise(&batch, shard, offset, ingested_at)?;
+            let mut output = pipeline.normalise(&batch, shard, offset, ingested_at)?;
+            if let Some(people) = crate::services::erased::people(&services, tenant)? {
+                output = pipeline.suppress(&people, output)?;
+            }
             export.iter().for_each(|(export, _)| export.add(&output));
-            workers.charge_cpu(tenant, begun.elapsed());
+            services.work.charge_cpu(tenant, begun.elapsed());
             Ok(output)
         });
         self.send(ReaderEvent::Batch { checking, position, ingested_at, permit }).await?;
