@@ -3,10 +3,10 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use arrow::compute::kernels::numeric::{add, mul, sub};
+use arrow::compute::kernels::numeric::{add, mul, neg, sub};
 use arrow_array::{ArrayRef, Datum};
 use arrow_schema::{ArrowError, DataType};
-use datafusion::common::tree_node::{Transformed, TreeNode as _};
+use datafusion::common::tree_node::Transformed;
 use datafusion::common::{exec_err, DFSchema};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr_rewriter::NamePreserver;
@@ -18,7 +18,10 @@ use datafusion::logical_expr::{
 use datafusion::optimizer::{ApplyOrder, OptimizerConfig, OptimizerRule};
 use datafusion::physical_expr_common::datum::apply;
 
+use crate::dialect::numbers::tolerate_zero;
+use crate::functions::scalar::Scalar;
 use crate::functions::time::midnight;
+use crate::walk::Rewrite as _;
 
 /// Replaces operators with checked functions.
 #[derive(Debug)]
@@ -65,14 +68,38 @@ impl OptimizerRule for Checked {
             }
             plan => merge_schema(&plan.inputs()),
         };
+        // Another condition may exclude the rows with a zero divisor, also from above a join.
+        let is_guarded = matches!(
+            plan,
+            LogicalPlan::Filter(_) | LogicalPlan::Join(_) | LogicalPlan::TableScan(_)
+        );
         let names = NamePreserver::new(&plan);
         plan.map_expressions(|expr| {
             let name = names.save(&expr);
             Ok(expr
-                .transform_up(|e| Ok(self.checked(e, &schema)))?
+                .rewrite_up(|e| match e {
+                    Expr::ScalarFunction(_) if is_guarded => Ok(tolerate_zero(e)),
+                    _ if is_conditional(&e) && !is_guarded => {
+                        e.rewrite_up(|e| Ok(tolerate_zero(e)))
+                    }
+                    _ => Ok(self.checked(e, &schema)),
+                })?
                 .update_data(|e| name.restore(e)))
         })
     }
+}
+
+/// Returns whether DataFusion may evaluate operands for rows that the expression excludes.
+fn is_conditional(e: &Expr) -> bool {
+    match e {
+        Expr::BinaryExpr(both) => both.op.is_logic_operator(),
+        Expr::AggregateFunction(call) => call.params.filter.is_some(),
+        _ => false,
+    }
+}
+
+fn can_negate(own: &DataType) -> bool {
+    own.is_signed_integer() || own.is_decimal() || matches!(own, DataType::Interval(_))
 }
 
 impl Checked {
@@ -83,6 +110,11 @@ impl Checked {
                 return Transformed::yes(
                     midnight::midnight(cast.field.data_type()).call(vec![*cast.expr]),
                 );
+            }
+            // DataFusion also cannot sort by a negated decimal or interval.
+            Expr::Negative(value) if value.get_type(schema).is_ok_and(|own| can_negate(&own)) => {
+                let negate = Scalar::internal("negate", |values, _| Ok(neg(&values[0])?));
+                return Transformed::yes(negate.call(vec![*value]));
             }
             other => return Transformed::no(other),
         };

@@ -11,9 +11,11 @@ use datafusion::logical_expr::{
     Distinct, Expr, ExprFunctionExt as _, Join, LogicalPlan, Projection, Window,
 };
 
+use crate::walk::RewritePlan as _;
+
 /// Numbers duplicate rows on both sides, so that each row has at most one match.
-pub fn rewrite_multiset_operations(plan: LogicalPlan) -> DfResult<LogicalPlan> {
-    plan.transform_up_with_subqueries(|node| match node {
+pub(crate) fn rewrite_multiset_operations(plan: LogicalPlan) -> DfResult<LogicalPlan> {
+    plan.rewrite_all_up(|node| match node {
         // Without ALL the left side's rows are distinct.
         LogicalPlan::Join(join)
             if is_set_operation(&join)

@@ -1,5 +1,5 @@
 //! Preserves `ORDER BY` in queries with scalar subqueries. DataFusion looks for the output ordering
-//! only below single-input operators, and a scalar subquery adds a second input.
+//! only below single-input operators, and a scalar subquery adds a second input (#23677).
 
 use std::sync::Arc;
 

@@ -1,16 +1,18 @@
 //! Precomputes expression keys of grouping sets, as in `GROUP BY ROLLUP (qty + 1, region)`.
 //!
 //! Rules that rewrite an expression add an alias to preserve its name. An alias around a grouping
-//! set would hide it from the planner.
+//! set would hide it from the planner (#25891).
 
 use std::sync::Arc;
 
 use datafusion::common::config::ConfigOptions;
-use datafusion::common::tree_node::{Transformed, TreeNode as _};
+use datafusion::common::tree_node::Transformed;
 use datafusion::common::Column;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Aggregate, Expr, GroupingSet, LogicalPlan, Projection};
 use datafusion::optimizer::AnalyzerRule;
+
+use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// Computes grouping set keys in a projection below the aggregate.
 #[derive(Debug)]
@@ -30,7 +32,7 @@ impl AnalyzerRule for GroupingKeys {
             }
             other => Ok(Transformed::no(other)),
         };
-        plan.transform_up_with_subqueries(node).map(|plan| plan.data)
+        plan.rewrite_all_up(node).map(|plan| plan.data)
     }
 }
 
@@ -83,7 +85,7 @@ fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
     };
     let names = all.aggr_expr.iter().map(|call| call.schema_name().to_string());
     let calls = names.zip(all.aggr_expr.iter().cloned()).map(|(name, call)| {
-        let changed = call.transform_up(of_group)?.data;
+        let changed = call.rewrite_up(of_group)?.data;
         Ok(if changed.schema_name().to_string() == name { changed } else { changed.alias(name) })
     });
     let calls = calls.collect::<DfResult<Vec<Expr>>>()?;

@@ -1,4 +1,4 @@
-//! Keeps all columns of a recursive query.
+//! Keeps all columns of a recursive query (#22476).
 //!
 //! DataFusion removes those that the outer query does not use, even if the recursion reads them or
 //! `UNION` compares them. It leaves a recursive query alone if it contains an aliased subquery.
@@ -11,6 +11,8 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection, SubqueryAlias};
 use datafusion::optimizer::AnalyzerRule;
 
+use crate::walk::RewritePlan as _;
+
 /// Wraps the first term of each recursive query in an aliased subquery.
 #[derive(Debug)]
 pub(crate) struct RecursiveColumns;
@@ -21,7 +23,7 @@ impl AnalyzerRule for RecursiveColumns {
     }
 
     fn analyze(&self, plan: LogicalPlan, _: &ConfigOptions) -> DfResult<LogicalPlan> {
-        plan.transform_up_with_subqueries(wrap).map(|plan| plan.data)
+        plan.rewrite_all_up(wrap).map(|plan| plan.data)
     }
 }
 

@@ -1,0 +1,10 @@
+//! Tree traversals that are compiled once, however many visitors use them.
+//!
+//! The traversals of `sqlparser` and DataFusion are generic over the visitor, so each direct call
+//! compiles another copy: about 6,000 functions for a statement.
+
+mod plans;
+mod syntax;
+
+pub use plans::{Rewrite, RewritePlan};
+pub use syntax::{visit_expressions, visit_expressions_mut, visit_relations, Walk};
