@@ -6,15 +6,16 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, Expr, FunctionArgumentClause, FunctionArguments, OrderByKind, Query, Select,
-    SelectItem, SetExpr, Statement, Value, Visit, VisitMut, Visitor, VisitorMut,
+    BinaryOperator, Expr, FunctionArgumentClause, FunctionArguments, GroupByExpr, OrderByKind,
+    Query, Select, SelectItem, SetExpr, Statement, Value, Visitor, VisitorMut,
 };
 
 use super::precedence::{call, take_expr};
+use crate::walk::Walk as _;
 
 /// Removes constant sort keys.
 pub(crate) fn remove(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Orders);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Orders);
 }
 
 struct Orders;
@@ -64,10 +65,22 @@ impl VisitorMut for Orders {
 
     /// HAVING makes a query an aggregate query even if its condition is constant.
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
+        if let GroupByExpr::Expressions(keys, _) = &mut select.group_by {
+            let was_grouped = !keys.is_empty();
+            let parts = |key| if let Expr::Tuple(parts) = key { parts } else { vec![key] };
+            // A row that is also selected must remain one key.
+            if !places(&select.projection).iter().any(|item| matches!(item, Expr::Tuple(_))) {
+                *keys = std::mem::take(keys).into_iter().flat_map(parts).collect();
+            }
+            // `GROUP BY ()` forms one group, as HAVING does.
+            if was_grouped && keys.is_empty() {
+                select.having.get_or_insert_with(|| Expr::value(Value::Boolean(true)));
+            }
+        }
         if let Some(condition) = select
             .having
             .as_mut()
-            .filter(|condition| Visit::visit(&**condition, &mut FindNonConstant).is_continue())
+            .filter(|condition| condition.walk(&mut FindNonConstant).is_continue())
         {
             let there_is_one = Expr::IsNotNull(Box::new(call(
                 "count",

@@ -1,39 +1,27 @@
-//! PostgreSQL semantics for the FROM clause.
-//!
-//! - In `FROM sale, unnest(tags) AS tag`, a function may reference preceding tables with or without
-//!   LATERAL.
-//! - In `(SELECT since::date FROM c) AS t(day)`, any column may be renamed. DataFusion would look
-//!   for a column named after the expression.
+//! Lets a function in FROM reference preceding tables with or without LATERAL, as in
+//! `FROM sale, unnest(tags) AS tag`.
 
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Expr, FunctionArg, FunctionArgExpr, Ident, Query, Select, SelectItem, SetExpr, Statement,
-    TableAlias, TableFactor, Value, Visit, VisitMut, Visitor, VisitorMut,
+    Expr, FunctionArg, FunctionArgExpr, Ident, Select, SelectItem, SetExpr, Statement, TableAlias,
+    TableFactor, Value, Visitor, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::PostgreSqlDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
-use super::precedence::{call, take_expr};
+use super::precedence::call;
+use crate::walk::Walk as _;
 
 /// Rewrites FROM items so that DataFusion can plan them.
 pub(crate) fn normalize(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Tables);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Tables);
 }
 
 struct Tables;
 
 impl VisitorMut for Tables {
     type Break = ();
-
-    fn pre_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
-        for cte in query.with.iter_mut().flat_map(|with| &mut with.cte_tables) {
-            if !cte.alias.columns.is_empty() {
-                name_columns(&mut cte.query.body);
-            }
-        }
-        ControlFlow::Continue(())
-    }
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         for (i, from) in select.from.iter_mut().enumerate() {
@@ -43,36 +31,6 @@ impl VisitorMut for Tables {
             }
         }
         ControlFlow::Continue(())
-    }
-
-    fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
-        if let TableFactor::Derived { subquery, alias: Some(alias), .. } = factor {
-            if !alias.columns.is_empty() {
-                name_columns(&mut subquery.body);
-            }
-        }
-        ControlFlow::Continue(())
-    }
-}
-
-/// Aliases the unnamed expressions of a SELECT.
-fn name_columns(body: &mut SetExpr) {
-    match body {
-        SetExpr::Select(select) => {
-            for (i, item) in select.projection.iter_mut().enumerate() {
-                let SelectItem::UnnamedExpr(expr) = item else { continue };
-                if !matches!(expr, Expr::Identifier(_) | Expr::CompoundIdentifier(_)) {
-                    *item = SelectItem::ExprWithAlias {
-                        expr: take_expr(expr),
-                        alias: Ident::with_quote('"', format!("__column_{i}")),
-                    };
-                }
-            }
-        }
-        SetExpr::Query(query) => name_columns(&mut query.body),
-        // The first branch determines the column names.
-        SetExpr::SetOperation { left, .. } => name_columns(left),
-        _ => {}
     }
 }
 
@@ -135,7 +93,7 @@ fn series(args: &[FunctionArg]) -> Option<Expr> {
         }
     }
     let args = values(args)?;
-    args.iter().any(|arg| arg.visit(&mut Columns).is_break()).then(|| call("generate_series", args))
+    args.iter().any(|arg| arg.walk(&mut Columns).is_break()).then(|| call("generate_series", args))
 }
 
 /// Builds `(SELECT unnest(a) AS a) AS t`, using the column names of the table alias.

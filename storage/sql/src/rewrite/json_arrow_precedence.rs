@@ -6,13 +6,14 @@ use std::ops::ControlFlow;
 use datafusion::sql::sqlparser::ast::BinaryOperator::{
     self, Arrow, Eq, Gt, GtEq, LongArrow, Lt, LtEq, NotEq,
 };
-use datafusion::sql::sqlparser::ast::{Expr, Statement, VisitMut, VisitorMut};
+use datafusion::sql::sqlparser::ast::{Expr, Statement, VisitorMut};
 
 use super::precedence::take_expr;
+use crate::walk::Walk as _;
 
 /// Rebinds each arrow operator to its adjacent operands.
 pub(crate) fn fix_arrow_precedence(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut FixArrowPrecedence);
+    let _: ControlFlow<()> = statement.walk_mut(&mut FixArrowPrecedence);
 }
 
 struct FixArrowPrecedence;

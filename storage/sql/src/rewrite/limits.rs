@@ -1,11 +1,13 @@
 //! Statement size limits. Planning is recursive, so a long operator chain could overflow the stack
 //! and abort the process.
 
-use datafusion::sql::sqlparser::ast::{visit_relations, Statement};
+use datafusion::sql::sqlparser::ast::Statement;
 use datafusion::sql::sqlparser::dialect::{dialect_from_str, GenericDialect};
 use datafusion::sql::sqlparser::keywords::Keyword;
 use datafusion::sql::sqlparser::tokenizer::{Token, Tokenizer};
 use lakewright_proto::{Error, ErrorCode};
+
+use crate::walk::visit_relations;
 
 /// Maximum statement length in bytes.
 const MAX_SQL: usize = 1 << 20;

@@ -7,4 +7,5 @@ pub mod limits;
 pub mod names;
 pub mod precedence;
 pub mod read_only;
+pub mod relations;
 pub(crate) mod row_values;

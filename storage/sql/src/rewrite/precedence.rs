@@ -12,17 +12,18 @@ use std::ops::ControlFlow;
 use datafusion::sql::sqlparser::ast::{
     BinaryOperator, DataType, ExactNumberInfo, Expr, Function, FunctionArg, FunctionArgExpr,
     FunctionArgumentList, FunctionArguments, Ident, LimitClause, ObjectName, Query, Statement,
-    UnaryOperator, Value, VisitMut, VisitorMut,
+    UnaryOperator, Value, VisitorMut,
 };
 
 use super::names::functions;
+use crate::walk::Walk as _;
 
 /// The SQL function that is applied to a value before it is cast to a timestamp.
 pub(crate) const WHOLE_SECONDS: &str = "whole_seconds";
 
 /// Applies the corrections to a statement.
 pub(crate) fn normalize(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Normalize);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Normalize);
 }
 
 struct Normalize;

@@ -1,20 +1,21 @@
-//! Row comparisons such as `(a, b) = (c, d)`, `(a, b) < (c, d)` and `(a, b) IN (...)`. DataFusion
+//! Row comparisons such as `(a, b) < (c, d)`, `(a, b) IS NULL` and `(a, b) IN (...)`. DataFusion
 //! compares only single values.
 
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, Expr, Query, SetExpr, Statement, TableAliasColumnDef, TableFactor,
-    UnaryOperator, VisitMut, VisitorMut,
+    BinaryOperator, Expr, FunctionArg, FunctionArgExpr, FunctionArguments, Query, SetExpr,
+    Statement, TableAliasColumnDef, TableFactor, UnaryOperator, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::PostgreSqlDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
 use super::precedence::take_expr;
+use crate::walk::Walk as _;
 
 /// Expands row comparisons to column comparisons.
 pub(crate) fn expand(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Expand);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Expand);
 }
 
 struct Expand;
@@ -23,7 +24,25 @@ impl VisitorMut for Expand {
     type Break = ();
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        match expr {
+            Expr::BinaryOp { left, right, .. }
+            | Expr::IsDistinctFrom(left, right)
+            | Expr::IsNotDistinctFrom(left, right) => {
+                to_tuples(vec![left.as_mut(), right.as_mut()])
+            }
+            Expr::InList { expr: row, list, .. } => {
+                to_tuples(std::iter::once(row.as_mut()).chain(list).collect());
+            }
+            Expr::IsNull(row) | Expr::IsNotNull(row) | Expr::InSubquery { expr: row, .. } => {
+                to_tuples(vec![row.as_mut()]);
+            }
+            _ => {}
+        }
         let expanded = match expr {
+            Expr::IsNull(row) => all_fields(row, Expr::IsNull),
+            Expr::IsNotNull(row) => all_fields(row, Expr::IsNotNull),
+            Expr::IsDistinctFrom(a, b) => not_distinct(a, b).map(|same| negated_if(true, same)),
+            Expr::IsNotDistinctFrom(a, b) => not_distinct(a, b),
             Expr::BinaryOp { left, op, right } => match (left.as_ref(), right.as_ref()) {
                 (Expr::Tuple(left), Expr::Tuple(right)) if left.len() == right.len() => {
                     compare_rows(left, op, right)
@@ -45,6 +64,58 @@ impl VisitorMut for Expand {
         }
         ControlFlow::Continue(())
     }
+}
+
+/// Returns the fields of `(a, b)` or `ROW(a, b)`.
+fn fields(row: &Expr) -> Option<Vec<Expr>> {
+    match row {
+        Expr::Tuple(fields) => Some(fields.clone()),
+        Expr::Nested(inner) => fields(inner),
+        Expr::Function(call) if call.name.to_string().eq_ignore_ascii_case("row") => {
+            let FunctionArguments::List(list) = &call.args else { return None };
+            let field = |arg: &FunctionArg| match arg {
+                FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) => Some(value.clone()),
+                _ => None,
+            };
+            list.args.iter().map(field).collect()
+        }
+        _ => None,
+    }
+}
+
+/// Converts the operands to plain tuples if all of them are rows.
+fn to_tuples(operands: Vec<&mut Expr>) {
+    let rows: Option<Vec<_>> = operands.iter().map(|operand| fields(operand)).collect();
+    for (operand, row) in operands.into_iter().zip(rows.unwrap_or_default()) {
+        *operand = Expr::Tuple(row);
+    }
+}
+
+/// Joins conditions with AND in a balanced tree, because a row may have many fields.
+fn all(mut conditions: Vec<Expr>) -> Option<Expr> {
+    if conditions.len() < 2 {
+        return conditions.pop().map(nested);
+    }
+    let second = conditions.split_off(conditions.len() / 2);
+    Some(binary(all(conditions)?, BinaryOperator::And, all(second)?))
+}
+
+fn all_fields(row: &mut Expr, test: fn(Box<Expr>) -> Expr) -> Option<Expr> {
+    let Expr::Tuple(row) = row else { return None };
+    // A nested row is never NULL itself.
+    let value = |field: &mut Expr| match fields(field) {
+        Some(_) => Expr::value(Value::Boolean(true)),
+        None => take_expr(field),
+    };
+    all(row.iter_mut().map(|field| test(Box::new(value(field)))).collect())
+}
+
+fn not_distinct(left: &Expr, right: &Expr) -> Option<Expr> {
+    let (Expr::Tuple(left), Expr::Tuple(right)) = (left, right) else { return None };
+    let operand = |field: &Expr| Box::new(nested(field.clone()));
+    let pairs =
+        left.iter().zip(right).map(|(a, b)| Expr::IsNotDistinctFrom(operand(a), operand(b)));
+    all(pairs.collect()).filter(|_| left.len() == right.len())
 }
 
 fn binary(left: Expr, op: BinaryOperator, right: Expr) -> Expr {

@@ -10,6 +10,7 @@ use arrow_schema::FieldRef;
 use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNode as _};
 use datafusion::common::{plan_err, Column, JoinType};
 use datafusion::error::Result as DfResult;
+use datafusion::functions_window::row_number::row_number;
 use datafusion::logical_expr::expr::Sort as SortExpr;
 use datafusion::logical_expr::logical_plan::{FetchType, SkipType};
 use datafusion::logical_expr::utils::split_conjunction_owned;
@@ -23,6 +24,9 @@ use super::plans::{
     aliased, collect_outer_refs, is_correlated, joined, named, outer_refs, projected,
 };
 use super::{filtered, Unnest};
+use crate::relations::deferred::varies;
+use crate::relations::shared::is_volatile;
+use crate::walk::Rewrite as _;
 
 /// The outer columns that a subquery references.
 pub(super) struct OuterColumns {
@@ -63,7 +67,7 @@ impl OuterColumns {
 
     /// Replaces the outer references in an expression with key columns.
     pub(super) fn within(&self, expr: Expr, keys: &[Column]) -> DfResult<Expr> {
-        let changed = expr.transform_up(|e| match e {
+        let changed = expr.rewrite_up(|e| match e {
             Expr::OuterReferenceColumn(field, column) => Ok(match self.position(&column) {
                 Some(at) => Transformed::yes(Expr::Column(keys[at].clone())),
                 None => Transformed::no(Expr::OuterReferenceColumn(field, column)),
@@ -129,6 +133,31 @@ impl Unnest {
             )?))),
         };
         Ok(OuterColumns { columns: found, rows })
+    }
+
+    /// Like [`Self::outer`], but numbers the rows of `input` if the subquery calls `random()`, so
+    /// that equal rows get separate results.
+    pub(super) fn outer_per_row(
+        &mut self,
+        plan: &LogicalPlan,
+        input: &mut LogicalPlan,
+        exprs: &[Expr],
+    ) -> DfResult<OuterColumns> {
+        let outer = self.outer(plan, input, exprs)?;
+        let has_call = |expr: &Expr| expr.exists(|e| Ok(varies(e))).unwrap_or(true);
+        if outer.columns.is_empty() || !(is_volatile(plan)? || exprs.iter().any(has_call)) {
+            return Ok(outer);
+        }
+        let row = self.keys(1).swap_remove(0);
+        let numbered = Window::try_new(vec![named(row_number(), &row)], Arc::new(input.clone()))?;
+        let Some(shared) = self.sharing.share(LogicalPlan::Window(numbered))? else {
+            return Ok(outer);
+        };
+        *input = shared;
+        let field = Arc::clone(input.schema().qualified_field_from_column(&row)?.1);
+        let references: Vec<Expr> =
+            outer.references().chain([Expr::OuterReferenceColumn(field, row)]).collect();
+        self.outer(plan, input, &references)
     }
 
     /// Decorrelates a plan, or returns it unchanged if it has no outer references.
@@ -207,7 +236,7 @@ impl Unnest {
                 let exprs = exprs
                     .into_iter()
                     .zip(&names)
-                    .map(|(e, name)| Ok(named(e.transform_up(add_partition_keys).data()?, name)));
+                    .map(|(e, name)| Ok(named(e.rewrite_up(add_partition_keys).data()?, name)));
                 let window =
                     Window::try_new(exprs.collect::<DfResult<_>>()?, Arc::new(below.plan))?;
                 Ok(Dependent { plan: LogicalPlan::Window(window), ..below })

@@ -16,12 +16,13 @@ mod plans;
 mod predicates;
 mod values;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use datafusion::common::tree_node::{
     Transformed, TransformedResult as _, TreeNode as _, TreeNodeRecursion,
 };
-use datafusion::common::TableReference;
+use datafusion::common::{Column, TableReference};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::utils::{conjunction, split_conjunction_owned};
 use datafusion::logical_expr::{
@@ -29,31 +30,48 @@ use datafusion::logical_expr::{
     Projection, Sort, Window,
 };
 
+use crate::relations::shared::Sharing;
+use crate::walk::{Rewrite as _, RewritePlan as _};
 use plans::{has_subquery, named, select_columns};
 use predicates::SubqueryPredicate;
 
+/// Returns whether a plan has subquery expressions or lateral subqueries.
+pub(crate) fn has_subqueries(plan: &LogicalPlan) -> DfResult<bool> {
+    plan.exists(|node| Ok(matches!(node, LogicalPlan::Subquery(_)) || node_has_subquery(node)?))
+}
+
 /// Replaces correlated subqueries and subquery predicates with joins.
-pub fn unnest(plan: LogicalPlan) -> DfResult<LogicalPlan> {
-    let mut found = false;
-    plan.apply(|node| {
-        found |= matches!(node, LogicalPlan::Subquery(_));
-        node.apply_expressions(|e| {
-            found |= has_subquery(e);
-            Ok(TreeNodeRecursion::Continue)
-        })?;
-        Ok(if found { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
-    })?;
-    if found {
-        Unnest::default().plan(plan)
-    } else {
-        Ok(plan)
-    }
+pub(crate) fn unnest(plan: LogicalPlan, sharing: Sharing) -> DfResult<LogicalPlan> {
+    Unnest { named: 0, sharing }.plan(plan)
+}
+
+/// Adds the columns that subqueries in ORDER BY reference to the projection below the sort.
+pub(crate) fn expose_sort_references(plan: LogicalPlan) -> DfResult<LogicalPlan> {
+    plan.rewrite_all_up(|node| {
+        let LogicalPlan::Sort(sort) = &node else { return Ok(Transformed::no(node)) };
+        let LogicalPlan::Projection(select) = &*sort.input else {
+            return Ok(Transformed::no(node));
+        };
+        let mut missing = BTreeSet::new();
+        for key in &sort.expr {
+            missing.append(&mut plans::subquery_outer_refs(&key.expr)?);
+        }
+        missing.retain(|c| !select.schema.has_column(c) && select.input.schema().has_column(c));
+        if missing.is_empty() {
+            return Ok(Transformed::no(node));
+        }
+        let exprs = select.expr.iter().cloned().chain(missing.into_iter().map(Expr::Column));
+        let input = Arc::new(plans::projected(select.input.as_ref().clone(), exprs.collect())?);
+        let sorted = LogicalPlan::Sort(Sort { input, ..sort.clone() });
+        select_columns(sorted, &select.schema.columns()).map(Transformed::yes)
+    })
+    .data()
 }
 
 /// The rewriter, with a counter for generated table names.
-#[derive(Default)]
 struct Unnest {
     named: usize,
+    sharing: Sharing,
 }
 
 impl Unnest {
@@ -66,10 +84,12 @@ impl Unnest {
     /// Rewrites inner subqueries first. References to more distant queries move into the resulting
     /// joins.
     fn plan(&mut self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
+        let plan = values::mark_nested_lateral(plan);
         let plan = plan.map_children(|child| self.plan(child).map(Transformed::yes)).data()?;
         match plan {
             LogicalPlan::Join(join) => self.join(join),
             plan if !node_has_subquery(&plan)? => Ok(plan),
+            LogicalPlan::Values(rows) => self.plan(values::as_union(rows)?),
             LogicalPlan::Filter(filter) => self.filter(filter),
             LogicalPlan::Projection(Projection { expr, input, schema, .. }) => {
                 let mut input = Arc::unwrap_or_clone(input);
@@ -161,7 +181,7 @@ impl Unnest {
         &mut self,
         exprs: Vec<Expr>,
         input: &mut LogicalPlan,
-        columns: &[datafusion::common::Column],
+        columns: &[Column],
     ) -> DfResult<Vec<Expr>> {
         let mut embedded = Vec::with_capacity(exprs.len());
         for (i, expr) in exprs.into_iter().enumerate() {
@@ -179,7 +199,7 @@ impl Unnest {
 
     /// Replaces the subqueries in an expression with columns that are added to `input`.
     fn embed(&mut self, expr: Expr, input: &mut LogicalPlan) -> DfResult<Expr> {
-        let embedded = expr.transform_up(|e| match e {
+        let embedded = expr.rewrite_up(|e| match e {
             Expr::Exists(_) | Expr::InSubquery(_) | Expr::SetComparison(_) => {
                 match SubqueryPredicate::of(e) {
                     Ok(test) => self.evaluate(test, input).map(Transformed::yes),
@@ -206,7 +226,14 @@ impl Unnest {
         let (with_subqueries, mut plain): (Vec<_>, Vec<_>) =
             split_conjunction_owned(filter).into_iter().partition(has_subquery);
         for condition in with_subqueries {
-            plain.push(self.on_one_side(condition, &mut join)?);
+            let embedded = condition.transform_down(|part| match plans::is_subquery(&part) {
+                true => {
+                    let column = self.on_one_side(part, &mut join)?;
+                    Ok(Transformed::new(column, true, TreeNodeRecursion::Jump))
+                }
+                false => Ok(Transformed::no(part)),
+            });
+            plain.push(embedded.data()?);
         }
         let Join { left, right, on, join_type, join_constraint, null_equality, null_aware, .. } =
             join;

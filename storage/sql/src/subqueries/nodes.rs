@@ -7,12 +7,12 @@ use datafusion::error::Result as DfResult;
 use datafusion::functions_window::row_number::row_number;
 use datafusion::logical_expr::expr::Sort as SortExpr;
 use datafusion::logical_expr::{
-    binary_expr, lit, when, Aggregate, Expr, ExprFunctionExt as _, ExprSchemable as _, Join,
+    binary_expr, lit, when, Aggregate, EmptyRelation, Expr, ExprFunctionExt as _, Join,
     JoinConstraint, Limit, LogicalPlan, Operator, Projection, Sort, Union, Window,
 };
 
 use super::dependent::{columns, Dependent, OuterColumns};
-use super::plans::{aliased, joined, named, projected};
+use super::plans::{aliased, joined, named, projected, scalar_subquery};
 use super::{filtered, Unnest};
 
 impl Unnest {
@@ -36,11 +36,16 @@ impl Unnest {
                     .collect::<DfResult<_>>()?,
                 false => outer.all_within(group_expr, &below.keys, &names)?,
             };
-            group.extend(columns(&below.keys));
             let aggr_expr = outer.all_within(aggr_expr, &below.keys, aggregates)?;
-            let plan =
-                LogicalPlan::Aggregate(Aggregate::try_new(Arc::new(below.plan), group, aggr_expr)?);
-            return Ok(Dependent { plan, ..below });
+            let totals =
+                is_set.then(|| over_no_rows(&below.plan, group.clone(), aggr_expr.clone()));
+            group.extend(columns(&below.keys));
+            let plan = Aggregate::try_new(Arc::new(below.plan.clone()), group, aggr_expr)?;
+            let plan = LogicalPlan::Aggregate(plan);
+            return match totals {
+                Some(totals) => self.with_totals(plan, totals?, below, outer),
+                None => Ok(Dependent { plan, ..below }),
+            };
         }
         let grouped = self.grouped(below, aggr_expr, outer)?;
         let (rows, keys) = self.rows(outer)?;
@@ -53,6 +58,30 @@ impl Unnest {
             grouped.values.into_iter().zip(&names).map(|(e, name)| named(e, name)).collect();
         exprs.extend(columns(&keys));
         Ok(Dependent { plan: projected(plan, exprs)?, keys, keys_are_non_null: false })
+    }
+
+    /// Adds the grand totals of grouping sets for the outer rows that have no rows in `below`.
+    fn with_totals(
+        &mut self,
+        groups: LogicalPlan,
+        totals: LogicalPlan,
+        below: Dependent,
+        outer: &OuterColumns,
+    ) -> DfResult<Dependent> {
+        let mut names = totals.schema().columns();
+        names.retain(|column| column.name != Aggregate::INTERNAL_GROUPING_ID);
+        let (rows, keys) = self.rows(outer)?;
+        let on = below.same_row(columns(&keys));
+        let unmatched = joined(rows, below.plan, JoinType::LeftAnti, on)?;
+        let totals = joined(totals, unmatched, JoinType::Inner, vec![])?;
+        let branch = |plan, keys: &[Column]| {
+            let numbered = columns(&names).chain(columns(keys)).enumerate();
+            projected(plan, numbered.map(|(i, e)| e.alias(format!("__{i}"))).collect())
+                .map(Arc::new)
+        };
+        let both = vec![branch(groups, &below.keys)?, branch(totals, &keys)?];
+        let plan = union_all(both, names.iter().chain(&keys))?;
+        Ok(Dependent { plan, keys, keys_are_non_null: false })
     }
 
     /// Aggregates by the correlation keys, for a join with the outer rows.
@@ -68,17 +97,17 @@ impl Unnest {
         let (mut aggregates, mut values) = (Vec::new(), Vec::new());
         let found = Expr::Column(column("found", 0));
         for (i, expr) in aggr_expr.into_iter().enumerate() {
-            let expr = outer.within(expr, &below.keys)?.unalias();
+            if expr.contains_outer() && !expr.any_column_refs() {
+                return plan_err!(
+                    "an aggregate in a subquery must reference a column of that subquery; move it \
+                     to the query whose columns it references"
+                );
+            }
+            let expr = outer.within(expr, &below.keys)?.unalias_nested().data;
             let value = Expr::Column(column("value", i));
-            let of_none = match &expr {
-                Expr::AggregateFunction(call) => {
-                    call.func.default_value(&expr.get_type(below.plan.schema())?)?
-                }
-                _ => return plan_err!("{expr} is not an aggregate"),
-            };
-            values.push(match of_none.is_null() {
-                true => value,
-                false => when(found.clone().is_null(), lit(of_none)).otherwise(value)?,
+            values.push(match of_no_rows(&expr, &below.plan)? {
+                Some(empty) => when(found.clone().is_null(), empty).otherwise(value)?,
+                None => value,
             });
             aggregates.push(expr.alias(format!("__value_{i}")));
         }
@@ -133,8 +162,8 @@ impl Unnest {
         let below = self.push(input, outer)?;
         let at = Column::new(Some(self.name()), "__at");
         let order = within_order(outer, order, &below.keys)?;
-        let number =
-            row_number().partition_by(columns(&below.keys).collect()).order_by(order).build()?;
+        let number = row_number().partition_by(columns(&below.keys).collect());
+        let number = if order.is_empty() { number } else { number.order_by(order) }.build()?;
         let plan =
             LogicalPlan::Window(Window::try_new(vec![named(number, &at)], Arc::new(below.plan))?);
         let mut kept = vec![Expr::Column(at.clone()).gt(lit(skip as u64))];
@@ -243,6 +272,26 @@ impl Unnest {
             columns(&names).chain(either.zip(&keys).map(|(e, key)| named(e, key))).collect();
         Ok(Dependent { plan: projected(plan, exprs)?, keys, keys_are_non_null: false })
     }
+}
+
+/// Returns the value of an aggregate for empty input, or `None` if it is known to be NULL.
+fn of_no_rows(aggregate: &Expr, input: &LogicalPlan) -> DfResult<Option<Expr>> {
+    let Expr::AggregateFunction(call) = aggregate else {
+        return plan_err!("{aggregate} is not an aggregate");
+    };
+    Ok(match call.func.name() {
+        "sum" | "avg" | "min" | "max" | "first_value" | "array_agg" | "string_agg" => None,
+        "count" => Some(lit(0_i64)),
+        // Functions do not declare this value reliably, so compute it.
+        _ => Some(scalar_subquery(over_no_rows(input, vec![], vec![aggregate.clone()])?)),
+    })
+}
+
+/// Aggregates an empty table that has the columns of `input`.
+fn over_no_rows(input: &LogicalPlan, keys: Vec<Expr>, calls: Vec<Expr>) -> DfResult<LogicalPlan> {
+    let empty = EmptyRelation { produce_one_row: false, schema: input.schema().clone() };
+    Aggregate::try_new(Arc::new(LogicalPlan::EmptyRelation(empty)), keys, calls)
+        .map(LogicalPlan::Aggregate)
 }
 
 /// Aggregates grouped by correlation key, used as the right side of a left join.

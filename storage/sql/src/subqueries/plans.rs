@@ -17,18 +17,18 @@ use datafusion::logical_expr::{
     SubqueryAlias,
 };
 
+use crate::walk::Rewrite as _;
+
 /// Returns whether an expression contains a subquery.
 pub(super) fn has_subquery(expr: &Expr) -> bool {
-    let is_one = |e: &Expr| {
-        matches!(
-            e,
-            Expr::Exists(_)
-                | Expr::InSubquery(_)
-                | Expr::SetComparison(_)
-                | Expr::ScalarSubquery(_)
-        )
-    };
-    expr.exists(|e| Ok(is_one(e))).unwrap_or(true)
+    expr.exists(|e| Ok(is_subquery(e))).unwrap_or(true)
+}
+
+pub(super) fn is_subquery(expr: &Expr) -> bool {
+    matches!(
+        expr,
+        Expr::Exists(_) | Expr::InSubquery(_) | Expr::SetComparison(_) | Expr::ScalarSubquery(_)
+    )
 }
 
 /// Returns the outer columns that a plan references.
@@ -78,7 +78,7 @@ pub(super) fn is_correlated(expr: &Expr) -> bool {
 
 /// Substitutes the columns of an expression.
 pub(super) fn with_columns(expr: Expr, other: impl Fn(&Column) -> Option<Expr>) -> DfResult<Expr> {
-    let changed = expr.transform_up(|e| {
+    let changed = expr.rewrite_up(|e| {
         let found = if let Expr::Column(column) = &e { other(column) } else { None };
         Ok(found.map_or_else(|| Transformed::no(e), Transformed::yes))
     });
@@ -87,7 +87,7 @@ pub(super) fn with_columns(expr: Expr, other: impl Fn(&Column) -> Option<Expr>) 
 
 /// Converts outer references to plain columns if the schema contains them.
 pub(super) fn bind_outer(expr: Expr, outer: &DFSchema) -> DfResult<Expr> {
-    let changed = expr.transform_up(|e| match e {
+    let changed = expr.rewrite_up(|e| match e {
         Expr::OuterReferenceColumn(_, column) if outer.has_column(&column) => {
             Ok(Transformed::yes(Expr::Column(column)))
         }

@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
-use datafusion::common::{Column, JoinType};
+use datafusion::common::{Column, JoinType, Spans};
 use datafusion::error::Result as DfResult;
 use datafusion::functions_aggregate::first_last::first_value_udaf;
 use datafusion::logical_expr::expr::AggregateFunction;
 use datafusion::logical_expr::logical_plan::Subquery;
-use datafusion::logical_expr::{binary_expr, Aggregate, Expr, Join, LogicalPlan, SubqueryAlias};
+use datafusion::logical_expr::{
+    binary_expr, lit, Aggregate, Expr, Join, LogicalPlan, LogicalPlanBuilder, SubqueryAlias, Values,
+};
 
+use super::nodes::union_all;
 use super::plans::{
     bind_outer, count_rows, joined, named, outer_refs, projected, scalar_subquery, select_columns,
     with_columns,
@@ -23,7 +26,7 @@ impl Unnest {
         if outer_refs(&plan)?.is_empty() {
             return Ok(scalar_subquery(nullable(plan)?));
         }
-        if plan.max_rows().is_none_or(|max_rows| max_rows > 1) {
+        if !has_at_most_one_row(&plan) {
             plan = one_row(plan)?;
         }
         let mut value =
@@ -41,7 +44,7 @@ impl Unnest {
                 ..
             }) if group_expr.is_empty() => {
                 // Every row of `input` gets a result, even if the aggregate's input is empty.
-                let outer = self.outer(&rows, input, &aggr_expr)?;
+                let outer = self.outer_per_row(&rows, input, &aggr_expr)?;
                 let below = self.push_all(Arc::unwrap_or_clone(rows), &outer)?;
                 let grouped = self.grouped(below, aggr_expr, &outer)?;
                 let same = |(column, key): (Expr, &Column)| {
@@ -56,7 +59,7 @@ impl Unnest {
                 bind_outer(value, input.schema())
             }
             plan => {
-                let outer = self.outer(&plan, input, std::slice::from_ref(&value))?;
+                let outer = self.outer_per_row(&plan, input, std::slice::from_ref(&value))?;
                 let below = self.push_all(plan, &outer)?;
                 let found = Column::new(Some(self.name()), "__value");
                 let value = outer.within(value, &below.keys)?;
@@ -85,14 +88,15 @@ impl Unnest {
             return Ok(LogicalPlan::Join(Join { left, ..join }));
         };
         let right = right?;
-        let outer = self.outer(&right, &left, &[])?;
+        let mut left = Arc::unwrap_or_clone(left);
+        let outer = self.outer_per_row(&right, &mut left, &[])?;
         let below = self.push_all(right, &outer)?;
         let on = below.same_row(outer.columns());
         let filter = on.into_iter().chain(join.filter).reduce(Expr::and);
         let columns = join.schema.columns();
         let Join { on, join_type, join_constraint, null_equality, null_aware, .. } = join;
         let joined = Join::try_new(
-            left,
+            Arc::new(left),
             Arc::new(below.plan),
             on,
             filter,
@@ -103,6 +107,62 @@ impl Unnest {
         )?;
         select_columns(LogicalPlan::Join(joined), &columns)
     }
+}
+
+/// Converts VALUES to one SELECT per row, because DataFusion evaluates VALUES during planning.
+pub(super) fn as_union(Values { schema, values }: Values) -> DfResult<LogicalPlan> {
+    let (names, position) = (schema.columns(), Column::new_unqualified("__row"));
+    let mut rows = Vec::with_capacity(values.len());
+    for (row, number) in values.into_iter().zip(0_i64..) {
+        let mut exprs: Vec<Expr> = row.into_iter().zip(&names).map(|(e, n)| named(e, n)).collect();
+        exprs.push(named(lit(number), &position));
+        rows.push(Arc::new(projected(LogicalPlanBuilder::empty(true).build()?, exprs)?));
+    }
+    let all = match rows.len() {
+        1 => Arc::unwrap_or_clone(rows.swap_remove(0)),
+        _ => LogicalPlanBuilder::new(union_all(rows, names.iter().chain([&position]))?)
+            .sort_by([Expr::Column(position)])?
+            .build()?,
+    };
+    select_columns(all, &names)
+}
+
+/// DataFusion's `max_rows` is too low for unions, full joins and grouping sets.
+fn has_at_most_one_row(plan: &LogicalPlan) -> bool {
+    match plan {
+        LogicalPlan::EmptyRelation(_) => true,
+        LogicalPlan::Aggregate(aggregate) => aggregate.group_expr.is_empty(),
+        LogicalPlan::Limit(_) | LogicalPlan::Values(_) => plan.max_rows().is_some_and(|n| n <= 1),
+        LogicalPlan::Projection(_)
+        | LogicalPlan::Filter(_)
+        | LogicalPlan::Sort(_)
+        | LogicalPlan::SubqueryAlias(_) => plan.inputs().into_iter().all(has_at_most_one_row),
+        _ => false,
+    }
+}
+
+/// Treats `b JOIN LATERAL c` as lateral in `FROM a, b JOIN LATERAL c`, because c can reference a.
+pub(super) fn mark_nested_lateral(mut plan: LogicalPlan) -> LogicalPlan {
+    fn has_lateral(plan: &LogicalPlan) -> bool {
+        matches!(plan, LogicalPlan::Join(_))
+            && plan
+                .inputs()
+                .into_iter()
+                .any(|side| lateral_input(side).is_some() || has_lateral(side))
+    }
+    if let LogicalPlan::Join(Join { right, join_type: JoinType::Inner | JoinType::Left, .. }) =
+        &mut plan
+    {
+        if has_lateral(right) {
+            let lateral = Subquery {
+                subquery: Arc::clone(right),
+                outer_ref_columns: vec![],
+                spans: Spans::new(),
+            };
+            *right = Arc::new(LogicalPlan::Subquery(lateral));
+        }
+    }
+    plan
 }
 
 /// Unwraps a lateral subquery. Returns `None` for any other plan.

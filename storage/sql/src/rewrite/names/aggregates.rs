@@ -8,11 +8,12 @@ use std::sync::LazyLock;
 use datafusion::functions_aggregate::all_default_aggregate_functions;
 use datafusion::sql::sqlparser::ast::{
     Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, OrderByKind, Query,
-    Select, SelectItem, SetExpr, Statement, Visit, VisitMut, Visitor, VisitorMut, WindowType,
+    Select, SelectItem, SetExpr, Statement, Visitor, VisitorMut, WindowType,
 };
 
 use super::columns::{default_name, has_single_table};
 use crate::rewrite::precedence::{call, take_expr};
+use crate::walk::Walk as _;
 
 static AGGREGATES: LazyLock<HashSet<String>> = LazyLock::new(|| {
     let names = all_default_aggregate_functions()
@@ -28,7 +29,7 @@ pub(crate) fn is_aggregate(function: &Function) -> bool {
 
 /// Gives each aggregate and window call in a SELECT a unique name.
 pub(crate) fn dedupe_names(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Selects);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Selects);
 }
 
 struct Selects;
@@ -71,7 +72,7 @@ fn rename(select: &mut Select, mut order: Vec<&mut Expr>) {
             match item {
                 SelectItem::UnnamedExpr(expr) => {
                     let written = is_known.then(|| expr.to_string());
-                    let _: ControlFlow<()> = expr.visit(&mut calls);
+                    let _: ControlFlow<()> = expr.walk_mut(&mut calls);
                     // Preserve the original column name.
                     if let Some(alias) = written.filter(|written| expr.to_string() != *written) {
                         let alias = Ident::with_quote('"', alias.replace('"', ""));
@@ -79,7 +80,7 @@ fn rename(select: &mut Select, mut order: Vec<&mut Expr>) {
                     }
                 }
                 SelectItem::ExprWithAlias { expr, .. } => {
-                    let _: ControlFlow<()> = expr.visit(&mut calls);
+                    let _: ControlFlow<()> = expr.walk_mut(&mut calls);
                 }
                 _ => {}
             }
@@ -90,7 +91,7 @@ fn rename(select: &mut Select, mut order: Vec<&mut Expr>) {
             .chain(select.qualify.iter_mut())
             .chain(order.iter_mut().map(|e| &mut **e))
         {
-            let _: ControlFlow<()> = expr.visit(&mut calls);
+            let _: ControlFlow<()> = expr.walk_mut(&mut calls);
         }
     }
 }
@@ -167,7 +168,7 @@ fn wrap_value(value: &mut Expr, calls: usize) {
 /// Returns whether a value contains a cast and a column. Constants are excluded, because some
 /// functions require literals.
 fn is_cast_column(value: &Expr) -> bool {
-    let has = |wanted: fn(&Expr) -> bool| value.visit(&mut Any(wanted)).is_break();
+    let has = |wanted: fn(&Expr) -> bool| value.walk(&mut Any(wanted)).is_break();
     has(|e| matches!(e, Expr::Cast { .. }))
         && has(|e| matches!(e, Expr::Identifier(_) | Expr::CompoundIdentifier(_)))
 }

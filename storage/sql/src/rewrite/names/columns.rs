@@ -7,16 +7,17 @@ use std::collections::HashMap;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Expr, Ident, ObjectNamePart, Select, SelectItem, SetExpr, Statement, TableFactor, VisitMut,
-    VisitorMut, WildcardAdditionalOptions,
+    Expr, Ident, ObjectNamePart, Select, SelectItem, SetExpr, Statement, TableFactor, VisitorMut,
+    WildcardAdditionalOptions,
 };
 
 use super::star::is_hidden;
 use crate::rewrite::precedence::take_expr;
+use crate::walk::Walk as _;
 
 /// Gives the columns of each SELECT unique names.
 pub(crate) fn dedupe_names(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut DedupeNames);
+    let _: ControlFlow<()> = statement.walk_mut(&mut DedupeNames);
 }
 
 struct DedupeNames;
@@ -61,6 +62,7 @@ impl VisitorMut for DedupeNames {
                 others.push(written);
             }
         }
+        super::duplicates::mark_repeated(select);
         ControlFlow::Continue(())
     }
 }
@@ -82,7 +84,7 @@ fn is_whole(options: &WildcardAdditionalOptions) -> bool {
 /// Returns the default output name of an expression and, for a column reference, the column name.
 pub(crate) fn default_name(expr: &Expr, has_single_table: bool) -> (String, Option<String>) {
     let mut bare = expr.clone();
-    let _: ControlFlow<()> = bare.visit(&mut Bare { has_single_table });
+    let _: ControlFlow<()> = bare.walk_mut(&mut Bare { has_single_table });
     let column = match &bare {
         Expr::Identifier(name) => Some(name.value.clone()),
         Expr::CompoundIdentifier(parts) => parts.last().map(|name| name.value.clone()),

@@ -1,8 +1,8 @@
-//! Name rewrites for columns, functions, set operations and join keys.
+//! Name rewrites for columns, functions and set operations.
 
 pub(crate) mod aggregates;
 pub(crate) mod columns;
+pub mod duplicates;
 pub(crate) mod functions;
 pub mod star;
 pub(crate) mod unions;
-pub(crate) mod using;

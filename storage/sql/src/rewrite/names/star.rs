@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    ExcludeSelectItem, Ident, JoinConstraint, JoinOperator, ObjectName, Query, Select, SelectItem,
+    ExcludeSelectItem, Ident, ObjectName, Query, Select, SelectItem,
     SelectItemQualifiedWildcardKind, Statement, TableFactor, TableWithJoins, Value, ValueWithSpan,
-    VisitMut, VisitorMut, WildcardAdditionalOptions,
+    VisitorMut, WildcardAdditionalOptions,
 };
-use datafusion::sql::sqlparser::dialect::GenericDialect;
-use datafusion::sql::sqlparser::parser::Parser;
+
+use crate::walk::Walk as _;
 
 /// System columns that `SELECT *` includes: unmapped fields and change table metadata.
 const SHOWN: [&str; 4] = ["_extra", "_change", "_change_commit", "_changed_at"];
@@ -20,13 +20,18 @@ pub fn is_hidden(column: &str) -> bool {
     column.starts_with('_') && !SHOWN.contains(&column)
 }
 
+/// Returns whether a column is `_extra`. DataFusion appends `:1` to a subquery's second one.
+pub(crate) fn is_extra(column: &str) -> bool {
+    column.split(':').next() == Some("_extra")
+}
+
 /// Hidden columns, keyed by the table name as written in the statement.
 pub type Hidden = HashMap<String, Vec<String>>;
 
 /// Rewrites the wildcards of a statement.
 pub fn omit_hidden(statement: &mut Statement, hidden: &Hidden) {
     let mut v = Omit { hidden, ctes: Vec::new() };
-    let _: ControlFlow<()> = statement.visit(&mut v);
+    let _: ControlFlow<()> = statement.walk_mut(&mut v);
 }
 
 struct Omit<'a> {
@@ -51,8 +56,7 @@ impl VisitorMut for Omit<'_> {
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         let mut relations = Vec::new();
-        for from in &mut select.from {
-            self.narrow_natural_join(from);
+        for from in &select.from {
             self.relations(from, &mut relations);
         }
         let items = std::mem::take(&mut select.projection);
@@ -61,46 +65,21 @@ impl VisitorMut for Omit<'_> {
     }
 }
 
-/// A FROM item with its qualifier, its hidden columns, and the USING columns that the other side of
-/// the join provides.
+/// A FROM item with its qualifier and hidden columns.
 struct Relation {
     qualifier: Option<ObjectName>,
     hidden: Vec<String>,
-    joined: Vec<String>,
 }
 
 impl Omit<'_> {
-    /// Keeps a natural join of marts from comparing their build times, which would match no rows.
-    fn narrow_natural_join(&self, from: &mut TableWithJoins) {
-        let is_natural = |op: &JoinOperator| constraint(op) == Some(&JoinConstraint::Natural);
-        let Some(last) = from.joins.iter().rposition(|j| is_natural(&j.join_operator)) else {
-            return;
-        };
-        let joined = from.joins[..=last].iter_mut().map(|join| &mut join.relation);
-        let mut marts: Vec<_> = joined.chain([&mut from.relation]).collect();
-        marts.retain(|factor| {
-            let mut found = Vec::new();
-            self.factor(factor, Vec::new(), &mut found);
-            found.iter().flat_map(|r| &r.hidden).any(|column| column == "_built_at")
-        });
-        if marts.len() < 2 {
-            return;
-        }
-        for mart in marts {
-            if let Some(subquery) = as_subquery(mart) {
-                *mart = subquery;
-            }
-        }
-    }
-
     fn relations(&self, from: &TableWithJoins, out: &mut Vec<Relation>) {
-        self.factor(&from.relation, Vec::new(), out);
+        self.factor(&from.relation, out);
         for join in &from.joins {
-            self.factor(&join.relation, using_columns(&join.join_operator), out);
+            self.factor(&join.relation, out);
         }
     }
 
-    fn factor(&self, factor: &TableFactor, joined: Vec<String>, out: &mut Vec<Relation>) {
+    fn factor(&self, factor: &TableFactor, out: &mut Vec<Relation>) {
         match factor {
             TableFactor::Table { name, alias, .. } => {
                 let shadowed = matches!(name.0.as_slice(), [one] if one.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == i.value)));
@@ -112,43 +91,17 @@ impl Omit<'_> {
                 let qualifier = alias
                     .as_ref()
                     .map_or_else(|| name.clone(), |a| ObjectName::from(vec![a.name.clone()]));
-                out.push(Relation { qualifier: Some(qualifier), hidden, joined });
+                out.push(Relation { qualifier: Some(qualifier), hidden });
             }
             TableFactor::NestedJoin { table_with_joins, alias: None, .. } => {
                 self.relations(table_with_joins, out)
             }
             TableFactor::Derived { alias, .. } => {
                 let qualifier = alias.as_ref().map(|a| ObjectName::from(vec![a.name.clone()]));
-                out.push(Relation { qualifier, hidden: Vec::new(), joined });
+                out.push(Relation { qualifier, hidden: Vec::new() });
             }
-            _ => out.push(Relation { qualifier: None, hidden: Vec::new(), joined }),
+            _ => out.push(Relation { qualifier: None, hidden: Vec::new() }),
         }
-    }
-}
-
-/// Returns `(SELECT * FROM table)` under the table's name or alias.
-fn as_subquery(table: &TableFactor) -> Option<TableFactor> {
-    let TableFactor::Table { name, alias, .. } = table else { return None };
-    let alias = alias.as_ref().map_or(name.0.last()?.to_string(), ToString::to_string);
-    let sql = format!("(SELECT * FROM {name}) {alias}");
-    Parser::new(&GenericDialect {}).try_with_sql(&sql).ok()?.parse_table_factor().ok()
-}
-
-fn constraint(op: &JoinOperator) -> Option<&JoinConstraint> {
-    Some(match op {
-        JoinOperator::Join(c)
-        | JoinOperator::Inner(c)
-        | JoinOperator::Left(c)
-        | JoinOperator::LeftOuter(c) => c,
-        JoinOperator::Right(c) | JoinOperator::RightOuter(c) | JoinOperator::FullOuter(c) => c,
-        _ => return None,
-    })
-}
-
-fn using_columns(op: &JoinOperator) -> Vec<String> {
-    match constraint(op) {
-        Some(JoinConstraint::Using(names)) => names.iter().map(last_name).collect(),
-        _ => Vec::new(),
     }
 }
 
@@ -201,8 +154,7 @@ fn expand_wildcard(
     }
     let each = relations.iter().filter_map(|r| {
         let mut options = WildcardAdditionalOptions::default();
-        let joined = r.joined.iter().filter(|c| !r.hidden.contains(c));
-        exclude(&mut options, &r.hidden.iter().chain(joined).cloned().collect::<Vec<_>>());
+        exclude(&mut options, &r.hidden);
         let kind = SelectItemQualifiedWildcardKind::ObjectName(r.qualifier.clone()?);
         Some(SelectItem::QualifiedWildcard(kind, options))
     });
@@ -230,7 +182,7 @@ fn exclude(options: &mut WildcardAdditionalOptions, hidden: &[String]) {
 
 /// Rewrites `system.passport()` to the table `system.passport`.
 pub(crate) fn strip_passport_call(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Call);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Call);
 }
 
 struct Call;
@@ -252,9 +204,9 @@ impl VisitorMut for Call {
 /// Numbers `?` placeholders in source order.
 pub fn number_placeholders(statement: &mut Statement) {
     let mut found = Placeholders(BTreeMap::new());
-    let _: ControlFlow<()> = statement.visit(&mut found);
+    let _: ControlFlow<()> = statement.walk_mut(&mut found);
     let order = found.0.into_keys().enumerate().map(|(i, at)| (at, i + 1)).collect();
-    let _: ControlFlow<()> = statement.visit(&mut Number(order));
+    let _: ControlFlow<()> = statement.walk_mut(&mut Number(order));
 }
 
 type At = (u64, u64);

@@ -7,15 +7,16 @@ use std::collections::HashMap;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Expr, Ident, Query, Select, SelectItem, SetExpr, SetQuantifier, Statement, VisitMut, VisitorMut,
+    Expr, Ident, Query, Select, SelectItem, SetExpr, SetQuantifier, Statement, VisitorMut,
 };
 
 use super::columns::{default_name, has_single_table};
 use crate::rewrite::precedence::take_expr;
+use crate::walk::Walk as _;
 
 /// Aliases the columns of each branch.
 pub(crate) fn dedupe_names(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Unions::default());
+    let _: ControlFlow<()> = statement.walk_mut(&mut Unions::default());
 }
 
 #[derive(Default)]

@@ -1,0 +1,131 @@
+//! Plans FROM items: applies column alias lists and corrects what the enclosing query relies on.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Arc;
+
+use datafusion::common::{plan_err, TableReference};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::planner::{
+    PlannedRelation, RelationPlanner, RelationPlannerContext, RelationPlanning,
+};
+use datafusion::logical_expr::{Expr, LogicalPlan, Projection, SubqueryAlias};
+use datafusion::sql::sqlparser::ast::{
+    TableAlias, TableFactor, TableSample, TableSampleKind, TableSampleModifier,
+};
+
+use super::shared::is_volatile;
+use crate::rewrite::names::star::{is_extra, is_hidden};
+use crate::rewrite::relations::alias_of;
+use crate::upstream::logical::dependencies;
+
+/// The relation planner for tables, subqueries and anything that has column aliases.
+#[derive(Debug)]
+pub struct FromItems;
+
+impl RelationPlanner for FromItems {
+    fn plan_relation(
+        &self,
+        mut relation: TableFactor,
+        context: &mut dyn RelationPlannerContext,
+    ) -> DfResult<RelationPlanning> {
+        if !matches!(relation, TableFactor::Pivot { .. } | TableFactor::Unpivot { .. }) {
+            let alias = alias_of(&mut relation).and_then(|a| a.take_if(|a| !a.columns.is_empty()));
+            if let Some(alias) = alias {
+                let plan = rename(context.plan(relation)?, &alias, context)?;
+                return planned(plan, Some(TableAlias { columns: Vec::new(), ..alias }));
+            }
+        }
+        let is_subquery = matches!(relation, TableFactor::Derived { .. });
+        let is_function = matches!(relation, TableFactor::Table { args: Some(_), .. });
+        let (TableFactor::Table { sample, alias, .. } | TableFactor::Derived { sample, alias, .. }) =
+            &mut relation
+        else {
+            return Ok(RelationPlanning::Original(Box::new(relation)));
+        };
+        if !is_first_visit(sample)? {
+            return Ok(RelationPlanning::Original(Box::new(relation)));
+        }
+        let alias = alias.take_if(|_| is_subquery || is_function);
+        let call = is_function.then(|| relation.to_string());
+        let mut plan = context.plan(relation)?;
+        // Scans are compared by name, so subqueries that differ only in the arguments of a table
+        // function would be evaluated once.
+        if let (Some(call), LogicalPlan::TableScan(scan)) = (call, &plan) {
+            let name = scan.table_name.clone();
+            plan = aliased(aliased(plan, TableReference::bare(call))?, name)?;
+        }
+        match is_subquery && is_volatile(&plan)? {
+            true => planned(made_unique(plan)?, alias),
+            false => planned(plan, alias),
+        }
+    }
+}
+
+fn planned(plan: LogicalPlan, alias: Option<TableAlias>) -> DfResult<RelationPlanning> {
+    let relation = PlannedRelation::new(dependencies::corrected(plan)?, alias);
+    Ok(RelationPlanning::Planned(Box::new(relation)))
+}
+
+/// `context.plan` calls this planner again. An empty TABLESAMPLE, which SQL cannot express, marks
+/// the relation as visited.
+fn is_first_visit(sample: &mut Option<TableSampleKind>) -> DfResult<bool> {
+    use TableSampleKind::{AfterTableAlias, BeforeTableAlias};
+    if let Some(BeforeTableAlias(sample) | AfterTableAlias(sample)) = sample.take() {
+        if sample.quantity.is_some() || sample.bucket.is_some() {
+            return plan_err!(
+                "{} is not supported; use ORDER BY random() LIMIT 1000 to sample rows",
+                sample.modifier
+            );
+        }
+        return Ok(false);
+    }
+    *sample = Some(AfterTableAlias(Box::new(TableSample {
+        modifier: TableSampleModifier::Sample,
+        name: None,
+        quantity: None,
+        seed: None,
+        bucket: None,
+        offset: None,
+    })));
+    Ok(true)
+}
+
+/// Keeps subqueries with the same text from being taken for references to one WITH query.
+fn made_unique(plan: LogicalPlan) -> DfResult<LogicalPlan> {
+    static NEXT: AtomicU64 = AtomicU64::new(0);
+    let name = TableReference::bare(format!("__volatile_{}", NEXT.fetch_add(1, Ordering::Relaxed)));
+    aliased(plan, name)
+}
+
+fn aliased(plan: LogicalPlan, name: TableReference) -> DfResult<LogicalPlan> {
+    SubqueryAlias::try_new(Arc::new(plan), name).map(LogicalPlan::SubqueryAlias)
+}
+
+/// Renames the leading columns. A list that does not cover all columns skips the system columns.
+fn rename(
+    plan: LogicalPlan,
+    alias: &TableAlias,
+    context: &dyn RelationPlannerContext,
+) -> DfResult<LogicalPlan> {
+    let is_partial = alias.columns.len() < plan.schema().fields().len();
+    let is_table = matches!(plan, LogicalPlan::TableScan(_));
+    let mut names = alias.columns.iter().map(|column| context.normalize_ident(column.name.clone()));
+    let mut exprs = Vec::new();
+    for column in plan.schema().columns() {
+        let is_system = is_extra(&column.name) || (is_table && is_hidden(&column.name));
+        let name = if is_partial && is_system { None } else { names.next() };
+        exprs.push(match name {
+            Some(name) => Expr::Column(column).alias(name),
+            None => Expr::Column(column),
+        });
+    }
+    if names.len() > 0 {
+        let given = alias.columns.len();
+        let available = given - names.len();
+        return plan_err!(
+            "table {} has {available} columns, but {given} column aliases were given",
+            alias.name
+        );
+    }
+    Projection::try_new(exprs, Arc::new(plan)).map(LogicalPlan::Projection)
+}

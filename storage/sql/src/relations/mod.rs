@@ -1,0 +1,12 @@
+//! PostgreSQL semantics for FROM items and WITH queries, applied to logical plans.
+
+pub(crate) mod deferred;
+mod from_items;
+pub(crate) mod limits;
+pub(crate) mod order;
+pub(crate) mod shared;
+mod shared_exec;
+
+pub use deferred::deferred;
+pub use from_items::FromItems;
+pub use shared_exec::Planner;

@@ -1,0 +1,11 @@
+//! Rewrites of joins and subqueries that DataFusion cannot plan, or resolves wrongly.
+
+mod namespace;
+pub(crate) mod queries;
+pub(crate) mod shadowing;
+mod syntax;
+mod tables;
+pub(crate) mod using;
+
+pub(crate) use syntax::alias_of;
+pub use tables::Tables;

@@ -1,0 +1,286 @@
+//! The names that a FROM clause provides, and how USING and NATURAL joins merge them.
+
+use datafusion::common::plan_err;
+use datafusion::error::Result as DfResult;
+use datafusion::sql::sqlparser::ast::{
+    BinaryOperator, ExcludeSelectItem, Expr, Ident, JoinConstraint, ObjectName, SelectItem,
+    SelectItemQualifiedWildcardKind, TableAlias, Value, WildcardAdditionalOptions,
+};
+
+use super::syntax::{folded, quoted, Side};
+use crate::rewrite::names::star::is_extra;
+use crate::rewrite::precedence::call;
+
+/// The columns of a table or query.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Columns {
+    /// The columns of `*`. An unnamed expression has an empty name.
+    pub(super) names: Vec<String>,
+    /// The system columns that `*` omits.
+    pub(super) hidden: Vec<String>,
+    /// Whether there may be other columns, which only the planner knows.
+    pub(super) is_partial: bool,
+}
+
+impl Columns {
+    pub(super) fn unknown() -> Self {
+        Self { is_partial: true, ..Self::default() }
+    }
+
+    pub(super) fn named(names: impl IntoIterator<Item = String>) -> Self {
+        Self { names: names.into_iter().collect(), ..Self::default() }
+    }
+
+    /// Applies a column alias list, which skips `_extra` unless it covers all columns.
+    pub(super) fn rename(&mut self, alias: &TableAlias) {
+        let is_short = alias.columns.len() < self.names.len() + self.hidden.len();
+        let mut new = alias.columns.iter().map(|column| folded(&column.name));
+        let old = self.names.iter_mut().filter(|name| !(is_short && is_extra(name)));
+        old.zip(&mut new).for_each(|(old, new)| *old = new);
+        self.names.extend(new);
+    }
+
+    fn has(&self, name: &str) -> bool {
+        self.names.iter().chain(&self.hidden).any(|own| own == name)
+    }
+}
+
+/// A part of a namespace, in the order of `*`.
+#[derive(Clone)]
+enum Part {
+    Table {
+        qualifier: Vec<Ident>,
+        columns: Columns,
+        /// The columns that a [`Part::Key`] replaces.
+        merged: Vec<String>,
+    },
+    Key {
+        name: String,
+        value: Box<Expr>,
+        /// Whether `*` lists the key here, instead of among the columns of its table.
+        is_listed: bool,
+    },
+}
+
+/// The columns of one or more joined FROM items.
+#[derive(Clone, Default)]
+pub(super) struct Namespace(Vec<Part>);
+
+fn column(qualifier: &[Ident], name: &str) -> Expr {
+    Expr::CompoundIdentifier(qualifier.iter().cloned().chain([quoted(name)]).collect())
+}
+
+fn binary(left: Expr, op: BinaryOperator, right: Expr) -> Expr {
+    Expr::BinaryOp { left: Box::new(left), op, right: Box::new(right) }
+}
+
+impl Namespace {
+    pub(super) fn table(qualifier: Vec<Ident>, columns: Columns) -> Self {
+        Self(vec![Part::Table { qualifier, columns, merged: Vec::new() }])
+    }
+
+    pub(super) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
+    pub(super) fn has_keys(&self) -> bool {
+        self.0.iter().any(|part| matches!(part, Part::Key { .. }))
+    }
+
+    /// Returns the positions of the parts that provide an unqualified name or, failing that, might.
+    fn providers(&self, wanted: &str) -> Vec<usize> {
+        let find = |has: &dyn Fn(&Columns) -> bool| -> Vec<usize> {
+            let provides = |at: &usize| match &self.0[*at] {
+                Part::Key { name, .. } => name == wanted,
+                Part::Table { columns, merged, .. } => {
+                    has(columns) && !merged.iter().any(|name| name == wanted)
+                }
+            };
+            (0..self.0.len()).filter(provides).collect()
+        };
+        let known = find(&|columns| columns.has(wanted));
+        if known.is_empty() {
+            return find(&|columns| columns.is_partial);
+        }
+        known
+    }
+
+    pub(super) fn provides(&self, name: &str) -> bool {
+        !self.providers(name).is_empty()
+    }
+
+    /// Returns the value of a name that unambiguously refers to a join key.
+    pub(super) fn key(&self, name: &str) -> Option<&Expr> {
+        let [at] = self.providers(name)[..] else { return None };
+        match &self.0[at] {
+            Part::Key { value, .. } => Some(value),
+            Part::Table { .. } => None,
+        }
+    }
+
+    /// Removes a column that a join merges, and returns its value.
+    fn take(&mut self, name: &str, side: &str) -> DfResult<Expr> {
+        let at = match self.providers(name)[..] {
+            [at] => at,
+            [] => return plan_err!("join column {name:?} does not exist in the {side} table"),
+            _ => return plan_err!("join column {name:?} is ambiguous in the {side} table; use ON"),
+        };
+        match &mut self.0[at] {
+            Part::Table { qualifier, merged, .. } => {
+                merged.push(name.to_owned());
+                Ok(column(qualifier, name))
+            }
+            Part::Key { value, .. } => {
+                let value = value.as_ref().clone();
+                self.0.remove(at);
+                Ok(value)
+            }
+        }
+    }
+
+    /// Joins another namespace, and replaces a USING or NATURAL constraint with ON.
+    pub(super) fn join(
+        &mut self,
+        mut right: Self,
+        constraint: &mut JoinConstraint,
+        side: Side,
+    ) -> DfResult<()> {
+        let names = match &*constraint {
+            JoinConstraint::Using(names) => Some(names.iter().map(last_name).collect()),
+            JoinConstraint::Natural => self.common_names(&right),
+            _ => None,
+        };
+        let Some(names) = names else {
+            self.extend(right);
+            return Ok(());
+        };
+        // Inner and left joins with USING keep the column order of their first table.
+        let keys_lead = side != Side::Left
+            || *constraint == JoinConstraint::Natural
+            || self.0.iter().any(|part| matches!(part, Part::Key { is_listed: true, .. }));
+        let (mut keys, mut conditions) = (Vec::new(), Vec::new());
+        for name in names {
+            let (a, b) = (self.take(&name, "left")?, right.take(&name, "right")?);
+            conditions.push(binary(a.clone(), BinaryOperator::Eq, b.clone()));
+            let value = Box::new(match side {
+                Side::Left => a,
+                Side::Right => b,
+                Side::Either => call("coalesce", vec![a, b]),
+            });
+            keys.push(Part::Key { name, value, is_listed: false });
+        }
+        self.0.splice(0..0, keys);
+        self.extend(right);
+        for part in &mut self.0 {
+            if let Part::Key { is_listed, .. } = part {
+                *is_listed |= keys_lead;
+            }
+        }
+        let all = conditions.into_iter().reduce(|a, b| binary(a, BinaryOperator::And, b));
+        *constraint = JoinConstraint::On(all.unwrap_or_else(|| Expr::value(Value::Boolean(true))));
+        Ok(())
+    }
+
+    /// Returns the keys of a natural join, or `None` if only the planner can find them.
+    fn common_names(&self, right: &Self) -> Option<Vec<String>> {
+        let (mut left, right) = (self.columns(None), right.columns(None));
+        left.names.retain(|name| !name.is_empty() && !is_extra(name) && right.has(name));
+        (!left.is_partial && !right.is_partial).then_some(left.names)
+    }
+
+    /// Returns the merged columns of a table that `*` does not list with that table.
+    fn omitted<'a>(&self, qualifier: &[Ident], merged: &'a [String]) -> Vec<&'a String> {
+        let stays = |name: &str| {
+            let own = column(qualifier, name);
+            self.0
+                .iter()
+                .any(|p| matches!(p, Part::Key { value, is_listed: false, .. } if **value == own))
+        };
+        merged.iter().filter(|name| !stays(name)).collect()
+    }
+
+    /// Returns the columns of `*` or `table.*`.
+    pub(super) fn columns(&self, table: Option<&str>) -> Columns {
+        let mut all = Columns::default();
+        for part in &self.0 {
+            match part {
+                Part::Key { name, is_listed: true, .. } if table.is_none() => {
+                    all.names.push(name.clone())
+                }
+                Part::Key { .. } => {}
+                Part::Table { qualifier, columns, merged } => {
+                    let omitted = match table {
+                        None => self.omitted(qualifier, merged),
+                        _ if qualifier.last().map(folded).as_deref() == table => Vec::new(),
+                        _ => continue,
+                    };
+                    all.names
+                        .extend(columns.names.iter().filter(|n| !omitted.contains(n)).cloned());
+                    all.is_partial |= columns.is_partial;
+                }
+            }
+        }
+        all
+    }
+
+    /// Expands `*` to the keys and one wildcard per table.
+    pub(super) fn expand(&self, options: &WildcardAdditionalOptions) -> DfResult<Vec<SelectItem>> {
+        let excluded = excluded(options);
+        if let Some(name) = excluded.iter().find(|name| !self.provides(name)) {
+            return plan_err!("excluded column {name:?} does not exist");
+        }
+        let mut items = Vec::new();
+        for (at, part) in self.0.iter().enumerate() {
+            match part {
+                Part::Key { name, value, is_listed: true } if !excluded.contains(name) => {
+                    let mut replaced = options.opt_replace.iter().flat_map(|list| &list.items);
+                    let replaced = replaced.find(|item| folded(&item.column_name) == *name);
+                    let expr = replaced.map_or(value.as_ref(), |item| &item.expr).clone();
+                    items.push(SelectItem::ExprWithAlias { expr, alias: quoted(name) });
+                }
+                Part::Key { .. } => {}
+                Part::Table { qualifier, merged, .. } => {
+                    let is_own = |name: &&String| {
+                        merged.contains(name) || self.providers(name).contains(&at)
+                    };
+                    let mut omitted = self.omitted(qualifier, merged);
+                    omitted.retain(|name| !excluded.contains(name));
+                    omitted.extend(excluded.iter().filter(is_own));
+                    items.push(wildcard(qualifier, &omitted, options));
+                }
+            }
+        }
+        Ok(items)
+    }
+}
+
+fn wildcard(
+    table: &[Ident],
+    omitted: &[&String],
+    options: &WildcardAdditionalOptions,
+) -> SelectItem {
+    let names = omitted.iter().map(|name| ObjectName::from(vec![quoted(name)]));
+    let opt_exclude = (!omitted.is_empty()).then(|| ExcludeSelectItem::Multiple(names.collect()));
+    SelectItem::QualifiedWildcard(
+        SelectItemQualifiedWildcardKind::ObjectName(ObjectName::from(table.to_vec())),
+        WildcardAdditionalOptions { opt_exclude, opt_except: None, ..options.clone() },
+    )
+}
+
+pub(super) fn last_name(name: &ObjectName) -> String {
+    name.0.last().and_then(|part| part.as_ident()).map(folded).unwrap_or_default()
+}
+
+/// Returns the names in a wildcard's EXCLUDE and EXCEPT lists.
+pub(super) fn excluded(options: &WildcardAdditionalOptions) -> Vec<String> {
+    let mut names = match &options.opt_exclude {
+        Some(ExcludeSelectItem::Single(name)) => vec![last_name(name)],
+        Some(ExcludeSelectItem::Multiple(names)) => names.iter().map(last_name).collect(),
+        None => Vec::new(),
+    };
+    if let Some(except) = &options.opt_except {
+        names.push(folded(&except.first_element));
+        names.extend(except.additional_elements.iter().map(folded));
+    }
+    names
+}

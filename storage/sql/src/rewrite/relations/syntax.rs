@@ -1,0 +1,91 @@
+//! Helpers for reading and building FROM items.
+
+use datafusion::common::internal_err;
+use datafusion::error::Result as DfResult;
+use datafusion::sql::sqlparser::ast::{
+    Ident, JoinConstraint, JoinOperator, Query, SetExpr, TableAlias, TableFactor, TableWithJoins,
+};
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::parser::Parser;
+
+/// Folds an unquoted identifier to lower case.
+pub(super) fn folded(name: &Ident) -> String {
+    match name.quote_style {
+        Some(_) => name.value.clone(),
+        None => name.value.to_ascii_lowercase(),
+    }
+}
+
+pub(super) fn quoted(name: &str) -> Ident {
+    Ident::with_quote('"', name)
+}
+
+pub(super) fn table_alias(name: Ident) -> TableAlias {
+    TableAlias { explicit: true, name, columns: Vec::new(), at: None }
+}
+
+/// Returns the place of a FROM item's alias.
+pub(crate) fn alias_of(factor: &mut TableFactor) -> Option<&mut Option<TableAlias>> {
+    match factor {
+        TableFactor::Table { alias, .. }
+        | TableFactor::Derived { alias, .. }
+        | TableFactor::Function { alias, .. }
+        | TableFactor::UNNEST { alias, .. }
+        | TableFactor::NestedJoin { alias, .. }
+        | TableFactor::Pivot { alias, .. }
+        | TableFactor::Unpivot { alias, .. } => Some(alias),
+        _ => None,
+    }
+}
+
+/// The input of a join that provides the value of a USING column.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Side {
+    Left,
+    Right,
+    Either,
+}
+
+/// Returns the constraint of a standard join, and the side that provides its USING columns.
+pub(super) fn constraint_of(operator: &mut JoinOperator) -> Option<(&mut JoinConstraint, Side)> {
+    match operator {
+        JoinOperator::Join(c)
+        | JoinOperator::Inner(c)
+        | JoinOperator::CrossJoin(c)
+        | JoinOperator::Left(c)
+        | JoinOperator::LeftOuter(c) => Some((c, Side::Left)),
+        JoinOperator::Right(c) | JoinOperator::RightOuter(c) => Some((c, Side::Right)),
+        JoinOperator::FullOuter(c) => Some((c, Side::Either)),
+        _ => None,
+    }
+}
+
+/// Returns whether a FROM item has a USING or NATURAL join outside its subqueries.
+pub(super) fn joins_by_name(from: &mut TableWithJoins) -> bool {
+    let within = |factor: &mut TableFactor| match factor {
+        TableFactor::NestedJoin { table_with_joins, .. } => joins_by_name(table_with_joins),
+        _ => false,
+    };
+    within(&mut from.relation)
+        || from.joins.iter_mut().any(|join| {
+            let constraint = constraint_of(&mut join.join_operator);
+            matches!(constraint, Some((JoinConstraint::Using(_) | JoinConstraint::Natural, _)))
+                || within(&mut join.relation)
+        })
+}
+
+/// Builds `SELECT items FROM relation`.
+pub(super) fn select_from(items: &str, relation: TableFactor) -> DfResult<Box<Query>> {
+    let parser = Parser::new(&GenericDialect {}).try_with_sql(&format!("SELECT {items}"));
+    let Ok(mut query) = parser.and_then(|mut parser| parser.parse_query()) else {
+        return internal_err!("invalid select list: {items}");
+    };
+    if let SetExpr::Select(select) = query.body.as_mut() {
+        select.from.push(TableWithJoins { relation, joins: Vec::new() });
+    }
+    Ok(query)
+}
+
+pub(super) fn derived(subquery: Box<Query>, alias: TableAlias) -> TableFactor {
+    TableFactor::Derived { lateral: false, subquery, alias: Some(alias), sample: None }
+}
