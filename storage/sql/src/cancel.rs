@@ -12,7 +12,7 @@ use std::sync::Arc;
 use arrow_schema::DataType;
 use datafusion::common::config::ConfigOptions;
 use datafusion::common::exec_err;
-use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNode as _};
+use datafusion::common::tree_node::{Transformed, TransformedResult as _};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{
     ColumnarValue, LogicalPlan, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
@@ -20,6 +20,8 @@ use datafusion::logical_expr::{
 use datafusion::physical_optimizer::PhysicalOptimizerRule;
 use datafusion::physical_plan::coop::CooperativeExec;
 use datafusion::physical_plan::ExecutionPlan;
+
+use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// A guard held by the consumer of a query's results. Dropping it cancels the query.
 #[derive(Debug, Default)]
@@ -50,7 +52,7 @@ impl CancelToken {
             signature: Signature::any(1, Volatility::Volatile),
         };
         let check = Arc::new(ScalarUDF::from(check));
-        let watched = plan.transform_up_with_subqueries(|node| match node {
+        let watched = plan.rewrite_all_up(|node| match node {
             LogicalPlan::Join(mut join) => {
                 let changes = join.filter.is_some();
                 join.filter = join.filter.map(|condition| check.call(vec![condition]));
@@ -139,7 +141,7 @@ impl PhysicalOptimizerRule for YieldAfterJoins {
                 false => Transformed::no(node),
             })
         };
-        plan.transform_up(yields).data()
+        plan.rewrite_up(yields).data()
     }
 
     fn schema_check(&self) -> bool {

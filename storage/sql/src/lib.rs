@@ -4,29 +4,65 @@
 //!
 //! 1. [`normalize`] applies the syntax rewrites in [`rewrite`] to the parsed statement.
 //! 2. [`functions`] provides the functions and planners that DataFusion lacks.
-//! 3. [`subqueries`] converts correlated subqueries to joins.
-//! 4. [`rules`] adds analyzer and optimizer rules.
+//! 3. [`prepare`] applies the plan rewrites in [`relations`] and [`subqueries`].
+//! 4. [`rules`] adds analyzer and optimizer rules, and [`upstream`] guards DataFusion's own.
 //! 5. [`cancel`] makes long-running joins cancellable.
 
 pub mod cancel;
+pub mod dialect;
 pub mod functions;
+pub mod relations;
 pub mod rewrite;
 pub mod rules;
 pub mod subqueries;
+pub mod upstream;
+pub mod walk;
 
+use datafusion::common::config::ConfigOptions;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::LogicalPlan;
 use datafusion::sql::sqlparser::ast::Statement;
 
-use rewrite::names::{aggregates, columns, star, unions, using};
+use relations::shared::Sharing;
+use rewrite::names::{aggregates, columns, star, unions};
+use rewrite::relations::{queries, shadowing, using, Tables};
 use rewrite::{constant_keys, from_clause, json_arrow_precedence, precedence, row_values};
+use rules::set_operations::rewrite_multiset_operations;
+
+/// Applies the settings that correct results depend on.
+pub fn configure(options: &mut ConfigOptions) {
+    // `prepare` decides which sorts matter.
+    options.sql_parser.enable_subquery_sort_elimination = false;
+    upstream::disable_faulty(options);
+}
+
+/// Rewrites a plan so that DataFusion can optimize it without changing its meaning.
+pub fn prepare(plan: LogicalPlan) -> DfResult<LogicalPlan> {
+    let mut sharing = Sharing::default();
+    // References to a WITH query are recognized by equality, so this must come first.
+    let plan = sharing.references(plan)?;
+    let plan = relations::limits::expand(subqueries::expose_sort_references(plan)?)?;
+    let plan = rewrite_multiset_operations(relations::order::propagate(plan)?)?;
+    match subqueries::has_subqueries(&plan)? {
+        true => sharing.across(plan, subqueries::unnest),
+        false => Ok(plan),
+    }
+}
 
 /// Rewrites a statement so that DataFusion plans it with PostgreSQL's semantics.
-pub fn normalize(statement: &mut Statement) {
+pub fn normalize(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
     // Syntax is expanded first, so that the name passes see the final expressions.
     json_arrow_precedence::fix_arrow_precedence(statement);
+    shadowing::rename(statement);
+    queries::expand(statement)?;
     functions::rewrite(statement);
     row_values::expand(statement);
 
-    using::qualify_columns(statement);
+    if Tables::are_needed(statement) {
+        using::resolve(statement, tables)?;
+        // The key of a full join is now an alias, which can shadow a sort key.
+        functions::sorted::rewrite(statement);
+    }
     unions::dedupe_names(statement);
     columns::dedupe_names(statement);
     aggregates::dedupe_names(statement);
@@ -35,4 +71,5 @@ pub fn normalize(statement: &mut Statement) {
     constant_keys::remove(statement);
     precedence::normalize(statement);
     star::strip_passport_call(statement);
+    Ok(())
 }

@@ -11,7 +11,7 @@ use std::ops::ControlFlow;
 use datafusion::sql::sqlparser::ast::{
     CaseWhen, DataType, DateTimeField, Expr, Function, FunctionArg, FunctionArgExpr,
     FunctionArgumentClause, FunctionArguments, Ident, Interval, ObjectName, Select, SelectItem,
-    Statement, Value, VisitMut, VisitorMut,
+    Statement, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
@@ -21,10 +21,11 @@ use super::spans::{MAKE_INTERVAL, PARTS};
 use super::time::clock::{Unit, DAY};
 use super::time::texts::expand_timestamp_literal;
 use crate::rewrite::precedence::take_expr;
+use crate::walk::Walk as _;
 
 /// Rewrites the function calls in a statement.
 pub(super) fn rewrite(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut RewriteCalls);
+    let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls);
 }
 
 struct RewriteCalls;
@@ -85,7 +86,7 @@ impl VisitorMut for RewriteCalls {
 
 /// Parses an expression template and substitutes the operands for `$1`, `$2` and so on. Only short
 /// operands may be repeated, or nested calls would grow exponentially.
-pub(super) fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<Expr> {
+pub fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<Expr> {
     struct Substitute<'a>(&'a mut [Expr]);
     impl VisitorMut for Substitute<'_> {
         type Break = ();
@@ -105,15 +106,16 @@ pub(super) fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<E
     }
     let mut shaped =
         Parser::new(&GenericDialect {}).try_with_sql(template).ok()?.parse_expr().ok()?;
-    let _: ControlFlow<()> = shaped.visit(&mut Substitute(&mut operands));
+    let _: ControlFlow<()> = shaped.walk_mut(&mut Substitute(&mut operands));
     Some(shaped)
 }
 
-pub(super) fn text(value: &str) -> Expr {
+pub(crate) fn text(value: &str) -> Expr {
     Expr::Value(Value::SingleQuotedString(value.to_owned()).into())
 }
 
-fn literal(value: &Expr) -> Option<&str> {
+/// Returns the value of a string literal.
+pub(crate) fn literal(value: &Expr) -> Option<&str> {
     match value {
         Expr::Value(value) => match &value.value {
             Value::SingleQuotedString(text) => Some(text),
@@ -142,7 +144,7 @@ fn normalize_interval(span: &mut Interval) {
 }
 
 /// Returns the arguments of a call, or `None` if any is named or a wildcard.
-fn arguments(call: &mut Function) -> Option<Vec<&mut Expr>> {
+pub(crate) fn arguments(call: &mut Function) -> Option<Vec<&mut Expr>> {
     let FunctionArguments::List(list) = &mut call.args else { return None };
     let value = |arg| match arg {
         &mut FunctionArg::Unnamed(FunctionArgExpr::Expr(ref mut value)) => Some(value),

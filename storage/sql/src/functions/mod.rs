@@ -4,19 +4,25 @@
 //!   handles intervals.
 //! - The other modules implement functions, with shared helpers in [`scalar`] and `time`.
 
-mod forms;
+mod extras;
+pub(crate) mod finished;
+pub mod forms;
 pub mod json;
 pub mod operands;
 mod pivot;
 pub(crate) mod postgres;
+mod replace;
 pub mod rounding;
-mod scalar;
+pub(crate) mod scalar;
 pub(crate) mod series;
-mod sorted;
+pub(crate) mod sorted;
 pub(crate) mod spans;
 pub mod time;
 mod to_char;
 pub mod total;
+
+pub use extras::array_elements;
+pub use postgres::texts::format_array;
 
 use std::sync::Arc;
 
@@ -29,7 +35,8 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
     let own = time::between::functions()
         .into_iter()
         .chain(time::shifted::functions())
-        .chain(spans::functions());
+        .chain(spans::functions())
+        .chain(extras::functions());
     let own = own.chain([time::zones::at_time_zone()]).map(scalar::Scalar::udf);
     for function in
         own.chain([time::parts::date_part(), time::bins::date_bin(), to_char::to_char()])
@@ -41,6 +48,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
     state.register_udtf("range", Arc::new(series::SeriesTable { has_end: false }));
     state.register_relation_planner(Arc::new(pivot::Pivots))?;
     state.add_analyzer_rule(Arc::new(spans::compared::CompareIntervals));
+    state.register_expr_planner(Arc::new(sorted::InputsFirst))?;
     postgres::register(state)
 }
 
@@ -48,6 +56,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
 pub(super) fn rewrite(statement: &mut Statement) {
     series::names::rewrite(statement);
     forms::rewrite(statement);
+    extras::rewrite(statement);
     sorted::rewrite(statement);
     postgres::rewrite(statement);
 }

@@ -3,8 +3,7 @@
 //! - A timestamp combined with a date or string stays in microseconds, because nanoseconds overflow
 //!   in 2262.
 //! - A decimal multiplied by a literal such as 0.19 stays an exact decimal. Dividing a decimal by a
-//!   column returns a float, so a zero total does not fail the query and small ratios keep their
-//!   precision.
+//!   column returns a float, so that small ratios keep their precision.
 //! - String concatenation uses a function whose memory is tracked.
 //! - Adding hours to a date returns a timestamp. Intervals can be multiplied, divided and compared
 //!   with strings.
@@ -17,7 +16,7 @@ use datafusion::common::{plan_err, DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::{Placeholder, ScalarFunction};
 use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
-use datafusion::logical_expr::{cast, Expr, ExprSchemable as _, ScalarUDF};
+use datafusion::logical_expr::{cast, try_cast, Expr, ExprSchemable as _, ScalarUDF};
 use datafusion::sql::sqlparser::ast::BinaryOperator::{
     self, BitwiseXor, Divide, Eq, Gt, GtEq, Lt, LtEq, Minus, Multiply, NotEq, Plus, StringConcat,
 };
@@ -73,6 +72,24 @@ impl ExprPlanner for Operands {
         {
             return Ok(PlannerResult::Planned(shift_time_of_day(e)));
         }
+        if e.op == Divide && is_integral(&e.left, schema) && is_integral(&e.right, schema) {
+            if left != right || left.is_decimal() {
+                make_signed(&mut e.left, schema);
+                make_signed(&mut e.right, schema);
+            }
+            return Ok(PlannerResult::Original(e));
+        }
+        // The difference of two ranks can be negative.
+        if e.op == Minus
+            && left == DataType::UInt64
+            && right == left
+            && is_integral(&e.left, schema)
+            && is_integral(&e.right, schema)
+        {
+            make_signed(&mut e.left, schema);
+            make_signed(&mut e.right, schema);
+            return Ok(PlannerResult::Original(e));
+        }
         let is_decimal =
             matches!(left, DataType::Decimal128(..)) || matches!(right, DataType::Decimal128(..));
         if e.op == StringConcat && is_string_concat(&left, &right) {
@@ -96,7 +113,7 @@ impl ExprPlanner for Operands {
                 (Expr::Placeholder(_), _) | (_, Expr::Literal(..) | Expr::Placeholder(_))
             )
         {
-            (e.left, e.right) = (cast(e.left, DataType::Float64), cast(e.right, DataType::Float64));
+            (e.left, e.right) = (as_float(e.left, &left), as_float(e.right, &right));
         } else if matches!(e.op, Plus | Minus)
             && left == DataType::Date32
             && has_hours(&e.right, &right)
@@ -123,6 +140,38 @@ impl Operands {
             }
             _ => value.get_type(schema),
         }
+    }
+}
+
+/// Returns whether a value is computed from integers alone. Ranks and array lengths are unsigned, and
+/// DataFusion combines them with signed integers as decimals, whose division has a fraction.
+fn is_integral(value: &Expr, schema: &DFSchema) -> bool {
+    match value {
+        Expr::BinaryExpr(e) if e.op.is_numerical_operators() => {
+            is_integral(&e.left, schema) && is_integral(&e.right, schema)
+        }
+        Expr::Literal(ScalarValue::UInt64(_), _) => false,
+        Expr::AggregateFunction(call) if call.func.name() == "sum" => false,
+        other => other.get_type(schema).is_ok_and(|own| own.is_integer()),
+    }
+}
+
+fn make_signed(value: &mut Expr, schema: &DFSchema) {
+    if let Expr::BinaryExpr(e) = value {
+        make_signed(&mut e.left, schema);
+        make_signed(&mut e.right, schema);
+    } else if value.get_type(schema).is_ok_and(|own| own == DataType::UInt64) {
+        *value = cast(std::mem::take(value), DataType::Int64);
+    }
+}
+
+/// Converts the operand of a quotient to a float. A number cannot fail `try_cast`, which unlike a
+/// written cast does not switch to binary arithmetic.
+fn as_float(value: Expr, own: &DataType) -> Expr {
+    if own.is_numeric() {
+        try_cast(value, DataType::Float64)
+    } else {
+        cast(value, DataType::Float64)
     }
 }
 

@@ -19,7 +19,7 @@ use datafusion::logical_expr::{
     Signature, Volatility,
 };
 
-/// Rounds explicit casts. DataFusion's implicit casts are added later and are not affected.
+/// Rounds casts. Runs again after type coercion, which can turn an integer CASE into a fraction.
 #[derive(Debug)]
 pub struct RoundIntegerCasts {
     up: Arc<ScalarUDF>,
@@ -55,6 +55,7 @@ impl FunctionRewrite for RoundIntegerCasts {
             _ => return Ok(Transformed::no(expr)),
         };
         if !wanted.data_type().is_integer()
+            || matches!(value.as_ref(), Expr::ScalarFunction(call) if call.name() == self.up.name())
             || value.get_type(schema).map_or(true, |own| whole(&own).is_none())
         {
             return Ok(Transformed::no(expr));

@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use arrow::array::AsArray as _;
 use arrow_array::{Array as _, ArrayRef, ArrowPrimitiveType, PrimitiveArray, StringArray};
 use arrow_schema::DataType;
-use datafusion::common::{exec_err, ScalarValue};
+use datafusion::common::{exec_err, plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{
     ColumnarValue, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
@@ -14,20 +14,41 @@ use datafusion::logical_expr::{
 
 /// The signature and implementation of a scalar function.
 pub(crate) struct Scalar {
-    pub(super) name: &'static str,
+    pub(crate) name: &'static str,
     /// Maps the actual argument types to the required ones. Must be idempotent.
-    pub(super) coerce: fn(&[DataType]) -> DfResult<Vec<DataType>>,
+    pub(crate) coerce: fn(&[DataType]) -> DfResult<Vec<DataType>>,
     /// Derives the return type from the coerced argument types.
-    pub(super) returns: fn(&[DataType]) -> DataType,
+    pub(crate) returns: fn(&[DataType]) -> DataType,
     /// Evaluates the given number of rows. Scalar arguments are passed as one-row arrays.
-    pub(super) work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
+    pub(crate) work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
 }
 
 impl Scalar {
+    /// Creates a function for coerced arguments, whose result has the type of the first.
+    pub(crate) fn internal(
+        name: &'static str,
+        work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
+    ) -> ScalarUDF {
+        Self { name, coerce: |types| Ok(types.to_vec()), returns: |t| t[0].clone(), work }.udf()
+    }
+
     /// Converts the definition to a DataFusion UDF.
-    pub(super) fn udf(self) -> ScalarUDF {
+    pub(crate) fn udf(self) -> ScalarUDF {
         ScalarAdapter { function: self, signature: Signature::user_defined(Volatility::Immutable) }
             .into()
+    }
+}
+
+/// Checks the number of arguments and returns their parameters' types.
+pub(crate) fn expect_arguments(
+    name: &str,
+    given: &[DataType],
+    required: usize,
+    parameters: &[DataType],
+) -> DfResult<Vec<DataType>> {
+    match parameters.get(..given.len()) {
+        Some(types) if types.len() >= required => Ok(types.to_vec()),
+        _ => plan_err!("function {name} does not accept {} arguments", given.len()),
     }
 }
 
@@ -81,7 +102,7 @@ impl ScalarUDFImpl for ScalarAdapter {
 }
 
 /// Evaluates a function over arrays. Returns a scalar if all arguments are scalars.
-pub(super) fn over_columns(
+pub(crate) fn over_columns(
     args: &ScalarFunctionArgs,
     work: impl FnOnce(&[ArrayRef], usize) -> DfResult<ArrayRef>,
 ) -> DfResult<ColumnarValue> {
@@ -98,28 +119,28 @@ pub(super) fn over_columns(
 }
 
 /// Reads a primitive argument by row, broadcasting a scalar to every row.
-pub(super) struct RowValues<'a, T: ArrowPrimitiveType>(&'a PrimitiveArray<T>);
+pub(crate) struct RowValues<'a, T: ArrowPrimitiveType>(&'a PrimitiveArray<T>);
 
 impl<'a, T: ArrowPrimitiveType> RowValues<'a, T> {
-    pub(super) fn new(column: &'a ArrayRef) -> Self {
+    pub(crate) fn new(column: &'a ArrayRef) -> Self {
         Self(column.as_primitive())
     }
 
-    pub(super) fn at(&self, row: usize) -> Option<T::Native> {
+    pub(crate) fn at(&self, row: usize) -> Option<T::Native> {
         let row = if self.0.len() == 1 { 0 } else { row };
         self.0.is_valid(row).then(|| self.0.value(row))
     }
 }
 
 /// Reads a string argument by row.
-pub(super) struct RowStrings<'a>(&'a StringArray);
+pub(crate) struct RowStrings<'a>(&'a StringArray);
 
 impl<'a> RowStrings<'a> {
-    pub(super) fn new(column: &'a ArrayRef) -> Self {
+    pub(crate) fn new(column: &'a ArrayRef) -> Self {
         Self(column.as_string())
     }
 
-    pub(super) fn at(&self, row: usize) -> Option<&'a str> {
+    pub(crate) fn at(&self, row: usize) -> Option<&'a str> {
         let row = if self.0.len() == 1 { 0 } else { row };
         self.0.is_valid(row).then(|| self.0.value(row))
     }

@@ -1,46 +1,121 @@
-//! Supports ordering by a column that an output alias shadows, as in `SELECT s.sold_at::date FROM
-//! sale s ORDER BY s.sold_at`.
+//! Resolves the names in ORDER BY and DISTINCT ON as PostgreSQL does: a bare name is an output
+//! column, and a name in an expression is an input column.
 //!
-//! A DataFusion schema cannot hold both names, so a subquery computes the output columns and sort
-//! keys under generated names.
+//! A DataFusion schema cannot hold an input and an output column of one name, and its DISTINCT ON
+//! supports neither groups nor windows. A subquery therefore computes the outputs and the keys.
 
 use std::ops::ControlFlow;
 
+use datafusion::common::{DFSchema, ScalarValue};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
+use datafusion::sql::planner::IdentNormalizer;
 use datafusion::sql::sqlparser::ast::{
-    visit_expressions, Expr, Ident, OrderByExpr, OrderByKind, Query, Select, SelectItem, SetExpr,
-    Statement, TableFactor, Value, VisitMut, VisitorMut,
+    BinaryOperator, Distinct, Expr, GroupByExpr, Ident, OrderByExpr, OrderByKind, Query, Select,
+    SelectItem, SetExpr, Statement, TableFactor, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
+use super::forms::text;
 use crate::rewrite::names::aggregates::is_aggregate;
+use crate::rewrite::names::columns::has_single_table;
 use crate::rewrite::precedence::take_expr;
+use crate::walk::{visit_expressions, Walk};
 
-/// Rewrites queries whose sort keys are shadowed.
-pub(super) fn rewrite(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut ShadowedSortKeys);
+/// An internal operator: `'x' OR OUTPUT e` is the input column `x` if there is one, and else `e`.
+const OR_OUTPUT: &str = "OR OUTPUT";
+
+/// Rewrites queries whose keys DataFusion would resolve differently.
+pub(crate) fn rewrite(statement: &mut Statement) {
+    let _: ControlFlow<()> = statement.walk_mut(&mut Keys);
 }
 
-struct ShadowedSortKeys;
+/// Plans [`OR_OUTPUT`].
+#[derive(Debug)]
+pub(super) struct InputsFirst;
 
-impl VisitorMut for ShadowedSortKeys {
+impl ExprPlanner for InputsFirst {
+    fn plan_binary_op(
+        &self,
+        e: RawBinaryExpr,
+        schema: &DFSchema,
+    ) -> DfResult<PlannerResult<RawBinaryExpr>> {
+        if !matches!(&e.op, BinaryOperator::Custom(name) if name == OR_OUTPUT) {
+            return Ok(PlannerResult::Original(e));
+        }
+        Ok(PlannerResult::Planned(match e.left.as_literal() {
+            Some(ScalarValue::Utf8(Some(name))) => {
+                schema.qualified_field_with_unqualified_name(name).map_or(e.right, Into::into)
+            }
+            _ => e.right,
+        }))
+    }
+}
+
+struct Keys;
+
+impl VisitorMut for Keys {
     type Break = ();
 
     fn post_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
-        let Some(OrderByKind::Expressions(order)) =
-            query.order_by.as_mut().map(|order| &mut order.kind)
-        else {
-            return ControlFlow::Continue(());
+        let order: &mut [OrderByExpr] = match query.order_by.as_mut().map(|order| &mut order.kind) {
+            Some(OrderByKind::Expressions(order)) => order,
+            _ => &mut [],
         };
         if let SetExpr::Select(select) = query.body.as_mut() {
-            let has_shadowed_call = name_shadowed_calls(select, order);
-            if select.distinct.is_none() && (has_shadowed_call || has_shadowed_key(select, order)) {
-                if let Some(whole) = wrap_in_subquery(select, order) {
-                    **select = whole;
+            resolve(select, order);
+        }
+        resolve_branches(&mut query.body);
+        ControlFlow::Continue(())
+    }
+}
+
+fn resolve_branches(body: &mut SetExpr) {
+    let SetExpr::SetOperation { left, right, .. } = body else { return };
+    for branch in [left, right] {
+        match branch.as_mut() {
+            SetExpr::Select(select) => resolve(select, &mut []),
+            other => resolve_branches(other),
+        }
+    }
+}
+
+fn resolve(select: &mut Select, order: &mut [OrderByExpr]) {
+    for by in order.iter_mut() {
+        while let Expr::Nested(inner) = &mut by.expr {
+            by.expr = take_expr(inner);
+        }
+    }
+    let needs_subquery = match &select.distinct {
+        Some(Distinct::On(on)) => {
+            let is_window = |e: &Expr| matches!(e, Expr::Function(f) if f.over.is_some());
+            let is_renamed = |e: &Expr| match e {
+                Expr::Identifier(name) => renamed(select, name).is_some(),
+                other => position(other).is_some(),
+            };
+            is_grouped(select)
+                || contains(&select.projection, is_window)
+                || on.iter().chain(order.iter().map(|by| &by.expr)).any(|key| {
+                    is_renamed(key)
+                        || is_computed_output(select, key)
+                        || is_shadowed(select, key)
+                        || contains(key, is_window)
+                })
+        }
+        distinct => {
+            let mut remains = false;
+            for by in order.iter_mut().filter(|by| is_shadowed(select, &by.expr)) {
+                match aliased(select).find(|(expr, _)| **expr == by.expr) {
+                    Some((_, alias)) => by.expr = Expr::Identifier(alias.clone()),
+                    None => remains = true,
                 }
             }
+            remains && *distinct != Some(Distinct::Distinct)
         }
-        ControlFlow::Continue(())
+    };
+    if let Some(whole) = needs_subquery.then(|| wrap_in_subquery(select, order)).flatten() {
+        *select = whole;
     }
 }
 
@@ -52,111 +127,215 @@ fn last(expr: &Expr) -> Option<&Ident> {
     }
 }
 
-fn is_same(a: &Ident, b: &Ident) -> bool {
-    a.value.eq_ignore_ascii_case(&b.value)
+fn folded(name: &Ident) -> String {
+    IdentNormalizer::default().normalize(name.clone())
 }
 
-fn contains(expr: &Expr, wanted: impl Fn(&Expr) -> bool) -> bool {
+fn is_column(expr: &Expr, name: &Ident) -> bool {
+    last(expr).is_some_and(|own| folded(own) == folded(name))
+}
+
+fn position(key: &Expr) -> Option<usize> {
+    let Expr::Value(value) = key else { return None };
+    let Value::Number(place, _) = &value.value else { return None };
+    place.parse().ok()
+}
+
+fn contains(node: &impl Walk, wanted: impl Fn(&Expr) -> bool) -> bool {
     let visit =
         |part: &Expr| if wanted(part) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) };
-    visit_expressions(expr, visit).is_break()
+    visit_expressions(node, visit).is_break()
 }
 
-/// Returns whether an expression aggregates an unqualified column.
-fn aggregates(expr: &Expr, column: &Ident) -> bool {
-    contains(expr, |call| {
-        matches!(call, Expr::Function(f) if f.over.is_none() && is_aggregate(f))
-            && contains(call, |e| matches!(e, Expr::Identifier(name) if is_same(name, column)))
+fn is_aggregate_call(expr: &Expr) -> bool {
+    matches!(expr, Expr::Function(f) if f.over.is_none() && is_aggregate(f))
+}
+
+fn has_group_by(select: &Select) -> bool {
+    !matches!(&select.group_by, GroupByExpr::Expressions(keys, _) if keys.is_empty())
+}
+
+fn is_grouped(select: &Select) -> bool {
+    has_group_by(select) || contains(&select.projection, is_aggregate_call)
+}
+
+fn aliased(select: &Select) -> impl Iterator<Item = (&Expr, &Ident)> {
+    select.projection.iter().filter_map(|item| match item {
+        SelectItem::ExprWithAlias { expr, alias } => Some((expr, alias)),
+        _ => None,
     })
 }
 
-/// Replaces the key in `sum(v) AS v ... ORDER BY sum(v)` with the alias, because DataFusion would
-/// take the alias for the argument. Returns whether such a key differs from the output column.
-fn name_shadowed_calls(select: &Select, order: &mut [OrderByExpr]) -> bool {
-    let aliased = || {
-        select.projection.iter().filter_map(|item| match item {
-            SelectItem::ExprWithAlias { expr, alias } => Some((expr, alias)),
-            _ => None,
-        })
-    };
-    let mut remains = false;
-    for by in order {
-        if aliased().any(|(expr, alias)| aggregates(&by.expr, alias) && aggregates(expr, alias)) {
-            match aliased().find(|(expr, _)| **expr == by.expr) {
-                Some((_, alias)) => by.expr = Expr::Identifier(alias.clone()),
-                None => remains = true,
-            }
+/// Returns the expression with an alias, unless it is the column of that name.
+fn renamed<'a>(select: &'a Select, name: &Ident) -> Option<&'a Expr> {
+    let (expr, _) = aliased(select).find(|(_, alias)| folded(alias) == folded(name))?;
+    Some(expr).filter(|expr| !is_column(expr, name))
+}
+
+/// Returns whether a key is also an output, other than a column under its own name.
+fn is_computed_output(select: &Select, key: &Expr) -> bool {
+    select.projection.iter().any(|item| match item {
+        SelectItem::ExprWithAlias { expr, .. } => expr == key,
+        SelectItem::UnnamedExpr(expr) => expr == key && last(expr).is_none(),
+        _ => false,
+    })
+}
+
+/// Returns whether an input column of this name would be valid outside an aggregate.
+fn may_be_input(select: &Select, name: &Ident) -> bool {
+    match &select.group_by {
+        GroupByExpr::Expressions(keys, _) if !keys.is_empty() => {
+            keys.iter().any(|key| is_column(key, name))
+                && (contains(&select.projection, |e| is_column(e, name))
+                    || renamed(select, name).is_some_and(|e| contains(e, is_aggregate_call)))
+        }
+        // Repeating these calls in a key would change their values.
+        _ => {
+            !has_group_by(select)
+                && !renamed(select, name).is_some_and(|output| {
+                    contains(output, |e| match e {
+                        Expr::Function(f) => {
+                            ["random", "uuid", "unnest"]
+                                .contains(&&*f.name.to_string().to_lowercase())
+                                || is_aggregate_call(e)
+                        }
+                        _ => false,
+                    })
+                })
         }
     }
-    remains
 }
 
-/// Returns whether ORDER BY references a qualified column that an output alias shadows.
-fn has_shadowed_key(select: &Select, order: &[OrderByExpr]) -> bool {
-    let hides = |name: &Ident| {
-        select
-            .projection
-            .iter()
-            .any(|item| matches!(item, SelectItem::ExprWithAlias { expr, alias } if last(expr).is_none() && is_same(alias, name)))
+/// Returns whether a key may refer to an input column that has the name of another output.
+fn is_shadowed(select: &Select, key: &Expr) -> bool {
+    let is_alias = |e: &Expr| last(e).is_some_and(|name| renamed(select, name).is_some());
+    let is_of_other_table = |e: &Expr| {
+        aliased(select).any(|(own, alias)| {
+            is_column(e, alias) && matches!(own, Expr::CompoundIdentifier(_)) && own != e
+        })
     };
-    let is_shadowed = |part: &Expr| matches!(part, Expr::CompoundIdentifier(parts) if parts.last().is_some_and(hides));
-    order.iter().any(|by| contains(&by.expr, is_shadowed))
+    !matches!(key, Expr::Identifier(_))
+        && contains(key, |part| match part {
+            Expr::CompoundIdentifier(_) => is_alias(part) || is_of_other_table(part),
+            Expr::Identifier(name) => is_alias(part) && may_be_input(select, name),
+            call => is_aggregate_call(call) && contains(call, is_alias),
+        })
 }
 
-/// Moves the output columns and sort keys into a subquery and returns the outer SELECT.
+/// Replaces the output names in a key, so that it can be computed in the select list.
+struct Outputs<'a> {
+    select: &'a Select,
+    subqueries: usize,
+    aggregates: usize,
+}
+
+impl VisitorMut for Outputs<'_> {
+    type Break = ();
+
+    fn pre_visit_query(&mut self, _: &mut Query) -> ControlFlow<()> {
+        self.subqueries += 1;
+        ControlFlow::Continue(())
+    }
+
+    fn post_visit_query(&mut self, _: &mut Query) -> ControlFlow<()> {
+        self.subqueries -= 1;
+        ControlFlow::Continue(())
+    }
+
+    fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        self.aggregates += usize::from(is_aggregate_call(expr));
+        ControlFlow::Continue(())
+    }
+
+    fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        self.aggregates -= usize::from(is_aggregate_call(expr));
+        let (Expr::Identifier(name), 0) = (&*expr, self.subqueries) else {
+            return ControlFlow::Continue(());
+        };
+        let Some(output) = renamed(self.select, name) else { return ControlFlow::Continue(()) };
+        let may_be_input = self.aggregates > 0 || may_be_input(self.select, name);
+        let is_read = contains(output, |e| e == &*expr)
+            && !contains(output, |e| matches!(e, Expr::Subquery(_)));
+        let output = Expr::Nested(Box::new(output.clone()));
+        if !may_be_input {
+            *expr = output;
+        } else if !is_read {
+            *expr = Expr::BinaryOp {
+                left: Box::new(text(&folded(name))),
+                op: BinaryOperator::Custom(OR_OUTPUT.to_owned()),
+                right: Box::new(output),
+            };
+        }
+        ControlFlow::Continue(())
+    }
+}
+
+/// Moves the output columns and keys into a subquery and returns the outer SELECT.
 fn wrap_in_subquery(select: &mut Select, order: &mut [OrderByExpr]) -> Option<Select> {
-    let name = |item: &SelectItem| match item {
-        SelectItem::ExprWithAlias { alias, .. } => Some(alias.clone()),
-        SelectItem::UnnamedExpr(expr) => Some(
-            last(expr)
-                .cloned()
-                .unwrap_or_else(|| Ident::with_quote('"', expr.to_string().replace('"', ""))),
-        ),
-        _ => None,
-    };
-    let names: Vec<Ident> = select.projection.iter().map(name).collect::<Option<_>>()?;
-    let query = Parser::new(&GenericDialect {})
+    let mut parser = Parser::new(&GenericDialect {})
         .try_with_sql("SELECT 1 FROM (SELECT 1) AS answered")
-        .ok()?
-        .parse_query()
         .ok()?;
-    let SetExpr::Select(mut whole) = *query.body else { return None };
-    let Some(TableFactor::Derived { subquery, .. }) =
-        whole.from.first_mut().map(|from| &mut from.relation)
-    else {
+    let mut whole = parser.parse_select().ok()?;
+    let generated = |at: usize| Ident::with_quote('"', format!("__column_{at}"));
+    let (mut names, mut columns) = (Vec::<Ident>::new(), Vec::<(Expr, Ident)>::new());
+    whole.projection.clear();
+    for (at, item) in select.projection.iter().enumerate() {
+        let (expr, alias) = match item {
+            SelectItem::ExprWithAlias { expr, alias } => (expr, Some(alias)),
+            SelectItem::UnnamedExpr(expr) => (expr, None),
+            _ => return None,
+        };
+        let written = || Ident::with_quote('"', expr.to_string().replace('"', ""));
+        let name = alias.or(last(expr)).cloned().unwrap_or_else(written);
+        // Aliases stay, because GROUP BY and HAVING may use them.
+        if alias.is_some() && names.iter().all(|known| folded(known) != folded(&name)) {
+            columns.push((expr.clone(), name.clone()));
+            whole.projection.push(SelectItem::UnnamedExpr(Expr::Identifier(name.clone())));
+        } else {
+            columns.push((expr.clone(), generated(at)));
+            let expr = Expr::Identifier(generated(at));
+            whole.projection.push(SelectItem::ExprWithAlias { expr, alias: name.clone() });
+        }
+        names.push(name);
+    }
+    whole.distinct = select.distinct.take();
+    let on: &mut [Expr] = match &mut whole.distinct {
+        Some(Distinct::On(on)) => on,
+        _ => &mut [],
+    };
+    let is_distinct = !on.is_empty();
+    for key in on.iter_mut().chain(order.iter_mut().map(|by| &mut by.expr)) {
+        let output = match (&*key, position(key)) {
+            (_, Some(place)) if (1..=names.len()).contains(&place) => Some(place - 1),
+            // The planner reports an invalid position.
+            (_, Some(_)) => continue,
+            (Expr::Identifier(_), _) => names.iter().position(|name| is_column(key, name)),
+            _ => None,
+        };
+        let at = output.unwrap_or_else(|| {
+            let _ = key.walk_mut(&mut Outputs { select, subqueries: 0, aggregates: 0 });
+            let name = last(key).filter(|_| has_single_table(select));
+            let is_same = |known: &Expr| known == key || name.is_some_and(|n| is_column(known, n));
+            columns.iter().position(|(known, _)| is_same(known)).unwrap_or(columns.len())
+        });
+        if at == columns.len() {
+            columns.push((key.clone(), generated(at)));
+        }
+        let column = columns[at].1.clone();
+        *key = match is_distinct {
+            // DISTINCT ON sorts its input, so the key must not be taken for an output.
+            true => Expr::CompoundIdentifier(vec![Ident::new("answered"), column]),
+            false => Expr::Identifier(column),
+        };
+    }
+    select.projection = columns
+        .into_iter()
+        .map(|(expr, alias)| SelectItem::ExprWithAlias { expr, alias })
+        .collect();
+    let TableFactor::Derived { subquery, .. } = &mut whole.from.first_mut()?.relation else {
         return None;
     };
     let SetExpr::Select(inner) = subquery.body.as_mut() else { return None };
-    let column = |kind: &str, at: usize| Ident::with_quote('"', format!("__{kind}_{at}"));
-    let mut items = Vec::new();
-    for (at, item) in select.projection.iter_mut().enumerate() {
-        let (SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. }) = item else {
-            return None;
-        };
-        items.push(SelectItem::ExprWithAlias { expr: take_expr(expr), alias: column("shown", at) });
-    }
-    whole.projection = (0..items.len())
-        .map(|at| SelectItem::ExprWithAlias {
-            expr: Expr::Identifier(column("shown", at)),
-            alias: names[at].clone(),
-        })
-        .collect();
-    for (at, by) in order.iter_mut().enumerate() {
-        // Output names and positions remain valid in the outer query.
-        let is_output = match &by.expr {
-            Expr::Identifier(name) => names.iter().any(|known| is_same(known, name)),
-            Expr::Value(value) => matches!(value.value, Value::Number(..)),
-            _ => false,
-        };
-        if !is_output {
-            items.push(SelectItem::ExprWithAlias {
-                expr: take_expr(&mut by.expr),
-                alias: column("order", at),
-            });
-            by.expr = Expr::Identifier(column("order", at));
-        }
-    }
-    select.projection = items;
     std::mem::swap(select, inner);
-    Some(*whole)
+    Some(whole)
 }

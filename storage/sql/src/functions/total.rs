@@ -19,6 +19,8 @@ use datafusion::logical_expr::{
 };
 use datafusion_functions_aggregate_common::aggregate::groups_accumulator::prim_op::PrimitiveGroupsAccumulator;
 
+use super::finished::{over_distinct, Finished};
+
 /// Field metadata key that marks an integer sum. PostgreSQL returns `numeric` for it, so division
 /// must not truncate.
 pub const TOTAL: &str = "lakewright.total";
@@ -70,6 +72,11 @@ impl AggregateUDFImpl for Sum {
     fn accumulator(&self, args: AccumulatorArgs<'_>) -> DfResult<Box<dyn Accumulator>> {
         if has_integer_type(&args) {
             Ok(Box::<Total>::default())
+        } else if *args.return_field.data_type() == DataType::Int64 {
+            Ok(Box::new(Finished {
+                inner: self.0.accumulator(args)?,
+                finish: over_distinct::<Total>,
+            }))
         } else {
             self.0.accumulator(args)
         }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use arrow::array::AsArray as _;
 use arrow::compute::{cast, take};
 use arrow_array::{Array as _, ArrayRef, BooleanArray, UInt64Array};
-use arrow_schema::DataType;
+use arrow_schema::{ArrowError, DataType};
 use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::type_coercion::binary::comparison_coercion;
@@ -35,6 +35,17 @@ fn coerce(types: &[DataType]) -> DfResult<Vec<DataType>> {
 }
 
 fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
+    any_element(columns, rows, |values, elements| {
+        arrow::compute::kernels::cmp::eq(values, elements)
+    })
+}
+
+/// Returns whether `test` holds for the first column and any element of the second.
+pub(in crate::functions) fn any_element(
+    columns: &[ArrayRef],
+    rows: usize,
+    test: impl Fn(&ArrayRef, &ArrayRef) -> Result<BooleanArray, ArrowError>,
+) -> DfResult<ArrayRef> {
     let (values, lists) = (&columns[0], columns[1].as_list::<i32>());
     // Broadcast a scalar to every row.
     let at = |column: &dyn arrow_array::Array, row| if column.len() == 1 { 0 } else { row };
@@ -50,7 +61,7 @@ fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     }
     let entries = take(lists.values(), &UInt64Array::from(of_list), None)?;
     let values = take(values, &UInt64Array::from(of_value), None)?;
-    let equal = arrow::compute::kernels::cmp::eq(&cast(&values, entries.data_type())?, &entries)?;
+    let equal = test(&cast(&values, entries.data_type())?, &entries)?;
     let mut next = 0;
     let found = (0..rows).map(|row| {
         let list = at(lists, row);

@@ -1,7 +1,5 @@
 //! Adds aliases so that column names and positions resolve as in PostgreSQL.
 //!
-//! - In `(SELECT a, a FROM t) AS t(b, c)` and `WITH RECURSIVE tree(id, depth) AS (…)`, DataFusion
-//!   resolves columns by their inner names.
 //! - In `SELECT status, sum(amount) * 2 … GROUP BY 1 ORDER BY 2`, DataFusion can resolve a column
 //!   of the grouped query only by name.
 //! - In `GROUP BY ROLLUP (1, 2)`, DataFusion takes the positions for constants.
@@ -9,15 +7,16 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Expr, GroupByExpr, Ident, OrderByKind, Query, Select, SelectItem, SetExpr, Statement,
-    TableAlias, TableFactor, Value, VisitMut, VisitorMut,
+    Expr, GroupByExpr, Ident, OrderByKind, Query, Select, SelectItem, SetExpr, Statement, Value,
+    VisitorMut,
 };
 
 use crate::rewrite::precedence::take_expr;
+use crate::walk::Walk as _;
 
 /// Adds the column aliases to a statement.
 pub(super) fn name_columns(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Names);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Names);
 }
 
 struct Names;
@@ -26,9 +25,6 @@ impl VisitorMut for Names {
     type Break = ();
 
     fn pre_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
-        for table in query.with.iter_mut().flat_map(|with| &mut with.cte_tables) {
-            name_inside(&mut table.query.body, &table.alias);
-        }
         name_ordered(query);
         ControlFlow::Continue(())
     }
@@ -36,39 +32,6 @@ impl VisitorMut for Names {
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         resolve_set_positions(select);
         ControlFlow::Continue(())
-    }
-
-    fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
-        if let TableFactor::Derived { subquery, alias: Some(alias), .. } = factor {
-            name_inside(&mut subquery.body, alias);
-        }
-        ControlFlow::Continue(())
-    }
-}
-
-/// Applies the column list of a table alias to the first SELECT, which determines the query's
-/// column names.
-fn name_inside(body: &mut SetExpr, alias: &TableAlias) {
-    let Some(first) = first_select(body) else { return };
-    let is_plain = |item: &SelectItem| {
-        matches!(item, SelectItem::UnnamedExpr(_) | SelectItem::ExprWithAlias { .. })
-    };
-    if first.len() != alias.columns.len() || !first.iter().all(is_plain) {
-        return;
-    }
-    for (item, column) in first.iter_mut().zip(&alias.columns) {
-        if let SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. } = item {
-            *item = SelectItem::ExprWithAlias { expr: take_expr(expr), alias: column.name.clone() };
-        }
-    }
-}
-
-fn first_select(body: &mut SetExpr) -> Option<&mut Vec<SelectItem>> {
-    match body {
-        SetExpr::Select(select) => Some(&mut select.projection),
-        SetExpr::SetOperation { left, .. } => first_select(left),
-        SetExpr::Query(query) => first_select(&mut query.body),
-        _ => None,
     }
 }
 

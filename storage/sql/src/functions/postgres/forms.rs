@@ -11,16 +11,20 @@ use std::ops::ControlFlow;
 use datafusion::sql::sqlparser::ast::{
     BinaryOperator, CharacterLength, DataType, Expr, Function, FunctionArg, FunctionArgExpr,
     FunctionArgumentClause, FunctionArguments, Ident, ObjectName, OrderByExpr, Statement, Value,
-    VisitMut, VisitorMut, WindowFrameBound, WindowType,
+    VisitorMut, WindowType,
 };
 
 use super::among::AMONG;
-use crate::functions::forms::{from_template, text};
+use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::rewrite::precedence::take_expr;
+use crate::walk::Walk as _;
+
+/// The template of `quote_literal`.
+const QUOTED: &str = "('''' || replace(CAST($1 AS VARCHAR), '''', '''''') || '''')";
 
 /// Rewrites the function calls and casts in a statement.
 pub(super) fn rewrite(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut RewriteCalls);
+    let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls);
 }
 
 struct RewriteCalls;
@@ -75,16 +79,6 @@ impl VisitorMut for RewriteCalls {
 
 fn is_json(data_type: &DataType) -> bool {
     matches!(data_type, DataType::JSON | DataType::JSONB)
-}
-
-fn literal(value: &Expr) -> Option<&str> {
-    match value {
-        Expr::Value(value) => match &value.value {
-            Value::SingleQuotedString(text) => Some(text),
-            _ => None,
-        },
-        _ => None,
-    }
 }
 
 /// Rewrites a cast to a string type so that it truncates to the declared length.
@@ -157,23 +151,6 @@ fn among(value: &mut Expr, list: &mut Expr) -> Option<Expr> {
     }
 }
 
-/// Guards `min` over a sliding frame. DataFusion returns the previous value if the frame contains
-/// only NULLs.
-fn guard_sliding_min(call: &Function) -> Option<Expr> {
-    let slides = match &call.over {
-        Some(WindowType::WindowSpec(window)) => window
-            .window_frame
-            .as_ref()
-            .is_some_and(|frame| !matches!(frame.start_bound, WindowFrameBound::Preceding(None))),
-        Some(WindowType::NamedWindow(_)) => true,
-        None => false,
-    };
-    let mut count = call.clone();
-    count.name = ObjectName::from(vec![Ident::new("count")]);
-    let operands = vec![Expr::Function(count), Expr::Function(call.clone())];
-    slides.then(|| from_template("CASE WHEN $1 > 0 THEN $2 END", operands)).flatten()
-}
-
 /// Returns a replacement for a call, or `None` to keep it. May rename the function in place.
 fn rewrite_call(call: &mut Function) -> Option<Expr> {
     dedupe_sort_keys(call);
@@ -188,22 +165,17 @@ fn rewrite_call(call: &mut Function) -> Option<Expr> {
         return None;
     }
     if call.over.is_some() {
-        return if name == "min" { guard_sliding_min(call) } else { None };
+        return None;
     }
     if name == "percentile_disc" {
         return rewrite_percentile_disc(call);
     }
-    let FunctionArguments::List(list) = &mut call.args else { return None };
-    let value = |arg| match arg {
-        &mut FunctionArg::Unnamed(FunctionArgExpr::Expr(ref mut value)) => Some(value),
-        _ => None,
-    };
-    let mut args: Vec<&mut Expr> = list.args.iter_mut().map(value).collect::<Option<_>>()?;
+    let mut args = arguments(call)?;
     let template = match (name.as_str(), args.len()) {
         ("mod", 2) => "($1 % $2)",
-        ("quote_literal", 1) => "('''' || replace(CAST($1 AS VARCHAR), '''', '''''') || '''')",
+        ("quote_literal", 1) => QUOTED,
         // The length of an empty array is NULL.
-        ("array_length", 2) => "nullif(array_length($1, $2), 0)",
+        ("array_length", 2) => "nullif(CAST(array_length($1, $2) AS BIGINT), 0)",
         ("format", 1..) => {
             let template = format_template(literal(args[0])?)?;
             args.remove(0);
@@ -236,7 +208,7 @@ fn dedupe_sort_keys(call: &mut Function) {
 }
 
 /// Converts a `format` pattern to a `concat` template. Returns `None` for specifiers other than
-/// `%s` and `%%`.
+/// `%s`, `%I`, `%L` and `%%`.
 fn format_template(pattern: &str) -> Option<String> {
     let (mut parts, mut place) = (vec!["''".to_owned()], 0);
     let mut rest = pattern;
@@ -244,9 +216,15 @@ fn format_template(pattern: &str) -> Option<String> {
         parts.push(quoted(before));
         let sign = after.chars().next()?;
         match sign {
-            's' => {
+            's' | 'I' | 'L' => {
                 place += 1;
-                parts.push(format!("${place}"));
+                parts.push(match sign {
+                    'I' => format!("quote_ident(${place})"),
+                    'L' => {
+                        format!("coalesce({}, 'NULL')", QUOTED.replace("$1", &format!("${place}")))
+                    }
+                    _ => format!("${place}"),
+                });
             }
             '%' => parts.push("'%'".to_owned()),
             _ => return None,

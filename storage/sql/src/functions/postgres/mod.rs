@@ -1,26 +1,23 @@
 //! Minor PostgreSQL features: string output formats, array and JSON operators, and function
 //! aliases.
 
-mod aggregate_barrier;
-mod among;
+pub(super) mod among;
 mod column_names;
 mod forms;
 mod operators;
 mod ordered;
 mod percentile;
+mod sort_keys;
 #[cfg(test)]
 mod tests;
-mod texts;
+pub(super) mod texts;
 mod to_timestamp;
-mod window_keys;
 
 use std::sync::Arc;
 
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
 use datafusion::sql::sqlparser::ast::Statement;
-
-pub(crate) use aggregate_barrier::AggregateFilterBarrier;
 
 /// Rewrites PostgreSQL syntax that DataFusion cannot plan.
 pub(crate) fn rewrite(statement: &mut Statement) {
@@ -36,7 +33,7 @@ pub(crate) fn register(state: &mut SessionState) -> DfResult<()> {
     for function in ordered::functions() {
         state.register_udaf(Arc::new(function))?;
     }
-    state.add_analyzer_rule(Arc::new(window_keys::WindowKeys));
+    state.add_analyzer_rule(Arc::new(sort_keys::SortKeys));
     state.register_expr_planner(Arc::new(operators::Operators))?;
     state.register_function_rewrite(Arc::new(texts::AsText))
 }

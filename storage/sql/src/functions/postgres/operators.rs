@@ -8,7 +8,7 @@ use datafusion::common::{plan_err, DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::functions_nested::expr_fn::array_has_any;
 use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
-use datafusion::logical_expr::{cast, lit, Expr, ExprSchemable as _};
+use datafusion::logical_expr::{lit, try_cast, Expr, ExprSchemable as _};
 use datafusion::sql::sqlparser::ast::BinaryOperator;
 use datafusion_functions_json::udfs;
 
@@ -35,8 +35,9 @@ impl ExprPlanner for Operators {
                     && has_integer_type(&e.right, schema)
                     && has_total(&e, schema) =>
             {
+                // Unlike a written cast, `try_cast` does not switch to binary arithmetic.
                 (e.left, e.right) =
-                    (cast(e.left, DataType::Float64), cast(e.right, DataType::Float64));
+                    (try_cast(e.left, DataType::Float64), try_cast(e.right, DataType::Float64));
                 return Ok(PlannerResult::Original(e));
             }
             _ => return Ok(PlannerResult::Original(e)),

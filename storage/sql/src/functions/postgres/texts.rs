@@ -107,7 +107,8 @@ impl ScalarUDFImpl for Text {
     }
 }
 
-fn format_array(values: &ArrayRef) -> DfResult<ArrayRef> {
+/// Formats floats, timestamps, durations or intervals as strings.
+pub fn format_array(values: &ArrayRef) -> DfResult<ArrayRef> {
     let mut out = StringBuilder::with_capacity(values.len(), values.len() * 16);
     // Formats each non-null row.
     let mut each = |write: &dyn Fn(&mut StringBuilder, usize) -> DfResult<()>| -> DfResult<()> {

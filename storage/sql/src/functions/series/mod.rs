@@ -273,6 +273,17 @@ impl TableFunctionImpl for SeriesTable {
         let (Some(given), Some(coerced)) =
             (given, if types.is_empty() { None } else { coerce_time_args(&types)? })
         else {
+            // DataFusion accepts only 64-bit integers.
+            let mut bounds = args.exprs().to_vec();
+            for bound in &mut bounds {
+                match bound {
+                    Expr::Literal(n, _) if n.data_type().is_integer() => {
+                        *n = n.cast_to(&DataType::Int64)?
+                    }
+                    _ => {}
+                }
+            }
+            let args = TableFunctionArgs::new(&bounds, args.session());
             return if self.has_end {
                 GenerateSeriesFunc {}.call_with_args(args)
             } else {

@@ -10,22 +10,23 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    visit_expressions, DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments,
-    Ident, ObjectName, OrderByKind, Query, Select, SelectItem, SetExpr, Statement,
-    TableAliasColumnDef, TableFactor, Value, VisitMut, VisitorMut,
+    DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName,
+    OrderByKind, Query, Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor,
+    Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
 use crate::functions::forms::{column, from_template};
 use crate::rewrite::precedence::take_expr;
+use crate::walk::{visit_expressions, Walk as _};
 
 /// The column of a series.
 const VALUE: &str = "value";
 
 /// Rewrites series so that DataFusion can plan them.
 pub(crate) fn rewrite(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.visit(&mut Series { named: Vec::new() });
+    let _: ControlFlow<()> = statement.walk_mut(&mut Series { named: Vec::new() });
 }
 
 struct Series {
@@ -71,7 +72,7 @@ impl VisitorMut for Series {
         {
             self.named.push(known);
             order.iter_mut().for_each(|by| {
-                let _ = by.expr.visit(self);
+                let _ = by.expr.walk_mut(self);
             });
             self.named.pop();
         }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use datafusion::common::config::ConfigOptions;
-use datafusion::common::tree_node::{Transformed, TreeNode as _};
+use datafusion::common::tree_node::Transformed;
 use datafusion::common::{Column, DFSchema};
 use datafusion::error::Result as DfResult;
 use datafusion::functions_aggregate::first_last::first_value_udaf;
@@ -18,6 +18,7 @@ use datafusion::optimizer::utils::NamePreserver;
 use datafusion::optimizer::AnalyzerRule;
 
 use super::{INTERVAL, LENGTH, LONGEST, SHORTEST};
+use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// Replaces compared intervals with their lengths. Runs after type coercion.
 #[derive(Debug)]
@@ -29,7 +30,7 @@ impl AnalyzerRule for CompareIntervals {
     }
 
     fn analyze(&self, plan: LogicalPlan, _: &ConfigOptions) -> DfResult<LogicalPlan> {
-        plan.transform_up_with_subqueries(node).map(|plan| plan.data)
+        plan.rewrite_all_up(node).map(|plan| plan.data)
     }
 }
 
@@ -38,7 +39,7 @@ fn node(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
     let names = NamePreserver::new(&plan);
     let plan = plan.map_expressions(|expr| {
         let name = names.save(&expr);
-        let changed = expr.transform_up(|expr| compare_by_length(expr, &schema))?;
+        let changed = expr.rewrite_up(|expr| compare_by_length(expr, &schema))?;
         Ok(changed.update_data(|expr| name.restore(expr)))
     })?;
     plan.transform_data(|plan| match plan {

@@ -87,7 +87,7 @@ pub(crate) static DIVIDE_INTERVAL: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
     )
 });
 /// The comparison key of an interval.
-pub(super) static LENGTH: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
+pub(crate) static LENGTH: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
     Arc::new(
         Scalar {
             name: "interval_length",
@@ -250,6 +250,9 @@ fn times(span: IntervalMonthDayNano, by: impl Fn(f64) -> f64) -> Option<Interval
 }
 
 fn coerce_intervals(types: &[DataType]) -> DfResult<Vec<DataType>> {
+    if types.is_empty() {
+        return plan_err!("the function requires an interval");
+    }
     Ok(types.iter().map(|_| INTERVAL).collect())
 }
 

@@ -37,8 +37,11 @@ pub fn functions() -> impl Iterator<Item = ScalarUDF> {
         aliases: ["current_timestamp".to_owned()],
     };
     let seconds = WholeSeconds(Signature::any(1, Volatility::Immutable));
-    // Series are included here so that they are registered before memory limits wrap them.
-    [trunc.into(), now.into(), seconds.into()].into_iter().chain(crate::functions::series::lists())
+    // Series and replacements are included so that they are registered before memory limits wrap them.
+    [trunc.into(), now.into(), seconds.into()]
+        .into_iter()
+        .chain(crate::functions::series::lists())
+        .chain(crate::functions::replace::functions())
 }
 
 /// `now()`, which returns the start time of the query.

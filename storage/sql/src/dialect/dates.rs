@@ -1,0 +1,87 @@
+//! `date + integer`, which DataFusion limits to 292 years, and casts to `timestamp(0)` and
+//! `timestamp(3)`, which it truncates instead of rounding.
+
+use std::sync::Arc;
+
+use arrow::array::AsArray as _;
+use arrow::datatypes::{Date32Type, Int64Type, TimestampMicrosecondType};
+use arrow::temporal_conversions::date32_to_datetime;
+use arrow_array::{ArrayRef, Date32Array, TimestampMicrosecondArray};
+use arrow_schema::{DataType, TimeUnit};
+use datafusion::common::tree_node::Transformed;
+use datafusion::common::{exec_datafusion_err, DFSchema};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{cast, lit, BinaryExpr, Cast, Expr, ExprSchemable as _, Operator};
+
+use crate::functions::scalar::{RowValues, Scalar};
+
+/// 2000-01-01 in microseconds. PostgreSQL rounds ties away from this instant.
+const EPOCH: i64 = 946_684_800_000_000;
+
+const ADD_DAYS: Scalar = Scalar {
+    name: "add_days",
+    coerce: |_| Ok(vec![DataType::Date32, DataType::Int64]),
+    returns: |_| DataType::Date32,
+    work: add_days,
+};
+
+/// Rewrites an expression of either form.
+pub(super) fn rewrite(expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
+    let new = match &expr {
+        Expr::BinaryExpr(e) if matches!(e.op, Operator::Plus | Operator::Minus) => {
+            shifted(e, schema)
+        }
+        Expr::Cast(e) => rounded(e, schema),
+        _ => None,
+    };
+    new.map_or(Transformed::no(expr), Transformed::yes)
+}
+
+fn shifted(e: &BinaryExpr, schema: &DFSchema) -> Option<Expr> {
+    let (date, days) = match (e.left.get_type(schema).ok()?, e.right.get_type(schema).ok()?) {
+        (DataType::Date32, days) if days.is_integer() => (&e.left, &e.right),
+        (days, DataType::Date32) if days.is_integer() && e.op == Operator::Plus => {
+            (&e.right, &e.left)
+        }
+        _ => return None,
+    };
+    let days = cast(Expr::clone(days), DataType::Int64);
+    let days = if e.op == Operator::Minus { -days } else { days };
+    Some(ADD_DAYS.udf().call(vec![Expr::clone(date), days]))
+}
+
+fn add_days(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
+    let dates = RowValues::<Date32Type>::new(&columns[0]);
+    let days = RowValues::<Int64Type>::new(&columns[1]);
+    let add = |(date, days): (i32, i64)| {
+        let sum = i32::try_from(days.saturating_add(date.into())).ok();
+        sum.filter(|sum| date32_to_datetime(*sum).is_some())
+            .ok_or_else(|| exec_datafusion_err!("date out of range after adding {days} days"))
+    };
+    let sums = (0..rows).map(|row| dates.at(row).zip(days.at(row)).map(add).transpose());
+    Ok(Arc::new(sums.collect::<DfResult<Date32Array>>()?))
+}
+
+fn rounded(e: &Cast, schema: &DFSchema) -> Option<Expr> {
+    let (step, zone) = match e.field.data_type() {
+        DataType::Timestamp(TimeUnit::Second, zone) => (1_000_000_i64, zone),
+        DataType::Timestamp(TimeUnit::Millisecond, zone) => (1_000, zone),
+        _ => return None,
+    };
+    let own = e.expr.get_type(schema).ok()?;
+    (own.is_string() || matches!(own, DataType::Timestamp(..))).then(|| {
+        let micros = DataType::Timestamp(TimeUnit::Microsecond, zone.clone());
+        let args = vec![cast(Expr::clone(&e.expr), micros), lit(step)];
+        cast(Scalar::internal("round_time", round_time).call(args), e.field.data_type().clone())
+    })
+}
+
+fn round_time(columns: &[ArrayRef], _: usize) -> DfResult<ArrayRef> {
+    let times = columns[0].as_primitive::<TimestampMicrosecondType>();
+    let step = columns[1].as_primitive::<Int64Type>().value(0);
+    let rounded: TimestampMicrosecondArray = times.unary(|time| {
+        let moved = time.saturating_add(step / 2 - i64::from(time < EPOCH));
+        moved.saturating_sub(moved.rem_euclid(step))
+    });
+    Ok(Arc::new(rounded.with_timezone_opt(times.timezone())))
+}

@@ -1,0 +1,200 @@
+//! Gives a quoted literal the type of the values that it is combined with, as in `won = 'true'` and
+//! `CASE WHEN won THEN qty ELSE '0' END`. A literal that is invalid for that type remains a string.
+
+use std::sync::Arc;
+
+use arrow_schema::{DataType, IntervalUnit};
+use datafusion::common::tree_node::Transformed;
+use datafusion::common::{DFSchema, ScalarValue};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
+use datafusion::logical_expr::type_coercion::binary::type_union_coercion;
+use datafusion::logical_expr::{
+    cast, lit, Expr, ExprSchemable as _, LogicalPlan, Operator, Projection, Union,
+};
+use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
+
+use super::expressions::string_literal;
+use crate::functions::forms::{arguments, literal};
+use crate::rewrite::precedence::take_expr;
+
+/// Functions whose arguments have a common type.
+pub(super) const UNIFORM: [&str; 4] = ["coalesce", "nullif", "greatest", "least"];
+/// An internal operator that returns its left operand with the type of its right one.
+const TYPED_AS: &str = "TYPED AS";
+/// The longest SQL text that is repeated as the right operand of [`TYPED_AS`].
+const MAX_SIBLING_BYTES: usize = 200;
+
+/// Reads `'\x00ff'::bytea` as two bytes.
+pub(super) fn decode_bytes(expr: &mut ast::Expr) {
+    let ast::Expr::Cast { expr: value, data_type: ast::DataType::Bytea, .. } = expr else { return };
+    let digits = literal(value).and_then(|text| text.strip_prefix("\\x")).map(str::to_owned);
+    if let Some(digits) = digits {
+        **value = ast::Expr::value(ast::Value::HexStringLiteral(digits));
+    }
+}
+
+/// Types literals while the query is planned, where a string would fail the planner's checks.
+pub(super) fn pair_with_sibling(expr: &mut ast::Expr) {
+    // DataFusion converts a quoted date itself everywhere but in these functions.
+    let takes_dates = matches!(expr, ast::Expr::Function(_));
+    let values: Vec<&mut ast::Expr> = match expr {
+        ast::Expr::Case { conditions, else_result, .. } => {
+            conditions.iter_mut().map(|c| &mut c.result).chain(else_result.as_deref_mut()).collect()
+        }
+        ast::Expr::Function(call) if UNIFORM.contains(&&*call.name.to_string().to_lowercase()) => {
+            arguments(call).unwrap_or_default()
+        }
+        ast::Expr::IsDistinctFrom(left, right) | ast::Expr::IsNotDistinctFrom(left, right) => {
+            vec![left.as_mut(), right.as_mut()]
+        }
+        _ => return,
+    };
+    let (quoted, mut others): (Vec<_>, Vec<_>) =
+        values.into_iter().partition(|value| literal(value).is_some());
+    let is_value = |text: &str| {
+        text.trim().parse::<f64>().is_ok()
+            || converts(text, &DataType::Boolean)
+            || takes_dates && converts(text, &DataType::Date32)
+    };
+    if quoted.is_empty() || !quoted.iter().all(|value| literal(value).is_some_and(is_value)) {
+        return;
+    }
+    others.retain(|value| !matches!(&**value, ast::Expr::Value(v) if v.value == ast::Value::Null));
+    let Some(sibling) = others.first().filter(|e| e.to_string().len() <= MAX_SIBLING_BYTES) else {
+        return;
+    };
+    for value in quoted {
+        *value = ast::Expr::BinaryOp {
+            left: Box::new(take_expr(value)),
+            op: BinaryOperator::Custom(TYPED_AS.to_owned()),
+            right: Box::new(ast::Expr::clone(sibling)),
+        };
+    }
+}
+
+/// Types the quoted operand of a binary operator.
+#[derive(Debug)]
+pub(super) struct QuotedOperands;
+
+impl ExprPlanner for QuotedOperands {
+    fn plan_binary_op(
+        &self,
+        mut e: RawBinaryExpr,
+        schema: &DFSchema,
+    ) -> DfResult<PlannerResult<RawBinaryExpr>> {
+        use BinaryOperator::{
+            And, Custom, Divide, Eq, Gt, GtEq, Lt, LtEq, Minus, Modulo, Multiply, NotEq, Or, Plus,
+        };
+        match &e.op {
+            Custom(name) if name == TYPED_AS => {
+                unify(vec![&mut e.left, &mut e.right], schema);
+                return Ok(PlannerResult::Planned(match e.right.get_type(schema) {
+                    Ok(time @ (DataType::Date32 | DataType::Timestamp(..))) => cast(e.left, time),
+                    _ => e.left,
+                }));
+            }
+            Eq | NotEq | Lt | LtEq | Gt | GtEq | And | Or | Plus | Minus | Multiply | Divide
+            | Modulo => {
+                unify(vec![&mut e.left, &mut e.right], schema);
+            }
+            _ => {}
+        }
+        if string_literal(&e.right).is_some() {
+            match (&e.op, e.left.get_type(schema)) {
+                (Plus, Ok(DataType::Timestamp(..))) => {
+                    e.right = cast(e.right, DataType::Interval(IntervalUnit::MonthDayNano));
+                }
+                (Minus, Ok(DataType::Date32)) => e.right = cast(e.right, DataType::Date32),
+                _ => {}
+            }
+        }
+        Ok(PlannerResult::Original(e))
+    }
+}
+
+/// Types the quoted literals among the direct operands of an expression.
+pub(super) fn resolve(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
+    let changed = match &mut expr {
+        Expr::Case(case) => {
+            let (mut tests, mut results): (Vec<_>, Vec<_>) =
+                case.when_then_expr.iter_mut().map(|(a, b)| (a.as_mut(), b.as_mut())).unzip();
+            tests.extend(case.expr.as_deref_mut());
+            results.extend(case.else_expr.as_deref_mut());
+            unify(tests, schema) | unify(results, schema)
+        }
+        Expr::InList(e) => unify(e.list.iter_mut().chain([e.expr.as_mut()]).collect(), schema),
+        Expr::Between(e) => unify(vec![e.expr.as_mut(), e.low.as_mut(), e.high.as_mut()], schema),
+        Expr::BinaryExpr(e)
+            if matches!(e.op, Operator::IsDistinctFrom | Operator::IsNotDistinctFrom) =>
+        {
+            unify(vec![e.left.as_mut(), e.right.as_mut()], schema)
+        }
+        Expr::ScalarFunction(call) if UNIFORM.contains(&call.func.name()) => {
+            unify(call.args.iter_mut().collect(), schema)
+        }
+        _ => false,
+    };
+    Transformed::new_transformed(expr, changed)
+}
+
+/// Types the quoted output columns in the branches of a union.
+pub(super) fn resolve_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
+    let LogicalPlan::Union(union) = &plan else { return Ok(Transformed::no(plan)) };
+    let [first, second] = union.inputs.as_slice() else { return Ok(Transformed::no(plan)) };
+    let inputs = match (typed_branch(first, second)?, typed_branch(second, first)?) {
+        (None, None) => return Ok(Transformed::no(plan)),
+        (a, b) => [(a, first), (b, second)].map(|(new, old)| new.unwrap_or(Arc::clone(old))),
+    };
+    Ok(Transformed::yes(LogicalPlan::Union(Union::try_new_with_loose_types(inputs.into())?)))
+}
+
+fn typed_branch(branch: &LogicalPlan, other: &LogicalPlan) -> DfResult<Option<Arc<LogicalPlan>>> {
+    let LogicalPlan::Projection(select) = branch else { return Ok(None) };
+    let (mut columns, mut changed) = (select.expr.clone(), false);
+    for (column, field) in columns.iter_mut().zip(other.schema().fields()) {
+        if let Some(value) = typed(&column.clone().unalias_nested().data, field.data_type()) {
+            *column = value.alias(column.qualified_name().1);
+            changed = true;
+        }
+    }
+    let select = changed.then(|| Projection::try_new(columns, Arc::clone(&select.input)));
+    Ok(select.transpose()?.map(|select| Arc::new(LogicalPlan::Projection(select))))
+}
+
+/// Casts the quoted values to the type of the others, if all are valid. Returns whether it did.
+fn unify(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
+    let (quoted, others): (Vec<_>, Vec<_>) =
+        values.into_iter().partition(|value| string_literal(value).is_some());
+    if quoted.is_empty() {
+        return false;
+    }
+    let common = others.iter().try_fold(DataType::Null, |common, value| {
+        type_union_coercion(&common, &value.get_type(schema).ok()?)
+    });
+    let converted: Option<Vec<Expr>> =
+        common.and_then(|common| quoted.iter().map(|value| typed(value, &common)).collect());
+    let Some(converted) = converted else { return false };
+    for (value, new) in quoted.into_iter().zip(converted) {
+        *value = new;
+    }
+    true
+}
+
+fn typed(value: &Expr, wanted: &DataType) -> Option<Expr> {
+    let text = string_literal(value)?.trim();
+    let places = i8::try_from(text.split_once('.').map_or(0, |(_, part)| part.len())).ok()?;
+    let wanted = match wanted {
+        DataType::Decimal128(_, scale) if places > *scale || !converts(text, wanted) => {
+            DataType::Decimal128(38, places.max(*scale))
+        }
+        _ if wanted.is_numeric() || *wanted == DataType::Boolean => wanted.clone(),
+        _ => return None,
+    };
+    converts(text, &wanted).then(|| cast(lit(text), wanted))
+}
+
+fn converts(text: &str, wanted: &DataType) -> bool {
+    // Arrow reads '', '-' and '.' as the decimal 0.
+    text.contains(char::is_alphanumeric) && ScalarValue::from(text).cast_to(wanted).is_ok()
+}

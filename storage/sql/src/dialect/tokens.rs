@@ -1,0 +1,163 @@
+//! Parses a statement after replacing the PostgreSQL syntax that the parser does not accept.
+
+use datafusion::common::{not_impl_err, plan_err};
+use datafusion::error::Result as DfResult;
+use datafusion::sql::parser::{DFParserBuilder, Statement};
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::keywords::Keyword;
+use datafusion::sql::sqlparser::parser::ParserError;
+use datafusion::sql::sqlparser::tokenizer::{Token, TokenWithSpan, Tokenizer};
+
+use super::windows::exclusion::Exclusion;
+
+/// Parses a single statement.
+pub fn parse(sql: &str) -> DfResult<Statement> {
+    let tokens =
+        Tokenizer::new(&GenericDialect, sql).tokenize_with_location().map_err(ParserError::from)?;
+    let mut statements = DFParserBuilder::new(adapt(tokens)).build()?.parse_statements()?;
+    match (statements.pop_front(), statements.is_empty()) {
+        (Some(statement), true) => Ok(statement),
+        (Some(_), false) => not_impl_err!("a query must be a single SQL statement"),
+        (None, _) => plan_err!("No SQL statements were provided in the query string"),
+    }
+}
+
+fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
+    let (mut out, mut open) = (Vec::with_capacity(tokens.len()), Vec::new());
+    for token in tokens {
+        if token.token == Token::RParen
+            || is_any(&token.token, &["ORDER", "ROWS", "RANGE", "GROUPS"])
+        {
+            accept_window_name(&mut out);
+        }
+        match &token.token {
+            Token::LParen => {
+                // Whether a WITH query is computed once is decided by the planner.
+                let hint = suffix(&out, "AS MATERIALIZED");
+                if let Some(at) = hint.or_else(|| suffix(&out, "AS NOT MATERIALIZED")) {
+                    if follows_query_name(&out[..at]) {
+                        out.truncate(at + 1);
+                    }
+                }
+                open.push(out.len());
+            }
+            Token::RParen => {
+                if let Some(start) = open.pop() {
+                    move_exclusion(&mut out, start + 1);
+                    enclose_patterns(&mut out, start);
+                }
+            }
+            word if is_any(word, &["PRECEDING", "FOLLOWING"]) => drop_offset_cast(&mut out),
+            word if is_any(word, &["ISNULL", "NOTNULL"]) && ends_with_operand(&out) => {
+                let test = if is_any(word, &["ISNULL"]) { "IS NULL" } else { "IS NOT NULL" };
+                out.extend(
+                    test.split(' ').map(|k| TokenWithSpan::new(Token::make_keyword(k), token.span)),
+                );
+                continue;
+            }
+            _ => {}
+        }
+        out.push(token);
+    }
+    out
+}
+
+/// Returns the tokens other than whitespace and comments, with their positions.
+fn significant(tokens: &[TokenWithSpan]) -> impl DoubleEndedIterator<Item = (usize, &Token)> {
+    tokens.iter().map(|t| &t.token).enumerate().filter(|(_, t)| !matches!(t, Token::Whitespace(_)))
+}
+
+fn is_any(token: &Token, keywords: &[&str]) -> bool {
+    let Token::Word(word) = token else { return false };
+    word.quote_style.is_none() && keywords.iter().any(|k| word.value.eq_ignore_ascii_case(k))
+}
+
+/// Returns the position of the keywords if the tokens end with them.
+fn suffix(tokens: &[TokenWithSpan], keywords: &str) -> Option<usize> {
+    let mut rest = significant(tokens);
+    keywords.rsplit(' ').try_fold(0, |_, keyword| {
+        rest.next_back().filter(|(_, token)| is_any(token, &[keyword])).map(|(at, _)| at)
+    })
+}
+
+/// Returns whether the tokens end with `WITH name [(columns)]` or `, name [(columns)]`.
+fn follows_query_name(tokens: &[TokenWithSpan]) -> bool {
+    let mut rest = significant(tokens).rev().map(|(_, token)| token).peekable();
+    if rest.next_if_eq(&&Token::RParen).is_some() {
+        rest.find(|token| **token == Token::LParen);
+    }
+    rest.nth(1).is_some_and(|t| *t == Token::Comma || is_any(t, &["WITH", "RECURSIVE"]))
+}
+
+fn ends_with_operand(tokens: &[TokenWithSpan]) -> bool {
+    const BEFORE_NAMES: [&str; 18] = [
+        "ALL", "AND", "AS", "BETWEEN", "BY", "CASE", "DISTINCT", "ELSE", "FROM", "HAVING", "JOIN",
+        "NOT", "ON", "OR", "SELECT", "THEN", "WHEN", "WHERE",
+    ];
+    significant(tokens).next_back().is_some_and(|(_, last)| match last {
+        Token::Word(_) => !is_any(last, &BEFORE_NAMES),
+        _ => matches!(
+            last,
+            Token::RParen | Token::RBracket | Token::Number(..) | Token::SingleQuotedString(_)
+        ),
+    })
+}
+
+/// Makes the last word of `OVER (account` a name, although it is a keyword of some dialect.
+fn accept_window_name(tokens: &mut [TokenWithSpan]) {
+    let last: Vec<_> = significant(tokens).rev().take(3).collect();
+    let [(at, _), (_, Token::LParen), (_, before)] = last[..] else { return };
+    if is_any(before, &["OVER", "AS"]) && !is_any(&tokens[at].token, &["SELECT"]) {
+        if let Token::Word(word) = &mut tokens[at].token {
+            word.keyword = Keyword::NoKeyword;
+        }
+    }
+}
+
+/// Doubles the parentheses of `LIKE ALL (SELECT …)`, which the parser reads as a function call.
+fn enclose_patterns(tokens: &mut Vec<TokenWithSpan>, start: usize) {
+    let forms = ["LIKE ALL", "ILIKE ALL", "LIKE SOME", "ILIKE SOME"];
+    let first = significant(&tokens[start..]).nth(1);
+    if first.is_some_and(|(_, token)| is_any(token, &["SELECT", "WITH"]))
+        && forms.iter().any(|form| suffix(&tokens[..start], form).is_some())
+    {
+        tokens.insert(start, TokenWithSpan::wrap(Token::LParen));
+        tokens.push(TokenWithSpan::wrap(Token::RParen));
+    }
+}
+
+/// Removes the cast in `'1 day'::interval PRECEDING`. The sort key determines the offset's type.
+fn drop_offset_cast(tokens: &mut Vec<TokenWithSpan>) {
+    let last: Vec<_> = significant(tokens).rev().take(3).collect();
+    if let [(_, Token::Word(_)), (at, Token::DoubleColon), (_, offset)] = last[..] {
+        if matches!(offset, Token::Number(..) | Token::SingleQuotedString(_)) {
+            tokens.truncate(at);
+        }
+    }
+}
+
+/// Replaces the EXCLUDE clause of the window that begins at `start` with a constant partition key.
+fn move_exclusion(tokens: &mut Vec<TokenWithSpan>, start: usize) {
+    let clause = |keywords: &str| {
+        let at = suffix(tokens, keywords)?;
+        let (_, bound) = significant(&tokens[..at]).next_back()?;
+        is_any(bound, &["PRECEDING", "FOLLOWING", "ROW"]).then_some(at)
+    };
+    let found = Exclusion::ALL.into_iter().find_map(|e| Some((e, clause(e.clause())?)));
+    let Some((exclusion, end)) = found else { return };
+    tokens.truncate(end);
+    let first = significant(&tokens[start..])
+        .find(|(_, token)| is_any(token, &["BY", "ORDER", "ROWS", "RANGE", "GROUPS"]))
+        .map(|(at, token)| (start + at, is_any(token, &["BY"])));
+    let Some((at, is_partitioned)) = first else { return };
+    // The planner discards a literal key unless it is in parentheses.
+    let mut key =
+        vec![Token::LParen, Token::SingleQuotedString(exclusion.clause().into()), Token::RParen];
+    if is_partitioned {
+        key.push(Token::Comma);
+    } else {
+        key.splice(0..0, ["PARTITION", "BY"].map(Token::make_keyword));
+    }
+    let at = at + usize::from(is_partitioned);
+    tokens.splice(at..at, key.into_iter().map(TokenWithSpan::wrap));
+}

@@ -1,0 +1,180 @@
+//! Window functions that compute each row from its frame, without the result of the previous row.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use arrow::array::{make_comparator, AsArray as _};
+use arrow::compute::{interleave, SortOptions};
+use arrow::datatypes::Int64Type;
+use arrow_array::{new_null_array, Array, ArrayRef};
+use arrow_schema::{FieldRef, Schema};
+use datafusion::common::{exec_err, ScalarValue};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::function::{PartitionEvaluatorArgs, WindowUDFFieldArgs};
+use datafusion::logical_expr::{
+    AggregateUDF, PartitionEvaluator, Signature, Volatility, WindowUDFImpl,
+};
+use datafusion::physical_expr::aggregate::AggregateExprBuilder;
+use datafusion::physical_expr::expressions::{Column, Literal};
+
+use super::exclusion::Exclusion;
+use super::segments::Segments;
+
+/// What a call computes.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(super) enum Kind {
+    /// An aggregate. The condition of its FILTER clause is the last argument.
+    Aggregate {
+        function: Arc<AggregateUDF>,
+        is_distinct: bool,
+        has_filter: bool,
+        /// False if the call needs the whole partition, to locate the current row or its first row.
+        streams: bool,
+    },
+    /// The value at a position in the frame. Negative positions count from the end.
+    Nth,
+    /// `lag` for -1 and `lead` for 1.
+    Shift(i64),
+}
+
+/// The function of one window call, whose arguments are already coerced.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(super) struct Call {
+    name: String,
+    kind: Kind,
+    exclusion: Exclusion,
+    result: FieldRef,
+    signature: Signature,
+}
+
+impl Call {
+    pub(super) fn new(name: &str, kind: Kind, exclusion: Exclusion, result: FieldRef) -> Self {
+        let signature = Signature::variadic_any(Volatility::Immutable);
+        Self { name: name.to_owned(), kind, exclusion, result, signature }
+    }
+}
+
+impl WindowUDFImpl for Call {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn signature(&self) -> &Signature {
+        &self.signature
+    }
+
+    fn field(&self, args: WindowUDFFieldArgs<'_>) -> DfResult<FieldRef> {
+        Ok(Arc::new(self.result.as_ref().clone().with_name(args.name())))
+    }
+
+    fn partition_evaluator(
+        &self,
+        args: PartitionEvaluatorArgs<'_>,
+    ) -> DfResult<Box<dyn PartitionEvaluator>> {
+        let arguments = args.input_exprs().len();
+        let segments = match &self.kind {
+            Kind::Shift(direction) => return Ok(Box::new(Shift(*direction))),
+            Kind::Nth => None,
+            Kind::Aggregate { function, is_distinct, has_filter, .. } => {
+                let fields = args.input_fields();
+                let mut values =
+                    args.input_exprs()[..arguments - usize::from(*has_filter)].to_vec();
+                // Literals stay, because accumulators read parameters such as separators from them.
+                for (at, value) in values.iter_mut().enumerate() {
+                    if value.downcast_ref::<Literal>().is_none() {
+                        *value = Arc::new(Column::new(fields[at].name(), at));
+                    }
+                }
+                let aggregate = AggregateExprBuilder::new(Arc::clone(function), values)
+                    .schema(Arc::new(Schema::new(fields.to_vec())))
+                    .alias(&self.name)
+                    .with_distinct(*is_distinct)
+                    .with_ignore_nulls(args.ignore_nulls())
+                    .build()?;
+                Some(Segments::new(aggregate, *has_filter)?)
+            }
+        };
+        let streams = matches!(self.kind, Kind::Aggregate { streams: true, .. });
+        Ok(Box::new(Frames {
+            segments,
+            streams,
+            exclusion: self.exclusion,
+            arguments,
+            row: 0,
+            peers: 0..0,
+        }))
+    }
+}
+
+/// Evaluates an aggregate or, without `segments`, [`Kind::Nth`].
+#[derive(Debug)]
+struct Frames {
+    segments: Option<Segments>,
+    streams: bool,
+    exclusion: Exclusion,
+    /// The number of arguments. The sort keys follow them.
+    arguments: usize,
+    /// The position of the next row in the partition.
+    row: usize,
+    peers: Range<usize>,
+}
+
+impl PartitionEvaluator for Frames {
+    fn uses_window_frame(&self) -> bool {
+        true
+    }
+
+    fn supports_bounded_execution(&self) -> bool {
+        self.streams
+    }
+
+    fn evaluate(&mut self, values: &[ArrayRef], frame: &Range<usize>) -> DfResult<ScalarValue> {
+        let ((values, keys), row) = (values.split_at(self.arguments), self.row);
+        self.row += 1;
+        if matches!(self.exclusion, Exclusion::Group | Exclusion::Ties) && row == self.peers.end {
+            self.peers = row..end_of_peers(keys, row, values[0].len())?;
+        }
+        let parts = self.exclusion.apply(frame, row, &self.peers);
+        if let Some(segments) = &mut self.segments {
+            return segments.evaluate(values, parts);
+        }
+        let positions = values[1].as_primitive::<Int64Type>();
+        let [before, own, after] = parts;
+        let mut rows = before.chain(own).chain(after);
+        let found = match positions.is_valid(row).then(|| positions.value(row)) {
+            None => None,
+            Some(0) => return exec_err!("the position of nth_value must not be zero"),
+            Some(n @ 1..) => rows.nth(n as usize - 1),
+            Some(n) => rows.nth_back(n.unsigned_abs() as usize - 1),
+        };
+        match found {
+            Some(at) => ScalarValue::try_from_array(&values[0], at),
+            None => ScalarValue::try_from(values[0].data_type()),
+        }
+    }
+}
+
+fn end_of_peers(keys: &[ArrayRef], first: usize, rows: usize) -> DfResult<usize> {
+    let keys = keys.iter().map(|key| make_comparator(key, key, SortOptions::default()));
+    let keys = keys.collect::<Result<Vec<_>, _>>()?;
+    let differs = |row: &usize| keys.iter().any(|compare| compare(first, *row).is_ne());
+    Ok((first + 1..rows).find(differs).unwrap_or(rows))
+}
+
+#[derive(Debug)]
+struct Shift(i64);
+
+impl PartitionEvaluator for Shift {
+    fn evaluate_all(&mut self, values: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
+        let nulls = new_null_array(values[0].data_type(), rows);
+        let sources: [&dyn Array; 3] =
+            [values[0].as_ref(), values.get(2).unwrap_or(&nulls).as_ref(), nulls.as_ref()];
+        let source = |(row, offset): (usize, Option<i64>)| {
+            let Some(offset) = offset else { return (2, row) };
+            let at = row.checked_add_signed(offset.saturating_mul(self.0) as isize);
+            at.filter(|at| *at < rows).map_or((1, row), |at| (0, at))
+        };
+        let offsets = values[1].as_primitive::<Int64Type>().iter();
+        Ok(interleave(&sources, &offsets.enumerate().map(source).collect::<Vec<_>>())?)
+    }
+}

@@ -1,0 +1,230 @@
+"""Literals, windows, names and functions, compared with PostgreSQL."""
+
+import re
+from collections.abc import Iterable, Iterator
+from decimal import Decimal
+from pathlib import Path
+
+import adbc_driver_flightsql.dbapi as flight
+import pyarrow as pa
+import pytest
+from lake import Node
+from sql_compare.dataset import Dataset
+from sql_compare.postgres import postgres
+from sql_compare.sides import Sides
+
+COLUMNS = {
+    "id": "int",
+    "kind": "text",
+    "n": "int",
+    "price": "num(20,2)",
+    "ok": "bool",
+    "day": "date",
+    "at": "time",
+}
+ROWS = [
+    (1, "bolt", 3, "19.99", True, "2025-05-01", "2025-05-01T09:00:00.4996Z"),
+    (2, "axle", 12, "8191.95", False, "2025-05-02", "2025-05-02T10:00:00.5Z"),
+    (3, "bolt", 0, "0.07", True, "2025-05-02", "2025-05-03T10:00:00.5Z"),
+    (4, None, None, None, None, None, None),
+    (5, "cog", None, None, False, "2025-06-20", "2025-06-20T23:59:59.9996Z"),
+    (6, "bolt", 7, "-2.03", True, "2025-06-21", "2025-06-21T00:10:00Z"),
+    (7, "axle", 3, "0.05", None, "2025-06-23", "2025-06-21T00:10:00Z"),
+    (8, "axle", 11, "0.29", False, "2025-09-01", "2025-09-01T18:00:00Z"),
+]
+RECORDS = [dict(zip(COLUMNS, row, strict=True), version=1) for row in ROWS]
+PARTS = Dataset("parts", {"item": COLUMNS}, {"item": ROWS}, {"item": [RECORDS]})
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    node = Node(tmp_path_factory.mktemp("language"))
+    node.start()
+    try:
+        PARTS.load_node(node)
+        yield node
+    finally:
+        node.kill()
+
+
+@pytest.fixture(scope="module")
+def sides(node: Node) -> Iterator[Sides]:
+    with postgres() as connect:
+        with connect() as connection:
+            PARTS.load_postgres(connection)
+        sides = Sides(node, connect, PARTS)
+        yield sides
+        sides.close()
+
+
+@pytest.fixture
+def cursor(node: Node) -> Iterator[flight.Cursor]:
+    with node.connect() as connection, connection.cursor() as cursor:
+        yield cursor
+
+
+def fetch(cursor: flight.Cursor, sql: str) -> pa.Table:
+    cursor.execute(sql)
+    return cursor.fetch_arrow_table()
+
+
+def statements(subject: str) -> list[str]:
+    lines = (Path(__file__).parent / "language" / f"{subject}.sql").read_text().splitlines()
+    return [line for line in lines if not line.startswith("--")]
+
+
+def is_ordered(sql: str) -> bool:
+    outer = re.sub(r"\([^()]*\)", "", sql)
+    return "ORDER BY" in sql if outer == sql else is_ordered(outer)
+
+
+def assert_same(sides: Sides, queries: Iterable[str]) -> None:
+    verdicts = ((sql, sides.compare(sql, is_ordered(sql))) for sql in queries)
+    if faults := [f"{sql}\n  {verdict}" for sql, verdict in verdicts if verdict.kind != "same"]:
+        pytest.fail("\n".join(faults), pytrace=False)
+
+
+@pytest.mark.parametrize("subject", ["numbers", "windows", "names", "functions"])
+def test_results_match_postgresql(sides: Sides, subject: str) -> None:
+    assert_same(sides, statements(subject))
+
+
+@pytest.mark.parametrize("excluded", ["NO OTHERS", "CURRENT ROW", "GROUP", "TIES"])
+def test_aggregates_over_every_kind_of_frame(sides: Sides, excluded: str) -> None:
+    calls = "count(*) sum(n) sum(price) avg(price) min(kind) max(n) stddev(n) bool_or(ok) bit_or(n)"
+    others = ["covar_pop(n, id)", "corr(n, id)", "avg(n) FILTER (WHERE ok)"]
+    columns = ", ".join(f"{call} OVER w" for call in [*calls.split(), *others])
+    windows = [
+        "ORDER BY id ROWS 1 PRECEDING",
+        "PARTITION BY ok ORDER BY id ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING",
+        "ORDER BY day RANGE BETWEEN '3 days' PRECEDING AND '1 day' PRECEDING",
+        "ORDER BY n DESC RANGE BETWEEN 1 FOLLOWING AND 3 FOLLOWING",
+        "ORDER BY kind GROUPS BETWEEN 1 PRECEDING AND CURRENT ROW",
+        "ORDER BY kind RANGE UNBOUNDED PRECEDING",
+    ]
+    query = "SELECT id, {} FROM item WINDOW w AS ({} EXCLUDE {})"
+    assert_same(sides, (query.format(columns, window, excluded) for window in windows))
+
+
+def test_mistakes_are_invalid_arguments(cursor: flight.Cursor) -> None:
+    faults = []
+    for sql in statements("mistakes"):
+        try:
+            message = f"returned {fetch(cursor, sql).num_rows} rows"
+        except (flight.Error, pa.ArrowException, OSError) as error:
+            message = str(error)
+        if "InvalidArgument" not in message or "bug" in message:
+            faults.append(f"{sql}\n  {message}")
+    if faults:
+        pytest.fail("\n".join(faults), pytrace=False)
+
+
+def test_result_types(cursor: flight.Cursor) -> None:
+    types = {
+        "1.5": pa.float64(),
+        "n * 0.1": pa.float64(),
+        "price / id": pa.float64(),
+        "price * 0.19": pa.decimal128(23, 4),
+        "price / 3": pa.decimal128(24, 6),
+        "avg(price) OVER ()": pa.decimal128(24, 6),
+        "lag(price, 1, 0.5) OVER ()": pa.decimal128(20, 2),
+        "CASE WHEN ok THEN n ELSE 'none' END": pa.string(),
+        "array_upper(ARRAY[n], 1)": pa.int64(),
+        "any_value(day) OVER ()": pa.date32(),
+    }
+    assert fetch(cursor, f"SELECT {', '.join(types)} FROM item").schema.types == [*types.values()]
+
+
+def test_a_dollar_sign_refers_to_a_group_that_exists(cursor: flight.Cursor) -> None:
+    cases = [
+        ("(b)(o)", "$2$1", "oblt"),
+        ("(b)o", "$2", "$2lt"),
+        ("(b)o", "$$${1}x", "$bxlt"),
+        ("(b)o", "$$1", "$1lt"),
+        ("(?<head>b)o", "$head-", "b-lt"),
+        ("bo", "[$0]", "[bo]lt"),
+        ("bo", r"[\0]", "[bo]lt"),
+    ]
+    expected = [result for _, _, result in cases]
+    calls = ", ".join(f"regexp_replace(kind, '{old}', '{new}')" for old, new, _ in cases)
+    assert fetch(cursor, f"SELECT ARRAY[{calls}] FROM item WHERE id = 1")[0][0].as_py() == expected
+    rows = ", ".join(f"('{old}', '{new}')" for old, new, _ in cases)
+    by_row = f"SELECT regexp_replace('bolt', p, r) FROM (VALUES {rows}) t (p, r)"
+    assert fetch(cursor, by_row)[0].to_pylist() == expected
+
+
+def test_decimal_columns_are_compared_without_a_cast(cursor: flight.Cursor) -> None:
+    sql = "EXPLAIN SELECT id FROM item WHERE price BETWEEN 0.06 - 0.01 AND 0.06 + 0.01"
+    plan = str(fetch(cursor, sql).to_pylist())
+    assert "price_max" in plan
+    assert "CAST" not in plan
+
+
+def test_duplicate_names_are_returned_as_written(cursor: flight.Cursor) -> None:
+    assert fetch(cursor, "SELECT id, n AS id, 1 AS id FROM item").column_names == ["id"] * 3
+    assert fetch(cursor, "SELECT *, 1 AS n FROM item").column_names == ["_extra", *COLUMNS, "n"]
+
+
+def test_order_by_expressions_may_use_output_names(cursor: flight.Cursor) -> None:
+    for sql, first in [
+        ("SELECT id * 2 AS twice FROM item ORDER BY -twice", 16),
+        ("SELECT sum(n) AS n FROM item GROUP BY kind ORDER BY -n", 26),
+    ]:
+        assert fetch(cursor, sql)[0][0].as_py() == first
+
+
+@pytest.mark.parametrize("precision", [20, 38])
+def test_the_median_of_decimals_is_rounded(cursor: flight.Cursor, precision: int) -> None:
+    value = f"(price + id * 0.01)::numeric({precision}, 2)"
+    rows = "FROM item WHERE id IN (7, 8)"  # 0.12 and 0.37
+    for sql, expected in [
+        (f"SELECT median({value}) {rows}", "0.25"),
+        (f"SELECT median(-{value}) {rows} GROUP BY kind", "-0.25"),
+        (f"SELECT median(DISTINCT {value}) {rows}", "0.25"),
+        (f"SELECT median({value}) OVER (ORDER BY id ROWS 1 PRECEDING) {rows} ORDER BY id", "0.25"),
+    ]:
+        column = fetch(cursor, sql)[0]
+        assert (column[-1].as_py(), column.type) == (Decimal(expected), pa.decimal128(precision, 2))
+
+
+def test_maps_combine_constants_and_columns(cursor: flight.Cursor) -> None:
+    sql = "SELECT map(['k'], [n]) AS a, map([id], ['v']) AS b FROM item ORDER BY id"
+    expected = [{"a": [("k", row[2])], "b": [(row[0], "v")]} for row in ROWS]
+    assert fetch(cursor, sql).to_pylist() == expected
+
+
+@pytest.mark.parametrize(
+    ("columns", "message"),
+    [
+        ("sum(sum(n))", "an aggregate is not allowed in another aggregate"),
+        ("sum(rank() OVER ())", "a window function is allowed only in"),
+        ("corr(DISTINCT n, id)", "corr does not support DISTINCT"),
+        ("sum(DISTINCT 9223372036854775807 - id), count(DISTINCT n)", "sum is out of range"),
+        ("-(id - 2 - 9223372036854775807)", "overflow"),
+    ],
+)
+def test_errors_name_the_cause(cursor: flight.Cursor, columns: str, message: str) -> None:
+    with pytest.raises((flight.Error, pa.ArrowException, OSError), match=message):
+        fetch(cursor, f"SELECT {columns} FROM item")
+
+
+def test_select_extra(cursor: flight.Cursor) -> None:
+    fetch(cursor, "SET select_extra = false")
+    fetch(cursor, "CREATE VIEW everything AS SELECT * FROM item")
+    queries = [
+        "SELECT * FROM item",
+        "SELECT i.* FROM silver.item i JOIN item j USING (id)",
+        "SELECT * FROM (SELECT * FROM item) t",
+        "SELECT * EXCLUDE (_extra) FROM item",
+        "SELECT * FROM item a NATURAL JOIN item b",
+        "SELECT * FROM everything",
+    ]
+    assert [fetch(cursor, sql).column_names for sql in queries] == [[*COLUMNS]] * len(queries)
+    assert fetch(cursor, "SELECT *, _extra FROM item").column_names == [*COLUMNS, "_extra"]
+    assert fetch(cursor, "SELECT * FROM item ORDER BY 1 DESC")[0][0].as_py() == len(ROWS)
+    assert fetch(cursor, "SHOW select_extra")[0][0].as_py() == "off"
+    with pytest.raises(flight.Error, match="must be on or off"):
+        fetch(cursor, "SET select_extra = 'sometimes'")
+    fetch(cursor, "RESET select_extra")
+    for table in ("item", "everything"):
+        assert fetch(cursor, f"SELECT * FROM {table}").column_names == ["_extra", *COLUMNS]
