@@ -3,8 +3,11 @@
 `make sql-compare` asks more of the last kind.
 """
 import concurrent.futures
+import contextlib
 import datetime as dt
+import threading
 
+import pyarrow.parquet as pq
 import pytest
 
 from lake import Node
@@ -14,7 +17,9 @@ from sql_compare.cases import SHOP, Case
 from sql_compare.cases_queries import CASES as QUERIES
 from sql_compare.cases_times import CASES as TIMES
 from sql_compare.combinations import combinations
-from sql_compare.each import each
+from sql_compare.constructs import CONSTRUCTS, STORAGE
+from sql_compare.constructs.events import with_events
+from sql_compare.each import each, instances
 from sql_compare.postgres import postgres
 from sql_compare.sides import Sides
 from sql_compare.tables import TABLES
@@ -23,20 +28,27 @@ SEED, COUNT = 2026, 300
 
 
 @pytest.fixture(scope="module")
-def served(tmp_path_factory):
-    """A node and a PostgreSQL with the tables of both kinds of tests; answers what opens a connection to both."""
+def sql_node(tmp_path_factory):
     node = Node(tmp_path_factory.mktemp("sql"))
     node.start()
-    try:
-        with postgres() as connect:
-            tokens = {}
-            for data in (TABLES, SHOP):
-                tokens[data.name] = data.load_node(node)
-                with connect() as connection:
-                    data.load_postgres(connection)
-            yield lambda data: Sides(node, connect, data, tokens[data.name])
-    finally:
-        node.kill()
+    yield node
+    node.kill()
+
+
+@pytest.fixture(scope="module")
+def served(sql_node):
+    """A function that connects to a data set on the node and in PostgreSQL, loading it on first use."""
+    tokens, loading = {}, threading.Lock()
+    with postgres() as connect:
+        def sides(data, both_ways=False):
+            with loading:
+                if data.name not in tokens:
+                    tokens[data.name] = data.load_node(sql_node)
+                    with connect() as connection:
+                        data.load_postgres(connection)
+            return Sides(sql_node, connect, data, tokens[data.name], both_ways)
+
+        yield sides
 
 
 @pytest.fixture(scope="module")
@@ -104,8 +116,54 @@ def test_each_expression(served):
     assert not different(lambda: served(TABLES), [(sql, False) for _, sql in each()])
 
 
-def test_generated_queries(served):
-    done = Comparison(lambda: served(TABLES), SEED, seconds_to_shrink=2).run(range(COUNT))
+@pytest.mark.parametrize("subject", CONSTRUCTS)
+def test_constructs(served, subject):
+    assert not different(lambda: served(TABLES), instances(CONSTRUCTS[subject]))
+
+
+@pytest.mark.parametrize("sql, equivalent", [
+    ("SELECT customer_id, name, qty FROM customer NATURAL JOIN sale",
+     "SELECT customer_id, name, qty FROM customer JOIN sale USING (customer_id)"),
+    ("WITH c AS (SELECT * FROM customer) SELECT region, name, page FROM c NATURAL FULL JOIN (SELECT * FROM visit) v",
+     "SELECT region, name, page FROM customer FULL JOIN visit USING (customer_id, region)"),
+    ("SELECT n, label, region FROM customer AS c (n, label)", "SELECT customer_id, name, region FROM customer"),
+    ("SELECT n, name FROM (SELECT * FROM customer) c (n)", "SELECT customer_id, name FROM customer"),
+])
+def test_natural_joins_and_column_aliases_ignore_system_columns(served, sql, equivalent):
+    with contextlib.closing(served(TABLES)) as sides:
+        verdict = sides.compare(sql, other=equivalent)
+    assert verdict.kind == "same" and verdict.got, verdict
+
+
+@pytest.mark.parametrize("sql, message", [
+    ("SELECT 1 FROM customer JOIN sale USING (name)", "does not exist in the right table"),
+    ("SELECT 1 FROM customer a CROSS JOIN customer b JOIN sale USING (customer_id)", "ambiguous in the left table"),
+    ("SELECT * FROM (SELECT 1, 2) t (a, b, c)", "has 2 columns, but 3 column aliases"),
+    ("SELECT (SELECT sum(s.qty) FROM customer) FROM sale s", "must reference a column of that subquery"),
+])
+def test_errors_name_the_cause(shop, sql, message):
+    with pytest.raises(Exception, match=message):
+        shop.answered(sql)
+
+
+def test_optional_optimizations_change_the_plan(served):
+    sql = "EXPLAIN SELECT name FROM customer LEFT JOIN sale USING (customer_id) WHERE qty > 1"
+    with contextlib.closing(served(TABLES, both_ways=True)) as sides:
+        assert "Left Join" not in str(sides.answered(sql))
+        assert "Left Join" in str(sides.answered(sql, is_optimized=False))
+
+
+def test_generated_queries(served, sql_node):
+    data = with_events()
+    with contextlib.closing(served(data)) as sides:
+        paths = sides.answered("SELECT path FROM system.files WHERE schema = 'silver' AND \"table\" = 'event' AND deleted_rows > 0")
+        changes = sides.answered("SELECT path FROM system.files WHERE \"table\" = 'event__changes'")
+    assert {"weight" in pq.read_schema(sql_node.lake / path).names for path, in changes} == {True, False}
+    files = [pq.read_metadata(sql_node.lake / path) for path, in paths]
+    assert any(file.num_row_groups > 1 for file in files)
+    assert not different(lambda: served(data, both_ways=True), instances(STORAGE))
+
+    done = Comparison(lambda: served(data, both_ways=True), SEED, seconds_to_shrink=2).run(range(COUNT))
     text = "\n\n".join(fault.text for fault in done.faults)
     assert not done.faults, text
     assert done.counts["invalid"] <= COUNT * 3 / 100, done.counts

@@ -14,10 +14,10 @@ from collections.abc import Callable, Iterable
 
 from lake import Node
 
+from .constructs.events import with_events
 from .generator import generated
 from .postgres import postgres
 from .sides import Sides, Verdict, reason
-from .tables import TABLES
 from .tree import Piece
 
 WORKERS = 3
@@ -36,6 +36,8 @@ class Fault:
 def told(seed: int, number: int, query: Piece, verdict: Verdict, small: Piece, least: Verdict) -> str:
     """A fault as one reads it."""
     lines = [f"{verdict.kind} --seed {seed} --only {number}", f"  {query}"]
+    if not verdict.is_optimized:
+        lines.append("  only with optional_optimizations = off")
     if str(small) != str(query):
         lines.append(f"  smaller: {small}")
     return "\n".join([*lines, f"  node:       {str(least.got)[:600]}", f"  PostgreSQL: {str(least.want)[:600]}"])
@@ -85,16 +87,17 @@ def main():
     parser.add_argument("--only", type=int, nargs="*", help="numbers of single queries")
     parser.add_argument("--shrink", type=float, default=20, help="seconds to look for a smaller query")
     arguments = parser.parse_args()
+    data = with_events()
     begun = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="lakewright-sql-") as directory, postgres() as connect:
         with connect() as connection:
-            TABLES.load_postgres(connection)
+            data.load_postgres(connection)
         node = Node(pathlib.Path(directory))
         node.start()
         try:
-            TABLES.load_node(node)
+            data.load_node(node)
             numbers = range(arguments.count) if arguments.only is None else arguments.only
-            comparison = Comparison(lambda: Sides(node, connect, TABLES), arguments.seed, arguments.shrink)
+            comparison = Comparison(lambda: Sides(node, connect, data, both_ways=True), arguments.seed, arguments.shrink)
             done = comparison.run(numbers, lambda text: print(text, flush=True))
         finally:
             node.kill()

@@ -16,9 +16,17 @@ def each() -> Iterator[tuple[str, str]]:
                 made = str(small(number).template(template, kind, Scope(columns, (columns[0][0],)), 0))
                 key = {"customer": "region", "sale": "status"}[table] if group is words.AGGREGATES else columns[0][0]
                 yield template, f"SELECT {key}, {made} AS it FROM {table}" + f" GROUP BY {key}" * (group is words.AGGREGATES)
-    for number, (table, _, form) in enumerate(FORMS):
+    for (_, _, form), (sql, _) in zip(FORMS, instances(FORMS)):
+        yield form, sql
+
+
+def instances(forms: list[tuple[str, bool, str]]) -> list[tuple[str, bool]]:
+    """Returns one query per form, and whether its rows are ordered."""
+    queries = []
+    for number, (table, is_ordered, form) in enumerate(forms):
         columns = columns_of(table)
-        yield form, str(small(number).template(form, "", Scope(columns, (columns[0][0],)), 0))
+        queries.append((str(small(number).template(form, "", Scope(columns, (columns[0][0],)), 0)), is_ordered))
+    return queries
 
 
 def small(number: int) -> Generator:

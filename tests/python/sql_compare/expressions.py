@@ -41,6 +41,22 @@ WORDS = {
     "format": ["'YYYY-MM-DD'", "'YYYY-MM'", "'DD.MM.YYYY'", "'HH24:MI'", "'IYYY-IW'", "'FMDD Mon YYYY'"],
     "sep": ["','", "', '", "' '", "'-'", "''"],
     "key": ["'region'", "'n'"],
+    "join": ["JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN", "FULL JOIN"],
+    "setop": ["UNION", "UNION ALL", "INTERSECT", "INTERSECT ALL", "EXCEPT", "EXCEPT ALL"],
+    "direction": ["ASC", "DESC", "NULLS FIRST", "DESC NULLS LAST"],
+    "in": ["IN", "NOT IN"],
+    "logic": ["AND", "OR"],
+    "excluded": ["CURRENT ROW", "GROUP", "TIES", "NO OTHERS"],
+    "aggregate": [
+        "count(qty)", "sum(amount)", "avg(qty)", "min(status)", "max(due)", "bool_or(paid)", "bit_or(qty)", "var_samp(qty)",
+        "stddev_pop(qty)", "covar_pop(qty, sale_id)", "regr_count(qty, sale_id)", "regr_avgx(qty, sale_id)",
+    ],
+    "event": ["0", "1", "100", "8192"],
+    "events": [
+        "event_id = 18", "event_id > 15990", "event_id BETWEEN 8000 AND 12000", "event_id IN (1, 2, 101, 16001, 20000)", "kind = 'c'",
+        "kind IS NULL", "kind <> 'a'", "day < date '2026-01-03'", "day = date '2026-02-10'", "price < 0.5", "price::int = 100",
+        "weight IS NULL", "weight = 4", "weight IS DISTINCT FROM 1", "coalesce(weight, 7) > 5",
+    ],
     "tag": ["'vip'", "'eu'", "'none'"],
 }
 
@@ -66,7 +82,7 @@ TEMPLATES = {
     ],
     "real": [
         "$num / $n", "$num / nullif($int, 0)", "$real + $real", "$real * $n", "$num / nullif($num, 0)", "sqrt(abs($num))",
-        "$int::double precision", "$num::double precision", "power($int, 2)", "abs($real)", "1.0 * $int / $n",
+        "$int::double precision", "$num::double precision", "power($int, 2)", "power($int, 0)", "abs($real)", "1.0 * $int / $n",
         "100.0 * $int / nullif($int, 0)", "extract(epoch FROM $time)", "ln(abs($num) + 1)", "exp(least($int, 20) / 10.0)",
         "extract(epoch FROM $span) / 3600",
     ],
@@ -75,7 +91,7 @@ TEMPLATES = {
         "substring($text from 2 for 3)", "left($text, $n)", "right($text, $n)", "trim($text)", "ltrim($text)", "btrim($text, 'a ')",
         "replace($text, 'a', $sep)", "lpad($text, 6, '*')", "rpad($text, 4, '.')", "lpad($int::text, 4, '0')", "reverse($text)",
         "split_part($text, ' ', $n)", "concat($text, $sep, $int)", "concat_ws($sep, $text, $text, $text)", "initcap($text)",
-        "regexp_replace($text, $regex, '_')", "regexp_replace($text, $regex, '#', 'g')", "repeat($text, 2)", "$int::text", "$num::text",
+        "regexp_replace($text, $regex, '_')", "regexp_replace($text, $regex, '#', 'g')", "repeat($text, 2)", "$int::text", "$num::numeric(20,4)::text",
         "$date::text", "$bool::text", "md5($text)", "to_char($date, $format)", "to_char($time, $format)", "array_to_string($list, $sep)",
         "$json ->> $key", "$json -> 'deep' ->> 'k'", "translate($text, 'ae', 'xy')", "left($text, -1)",
         "overlay($text placing 'zz' from 2 for 1)", "CAST($text AS varchar(3))", "$time::text", "chr((65 + abs($int) % 20)::int)",
@@ -94,6 +110,8 @@ TEMPLATES = {
         "$tag = ANY($list)", "$list @> ARRAY['eu']", "$time >= $date", "$time < '2026-02-01'", "$date >= '2026-01-31'",
         "$int IN ('1', '3')", "$num > '10'", "($int, $text) = ($int, $text)", "($int, $int) IN (($int, $int), (1, 2))",
         "$span > interval '1 day'", "$list = $list", "$time::date = $date", "$text SIMILAR TO '%(a|o)%'", "$json ->> 'region' = 'EU'",
+        "$int_ $in (1, 2) $logic $int_ $in (3, $int)", "($int, $date) IS NOT NULL", "$int * 0.1 $compare 0.3",
+        "$text LIKE ANY (ARRAY[$like, $like])", "$bool = 'true'",
         "$real $compare $real", "($int, $int) < ($int, $int)",
         "$text LIKE '%' || $text || '%'", "$list && ARRAY['vip']", "('t' || '')::bool AND $bool",
     ],
@@ -125,7 +143,7 @@ TEMPLATES = {
 AGGREGATES = {
     "int": [
         "count(*)", "count($any)", "count(DISTINCT $int)", "count(DISTINCT $text)", "min($int)", "max($int)", "max(length($text))",
-        "count(*) FILTER (WHERE $bool)", "sum($int)::bigint", "sum(CASE WHEN $bool THEN 1 ELSE 0 END)",
+        "count(*) FILTER (WHERE $bool)", "sum($int)::bigint", "sum(CASE WHEN $bool THEN 1 ELSE 0 END)", "regr_count($int, $int)",
     ],
     "num": [
         "sum($num)", "sum($int)", "min($num)", "max($num)", "sum($num) FILTER (WHERE $bool)", "sum(DISTINCT $num)",

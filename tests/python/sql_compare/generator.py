@@ -5,6 +5,7 @@ import dataclasses
 import random
 
 from . import expressions as words
+from .constructs import CONSTRUCTS, STORAGE
 from .expressions import LITERALS, PLAIN, SQL_TYPES, TYPES
 from .forms import FORMS
 from .tables import COLUMNS
@@ -45,6 +46,7 @@ class Generator:
     def __init__(self, seed: int, number: int):
         self.r = random.Random(f"{seed}/{number}")
         self.aliases = 0
+        self.windowed: set[tuple[str, ...]] = set()
         self.depth = self.r.choice([0, 1, 1, 1, 2])  # of expressions
         self.budget = self.r.choice([0, 1, 1, 2])  # of subqueries within expressions
         self.size = self.r.choice([0, 0, 1, 1, 2])  # of what is selected from
@@ -64,7 +66,11 @@ class Generator:
         if kind == "json" or depth <= 0 or self.chance(0.25):
             return self.operand(kind, scope)
         windows = [w for w in words.WINDOWS[kind] if not (scope.rows and "FILTER" in w)]
+        # Derived tables can have identical rows, which two windows may number in different orders.
+        if scope.order in self.windowed and any(key[-1].isdigit() for key in scope.order):
+            windows = [w for w in windows if "$total" not in w]
         if scope.has_windows and self.chance(0.5) and windows:
+            self.windowed.add(scope.order)
             return self.template(self.r.choice(windows), kind, dataclasses.replace(scope, has_windows=False), depth - 1)
         if scope.rows and self.chance(0.6) and words.AGGREGATES[kind]:
             return self.template(self.r.choice(words.AGGREGATES[kind]), kind, scope.rows, depth - 1)
@@ -104,7 +110,7 @@ class Generator:
         def fill(hole: str) -> Piece:
             if hole in again:
                 return again[hole]
-            if " IN (" in template:
+            if " IN (" in template or "$in (" in template:
                 # `x IN ((SELECT ...), y)` is read as a subquery by the node's parser.
                 self.budget = 0
             if hole in words.WORDS:
@@ -211,6 +217,10 @@ class Generator:
             inner, kinds = self.query(None, depth - 1)
             columns = tuple((f"c{i}", kind) for i, kind in enumerate(kinds, 1))
             names = tuple(name for name, _ in columns)
+            if self.chance(0.25):
+                order = ", ".join(f"{i}{self.direction()}" for i in range(1, len(kinds) + 1))
+                limit = self.r.choice(["", " LIMIT 5", " OFFSET 2", " LIMIT 7 OFFSET 1"])
+                inner = Piece((inner, maybe(f" ORDER BY {order}{limit}")))
             return Relation(alias, columns, names), Piece(("(", inner, f") AS {alias}({', '.join(names)})"))
         if self.chance(0.06):
             kinds = [self.r.choice(["int", "text", "num", "date"]) for _ in range(2)]
@@ -338,8 +348,9 @@ class Generator:
 
     def statement(self) -> tuple[Piece, bool]:
         """A whole query, and whether its rows are in order."""
-        if self.chance(0.15):
-            table, is_ordered, form = self.r.choice(FORMS)
+        if self.chance(0.35):
+            groups = [FORMS, STORAGE, *CONSTRUCTS.values()]
+            table, is_ordered, form = self.r.choice([form for group in groups for form in group])
             names = columns_of(table)
             return self.template(form, "", Scope(names, (names[0][0],)), 1), is_ordered
         head: list[str | Piece] = []

@@ -6,6 +6,8 @@ import re
 import time
 
 import psycopg
+import pyarrow as pa
+from adbc_driver_manager import AdbcStatement
 from psycopg.types.json import set_json_loads
 
 from .answers import Json, plain, same_rows
@@ -22,6 +24,7 @@ class Verdict:
     kind: str  # same, wrong, refused (by the node alone), unfailed (failed in PostgreSQL alone), invalid (PostgreSQL does not take it)
     got: object = None
     want: object = None
+    is_optimized: bool = True
 
     @property
     def is_fault(self) -> bool:
@@ -31,24 +34,32 @@ class Verdict:
 class Sides:
     """A connection to each."""
 
-    def __init__(self, node, connect, data: Dataset, token: str | None = None):
+    def __init__(self, node, connect, data: Dataset, token: str | None = None, both_ways: bool = False):
+        """With `both_ways`, each query also runs without optional optimisations."""
         self.postgres = connect()
         self.postgres.execute(f"SET search_path = {data.name}")
         self.postgres.execute(f"SET statement_timeout = '{SECONDS}s'")
         set_json_loads(lambda text: Json(text.decode() if isinstance(text, bytes) else text), self.postgres)
         self.node = node.connect(token, SECONDS)
+        self.unoptimized = node.connect(token, SECONDS) if both_ways else None
+        if self.unoptimized:
+            self.answered("SET optional_optimizations = off", is_optimized=False)
 
     def close(self):
         self.postgres.close()
         self.node.close()
+        if self.unoptimized:
+            self.unoptimized.close()
 
     def expected(self, sql: str) -> list[list]:
         return [[plain(v) for v in row] for row in self.postgres.execute(sql).fetchall()]
 
-    def answered(self, sql: str) -> list[list]:
-        with self.node.cursor() as cursor:
-            cursor.execute(sql)
-            table = cursor.fetch_arrow_table()
+    def answered(self, sql: str, is_optimized: bool = True) -> list[list]:
+        connection = self.node if is_optimized else self.unoptimized
+        # A cursor would prepare the statement first, which takes two more calls.
+        with AdbcStatement(connection.adbc_connection) as statement:
+            statement.set_sql_query(sql)
+            table = pa.RecordBatchReader.from_stream(statement.execute_query()[0]).read_all()
         columns = [column.to_pylist() for column in table.columns]
         return [[plain(v) for v in row] for row in zip(*columns)]
 
@@ -61,11 +72,14 @@ class Sides:
             if (error.sqlstate or "").startswith("22"):
                 return self.failed(sql, error)
             return Verdict("invalid", want=str(error))
-        try:
-            got = self.answered(sql)
-        except Exception as error:  # whatever the driver raises is the answer
-            return Verdict("refused", str(error), want)
-        return Verdict("same" if same_rows(got, want, is_ordered) else "wrong", got, want)
+        for is_optimized in (True, False) if self.unoptimized else (True,):
+            try:
+                got = self.answered(sql, is_optimized)
+            except Exception as error:  # whatever the driver raises is the answer
+                return Verdict("refused", str(error), want, is_optimized)
+            if not same_rows(got, want, is_ordered):
+                return Verdict("wrong", got, want, is_optimized)
+        return Verdict("same", got, want)
 
     def failed(self, sql: str, error: psycopg.Error) -> Verdict:
         try:

@@ -2,6 +2,7 @@
 
 Values are few, so that joins, groups and set operations meet, and each column but the key has NULLs. Rows come in several files, some of
 them change, and some are deleted in the end: so the stored tables have several files and deletion vectors.
+The last column of each table is added after its first file.
 """
 import datetime as dt
 import random
@@ -12,13 +13,15 @@ UTC = dt.timezone.utc
 COLUMNS = {
     "customer": {
         "customer_id": "int", "name": "text", "region": "text", "parent_id": "int", "since": "time", "vip": "bool", "credit": "num(12,2)",
+        "rating": "int",
     },
     "sale": {
         "sale_id": "int", "customer_id": "int", "amount": "num(20,2)", "qty": "int", "sold_at": "time", "shipped": "date", "due": "date",
-        "status": "text", "paid": "bool", "tags": "list", "note": "json",
+        "status": "text", "paid": "bool", "tags": "list", "note": "json", "channel": "text",
     },
     "visit": {
         "visit_id": "int", "customer_id": "int", "region": "text", "day": "date", "score": "num(8,4)", "minutes": "int", "page": "text",
+        "fee": "num(6,2)",
     },
 }
 SIZES = {"customer": 10, "sale": 40, "visit": 16}
@@ -39,6 +42,7 @@ NOTES = [
     {}, {"region": "EU", "n": 1}, {"region": "US", "n": 20, "deep": {"k": "v"}}, {"region": None, "n": 3}, {"list": ["a", "b"], "n": 2},
     {"deep": {"k": "w", "m": 1.5}, "list": []},
 ]
+ADDED = {"rating": range(4), "channel": ["web", "EU", "won"], "fee": MONEY}
 
 
 def rows(table):
@@ -57,7 +61,9 @@ def rows(table):
                     some([True, False]), r.sample(TAGS, r.randrange(4)), some(NOTES))
         return (i, some([1, 2, 2, 6, 7, 13]), some(REGIONS), some(DAYS), some(SCORES), some([0, 1, 5, 30]), some(PAGES))
 
-    return [row(i) for i in range(1, SIZES[table] + 1)]
+    original = [row(i) for i in range(1, SIZES[table] + 1)]
+    added = ADDED[list(COLUMNS[table])[-1]]
+    return [(*values, some(added) if i % FILES else None) for i, values in enumerate(original)]
 
 
 def records(table):
@@ -79,4 +85,4 @@ def records(table):
     return files
 
 
-TABLES = Dataset("generated", COLUMNS, {table: rows(table) for table in COLUMNS}, {table: records(table) for table in COLUMNS})
+TABLES = Dataset("generated", COLUMNS, {table: rows(table) for table in COLUMNS}, {table: records(table) for table in COLUMNS}, tuple(ADDED))
