@@ -11,8 +11,12 @@ use datafusion::logical_expr::{
     ColumnarValue, Expr, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
 };
 
-use super::functions::{as_integer, as_string, catalog_functions, session_functions, Function};
-use super::pg_catalog::keys::{keys, Key};
+use super::functions::{
+    absent, as_integer, as_string, catalog_functions, oid_functions, session_functions, values,
+    Function,
+};
+use super::identifiers::parts;
+use super::pg_catalog::keys::{keys, Key, SILVER};
 use super::relations::{find, relations, Relation};
 use super::session_settings::SessionExtension;
 use super::table::Metadata;
@@ -25,6 +29,7 @@ pub(super) type Evaluate = fn(&CallContext<'_>, &[ScalarValue]) -> DfResult<Scal
 pub(super) struct CallContext<'a> {
     pub(super) scope: &'a Scope,
     known: OnceCell<Metadata<'a>>,
+    keys: OnceCell<Vec<Key>>,
 }
 
 fn external_error(e: lakewright_storage::error::StorageError) -> DataFusionError {
@@ -46,29 +51,48 @@ impl<'a> CallContext<'a> {
     /// Looks up a relation by OID or name.
     pub(super) fn relation(&self, value: &ScalarValue) -> DfResult<Option<&Relation>> {
         let all = &self.known()?.relations;
-        let name = as_string(value);
-        let oid = as_integer(value).or_else(|| name.as_ref()?.parse().ok());
-        Ok(match (oid, name) {
+        Ok(match (as_integer(value), as_string(value)) {
             (Some(oid), _) => all.iter().find(|r| r.oid == oid),
             (None, Some(name)) => find(self.scope, all, &name),
             (None, None) => None,
         })
     }
 
-    /// Looks up a key constraint by OID.
-    pub(super) fn key(
-        &self,
-        value: &ScalarValue,
-        means: fn(&Key, i64) -> bool,
-    ) -> DfResult<Option<Key>> {
-        let Some(oid) = as_integer(value) else { return Ok(None) };
-        Ok(keys(self.known()?).map_err(external_error)?.into_iter().find(|k| means(k, oid)))
+    pub(super) fn keys(&self) -> DfResult<&[Key]> {
+        if let Some(keys) = self.keys.get() {
+            return Ok(keys);
+        }
+        let all = keys(self.known()?).map_err(external_error)?;
+        Ok(self.keys.get_or_init(|| all))
+    }
+
+    /// Looks up a key by the OID or name of its index.
+    pub(super) fn index(&self, value: &ScalarValue) -> DfResult<Option<&Key>> {
+        let (oid, name) = (as_integer(value), parts(&as_string(value).unwrap_or_default()));
+        let is_named =
+            |key: &Key| name == [key.name.as_str()] || name == [SILVER, key.name.as_str()];
+        Ok(self.keys()?.iter().find(|k| k.index.is_some() && (k.index == oid || is_named(k))))
+    }
+
+    /// Returns the OID of a relation or an index.
+    pub(super) fn class(&self, value: &ScalarValue) -> DfResult<Option<i64>> {
+        match self.relation(value)? {
+            Some(relation) => Ok(Some(relation.oid)),
+            None => Ok(self.index(value)?.and_then(|key| key.index)),
+        }
     }
 }
 
 /// Returns the system information functions.
 pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
-    session_functions().into_iter().chain(catalog_functions()).map(|function| {
+    let all = [
+        session_functions(),
+        catalog_functions(),
+        oid_functions(),
+        absent::functions(),
+        values::functions(),
+    ];
+    all.into_iter().flatten().map(|function| {
         // Not immutable, because results depend on the user and the catalog version.
         let signature = match *function.arguments.end() {
             0 => Signature::nullary(Volatility::Stable),
@@ -155,7 +179,7 @@ impl ScalarUDFImpl for InfoFunction {
         let SessionExtension(scope) = facts.ok_or_else(|| {
             exec_datafusion_err!("{} cannot be called outside a session", self.name())
         })?;
-        let context = CallContext { scope, known: OnceCell::new() };
+        let context = CallContext { scope, known: OnceCell::new(), keys: OnceCell::new() };
         let (returns, evaluate) =
             self.overload(args.args.first().map(ColumnarValue::data_type).as_ref());
         let row = |at: usize| {

@@ -1,6 +1,9 @@
 //! System information functions, such as `current_database()`, `has_table_privilege(...)` and
 //! `format_type(...)`.
 
+pub(super) mod absent;
+pub(super) mod values;
+
 use std::ops::RangeInclusive;
 
 use arrow_schema::DataType;
@@ -31,11 +34,11 @@ fn one(
     Function { name, arguments, returns, evaluate, names: None }
 }
 
-/// Returns the value if it is an integer.
+/// Returns the value if it is an integer, which clients also send in quotes.
 pub(super) fn as_integer(value: &ScalarValue) -> Option<i64> {
     match value.data_type().is_integer().then(|| value.cast_to(&DataType::Int64)) {
         Some(Ok(ScalarValue::Int64(n))) => n,
-        _ => None,
+        _ => value.try_as_str()??.parse().ok(),
     }
 }
 
@@ -91,8 +94,8 @@ fn size(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<ScalarValue
     number(context.relation(first(args))?.map(Relation::bytes))
 }
 
-fn nothing(_: &CallContext<'_>, _: &[ScalarValue]) -> DfResult<ScalarValue> {
-    maybe(None::<String>)
+fn total_size(context: &CallContext<'_>) -> DfResult<i64> {
+    Ok(context.known()?.relations.iter().map(Relation::bytes).sum())
 }
 
 /// Returns the functions that describe the session.
@@ -116,8 +119,37 @@ pub(super) fn session_functions() -> Vec<Function> {
         one("current_user", 0..=0, Utf8, user),
         one("session_user", 0..=0, Utf8, user),
         one("current_role", 0..=0, Utf8, user),
-        one("version", 0..=0, Utf8, |_, _| {
-            text(format!("Lakewright {}", env!("CARGO_PKG_VERSION")))
+        one("version", 0..=0, Utf8, |a, _| {
+            let own = concat!("Lakewright ", env!("CARGO_PKG_VERSION"));
+            match a.scope.session_settings.is_postgres {
+                true => text(format!("PostgreSQL {} ({own})", settings::POSTGRES_VERSION)),
+                false => text(own),
+            }
+        }),
+        one("pg_backend_pid", 0..=0, DataType::Int32, |a, _| {
+            let pid = a.scope.session_settings.settings.get("backend_pid");
+            Ok(ScalarValue::Int32(pid.and_then(|pid| pid.parse().ok())))
+        }),
+        one("getdatabaseencoding", 0..=0, Utf8, |_, _| text("UTF8")),
+        one("pg_client_encoding", 0..=0, Utf8, |_, _| text("UTF8")),
+        one("pg_char_to_encoding", 1..=1, DataType::Int64, |_, args| {
+            number(as_string(first(args)).map(|name| {
+                if name.eq_ignore_ascii_case("UTF8") {
+                    6
+                } else {
+                    -1
+                }
+            }))
+        }),
+        one("pg_has_role", 2..=3, Boolean, |a, args| {
+            let role = from_end(args, 2);
+            flag(Some(
+                as_integer(role) == Some(pg_catalog::OWNER)
+                    || as_string(role).as_ref() == Some(&a.scope.session_settings.user),
+            ))
+        }),
+        one("has_function_privilege", 2..=3, Boolean, |_, args| {
+            has_privilege(args, "execute", true)
         }),
         one("current_setting", 1..=2, Utf8, |a, args| {
             let name = as_string(first(args)).unwrap_or_default();
@@ -161,13 +193,9 @@ pub(super) fn session_functions() -> Vec<Function> {
 pub(super) fn catalog_functions() -> Vec<Function> {
     use DataType::{Boolean, Int64, Utf8};
     vec![
-        one("pg_table_is_visible", 1..=1, Boolean, |a, args| {
-            let found = a.relation(first(args))?;
-            flag(
-                found
-                    .map(|r| a.known().map(|known| is_visible(a.scope, &known.relations, r)))
-                    .transpose()?,
-            )
+        one("pg_table_is_visible", 1..=1, Boolean, |a, args| match a.relation(first(args))? {
+            Some(r) => flag(Some(is_visible(a.scope, &a.known()?.relations, r))),
+            None => flag(a.index(first(args))?.map(|_| true)),
         }),
         one("pg_type_is_visible", 1..=1, Boolean, |_, args| {
             flag(as_integer(first(args)).and_then(types::name).map(|_| true))
@@ -183,8 +211,6 @@ pub(super) fn catalog_functions() -> Vec<Function> {
                     .map(|oid| types::sql_name(oid, args.get(1).and_then(as_integer))),
             )
         }),
-        one("obj_description", 1..=2, Utf8, nothing),
-        one("shobj_description", 2..=2, Utf8, nothing),
         one("col_description", 2..=2, Utf8, |a, args| {
             let (Some(r), Some(at)) = (a.relation(first(args))?, args.get(1).and_then(as_integer))
             else {
@@ -194,38 +220,62 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             let column = usize::try_from(at - 1).ok().and_then(|at| columns.fields().get(at));
             maybe(column.and_then(|f| f.metadata().get("description")))
         }),
-        one("pg_get_expr", 2..=3, Utf8, nothing),
         one("pg_get_viewdef", 1..=2, Utf8, |a, args| {
             maybe(a.relation(first(args))?.and_then(|r| r.view.as_ref()).map(|view| &view.sql))
         }),
-        one("pg_get_partkeydef", 1..=1, Utf8, nothing),
         one("pg_get_constraintdef", 1..=2, Utf8, |a, args| {
-            maybe(a.key(first(args), |k, oid| k.oid == oid)?.map(|k| k.definition()))
+            let (known, oid) = (a.known()?, as_integer(first(args)));
+            maybe(a.keys()?.iter().find(|k| Some(k.oid) == oid).map(|k| k.definition(known)))
         }),
         one("pg_get_indexdef", 1..=3, Utf8, |a, args| {
-            let Some(key) = a.key(first(args), |k, oid| k.index == Some(oid))? else {
+            let Some(key) = a.index(first(args))? else {
                 return maybe(None::<String>);
             };
             if let Some(at) = args.get(1).and_then(as_integer).filter(|at| *at > 0) {
                 return maybe(usize::try_from(at - 1).ok().and_then(|at| key.columns.get(at)));
             }
-            let columns =
-                key.columns.iter().map(|c| identifiers::quoted(c)).collect::<Vec<_>>().join(", ");
-            text(format!(
-                "CREATE UNIQUE INDEX {} ON silver.{} ({columns})",
-                identifiers::quoted(&key.name),
-                identifiers::quoted(&key.table_name)
-            ))
+            text(key.index_definition())
         }),
         one("pg_relation_size", 1..=2, Int64, size),
         one("pg_table_size", 1..=1, Int64, size),
         one("pg_total_relation_size", 1..=1, Int64, size),
-        one("to_regclass", 1..=1, Int64, |a, args| number(a.relation(first(args))?.map(|r| r.oid))),
+        one("pg_database_size", 1..=1, Int64, |a, args| {
+            let is_own = as_integer(first(args)) == Some(pg_catalog::DATABASE)
+                || as_string(first(args)).as_ref() == Some(&a.scope.slug);
+            number(is_own.then_some(total_size(a)?))
+        }),
+        one("pg_tablespace_size", 1..=1, Int64, |a, _| number(Some(total_size(a)?))),
+        one("pg_function_is_visible", 1..=1, Boolean, |_, args| {
+            flag(as_integer(first(args)).map(|_| true))
+        }),
+    ]
+}
+
+/// Returns the functions that convert between names and OIDs.
+pub(super) fn oid_functions() -> Vec<Function> {
+    use DataType::Int64;
+    vec![
+        one("to_regclass", 1..=1, Int64, |a, args| number(a.class(first(args))?)),
+        one("to_regtype", 1..=1, Int64, |_, args| {
+            number(as_integer(first(args)).or_else(|| types::by_name(&as_string(first(args))?)))
+        }),
+        one("to_regnamespace", 1..=1, Int64, |_, args| {
+            number(as_integer(first(args)).or_else(|| schema_oid(&as_string(first(args))?)))
+        }),
+        one("to_regproc", 1..=1, Int64, |_, args| {
+            number(
+                as_string(first(args))
+                    .and_then(|name| pg_catalog::type_names::procedure_oid(&name)),
+            )
+        }),
         // `'sale'::regclass` returns an OID, and `oid::regclass` returns a name.
         Function {
             names: Some(|a, args| {
                 let Some(r) = a.relation(first(args))? else {
-                    return maybe(as_integer(first(args)));
+                    return match a.index(first(args))? {
+                        Some(key) => text(identifiers::quoted(&key.name)),
+                        None => maybe(as_integer(first(args))),
+                    };
                 };
                 let name = identifiers::quoted(&r.name);
                 text(if is_visible(a.scope, &a.known()?.relations, r) {
@@ -235,8 +285,8 @@ pub(super) fn catalog_functions() -> Vec<Function> {
                 })
             }),
             ..one(REGCLASS, 1..=1, Int64, |a, args| {
-                match (a.relation(first(args))?, as_string(first(args))) {
-                    (Some(r), _) => number(Some(r.oid)),
+                match (a.class(first(args))?, as_string(first(args))) {
+                    (Some(oid), _) => number(Some(oid)),
                     (None, None) => number(None),
                     (None, Some(name)) => plan_err!("table '{name}' not found"),
                 }

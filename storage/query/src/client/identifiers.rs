@@ -1,5 +1,21 @@
 //! Parsing and quoting of SQL identifiers.
 
+/// The words that PostgreSQL accepts as column names only in quotes.
+const RESERVED: &str = "\
+    all analyse analyze and any array as asc asymmetric authorization binary both case cast \
+    check collate collation column concurrently constraint create cross current_catalog \
+    current_date current_role current_schema current_time current_timestamp current_user default \
+    deferrable desc distinct do else end except false fetch for foreign freeze from full grant \
+    group having ilike in initially inner intersect into is isnull join lateral leading left \
+    like limit localtime localtimestamp natural not notnull null offset on only or order outer \
+    overlaps placing primary references returning right select session_user similar some \
+    symmetric table tablesample then to trailing true union unique user using variadic verbose \
+    when where window with";
+
+pub(super) fn is_reserved(word: &str) -> bool {
+    RESERVED.split(' ').any(|reserved| reserved == word)
+}
+
 /// Splits a qualified name such as `"My schema".sale`, folding unquoted parts to lower case.
 pub(super) fn parts(written: &str) -> Vec<String> {
     let (mut out, mut part, mut is_quoted) = (Vec::new(), String::new(), false);
@@ -21,7 +37,7 @@ pub(super) fn parts(written: &str) -> Vec<String> {
 pub(super) fn quoted(name: &str) -> String {
     let is_plain = name.starts_with(|c: char| c.is_ascii_lowercase() || c == '_')
         && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_');
-    if is_plain {
+    if is_plain && !is_reserved(name) {
         name.to_owned()
     } else {
         format!("\"{}\"", name.replace('"', "\"\""))

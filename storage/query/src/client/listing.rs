@@ -38,7 +38,7 @@ impl QuerySession {
             let listed = scope.clone();
             let mut all = in_catalog(move || relations(&listed)).await?;
             all.retain(|r| SCHEMA_NAMES.contains(&r.schema));
-            plan_models(&scope, &mut all, &|name| with_columns(METRICS, name)).await?;
+            plan_models(&scope, &mut all, &|model| with_columns(METRICS, &model.name)).await?;
             all.iter().map(|r| listing(r, with_columns(r.schema, &r.name))).collect()
         };
         self.run_on_query_pool(list.boxed()).await

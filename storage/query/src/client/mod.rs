@@ -23,9 +23,11 @@ use datafusion::catalog::{SchemaProvider, TableProvider};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
 
+pub(super) use rewrite::result::ResultColumns;
 pub(super) use rewrite::rewrite;
 pub use session_settings::SessionSettings;
-pub use settings::{setting, Setting};
+pub use settings::{setting, Setting, POSTGRES_VERSION};
+pub use types::{pg_type, pg_type_named};
 pub use zone::time_zone;
 
 use super::table::resolve::Scope;
@@ -42,6 +44,9 @@ pub(super) fn register(state: &mut SessionState) -> DfResult<()> {
 pub(super) fn begin(state: &mut SessionState, scope: &Scope) -> DfResult<()> {
     let options = state.config_mut().options_mut();
     options.extensions.insert(session_settings::SessionExtension(Arc::new(scope.clone())));
+    if !scope.session_settings.is_on("optional_optimizations") {
+        lakewright_sql::upstream::disable_optional(options);
+    }
     let Some(zone) = &scope.session_settings.zone else { return Ok(()) };
     options.execution.time_zone = Some(zone.to_string());
     state.add_analyzer_rule(Arc::new(zone::CastToLocalTime::default()));
@@ -73,7 +78,7 @@ pub(super) async fn table(
 
 /// Looks up `pg_catalog` or `information_schema`, ignoring case.
 pub(super) fn schema(scope: &Scope, name: &str) -> Option<Arc<dyn SchemaProvider>> {
-    let (name, _) = table::SCHEMAS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name))?;
+    let name = table::SCHEMAS.into_iter().find(|known| known.eq_ignore_ascii_case(name))?;
     Some(Arc::new(MetaSchema { scope: scope.clone(), name }))
 }
 
@@ -89,10 +94,7 @@ impl SchemaProvider for MetaSchema {
     fn table_names(&self) -> Vec<String> {
         let of_engine =
             information::ENGINE_TABLES.into_iter().filter(|_| self.name == information::NAME);
-        let own = table::SCHEMAS
-            .iter()
-            .filter(|(name, _)| *name == self.name)
-            .flat_map(|(_, tables)| tables.iter().flat_map(|t| t.iter()));
+        let own = table::TABLES.iter().filter(|t| t.schema == self.name);
         own.map(|t| t.name).chain(of_engine).map(str::to_owned).collect()
     }
 

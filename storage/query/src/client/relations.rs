@@ -11,7 +11,8 @@ use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema, user_columns_first};
 
 use super::identifiers::{parts, quoted};
-use super::table::{MetaTable, SCHEMAS};
+use super::table::{KEYWORDS, TABLES};
+use crate::statistics::ColumnEstimate;
 use crate::system::cells::schema;
 use crate::system::SystemTable;
 use crate::table::resolve::{Scope, TenantCatalog, SEARCH};
@@ -29,7 +30,6 @@ const FIRST_SCHEMA: i64 = 16_384;
 enum Source {
     Stored(Box<Table>),
     System(SystemTable),
-    Meta(&'static MetaTable),
     Derived(SchemaRef),
 }
 
@@ -40,6 +40,8 @@ pub(super) struct Relation {
     pub(super) name: String,
     /// The definition, if the relation is a view.
     pub(super) view: Option<Arc<SavedView>>,
+    /// The estimates by column name. Loaded only for `pg_stats`.
+    pub(super) statistics: Vec<(String, ColumnEstimate)>,
     source: Source,
 }
 
@@ -53,7 +55,6 @@ impl Relation {
             Source::Derived(schema) => return Ok(Arc::clone(schema)),
             Source::Stored(table) => decode_schema(&table.name, &table.schema_ipc)?,
             Source::System(table) => schema(table.columns()),
-            Source::Meta(table) => schema(table.columns),
         };
         Ok(Arc::new(user_columns_first(&schema)))
     }
@@ -116,6 +117,7 @@ pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
             schema,
             name,
             view,
+            statistics: Vec::new(),
             source,
         });
     };
@@ -138,10 +140,8 @@ pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
     for (name, columns) in crate::metrics::untyped_models(scope) {
         add(METRICS, name, Source::Derived(columns));
     }
-    for (schema, tables) in SCHEMAS {
-        for table in tables.iter().flat_map(|some| some.iter()) {
-            add(schema, table.name.to_owned(), Source::Meta(table));
-        }
+    for table in TABLES.iter().filter(|table| table.name != KEYWORDS) {
+        add(table.schema, table.name.to_owned(), Source::Derived(table.arrow_schema(scope)));
     }
     Ok(out)
 }
@@ -151,10 +151,10 @@ pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
 pub(super) async fn plan_models(
     scope: &Scope,
     all: &mut [Relation],
-    is_selected: &(dyn Fn(&str) -> bool + Sync),
+    is_selected: &(dyn Fn(&Relation) -> bool + Sync),
 ) -> Result<(), Error> {
     for model in all {
-        if model.schema != METRICS || !is_selected(&model.name) {
+        if model.schema != METRICS || !is_selected(model) {
             continue;
         }
         let catalog = TenantCatalog(scope.session()?.with_empty_marts()?.scope);

@@ -2,39 +2,60 @@
 //! on functions and types, casts to OID types such as `regclass`, and `current_schema` without
 //! parentheses.
 
+mod catalog_types;
+pub(super) mod result;
+mod sets;
+
 use std::ops::ControlFlow;
 
+use datafusion::execution::SessionState;
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, CastKind, DataType, Expr, Function, FunctionArg, FunctionArgExpr,
-    FunctionArgumentList, FunctionArguments, Ident, ObjectName, ObjectNamePart, Select, SelectItem,
-    SelectItemQualifiedWildcardKind, Statement, TableFactor, Value, VisitMut, VisitorMut,
+    AccessExpr, ArrayElemTypeDef, BinaryOperator, CastKind, DataType, Expr, FunctionArg,
+    FunctionArgExpr, FunctionArguments, Ident, ObjectName, ObjectNamePart, Select, SelectItem,
+    SelectItemQualifiedWildcardKind, Statement, Subscript, TableFactor, Value, VisitorMut,
 };
-use lakewright_sql::rewrite::precedence::take_expr;
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::parser::Parser;
+use lakewright_sql::functions::forms::from_template;
+use lakewright_sql::rewrite::precedence::{call, take_expr};
+use lakewright_sql::walk::Walk as _;
+
+use super::functions::values::JSON_FIELD;
+use crate::session::normalized;
+use catalog_types::CatalogTypes;
 
 /// The functions that implement casts to OID types.
 pub(super) const REGCLASS: &str = "regclass";
 pub(super) const REGTYPE: &str = "regtype";
 pub(super) const REGNAMESPACE: &str = "regnamespace";
+const OID_TYPES: [&str; 3] = [REGCLASS, REGTYPE, REGNAMESPACE];
 
 /// Functions that are called without parentheses. `user` is handled separately, because it is a
 /// column if the query has a table.
 const BARE: [&str; 2] = ["current_schema", "current_role"];
 
-/// Applies the client compatibility rewrites to a statement.
-pub(crate) fn rewrite(statement: &mut Statement) {
-    if let Some(query) = super::show::query(statement) {
+/// Applies the client compatibility rewrites to a statement. `is_postgres` adds those that would
+/// change the result of a valid Flight SQL query.
+pub(crate) fn rewrite(statement: &mut Statement, state: &SessionState, is_postgres: bool) {
+    if let Some(query) = super::show::query(statement, is_postgres) {
         *statement = query;
     }
-    let _: ControlFlow<()> = statement.visit(&mut Rewrite);
+    let types = CatalogTypes::of(statement);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Rewrite { state, types, is_postgres });
 }
 
-struct Rewrite;
+struct Rewrite<'a> {
+    state: &'a SessionState,
+    types: CatalogTypes,
+    is_postgres: bool,
+}
 
-impl VisitorMut for Rewrite {
+impl VisitorMut for Rewrite<'_> {
     type Break = ();
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         alias_wildcard_duplicates(select);
+        sets::rewrite_series(select, self.is_postgres);
         let has_table = !select.from.is_empty();
         for item in select.projection.iter_mut().filter(|_| !has_table) {
             if matches!(item, SelectItem::UnnamedExpr(Expr::Function(call)) if call.args == FunctionArguments::None && last(&call.name) == "user")
@@ -48,15 +69,39 @@ impl VisitorMut for Rewrite {
         ControlFlow::Continue(())
     }
 
-    fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
-        if let TableFactor::Table { name, args: Some(_), .. } = factor {
-            without_catalog(name);
+    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
+        if let Some(rewritten) = sets::from_function(factor, self.state, &self.types) {
+            *factor = rewritten;
         }
         ControlFlow::Continue(())
     }
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        if let Some(rewritten) =
+            self.types.rewrite(expr).or_else(|| sets::expand(expr, &self.types))
+        {
+            *expr = rewritten;
+        }
         match expr {
+            Expr::Function(f) if self.is_postgres && f.args == FunctionArguments::None => {
+                match last(&f.name).as_str() {
+                    "localtimestamp" => wrap(expr, "CAST(now() AS TIMESTAMP)"),
+                    "user" => *expr = call("current_user", Vec::new()),
+                    _ => {}
+                }
+            }
+            // DataFusion reads the field in `(value).field` only as a subscript.
+            Expr::CompoundFieldAccess { root, access_chain }
+                if matches!(**root, Expr::Nested(_)) =>
+            {
+                for access in access_chain {
+                    if let AccessExpr::Dot(Expr::Identifier(field)) = access {
+                        let index =
+                            Expr::Value(Value::SingleQuotedString(normalized(field)).into());
+                        *access = AccessExpr::Subscript(Subscript::Index { index });
+                    }
+                }
+            }
             Expr::Identifier(name) if name.quote_style.is_none() => {
                 if let Some(known) =
                     BARE.iter().find(|known| name.value.eq_ignore_ascii_case(known))
@@ -64,7 +109,12 @@ impl VisitorMut for Rewrite {
                     *expr = call(known, Vec::new());
                 }
             }
-            Expr::Function(call) => without_catalog(&mut call.name),
+            Expr::Function(call) => {
+                without_catalog(&mut call.name);
+                if last(&call.name) == "json_build_object" {
+                    mark_json(&mut call.args);
+                }
+            }
             // Strings are already compared bytewise, as in these collations.
             Expr::Collate { expr: value, collation }
                 if ["default", "c", "posix"].contains(&last(collation).as_str()) =>
@@ -120,23 +170,50 @@ fn alias_wildcard_duplicates(select: &mut Select) {
     }
 }
 
-fn call(name: &str, args: Vec<Expr>) -> Expr {
-    let args =
-        args.into_iter().map(|arg| FunctionArg::Unnamed(FunctionArgExpr::Expr(arg))).collect();
-    Expr::Function(Function {
-        name: ObjectName::from(vec![Ident::new(name)]),
-        uses_odbc_syntax: false,
-        parameters: FunctionArguments::None,
-        args: FunctionArguments::List(FunctionArgumentList {
-            duplicate_treatment: None,
-            args,
-            clauses: Vec::new(),
-        }),
-        filter: None,
-        null_treatment: None,
-        over: None,
-        within_group: Vec::new(),
-    })
+/// Replaces an expression with a template in which it is `$1`.
+fn wrap(expr: &mut Expr, template: &str) {
+    if let Some(wrapped) = from_template(template, vec![expr.clone()]) {
+        *expr = wrapped;
+    }
+}
+
+/// Returns copies of the arguments if all are plain expressions.
+fn operands(args: &[FunctionArg]) -> Option<Vec<Expr>> {
+    let operand = |arg: &FunctionArg| match arg {
+        FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) => Some(value.clone()),
+        _ => None,
+    };
+    args.iter().map(operand).collect()
+}
+
+/// Returns the name and arguments of a call.
+fn as_call(expr: &Expr) -> Option<(String, &[FunctionArg])> {
+    let Expr::Function(call) = expr else { return None };
+    let FunctionArguments::List(list) = &call.args else { return None };
+    Some((last(&call.name), list.args.as_slice()))
+}
+
+/// Marks the arguments that are JSON, because their type does not distinguish them from strings.
+fn mark_json(args: &mut FunctionArguments) {
+    fn is_json(value: &Expr) -> bool {
+        match value {
+            Expr::Nested(inner) => is_json(inner),
+            Expr::Cast { data_type, .. } => matches!(data_type, DataType::JSON | DataType::JSONB),
+            Expr::BinaryOp { op, .. } => {
+                matches!(op, BinaryOperator::Arrow | BinaryOperator::HashArrow)
+            }
+            _ => as_call(value).is_some_and(|(name, _)| name == "json_build_object"),
+        }
+    }
+    let FunctionArguments::List(list) = args else { return };
+    for arg in &mut list.args {
+        match arg {
+            FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) if is_json(value) => {
+                wrap(value, &format!("named_struct('{JSON_FIELD}', $1)"));
+            }
+            _ => {}
+        }
+    }
 }
 
 /// Returns the last part of a name in lower case.
@@ -166,6 +243,10 @@ fn operator(name: &str) -> Option<BinaryOperator> {
     Some(match name {
         "=" => BinaryOperator::Eq,
         "<>" | "!=" => BinaryOperator::NotEq,
+        "<" => BinaryOperator::Lt,
+        "<=" => BinaryOperator::LtEq,
+        ">" => BinaryOperator::Gt,
+        ">=" => BinaryOperator::GtEq,
         "~" => BinaryOperator::PGRegexMatch,
         "~*" => BinaryOperator::PGRegexIMatch,
         "!~" => BinaryOperator::PGRegexNotMatch,
@@ -179,10 +260,16 @@ fn operator(name: &str) -> Option<BinaryOperator> {
 /// Rewrites a cast to a PostgreSQL-specific type. Returns `None` to keep the cast, whose type may
 /// have been replaced.
 fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
+    replace_type(data_type);
     let name = match &*data_type {
         DataType::Regclass => REGCLASS.to_owned(),
         DataType::Custom(name, words) if words.is_empty() => last(name),
         DataType::Text | DataType::Varchar(_) => return name_of(value),
+        DataType::Uuid => return Some(call("uuid_in", vec![take_expr(value)])),
+        DataType::BigInt(_) | DataType::Int(_) | DataType::Integer(_) => {
+            catalog_types::to_oid(value);
+            return None;
+        }
         _ => return None,
     };
     *data_type = match name.as_str() {
@@ -195,27 +282,46 @@ fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
             }
             DataType::Text
         }
-        "oid" | "xid" | "int8" => DataType::BigInt(None),
-        "int4" => DataType::Integer(None),
-        "int2" => DataType::SmallInt(None),
-        "bool" => DataType::Boolean,
-        "float8" => DataType::DoublePrecision,
-        "name" | "char" | "text" | "varchar" | "bpchar" => match name_of(value) {
-            Some(name) => return Some(name),
-            None => DataType::Text,
-        },
         _ => return None,
     };
     None
 }
 
+/// Replaces a type name that DataFusion does not know with its equivalent.
+fn replace_type(data_type: &mut DataType) {
+    *data_type = match data_type {
+        DataType::Array(ArrayElemTypeDef::SquareBracket(element, _)) => {
+            return replace_type(element)
+        }
+        DataType::CharacterVarying(length) => DataType::Varchar(*length),
+        DataType::Character(length) => DataType::Char(*length),
+        DataType::Custom(name, words) if words.is_empty() => match last(name).as_str() {
+            "oid" | "xid" | "cardinal_number" => DataType::BigInt(None),
+            "name" | "char" | "bpchar" | "sql_identifier" | "character_data" | "yes_or_no" => {
+                DataType::Text
+            }
+            // The parser recognizes built-in types only without a schema and quotes.
+            bare => match Parser::new(&GenericDialect)
+                .try_with_sql(bare)
+                .and_then(|mut p| p.parse_data_type())
+            {
+                Ok(parsed) => parsed,
+                Err(_) => return,
+            },
+        },
+        _ => return,
+    };
+}
+
 /// Reduces `'sale'::regclass::text` to the literal, because the inner cast would return an OID.
 fn name_of(value: &Expr) -> Option<Expr> {
-    let Expr::Function(inner) = value else { return None };
-    let FunctionArguments::List(list) = &inner.args else { return None };
-    match list.args.as_slice() {
+    let (name, args) = as_call(value)?;
+    match args {
+        _ if ["to_regclass", "to_regtype", "to_regnamespace"].contains(&name.as_str()) => {
+            Some(call(name.trim_start_matches("to_"), vec![value.clone()]))
+        }
         [FunctionArg::Unnamed(FunctionArgExpr::Expr(Expr::Value(literal)))]
-            if [REGCLASS, REGTYPE, REGNAMESPACE].contains(&last(&inner.name).as_str())
+            if OID_TYPES.contains(&name.as_str())
                 && matches!(literal.value, Value::SingleQuotedString(_)) =>
         {
             Some(Expr::Value(literal.clone()))

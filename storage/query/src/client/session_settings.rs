@@ -21,6 +21,16 @@ pub struct SessionSettings {
     pub timeout: Option<Duration>,
     /// PostgreSQL settings that differ from their defaults.
     pub settings: BTreeMap<String, String>,
+    /// Whether the client uses the PostgreSQL protocol, and so expects PostgreSQL's version, type
+    /// names and result column names.
+    pub is_postgres: bool,
+}
+
+impl SessionSettings {
+    /// Returns the value of a switch that is on by default.
+    pub(crate) fn is_on(&self, name: &str) -> bool {
+        self.settings.get(name).is_none_or(|value| value == "on")
+    }
 }
 
 /// Exposes the session to functions through DataFusion's configuration.

@@ -1,9 +1,12 @@
 //! PostgreSQL settings that clients set or read when they connect.
 //!
-//! The time zone, search path and statement timeout take effect. Settings that would change the
-//! result format accept only the value that matches the actual behaviour.
+//! The time zone, search path, statement timeout and switches take effect. Settings that would change
+//! the result format accept only the value that matches the actual behaviour.
 
 use crate::table::resolve::Scope;
+
+/// The version that the PostgreSQL listener reports. Clients choose their catalog queries by it.
+pub const POSTGRES_VERSION: &str = "15.0";
 
 /// The values that a setting accepts.
 enum Accepts {
@@ -15,6 +18,8 @@ enum Accepts {
     Beginning(&'static str),
     /// No value, because the setting is read-only.
     Nothing,
+    /// A Boolean, which is stored as `on` or `off`.
+    Switch,
     /// The session validates the value.
     Own,
 }
@@ -48,10 +53,10 @@ const fn shown(shown: &'static str, of: Setting) -> Setting {
     Setting { name: of.name, shown, default: of.default, about: of.about, accepts: of.accepts }
 }
 
-use Accepts::{Anything, Beginning, Nothing, Own, Words};
+use Accepts::{Anything, Beginning, Nothing, Own, Switch, Words};
 
 /// All recognized settings.
-pub static SETTINGS: [Setting; 28] = [
+pub static SETTINGS: [Setting; 43] = [
     one("application_name", "", Anything, "The name of the client application."),
     one("bytea_output", "hex", Words(&["hex"]), "The text format of binary values."),
     one(
@@ -60,11 +65,18 @@ pub static SETTINGS: [Setting; 28] = [
         Words(&["utf8", "utf-8", "unicode"]),
         "Strings are always UTF-8.",
     ),
-    one("client_min_messages", "notice", Anything, "Has no effect; the server sends no notices."),
+    one(
+        "client_min_messages",
+        "notice",
+        Anything,
+        "`warning` and `error` suppress notices on the PostgreSQL listener.",
+    ),
     shown(
         "DateStyle",
         one("datestyle", "ISO, MDY", Beginning("iso"), "Dates are always formatted as ISO 8601."),
     ),
+    one("default_table_access_method", "heap", Nothing, "The nominal access method of tables."),
+    one("default_tablespace", "", Anything, "Has no effect; SQL is read-only."),
     one(
         "default_transaction_isolation",
         "repeatable read",
@@ -72,13 +84,14 @@ pub static SETTINGS: [Setting; 28] = [
         "Whether new transactions read one snapshot or a new snapshot per query.",
     ),
     one("default_transaction_read_only", "on", Anything, "Has no effect; SQL is read-only."),
-    one("escape_string_warning", "on", Anything, "Has no effect; the server sends no notices."),
+    one("escape_string_warning", "on", Anything, "Has no effect."),
     one(
         "extra_float_digits",
         "1",
         Anything,
         "Has no effect; floats are returned at full precision.",
     ),
+    one("geqo", "off", Anything, "Has no effect."),
     one(
         "idle_in_transaction_session_timeout",
         "0",
@@ -91,14 +104,40 @@ pub static SETTINGS: [Setting; 28] = [
         "IntervalStyle",
         one("intervalstyle", "postgres", Words(&["postgres"]), "The text format of intervals."),
     ),
+    one("is_superuser", "off", Nothing, "No SQL user is a superuser."),
     one("jit", "off", Anything, "Has no effect; queries are not JIT-compiled."),
+    one("lc_collate", "C", Nothing, "Strings are compared bytewise."),
+    one("lc_ctype", "C", Nothing, "The nominal locale of the database."),
     one("lc_messages", "C", Anything, "Has no effect; messages are in English."),
+    one("lc_monetary", "C", Words(&["c"]), "The locale for currency amounts."),
+    one("lc_numeric", "C", Words(&["c"]), "The locale for numbers."),
+    one("lc_time", "C", Words(&["c"]), "The locale for dates."),
     one("lock_timeout", "0", Anything, "Has no effect; queries never wait for locks."),
     one("max_identifier_length", "63", Nothing, "The maximum length of an identifier."),
+    one("max_index_keys", "32", Nothing, "The maximum number of columns in a key."),
+    one(
+        "optional_optimizations",
+        "on",
+        Switch,
+        "Whether the planner applies the optimizations that queries can run without.",
+    ),
     one("row_security", "on", Anything, "Has no effect; a tenant can read only its own tables."),
     one("search_path", "", Own, "The schemas that are searched for unqualified table names."),
+    one("select_extra", "on", Switch, "Whether `SELECT *` includes the column `_extra`."),
     one("server_encoding", "UTF8", Nothing, "Strings are always UTF-8."),
-    one("server_version", env!("CARGO_PKG_VERSION"), Nothing, "The Lakewright version."),
+    one(
+        "server_version",
+        env!("CARGO_PKG_VERSION"),
+        Nothing,
+        "The Lakewright version, or the PostgreSQL version on that listener.",
+    ),
+    one(
+        "server_version_num",
+        "150000",
+        Nothing,
+        "The PostgreSQL version whose catalog is provided.",
+    ),
+    one("ssl_renegotiation_limit", "0", Words(&["0"]), "TLS is never renegotiated."),
     one(
         "standard_conforming_strings",
         "on",
@@ -121,6 +160,7 @@ pub static SETTINGS: [Setting; 28] = [
             "The time zone for date calculations and for timestamps without an offset.",
         ),
     ),
+    one("transaction_deferrable", "off", Anything, "Has no effect; transactions never wait."),
     one(
         "transaction_isolation",
         "repeatable read",
@@ -155,6 +195,13 @@ impl Setting {
             Words(words) => words.contains(&small.as_str()),
             Beginning(word) => small.starts_with(word),
             Nothing => false,
+            Switch => {
+                return match small.as_str() {
+                    "on" | "true" | "yes" | "1" => Ok("on".to_owned()),
+                    "off" | "false" | "no" | "0" => Ok("off".to_owned()),
+                    _ => Err(format!("{} must be on or off, not {value:?}", self.shown)),
+                }
+            }
         };
         if !can {
             return Err(format!(
@@ -177,6 +224,7 @@ pub(super) fn value(scope: &Scope, name: &str) -> Option<String> {
         "search_path" => {
             Some(scope.search.iter().map(|l| l.as_str()).collect::<Vec<_>>().join(", "))
         }
+        "server_version" if scope.session_settings.is_postgres => Some(POSTGRES_VERSION.to_owned()),
         "timezone" => scope.session_settings.zone.as_ref().map(|z| z.to_string()),
         name => scope.session_settings.settings.get(name).cloned(),
     };

@@ -12,8 +12,14 @@ use super::rewrite::last;
 use super::settings::setting;
 
 /// Returns the equivalent query, or `None` to leave the statement to DataFusion.
-pub(super) fn query(statement: &Statement) -> Option<Statement> {
+pub(super) fn query(statement: &Statement, is_postgres: bool) -> Option<Statement> {
     let sql = match statement {
+        Statement::ShowVariable { variable }
+            if is_postgres
+                && matches!(variable.as_slice(), [all] if all.value.eq_ignore_ascii_case("all")) =>
+        {
+            "SELECT name, setting, short_desc AS description FROM pg_catalog.pg_settings".to_owned()
+        }
         Statement::ShowVariable { variable } => {
             let words: Vec<String> = variable.iter().map(|i| i.value.to_lowercase()).collect();
             let name = match words.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {

@@ -1,21 +1,26 @@
 //! Table providers that generate `pg_catalog` and `information_schema` from the tenant's catalog.
 
+mod definition;
+
 use std::fmt;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
 use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
+use datafusion::common::ScalarValue;
 use datafusion::datasource::memory::MemorySourceConfig;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::{Expr, Operator, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
-use lakewright_storage::error::{Result, StorageError};
+use lakewright_storage::error::Result;
 
-use super::pg_catalog::{empty, keys, views};
-use super::relations::{plan_models, relations, Relation, METRICS};
-use super::{information, pg_catalog};
-use crate::system::cells::{batch, schema, Cell, Kind};
+pub(super) use definition::{table, MetaTable, KEYWORDS, SCHEMAS, TABLES};
+
+use super::functions::{as_integer, as_string};
+use super::pg_catalog::statistics;
+use super::relations::{plan_models, relations, Relation};
+use crate::system::cells::Cell;
 use crate::system::pages::in_catalog;
 use crate::table::resolve::Scope;
 
@@ -28,53 +33,15 @@ pub(crate) struct Metadata<'a> {
     pub(super) relations: Vec<Relation>,
 }
 
-/// The definition of a metadata table.
-pub(crate) struct MetaTable {
+/// Generates the rows of the metadata table with this name.
+pub(crate) struct Generator {
     pub(super) name: &'static str,
-    pub(super) columns: &'static [(&'static str, Kind)],
     pub(super) rows: fn(&Metadata<'_>) -> Result<Vec<SparseRow>>,
 }
 
-/// The metadata schemas and their tables.
-pub(super) static SCHEMAS: [(&str, &[&[MetaTable]]); 2] = [
-    ("information_schema", &[&information::TABLES]),
-    ("pg_catalog", &[&pg_catalog::TABLES, &keys::TABLES, &views::TABLES, &empty::TABLES]),
-];
-
-/// Looks up a table by name, ignoring case.
-pub(super) fn table(schema: &str, name: &str) -> Option<&'static MetaTable> {
-    let (_, tables) = SCHEMAS.iter().find(|(known, _)| known.eq_ignore_ascii_case(schema))?;
-    tables.iter().flat_map(|some| some.iter()).find(|t| t.name.eq_ignore_ascii_case(name))
-}
-
-impl MetaTable {
-    fn read(&self, scope: &Scope, relations: Vec<Relation>) -> Result<Vec<Vec<Cell>>> {
-        let known = Metadata { scope, relations };
-        (self.rows)(&known)?.into_iter().map(|given| self.row(given)).collect()
-    }
-
-    /// Completes a row with PostgreSQL's usual defaults: false, 0, the empty string or NULL.
-    fn row(&self, given: SparseRow) -> Result<Vec<Cell>> {
-        let usual = |(_, kind): &(&str, Kind)| match kind {
-            Kind::Flag => Cell::Flag(false),
-            Kind::Number => Cell::Number(0),
-            Kind::Text => Cell::Text(String::new()),
-            _ => Cell::Null,
-        };
-        let mut row: Vec<Cell> = self.columns.iter().map(usual).collect();
-        for (name, cell) in given {
-            let at = self.columns.iter().position(|(column, _)| *column == name);
-            let at = at.ok_or_else(|| {
-                StorageError::corrupt(
-                    format!("table {}", self.name),
-                    format!("column {name} does not exist"),
-                )
-            })?;
-            row[at] = cell;
-        }
-        Ok(row)
-    }
-}
+/// The tables that have a row per column. They are slow to generate, so they skip the relations
+/// that a query excludes.
+const PER_COLUMN: [&str; 3] = ["columns", "pg_attribute", "pg_stats"];
 
 /// A metadata table bound to a session.
 pub(super) struct MetaProvider {
@@ -91,7 +58,7 @@ impl fmt::Debug for MetaProvider {
 #[async_trait]
 impl TableProvider for MetaProvider {
     fn schema(&self) -> SchemaRef {
-        schema(self.table.columns)
+        self.table.arrow_schema(&self.scope)
     }
 
     fn table_type(&self) -> TableType {
@@ -103,7 +70,9 @@ impl TableProvider for MetaProvider {
         filters: &[&Expr],
     ) -> DfResult<Vec<TableProviderFilterPushDown>> {
         let support = |filter: &&Expr| match equality(filter) {
-            Some(_) if self.table.name == "columns" => TableProviderFilterPushDown::Inexact,
+            Some(_) if PER_COLUMN.contains(&self.table.name) => {
+                TableProviderFilterPushDown::Inexact
+            }
             _ => TableProviderFilterPushDown::Unsupported,
         };
         Ok(filters.iter().map(support).collect())
@@ -117,30 +86,42 @@ impl TableProvider for MetaProvider {
         _limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
         let (table, scope) = (self.table, self.scope.clone());
+        if table.is_empty() {
+            return Ok(MemorySourceConfig::try_new_exec(
+                &[vec![]],
+                self.schema(),
+                projection.cloned(),
+            )?);
+        }
         let all = in_catalog(move || relations(&scope)).await;
         let mut all = all.map_err(|e| DataFusionError::External(Box::new(e)))?;
-        if ["columns", "pg_attribute"].contains(&table.name) {
-            // Planning models is slow, so skip those that the query excludes.
-            let is_selected = |model: &str| {
-                filters.iter().filter_map(equality).all(|(column, value)| match column {
-                    "table_schema" => value == METRICS,
-                    "table_name" => value == model,
-                    _ => true,
-                })
-            };
+        let is_selected = |r: &Relation| {
+            filters.iter().filter_map(equality).all(|(column, value)| match column {
+                "table_schema" | "schemaname" => as_string(value).is_none_or(|v| v == r.schema),
+                "table_name" | "tablename" => as_string(value).is_none_or(|v| v == r.name),
+                "attrelid" => as_integer(value).is_none_or(|oid| oid == r.oid),
+                _ => true,
+            })
+        };
+        if table.name == "pg_stats" {
+            all.retain(is_selected);
+            let loaded = statistics::load(&self.scope, &mut all).await;
+            loaded.map_err(|e| DataFusionError::External(Box::new(e)))?;
+        } else if PER_COLUMN.contains(&table.name) {
             let planned = plan_models(&self.scope, &mut all, &is_selected).await;
             planned.map_err(|e| DataFusionError::External(Box::new(e)))?;
         }
         let scope = self.scope.clone();
-        let read = in_catalog(move || batch(table.columns, &table.read(&scope, all)?)).await;
+        let read =
+            in_catalog(move || table.read(&Metadata { scope: &scope, relations: all })).await;
         let batch = read.map_err(|e| DataFusionError::External(Box::new(e)))?;
         Ok(MemorySourceConfig::try_new_exec(&[vec![batch]], self.schema(), projection.cloned())?)
     }
 }
 
-/// Returns the two sides of `column = 'text'`.
-fn equality(filter: &Expr) -> Option<(&str, &str)> {
+/// Returns the two sides of `column = constant`.
+fn equality(filter: &Expr) -> Option<(&str, &ScalarValue)> {
     let Expr::BinaryExpr(sides) = filter else { return None };
-    let value = sides.right.as_literal()?.try_as_str()??;
+    let value = sides.right.as_literal()?;
     (sides.op == Operator::Eq).then_some((sides.left.try_as_col()?.name.as_str(), value))
 }

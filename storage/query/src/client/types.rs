@@ -25,16 +25,21 @@ const fn one(
 }
 
 /// The element types used by columns and catalog tables.
-pub(super) static TYPES: [PgType; 26] = [
+pub(super) static TYPES: [PgType; 33] = [
     one(16, "bool", "boolean", 1_000, 1, "B"),
     one(17, "bytea", "bytea", 1_001, -1, "U"),
     one(18, "char", "\"char\"", 1_002, 1, "Z"),
     one(19, "name", "name", 1_003, 64, "S"),
     one(20, "int8", "bigint", 1_016, 8, "N"),
     one(21, "int2", "smallint", 1_005, 2, "N"),
+    one(22, "int2vector", "int2vector", 1_006, -1, "A"),
     one(23, "int4", "integer", 1_007, 4, "N"),
+    one(24, "regproc", "regproc", 1_008, 4, "N"),
     one(25, "text", "text", 1_009, -1, "S"),
     one(26, "oid", "oid", 1_028, 4, "N"),
+    one(27, "tid", "tid", 1_010, 6, "U"),
+    one(28, "xid", "xid", 1_011, 4, "U"),
+    one(30, "oidvector", "oidvector", 1_013, -1, "A"),
     one(114, "json", "json", 199, -1, "U"),
     one(700, "float4", "real", 1_021, 4, "N"),
     one(701, "float8", "double precision", 1_022, 8, "N"),
@@ -46,10 +51,12 @@ pub(super) static TYPES: [PgType; 26] = [
     one(1_114, "timestamp", "timestamp without time zone", 1_115, 8, "D"),
     one(1_184, "timestamptz", "timestamp with time zone", 1_185, 8, "D"),
     one(1_186, "interval", "interval", 1_187, 16, "T"),
+    one(1_266, "timetz", "time with time zone", 1_270, 12, "D"),
     one(1_700, "numeric", "numeric", 1_231, -1, "N"),
     one(2_205, "regclass", "regclass", 2_210, 4, "N"),
     one(2_206, "regtype", "regtype", 2_211, 4, "N"),
     one(2_249, "record", "record", 2_287, -1, "P"),
+    one(2_278, "void", "void", 0, 4, "P"),
     one(2_950, "uuid", "uuid", 2_951, 16, "U"),
     one(3_802, "jsonb", "jsonb", 3_807, -1, "U"),
 ];
@@ -71,7 +78,6 @@ pub(super) fn of(data_type: &DataType) -> (i64, i64) {
         }
         // Only `numeric` can hold an unsigned 64-bit integer.
         DataType::UInt64 => 1_700,
-        DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View => 25,
         DataType::Binary
         | DataType::LargeBinary
         | DataType::BinaryView
@@ -81,15 +87,40 @@ pub(super) fn of(data_type: &DataType) -> (i64, i64) {
         DataType::Timestamp(_, None) => 1_114,
         DataType::Timestamp(_, Some(_)) => 1_184,
         DataType::Interval(_) | DataType::Duration(_) => 1_186,
-        DataType::List(f) | DataType::LargeList(f) | DataType::FixedSizeList(f, _) => {
+        DataType::List(f) if f.name() == "int2vector" => 22,
+        DataType::List(f) if f.name() == "oidvector" => 30,
+        DataType::List(f) | DataType::LargeList(f) | DataType::FixedSizeList(f, _)
+            if !f.data_type().is_nested() =>
+        {
             let (inner, digits) = of(f.data_type());
-            return (by_oid(inner).map_or(2_287, |t| t.list), digits);
+            return (by_oid(inner).map_or(1_009, |t| t.list), digits);
         }
-        DataType::Struct(_) | DataType::Map(..) => 2_249,
         DataType::Dictionary(_, values) => return of(values),
-        _ => 705,
+        // PostgreSQL has no ragged arrays, and its anonymous records have no field names.
+        nested if nested.is_nested() => 114,
+        _ => 25,
     };
     (oid, -1)
+}
+
+/// Returns the OID and modifier of the PostgreSQL type that represents an Arrow type.
+pub fn pg_type(data_type: &DataType) -> (u32, i32) {
+    let (oid, modifier) = of(data_type);
+    (oid.try_into().unwrap_or_default(), modifier.try_into().unwrap_or(-1))
+}
+
+/// Returns the OID of a PostgreSQL type, given its short or SQL name.
+pub fn pg_type_named(name: &str) -> Option<u32> {
+    by_name(name)?.try_into().ok()
+}
+
+/// Returns the `typstorage` of a type: plain, main or extended.
+pub(super) fn storage(oid: i64) -> &'static str {
+    match by_oid(oid) {
+        Some(t) if t.length != -1 => "p",
+        Some(t) if t.category == "N" => "m",
+        _ => "x",
+    }
 }
 
 /// Looks up a non-array type.
@@ -111,9 +142,13 @@ pub(super) fn by_name(name: &str) -> Option<i64> {
     let name = name.trim().to_ascii_lowercase();
     let name = name.strip_prefix("pg_catalog.").unwrap_or(&name);
     let found = |name: &str| {
-        TYPES
-            .iter()
-            .find(|t| t.name == name || t.sql_name == name || (t.oid == 23 && name == "int"))
+        let name = match name.split('(').next().unwrap_or(name).trim_matches(['"', ' ']) {
+            "int" => "int4",
+            "decimal" => "numeric",
+            "float" => "float8",
+            other => other,
+        };
+        TYPES.iter().find(|t| t.name == name || t.sql_name == name)
     };
     match name.strip_suffix("[]").or_else(|| name.strip_prefix('_')) {
         Some(inner) => found(inner).map(|t| t.list),

@@ -1,11 +1,10 @@
 //! The constraint tables of `information_schema`.
 
 use lakewright_storage::error::Result;
-use Kind::{Count, Text};
 
 use crate::client::pg_catalog::keys::{keys, KeyKind, SILVER};
 use crate::client::table::{Metadata, SparseRow};
-use crate::system::cells::{maybe, maybe_number, text, Cell, Kind};
+use crate::system::cells::{maybe, maybe_number, text, Cell};
 
 fn constraint(known: &Metadata<'_>, name: &str) -> SparseRow {
     vec![
@@ -22,19 +21,6 @@ fn of_table(known: &Metadata<'_>, name: &str) -> SparseRow {
         ("table_name", text(name)),
     ]
 }
-
-pub(crate) const CONSTRAINTS: &[(&str, Kind)] = &[
-    ("constraint_catalog", Text),
-    ("constraint_schema", Text),
-    ("constraint_name", Text),
-    ("table_catalog", Text),
-    ("table_schema", Text),
-    ("table_name", Text),
-    ("constraint_type", Text),
-    ("is_deferrable", Text),
-    ("initially_deferred", Text),
-    ("enforced", Text),
-];
 
 pub(crate) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
@@ -53,18 +39,6 @@ pub(crate) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-pub(crate) const KEY_COLUMNS: &[(&str, Kind)] = &[
-    ("constraint_catalog", Text),
-    ("constraint_schema", Text),
-    ("constraint_name", Text),
-    ("table_catalog", Text),
-    ("table_schema", Text),
-    ("table_name", Text),
-    ("column_name", Text),
-    ("ordinal_position", Count),
-    ("position_in_unique_constraint", Count),
-];
-
 pub(crate) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
     for key in keys(known)? {
@@ -80,26 +54,11 @@ pub(crate) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-pub(crate) const REFERENCES: &[(&str, Kind)] = &[
-    ("constraint_catalog", Text),
-    ("constraint_schema", Text),
-    ("constraint_name", Text),
-    ("unique_constraint_catalog", Text),
-    ("unique_constraint_schema", Text),
-    ("unique_constraint_name", Text),
-    ("match_option", Text),
-    ("update_rule", Text),
-    ("delete_rule", Text),
-];
-
 pub(crate) fn references(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let all = keys(known)?;
     let mut out = Vec::new();
-    for key in &all {
-        let KeyKind::Foreign { table, column } = &key.kind else { continue };
-        let to = all.iter().find(|k| {
-            k.index.is_some() && k.table_name == *table && k.columns == std::slice::from_ref(column)
-        });
+    for key in all.iter().filter(|key| matches!(key.kind, KeyKind::Foreign { .. })) {
+        let to = key.target(&all);
         let mut row = constraint(known, &key.name);
         row.extend([
             ("unique_constraint_catalog", text(&known.scope.slug)),
@@ -114,16 +73,6 @@ pub(crate) fn references(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     }
     Ok(out)
 }
-
-pub(crate) const USED_COLUMNS: &[(&str, Kind)] = &[
-    ("table_catalog", Text),
-    ("table_schema", Text),
-    ("table_name", Text),
-    ("column_name", Text),
-    ("constraint_catalog", Text),
-    ("constraint_schema", Text),
-    ("constraint_name", Text),
-];
 
 pub(crate) fn used_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();

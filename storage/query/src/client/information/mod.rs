@@ -10,12 +10,12 @@ use datafusion::catalog::{MemoryCatalogProviderList, SchemaProvider as _, TableP
 use datafusion::error::Result as DfResult;
 use lakewright_proto::Layer;
 use lakewright_storage::error::Result;
-use Kind::{Count, Text};
 
+use super::pg_catalog::keys::{is_required, keys as all_keys};
 use super::relations::{schemas, Relation};
-use super::table::{MetaTable, Metadata, SparseRow};
+use super::table::{Generator, Metadata, SparseRow};
 use super::types;
-use crate::system::cells::{maybe, maybe_number, text, Cell, Kind};
+use crate::system::cells::{maybe, maybe_number, text, Cell};
 
 /// The schema name.
 pub(super) const NAME: &str = "information_schema";
@@ -30,26 +30,10 @@ pub(super) async fn of_engine(name: &str) -> DfResult<Option<Arc<dyn TableProvid
     InformationSchemaProvider::new(Arc::new(MemoryCatalogProviderList::new())).table(name).await
 }
 
-pub(super) static TABLES: [MetaTable; 8] = [
-    MetaTable {
-        name: "tables",
-        columns: &[
-            ("table_catalog", Text),
-            ("table_schema", Text),
-            ("table_name", Text),
-            ("table_type", Text),
-        ],
-        rows: tables,
-    },
-    MetaTable {
+pub(super) static TABLES: &[Generator] = &[
+    Generator { name: "tables", rows: tables },
+    Generator {
         name: "views",
-        columns: &[
-            ("table_catalog", Text),
-            ("table_schema", Text),
-            ("table_name", Text),
-            ("definition", Text),
-            ("view_definition", Text),
-        ],
         rows: |known| {
             let row = |r: &Relation| {
                 let sql = &r.view.as_ref()?.sql;
@@ -61,32 +45,61 @@ pub(super) static TABLES: [MetaTable; 8] = [
                     ("view_definition", text(sql)),
                 ])
             };
-            Ok(known.relations.iter().filter_map(row).collect())
+            Ok(listed(known).filter_map(row).collect())
         },
     },
-    MetaTable { name: "columns", columns: COLUMNS, rows: columns },
-    MetaTable { name: "schemata", columns: SCHEMATA, rows: schemata },
-    MetaTable { name: "table_constraints", columns: keys::CONSTRAINTS, rows: keys::constraints },
-    MetaTable { name: "key_column_usage", columns: keys::KEY_COLUMNS, rows: keys::key_columns },
-    MetaTable {
-        name: "referential_constraints",
-        columns: keys::REFERENCES,
-        rows: keys::references,
-    },
-    MetaTable {
-        name: "constraint_column_usage",
-        columns: keys::USED_COLUMNS,
-        rows: keys::used_columns,
+    Generator { name: "columns", rows: columns },
+    Generator { name: "schemata", rows: schemata },
+    Generator { name: "table_constraints", rows: keys::constraints },
+    Generator { name: "key_column_usage", rows: keys::key_columns },
+    Generator { name: "referential_constraints", rows: keys::references },
+    Generator { name: "constraint_column_usage", rows: keys::used_columns },
+    Generator { name: "table_privileges", rows: privileges },
+    Generator { name: "role_table_grants", rows: privileges },
+    Generator {
+        name: "character_sets",
+        rows: |_| {
+            Ok(vec![vec![
+                ("character_set_name", text("UTF8")),
+                ("character_repertoire", text("UCS")),
+                ("form_of_use", text("UTF8")),
+            ]])
+        },
     },
 ];
 
-/// Omits `pg_catalog`, which would clutter table listings.
+/// Omits `pg_catalog`, which would clutter table listings. PostgreSQL also omits materialized
+/// views, so its clients add them from `pg_class` and would see them twice.
+fn listed<'a>(known: &'a Metadata<'a>) -> impl Iterator<Item = &'a Relation> {
+    let is_postgres = known.scope.session_settings.is_postgres;
+    known.relations.iter().filter(move |r| {
+        r.schema != "pg_catalog"
+            && !(is_postgres && r.view.as_ref().is_some_and(|v| v.materialized))
+    })
+}
+
+fn privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |r: &Relation| {
+        vec![
+            ("grantor", text(&known.scope.session_settings.user)),
+            ("grantee", text(&known.scope.session_settings.user)),
+            ("table_catalog", text(&known.scope.slug)),
+            ("table_schema", text(r.schema)),
+            ("table_name", text(&r.name)),
+            ("privilege_type", text("SELECT")),
+            ("is_grantable", text("NO")),
+            ("with_hierarchy", text("YES")),
+        ]
+    };
+    Ok(listed(known).map(row).collect())
+}
+
 fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let catalog = &known.scope.slug;
+    let (catalog, is_postgres) = (&known.scope.slug, known.scope.session_settings.is_postgres);
     let row = |schema: &str, name: &str, is_view: bool| {
-        let kind = if is_view {
+        let kind = if is_view || (is_postgres && schema == NAME) {
             "VIEW"
-        } else if schema == Layer::System.as_str() || schema == NAME {
+        } else if !is_postgres && (schema == Layer::System.as_str() || schema == NAME) {
             "SYSTEM TABLE"
         } else {
             "BASE TABLE"
@@ -96,25 +109,13 @@ fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("table_schema", text(schema)),
             ("table_name", text(name)),
             ("table_type", text(kind)),
+            ("is_insertable_into", text("NO")),
+            ("is_typed", text("NO")),
         ]
     };
-    let own = known
-        .relations
-        .iter()
-        .filter(|r| r.schema != "pg_catalog")
-        .map(|r| row(r.schema, &r.name, r.view.is_some()));
+    let own = listed(known).map(|r| row(r.schema, &r.name, r.view.is_some()));
     Ok(own.chain(ENGINE_TABLES.iter().map(|name| row(NAME, name, false))).collect())
 }
-
-const SCHEMATA: &[(&str, Kind)] = &[
-    ("catalog_name", Text),
-    ("schema_name", Text),
-    ("schema_owner", Text),
-    ("default_character_set_catalog", Text),
-    ("default_character_set_schema", Text),
-    ("default_character_set_name", Text),
-    ("sql_path", Text),
-];
 
 fn schemata(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut names: Vec<&str> = schemas()
@@ -122,61 +123,41 @@ fn schemata(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         .filter(|name| ![NAME, "pg_catalog"].contains(name))
         .collect();
     names.sort_unstable();
-    let row = |name: &str| {
-        let mut row: SparseRow = SCHEMATA.iter().map(|(column, _)| (*column, Cell::Null)).collect();
-        row.extend([("catalog_name", text(&known.scope.slug)), ("schema_name", text(name))]);
-        row
-    };
+    let row =
+        |name: &str| vec![("catalog_name", text(&known.scope.slug)), ("schema_name", text(name))];
     Ok(names.into_iter().map(row).collect())
 }
 
-const COLUMNS: &[(&str, Kind)] = &[
-    ("table_catalog", Text),
-    ("table_schema", Text),
-    ("table_name", Text),
-    ("column_name", Text),
-    ("ordinal_position", Count),
-    ("column_default", Text),
-    ("is_nullable", Text),
-    ("data_type", Text),
-    ("character_maximum_length", Count),
-    ("character_octet_length", Count),
-    ("numeric_precision", Count),
-    ("numeric_precision_radix", Count),
-    ("numeric_scale", Count),
-    ("datetime_precision", Count),
-    ("interval_type", Text),
-    ("udt_catalog", Text),
-    ("udt_schema", Text),
-    ("udt_name", Text),
-    ("is_identity", Text),
-    ("is_generated", Text),
-    ("is_updatable", Text),
-];
-
 fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut out = Vec::new();
-    for r in known.relations.iter().filter(|r| ![NAME, "pg_catalog"].contains(&r.schema)) {
+    let (keys, mut out) = (all_keys(known)?, Vec::new());
+    for r in listed(known).filter(|r| r.schema != NAME) {
         for (field, at) in r.types()?.fields().iter().zip(1i64..) {
             let (precision, radix, scale) = digits(field.data_type());
+            let (oid, _) = types::of(field.data_type());
+            // DataFusion's client dialects expect the Arrow type name.
+            let type_name = match known.scope.session_settings.is_postgres {
+                true => text(types::by_oid(oid).map_or("ARRAY", |t| t.sql_name)),
+                false => text(field.data_type()),
+            };
+            let second_digits = match field.data_type() {
+                DataType::Date32 | DataType::Date64 => Some(0),
+                other => other.is_temporal().then_some(6),
+            };
             out.push(vec![
                 ("table_catalog", text(&known.scope.slug)),
                 ("table_schema", text(r.schema)),
                 ("table_name", text(&r.name)),
                 ("column_name", text(field.name())),
                 ("ordinal_position", Cell::Number(at)),
-                ("column_default", Cell::Null),
-                ("is_nullable", text(if field.is_nullable() { "YES" } else { "NO" })),
-                // DataFusion client dialects expect the Arrow type name here. The PostgreSQL name
-                // is in `udt_name`.
-                ("data_type", text(field.data_type())),
+                ("is_nullable", text(if is_required(&keys, r.oid, field) { "NO" } else { "YES" })),
+                ("data_type", type_name),
+                ("datetime_precision", maybe_number(second_digits)),
                 ("numeric_precision", maybe_number(precision)),
                 ("numeric_precision_radix", maybe_number(radix)),
                 ("numeric_scale", maybe_number(scale)),
-                ("interval_type", Cell::Null),
                 ("udt_catalog", text(&known.scope.slug)),
                 ("udt_schema", text("pg_catalog")),
-                ("udt_name", maybe(types::name(types::of(field.data_type()).0))),
+                ("udt_name", maybe(types::name(oid))),
                 ("is_identity", text("NO")),
                 ("is_generated", text("NEVER")),
                 ("is_updatable", text("NO")),

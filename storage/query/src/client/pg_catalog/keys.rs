@@ -3,13 +3,14 @@
 
 use std::slice::from_ref;
 
+use arrow_schema::Field;
 use lakewright_storage::error::Result;
-use Kind::{Flag, Number, Numbers, Text};
 
+use super::catalog_oid;
 use crate::client::identifiers::quoted;
-use crate::client::relations::{schema_oid, Relation};
-use crate::client::table::{MetaTable, Metadata, SparseRow};
-use crate::system::cells::{number, text, Cell, Kind};
+use crate::client::relations::{find, schema_oid, Relation};
+use crate::client::table::{Generator, Metadata, SparseRow};
+use crate::system::cells::{number, text, Cell};
 
 /// The first OID for keys and indexes, below the range for tables.
 const FIRST_KEY: i64 = 100_000;
@@ -43,18 +44,39 @@ pub(crate) struct Key {
 }
 
 impl Key {
+    fn column_list(&self) -> String {
+        self.columns.iter().map(|c| quoted(c)).collect::<Vec<_>>().join(", ")
+    }
+
+    /// Returns the primary or unique key that a foreign key references.
+    pub(crate) fn target<'a>(&self, all: &'a [Key]) -> Option<&'a Key> {
+        let KeyKind::Foreign { table, column } = &self.kind else { return None };
+        all.iter()
+            .find(|k| k.index.is_some() && k.table_name == *table && k.columns == from_ref(column))
+    }
+
+    /// Returns the SQL definition of the key's index.
+    pub(crate) fn index_definition(&self) -> String {
+        let (name, table) = (quoted(&self.name), quoted(&self.table_name));
+        format!(
+            "CREATE UNIQUE INDEX {name} ON {SILVER}.{table} USING btree ({})",
+            self.column_list()
+        )
+    }
+
     /// Returns the constraint's SQL definition.
-    pub(crate) fn definition(&self) -> String {
-        let columns = self.columns.iter().map(|c| quoted(c)).collect::<Vec<_>>().join(", ");
+    pub(crate) fn definition(&self, known: &Metadata<'_>) -> String {
+        let columns = self.column_list();
         match &self.kind {
             KeyKind::Primary => format!("PRIMARY KEY ({columns})"),
             KeyKind::Unique => format!("UNIQUE ({columns})"),
             KeyKind::Foreign { table, column } => {
-                format!(
-                    "FOREIGN KEY ({columns}) REFERENCES {SILVER}.{}({})",
-                    quoted(table),
-                    quoted(column)
-                )
+                let table = quoted(table);
+                let is_bare = known.scope.session_settings.is_postgres
+                    && find(known.scope, &known.relations, &table)
+                        .is_some_and(|r| r.schema == SILVER);
+                let table = if is_bare { table } else { format!("{SILVER}.{table}") };
+                format!("FOREIGN KEY ({columns}) REFERENCES {table}({})", quoted(column))
             }
         }
     }
@@ -91,6 +113,14 @@ pub(crate) fn keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
     Ok(out)
 }
 
+/// Returns whether a column cannot be NULL. Files declare even the primary key as nullable.
+pub(crate) fn is_required(all: &[Key], table: i64, field: &Field) -> bool {
+    let is_in = |k: &Key| {
+        k.table == table && k.kind == KeyKind::Primary && k.columns.contains(field.name())
+    };
+    !field.is_nullable() || all.iter().any(is_in)
+}
+
 fn add(all: &mut Vec<Key>, table: &Relation, kind: KeyKind, columns: Vec<String>) {
     let name = match &kind {
         KeyKind::Primary => format!("{}_pkey", table.name),
@@ -110,65 +140,43 @@ fn add(all: &mut Vec<Key>, table: &Relation, kind: KeyKind, columns: Vec<String>
     });
 }
 
-pub(crate) static TABLES: [MetaTable; 2] = [
-    MetaTable {
-        name: "pg_constraint",
-        columns: &[
-            ("oid", Number),
-            ("conname", Text),
-            ("connamespace", Number),
-            ("contype", Text),
-            ("condeferrable", Flag),
-            ("condeferred", Flag),
-            ("convalidated", Flag),
-            ("conrelid", Number),
-            ("contypid", Number),
-            ("conindid", Number),
-            ("conparentid", Number),
-            ("confrelid", Number),
-            ("confupdtype", Text),
-            ("confdeltype", Text),
-            ("confmatchtype", Text),
-            ("conislocal", Flag),
-            ("coninhcount", Number),
-            ("connoinherit", Flag),
-            ("conkey", Numbers),
-            ("confkey", Numbers),
-            ("conbin", Text),
-        ],
-        rows: constraints,
-    },
-    MetaTable {
-        name: "pg_index",
-        columns: &[
-            ("indexrelid", Number),
-            ("indrelid", Number),
-            ("indnatts", Number),
-            ("indnkeyatts", Number),
-            ("indisunique", Flag),
-            ("indisprimary", Flag),
-            ("indisexclusion", Flag),
-            ("indimmediate", Flag),
-            ("indisclustered", Flag),
-            ("indisvalid", Flag),
-            ("indcheckxmin", Flag),
-            ("indisready", Flag),
-            ("indislive", Flag),
-            ("indisreplident", Flag),
-            ("indkey", Numbers),
-            ("indcollation", Numbers),
-            ("indclass", Numbers),
-            ("indoption", Numbers),
-            ("indexprs", Text),
-            ("indpred", Text),
-        ],
-        rows: indexes,
-    },
+pub(crate) static TABLES: &[Generator] = &[
+    Generator { name: "pg_constraint", rows: constraints },
+    Generator { name: "pg_index", rows: indexes },
+    Generator { name: "pg_indexes", rows: index_definitions },
+    Generator { name: "pg_depend", rows: dependencies },
 ];
 
+fn index_definitions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |key: &Key| {
+        vec![
+            ("schemaname", text(SILVER)),
+            ("tablename", text(&key.table_name)),
+            ("indexname", text(&key.name)),
+            ("indexdef", text(key.index_definition())),
+        ]
+    };
+    Ok(keys(known)?.iter().filter(|key| key.index.is_some()).map(row).collect())
+}
+
+/// Links each foreign key to the index that it references, which is how older drivers find it.
+fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let all = keys(known)?;
+    let row = |key: &Key| {
+        Some(vec![
+            ("refobjid", number(key.target(&all)?.index?)),
+            ("refclassid", number(catalog_oid(known, "pg_class"))),
+            ("objid", number(key.oid)),
+            ("classid", number(catalog_oid(known, "pg_constraint"))),
+            ("deptype", text("n")),
+        ])
+    };
+    Ok(all.iter().filter_map(row).collect())
+}
+
 fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut out = Vec::new();
-    for key in keys(known)? {
+    let (all, mut out) = (keys(known)?, Vec::new());
+    for key in &all {
         let kind = match key.kind {
             KeyKind::Primary => "p",
             KeyKind::Unique => "u",
@@ -181,10 +189,9 @@ fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("contype", text(kind)),
             ("convalidated", Cell::Flag(key.kind == KeyKind::Primary)),
             ("conrelid", number(key.table)),
-            ("conindid", number(key.index.unwrap_or(0))),
+            ("conindid", number(key.target(&all).unwrap_or(key).index.unwrap_or(0))),
             ("conislocal", Cell::Flag(true)),
             ("conkey", places(known, key.table, &key.columns)?),
-            ("conbin", Cell::Null),
         ];
         if let KeyKind::Foreign { table, column } = &key.kind {
             let to = known
@@ -217,9 +224,11 @@ fn indexes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("indnkeyatts", number(key.columns.len())),
             ("indisprimary", Cell::Flag(key.kind == KeyKind::Primary)),
             ("indkey", places(known, key.table, &key.columns)?),
-            ("indexprs", Cell::Null),
-            ("indpred", Cell::Null),
         ];
+        row.extend(
+            ["indcollation", "indclass", "indoption"]
+                .map(|column| (column, Cell::Numbers(vec![0; key.columns.len()]))),
+        );
         row.extend(
             ["indisunique", "indimmediate", "indisvalid", "indisready", "indislive"]
                 .map(|column| (column, Cell::Flag(true))),

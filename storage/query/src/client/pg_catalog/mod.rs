@@ -1,34 +1,32 @@
 //! The `pg_catalog` tables for schemas, tables, columns, settings and the current user.
 
-pub(crate) mod empty;
 pub(crate) mod keys;
+pub(crate) mod statistics;
 pub(crate) mod type_names;
 pub(crate) mod views;
 
+use arrow_schema::Field;
+use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
 use lakewright_storage::error::Result;
-use Kind::{Flag, Number, Real, Text, Texts, Time};
 
 use super::relations::{schema_oid, schemas, Relation};
 use super::settings::{value, Setting, SETTINGS};
-use super::table::{MetaTable, Metadata, SparseRow};
-use super::types;
-use crate::system::cells::{number, text, Cell, Kind};
+use super::table::{Generator, Metadata, SparseRow, KEYWORDS};
+use super::{identifiers, types};
+use crate::system::cells::{number, text, Cell};
 
 /// The OID of the current user, who is reported as the owner of every object.
 pub(super) const OWNER: i64 = 10;
 /// The OID of the only database, which is the tenant's catalog.
-const DATABASE: i64 = 5;
+pub(super) const DATABASE: i64 = 5;
+/// PostgreSQL's OIDs for the default tablespace and access methods, which clients join on.
+const TABLESPACE: i64 = 1_663;
+const HEAP: i64 = 2;
+const BTREE: i64 = 403;
 
-pub(super) static TABLES: [MetaTable; 11] = [
-    MetaTable {
+pub(super) static TABLES: &[Generator] = &[
+    Generator {
         name: "pg_namespace",
-        columns: &[
-            ("oid", Number),
-            ("nspname", Text),
-            ("nspowner", Number),
-            ("nspacl", Texts),
-            ("xmin", Number),
-        ],
         rows: |_| {
             let row = |(name, oid): (&str, i64)| {
                 vec![("oid", number(oid)), ("nspname", text(name)), ("nspowner", number(OWNER))]
@@ -36,32 +34,35 @@ pub(super) static TABLES: [MetaTable; 11] = [
             Ok(schemas().map(row).collect())
         },
     },
-    MetaTable { name: "pg_class", columns: CLASS, rows: classes },
-    MetaTable { name: "pg_attribute", columns: ATTRIBUTE, rows: attributes },
-    MetaTable {
-        name: "pg_description",
-        columns: &[
-            ("objoid", Number),
-            ("classoid", Number),
-            ("objsubid", Number),
-            ("description", Text),
-        ],
-        rows: descriptions,
+    Generator { name: "pg_class", rows: classes },
+    Generator { name: "pg_attribute", rows: attributes },
+    Generator { name: "pg_description", rows: descriptions },
+    Generator { name: "pg_type", rows: |_| Ok(type_names::rows()) },
+    Generator { name: "pg_proc", rows: |_| Ok(type_names::procedures()) },
+    Generator { name: "pg_stats", rows: |known| Ok(statistics::rows(known)) },
+    Generator { name: KEYWORDS, rows: |_| Ok(ALL_KEYWORDS.iter().copied().map(keyword).collect()) },
+    Generator {
+        name: "pg_am",
+        rows: |_| {
+            let row = |oid: i64, name: &str, kind: &str| {
+                vec![("oid", number(oid)), ("amname", text(name)), ("amtype", text(kind))]
+            };
+            Ok(vec![row(HEAP, "heap", "t"), row(BTREE, "btree", "i")])
+        },
     },
-    MetaTable { name: "pg_type", columns: type_names::COLUMNS, rows: |_| Ok(type_names::rows()) },
-    MetaTable { name: "pg_database", columns: DATABASES, rows: databases },
-    MetaTable {
+    Generator {
+        name: "pg_tablespace",
+        rows: |_| {
+            Ok(vec![vec![
+                ("oid", number(TABLESPACE)),
+                ("spcname", text("pg_default")),
+                ("spcowner", number(OWNER)),
+            ]])
+        },
+    },
+    Generator { name: "pg_database", rows: databases },
+    Generator {
         name: "pg_tables",
-        columns: &[
-            ("schemaname", Text),
-            ("tablename", Text),
-            ("tableowner", Text),
-            ("tablespace", Text),
-            ("hasindexes", Flag),
-            ("hasrules", Flag),
-            ("hastriggers", Flag),
-            ("rowsecurity", Flag),
-        ],
         rows: |known| {
             let owner = &known.scope.session_settings.user;
             let row = |r: &Relation| {
@@ -69,21 +70,13 @@ pub(super) static TABLES: [MetaTable; 11] = [
                     ("schemaname", text(r.schema)),
                     ("tablename", text(&r.name)),
                     ("tableowner", text(owner)),
-                    ("tablespace", Cell::Null),
                 ]
             };
             Ok(known.relations.iter().filter(|r| r.view.is_none()).map(row).collect())
         },
     },
-    MetaTable {
+    Generator {
         name: "pg_stat_user_tables",
-        columns: &[
-            ("relid", Number),
-            ("schemaname", Text),
-            ("relname", Text),
-            ("n_live_tup", Number),
-            ("n_dead_tup", Number),
-        ],
         rows: |known| {
             let row = |r: &Relation| {
                 vec![
@@ -96,20 +89,8 @@ pub(super) static TABLES: [MetaTable; 11] = [
             Ok(known.relations.iter().filter(|r| r.rows() >= 0).map(row).collect())
         },
     },
-    MetaTable {
+    Generator {
         name: "pg_settings",
-        columns: &[
-            ("name", Text),
-            ("setting", Text),
-            ("unit", Text),
-            ("category", Text),
-            ("short_desc", Text),
-            ("context", Text),
-            ("vartype", Text),
-            ("source", Text),
-            ("boot_val", Text),
-            ("reset_val", Text),
-        ],
         rows: |known| {
             let row = |s: &Setting| {
                 let now = value(known.scope, s.name).unwrap_or_default();
@@ -117,7 +98,6 @@ pub(super) static TABLES: [MetaTable; 11] = [
                     ("name", text(s.shown)),
                     ("source", text(if now == s.default { "default" } else { "session" })),
                     ("setting", text(now)),
-                    ("unit", Cell::Null),
                     ("short_desc", text(s.about)),
                     ("context", text(if s.is_fixed() { "internal" } else { "user" })),
                     ("vartype", text("string")),
@@ -128,17 +108,9 @@ pub(super) static TABLES: [MetaTable; 11] = [
             Ok(SETTINGS.iter().map(row).collect())
         },
     },
-    MetaTable { name: "pg_roles", columns: ROLE, rows: role },
-    MetaTable {
+    Generator { name: "pg_roles", rows: role },
+    Generator {
         name: "pg_user",
-        columns: &[
-            ("usename", Text),
-            ("usesysid", Number),
-            ("usecreatedb", Flag),
-            ("usesuper", Flag),
-            ("userepl", Flag),
-            ("usebypassrls", Flag),
-        ],
         rows: |known| {
             Ok(vec![vec![
                 ("usename", text(&known.scope.session_settings.user)),
@@ -148,46 +120,26 @@ pub(super) static TABLES: [MetaTable; 11] = [
     },
 ];
 
-const CLASS: &[(&str, Kind)] = &[
-    ("oid", Number),
-    ("relname", Text),
-    ("relnamespace", Number),
-    ("reltype", Number),
-    ("reloftype", Number),
-    ("relowner", Number),
-    ("relam", Number),
-    ("relfilenode", Number),
-    ("reltablespace", Number),
-    ("relpages", Number),
-    ("reltuples", Real),
-    ("relallvisible", Number),
-    ("reltoastrelid", Number),
-    ("relhasindex", Flag),
-    ("relisshared", Flag),
-    ("relpersistence", Text),
-    ("relkind", Text),
-    ("relnatts", Number),
-    ("relchecks", Number),
-    ("relhasrules", Flag),
-    ("relhastriggers", Flag),
-    ("relhassubclass", Flag),
-    ("relrowsecurity", Flag),
-    ("relforcerowsecurity", Flag),
-    ("relispopulated", Flag),
-    ("relreplident", Text),
-    ("relispartition", Flag),
-    ("relrewrite", Number),
-    ("relfrozenxid", Number),
-    ("relminmxid", Number),
-    ("relacl", Texts),
-    ("reloptions", Texts),
-    ("relpartbound", Text),
-    ("xmin", Number),
-];
+fn keyword(word: &str) -> SparseRow {
+    let word = word.to_lowercase();
+    let (code, category) =
+        if identifiers::is_reserved(&word) { ("R", "reserved") } else { ("U", "unreserved") };
+    vec![("word", text(word)), ("catcode", text(code)), ("catdesc", text(category))]
+}
+
+/// Returns the OID of a table in `pg_catalog`.
+pub(super) fn catalog_oid(known: &Metadata<'_>, name: &str) -> i64 {
+    known.relations.iter().find(|r| r.schema == "pg_catalog" && r.name == name).map_or(0, |r| r.oid)
+}
 
 /// Lists tables and key indexes.
 fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let class = |oid: i64, schema: &str, name: &str, kind: &str, columns: usize, rows: i64| {
+        let method = match kind {
+            "i" => BTREE,
+            "v" => 0,
+            _ => HEAP,
+        };
         vec![
             ("oid", number(oid)),
             ("relname", text(name)),
@@ -198,11 +150,12 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("relkind", text(kind)),
             ("relnatts", number(columns)),
             ("relispopulated", Cell::Flag(true)),
-            ("relreplident", text("n")),
-            ("relpartbound", Cell::Null),
+            ("relreplident", text(if method == HEAP { "d" } else { "n" })),
+            ("relam", number(method)),
         ]
     };
     let keys = keys::keys(known)?;
+    let user = &known.scope.session_settings.user;
     let mut out = Vec::with_capacity(known.relations.len());
     for r in &known.relations {
         let kind = r.view.as_ref().map_or("r", |view| if view.materialized { "m" } else { "v" });
@@ -211,6 +164,18 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             "relhasindex",
             Cell::Flag(keys.iter().any(|k| k.index.is_some() && k.table == r.oid)),
         ));
+        // PostgreSQL implements foreign keys as triggers, so psql looks for them only if this is set.
+        let is_linked = |k: &keys::Key| match &k.kind {
+            keys::KeyKind::Foreign { table, .. } => {
+                k.table == r.oid || (r.schema == keys::SILVER && *table == r.name)
+            }
+            _ => false,
+        };
+        row.extend([
+            ("relhastriggers", Cell::Flag(keys.iter().any(is_linked))),
+            ("relpages", number(r.bytes().unsigned_abs().div_ceil(8_192))),
+            ("relacl", Cell::Texts(vec![format!("{user}=r/{user}")])),
+        ]);
         out.push(row);
     }
     out.extend(
@@ -220,61 +185,45 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-const ATTRIBUTE: &[(&str, Kind)] = &[
-    ("attrelid", Number),
-    ("attname", Text),
-    ("atttypid", Number),
-    ("attstattarget", Number),
-    ("attlen", Number),
-    ("attnum", Number),
-    ("attndims", Number),
-    ("attcacheoff", Number),
-    ("atttypmod", Number),
-    ("attbyval", Flag),
-    ("attalign", Text),
-    ("attstorage", Text),
-    ("attcompression", Text),
-    ("attnotnull", Flag),
-    ("atthasdef", Flag),
-    ("atthasmissing", Flag),
-    ("attidentity", Text),
-    ("attgenerated", Text),
-    ("attisdropped", Flag),
-    ("attislocal", Flag),
-    ("attinhcount", Number),
-    ("attcollation", Number),
-    ("attacl", Texts),
-    ("attoptions", Texts),
-    ("attfdwoptions", Texts),
-];
-
+/// Lists the columns of tables and of key indexes.
 fn attributes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut out = Vec::new();
+    let (keys, mut out) = (keys::keys(known)?, Vec::new());
     for r in &known.relations {
-        for (field, at) in r.types()?.fields().iter().zip(1..) {
-            let (oid, digits) = types::of(field.data_type());
-            out.push(vec![
-                ("attrelid", number(r.oid)),
-                ("attname", text(field.name())),
-                ("atttypid", number(oid)),
-                ("attlen", number(types::by_oid(oid).map_or(-1, |t| t.length))),
-                ("attnum", Cell::Number(at)),
-                ("atttypmod", number(digits)),
-                ("attstattarget", number(-1)),
-                ("attislocal", Cell::Flag(true)),
-            ]);
+        let schema = r.types()?;
+        for (field, at) in schema.fields().iter().zip(1..) {
+            let mut row = attribute(r.oid, field, at);
+            row.push(("attnotnull", Cell::Flag(keys::is_required(&keys, r.oid, field))));
+            out.push(row);
+        }
+        for key in keys.iter().filter(|key| key.table == r.oid) {
+            let Some(index) = key.index else { continue };
+            let fields = key.columns.iter().filter_map(|name| schema.field_with_name(name).ok());
+            out.extend(fields.zip(1..).map(|(field, at)| attribute(index, field, at)));
         }
     }
     Ok(out)
 }
 
+fn attribute(relation: i64, field: &Field, position: i64) -> SparseRow {
+    let (oid, digits) = types::of(field.data_type());
+    let scalar = types::by_oid(oid);
+    vec![
+        ("attrelid", number(relation)),
+        ("attname", text(field.name())),
+        ("atttypid", number(oid)),
+        ("attlen", number(scalar.map_or(-1, |t| t.length))),
+        ("attnum", number(position)),
+        ("attndims", number(scalar.is_none())),
+        ("atttypmod", number(digits)),
+        ("attstorage", text(types::storage(oid))),
+        ("attstattarget", number(-1)),
+        ("attislocal", Cell::Flag(true)),
+    ]
+}
+
 /// Lists the field descriptions from packs.
 fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let class = known
-        .relations
-        .iter()
-        .find(|r| r.schema == "pg_catalog" && r.name == "pg_class")
-        .map_or(0, |r| r.oid);
+    let class = catalog_oid(known, "pg_class");
     let mut out = Vec::new();
     for r in &known.relations {
         for (field, at) in r.columns()?.fields().iter().zip(1..) {
@@ -290,23 +239,6 @@ fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-const DATABASES: &[(&str, Kind)] = &[
-    ("oid", Number),
-    ("datname", Text),
-    ("datdba", Number),
-    ("encoding", Number),
-    ("datlocprovider", Text),
-    ("datistemplate", Flag),
-    ("datallowconn", Flag),
-    ("datconnlimit", Number),
-    ("datfrozenxid", Number),
-    ("dattablespace", Number),
-    ("datcollate", Text),
-    ("datctype", Text),
-    ("daticulocale", Text),
-    ("datacl", Texts),
-];
-
 fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(vec![vec![
         ("oid", number(DATABASE)),
@@ -317,27 +249,11 @@ fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         ("datlocprovider", text("c")),
         ("datallowconn", Cell::Flag(true)),
         ("datconnlimit", number(-1)),
+        ("dattablespace", number(TABLESPACE)),
         ("datcollate", text("C")),
         ("datctype", text("C")),
-        ("daticulocale", Cell::Null),
     ]])
 }
-
-const ROLE: &[(&str, Kind)] = &[
-    ("oid", Number),
-    ("rolname", Text),
-    ("rolsuper", Flag),
-    ("rolinherit", Flag),
-    ("rolcreaterole", Flag),
-    ("rolcreatedb", Flag),
-    ("rolcanlogin", Flag),
-    ("rolreplication", Flag),
-    ("rolconnlimit", Number),
-    ("rolpassword", Text),
-    ("rolvaliduntil", Time),
-    ("rolbypassrls", Flag),
-    ("rolconfig", Texts),
-];
 
 /// Lists only the current user.
 fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
@@ -347,6 +263,5 @@ fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         ("rolinherit", Cell::Flag(true)),
         ("rolcanlogin", Cell::Flag(true)),
         ("rolconnlimit", number(-1)),
-        ("rolpassword", Cell::Null),
     ]])
 }

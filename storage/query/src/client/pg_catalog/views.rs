@@ -3,33 +3,13 @@
 use lakewright_storage::catalog::keyspace::Users;
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::error::Result;
-use Kind::{Flag, Text};
 
-use crate::client::table::{MetaTable, Metadata, SparseRow};
-use crate::system::cells::{maybe, text, Cell, Kind};
+use crate::client::table::{Generator, Metadata, SparseRow};
+use crate::system::cells::{maybe, text, Cell};
 
-pub(crate) static TABLES: [MetaTable; 2] = [
-    MetaTable {
-        name: "pg_views",
-        columns: &[
-            ("schemaname", Text),
-            ("viewname", Text),
-            ("viewowner", Text),
-            ("definition", Text),
-        ],
-        rows: |known| rows(known, false),
-    },
-    MetaTable {
-        name: "pg_matviews",
-        columns: &[
-            ("schemaname", Text),
-            ("matviewname", Text),
-            ("matviewowner", Text),
-            ("ispopulated", Flag),
-            ("definition", Text),
-        ],
-        rows: |known| rows(known, true),
-    },
+pub(crate) static TABLES: &[Generator] = &[
+    Generator { name: "pg_views", rows: |known| rows(known, false) },
+    Generator { name: "pg_matviews", rows: |known| rows(known, true) },
 ];
 
 fn rows(known: &Metadata<'_>, materialized: bool) -> Result<Vec<SparseRow>> {

@@ -1,0 +1,155 @@
+//! Rewrites set-returning functions to `unnest`, and scalar functions in FROM to subqueries.
+
+use std::ops::ControlFlow;
+
+use datafusion::execution::SessionState;
+use datafusion::sql::sqlparser::ast::{
+    BinaryOperator, DataType, Expr, Ident, Select, SelectItem, TableAlias, TableFactor,
+};
+use lakewright_sql::functions::forms::from_template;
+use lakewright_sql::rewrite::precedence::{call, take_expr};
+use lakewright_sql::walk::visit_expressions;
+
+use super::catalog_types::CatalogTypes;
+use super::{as_call, last, operands, without_catalog};
+use crate::client::table::KEYWORDS;
+
+const SERIES: &str = "generate_series";
+
+/// Returns the list of the rows that a set-returning function produces.
+fn as_list(name: &str, args: Vec<Expr>, types: &CatalogTypes) -> Option<Expr> {
+    let template = match (name, args.as_slice()) {
+        ("generate_subscripts", [list, _]) if types.starts_at_zero(list) => {
+            "generate_series(0, CAST(array_length($1, CAST($2 AS BIGINT)) AS BIGINT) - 1)"
+        }
+        ("generate_subscripts", [_, _]) => {
+            "generate_series(1, CAST(array_length($1, CAST($2 AS BIGINT)) AS BIGINT))"
+        }
+        ("pg_partition_ancestors", [_]) => "pg_partition_ancestors($1)",
+        _ => return None,
+    };
+    from_template(template, args)
+}
+
+/// Returns the replacement for a call of a set-returning function.
+pub(super) fn expand(expr: &Expr, types: &CatalogTypes) -> Option<Expr> {
+    let (name, args) = as_call(expr)?;
+    match name.as_str() {
+        "_pg_expandarray" if args.len() == 1 => from_template(
+            "named_struct('x', unnest($1), 'n', unnest(generate_series(1, cardinality($1))))",
+            operands(args)?,
+        ),
+        "generate_subscripts" | "pg_partition_ancestors" => {
+            Some(call("unnest", vec![as_list(&name, operands(args)?, types)?]))
+        }
+        _ => None,
+    }
+}
+
+/// Lets the first FROM item be a series over outer columns. With `returns_rows`, a series in the
+/// select list returns rows instead of a list.
+pub(super) fn rewrite_series(select: &mut Select, returns_rows: bool) {
+    if let Some(from) = select.from.first_mut() {
+        if let Some(series) = correlated_series(&from.relation) {
+            from.relation = series;
+        }
+    }
+    for item in select.projection.iter_mut().filter(|_| returns_rows) {
+        let (expr, alias) = match item {
+            SelectItem::UnnamedExpr(expr) => (expr, Ident::new(SERIES)),
+            SelectItem::ExprWithAlias { expr, alias } => (expr, alias.clone()),
+            _ => continue,
+        };
+        if let Some(series) = series_operand(expr) {
+            *series = call("unnest", vec![take_expr(series)]);
+            *item = SelectItem::ExprWithAlias { expr: take_expr(expr), alias };
+        }
+    }
+}
+
+/// Finds a series under casts, arithmetic and concatenation.
+fn series_operand(expr: &mut Expr) -> Option<&mut Expr> {
+    use BinaryOperator::{Divide, Minus, Modulo, Multiply, Plus, StringConcat};
+    if as_call(expr).is_some_and(|(name, _)| name == SERIES) {
+        return Some(expr);
+    }
+    match expr {
+        Expr::Cast { data_type: DataType::Array(_), .. } => None,
+        Expr::Nested(inner) | Expr::Cast { expr: inner, .. } => series_operand(inner),
+        Expr::BinaryOp {
+            left,
+            op: Divide | Minus | Modulo | Multiply | Plus | StringConcat,
+            right,
+        } => series_operand(left).or(series_operand(right)),
+        _ => None,
+    }
+}
+
+fn correlated_series(factor: &TableFactor) -> Option<TableFactor> {
+    let TableFactor::Table { name, args: Some(args), alias, with_ordinality, .. } = factor else {
+        return None;
+    };
+    let series = call(SERIES, operands(&args.args).filter(|_| last(name) == SERIES)?);
+    let mut has_column = false;
+    let subquery = visit_expressions(&series, |expr| {
+        has_column |= matches!(expr, Expr::CompoundIdentifier(_));
+        match expr {
+            Expr::Subquery(_) => ControlFlow::Break(()),
+            _ => ControlFlow::Continue(()),
+        }
+    });
+    (has_column && subquery.is_continue())
+        .then(|| unnest(vec![series], alias.clone(), *with_ordinality))
+}
+
+fn unnest(array_exprs: Vec<Expr>, alias: Option<TableAlias>, with_ordinality: bool) -> TableFactor {
+    TableFactor::UNNEST {
+        alias,
+        array_exprs,
+        with_offset: false,
+        with_offset_alias: None,
+        with_ordinality,
+    }
+}
+
+/// Returns the replacement for a function in FROM that is not one of DataFusion's table functions.
+pub(super) fn from_function(
+    factor: &mut TableFactor,
+    state: &SessionState,
+    types: &CatalogTypes,
+) -> Option<TableFactor> {
+    let TableFactor::Table { name, args, alias, with_ordinality, .. } = factor else { return None };
+    let values = operands(&args.as_ref()?.args)?;
+    without_catalog(name);
+    let name = last(name);
+    if name == KEYWORDS {
+        *args = None;
+        return None;
+    }
+    let alias = alias.clone().unwrap_or_else(|| TableAlias {
+        explicit: true,
+        name: Ident::new(&name),
+        columns: Vec::new(),
+        at: None,
+    });
+    if name == "unnest" {
+        return Some(unnest(values, Some(alias), *with_ordinality));
+    }
+    if let Some(list) = as_list(&name, values.clone(), types) {
+        return Some(unnest(vec![list], Some(alias), *with_ordinality));
+    }
+    // The JSON functions return a list where PostgreSQL's return rows.
+    let is_scalar = state.scalar_functions().contains_key(&name) && !name.starts_with("json");
+    if !is_scalar || *with_ordinality || state.table_functions().contains_key(&name) {
+        return None;
+    }
+    match from_template(&format!("(SELECT $1 AS {})", alias.name), vec![call(&name, values)])? {
+        Expr::Subquery(subquery) => Some(TableFactor::Derived {
+            lateral: false,
+            subquery,
+            alias: Some(alias),
+            sample: None,
+        }),
+        _ => None,
+    }
+}
