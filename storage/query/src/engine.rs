@@ -33,6 +33,7 @@ use super::options::QueryOptions;
 use super::passport::Passport;
 use super::session::QuerySession;
 use super::table::deletes::CachedDeletes;
+use super::table::disk_cache::DiskCache;
 use super::table::footers::Footers;
 use super::table::keys::KeyCache;
 use super::table::resolve::{search, Scope, TableOverrides, TenantCatalog, SEARCH_PATH};
@@ -117,6 +118,7 @@ struct Node {
     memory: Arc<Memory>,
     disk: Arc<Disk>,
     footers: Arc<Footers>,
+    disk_cache: Arc<DiskCache>,
     deletes: Arc<CachedDeletes>,
 }
 
@@ -157,7 +159,9 @@ impl QueryEngine {
             embedder,
         ));
         let deletes = Arc::new(CachedDeletes::new(deletes, options.delete_cache));
+        let cache_dir = options.temp_dir.join("cache");
         let node = Node {
+            disk_cache: Arc::new(DiskCache::new(cache_dir, options.disk_cache, catalog.clone())),
             memory: Memory::new(options.memory),
             disk: Disk::new(options.spill),
             footers: Arc::new(Footers::new(options.footer_cache)),
@@ -195,7 +199,7 @@ impl QueryEngine {
     }
 
     /// Returns the usage and limit of each shared resource.
-    pub fn budgets(&self) -> [Budget; 8] {
+    pub fn budgets(&self) -> [Budget; 9] {
         let budget = |name, (used, limit)| Budget { name, used, limit };
         let cached = |used: usize, limit: usize| (used as u64, limit as u64);
         let [search_memory, search_disk] = self.segments.budgets();
@@ -206,6 +210,7 @@ impl QueryEngine {
             budget("cache_pack_keys", self.keys.budget()),
             budget("query_memory", self.node.memory.used()),
             budget("query_spill", self.node.disk.used()),
+            budget("disk_cache", (self.node.disk_cache.used(), self.options.disk_cache)),
             budget("cache_footers", cached(self.node.footers.bytes(), self.options.footer_cache)),
             budget("cache_deletions", cached(self.node.deletes.bytes(), self.options.delete_cache)),
         ]
@@ -217,6 +222,14 @@ impl QueryEngine {
         let mut tenants = self.tenants.lock();
         tenants.retain(|_, base| !base.is_idle(now));
         tenants.len()
+    }
+
+    /// Deletes expired and erased data from the disk cache. Called periodically by the node.
+    pub async fn sweep_disk_cache(&self) {
+        let cache = Arc::clone(&self.node.disk_cache);
+        if let Err(e) = tokio::task::spawn_blocking(move || cache.sweep()).await {
+            tracing::warn!(error = %e, "cannot sweep the disk cache");
+        }
     }
 
     /// Records the start of a client query, so that busy tenants can pause for it.
@@ -274,8 +287,9 @@ impl QueryEngine {
         } = request;
         let read = || {
             let view = self.catalog.view();
-            let Some(tenant) = view.get::<Tenants>(&tenant)? else { return Ok(None) };
-            Ok::<_, Error>(Some((tenant.slug, view.cluster()?.map_or(0, |c| c.oldest_readable))))
+            let Some(record) = view.get::<Tenants>(&tenant)? else { return Ok(None) };
+            let oldest = view.cluster()?.map_or(0, |c| c.oldest_readable);
+            Ok::<_, Error>(Some((record.slug, oldest.max(view.erasure_floor(&tenant)?))))
         };
         let known = self.known.get(self.catalog.store(), tenant, read)?;
         let (slug, oldest) =
@@ -356,9 +370,13 @@ impl QueryEngine {
             .with_config(config)
             .with_runtime_env(runtime)
             .with_default_features()
+            .with_query_planner(Arc::new(lakewright_sql::relations::Planner))
             .with_analyzer_rules(rules::analysis())
             .with_optimizer_rules(rules::logical())
-            .with_physical_optimizer_rules(rules::physical())
+            .with_physical_optimizer_rules(super::joins::with_rules(
+                rules::physical(),
+                self.options.memory_per_tenant,
+            ))
             .build();
         state.register_udaf(Arc::new(functions::total::sum())).map_err(|e| query_error(&e))?;
         for function in functions::time::microseconds::functions() {
@@ -370,10 +388,11 @@ impl QueryEngine {
             .register_expr_planner(Arc::new(functions::operands::Operands { joined }))
             .map_err(|e| query_error(&e))?;
         state
-            .register_relation_planner(Arc::new(rules::dependencies::Relations))
+            .register_relation_planner(Arc::new(lakewright_sql::relations::FromItems))
             .map_err(|e| query_error(&e))?;
         functions::json::register(&mut state).map_err(|e| query_error(&e))?;
         functions::register(&mut state).map_err(|e| query_error(&e))?;
+        lakewright_sql::dialect::register(&mut state).map_err(|e| query_error(&e))?;
         client::register(&mut state).map_err(|e| query_error(&e))?;
         super::metrics::register(&mut state).map_err(|e| query_error(&e))?;
         state
@@ -418,10 +437,12 @@ impl QueryEngine {
             .with_information_schema(false)
             .with_target_partitions(self.options.partitions)
             .with_batch_size(self.options.batch_rows);
+        if self.options.disk_cache > 0 {
+            config.set_extension(Arc::clone(&self.node.disk_cache));
+        }
         let options = config.options_mut();
+        lakewright_sql::configure(options);
         options.execution.parquet.schema_force_view_types = false;
-        // Avoid decoding the other columns, including payloads, of filtered-out rows.
-        options.execution.parquet.pushdown_filters = true;
         options.execution.parquet.reorder_filters = true;
         options.sql_parser.map_string_types_to_utf8view = false;
         options.execution.time_zone = Some("UTC".to_owned());
@@ -430,6 +451,10 @@ impl QueryEngine {
         // Rows partitioned by some of the grouping keys stay in order, so the aggregate streams.
         // By default, this needs four cores.
         options.optimizer.subset_repartition_threshold = 2;
+        // An array indexed by an integer key is much faster than a hash table, even if it is sparse.
+        options.execution.perfect_hash_join_small_build_threshold =
+            (self.options.memory_per_tenant / 1_024).min(1 << 20);
+        options.execution.perfect_hash_join_min_key_density = 0.02;
         // Spill files are written and read once, so use a fast codec.
         options.execution.spill_compression = SpillCompression::Lz4Frame;
         config

@@ -13,6 +13,9 @@ use super::table::resolve::SEARCH_PATH;
 /// Maximum number of table names to suggest.
 const MAX_SUGGESTIONS: usize = 3;
 
+/// Phrases with which functions reject the type of an argument.
+const TYPE_ERRORS: [&str; 4] = ["unsupported", "not support", "could not cast", "failed to match"];
+
 /// Wraps an error so that it passes through DataFusion unchanged.
 pub(crate) fn external(error: impl Into<Error>) -> DataFusionError {
     DataFusionError::External(Box::new(error.into()))
@@ -60,7 +63,12 @@ pub fn query_error(e: &DataFusionError) -> Error {
         }
         DataFusionError::ObjectStore(e) => return store_error(e),
         DataFusionError::ParquetError(e) => {
-            return Error::new(ErrorCode::DataLoss, format!("a data file cannot be read: {e}"))
+            return match e.to_string().split_once("Error evaluating filter predicate: ") {
+                Some((_, why)) => {
+                    Error::new(ErrorCode::InvalidArgument, format!("a condition failed: {why}"))
+                }
+                None => Error::new(ErrorCode::DataLoss, format!("a data file cannot be read: {e}")),
+            }
         }
         DataFusionError::External(inner) => {
             if let Some(e) = inner.downcast_ref::<StorageError>() {
@@ -72,8 +80,13 @@ pub fn query_error(e: &DataFusionError) -> Error {
             if let Some(e) = inner.downcast_ref::<object_store::Error>() {
                 return store_error(e);
             }
+            // Functions pass on the errors of the parsers that read their arguments.
+            if inner.is::<std::num::ParseIntError>() || is_regex_error(&inner.to_string()) {
+                return Error::new(ErrorCode::InvalidArgument, inner.to_string());
+            }
             ErrorCode::Internal
         }
+        DataFusionError::Internal(m) if is_type_error(e, m) => ErrorCode::InvalidArgument,
         _ => ErrorCode::Internal,
     };
     let text = root.strip_backtrace();
@@ -81,7 +94,56 @@ pub fn query_error(e: &DataFusionError) -> Error {
         .iter()
         .find_map(|kind| text.strip_prefix(kind))
         .unwrap_or(&text);
-    Error::new(code, strip_search_path(plain))
+    let error = Error::new(code, strip_search_path(plain));
+    if code == ErrorCode::InvalidArgument {
+        return as_mistake(&error);
+    }
+    error
+}
+
+/// Converts an error of the SQL planner, which reports some invalid statements as its own bugs.
+pub(super) fn planning_error(e: &DataFusionError) -> Error {
+    match e.find_root() {
+        DataFusionError::Internal(_) => as_mistake(&query_error(e)),
+        _ => query_error(e),
+    }
+}
+
+/// Removes DataFusion's request for a bug report from the error for an invalid query.
+fn as_mistake(error: &Error) -> Error {
+    let mut message = error.message.replace("Internal error: ", "");
+    while let Some((before, request)) = message.split_once("\nThis issue was likely") {
+        let after = request.split_once("/issues").map_or("", |(_, after)| after);
+        message = format!("{before}{}", after.trim_start_matches('.'));
+    }
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+fn is_regex_error(message: &str) -> bool {
+    message.starts_with("regex parse error") || message.starts_with("Compiled regex exceeds")
+}
+
+/// Returns whether an error that DataFusion calls internal is caused by the types in a query.
+fn is_type_error(e: &DataFusionError, message: &str) -> bool {
+    let message = message.to_lowercase();
+    matches!(e, DataFusionError::Context(rule, _) if rule.ends_with("_coercion"))
+        || TYPE_ERRORS.iter().any(|phrase| message.contains(phrase))
+}
+
+/// Returns the name of the column if an error may be due to two output columns of that name. The
+/// name is empty if the error does not identify it.
+pub(super) fn duplicate_name(e: &DataFusionError) -> Option<String> {
+    match e.find_root() {
+        DataFusionError::SchemaError(e, _) => match e.as_ref() {
+            SchemaError::AmbiguousReference { field } => Some(field.name.clone()),
+            _ => None,
+        },
+        DataFusionError::Plan(m) if m.starts_with("Projections require unique") => {
+            let alias = m.rsplit_once(" AS ").and_then(|(_, rest)| rest.split('"').next());
+            Some(alias.unwrap_or_default().to_owned())
+        }
+        _ => None,
+    }
 }
 
 /// Returns the parser's message, which includes the position.

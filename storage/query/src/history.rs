@@ -5,11 +5,12 @@ use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Ident, Query, Statement, TableAlias, TableFactor, VisitMut, VisitorMut,
+    Ident, Query, Statement, TableAlias, TableFactor, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::PostgreSqlDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_sql::walk::Walk as _;
 use lakewright_storage::table::stored_schema::decode_schema;
 
 use super::session::QuerySession;
@@ -92,7 +93,7 @@ impl QuerySession {
     /// Replaces history table references with subqueries.
     pub(super) fn expand_history_tables(&self, statement: &mut Statement) -> Result<(), Error> {
         let mut histories = Histories { session: self, named: HashSet::new(), failed: None };
-        let _ = statement.visit(&mut histories);
+        let _ = statement.walk_mut(&mut histories);
         histories.failed.map_or(Ok(()), Err)
     }
 
@@ -123,7 +124,11 @@ impl QuerySession {
         } else {
             "\"_changed_at\"".to_owned()
         };
-        let changes = format!("silver.\"{table}__all_changes\"");
+        let expired = self.scope.catalog.view().expiry(changes.id)?.removed_at;
+        let mut changes = format!("silver.\"{table}__all_changes\"");
+        if expired.is_some() {
+            changes = with_opening_states(table, &changes, &columns);
+        }
         let sql = if suffix == VERSIONS {
             versions(&changes, &columns)
         } else if traits.keeps_versions {
@@ -140,6 +145,28 @@ impl QuerySession {
             )),
         }
     }
+}
+
+/// Adds an insert for each state that outlived the change row that began it, which has expired.
+fn with_opening_states(table: &str, changes: &str, columns: &str) -> String {
+    let row = format!(
+        "{columns}{KEY}, _version, _commit_seq, _address_shard, _address_offset, _ingested_at"
+    );
+    format!(
+        "(SELECT {row}, _change, _change_commit, _changed_at, _change_cause FROM {changes}
+          UNION ALL
+          SELECT {row}, 'insert' AS _change, _commit_seq AS _change_commit,
+            _ingested_at AS _changed_at, 'source' AS _change_cause
+          FROM (
+            SELECT {row} FROM silver.\"{table}\"
+            UNION ALL SELECT {row} FROM {changes} WHERE _change IN ('update_before', 'delete')
+          ) AS s
+          WHERE NOT EXISTS (
+            SELECT 1 FROM {changes} AS c
+            WHERE c._change IN ('insert', 'update_after') AND c._source_key = s._source_key
+              AND c._address_shard = s._address_shard AND c._address_offset = s._address_offset
+          )) AS retained"
+    )
 }
 
 /// Selects each state that was the current row, with the period in which it was.

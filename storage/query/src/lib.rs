@@ -4,8 +4,10 @@
 mod client;
 mod cpu_meter;
 mod engine;
+mod execution;
 mod failure;
 mod history;
+mod joins;
 pub mod keyed;
 mod known_at;
 pub mod marts;
@@ -18,13 +20,16 @@ mod pausing;
 mod planned;
 mod search;
 mod session;
+mod statistics;
 mod stream;
 mod system;
 pub mod table;
 pub mod views;
 
 pub use client::listing::{TableListing, SCHEMA_NAMES};
-pub use client::{setting, time_zone, SessionSettings, Setting};
+pub use client::{
+    pg_type, pg_type_named, setting, time_zone, SessionSettings, Setting, POSTGRES_VERSION,
+};
 pub use engine::{Budget, QueryEngine, SessionRequest};
 pub use failure::query_error;
 pub use marts::{table_of, BuiltinPacks, LoadedPack, MartShape, Relation, Substitute, Traced};

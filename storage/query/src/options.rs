@@ -25,6 +25,8 @@ pub struct QueryOptions {
     pub spill: u64,
     /// The directory for spill files.
     pub temp_dir: PathBuf,
+    /// Bytes of data files cached in `temp_dir`. 0 disables the cache.
+    pub disk_cache: u64,
     /// How long one query may run.
     pub timeout: Duration,
     /// A dedicated pool for planning and execution, so that CPU-bound queries delay only other
@@ -83,6 +85,7 @@ impl Default for QueryOptions {
             spill_per_tenant: 4 << 30,
             spill: 16 << 30,
             temp_dir: std::env::temp_dir(),
+            disk_cache: 0,
             timeout: Duration::from_secs(300),
             threads: None,
             long_threads: None,

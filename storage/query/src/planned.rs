@@ -1,5 +1,6 @@
 //! Planned queries, with parameter binding and cached optimization.
 
+use std::collections::HashMap;
 use std::ops::Deref as _;
 use std::sync::{Arc, OnceLock};
 
@@ -9,10 +10,10 @@ use arrow_schema::DataType;
 use datafusion::common::tree_node::{TreeNode, TreeNodeRecursion};
 use datafusion::common::{ParamValues, ScalarValue};
 use datafusion::execution::SessionState;
+use datafusion::logical_expr::expr::Placeholder;
 use datafusion::logical_expr::{Expr, LogicalPlan, Volatility};
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_sql::rules::set_operations::rewrite_multiset_operations;
-use lakewright_sql::subqueries::unnest;
+use lakewright_sql::prepare;
 
 use super::failure::query_error;
 use super::memory::planning;
@@ -74,10 +75,8 @@ impl Planned {
         if let Some(known) = self.optimized.get() {
             return Ok(known);
         }
-        let plan = planning(|| {
-            state.optimize(&unnest(rewrite_multiset_operations(self.plan.deref().clone())?)?)
-        })
-        .map_err(|e| query_error(&e))?;
+        let plan = planning(|| state.optimize(&prepare(self.plan.deref().clone())?))
+            .map_err(|e| query_error(&e))?;
         Ok(self.optimized.get_or_init(|| Opaque::new(plan)))
     }
 
@@ -134,6 +133,28 @@ impl Planned {
             name.trim_start_matches('$').parse::<u32>().unwrap_or(u32::MAX)
         });
         Ok(found)
+    }
+
+    /// Returns the parameters that have a type in any of their occurrences, with `None` if these
+    /// disagree. In [`Self::parameters`], an untyped occurrence hides the earlier ones.
+    pub fn typed_parameters(&self) -> Result<Vec<(String, Option<DataType>)>, Error> {
+        let searched = searches::parameters(&self.plan).map_err(|e| query_error(&e))?;
+        let mut found: HashMap<String, Option<DataType>> =
+            searched.into_iter().filter(|(_, of)| of.is_some()).collect();
+        let walk = self.deferred().unwrap_or(self.plan()).apply_with_subqueries(|node| {
+            node.apply_expressions(|expr| {
+                expr.apply(|part| {
+                    if let Expr::Placeholder(Placeholder { id, field: Some(field) }) = part {
+                        let of = field.data_type();
+                        let known = found.entry(id.clone()).or_insert_with(|| Some(of.clone()));
+                        known.take_if(|known| *known != *of);
+                    }
+                    Ok(TreeNodeRecursion::Continue)
+                })
+            })
+        });
+        walk.map_err(|e| query_error(&e))?;
+        Ok(found.into_iter().collect())
     }
 
     /// Binds values to the parameters.

@@ -5,7 +5,6 @@ use arrow_schema::SchemaRef;
 use datafusion::error::DataFusionError;
 use datafusion::execution::{SendableRecordBatchStream, SessionState};
 use datafusion::logical_expr::LogicalPlan;
-use datafusion::physical_plan::execute_stream;
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
@@ -13,19 +12,20 @@ use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_sql::cancel::{CancelGuard, CancelToken};
+use lakewright_sql::dialect;
 use lakewright_sql::rewrite::limits;
+use lakewright_sql::rewrite::names::duplicates::{keep_name, mark_result};
 use lakewright_sql::rewrite::names::star::{number_placeholders, omit_hidden, Hidden};
 use lakewright_sql::rewrite::read_only::{read_only, read_only_error};
+use lakewright_sql::rewrite::relations::Tables;
 use lakewright_storage::shares::TenantShare;
 use tokio::task::JoinSet;
 
 use super::client;
-use super::cpu_meter::{is_long, CpuMeter};
-use super::failure::{query_error, with_tables};
+use super::failure::{duplicate_name, planning_error, query_error, with_tables};
 use super::memory::budget::DiskShare;
 use super::memory::check_literals;
 use super::opaque::Opaque;
-use super::pausing::pausing;
 use super::planned::Planned;
 use super::stream::{
     client_batch, client_schema, coalesce_batches, spawn_stream, timeout_error, QueryStream,
@@ -33,6 +33,9 @@ use super::stream::{
 use super::system::SystemTable;
 use super::table::keys::ForeignKey;
 use super::table::resolve::{Scope, SEARCH};
+
+/// The column that holds unmapped fields.
+const EXTRA: &str = "_extra";
 
 /// A tenant's session, pinned to one catalog version. Cheap to create.
 #[derive(Clone)]
@@ -71,7 +74,7 @@ impl QuerySession {
         self.run_on_query_pool(async move { session.plan_sql(&sql).await }.boxed()).boxed()
     }
 
-    fn share(&self) -> TenantShare {
+    pub(crate) fn share(&self) -> TenantShare {
         self.scope.options.shares.of(self.scope.tenant)
     }
 
@@ -105,7 +108,7 @@ impl QuerySession {
     }
 
     async fn plan_sql(&self, sql: &str) -> Result<Planned, Error> {
-        let plan = match self.logical_plan(sql).await {
+        let plan = match self.resolve_sql(sql, true).boxed().await {
             Ok(plan) => plan,
             Err(error) => return Err(self.explain_bare_metric(sql, error).await),
         };
@@ -122,14 +125,19 @@ impl QuerySession {
         sql: &'a str,
     ) -> BoxFuture<'a, Result<LogicalPlan, Error>> {
         // Boxed, because views and models are planned recursively.
-        self.resolve_sql(sql).boxed()
+        self.resolve_sql(sql, false).boxed()
     }
 
-    async fn resolve_sql(&self, sql: &str) -> Result<LogicalPlan, Error> {
+    /// `is_result` is false for views and models, whose columns must not depend on the session.
+    async fn resolve_sql(&self, sql: &str, is_result: bool) -> Result<LogicalPlan, Error> {
         let sql_dialect = self.state.config().options().sql_parser.dialect;
         limits::check_text(sql, sql_dialect.as_ref())?;
-        let mut statement =
-            self.state.sql_to_statement(sql, &sql_dialect).map_err(|e| query_error(&e))?;
+        let mut statement = dialect::parse(sql).map_err(|e| query_error(&e))?;
+        let is_postgres = is_result && self.scope.session_settings.is_postgres;
+        let columns = match &statement {
+            DfStatement::Statement(s) if is_postgres => client::ResultColumns::of(s),
+            _ => client::ResultColumns::default(),
+        };
         let written = match &mut statement {
             DfStatement::Statement(s) => Some(s),
             DfStatement::Explain(e) => match e.statement.as_mut() {
@@ -142,35 +150,48 @@ impl QuerySession {
             }
             DfStatement::Reset(_) => return Err(read_only_error("RESET")),
         };
-        let mut with_searches = None;
+        let mut state = None;
         if let Some(s) = written {
             limits::check_relations(s)?;
             refuse_updates(s)?;
             // Number the parameters before the search rewrite removes some from the statement.
             // Searches and history tables are expanded before the general rewrites.
             number_placeholders(s);
-            with_searches = self.search(s).await?;
+            let with_searches = self.search(s).await?;
             self.expand_history_tables(s)?;
-            self.rewrite(s, sql)?;
+            limits::check_relations(s)?;
+            client::rewrite(s, &self.state, is_postgres);
+            let resolved = DfStatement::Statement(s.clone());
+            state = self.with_views(&resolved, with_searches).await?;
+            let hides_extra = is_result && !self.scope.session_settings.is_on("select_extra");
+            self.rewrite(s, sql, state.as_ref().unwrap_or(&self.state), hides_extra).await?;
         }
-        let state = self.with_views(&statement, with_searches).await?;
-        let plan = state
-            .as_ref()
-            .unwrap_or(&self.state)
-            .statement_to_plan(statement)
+        let plan = plan_statement(state.as_ref().unwrap_or(&self.state), statement)
             .await
-            .map_err(|e| with_tables(query_error(&e), || self.table_names()))?;
+            .map_err(|e| with_tables(planning_error(&e), || self.table_names()))?;
         read_only(&plan)?;
-        Ok(plan)
+        columns.apply(plan, &self.state).map_err(|e| query_error(&e))
     }
 
-    /// Validates a statement and applies the compatibility rewrites. `EXPLAIN` uses the same path.
-    fn rewrite(&self, statement: &mut Statement, sql: &str) -> Result<(), Error> {
-        limits::check_relations(statement)?;
-        refuse_updates(statement)?;
-        client::rewrite(statement);
-        lakewright_sql::normalize(statement);
-        self.omit_hidden(statement, sql)
+    /// Applies the compatibility rewrites. `EXPLAIN` uses the same path.
+    async fn rewrite(
+        &self,
+        statement: &mut Statement,
+        sql: &str,
+        state: &SessionState,
+        hides_extra: bool,
+    ) -> Result<(), Error> {
+        let tables = match Tables::are_needed(statement) {
+            true => Tables::of(statement, state, &self.hidden(statement, hides_extra)?).await,
+            false => Ok(Tables::default()),
+        };
+        let tables = tables.map_err(|e| query_error(&e))?;
+        if hides_extra {
+            keep_name(statement, EXTRA);
+        }
+        dialect::rewrite(statement).map_err(|e| query_error(&e))?;
+        lakewright_sql::normalize(statement, &tables).map_err(|e| query_error(&e))?;
+        self.omit_hidden(statement, sql, hides_extra)
     }
 
     fn table_names(&self) -> Vec<(Layer, String)> {
@@ -187,18 +208,23 @@ impl QuerySession {
     }
 
     /// Excludes system columns from `SELECT *` and natural joins, if the statement has any.
-    fn omit_hidden(&self, statement: &mut Statement, sql: &str) -> Result<(), Error> {
+    fn omit_hidden(
+        &self,
+        statement: &mut Statement,
+        sql: &str,
+        hides_extra: bool,
+    ) -> Result<(), Error> {
         if sql.contains('*') || sql.to_ascii_lowercase().contains("natural") {
-            omit_hidden(statement, &self.hidden(statement)?);
+            omit_hidden(statement, &self.hidden(statement, hides_extra)?);
         }
         Ok(())
     }
 
     /// Returns the hidden columns of each table that the statement references.
-    fn hidden(&self, statement: &Statement) -> Result<Hidden, Error> {
+    fn hidden(&self, statement: &Statement, hides_extra: bool) -> Result<Hidden, Error> {
         let mut hidden = Hidden::new();
         let mut names = Vec::new();
-        let _ = datafusion::sql::sqlparser::ast::visit_relations(statement, |name| {
+        let _ = lakewright_sql::walk::visit_relations(statement, |name| {
             names.push(name.clone());
             std::ops::ControlFlow::<()>::Continue(())
         });
@@ -214,8 +240,22 @@ impl QuerySession {
             if let Some(columns) = self.scope.hidden_columns(&layers, table).map_err(Error::from)? {
                 hidden.insert(name.to_string(), columns.into_iter().collect());
             }
+            if hides_extra && self.has_extra(&layers, table)? {
+                hidden.entry(name.to_string()).or_default().push(EXTRA.to_owned());
+            }
         }
         Ok(hidden)
+    }
+
+    /// Returns whether a table or view has the column `_extra`.
+    fn has_extra(&self, layers: &[Layer], name: &str) -> Result<bool, Error> {
+        Ok(match self.scope.locate(layers, name)? {
+            Some(layer) => self.table_schema(layer, name).is_ok_and(|s| s.index_of(EXTRA).is_ok()),
+            None => {
+                let views = self.views()?;
+                views.all.get(name).is_some_and(|view| view.columns.iter().any(|c| c.0 == EXTRA))
+            }
+        })
     }
 
     /// Returns the result schema of a query without running it.
@@ -260,27 +300,7 @@ impl QuerySession {
         }
         check_literals(plan).map_err(|e| query_error(&e))?;
         let plan = cancel.guard_joins(plan.clone()).map_err(|e| query_error(&e))?;
-        let plan = self
-            .state
-            .query_planner()
-            .create_physical_plan(&plan, &self.state)
-            .await
-            .map_err(|e| query_error(&e))?;
-        let share = self.share();
-        let is_low_priority = is_long(&plan) || share.is_busy();
-        let plan = match is_low_priority {
-            true => pausing(plan, &share),
-            false => Ok(plan),
-        };
-        let plan = plan.map_err(|e| query_error(&e))?;
-        let Some(threads) = self.scope.options.threads_for(is_low_priority) else {
-            return execute_stream(plan, self.state.task_ctx()).map_err(|e| query_error(&e));
-        };
-        // Operators spawn their tasks on the current runtime.
-        let _runtime = threads.enter();
-        let effort = CpuMeter::new(&plan, share);
-        let stream = execute_stream(plan, self.state.task_ctx()).map_err(|e| query_error(&e))?;
-        Ok(spawn_stream(stream, threads, Some(effort)))
+        self.start(plan).boxed().await.map_err(|e| query_error(&e))
     }
 
     /// Runs a query once, or once per parameter row, subject to the memory and time limits.
@@ -359,6 +379,27 @@ impl QuerySession {
     }
 }
 
+/// Plans a statement, and plans it again if renaming result columns removes a duplicate name.
+async fn plan_statement(
+    state: &SessionState,
+    mut statement: DfStatement,
+) -> Result<LogicalPlan, DataFusionError> {
+    let mut taken = Vec::new();
+    loop {
+        let error = match state.statement_to_plan(statement.clone()).await {
+            Ok(plan) => return Ok(plan),
+            Err(error) => error,
+        };
+        match (duplicate_name(&error), &mut statement) {
+            (Some(name), DfStatement::Statement(query)) if !taken.contains(&name) => {
+                taken.push(name);
+                mark_result(query, &taken);
+            }
+            _ => return Err(error),
+        }
+    }
+}
+
 /// Rejects writes before name resolution, which could report a misleading missing table.
 fn refuse_updates(statement: &Statement) -> Result<(), Error> {
     match statement {
@@ -380,7 +421,7 @@ fn layer(schema: &str) -> Vec<Layer> {
 }
 
 /// Folds an unquoted identifier to lower case, as DataFusion does.
-fn normalized(ident: &datafusion::sql::sqlparser::ast::Ident) -> String {
+pub(crate) fn normalized(ident: &datafusion::sql::sqlparser::ast::Ident) -> String {
     if ident.quote_style.is_some() {
         ident.value.clone()
     } else {

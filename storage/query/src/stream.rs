@@ -15,6 +15,7 @@ use datafusion::physical_plan::stream::RecordBatchReceiverStreamBuilder;
 use futures::{Stream, StreamExt};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sql::cancel::CancelGuard;
+use lakewright_sql::rewrite::names::duplicates::shown_name;
 use tokio::runtime::Handle;
 use tokio::time::{interval_at, Instant, Interval};
 
@@ -30,7 +31,7 @@ const SPILL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Returns the schema reported to clients. Fields have no metadata and are all nullable, because
 /// logical and physical plans infer nullability differently.
 pub(super) fn client_schema(schema: &Schema) -> SchemaRef {
-    let plain = |f: &FieldRef| Field::new(f.name(), client_type(f.data_type()), true);
+    let plain = |f: &FieldRef| Field::new(shown_name(f.name()), client_type(f.data_type()), true);
     Arc::new(Schema::new(schema.fields().iter().map(plain).collect::<Vec<_>>()))
 }
 

@@ -6,7 +6,7 @@ use lakewright_proto::{Error, Layer};
 use lakewright_storage::catalog::keyspace::GoldBuilds;
 use lakewright_storage::pack::{Days, Mart};
 
-use super::{silver, unknown};
+use super::{require_retained, silver, unknown};
 use crate::failure::query_error;
 use crate::table::resolve::Scope;
 use crate::Planned;
@@ -25,6 +25,7 @@ pub(crate) async fn with_earlier_days(
     let Some((table, eve)) = table.zip(u32::try_from(at.div_euclid(DAY_US) - 1).ok()) else {
         return Ok(computed);
     };
+    require_retained(scope, &table, at)?;
     let last = scope.catalog.view().previous::<GoldBuilds>(&table.id, &(table.id, eve))?;
     let Some((_, last)) = last else { return Ok(computed) };
     if last.built_at > at {

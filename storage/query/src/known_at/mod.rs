@@ -19,6 +19,8 @@ use datafusion::logical_expr::simplify::{ExprSimplifyResult, SimplifyContext};
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection, Volatility};
 pub(crate) use days::with_earlier_days;
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::catalog::reads::known_at::Unknown;
+use lakewright_storage::catalog::records::Table;
 use lakewright_storage::clock::{cluster_us, now_us};
 pub(crate) use spool::Spool;
 pub(crate) use tables::unknown_column;
@@ -26,6 +28,7 @@ use tables::PastTables;
 
 use crate::failure::external;
 use crate::failure::query_error;
+use crate::table::resolve::Scope;
 use crate::{Planned, QuerySession};
 
 /// How far a client's clock may be ahead, in microseconds.
@@ -123,4 +126,13 @@ pub(crate) fn unknown(what: &str, at: i64, why: &str, first: Option<i64>) -> Err
         "{what} is not known at {at}, because {why}; the first instant that works is {first}"
     );
     Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Fails if retention has removed rows from a table since an instant.
+fn require_retained(scope: &Scope, table: &Table, at: i64) -> Result<(), Error> {
+    let removed = scope.catalog.view().expiry(table.id)?.removed_at;
+    match removed.filter(|removed| *removed > at).map(Unknown::expired) {
+        Some(e) => Err(unknown(&format!("{}.{}", table.layer, table.name), at, e.why, e.first)),
+        None => Ok(()),
+    }
 }

@@ -31,7 +31,9 @@ pub(super) async fn rows_at(
 ) -> DfResult<LogicalPlanBuilder> {
     let (earlier, later) = (0..=cut, cut + 1..=scope.version);
     let undone = changes.rows(&later);
-    if undone > changes.rows(&earlier).min(MAX_UNDONE) {
+    // Replaying needs all changes, and would restore rows that have expired.
+    let is_whole = scope.catalog.view().last_expiry(table).map_err(external)?.is_none();
+    if is_whole && undone > changes.rows(&earlier).min(MAX_UNDONE) {
         return outermost(changes, &earlier, false)?.filter(!is_old_image());
     }
     let current = current(scope, table).await?;

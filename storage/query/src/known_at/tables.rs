@@ -12,12 +12,13 @@ use datafusion::logical_expr::{
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_sql::relations::deferred;
 use lakewright_storage::catalog::reads::known_at::{Cut, Unknown};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 
 use super::appended::{Appended, ADDED};
-use super::{external, silver, unknown};
+use super::{external, require_retained, silver, unknown};
 use crate::failure::query_error;
 use crate::system::pages::in_catalog;
 use crate::system::{audit_days_at, SystemTable};
@@ -65,6 +66,9 @@ impl PastTables {
             return Ok(None);
         }
         let Some(table) = self.stored(layer, name)? else { return Ok(None) };
+        if self.since.is_none() {
+            require_retained(scope, &table, at)?;
+        }
         match layer {
             Layer::Silver => self.silver(&table).await.map(Some),
             Layer::System => {
@@ -157,7 +161,7 @@ fn failing(field: &Field, error: Error) -> Expr {
     let fail =
         move |_: &[ColumnarValue]| -> DfResult<ColumnarValue> { Err(external(error.clone())) };
     let (arguments, result) = (vec![DataType::Utf8], field.data_type().clone());
-    create_udf(UNKNOWN_COLUMN, arguments, result, Volatility::Volatile, Arc::new(fail))
+    deferred(create_udf(UNKNOWN_COLUMN, arguments, result, Volatility::Volatile, Arc::new(fail)))
         .call(vec![lit(field.name().as_str())])
         .alias(field.name())
 }

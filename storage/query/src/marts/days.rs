@@ -7,15 +7,13 @@ use datafusion::logical_expr::utils::split_conjunction;
 use datafusion::logical_expr::{Expr, LogicalPlan, Operator};
 use lakewright_proto::Layer;
 use lakewright_storage::catalog::keyspace::GoldBuilds;
+pub(crate) use lakewright_storage::catalog::reads::lake::publish::DAYS_SUFFIX as SUFFIX;
 use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::{Read as _, SilverFile, TableSnapshot, View};
+use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::error::Result;
-use lakewright_storage::paths::Key;
 
-use super::{last_build, table_of};
+use super::table_of;
 
-/// The suffix of the table that has all stored days of a mart.
-pub(crate) const SUFFIX: &str = "__days";
 /// The column that has a row's day.
 pub(super) const COLUMN: &str = "as_of_date";
 
@@ -24,25 +22,9 @@ pub(crate) fn base(layer: Layer, name: &str) -> &str {
     name.strip_suffix(SUFFIX).filter(|_| layer == Layer::Gold).unwrap_or(name)
 }
 
-/// Returns whether a table is a mart that was built with `days: latest`.
-pub(crate) fn is_latest_only(view: &View<'_>, table: &Table) -> Result<bool> {
-    Ok(table.layer == Layer::Gold
-        && last_build(view, table.id)?.is_some_and(|b| b.is_latest_only()))
-}
-
-/// Removes the files of earlier days. Even a build without rows has a file.
-pub(crate) fn keep_newest(snapshot: &mut TableSnapshot) {
-    let day = |f: &SilverFile| match f.file.path.parse() {
-        Ok(Key::Gold { date, .. }) => Some(date),
-        _ => None,
-    };
-    let newest = snapshot.files.iter().filter_map(day).max();
-    snapshot.files.retain(|file| day(file) == newest);
-}
-
 /// Returns whether an unfiltered query of a table reads more than one day.
 pub(crate) fn reads_several(view: &View<'_>, table: &Table) -> Result<bool> {
-    Ok((table.name.ends_with(SUFFIX) || !is_latest_only(view, table)?)
+    Ok((table.name.ends_with(SUFFIX) || !view.is_latest_only(table)?)
         && view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1)
 }
 

@@ -6,6 +6,7 @@
 //! - [`days`] and [`rates`] provide `MART__days` and `system.rates`.
 //! - [`trace`] follows result rows to Silver, one plan node at a time ([`trace_step`]).
 
+mod columns;
 pub(crate) mod days;
 mod inputs;
 mod overlay;
@@ -16,6 +17,7 @@ mod shape;
 mod trace;
 mod trace_step;
 
+pub use columns::{ColumnLineage, Origin, Origins, Role};
 pub(crate) use inputs::{input_of, pseudo_input};
 pub use inputs::{last_build, stored_table, Input};
 pub(crate) use overlay::Overlay;

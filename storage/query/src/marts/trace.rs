@@ -14,6 +14,7 @@ use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::logical_expr::LogicalPlan;
 use futures::future::BoxFuture;
 use futures::TryStreamExt as _;
+use lakewright_metrics::quote;
 use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId};
 use lakewright_storage::catalog::keyspace::GoldBuilds;
 use lakewright_storage::catalog::Read as _;
@@ -22,6 +23,7 @@ use super::trace_step::{split, steps, Rows, Search, Step};
 use super::{days, stored_table, table_of, Computed};
 use crate::failure::query_error;
 use crate::known_at::unknown_column;
+use crate::search::table::SearchTable;
 use crate::{Planned, QuerySession};
 
 /// The rows that each step follows, unless the caller's limit is higher.
@@ -71,6 +73,8 @@ struct Query {
 #[derive(Default)]
 struct Trace {
     limit: usize,
+    /// Whether one row is being traced and no node so far can have combined rows.
+    checks_ambiguity: bool,
     pending: VecDeque<(Arc<Query>, Step)>,
     found: Vec<Traced>,
     seen: HashSet<(String, String, RecordAddress)>,
@@ -95,29 +99,24 @@ impl QuerySession {
         Box::pin(async move {
             let mut trace = Trace { limit, ..Trace::default() };
             trace.begin(self.clone(), planned, rows, Vec::new())?;
-            let mut queries = 0;
-            while trace.found.len() < limit {
-                let Some((query, step)) = trace.pending.pop_front() else { break };
-                let (node, rows) = match step {
-                    Step::Known(node, rows) => (node, Some(rows)),
-                    Step::Search(_) if queries == MAX_QUERIES => {
-                        trace
-                            .notices
-                            .insert(format!("the trace stopped after {MAX_QUERIES} queries"));
-                        break;
-                    }
-                    Step::Search(search) => {
-                        queries += 1;
-                        (search.input.clone(), trace.search(&query.session, &search).await?)
-                    }
-                };
-                let Some(rows) = rows.filter(|rows| !is_empty(rows)) else { continue };
-                if let Some((layer, name)) = trace.descend(&query, &node, &rows)? {
-                    trace.enter_mart(&query, (layer, &name), &node, &rows).await?;
-                }
+            trace.finish().await
+        })
+    }
+
+    /// Like [`Self::trace`] for one complete row of a result, whose column names may repeat.
+    pub fn trace_row<'a>(
+        &'a self,
+        planned: &'a Planned,
+        row: &'a RecordBatch,
+        limit: usize,
+    ) -> BoxFuture<'a, Result<TracedRows, Error>> {
+        Box::pin(async move {
+            let mut trace = Trace { limit, checks_ambiguity: true, ..Trace::default() };
+            trace.begin(self.clone(), planned, row, Vec::new())?;
+            if let Some((_, Step::Known(_, rows))) = trace.pending.front_mut() {
+                *rows = row.columns().iter().cloned().enumerate().collect();
             }
-            trace.found.truncate(limit);
-            Ok((trace.found, trace.notices.into_iter().collect()))
+            trace.finish().await
         })
     }
 }
@@ -140,6 +139,49 @@ fn named(node: &Planned, rows: &Rows) -> Result<RecordBatch, Error> {
 }
 
 impl Trace {
+    async fn finish(mut self) -> Result<TracedRows, Error> {
+        let mut queries = 0;
+        while self.found.len() < self.limit {
+            let Some((query, step)) = self.pending.pop_front() else { break };
+            let (node, rows) = match step {
+                Step::Known(node, rows) => (node, Some(rows)),
+                Step::Search(_) if queries == MAX_QUERIES => {
+                    self.notices.insert(format!("the trace stopped after {MAX_QUERIES} queries"));
+                    break;
+                }
+                Step::Search(search) => {
+                    queries += 1;
+                    (search.input.clone(), self.search(&query.session, &search).await?)
+                }
+            };
+            let Some(rows) = rows.filter(|rows| !is_empty(rows)) else { continue };
+            self.check_ambiguity(node.plan(), &rows);
+            if let Some((layer, name)) = self.descend(&query, &node, &rows)? {
+                self.enter_mart(&query, (layer, &name), &node, &rows).await?;
+            }
+        }
+        self.found.truncate(self.limit);
+        Ok((self.found, self.notices.into_iter().collect()))
+    }
+
+    fn check_ambiguity(&mut self, node: &LogicalPlan, rows: &Rows) {
+        if self.checks_ambiguity && rows.values().any(|values| values.len() > 1) {
+            self.notices.insert(
+                "the selected columns do not distinguish this row from others, so the sources of \
+                 all of them are listed; select the key or every GROUP BY column to trace one row"
+                    .to_owned(),
+            );
+        }
+        self.checks_ambiguity &= matches!(
+            node,
+            LogicalPlan::Projection(_)
+                | LogicalPlan::Filter(_)
+                | LogicalPlan::Sort(_)
+                | LogicalPlan::Limit(_)
+                | LogicalPlan::SubqueryAlias(_)
+        );
+    }
+
     fn begin(
         &mut self,
         session: QuerySession,
@@ -209,7 +251,7 @@ impl Trace {
         Ok(Some(search.columns.iter().copied().zip(all.columns().iter().cloned()).collect()))
     }
 
-    /// Follows rows of a node to its inputs. Returns the mart that the node scans, if any.
+    /// Follows rows of a node to its inputs. Returns the mart or index that it scans, if any.
     fn descend(
         &mut self,
         query: &Arc<Query>,
@@ -249,6 +291,12 @@ impl Trace {
                         let Ok(provider) = source_as_provider(&scan.source) else {
                             return Ok(None);
                         };
+                        if let Some(search) =
+                            (provider.as_ref() as &dyn Any).downcast_ref::<SearchTable>()
+                        {
+                            let [_, index] = search.reads();
+                            return Ok(Some(index));
+                        }
                         if let Some(mart) =
                             (provider.as_ref() as &dyn Any).downcast_ref::<Computed>()
                         {
@@ -302,6 +350,24 @@ impl Trace {
         }
     }
 
+    /// Continues from search results or chunks to the rows of the indexed table.
+    async fn enter_index(
+        &mut self,
+        query: &Query,
+        table: &str,
+        rows: &RecordBatch,
+    ) -> Result<(), Error> {
+        if rows.column_by_name("_source_key").is_none() {
+            self.notices.insert("Platinum rows without a source key are not followed".to_owned());
+            return Ok(());
+        }
+        let sql = format!("SELECT _source_key, _key_scope FROM silver.{}", quote(table));
+        let planned = query.session.plan(&sql).await?;
+        // Search results have no key scope, so a key can match several rows.
+        self.checks_ambiguity = rows.num_rows() == 1 && self.pending.is_empty();
+        self.begin(query.session.clone(), &planned, rows, query.through.clone())
+    }
+
     /// Continues in the query of each build that wrote some of the rows.
     async fn enter_mart(
         &mut self,
@@ -312,6 +378,9 @@ impl Trace {
     ) -> Result<(), Error> {
         let scope = &query.session.scope;
         let Some(table) = scope.find(layer, stored_table(layer, name))? else { return Ok(()) };
+        if layer == Layer::Platinum && query.session.mart(layer, &table.name)?.is_none() {
+            return self.enter_index(query, &table.subject, &named(node, rows)?).await;
+        }
         let name = format!("{layer}.{}", table.name);
         let builds = match named(node, rows)?.column_by_name(days::COLUMN) {
             Some(dates) => split(rows, dates).map_err(|e| query_error(&e))?,

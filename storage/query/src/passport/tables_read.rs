@@ -124,13 +124,20 @@ fn passport(scope: &Scope, tables: &[(Layer, String)], summed: &[String]) -> Res
         if summed.contains(name) && days::reads_several(&view, &table)? {
             out.notices.push(days::notice(name));
         }
-        out.tables.push(match layer {
-            Layer::Silver => of_silver(&view, scope.tenant, &table)?,
-            Layer::Gold | Layer::Platinum => of_mart(&view, scope.tenant, &table, out.at)?,
-            _ => of_table(&table),
-        });
+        out.tables.push(TablePassport::read(&view, &table, out.at)?);
     }
     Ok(out)
+}
+
+impl TablePassport {
+    /// Reads a table's passport from the catalog. `now` is in microseconds since 1970.
+    pub fn read(view: &View<'_>, table: &Table, now: i64) -> Result<Self> {
+        match table.layer {
+            Layer::Silver => of_silver(view, table.tenant_id, table),
+            Layer::Gold | Layer::Platinum => of_mart(view, table.tenant_id, table, now),
+            _ => Ok(of_table(table)),
+        }
+    }
 }
 
 /// Builds the default passport, with the freshness of the last commit and no quality score.

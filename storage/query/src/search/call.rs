@@ -78,8 +78,18 @@ impl Argument {
                 Value::Number(number, _) => number.as_str().into(),
                 other => other.clone().into_string()?.into(),
             },
+            // PostgreSQL clients give their parameters a type.
+            FunctionArgExpr::Expr(Expr::Cast { expr, .. }) => {
+                return Self::read(&FunctionArgExpr::Expr(expr.as_ref().clone()))
+            }
             FunctionArgExpr::Expr(Expr::Array(array)) => {
-                let number = |e: &Expr| e.to_string().parse::<f32>().ok().map(ScalarValue::from);
+                let number = |e: &Expr| {
+                    let text = match e {
+                        Expr::Cast { expr, .. } => expr.to_string(),
+                        _ => e.to_string(),
+                    };
+                    text.trim_matches('\'').parse::<f32>().ok().map(ScalarValue::from)
+                };
                 let numbers = array.elem.iter().map(number).collect::<Option<Vec<_>>>()?;
                 ScalarValue::List(ScalarValue::new_list_nullable(&numbers, &DataType::Float32))
             }

@@ -19,9 +19,10 @@ use datafusion::catalog::{
 };
 use datafusion::execution::SessionState;
 use datafusion::sql::sqlparser::ast::{
-    Ident, ObjectName, Statement, TableAlias, TableFactor, VisitMut, VisitorMut,
+    Ident, ObjectName, Statement, TableAlias, TableFactor, VisitorMut,
 };
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_sql::walk::Walk as _;
 
 use self::call::{Call, Function};
 use self::table::SearchTable;
@@ -84,7 +85,7 @@ impl QuerySession {
     ) -> Result<Option<Opaque<SessionState>>, Error> {
         let view = self.scope.views.suffix();
         let mut calls = Calls(Vec::new(), &view);
-        if let ControlFlow::Break(e) = statement.visit(&mut calls) {
+        if let ControlFlow::Break(e) = statement.walk_mut(&mut calls) {
             return Err(e);
         }
         if calls.0.is_empty() {

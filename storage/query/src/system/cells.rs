@@ -34,6 +34,7 @@ pub(crate) enum Cell {
     Number(i64),
     Flag(bool),
     Real(f64),
+    Texts(Vec<String>),
     Numbers(Vec<i64>),
 }
 
@@ -134,10 +135,12 @@ fn column<'a>(kind: Kind, cells: impl Iterator<Item = &'a Cell>) -> ArrayRef {
             cells.for_each(|c| b.append_option(whole(c).and_then(|n| n.try_into().ok())));
             Arc::new(b.finish())
         }
-        // Always NULL. PostgreSQL uses these columns for ACLs.
         Kind::Texts => {
             let mut b = ListBuilder::new(StringBuilder::new());
-            cells.for_each(|_| b.append_null());
+            cells.for_each(|c| match c {
+                Cell::Texts(all) => b.append_value(all.iter().map(Some)),
+                _ => b.append_null(),
+            });
             Arc::new(b.finish())
         }
         Kind::Numbers => {

@@ -9,8 +9,8 @@ use datafusion::error::Result as DfResult;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::StreamExt;
 use lakewright_proto::FileId;
-use lakewright_storage::catalog::keyspace::Manifests;
-use lakewright_storage::catalog::records::{FileEntry, Manifest, Table};
+use lakewright_storage::catalog::keyspace::{FileTiers, Manifests};
+use lakewright_storage::catalog::records::{FileEntry, Manifest, StorageClass, Table};
 use lakewright_storage::catalog::Read;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::DeletionVectorRef;
@@ -35,6 +35,7 @@ pub(crate) const COLUMNS: &[(&str, Kind)] = &[
     ("last_time", Time),
     ("added_version", Number),
     ("written_at", Time),
+    ("tier", Text),
 ];
 
 /// Returns the scan plan.
@@ -60,6 +61,7 @@ struct Listed {
     files: VecDeque<(u32, FileEntry)>,
     vectors: HashMap<FileId, DeletionVectorRef>,
     manifests: VecDeque<Manifest>,
+    classes: HashMap<FileId, StorageClass>,
 }
 
 impl Reader {
@@ -77,6 +79,7 @@ impl Reader {
                 some.map(|(bucket, e)| {
                     row(
                         &at.table,
+                        &at.classes,
                         bucket,
                         &e,
                         at.vectors.get(&e.file.id).map_or(0, |v| v.cardinality),
@@ -87,7 +90,7 @@ impl Reader {
                 let entries =
                     self.scope.manifests.load(self.scope.store.as_ref(), &manifest).await?;
                 let live = entries.iter().filter(|e| e.is_live_at(self.scope.version));
-                live.map(|e| row(&at.table, manifest.bucket, e, 0)).collect()
+                live.map(|e| row(&at.table, &at.classes, manifest.bucket, e, 0)).collect()
             } else {
                 self.at = None;
                 continue;
@@ -122,12 +125,20 @@ impl Reader {
             .map(|(_, m)| m)
             .filter(|m| m.is_seen_at(version))
             .collect();
-        self.at = Some(Listed { table, files, vectors, manifests });
+        let tiers = view.scan::<FileTiers>(&table.id)?.into_iter();
+        let classes = tiers.map(|((_, file), tier)| (file, tier.class)).collect();
+        self.at = Some(Listed { table, files, vectors, manifests, classes });
         Ok(self)
     }
 }
 
-fn row(t: &Table, bucket: u32, e: &FileEntry, deleted: u64) -> Vec<Cell> {
+fn row(
+    t: &Table,
+    classes: &HashMap<FileId, StorageClass>,
+    bucket: u32,
+    e: &FileEntry,
+    deleted: u64,
+) -> Vec<Cell> {
     let f = &e.file;
     vec![
         text(t.layer),
@@ -143,5 +154,6 @@ fn row(t: &Table, bucket: u32, e: &FileEntry, deleted: u64) -> Vec<Cell> {
         number(f.time_range.1),
         number(e.added),
         number(f.created_at),
+        text(classes.get(&f.id).copied().unwrap_or_default().as_str()),
     ]
 }

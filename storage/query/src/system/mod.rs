@@ -4,6 +4,7 @@
 mod audit_days;
 pub(crate) mod cells;
 pub(crate) mod files;
+mod iceberg;
 pub(crate) mod lineage;
 pub(crate) mod pages;
 pub(crate) mod runs_and_audit;
@@ -45,12 +46,13 @@ pub(super) enum SystemTable {
     Storage,
     Indexes,
     MartBuilds,
+    IcebergTables,
 }
 
 use Kind::{Date, Flag, Number, Real, Text, Time};
 
 impl SystemTable {
-    pub(super) const ALL: [Self; 16] = [
+    pub(super) const ALL: [Self; 17] = [
         Self::Tenants,
         Self::Users,
         Self::Connectors,
@@ -67,6 +69,7 @@ impl SystemTable {
         Self::Storage,
         Self::Indexes,
         Self::MartBuilds,
+        Self::IcebergTables,
     ];
 
     pub(super) fn by_name(name: &str) -> Option<Self> {
@@ -91,6 +94,7 @@ impl SystemTable {
             Self::Storage => "storage",
             Self::Indexes => "indexes",
             Self::MartBuilds => "mart_builds",
+            Self::IcebergTables => "iceberg_tables",
         }
     }
 
@@ -178,6 +182,7 @@ impl SystemTable {
                 ("full_reason", Text),
                 ("changed_keys", Number),
             ],
+            Self::IcebergTables => iceberg::COLUMNS,
             Self::Lineage => lineage::COLUMNS,
             Self::Alerts => &[
                 ("at", Time),
@@ -233,6 +238,7 @@ impl SystemTable {
             Self::Alerts => short_tables::alerts(scope),
             Self::AuditDays => audit_days::rows(scope),
             Self::MartBuilds => short_tables::mart_builds(scope),
+            Self::IcebergTables => iceberg::rows(scope),
             Self::Nodes => short_tables::nodes(scope),
             Self::Passport => Ok(short_tables::passport(scope)),
             Self::Indexes => short_tables::indexes(scope),

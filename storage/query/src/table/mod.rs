@@ -3,6 +3,7 @@
 pub(crate) mod changes;
 pub(crate) mod chunks;
 pub(crate) mod deletes;
+pub(crate) mod disk_cache;
 pub(crate) mod footers;
 pub(crate) mod keys;
 pub(crate) mod prune;

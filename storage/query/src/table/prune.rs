@@ -5,7 +5,7 @@ use datafusion::logical_expr::{Between, BinaryExpr, Expr, Operator};
 use parquet::file::metadata::{ParquetMetaData, RowGroupMetaData};
 use parquet::file::statistics::Statistics;
 
-/// Inclusive bounds on an integer or microsecond timestamp column.
+/// Inclusive bounds on a column whose values are stored as integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Bounds {
     low: i64,
@@ -13,6 +13,10 @@ pub(crate) struct Bounds {
 }
 
 impl Bounds {
+    pub(crate) fn new((low, high): (i64, i64)) -> Self {
+        Self { low, high }
+    }
+
     /// Derives the bounds on `column` from the conjunction of `filters`.
     pub(crate) fn of(column: &str, filters: &[Expr]) -> Self {
         let mut bounds = Self { low: i64::MIN, high: i64::MAX };
@@ -76,7 +80,8 @@ impl Bounds {
         }
     }
 
-    fn compare(&mut self, op: Operator, t: i64) {
+    /// Narrows the bounds to the values `v` for which `v op t` holds.
+    pub(crate) fn compare(&mut self, op: Operator, t: i64) {
         let step = i64::from(matches!(op, Operator::Gt | Operator::Lt));
         if matches!(op, Operator::Eq | Operator::Gt | Operator::GtEq) {
             self.low = self.low.max(t.saturating_add(step));
@@ -113,8 +118,16 @@ fn is_column(e: &Expr, name: &str) -> bool {
 }
 
 fn value(e: &Expr) -> Option<i64> {
-    match e {
-        Expr::Literal(ScalarValue::TimestampMicrosecond(t, _) | ScalarValue::Int64(t), _) => *t,
+    integer(e.as_literal()?)
+}
+
+/// Returns the integer that represents a value. Type coercion gives a literal the type of the column
+/// that it is compared with, so their units agree.
+pub(crate) fn integer(value: &ScalarValue) -> Option<i64> {
+    match value {
+        ScalarValue::TimestampMicrosecond(n, _) | ScalarValue::Int64(n) => *n,
+        ScalarValue::Date32(n) | ScalarValue::Int32(n) => n.map(i64::from),
+        ScalarValue::Decimal128(n, ..) => i64::try_from((*n)?).ok(),
         _ => None,
     }
 }

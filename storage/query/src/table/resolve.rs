@@ -180,7 +180,7 @@ impl Scope {
         let view = self.catalog.view();
         let mut names = Vec::new();
         for table in view.tables(self.tenant)?.into_iter().filter(|t| t.layer == layer) {
-            if days::is_latest_only(&view, &table)? {
+            if view.is_latest_only(&table)? {
                 names.push(format!("{}{}", table.name, days::SUFFIX));
             }
             names.push(table.name);
@@ -210,10 +210,7 @@ impl Scope {
         }
         let view = self.catalog.view();
         let Some(table) = view.table_by_name(self.tenant, layer, name)? else { return Ok(None) };
-        Ok(Some((
-            view.table_snapshot(&table, Some(version))?,
-            days::is_latest_only(&view, &table)?,
-        )))
+        Ok(Some((view.table_snapshot(&table, Some(version))?, view.is_latest_only(&table)?)))
     }
 
     async fn provider(&self, layer: Layer, name: &str) -> Result<Option<Arc<dyn TableProvider>>> {
@@ -264,7 +261,7 @@ impl Scope {
         }
         let mut snapshot = snapshot.with_folded(self.store.as_ref(), &self.manifests).await?;
         if is_latest_only && !is_days {
-            days::keep_newest(&mut snapshot);
+            snapshot.keep_newest_day();
         }
         let table = Arc::new(SnapshotTable::new(snapshot, self.tenant, self.deletes.clone())?);
         if is_days {

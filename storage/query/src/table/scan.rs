@@ -1,23 +1,26 @@
 //! Scans the Parquet files of a table snapshot, skipping deleted rows.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::stats::Precision;
-use datafusion::common::{ColumnStatistics, Statistics};
+use datafusion::common::{ColumnStatistics, DFSchema, Statistics};
 use datafusion::datasource::listing::PartitionedFile;
 use datafusion::datasource::physical_plan::parquet::metadata::DFParquetMetadata;
 use datafusion::datasource::physical_plan::parquet::CachedParquetFileReaderFactory;
-use datafusion::datasource::physical_plan::{FileGroup, FileScanConfigBuilder, ParquetSource};
+use datafusion::datasource::physical_plan::{
+    FileGroup, FileScanConfigBuilder, ParquetFileReaderFactory, ParquetSource,
+};
 use datafusion::datasource::source::DataSourceExec;
 use datafusion::datasource::table_schema::TableSchema;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
+use datafusion::physical_expr::{conjunction, create_physical_exprs};
 use datafusion::physical_plan::empty::EmptyExec;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -30,8 +33,10 @@ use lakewright_storage::table::schemas::{added_version, time_of_appended};
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parquet::file::metadata::ParquetMetaData;
 
+use super::disk_cache::CachingReaders;
 use super::prune::Bounds;
 use super::row_selection::without_deleted;
+use crate::statistics::{selectivity, TableEstimate};
 
 /// The URL under which sessions register the lake's object store.
 pub(crate) const STORE_URL: &str = "lakewright://store";
@@ -41,6 +46,10 @@ const COMMIT: &str = "_change_commit";
 pub(crate) const FILE_VERSION: &str = "_file_version";
 /// Maximum concurrent footer reads.
 const FOOTERS: usize = 16;
+/// The bytes per row from which it pays to decode only the rows that pass a filter.
+const WIDE_ROW: f64 = 256.0;
+/// The fraction of matching rows below which that pays for narrow rows too.
+const RARE: f64 = 0.001;
 
 /// A table at a version.
 pub(crate) struct SnapshotTable {
@@ -49,6 +58,7 @@ pub(crate) struct SnapshotTable {
     deletes: Arc<dyn DeletedRows>,
     /// The values of [`FILE_VERSION`], if the table has that column.
     versions: HashMap<FileId, u64>,
+    estimate: OnceLock<TableEstimate>,
 }
 
 impl fmt::Debug for SnapshotTable {
@@ -86,7 +96,13 @@ impl SnapshotTable {
         }
         let schema =
             query_schema(decode_schema(&snapshot.table.name, &snapshot.table.schema_ipc)?.as_ref());
-        Ok(Self { snapshot, schema: schema.into(), deletes, versions: HashMap::new() })
+        Ok(Self {
+            snapshot,
+            schema: schema.into(),
+            deletes,
+            versions: HashMap::new(),
+            estimate: OnceLock::new(),
+        })
     }
 
     /// Adds the hidden version column of repacked files, and [`FILE_VERSION`].
@@ -139,7 +155,15 @@ impl SnapshotTable {
     ) -> DfResult<Vec<&SilverFile>> {
         let times = Bounds::of(self.time_column(), filters);
         let is_in_time = |f: &&SilverFile| f.file.rows > 0 && times.meets(f.file.time_range);
-        let files: Vec<&SilverFile> = self.snapshot.files.iter().filter(is_in_time).collect();
+        let mut files: Vec<&SilverFile> = self.snapshot.files.iter().filter(is_in_time).collect();
+        if state.config_options().execution.parquet.pruning {
+            for name in filtered_columns(filters) {
+                let Ok(field) = self.schema.file_schema().field_with_name(name) else { continue };
+                let wanted = Bounds::of(name, filters);
+                let bounds = |f: &SilverFile| f.file.summary(name)?.bounds_as(field.data_type());
+                files.retain(|f| bounds(f).is_none_or(|bounds| wanted.meets(bounds)));
+            }
+        }
         let commits = Bounds::of(COMMIT, filters);
         if commits.is_open() {
             return Ok(files);
@@ -153,6 +177,41 @@ impl SnapshotTable {
             }
         }
         Ok(wanted)
+    }
+
+    pub(crate) fn estimate(&self) -> &TableEstimate {
+        let files = &self.snapshot.files;
+        self.estimate.get_or_init(|| {
+            TableEstimate::new(&self.schema(), files, files.iter().map(live_rows).sum())
+        })
+    }
+
+    /// Returns whether to apply filters before the other columns are decoded. Otherwise whole
+    /// batches are decoded and then filtered, which costs less per value.
+    fn filters_first(
+        &self,
+        state: &dyn Session,
+        projection: Option<&Vec<usize>>,
+        filters: &[Expr],
+    ) -> bool {
+        let (TableEstimate(estimate), schema) = (self.estimate(), self.schema());
+        let filtered = filtered_columns(filters);
+        let others = (0..schema.fields().len()).filter(|i| {
+            projection.is_none_or(|p| p.contains(i))
+                && !filtered.contains(schema.field(*i).name().as_str())
+        });
+        let width: f64 = others.map(|i| estimate.columns[i].width).sum();
+        let fraction = || {
+            let terms = create_physical_exprs(
+                filters,
+                &DFSchema::try_from(self.schema())?,
+                state.execution_props(),
+            )?;
+            DfResult::<_>::Ok(selectivity(&conjunction(terms), estimate))
+        };
+        state.config_options().execution.parquet.pruning
+            && (width >= WIDE_ROW
+                || estimate.rows * RARE > 1.0 && fraction().is_ok_and(|f| f < RARE))
     }
 
     async fn file(&self, state: &dyn Session, f: &SilverFile) -> DfResult<PartitionedFile> {
@@ -183,15 +242,20 @@ impl SnapshotTable {
     }
 
     fn statistics_of(schema: &Schema, files: &[&SilverFile]) -> Statistics {
-        let live = |f: &&SilverFile| {
-            f.file.rows.saturating_sub(f.vector.as_ref().map_or(0, |v| v.cardinality)) as usize
-        };
         Statistics {
-            num_rows: Precision::Exact(files.iter().map(live).sum()),
+            num_rows: Precision::Exact(files.iter().copied().map(live_rows).sum()),
             total_byte_size: Precision::Inexact(files.iter().map(|f| f.file.size as usize).sum()),
             column_statistics: vec![ColumnStatistics::new_unknown(); schema.fields().len()],
         }
     }
+}
+
+fn live_rows(f: &SilverFile) -> usize {
+    f.file.rows.saturating_sub(f.vector.as_ref().map_or(0, |v| v.cardinality)) as usize
+}
+
+fn filtered_columns(filters: &[Expr]) -> HashSet<&str> {
+    filters.iter().flat_map(Expr::column_refs).map(|column| column.name()).collect()
 }
 
 fn partitioned_file(f: &SilverFile) -> DfResult<PartitionedFile> {
@@ -243,17 +307,28 @@ impl TableProvider for SnapshotTable {
         }
         let mut files = Vec::with_capacity(wanted.len());
         for f in &wanted {
-            files.push(self.file(state, f).await?);
+            let file = self.file(state, f).await?;
+            files.push(if files.is_empty() {
+                file.with_extension(self.estimate().clone())
+            } else {
+                file
+            });
         }
         let url = ObjectStoreUrl::parse(STORE_URL)?;
         let runtime = state.runtime_env();
-        let reader = CachedParquetFileReaderFactory::new(
-            runtime.object_store(&url)?,
-            runtime.cache_manager.get_file_metadata_cache(),
-        );
+        let mut readers: Arc<dyn ParquetFileReaderFactory> =
+            Arc::new(CachedParquetFileReaderFactory::new(
+                runtime.object_store(&url)?,
+                runtime.cache_manager.get_file_metadata_cache(),
+            ));
+        if let Some(cache) = state.config().get_extension() {
+            readers =
+                Arc::new(CachingReaders { inner: readers, cache, tenant: self.table().tenant_id });
+        }
         let source = ParquetSource::new(self.schema.clone())
             .with_table_parquet_options(state.default_table_options().parquet)
-            .with_parquet_file_reader_factory(Arc::new(reader));
+            .with_pushdown_filters(self.filters_first(state, projection, filters))
+            .with_parquet_file_reader_factory(readers);
         let groups = FileGroup::new(files).split_files(state.config().target_partitions());
         let config = FileScanConfigBuilder::new(url, Arc::new(source))
             .with_file_groups(groups)

@@ -186,6 +186,7 @@ impl Lake {
             time_range: range,
             created_at: now(),
             hidden: None,
+            statistics: Vec::new(),
         }
     }
 

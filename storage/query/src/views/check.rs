@@ -9,6 +9,7 @@ use datafusion::sql::sqlparser::ast::Statement;
 use futures::FutureExt as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
+use lakewright_sql::rewrite::names::duplicates::shown_name;
 use lakewright_storage::paths::validate_table;
 use lakewright_storage::table::evolve::widens;
 
@@ -124,7 +125,12 @@ impl QuerySession {
         let names = async move {
             let plan = session.logical_plan(&sql).await?;
             check_size(&plan)?;
-            Ok(plan.schema().fields().iter().map(|field| field.name().clone()).collect())
+            Ok(plan
+                .schema()
+                .fields()
+                .iter()
+                .map(|field| shown_name(field.name()).to_owned())
+                .collect())
         };
         self.run_on_query_pool(names.boxed()).await
     }
@@ -170,7 +176,7 @@ impl QuerySession {
     fn named_relations(&self, sql: &str, first: Option<Layer>) -> Result<BTreeSet<String>, Error> {
         let dialect = self.state.config().options().sql_parser.dialect;
         limits::check_text(sql, dialect.as_ref())?;
-        let statement = self.state.sql_to_statement(sql, &dialect).map_err(|e| query_error(&e))?;
+        let statement = lakewright_sql::dialect::parse(sql).map_err(|e| query_error(&e))?;
         if !matches!(&statement, DfStatement::Statement(s) if matches!(**s, Statement::Query(_))) {
             return Err(invalid("a view must be defined by a query"));
         }

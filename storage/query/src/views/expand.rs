@@ -122,6 +122,8 @@ impl QuerySession {
     pub(super) fn inside_view(&self, name: &str) -> Result<Self, Error> {
         let mut scope = self.scope.clone();
         scope.views.enclosing.push(name.to_owned());
+        // A view has the same columns for every protocol.
+        Arc::make_mut(&mut scope.session_settings).is_postgres = false;
         scope.search = search(None);
         scope.session()
     }
@@ -138,20 +140,7 @@ impl QuerySession {
         }
         let mut state = state.clone();
         state.register_catalog_list(Arc::new(catalogs));
-        // DataFusion would drop a view's ORDER BY, which PostgreSQL keeps.
-        if views.values().filter_map(|view| view.get_logical_plan()).any(|plan| is_sorted(&plan)) {
-            state.config_mut().options_mut().sql_parser.enable_subquery_sort_elimination = false;
-        }
         Opaque::new(state)
-    }
-}
-
-fn is_sorted(plan: &LogicalPlan) -> bool {
-    match plan {
-        LogicalPlan::Projection(_) | LogicalPlan::SubqueryAlias(_) | LogicalPlan::Filter(_) => {
-            plan.inputs().into_iter().any(is_sorted)
-        }
-        other => matches!(other, LogicalPlan::Sort(_)),
     }
 }
 

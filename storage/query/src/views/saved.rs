@@ -29,7 +29,7 @@ pub struct SavedView {
     /// The user who created the view.
     pub owner: UserId,
     /// Column names and Arrow types. They let clients list views without planning them.
-    pub(super) columns: Vec<(String, String)>,
+    pub(crate) columns: Vec<(String, String)>,
     /// The query's own names for the columns, if a column list renames them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) renamed_from: Vec<String>,

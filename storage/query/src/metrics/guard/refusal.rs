@@ -7,12 +7,13 @@ use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::error::DataFusionError;
 use datafusion::logical_expr::{binary_expr, ident, Expr, Operator};
 use datafusion::sql::parser::Statement;
-use datafusion::sql::sqlparser::ast::{self, visit_expressions_mut, visit_relations};
+use datafusion::sql::sqlparser::ast;
 use datafusion::sql::unparser::dialect::CustomDialectBuilder;
 use datafusion::sql::unparser::Unparser;
 use lakewright_metrics::{quote, KNOWN_AT, SCHEMA};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sql::rewrite::precedence::call;
+use lakewright_sql::walk::{visit_expressions_mut, visit_relations, Rewrite as _};
 
 use crate::metrics::formula::Measure;
 use crate::metrics::plans::{columns_of, intern, subquery};
@@ -120,7 +121,7 @@ impl Suggestion<'_> {
         {
             return None;
         }
-        let unqualified = expr.clone().transform_up(|e| {
+        let unqualified = expr.clone().rewrite_up(|e| {
             Ok(match e {
                 Expr::Column(column) => Transformed::yes(ident(identifier(&column.name))),
                 Expr::ScalarFunction(chain) if chain.name() == "||" => {

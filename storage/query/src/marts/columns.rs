@@ -1,0 +1,286 @@
+//! Column lineage: finds the stored columns from which each column of a query is computed.
+
+use std::any::Any;
+use std::collections::{BTreeSet, HashMap};
+
+use datafusion::catalog::default_table_source::source_as_provider;
+use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
+use datafusion::common::{Column, DFSchemaRef};
+use datafusion::error::Result;
+use datafusion::logical_expr::utils::grouping_set_to_exprlist;
+use datafusion::logical_expr::{
+    Aggregate, Distinct, Expr, LogicalPlan, RecursiveQuery, Subquery, TableScan,
+};
+use lakewright_proto::{Error, Layer};
+
+use super::{table_of, Computed};
+use crate::failure::query_error;
+use crate::{Planned, QuerySession};
+
+/// How a stored column affects a result. Of several steps, the greatest role counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Role {
+    /// Its value is copied.
+    Identity,
+    /// A value is computed from it.
+    Transformation,
+    /// A value is computed from its values in several rows.
+    Aggregation,
+    /// It chooses between values.
+    Conditional,
+    /// It partitions or orders a window.
+    Window,
+    /// It selects rows.
+    Filter,
+    /// It matches rows.
+    Join,
+    /// It groups rows.
+    GroupBy,
+    /// It orders rows.
+    Sort,
+}
+
+/// A stored column that affects a result.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Origin {
+    /// The layer and name of its table.
+    pub table: (Layer, String),
+    /// Its name.
+    pub column: String,
+    /// Its effect.
+    pub role: Role,
+}
+
+/// A set of origins.
+pub type Origins = BTreeSet<Origin>;
+
+/// The origins of a result.
+#[derive(Clone, Debug, Default)]
+pub struct ColumnLineage {
+    /// The name and origins of each column.
+    pub columns: Vec<(String, Origins)>,
+    /// The origins that determine the rows, and thereby affect all columns.
+    pub rows: Origins,
+}
+
+impl QuerySession {
+    /// Returns the column lineage of a query.
+    pub async fn column_lineage(&self, planned: &Planned) -> Result<ColumnLineage, Error> {
+        let (schema, planned) = (self.schema(planned).await?, planned.clone());
+        self.run_on_query_pool(Box::pin(async move {
+            let mut walk = Walk::default();
+            let columns = walk.plan(planned.plan()).map_err(|e| query_error(&e))?;
+            let names = schema.fields().iter().map(|field| field.name().clone());
+            Ok(ColumnLineage { columns: names.zip(columns).collect(), rows: walk.rows })
+        }))
+        .await
+    }
+}
+
+fn in_role(origins: Origins, role: Role) -> impl Iterator<Item = Origin> {
+    origins.into_iter().map(move |origin| Origin { role: origin.role.max(role), ..origin })
+}
+
+#[derive(Default)]
+struct Walk {
+    /// The inputs of the nodes being visited, innermost last. Subqueries refer to the outer ones.
+    inputs: Vec<(DFSchemaRef, Vec<Origins>)>,
+    /// What is known so far about each recursive query.
+    recursive: HashMap<String, Vec<Origins>>,
+    rows: Origins,
+}
+
+impl Walk {
+    fn plan(&mut self, plan: &LogicalPlan) -> Result<Vec<Origins>> {
+        match plan {
+            LogicalPlan::TableScan(scan) => return self.scan(scan),
+            LogicalPlan::RecursiveQuery(query) => return self.fixpoint(query),
+            _ => {}
+        }
+        let depth = self.inputs.len();
+        for input in plan.inputs() {
+            let columns = self.plan(input)?;
+            self.inputs.push((input.schema().clone(), columns));
+        }
+        let columns = self.node(plan, depth);
+        self.inputs.truncate(depth);
+        columns
+    }
+
+    /// Computes the columns of a node from `inputs[depth..]`.
+    fn node(&mut self, plan: &LogicalPlan, depth: usize) -> Result<Vec<Origins>> {
+        match plan {
+            LogicalPlan::Projection(projection) => return self.each(&projection.expr),
+            LogicalPlan::Aggregate(aggregate) => return self.aggregate(aggregate),
+            LogicalPlan::Window(window) => {
+                let computed = self.each(&window.window_expr)?;
+                return Ok([self.inputs[depth].1.clone(), computed].concat());
+            }
+            LogicalPlan::Distinct(Distinct::On(on)) => {
+                self.determine_rows(&on.on_expr, Role::GroupBy)?;
+                self.determine_rows(on.sort_expr.iter().flatten().map(|s| &s.expr), Role::Sort)?;
+                return self.each(&on.select_expr);
+            }
+            LogicalPlan::Union(_) | LogicalPlan::SubqueryAlias(_) => {
+                return Ok((0..plan.schema().fields().len())
+                    .map(|at| self.at(depth, at))
+                    .collect());
+            }
+            LogicalPlan::Unnest(unnest) => {
+                let column = |at: &usize| {
+                    let is_unnested = unnest.struct_type_columns.contains(at)
+                        || unnest.list_type_columns.iter().any(|(list, _)| list == at);
+                    let role = if is_unnested { Role::Transformation } else { Role::Identity };
+                    in_role(self.at(depth, *at), role).collect::<Origins>()
+                };
+                return Ok(unnest.dependency_indices.iter().map(column).collect());
+            }
+            LogicalPlan::Filter(filter) => {
+                self.determine_rows([&filter.predicate], Role::Filter)?
+            }
+            LogicalPlan::Sort(sort) => {
+                self.determine_rows(sort.expr.iter().map(|s| &s.expr), Role::Sort)?
+            }
+            LogicalPlan::Join(join) => {
+                // The sides of EXCEPT and INTERSECT may have equal names, so each is made innermost
+                // in turn. The left side remains so, for the output.
+                self.determine_rows(
+                    join.on.iter().map(|on| &on.1).chain(&join.filter),
+                    Role::Join,
+                )?;
+                self.inputs.swap(depth, depth + 1);
+                self.determine_rows(join.on.iter().map(|on| &on.0), Role::Join)?;
+            }
+            _ => {}
+        }
+        Ok(plan.schema().columns().iter().map(|column| self.named(column)).collect())
+    }
+
+    fn at(&self, depth: usize, at: usize) -> Origins {
+        self.inputs[depth..].iter().filter_map(|input| input.1.get(at)).flatten().cloned().collect()
+    }
+
+    fn named(&self, column: &Column) -> Origins {
+        let mut inputs = self.inputs.iter().rev();
+        let found = inputs.find_map(|(schema, all)| all.get(schema.maybe_index_of_column(column)?));
+        found.cloned().unwrap_or_default()
+    }
+
+    fn aggregate(&mut self, aggregate: &Aggregate) -> Result<Vec<Origins>> {
+        let keys = grouping_set_to_exprlist(&aggregate.group_expr)?;
+        self.determine_rows(keys.iter().copied(), Role::GroupBy)?;
+        let mut columns = self.each(keys)?;
+        // Grouping sets add an ID column after the keys.
+        let count = aggregate.schema.fields().len().saturating_sub(aggregate.aggr_expr.len());
+        columns.resize(count, Origins::new());
+        columns.extend(self.each(&aggregate.aggr_expr)?);
+        Ok(columns)
+    }
+
+    fn scan(&mut self, scan: &TableScan) -> Result<Vec<Origins>> {
+        let schema = scan.source.schema();
+        let provider = source_as_provider(&scan.source).ok();
+        let computed =
+            provider.as_ref().and_then(|p| (p.as_ref() as &dyn Any).downcast_ref::<Computed>());
+        let all = if let Some(table) = table_of(scan) {
+            let origin = |column| Origin { table: table.clone(), column, role: Role::Identity };
+            schema.fields().iter().map(|f| Origins::from([origin(f.name().clone())])).collect()
+        } else if let Some(computed) = computed {
+            self.plan(computed.planned.plan())?
+        } else if let Some(view) = scan.source.get_logical_plan() {
+            self.plan(&view)?
+        } else {
+            self.recursive.get(scan.table_name.table()).cloned().unwrap_or_default()
+        };
+        let read = scan.projection.clone().unwrap_or_else(|| (0..schema.fields().len()).collect());
+        Ok(read.into_iter().map(|at| all.get(at).cloned().unwrap_or_default()).collect())
+    }
+
+    /// Terminates because the sets only grow, within a finite set of origins.
+    fn fixpoint(&mut self, query: &RecursiveQuery) -> Result<Vec<Origins>> {
+        let mut known = self.plan(&query.static_term)?;
+        loop {
+            let before = known.clone();
+            self.recursive.insert(query.name.clone(), known.clone());
+            for (column, more) in known.iter_mut().zip(self.plan(&query.recursive_term)?) {
+                column.extend(more);
+            }
+            if known == before {
+                return Ok(known);
+            }
+        }
+    }
+
+    fn each<'a>(&mut self, exprs: impl IntoIterator<Item = &'a Expr>) -> Result<Vec<Origins>> {
+        exprs.into_iter().map(|expr| self.origins(expr, Role::Identity)).collect()
+    }
+
+    fn determine_rows<'a>(
+        &mut self,
+        exprs: impl IntoIterator<Item = &'a Expr>,
+        role: Role,
+    ) -> Result<()> {
+        for expr in exprs {
+            let origins = self.origins(expr, role)?;
+            self.rows.extend(origins);
+        }
+        Ok(())
+    }
+
+    fn origins(&mut self, expr: &Expr, role: Role) -> Result<Origins> {
+        // An explicit stack, because a long sum is a deep tree.
+        let (mut found, mut open) = (Origins::new(), vec![(expr, role)]);
+        while let Some((expr, role)) = open.pop() {
+            let own = match expr {
+                Expr::Column(column) | Expr::OuterReferenceColumn(_, column) => self.named(column),
+                Expr::ScalarSubquery(subquery) => self.subquery(subquery, Some(Role::Identity))?,
+                Expr::InSubquery(e) => self.subquery(&e.subquery, Some(Role::Transformation))?,
+                Expr::SetComparison(e) => self.subquery(&e.subquery, Some(Role::Transformation))?,
+                Expr::Exists(e) => self.subquery(&e.subquery, None)?,
+                _ => Origins::new(),
+            };
+            found.extend(in_role(own, role));
+            open.extend(operands(expr)?.into_iter().map(|(operand, own)| (operand, role.max(own))));
+        }
+        Ok(found)
+    }
+
+    /// Returns what determines the rows of a subquery, and its values if they have a role.
+    fn subquery(&mut self, subquery: &Subquery, values: Option<Role>) -> Result<Origins> {
+        let outer = std::mem::take(&mut self.rows);
+        let columns = self.plan(&subquery.subquery)?;
+        let mut found = std::mem::replace(&mut self.rows, outer);
+        if let Some(role) = values {
+            found.extend(columns.into_iter().flat_map(|column| in_role(column, role)));
+        }
+        Ok(found)
+    }
+}
+
+/// Returns the operands of an expression with their roles in it.
+fn operands(expr: &Expr) -> Result<Vec<(&Expr, Role)>> {
+    let mut all = Vec::new();
+    expr.apply_children(|operand| {
+        let is = |other: &Expr| std::ptr::eq(operand, other);
+        let role = match expr {
+            Expr::Alias(_) => Role::Identity,
+            Expr::AggregateFunction(f) if f.params.args.iter().any(is) => Role::Aggregation,
+            Expr::AggregateFunction(f) if f.params.order_by.iter().any(|s| is(&s.expr)) => {
+                Role::Sort
+            }
+            Expr::AggregateFunction(_) => Role::Conditional,
+            Expr::WindowFunction(f) if f.params.args.iter().any(is) => Role::Aggregation,
+            Expr::WindowFunction(_) => Role::Window,
+            Expr::Case(case)
+                if case.expr.as_deref().is_some_and(is)
+                    || case.when_then_expr.iter().any(|(when, _)| is(when.as_ref())) =>
+            {
+                Role::Conditional
+            }
+            _ => Role::Transformation,
+        };
+        all.push((operand, role));
+        Ok(TreeNodeRecursion::Continue)
+    })?;
+    Ok(all)
+}
