@@ -1,6 +1,7 @@
 //! The data plane: Arrow Flight SQL over the tenant sessions of `lakewright_query`.
 //! Tickets and statement handles are signed values, so any node serves what another planned.
 
+mod direct;
 pub mod exchange;
 pub mod execution;
 mod server;
@@ -8,11 +9,16 @@ pub mod session;
 pub mod sql;
 mod state;
 
+pub use direct::{BoundQuery, SqlSession};
 pub use execution::running::FlightLimits;
 pub use execution::ticket::{Key, KeyRing};
 pub use server::serve;
 pub use session::auth::{Authenticate, SqlUser};
-pub use state::{BulkIngest, FlightParts, IfExists, ReadBarrier, Rows, Target, ViewStore};
+pub use session::options::{Options, SetOptionError};
+pub use sql::settings::{setting, Setting};
+pub use state::{
+    BulkIngest, FlightParts, IfExists, ReadBarrier, Rows, SqlService, Target, ViewStore,
+};
 
 #[cfg(test)]
 mod tests;

@@ -1,55 +1,54 @@
 //! The gRPC server: message limits, flow control and graceful shutdown.
 
 use std::future::Future;
-use std::sync::Arc;
 
 use arrow_flight::flight_service_server::FlightServiceServer;
 use futures::{FutureExt as _, Stream, StreamExt};
 use lakewright_proto::{Error, ErrorCode};
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio_util::sync::CancellationToken;
+use tonic::service::interceptor::InterceptedService;
+use tonic::service::Interceptor;
 use tonic::transport::Server;
+use tonic::{Request, Status};
 
-use crate::execution::plan_cache::PlanCache;
-use crate::execution::polled::PolledQueries;
-use crate::execution::running::RunningQueries;
-use crate::session::connection::Conn;
-use crate::session::store::Sessions;
+use crate::session::connection::{Conn, Connection};
 use crate::sql::calls::FlightSql;
 use crate::sql::gate::FlightGate;
-use crate::state::{FlightParts, FlightState};
+use crate::state::SqlService;
 
-fn service(parts: FlightParts, stopping: CancellationToken) -> FlightServiceServer<FlightGate> {
-    let running = RunningQueries::new(parts.limits.queries_per_tenant);
-    let inner = FlightState {
-        engine: parts.engine,
-        current: parts.current,
-        auth: parts.auth,
-        keys: parts.keys,
-        running,
-        sessions: Sessions::default(),
-        plans: PlanCache::default(),
-        polled_queries: PolledQueries::default(),
-        tables: parts.tables,
-        views: parts.views,
-        stopping,
-    };
-    FlightServiceServer::new(FlightGate::new(FlightSql::new(Arc::new(inner))))
-        .max_decoding_message_size(parts.limits.message_bytes)
-        .max_encoding_message_size(parts.limits.message_bytes)
+fn service(sql: SqlService) -> FlightServiceServer<FlightGate> {
+    FlightServiceServer::new(FlightGate::new(FlightSql::new(sql.state)))
+        .max_decoding_message_size(sql.message_bytes)
+        .max_encoding_message_size(sql.message_bytes)
+}
+
+impl SqlService {
+    /// Returns a new Flight SQL connection for a client in this process.
+    pub fn in_process(
+        &self,
+    ) -> InterceptedService<
+        FlightServiceServer<FlightGate>,
+        impl Interceptor + Clone + Send + Sync + 'static,
+    > {
+        let connection = Connection::default();
+        InterceptedService::new(service(self.clone()), move |mut request: Request<()>| {
+            request.extensions_mut().insert(connection.clone());
+            Ok::<_, Status>(request)
+        })
+    }
 }
 
 /// Serves connections until `shutdown` resolves, then completes in-flight requests.
 pub async fn serve<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
     connections: impl Stream<Item = std::io::Result<S>> + Send,
-    parts: FlightParts,
+    sql: SqlService,
     shutdown: impl Future<Output = ()> + Send,
 ) -> Result<(), Error> {
     let fault = |e: tonic::transport::Error| {
         Error::new(ErrorCode::Unavailable, format!("the Flight SQL server failed: {e}"))
     };
-    let stopping = CancellationToken::new();
-    let service = service(parts, stopping.clone());
+    let stopping = sql.state.stopping.clone();
+    let service = service(sql);
     let shutdown = shutdown.map(move |()| stopping.cancel());
     Server::builder()
         .initial_stream_window_size(8 << 20)

@@ -10,6 +10,7 @@ use lakewright_query::views::ViewStatement;
 use lakewright_query::QueryEngine;
 use tokio_util::sync::CancellationToken;
 
+use crate::execution::parameters::Pending;
 use crate::execution::plan_cache::PlanCache;
 use crate::execution::polled::PolledQueries;
 use crate::execution::running::{FlightLimits, RunningQueries};
@@ -98,9 +99,37 @@ pub(crate) struct FlightState {
     pub(crate) running: RunningQueries,
     pub(crate) sessions: Sessions,
     pub(crate) plans: PlanCache,
+    pub(crate) bindings: Pending,
     pub(crate) polled_queries: PolledQueries,
     pub(crate) tables: Option<Arc<dyn BulkIngest>>,
     pub(crate) views: Option<Arc<dyn ViewStore>>,
     /// Cancels calls that are waiting for clients, which would otherwise block shutdown.
     pub(crate) stopping: CancellationToken,
+}
+
+/// The state that all SQL listeners of a node share.
+#[derive(Clone)]
+pub struct SqlService {
+    pub(crate) state: Arc<FlightState>,
+    pub(crate) message_bytes: usize,
+}
+
+impl From<FlightParts> for SqlService {
+    fn from(parts: FlightParts) -> Self {
+        let state = FlightState {
+            engine: parts.engine,
+            current: parts.current,
+            auth: parts.auth,
+            keys: parts.keys,
+            running: RunningQueries::new(parts.limits.queries_per_tenant),
+            sessions: Sessions::default(),
+            plans: PlanCache::default(),
+            bindings: Pending::default(),
+            polled_queries: PolledQueries::default(),
+            tables: parts.tables,
+            views: parts.views,
+            stopping: CancellationToken::new(),
+        };
+        Self { state: Arc::new(state), message_bytes: parts.limits.message_bytes }
+    }
 }

@@ -44,15 +44,11 @@ impl KeyRing for Ring {
 struct Users(Vec<SqlUser>);
 
 impl Authenticate for Users {
-    fn basic(&self, user: &str, password: &str) -> Result<SqlUser, Error> {
-        let s = self.bearer(password)?;
-        if user == s.principal || user == format!("{}/{}", s.slug, s.principal) {
-            return Ok(s);
-        }
-        Err(Error::new(ErrorCode::Unauthenticated, "the user or the token is not known"))
-    }
-    fn bearer(&self, token: &str) -> Result<SqlUser, Error> {
+    fn login(&self, _: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error> {
         let found = self.0.iter().find(|s| format!("token-{}", s.slug) == token).cloned();
+        let found = found.filter(|s| {
+            user.is_none_or(|u| u == s.principal || u == format!("{}/{}", s.slug, s.principal))
+        });
         found.ok_or_else(|| Error::new(ErrorCode::Unauthenticated, "the token is not known"))
     }
 }
@@ -122,12 +118,9 @@ impl World {
             tables: None,
             limits,
         };
-        let server =
-            tokio::spawn(serve(
-                TcpIncoming::from(listener),
-                parts,
-                async move { drop(stopped.await) },
-            ));
+        let server = tokio::spawn(serve(TcpIncoming::from(listener), parts.into(), async move {
+            drop(stopped.await)
+        }));
         Self { lake, acme, address, stop: Some(stop), server: Some(server) }
     }
 

@@ -1,19 +1,55 @@
 //! Bound parameters, which are stored in the prepared statement's handle.
 
-use arrow_array::RecordBatch;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::{ArrayRef, RecordBatch};
 use arrow_flight::decode::FlightRecordBatchStream;
 use arrow_flight::error::FlightError;
 use arrow_flight::sql::server::PeekableFlightDataStream;
 use arrow_flight::{FlightData, IpcMessage, SchemaAsIpc};
-use arrow_schema::{DataType, Field, Schema};
+use arrow_schema::{ArrowError, DataType, Field, FieldRef, Schema, TimeUnit};
 use bytes::Bytes;
 use futures::{Stream, TryStreamExt};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::Planned;
+use parking_lot::Mutex;
+use tonic::metadata::MetadataMap;
 use tonic::Status;
+use uuid::Uuid;
 
 /// Maximum encoded size of bound parameters.
 const MAX_BYTES: usize = 4 << 20;
+/// Maximum number and total size of the bindings that wait for their execution.
+const MAX_PENDING: usize = 1_024;
+const MAX_PENDING_BYTES: usize = 16 << 20;
+/// How long a binding waits for its execution.
+const PENDING_TTL: Duration = Duration::from_secs(30);
+
+/// Recent bindings by statement, for clients that ignore the handle that binding returns.
+#[derive(Default)]
+pub(crate) struct Pending(Mutex<Vec<(Uuid, Instant, Bytes)>>);
+
+impl Pending {
+    pub(crate) fn keep(&self, statement: Uuid, parameters: Bytes) {
+        let mut all = self.0.lock();
+        all.retain(|(id, at, _)| *id != statement && at.elapsed() <= PENDING_TTL);
+        all.push((statement, Instant::now(), parameters));
+        while all.len() > MAX_PENDING
+            || all.iter().map(|(.., bytes)| bytes.len()).sum::<usize>() > MAX_PENDING_BYTES
+        {
+            all.remove(0);
+        }
+    }
+
+    /// Removes a binding, so that it cannot be mistaken for a later one sent to another node.
+    pub(crate) fn take(&self, statement: Uuid) -> Option<Bytes> {
+        let mut all = self.0.lock();
+        let at = all.iter().position(|(id, ..)| *id == statement)?;
+        Some(all.remove(at).2)
+    }
+}
 
 fn invalid(message: String) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
@@ -50,8 +86,22 @@ pub(crate) async fn read(stream: PeekableFlightDataStream) -> Result<Option<Reco
     }
     let Some(schema) = rows.schema().filter(|s| !s.fields().is_empty()) else { return Ok(None) };
     let all = arrow::compute::concat_batches(schema, &batches)
+        .and_then(|all| without_unions(&all))
         .map_err(|e| Status::invalid_argument(e.to_string()))?;
     Ok(Some(all))
+}
+
+/// Replaces each union column with its values. Some clients wrap every parameter in a union.
+fn without_unions(rows: &RecordBatch) -> Result<RecordBatch, ArrowError> {
+    let plain = |column: &ArrayRef| {
+        let Some(choices) = column.as_union_opt().filter(|_| rows.num_rows() > 0) else {
+            return Ok(Arc::clone(column));
+        };
+        let values: Vec<ArrayRef> = (0..rows.num_rows()).map(|row| choices.value(row)).collect();
+        arrow::compute::concat(&values.iter().map(|value| &**value).collect::<Vec<_>>())
+    };
+    let columns = rows.columns().iter().map(plain).collect::<Result<Vec<_>, ArrowError>>()?;
+    RecordBatch::try_from_iter(rows.schema_ref().fields().iter().map(|f| f.name()).zip(columns))
 }
 
 /// Encodes parameters for a handle as an Arrow IPC stream of one batch.
@@ -84,6 +134,27 @@ pub(crate) fn schema(planned: &Planned) -> Result<Bytes, Error> {
         .into_iter()
         .map(|(name, t)| Field::new(name, t.unwrap_or(DataType::Utf8), true));
     message(&Schema::new(fields.collect::<Vec<_>>()))
+}
+
+/// Declares times in milliseconds to the Arrow JDBC driver, because it writes milliseconds
+/// into a parameter of any unit. Clients may still bind a finer unit.
+pub(crate) fn for_client(encoded: Bytes, headers: &MetadataMap) -> Result<Bytes, Error> {
+    let agent = headers.get("user-agent").and_then(|agent| agent.to_str().ok());
+    if !agent.is_some_and(|agent| agent.contains("JDBC")) {
+        return Ok(encoded);
+    }
+    let declared = Schema::try_from(IpcMessage(encoded))
+        .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot decode schema: {e}")))?;
+    let in_milliseconds = |field: &FieldRef| {
+        field.as_ref().clone().with_data_type(match field.data_type() {
+            DataType::Timestamp(_, zone) => {
+                DataType::Timestamp(TimeUnit::Millisecond, zone.clone())
+            }
+            DataType::Time32(_) | DataType::Time64(_) => DataType::Time32(TimeUnit::Millisecond),
+            other => other.clone(),
+        })
+    };
+    message(&Schema::new(declared.fields().iter().map(in_milliseconds).collect::<Vec<_>>()))
 }
 
 /// Encodes a schema as an encapsulated IPC message.

@@ -11,6 +11,7 @@ use arrow_flight::FlightData;
 use arrow_schema::SchemaRef;
 use bytes::Bytes;
 use futures::{stream, FutureExt as _, Stream, StreamExt};
+use lakewright_proto::Error;
 use lakewright_query::QueryStream;
 use tonic::{Response, Status};
 
@@ -49,7 +50,7 @@ pub(crate) fn with_metrics(started: StartedQuery, tenant: &str) -> MeteredStream
 /// Computes batches while earlier ones are being sent. Single-batch results skip the extra task.
 fn prefetch(
     mut batches: MeteredStream,
-) -> impl Stream<Item = Result<RecordBatch, FlightError>> + Send + 'static {
+) -> impl Stream<Item = Result<RecordBatch, Error>> + Send + 'static {
     let started = async move {
         let first = stream::iter(batches.next().await);
         match batches.next().now_or_never() {
@@ -65,7 +66,7 @@ fn prefetch(
 
 fn spawn_prefetch(
     mut batches: MeteredStream,
-) -> impl Stream<Item = Result<RecordBatch, FlightError>> + Send + 'static {
+) -> impl Stream<Item = Result<RecordBatch, Error>> + Send + 'static {
     let (send, receive) = tokio::sync::mpsc::channel(PREFETCH_BATCHES);
     tokio::spawn(async move {
         loop {
@@ -85,9 +86,10 @@ fn spawn_prefetch(
 
 fn encode(
     schema: SchemaRef,
-    batches: impl Stream<Item = Result<RecordBatch, FlightError>> + Send + 'static,
+    batches: impl Stream<Item = Result<RecordBatch, Error>> + Send + 'static,
     about: Bytes,
 ) -> Response<DataStream> {
+    let batches = batches.map(|batch| batch.map_err(|e| FlightError::from(Status::from(e))));
     let builder =
         FlightDataEncoderBuilder::new().with_schema(schema).with_max_flight_data_size(MESSAGE);
     let encoded =
@@ -119,12 +121,12 @@ pub(crate) struct MeteredStream {
 }
 
 impl Stream for MeteredStream {
-    type Item = Result<RecordBatch, FlightError>;
+    type Item = Result<RecordBatch, Error>;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let Some(mut stream) = self.stream.take() else { return Poll::Ready(None) };
         if self.stop.as_mut().poll(cx).is_ready() {
-            return Poll::Ready(Some(Err(Status::from(cancelled()).into())));
+            return Poll::Ready(Some(Err(cancelled())));
         }
         let next = match self.first.take() {
             Some(first) => Poll::Ready(Some(Ok(first))),
@@ -145,7 +147,7 @@ impl Stream for MeteredStream {
             }
             Poll::Ready(Some(Err(e))) => {
                 metrics::counter!("lakewright_query_failures_total", &self.labels).increment(1);
-                Poll::Ready(Some(Err(Status::from(e).into())))
+                Poll::Ready(Some(Err(e)))
             }
             Poll::Ready(None) => Poll::Ready(None),
         }

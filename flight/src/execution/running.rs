@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use parking_lot::Mutex;
-use tokio::sync::{watch, OwnedSemaphorePermit, Semaphore};
+use tokio::sync::watch;
 use uuid::Uuid;
+
+use crate::session::auth::SqlUser;
 
 /// Flight SQL limits on this node.
 #[derive(Clone, Copy, Debug)]
@@ -28,7 +30,8 @@ const MAX_CANCELLED: usize = 1_024;
 
 #[derive(Default)]
 struct State {
-    tenants: HashMap<TenantId, Arc<Semaphore>>,
+    /// The number of running queries.
+    tenants: HashMap<TenantId, usize>,
     /// A query can have several concurrent fetches, each with a unique number.
     queries: HashMap<Uuid, Vec<(u64, watch::Sender<bool>)>>,
     last: u64,
@@ -44,7 +47,8 @@ pub(crate) struct RunningQueries {
 
 /// Registers a running query until dropped.
 pub(crate) struct QueryPermit {
-    _permit: OwnedSemaphorePermit,
+    tenant: TenantId,
+    labels: [(&'static str, String); 1],
     query: Uuid,
     number: u64,
     running: RunningQueries,
@@ -62,29 +66,30 @@ impl RunningQueries {
     }
 
     /// Registers a query, failing if it was cancelled or the tenant is at its limit.
-    pub(crate) fn begin(&self, tenant: TenantId, query: Uuid) -> Result<QueryPermit, Error> {
+    pub(crate) fn begin(&self, user: &SqlUser, query: Uuid) -> Result<QueryPermit, Error> {
         let mut state = self.state.lock();
         if state.cancelled.contains(&query) {
             return Err(cancelled());
         }
-        let gate = state
-            .tenants
-            .entry(tenant)
-            .or_insert_with(|| Arc::new(Semaphore::new(self.per_tenant)))
-            .clone();
-        let permit = gate.try_acquire_owned().map_err(|_| {
+        let (tenant, labels) = (user.tenant_id, [("tenant", user.slug.clone())]);
+        let count = state.tenants.entry(tenant).or_default();
+        let is_full = *count >= self.per_tenant;
+        metrics::counter!("lakewright_queries_refused_total", &labels).increment(is_full.into());
+        if is_full {
             let message = format!(
                 "the tenant has reached its limit of {} concurrent queries; retry when one \
                  finishes",
                 self.per_tenant
             );
-            Error::new(ErrorCode::ResourceExhausted, message)
-        })?;
+            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+        }
+        *count += 1;
+        metrics::gauge!("lakewright_queries_running", &labels).set(*count as f64);
         let (sender, cancelled) = watch::channel(false);
         state.last += 1;
         let number = state.last;
         state.queries.entry(query).or_default().push((number, sender));
-        Ok(QueryPermit { _permit: permit, query, number, running: self.clone(), cancelled })
+        Ok(QueryPermit { tenant, labels, query, number, running: self.clone(), cancelled })
     }
 
     /// Cancels a running or future execution of a query.
@@ -105,6 +110,10 @@ impl RunningQueries {
 impl Drop for QueryPermit {
     fn drop(&mut self) {
         let mut state = self.running.state.lock();
+        if let Some(count) = state.tenants.get_mut(&self.tenant) {
+            *count -= 1;
+            metrics::gauge!("lakewright_queries_running", &self.labels).set(*count as f64);
+        }
         let Some(fetches) = state.queries.get_mut(&self.query) else { return };
         fetches.retain(|(number, _)| *number != self.number);
         if fetches.is_empty() {
@@ -129,15 +138,23 @@ mod tests {
 
     use super::*;
 
-    fn running() -> (RunningQueries, TenantId, Uuid) {
-        (RunningQueries::new(4), TenantId(Uuid::from_u128(1)), Uuid::from_u128(2))
+    fn running() -> (RunningQueries, SqlUser, Uuid) {
+        let user = SqlUser {
+            tenant_id: TenantId(Uuid::nil()),
+            slug: "acme".into(),
+            principal: "ann@acme.com".into(),
+            user_id: lakewright_proto::UserId(Uuid::nil()),
+            hidden: Vec::new(),
+            may_send: false,
+        };
+        (RunningQueries::new(4), user, Uuid::from_u128(2))
     }
 
     #[test]
     fn fetching_a_query_again_cancels_neither_fetch() {
-        let (running, tenant, query) = running();
-        let first = running.begin(tenant, query).unwrap();
-        let second = running.begin(tenant, query).unwrap();
+        let (running, user, query) = running();
+        let first = running.begin(&user, query).unwrap();
+        let second = running.begin(&user, query).unwrap();
         assert!(first.cancelled.has_changed().is_ok(), "the first fetch must remain cancellable");
         drop(first);
         assert!(second.cancelled.has_changed().is_ok(), "the second fetch must remain cancellable");
@@ -148,18 +165,18 @@ mod tests {
 
     #[test]
     fn cancelling_ends_all_fetches_of_a_query() {
-        let (running, tenant, query) = running();
+        let (running, user, query) = running();
         let (first, second) =
-            (running.begin(tenant, query).unwrap(), running.begin(tenant, query).unwrap());
+            (running.begin(&user, query).unwrap(), running.begin(&user, query).unwrap());
         running.cancel(query);
         assert!(*first.cancelled.borrow() && *second.cancelled.borrow());
-        assert!(running.begin(tenant, query).is_err());
+        assert!(running.begin(&user, query).is_err());
     }
 
     #[test]
     fn a_query_that_ended_was_not_cancelled() {
-        let (running, tenant, query) = running();
-        let slot = running.begin(tenant, query).unwrap();
+        let (running, user, query) = running();
+        let slot = running.begin(&user, query).unwrap();
         let receiver = slot.cancelled.clone();
         drop(slot);
         assert!(until_cancelled(receiver).now_or_never().is_none());

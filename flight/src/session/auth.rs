@@ -5,6 +5,9 @@ use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
 use tonic::metadata::MetadataMap;
 use tonic::Status;
 
+/// The name of this listener in the audit log.
+pub(crate) const PROTOCOL: &str = "flight_sql";
+
 /// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SqlUser {
@@ -24,17 +27,16 @@ pub struct SqlUser {
 
 /// Authenticates callers. Runs on every call, so it must not do I/O.
 pub trait Authenticate: Send + Sync + 'static {
-    /// Authenticates `email` or `tenant/email` with an API token as the password.
-    fn basic(&self, user: &str, password: &str) -> Result<SqlUser, Error>;
-    /// Authenticates an API token.
-    fn bearer(&self, token: &str) -> Result<SqlUser, Error>;
+    /// Authenticates an API token. If `user` is given, as `email` or `tenant/email`, the token must
+    /// belong to that user. Denials are audited under the name `protocol`.
+    fn login(&self, protocol: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error>;
 }
 
 /// Authenticates a request.
 pub(crate) fn caller(auth: &dyn Authenticate, metadata: &MetadataMap) -> Result<SqlUser, Status> {
     match credentials(metadata)? {
-        Credentials::Bearer(token) => Ok(auth.bearer(&token)?),
-        Credentials::Basic(user, password) => Ok(auth.basic(&user, &password)?),
+        Credentials::Bearer(token) => Ok(auth.login(PROTOCOL, None, &token)?),
+        Credentials::Basic(user, password) => Ok(auth.login(PROTOCOL, Some(&user), &password)?),
     }
 }
 

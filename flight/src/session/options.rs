@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 /// A session's options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Options {
+pub struct Options {
     /// The schema in which bare names are looked up first.
     #[serde(default)]
     pub(crate) schema: Option<Layer>,
@@ -39,6 +39,9 @@ pub(crate) struct Options {
     /// The transaction's catalog version. If `None`, each query reads the latest.
     #[serde(default)]
     pub(crate) snapshot: Option<u64>,
+    /// Whether the client uses the PostgreSQL protocol, which has no tickets.
+    #[serde(skip)]
+    pub(crate) is_postgres: bool,
 }
 
 /// The supported option names.
@@ -58,7 +61,7 @@ const LAYERS: [Layer; 5] =
 
 /// An error setting an option.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum SetOptionError {
+pub enum SetOptionError {
     /// The option is unknown.
     Name(String),
     /// The value is invalid.
@@ -73,8 +76,26 @@ impl From<SetOptionError> for Error {
 }
 
 impl Options {
+    /// Returns the defaults of a PostgreSQL connection.
+    pub fn postgres(backend_pid: i32) -> Self {
+        let settings =
+            [("select_extra", "off".to_owned()), ("backend_pid", backend_pid.to_string())];
+        let settings = settings.map(|(name, value)| (name.to_owned(), value)).into();
+        Self { is_postgres: true, settings, ..Self::default() }
+    }
+
+    /// Returns whether the transaction reads a single snapshot.
+    pub fn has_snapshot(&self) -> bool {
+        self.snapshot.is_some()
+    }
+
+    /// Returns the statement timeout.
+    pub fn statement_timeout(&self) -> Option<Duration> {
+        self.timeout.map(Duration::from_millis)
+    }
+
     /// Sets an option, or resets it if `value` is `None`.
-    pub(crate) fn set(
+    pub fn set(
         &mut self,
         catalog: &str,
         name: &str,
@@ -155,18 +176,24 @@ impl Options {
     pub(crate) fn session_settings(&self, user: &str) -> SessionSettings {
         let mut settings = self.settings.clone();
         settings.extend(self.timeout.map(|ms| ("statement_timeout".to_owned(), ms.to_string())));
-        let level = self.settings.get(ISOLATION).cloned().filter(|_| self.snapshot.is_none());
+        let level = match self.snapshot {
+            Some(_) => None,
+            None if self.transaction => Some("read committed".to_owned()),
+            None => self.settings.get(ISOLATION).cloned(),
+        };
         settings.extend(level.map(|level| ("transaction_isolation".to_owned(), level)));
         SessionSettings {
             user: user.to_owned(),
             zone: self.zone.as_deref().map(Arc::from),
-            timeout: self.timeout.map(Duration::from_millis),
+            // The PostgreSQL listener times each fetch of a cursor separately.
+            timeout: self.statement_timeout().filter(|_| !self.is_postgres),
+            is_postgres: self.is_postgres,
             settings,
         }
     }
 
     /// Returns an option's value, if set.
-    pub(crate) fn get(&self, catalog: &str, name: &str) -> Option<String> {
+    pub fn get(&self, catalog: &str, name: &str) -> Option<String> {
         match name {
             "catalog" => Some(catalog.to_owned()),
             "schema" => self.schema.map(|l| l.as_str().to_owned()),
@@ -208,6 +235,10 @@ fn milliseconds(text: &str) -> Result<u64, SetOptionError> {
              not {text:?}"
         ))
     };
+    let amount = text.trim().trim_end_matches(char::is_alphabetic).trim_end();
+    if amount == "0" {
+        return Ok(0);
+    }
     text.trim().parse().or_else(|_| {
         parse_duration(text).map_err(|_| wrong()).map(|us| (us / 1_000).unsigned_abs())
     })

@@ -65,14 +65,11 @@ impl Session {
         (options.transaction, options.snapshot) = (transaction, snapshot);
     }
 
-    /// Resets all options without ending the transaction.
-    pub(crate) fn reset(&self) {
+    /// Replaces all options without ending the transaction.
+    pub(crate) fn restore(&self, saved: Options) {
         let mut options = self.options.lock();
-        *options = Options {
-            transaction: options.transaction,
-            snapshot: options.snapshot,
-            ..Options::default()
-        };
+        *options =
+            Options { transaction: options.transaction, snapshot: options.snapshot, ..saved };
     }
 
     pub(crate) fn last(&self) -> Option<Arc<Passport>> {

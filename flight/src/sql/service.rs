@@ -21,7 +21,7 @@ use super::metadata::table_keys::{self, TableFilter};
 use super::{ingest, server_info};
 use crate::execution::parameters;
 use crate::execution::result_stream;
-use crate::session::auth::{caller, credentials, Credentials};
+use crate::session::auth::{caller, credentials, Credentials, PROTOCOL};
 use crate::session::store::Caller;
 
 /// All transactions share one ID because writes are committed immediately.
@@ -58,11 +58,11 @@ impl FlightSqlService for FlightSql {
         // The password is an API token. Validate it and return it as the bearer token.
         let token = match credentials(request.metadata())? {
             Credentials::Basic(user, password) => {
-                self.parts.auth.basic(&user, &password)?;
+                self.parts.auth.login(PROTOCOL, Some(&user), &password)?;
                 password
             }
             Credentials::Bearer(token) => {
-                self.parts.auth.bearer(&token)?;
+                self.parts.auth.login(PROTOCOL, None, &token)?;
                 token
             }
         };
@@ -113,7 +113,7 @@ impl FlightSqlService for FlightSql {
             .plan_statement(
                 &session,
                 claims.sql,
-                claims.parameters,
+                claims.parameters.or(self.parts.bindings.take(claims.query)),
                 Some(claims.query),
                 r.into_inner(),
             )
@@ -355,7 +355,10 @@ impl FlightSqlService for FlightSql {
         r: Request<Action>,
     ) -> Result<ActionCreatePreparedStatementResult, Status> {
         let session = self.caller(&r)?;
-        self.parts.prepare(&session, query.query).await
+        let mut prepared = self.parts.prepare(&session, query.query).await?;
+        prepared.parameter_schema =
+            parameters::for_client(prepared.parameter_schema, r.metadata())?;
+        Ok(prepared)
     }
 
     /// Always succeeds, since cached plans expire anyway.

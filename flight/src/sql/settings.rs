@@ -15,7 +15,7 @@ use crate::state::FlightState;
 
 /// A session statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Setting {
+pub enum Setting {
     /// `SET name = value`, or `None` for `RESET name` and `SET name = NONE`.
     Set(String, Option<String>),
     /// `SHOW name`.
@@ -67,18 +67,31 @@ impl FlightState {
         caller: &Caller,
         setting: &Setting,
     ) -> Result<Option<MetadataValue<Ascii>>, Error> {
+        self.change_session(caller, setting).await?;
+        Ok(match setting {
+            Setting::Show(_) | Setting::View(_) | Setting::Drop(_) => None,
+            _ => self.sessions.keep(caller),
+        })
+    }
+
+    /// Executes a session statement.
+    pub(crate) async fn change_session(
+        &self,
+        caller: &Caller,
+        setting: &Setting,
+    ) -> Result<(), Error> {
         let (state, options) = (&caller.state, caller.state.options());
         match setting {
-            Setting::Show(_) => return Ok(None),
+            Setting::Show(_) => {}
             Setting::Set(name, value) => {
                 state.change(|o| o.set(&caller.slug, name, value.as_deref()))?
             }
-            Setting::Reset => state.reset(),
+            Setting::Reset => state.restore(Options::default()),
             Setting::Begin(one) => {
                 state.transact(true, self.transaction_snapshot(&options, *one).await?)
             }
-            // Outside a transaction it changes nothing.
-            Setting::Transaction(one) if options.transaction => {
+            // Outside a transaction, or without an isolation level, it changes nothing.
+            Setting::Transaction(one @ Some(_)) if options.transaction => {
                 state.transact(true, self.transaction_snapshot(&options, *one).await?)
             }
             Setting::Transaction(_) => {}
@@ -86,10 +99,10 @@ impl FlightState {
                 state.transact(false, None);
                 state.dropped.lock().end()?;
             }
-            Setting::View(view) => return self.change_view(caller, view).await.map(|()| None),
-            Setting::Drop(table) => return self.drop_table(caller, table).map(|()| None),
+            Setting::View(view) => self.change_view(caller, view).await?,
+            Setting::Drop(table) => self.drop_table(caller, table)?,
         }
-        Ok(self.sessions.keep(caller))
+        Ok(())
     }
 
     /// Returns the transaction's snapshot version, or `None` for READ COMMITTED.
@@ -116,7 +129,7 @@ fn invalid(message: String) -> Error {
 }
 
 /// Parses a session statement. Returns `None` for other SQL.
-pub(crate) fn setting(sql: &str) -> Result<Option<Setting>, Error> {
+pub fn setting(sql: &str) -> Result<Option<Setting>, Error> {
     let text =
         strip_leading_comments(sql).trim_end_matches(|c: char| c == ';' || c.is_whitespace());
     let (verb, rest) = text.split_once(|c: char| c.is_whitespace()).unwrap_or((text, ""));

@@ -64,7 +64,7 @@ impl FlightState {
     }
 
     /// Plans a query at the latest version. Prepared statements are planned once per version.
-    async fn plan_latest(
+    pub(crate) async fn plan_latest(
         &self,
         caller: &Caller,
         claims: &Claims,
@@ -88,7 +88,7 @@ impl FlightState {
     ) -> Result<StartedQuery, Error> {
         let parameters = Some(parameters::encode(rows)?);
         let claims = self.new_claims(caller, Use::Ticket, sql.to_owned(), parameters, None);
-        let slot = self.running.begin(caller.tenant_id, claims.query)?;
+        let slot = self.running.begin(caller, claims.query)?;
         let ready = self.plan_latest(caller, &claims, Some(handle)).await?;
         caller.state.record_passport(&ready.passport);
         let stream = ready.query.run(ready.planned.clone()).await?;
@@ -96,7 +96,7 @@ impl FlightState {
     }
 
     /// In a `fresh` session, waits for all acknowledged commits. Call before choosing a version.
-    async fn catch_up_if_fresh(&self, claims: &Claims) -> Result<(), Error> {
+    pub(crate) async fn catch_up_if_fresh(&self, claims: &Claims) -> Result<(), Error> {
         if claims.options.fresh {
             self.current.catch_up().await?;
         }
@@ -157,7 +157,7 @@ impl FlightState {
     }
 
     /// Opens a query session with the caller's options, at `version` or the transaction's snapshot.
-    fn open_session(
+    pub(crate) fn open_session(
         &self,
         caller: &Caller,
         claims: &Claims,
@@ -254,7 +254,7 @@ impl FlightState {
     }
 
     async fn start_query(&self, caller: &Caller, claims: &Claims) -> Result<StartedQuery, Error> {
-        let slot = self.running.begin(caller.tenant_id, claims.query)?;
+        let slot = self.running.begin(caller, claims.query)?;
         let ready = match self.plans.take(claims.query) {
             Some((_, ready)) => ready,
             None => self.plan_and_bind(caller, claims, None).await?,
@@ -280,7 +280,7 @@ impl FlightState {
         let fault = |e| Status::from(internal("cannot encode the poll response", e));
         if setting(&claims.sql)?.is_none() {
             if !self.polled_queries.has(claims.query) {
-                let slot = self.running.begin(caller.tenant_id, claims.query)?;
+                let slot = self.running.begin(caller, claims.query)?;
                 let ready = match self.plans.take(claims.query) {
                     Some((_, ready)) => ready,
                     None => self.plan_and_bind(caller, &claims, None).await?,
@@ -407,7 +407,9 @@ impl FlightState {
         rows: &RecordBatch,
     ) -> Result<Bytes, Error> {
         let mut claims = self.verify_handle(session, handle)?;
-        claims.parameters = Some(parameters::encode(rows)?);
+        let encoded = parameters::encode(rows)?;
+        self.bindings.keep(claims.query, encoded.clone());
+        claims.parameters = Some(encoded);
         Ok(sign(self.keys.as_ref(), &claims)?.into())
     }
 
@@ -459,7 +461,7 @@ impl FlightState {
         Ok(())
     }
 
-    fn new_claims(
+    pub(crate) fn new_claims(
         &self,
         session: &Caller,
         purpose: Use,

@@ -27,7 +27,7 @@ impl FlightState {
                  COMMIT first",
             ));
         }
-        let _slot = self.running.begin(caller.tenant_id, Uuid::new_v4())?;
+        let _slot = self.running.begin(caller, Uuid::new_v4())?;
         // The statement may depend on a view that was just created through another node.
         self.current.catch_up().await?;
         views.change(&caller.who, options.schema, statement).await

@@ -1,0 +1,101 @@
+//! Describes statements and turns them into portals.
+
+use uuid::Uuid;
+
+use super::portal::{Action, Cursor, Portal};
+use super::prepared::Prepared;
+use super::settings::current;
+use super::state::Connection;
+use crate::error::{Result, SqlState};
+use crate::statement::command::Command;
+use crate::values::columns::{check_unchanged, Column, Formats};
+
+impl Connection<'_> {
+    /// Creates a portal for a statement without parameters, which may be derived from `prepared`.
+    pub(super) async fn open(&mut self, sql: &str, prepared: Option<&Prepared>) -> Result<Portal> {
+        let command = Command::parse(sql)?;
+        self.check_usable(Some(&command))?;
+        let Command::Execute { name, arguments } = command else {
+            return self.open_command(command, prepared).await;
+        };
+        let target = self.statement(&name)?;
+        target.check_count(arguments.len(), SqlState::SYNTAX_ERROR)?;
+        let values: Result<Vec<_>> =
+            target.parameters.iter().zip(&arguments).map(|(p, a)| p.argument(a)).collect();
+        let command = Command::parse(&target.template.fill(&values?)?)?;
+        self.open_command(command, Some(&*target)).await
+    }
+
+    pub(super) async fn open_command(
+        &mut self,
+        command: Command,
+        prepared: Option<&Prepared>,
+    ) -> Result<Portal> {
+        let formats = match &command {
+            Command::Fetch { name, .. } => self.portal(name)?.formats.clone(),
+            _ => Formats::default(),
+        };
+        let (columns, action) = match command {
+            Command::Query { sql, tag } => {
+                let (cursor, columns) =
+                    self.plan(&sql, prepared.and_then(Prepared::cache_key)).await?;
+                let known = prepared.map_or(columns.as_slice(), |p| p.fix_columns(&columns));
+                check_unchanged(known, &columns)?;
+                (Some(known.to_vec()), Action::Query { cursor, tag })
+            }
+            other => (self.columns_of(&other).await?, Action::Other(Some(other))),
+        };
+        Ok(Portal { action, columns, formats, is_held: false, number: 0 })
+    }
+
+    /// Plans a query and sends the notices of its passport.
+    pub(super) async fn plan(
+        &mut self,
+        sql: &str,
+        cache_key: Option<Uuid>,
+    ) -> Result<(Cursor, Vec<Column>)> {
+        let query = self.session.bind(sql, cache_key).await?;
+        for notice in &query.passport.notices {
+            let level = current(&self.session, "client_min_messages").to_lowercase();
+            if !matches!(level.as_str(), "warning" | "error") {
+                self.out.notice("NOTICE", &SqlState::SUCCESS.error(notice))?;
+            }
+        }
+        let columns = Column::all(&query.schema)?;
+        Ok((Cursor::new(query), columns))
+    }
+
+    /// Returns the columns of a statement whose parameters have no values yet.
+    pub(super) async fn describe(&mut self, prepared: &Prepared) -> Result<Option<Vec<Column>>> {
+        if let Some(known) = prepared.columns.get() {
+            return Ok(Some(known.clone()));
+        }
+        let written = Command::parse(&prepared.template.sql)?;
+        if !matches!(written, Command::Query { .. }) {
+            return self.columns_of(&written).await;
+        }
+        let sampled = Command::parse(&prepared.template.fill(&prepared.samples(|_| true))?)?;
+        let columns = match self.columns_of(&sampled).await {
+            // A search accepts a parameter where it rejects a null.
+            Err(e) if !prepared.parameters.is_empty() => {
+                self.columns_of(&written).await.map_err(|_| e)?
+            }
+            columns => columns?,
+        };
+        Ok(columns.map(|columns| prepared.fix_columns(&columns).to_vec()))
+    }
+
+    async fn columns_of(&mut self, command: &Command) -> Result<Option<Vec<Column>>> {
+        Ok(match command {
+            Command::Query { sql, .. } => Some(Column::all(&*self.session.describe(sql).await?)?),
+            Command::Show(column) | Command::SetConfig { column, .. } => {
+                Some(vec![Column::text(column)])
+            }
+            Command::Fetch { name, is_move: false, .. } => {
+                self.portals.get(name).and_then(|p| p.columns.clone())
+            }
+            Command::Execute { name, .. } => self.statement(name)?.columns.get().cloned(),
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,274 @@
+//! The message loop of the simple and extended protocols.
+
+use std::future::Future;
+use std::time::Duration;
+
+use futures::FutureExt as _;
+use pgwire::api::Type;
+use pgwire::messages::data::{NoData, ParameterDescription};
+use pgwire::messages::extendedquery::{
+    Bind, BindComplete, Close, CloseComplete, Describe, Execute, Parse, ParseComplete,
+};
+use pgwire::messages::response::{
+    EmptyQueryResponse, ErrorResponse, ReadyForQuery, TransactionStatus,
+};
+use pgwire::messages::startup::{BackendKeyData, ParameterStatus, SecretKey};
+use pgwire::messages::PgWireFrontendMessage as Frontend;
+use tokio::time::timeout;
+
+use super::portal::Action;
+use super::prepared::Prepared;
+use super::settings::reported;
+use super::state::Connection;
+use crate::error::{Result, SqlError, SqlState};
+use crate::registry::Registration;
+use crate::statement::command::Command;
+use crate::statement::template::Template;
+use crate::statement::tokens::{split, truncate_name};
+use crate::transport::{Reader, Request};
+use crate::values::columns::Formats;
+
+/// How often an idle connection checks its token and the age of its cursors.
+const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+
+impl Connection<'_> {
+    /// Serves the client until it terminates or a fatal error occurs.
+    pub(crate) async fn run(mut self, reader: &mut Reader, mut key: Registration) -> Result<()> {
+        self.report_parameters()?;
+        self.out.send(&BackendKeyData::new(key.pid, SecretKey::I32(key.secret)))?;
+        self.ready().await?;
+        // After an error, the extended protocol discards messages until `Sync`.
+        let mut is_discarding = false;
+        loop {
+            let was_idle = reader.is_empty();
+            let request = self.receive(reader).await?;
+            if was_idle {
+                key.cancelled.mark_unchanged();
+            }
+            let is_simple = matches!(request.message, Frontend::Query(_));
+            match request.message {
+                Frontend::Terminate(_) => return Ok(()),
+                Frontend::Sync(_) => {
+                    is_discarding = false;
+                    self.ready().await?;
+                }
+                Frontend::Flush(_) => self.out.flush().await?,
+                Frontend::CopyData(_) | Frontend::CopyDone(_) | Frontend::CopyFail(_) => {}
+                _ if is_discarding => {}
+                _ => {
+                    let handled = tokio::select! {
+                        biased;
+                        _ = key.cancelled.changed() => Err(cancelled("user request")),
+                        handled = self.handle(request).boxed() => handled,
+                        error = reader.disconnected() => Err(error),
+                    };
+                    if let Err(error) = handled {
+                        is_discarding = !is_simple;
+                        self.fail(error).await?;
+                    }
+                    if is_simple {
+                        self.ready().await?;
+                    }
+                    self.out.flush_if_full().await?;
+                }
+            }
+        }
+    }
+
+    async fn receive(&mut self, reader: &mut Reader) -> Result<Request> {
+        loop {
+            // Pipelined messages must not occupy the thread.
+            tokio::task::consume_budget().await;
+            let request =
+                timeout(IDLE_CHECK_INTERVAL.min(self.cursor_lifetime), reader.next()).await;
+            for portal in self.portals.values_mut() {
+                if let Action::Query { cursor, .. } = &mut portal.action {
+                    cursor.expire(self.cursor_lifetime);
+                }
+            }
+            match request {
+                Ok(request) => return request,
+                Err(_) => self.session.check_access()?,
+            }
+        }
+    }
+
+    async fn fail(&mut self, error: SqlError) -> Result<()> {
+        if error.is_fatal {
+            return Err(error);
+        }
+        match self.status {
+            TransactionStatus::Idle => self.finish_transaction(false),
+            _ => self.status = TransactionStatus::Error,
+        }
+        self.out.send(&ErrorResponse::new(error.fields("ERROR")))?;
+        self.out.flush().await
+    }
+
+    async fn ready(&mut self) -> Result<()> {
+        self.is_in_script = false;
+        if self.status == TransactionStatus::Idle {
+            self.finish_transaction(true);
+        }
+        self.report_parameters()?;
+        self.out.send(&ReadyForQuery::new(self.status))?;
+        self.out.flush().await
+    }
+
+    fn report_parameters(&mut self) -> Result<()> {
+        let now = reported(&self.session);
+        for (name, value) in now.iter().filter(|pair| !self.reported.contains(pair)) {
+            self.out.send(&ParameterStatus::new((*name).to_owned(), value.clone()))?;
+        }
+        self.reported = now;
+        Ok(())
+    }
+
+    async fn handle(&mut self, request: Request) -> Result<()> {
+        if !request.is_utf8 {
+            return Err(SqlState::INVALID_CHARACTER.error("the statement is not valid UTF-8"));
+        }
+        let limit = self.session.options().statement_timeout();
+        match request.message {
+            Frontend::Query(message) => self.on_query(&message.query).boxed().await,
+            Frontend::Parse(message) => within(limit, self.on_parse(message).boxed()).await,
+            Frontend::Bind(message) => within(limit, self.on_bind(message).boxed()).await,
+            Frontend::Describe(message) => within(limit, self.on_describe(message).boxed()).await,
+            Frontend::Execute(message) => within(limit, self.on_execute(message).boxed()).await,
+            Frontend::Close(message) => self.on_close(message),
+            _ => Err(SqlState::PROTOCOL_VIOLATION.fatal("unexpected message")),
+        }
+    }
+
+    async fn on_query(&mut self, sql: &str) -> Result<()> {
+        self.session.check_access()?;
+        self.statements.remove("");
+        self.portals.remove("");
+        let statements = split(sql)?;
+        if statements.is_empty() {
+            return self.out.send(&EmptyQueryResponse::new());
+        }
+        self.is_in_script = statements.len() > 1;
+        for sql in statements {
+            let limit = self.session.options().statement_timeout();
+            within(limit, self.run_simple(sql).boxed()).await?;
+            tokio::task::consume_budget().await;
+        }
+        Ok(())
+    }
+
+    async fn run_simple(&mut self, sql: &str) -> Result<()> {
+        let mut portal = self.open(&Template::new(sql)?.fill(&[])?, None).await?;
+        if let Some(columns) = &portal.columns {
+            self.out.send(&portal.formats.describe(columns))?;
+        }
+        self.execute(&mut portal, usize::MAX).await?;
+        self.out.flush_if_full().await
+    }
+
+    async fn on_parse(&mut self, message: Parse) -> Result<()> {
+        let name = name_of(message.name);
+        if name.is_empty() {
+            self.statements.remove("");
+        }
+        let sql = match split(&message.query)?[..] {
+            [] => "",
+            [sql] => sql,
+            _ => {
+                return Err(SqlState::SYNTAX_ERROR
+                    .error("cannot insert multiple commands into a prepared statement"))
+            }
+        };
+        if self.status == TransactionStatus::Error {
+            self.check_usable(Some(&Command::parse(sql)?))?;
+        }
+        let types = message.type_oids.into_iter().map(Type::from_oid).collect();
+        let prepared = Prepared::new(&self.session, sql, types, !name.is_empty()).await?;
+        // Other statements are validated when they are bound or described.
+        if prepared.cache_key().is_some() {
+            self.describe(&prepared).await?;
+        }
+        self.add_statement(name, prepared)?;
+        self.out.send(&ParseComplete::new())
+    }
+
+    async fn on_bind(&mut self, message: Bind) -> Result<()> {
+        let prepared = self.statement(&name_of(message.statement_name))?;
+        prepared.check_count(message.parameters.len(), SqlState::PROTOCOL_VIOLATION)?;
+        let formats = Formats::new(message.parameter_format_codes, message.parameters.len())?;
+        let mut values = Vec::new();
+        for (parameter, value) in prepared.parameters.iter().zip(&message.parameters) {
+            values.push(parameter.constant(value.as_deref(), formats.is_binary(values.len()))?);
+        }
+        let mut portal = self.open(&prepared.template.fill(&values)?, Some(&*prepared)).await?;
+        if let Some(columns) = &portal.columns {
+            portal.formats = Formats::new(message.result_column_format_codes, columns.len())?;
+        }
+        self.add_portal(name_of(message.portal_name), portal)?;
+        self.out.send(&BindComplete::new())
+    }
+
+    async fn on_describe(&mut self, message: Describe) -> Result<()> {
+        let name = name_of(message.name);
+        let description = if is_statement(message.target_type)? {
+            let prepared = self.statement(&name)?;
+            let columns = self.describe(&prepared).await?;
+            let types = prepared.parameters.iter().map(|parameter| parameter.of.oid());
+            self.out.send(&ParameterDescription::new(types.collect()))?;
+            columns.map(|columns| Formats::default().describe(&columns))
+        } else {
+            let portal = self.portal(&name)?;
+            portal.columns.as_ref().map(|columns| portal.formats.describe(columns))
+        };
+        match description {
+            Some(description) => self.out.send(&description),
+            None => self.out.send(&NoData::new()),
+        }
+    }
+
+    async fn on_execute(&mut self, message: Execute) -> Result<()> {
+        self.session.check_access()?;
+        let name = name_of(message.name);
+        self.check_usable(match &self.portal(&name)?.action {
+            Action::Other(command) => command.as_ref(),
+            Action::Query { .. } => None,
+        })?;
+        let limit = usize::try_from(message.max_rows).ok().filter(|rows| *rows > 0);
+        let mut portal = self.take_portal(&name)?;
+        self.execute(&mut portal, limit.unwrap_or(usize::MAX)).await?;
+        self.portals.entry(name).or_insert(portal);
+        Ok(())
+    }
+
+    fn on_close(&mut self, message: Close) -> Result<()> {
+        let name = name_of(message.name);
+        if is_statement(message.target_type)? {
+            self.statements.remove(&name);
+        } else {
+            self.portals.remove(&name);
+        }
+        self.out.send(&CloseComplete::new())
+    }
+}
+
+fn name_of(name: Option<String>) -> String {
+    truncate_name(&name.unwrap_or_default())
+}
+
+fn is_statement(target: u8) -> Result<bool> {
+    match target {
+        b'S' | b'P' => Ok(target == b'S'),
+        _ => Err(SqlState::PROTOCOL_VIOLATION.error(format!("invalid target type {target}"))),
+    }
+}
+
+fn cancelled(cause: &str) -> SqlError {
+    SqlState::QUERY_CANCELED.error(format!("canceling statement due to {cause}"))
+}
+
+async fn within(limit: Option<Duration>, work: impl Future<Output = Result<()>>) -> Result<()> {
+    match limit {
+        Some(limit) => timeout(limit, work).await.map_err(|_| cancelled("statement timeout"))?,
+        None => work.await,
+    }
+}

@@ -1,0 +1,13 @@
+//! An authenticated connection: [`messages`] handles the protocol, [`bind`] turns statements into
+//! portals, and [`execute`] runs them.
+
+mod bind;
+mod execute;
+mod messages;
+mod portal;
+mod prepared;
+pub(crate) mod settings;
+mod state;
+mod transaction;
+
+pub(crate) use state::Connection;

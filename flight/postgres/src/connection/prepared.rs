@@ -1,0 +1,175 @@
+//! Prepared statements and the types of their parameters.
+
+use std::collections::HashSet;
+use std::sync::OnceLock;
+
+use arrow::datatypes::DataType;
+use lakewright_flight::SqlSession;
+use pgwire::api::Type;
+use uuid::Uuid;
+
+use crate::error::{Result, SqlState};
+use crate::statement::command::{Argument, Command};
+use crate::statement::template::{Placeholder, Template};
+use crate::values::columns::{type_of, Column};
+use crate::values::parameters::{cast, from_binary, from_text, sample, utf8};
+
+pub(super) struct Parameter {
+    pub(super) of: Type,
+    /// Whether the client or a cast gave the type.
+    is_explicit: bool,
+}
+
+impl Parameter {
+    /// Returns the SQL constant for a value in a `Bind` message.
+    pub(super) fn constant(&self, value: Option<&[u8]>, is_binary: bool) -> Result<String> {
+        match value {
+            None if self.of == Type::TEXT && !self.is_explicit => Ok("NULL".to_owned()),
+            None => Ok(cast("NULL", &self.of)),
+            Some(bytes) if is_binary => from_binary(bytes, &self.of),
+            // `sum(n)` is a bigint here, where PostgreSQL would infer numeric.
+            Some(bytes) if self.of == Type::INT8 && !self.is_explicit && bytes.contains(&b'.') => {
+                from_text(utf8(bytes)?, &Type::NUMERIC)
+            }
+            Some(bytes) => from_text(utf8(bytes)?, &self.of),
+        }
+    }
+
+    /// Returns the SQL expression for an argument of `EXECUTE`.
+    pub(super) fn argument(&self, argument: &Argument) -> Result<String> {
+        match argument {
+            Argument::Text(text) => self.constant(Some(text.as_bytes()), false),
+            Argument::Expression(sql) if sql.eq_ignore_ascii_case("null") => {
+                self.constant(None, false)
+            }
+            Argument::Expression(sql) => {
+                let number = sql.parse::<f64>().ok().and_then(|_| from_text(sql, &self.of).ok());
+                Ok(number.unwrap_or_else(|| match self.of {
+                    // A cast would fix the scale.
+                    Type::NUMERIC | Type::NUMERIC_ARRAY => format!("({sql})"),
+                    _ => cast(sql, &self.of),
+                }))
+            }
+        }
+    }
+}
+
+pub(super) struct Prepared {
+    pub(super) template: Template,
+    pub(super) parameters: Vec<Parameter>,
+    /// The result columns, once a client may have cached them.
+    pub(super) columns: OnceLock<Vec<Column>>,
+    /// Its key in the plan cache. The unnamed statement is not cached.
+    cache: Option<Uuid>,
+}
+
+impl Prepared {
+    pub(super) async fn new(
+        session: &SqlSession,
+        sql: &str,
+        mut types: Vec<Option<Type>>,
+        is_named: bool,
+    ) -> Result<Self> {
+        let mut template = Template::new(sql)?;
+        for of in &mut types {
+            of.take_if(|of| *of == Type::UNKNOWN);
+        }
+        let mut seen = HashSet::new();
+        for Placeholder { index, of, plain_cast, range, .. } in &mut template.placeholders {
+            types.resize(types.len().max(*index + 1), None);
+            // In `at >= $1 AND day >= $1::date`, the cast must not truncate the first value.
+            let truncates =
+                matches!(*of, Some(Type::DATE | Type::TIME | Type::TIMESTAMP | Type::FLOAT4));
+            if seen.insert(*index) || !truncates {
+                types[*index] = types[*index].take().or_else(|| of.clone());
+            }
+            let is_numeric = matches!(*of, Some(Type::NUMERIC | Type::NUMERIC_ARRAY));
+            // The engine's cast to a plain `numeric` would round the value to a default scale.
+            if let Some(cast) = plain_cast.take().filter(|_| is_numeric && *of == types[*index]) {
+                *range = cast;
+            }
+        }
+        let parameter = |of: Option<Type>| Parameter {
+            is_explicit: of.is_some(),
+            of: of.unwrap_or(Type::TEXT),
+        };
+        let parameters = types.into_iter().map(parameter).collect();
+        let cache = is_named.then(Uuid::new_v4);
+        let mut prepared = Self { template, parameters, columns: OnceLock::new(), cache };
+        if prepared.parameters.iter().any(|p| !p.is_explicit) {
+            prepared.infer_types(session).await?;
+        }
+        Ok(prepared)
+    }
+
+    async fn infer_types(&mut self, session: &SqlSession) -> Result<()> {
+        // The engine infers nothing for `x = ANY($1)`, so `x = $1` provides the element type.
+        let (mut template, mut arrays) = (self.template.clone(), HashSet::new());
+        for p in template.placeholders.iter_mut().filter(|p| !self.parameters[p.index].is_explicit)
+        {
+            if let Some(quantifier) = p.quantifier.take() {
+                p.range = quantifier;
+                arrays.insert(p.index);
+            }
+        }
+        let command = Command::parse(&template.fill(&self.samples(|p| p.is_explicit))?)?;
+        let Some(sql) = command.query() else { return Ok(()) };
+        // Some queries can be planned only with values, so errors are left to `Bind`.
+        for (name, of) in session.parameters(sql).await.unwrap_or_default() {
+            let index = name.trim_start_matches('$').parse::<usize>().unwrap_or(0).wrapping_sub(1);
+            if let Some((parameter, of)) = self.parameters.get_mut(index).zip(of) {
+                let of = if arrays.contains(&index) { DataType::new_list(of, true) } else { of };
+                parameter.of = type_of(&of);
+            }
+        }
+        // The engine infers the type of the other operand, but timestamps cannot be added.
+        for placeholder in self.template.placeholders.iter().filter(|p| p.is_addend) {
+            let parameter = &mut self.parameters[placeholder.index];
+            if !parameter.is_explicit && matches!(parameter.of, Type::TIMESTAMP | Type::TIMESTAMPTZ)
+            {
+                parameter.of = Type::INTERVAL;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns sample values for the chosen parameters and placeholders for the others.
+    pub(super) fn samples(&self, is_chosen: fn(&Parameter) -> bool) -> Vec<String> {
+        let values = self.parameters.iter().zip(1..).map(|(p, number): (_, usize)| {
+            if is_chosen(p) {
+                sample(&p.of)
+            } else {
+                format!("${number}")
+            }
+        });
+        values.collect()
+    }
+
+    pub(super) fn check_count(&self, given: usize, state: SqlState) -> Result<()> {
+        match self.parameters.len() {
+            wanted if wanted == given => Ok(()),
+            wanted => Err(state.error(format!(
+                "the statement has {wanted} parameters, but {given} values were given"
+            ))),
+        }
+    }
+
+    /// Returns the columns that all executions must have, which are `columns` the first time.
+    pub(super) fn fix_columns(&self, columns: &[Column]) -> &[Column] {
+        self.columns.get_or_init(|| match self.parameters.is_empty() {
+            true => columns.to_vec(),
+            false => columns.iter().cloned().map(Column::unconstrained).collect(),
+        })
+    }
+
+    /// Returns the key in the plan cache. Plans with parameter values are rarely used again.
+    pub(super) fn cache_key(&self) -> Option<Uuid> {
+        self.cache.filter(|_| self.parameters.is_empty())
+    }
+
+    /// Returns the approximate memory use in bytes.
+    pub(super) fn size(&self) -> usize {
+        let Template { sql, placeholders } = &self.template;
+        sql.len() + size_of_val(placeholders.as_slice()) + size_of_val(self.parameters.as_slice())
+    }
+}

@@ -1,0 +1,196 @@
+//! Errors and their SQLSTATE codes.
+
+use arrow::error::ArrowError;
+use lakewright_flight::SetOptionError;
+use lakewright_proto::{Error, ErrorCode};
+use pgwire::error::PgWireError;
+
+pub(crate) type Result<T> = std::result::Result<T, SqlError>;
+
+/// A code from Appendix A of the PostgreSQL manual.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SqlState(&'static str);
+
+impl SqlState {
+    pub(crate) const SUCCESS: Self = Self("00000");
+    pub(crate) const CONNECTION_FAILURE: Self = Self("08006");
+    pub(crate) const PROTOCOL_VIOLATION: Self = Self("08P01");
+    pub(crate) const NOT_SUPPORTED: Self = Self("0A000");
+    pub(crate) const CARDINALITY_VIOLATION: Self = Self("21000");
+    pub(crate) const DATA_EXCEPTION: Self = Self("22000");
+    pub(crate) const OUT_OF_RANGE: Self = Self("22003");
+    pub(crate) const INVALID_DATETIME: Self = Self("22007");
+    pub(crate) const DIVISION_BY_ZERO: Self = Self("22012");
+    pub(crate) const INVALID_REGEX: Self = Self("2201B");
+    pub(crate) const INVALID_CHARACTER: Self = Self("22021");
+    pub(crate) const INVALID_VALUE: Self = Self("22023");
+    pub(crate) const INVALID_TEXT: Self = Self("22P02");
+    pub(crate) const INVALID_BINARY: Self = Self("22P03");
+    pub(crate) const ACTIVE_TRANSACTION: Self = Self("25001");
+    pub(crate) const READ_ONLY: Self = Self("25006");
+    pub(crate) const NO_TRANSACTION: Self = Self("25P01");
+    pub(crate) const FAILED_TRANSACTION: Self = Self("25P02");
+    pub(crate) const UNDEFINED_STATEMENT: Self = Self("26000");
+    pub(crate) const INVALID_AUTHORIZATION: Self = Self("28000");
+    pub(crate) const INVALID_PASSWORD: Self = Self("28P01");
+    pub(crate) const UNDEFINED_CURSOR: Self = Self("34000");
+    pub(crate) const UNDEFINED_SAVEPOINT: Self = Self("3B001");
+    pub(crate) const UNDEFINED_DATABASE: Self = Self("3D000");
+    pub(crate) const SERIALIZATION_FAILURE: Self = Self("40001");
+    pub(crate) const INVALID_STATEMENT: Self = Self("42000");
+    pub(crate) const INSUFFICIENT_PRIVILEGE: Self = Self("42501");
+    pub(crate) const SYNTAX_ERROR: Self = Self("42601");
+    pub(crate) const AMBIGUOUS_COLUMN: Self = Self("42702");
+    pub(crate) const UNDEFINED_COLUMN: Self = Self("42703");
+    pub(crate) const UNDEFINED_OBJECT: Self = Self("42704");
+    pub(crate) const DUPLICATE_OBJECT: Self = Self("42710");
+    pub(crate) const GROUPING_ERROR: Self = Self("42803");
+    pub(crate) const TYPE_MISMATCH: Self = Self("42804");
+    pub(crate) const UNDEFINED_FUNCTION: Self = Self("42883");
+    pub(crate) const UNDEFINED_TABLE: Self = Self("42P01");
+    pub(crate) const UNDEFINED_PARAMETER: Self = Self("42P02");
+    pub(crate) const DUPLICATE_CURSOR: Self = Self("42P03");
+    pub(crate) const DUPLICATE_STATEMENT: Self = Self("42P05");
+    pub(crate) const INSUFFICIENT_RESOURCES: Self = Self("53000");
+    pub(crate) const OUT_OF_MEMORY: Self = Self("53200");
+    pub(crate) const TOO_MANY_CONNECTIONS: Self = Self("53300");
+    pub(crate) const LIMIT_EXCEEDED: Self = Self("54000");
+    pub(crate) const PREREQUISITE_STATE: Self = Self("55000");
+    pub(crate) const QUERY_CANCELED: Self = Self("57014");
+    pub(crate) const SHUTDOWN: Self = Self("57P01");
+    pub(crate) const SYSTEM_ERROR: Self = Self("58000");
+    pub(crate) const INTERNAL: Self = Self("XX000");
+    pub(crate) const DATA_CORRUPTED: Self = Self("XX001");
+
+    pub(crate) fn error(self, message: impl Into<String>) -> SqlError {
+        SqlError { state: self, message: message.into(), is_fatal: false }
+    }
+
+    pub(crate) fn fatal(self, message: impl Into<String>) -> SqlError {
+        SqlError { is_fatal: true, ..self.error(message) }
+    }
+}
+
+/// An error or notice for the client.
+#[derive(Clone, Debug)]
+pub(crate) struct SqlError {
+    pub(crate) state: SqlState,
+    pub(crate) message: String,
+    /// Whether the connection must be closed.
+    pub(crate) is_fatal: bool,
+}
+
+/// Drivers recognize this message and prepare the statement again.
+pub(crate) const CHANGED_RESULT: &str = "cached plan must not change result type";
+
+impl SqlError {
+    /// Returns the fields of an `ErrorResponse` or `NoticeResponse`.
+    pub(crate) fn fields(&self, severity: &str) -> Vec<(u8, String)> {
+        let mut fields = vec![
+            (b'S', severity),
+            (b'V', severity),
+            (b'C', self.state.0),
+            (b'M', self.message.as_str()),
+        ];
+        if self.message == CHANGED_RESULT {
+            fields.push((b'R', "RevalidateCachedQuery"));
+        }
+        fields.into_iter().map(|(kind, text)| (kind, text.replace('\0', "\\0"))).collect()
+    }
+}
+
+/// The engine has one code for all invalid queries, so its messages select the SQLSTATE. The first
+/// entry whose phrases all occur applies.
+const PHRASES: &[(&[&str], SqlState)] = &[
+    (&["the query cannot be parsed"], SqlState::SYNTAX_ERROR),
+    (&["sql is read-only"], SqlState::READ_ONLY),
+    (&["cannot cast string", "date32"], SqlState::INVALID_DATETIME),
+    (&["error parsing timestamp"], SqlState::INVALID_DATETIME),
+    (&["cannot cast string"], SqlState::INVALID_TEXT),
+    (&["cannot cast value", "boolean"], SqlState::INVALID_TEXT),
+    (&["invalid input syntax"], SqlState::INVALID_TEXT),
+    (&["column ", " does not exist"], SqlState::UNDEFINED_COLUMN),
+    (&["table function", "not found"], SqlState::UNDEFINED_FUNCTION),
+    (&["table ", "not found"], SqlState::UNDEFINED_TABLE),
+    (&["table ", " does not exist"], SqlState::UNDEFINED_TABLE),
+    (&["relation ", " does not exist"], SqlState::UNDEFINED_TABLE),
+    (&["failed to resolve schema"], SqlState::UNDEFINED_TABLE),
+    (&["failed to resolve catalog"], SqlState::UNDEFINED_TABLE),
+    (&["invalid function"], SqlState::UNDEFINED_FUNCTION),
+    (&["no function matches"], SqlState::UNDEFINED_FUNCTION),
+    (&["cannot coerce"], SqlState::UNDEFINED_FUNCTION),
+    (&["cannot infer common"], SqlState::UNDEFINED_FUNCTION),
+    (&["incompatible inputs"], SqlState::TYPE_MISMATCH),
+    (&["non-boolean"], SqlState::TYPE_MISMATCH),
+    (&["ambiguous"], SqlState::AMBIGUOUS_COLUMN),
+    (&["must", "group by"], SqlState::GROUPING_ERROR),
+    (&["more than one row"], SqlState::CARDINALITY_VIOLATION),
+    (&["by zero"], SqlState::DIVISION_BY_ZERO),
+    (&["dividebyzero"], SqlState::DIVISION_BY_ZERO),
+    (&["overflow"], SqlState::OUT_OF_RANGE),
+    (&["out of range"], SqlState::OUT_OF_RANGE),
+    (&["can't cast value"], SqlState::OUT_OF_RANGE),
+    (&["to store in a decimal"], SqlState::OUT_OF_RANGE),
+    (&["regex parse error"], SqlState::INVALID_REGEX),
+    (&["regular expression"], SqlState::INVALID_REGEX),
+    (&["is not a variable"], SqlState::UNDEFINED_OBJECT),
+    (&["unrecognized configuration"], SqlState::UNDEFINED_OBJECT),
+    (&["unsupported sql type"], SqlState::UNDEFINED_OBJECT),
+    (&["the query ran longer"], SqlState::QUERY_CANCELED),
+    (&["needs more memory"], SqlState::OUT_OF_MEMORY),
+    (&["; the limit is"], SqlState::LIMIT_EXCEEDED),
+    (&["not implemented"], SqlState::NOT_SUPPORTED),
+    (&["not supported"], SqlState::NOT_SUPPORTED),
+    (&["arrow error"], SqlState::DATA_EXCEPTION),
+    (&["a condition failed"], SqlState::DATA_EXCEPTION),
+];
+
+impl From<Error> for SqlError {
+    fn from(e: Error) -> Self {
+        let text = e.message.to_lowercase();
+        let known = PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
+        let refine = |general| known.map_or(general, |(_, state)| *state);
+        let state = match e.code {
+            ErrorCode::Unauthenticated => return SqlState::INVALID_PASSWORD.fatal(e.message),
+            ErrorCode::InvalidArgument => refine(SqlState::INVALID_STATEMENT),
+            ErrorCode::NotFound => refine(SqlState::UNDEFINED_OBJECT),
+            ErrorCode::ResourceExhausted => refine(SqlState::INSUFFICIENT_RESOURCES),
+            ErrorCode::AlreadyExists => SqlState::DUPLICATE_OBJECT,
+            ErrorCode::Conflict | ErrorCode::Fenced => SqlState::SERIALIZATION_FAILURE,
+            ErrorCode::Unmet => SqlState::PREREQUISITE_STATE,
+            ErrorCode::PermissionDenied => SqlState::INSUFFICIENT_PRIVILEGE,
+            ErrorCode::Unavailable | ErrorCode::UnknownOutcome => SqlState::SYSTEM_ERROR,
+            ErrorCode::Cancelled => SqlState::QUERY_CANCELED,
+            ErrorCode::DataLoss => SqlState::DATA_CORRUPTED,
+            ErrorCode::Internal => SqlState::INTERNAL,
+        };
+        state.error(e.message)
+    }
+}
+
+impl From<SetOptionError> for SqlError {
+    fn from(e: SetOptionError) -> Self {
+        match e {
+            SetOptionError::Name(message) => SqlState::UNDEFINED_OBJECT.error(message),
+            SetOptionError::Value(message) => SqlState::INVALID_VALUE.error(message),
+        }
+    }
+}
+
+impl From<ArrowError> for SqlError {
+    fn from(e: ArrowError) -> Self {
+        SqlState::DATA_EXCEPTION.error(format!("cannot encode the result: {e}"))
+    }
+}
+
+impl From<PgWireError> for SqlError {
+    fn from(e: PgWireError) -> Self {
+        SqlState::PROTOCOL_VIOLATION.fatal(e.to_string())
+    }
+}
+
+impl From<std::io::Error> for SqlError {
+    fn from(e: std::io::Error) -> Self {
+        SqlState::CONNECTION_FAILURE.fatal(e.to_string())
+    }
+}

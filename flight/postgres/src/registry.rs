@@ -1,0 +1,79 @@
+//! The open connections, for connection limits and cancel requests.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lakewright_proto::TenantId;
+use parking_lot::Mutex;
+use tokio::sync::watch;
+
+use crate::error::{Result, SqlState};
+
+/// The listener's limits on this node.
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    /// Maximum number of connections.
+    pub connections: usize,
+    /// Maximum number of connections per tenant.
+    pub tenant_connections: usize,
+    /// How long a cursor, or a client that does not read, may hold a query's resources.
+    pub query_timeout: Duration,
+}
+
+struct Entry {
+    tenant: TenantId,
+    secret: i32,
+    cancel: watch::Sender<()>,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Registry(Arc<Mutex<HashMap<i32, Entry>>>);
+
+/// Registers a connection until dropped.
+pub(crate) struct Registration {
+    pub(crate) pid: i32,
+    pub(crate) secret: i32,
+    /// Changes with each cancel request.
+    pub(crate) cancelled: watch::Receiver<()>,
+    registry: Registry,
+}
+
+impl Registry {
+    pub(crate) fn admit(&self, tenant: TenantId, limits: &Limits) -> Result<Registration> {
+        let mut all = self.0.lock();
+        let own = all.values().filter(|entry| entry.tenant == tenant).count();
+        for (open, limit, setting) in [
+            (own, limits.tenant_connections, "postgres.max_tenant_connections"),
+            (all.len(), limits.connections, "postgres.max_connections"),
+        ] {
+            if open >= limit {
+                return Err(SqlState::TOO_MANY_CONNECTIONS.fatal(format!(
+                    "too many connections; close some or increase {setting} ({limit})"
+                )));
+            }
+        }
+        // A random process ID adds to the 32 bits of the secret.
+        let pid = loop {
+            let pid = rand::random_range(1..i32::MAX);
+            if !all.contains_key(&pid) {
+                break pid;
+            }
+        };
+        let (secret, (cancel, cancelled)) = (rand::random(), watch::channel(()));
+        all.insert(pid, Entry { tenant, secret, cancel });
+        Ok(Registration { pid, secret, cancelled, registry: self.clone() })
+    }
+
+    pub(crate) fn cancel(&self, pid: i32, secret: Option<i32>) {
+        if let Some(entry) = self.0.lock().get(&pid).filter(|e| Some(e.secret) == secret) {
+            entry.cancel.send_replace(());
+        }
+    }
+}
+
+impl Drop for Registration {
+    fn drop(&mut self) {
+        self.registry.0.lock().remove(&self.pid);
+    }
+}

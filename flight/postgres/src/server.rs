@@ -1,0 +1,86 @@
+//! Accepts connections and runs each in its own task.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{Stream, StreamExt as _};
+use lakewright_flight::SqlService;
+use tokio::net::TcpStream;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::{timeout_at, Instant};
+use tokio_util::sync::CancellationToken;
+
+use crate::connection::Connection;
+use crate::error::{Result, SqlState};
+use crate::registry::{Limits, Registry};
+use crate::startup::Listener;
+use crate::transport::{self, Tls};
+
+/// Maximum number of connections that have not logged in. Further ones wait.
+const MAX_LOGINS: usize = 256;
+const LOGIN_TIMEOUT: Duration = Duration::from_secs(10);
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
+
+/// Serves connections until `stop` is cancelled. With `tls`, unencrypted logins are rejected.
+pub async fn serve(
+    mut sockets: impl Stream<Item = io::Result<TcpStream>> + Unpin,
+    sql: SqlService,
+    tls: Option<Box<dyn Tls>>,
+    limits: Limits,
+    stop: CancellationToken,
+) {
+    let listener = Arc::new(Listener { sql, tls, limits, registry: Registry::default() });
+    let logins = Arc::new(Semaphore::new(MAX_LOGINS));
+    while let Ok(permit) = Arc::clone(&logins).acquire_owned().await {
+        match stop.run_until_cancelled(sockets.next()).await.flatten() {
+            Some(Ok(tcp)) => spawn(Arc::clone(&listener), tcp, permit, stop.clone()),
+            // Errors such as file descriptor exhaustion would otherwise repeat in a tight loop.
+            Some(Err(_)) => tokio::time::sleep(ACCEPT_RETRY_DELAY).await,
+            None => break,
+        }
+    }
+}
+
+fn spawn(
+    listener: Arc<Listener>,
+    tcp: TcpStream,
+    permit: OwnedSemaphorePermit,
+    stop: CancellationToken,
+) {
+    tokio::spawn(async move {
+        if let Err(e) = Box::pin(run(&listener, tcp, permit, stop)).await {
+            tracing::debug!(error = e.message, "a PostgreSQL connection failed");
+        }
+    });
+}
+
+async fn run(
+    listener: &Listener,
+    tcp: TcpStream,
+    permit: OwnedSemaphorePermit,
+    stop: CancellationToken,
+) -> Result<()> {
+    let deadline = Instant::now() + LOGIN_TIMEOUT;
+    let (mut reader, mut writer, is_encrypted) =
+        timeout_at(deadline, listener.negotiate(tcp)).await.map_err(io::Error::from)??;
+    let login = timeout_at(deadline, listener.login(&mut reader, &mut writer, is_encrypted)).await;
+    let ended = match login.map_err(io::Error::from)? {
+        Ok(Some((session, registration))) => {
+            drop(permit);
+            let connection = Connection::new(session, &mut writer, listener.limits.query_timeout);
+            let served =
+                stop.run_until_cancelled(Box::pin(connection.run(&mut reader, registration)));
+            served
+                .await
+                .unwrap_or_else(|| Err(SqlState::SHUTDOWN.fatal("the node is shutting down")))
+        }
+        other => other.map(drop),
+    };
+    match ended {
+        Err(e) if e.state != SqlState::CONNECTION_FAILURE => {
+            transport::close(reader, writer, &e).await
+        }
+        ended => ended,
+    }
+}

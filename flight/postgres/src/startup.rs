@@ -1,0 +1,156 @@
+//! The start of a connection: TLS negotiation, authentication and startup options.
+
+use std::collections::BTreeMap;
+
+use lakewright_flight::{Options, SqlService, SqlSession};
+use pgwire::messages::startup::{
+    Authentication, GssEncRequest, NegotiateProtocolVersion, SslRequest,
+};
+use pgwire::messages::{PgWireFrontendMessage as Frontend, ProtocolVersion};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
+
+use crate::connection::settings::set_option;
+use crate::error::{Result, SqlError, SqlState};
+use crate::registry::{Limits, Registration, Registry};
+use crate::transport::{split, Reader, Tls, Writer};
+
+/// The user name that matches the owner of any token.
+const ANY_USER: &str = "token";
+/// The database name that matches any tenant.
+const ANY_DATABASE: &str = "postgres";
+/// The first byte from a client with `sslnegotiation=direct`.
+const TLS_HANDSHAKE: u8 = 0x16;
+const EXTENSION_PREFIX: &str = "_pq_.";
+
+/// The state that all connections share.
+pub(crate) struct Listener {
+    pub(crate) sql: SqlService,
+    pub(crate) tls: Option<Box<dyn Tls>>,
+    pub(crate) limits: Limits,
+    pub(crate) registry: Registry,
+}
+
+impl Listener {
+    /// Handles encryption requests, and returns the connection and whether it is encrypted.
+    pub(crate) async fn negotiate(&self, mut tcp: TcpStream) -> Result<(Reader, Writer, bool)> {
+        let mut head = [0; 8];
+        tcp.peek(&mut head).await?;
+        let direct = self.tls.as_ref().filter(|_| head[0] == TLS_HANDSHAKE);
+        let tls = loop {
+            if let Some(tls) = direct {
+                break tls;
+            }
+            // Reading no further keeps unencrypted bytes out of an encrypted session.
+            tcp.read_exact(&mut head).await?;
+            let wants_tls = SslRequest::is_ssl_request_packet(&head);
+            if let Some(tls) = self.tls.as_ref().filter(|_| wants_tls) {
+                tcp.write_all(b"S").await?;
+                break tls;
+            }
+            if !wants_tls && !GssEncRequest::is_gss_enc_request_packet(&head) {
+                let (reader, writer) = split(Box::new(tcp), &head, self.limits.query_timeout);
+                return Ok((reader, writer, false));
+            }
+            tcp.write_all(b"N").await?;
+        };
+        let (reader, writer) = split(tls.upgrade(tcp).await?, &[], self.limits.query_timeout);
+        Ok((reader, writer, true))
+    }
+
+    /// Authenticates the client. Returns `None` after a cancel request.
+    pub(crate) async fn login(
+        &self,
+        reader: &mut Reader,
+        writer: &mut Writer,
+        is_encrypted: bool,
+    ) -> Result<Option<(SqlSession, Registration)>> {
+        let startup = match reader.next().await?.message {
+            Frontend::Startup(startup) => startup,
+            // Most drivers send this without TLS.
+            Frontend::CancelRequest(request) => {
+                self.registry.cancel(request.pid, request.secret_key.as_i32());
+                return Ok(None);
+            }
+            _ => return Err(SqlState::PROTOCOL_VIOLATION.fatal("expected a startup message")),
+        };
+        if self.tls.is_some() && !is_encrypted {
+            return Err(SqlState::INVALID_AUTHORIZATION
+                .fatal("this server requires TLS; connect with sslmode=verify-full"));
+        }
+        let (extensions, mut parameters): (BTreeMap<_, _>, BTreeMap<_, _>) = startup
+            .parameters
+            .into_iter()
+            .partition(|(name, _)| name.starts_with(EXTENSION_PREFIX));
+        if startup.protocol_number_minor > 0 || !extensions.is_empty() {
+            let version = ProtocolVersion::PROTOCOL3_0.into();
+            writer
+                .send(&NegotiateProtocolVersion::new(version, extensions.into_keys().collect()))?;
+        }
+        let user = parameters.remove("user").unwrap_or_default();
+        let session = self.authenticate(reader, writer, &user).await?;
+        let slug = session.user().slug.as_str();
+        let database = parameters.remove("database").unwrap_or_default();
+        // Clients default to the user name.
+        if ![slug, ANY_DATABASE, user.as_str(), ""].contains(&database.as_str()) {
+            return Err(SqlState::UNDEFINED_DATABASE.fatal(format!(
+                "database {database:?} does not exist; this token can access only {slug:?}"
+            )));
+        }
+        let registration = self.registry.admit(session.user().tenant_id, &self.limits)?;
+        let mut options = Options::postgres(registration.pid);
+        let switches = parse_switches(&parameters.remove("options").unwrap_or_default())?;
+        for (name, value) in switches.into_iter().chain(parameters) {
+            set_option(&mut options, slug, &name.to_lowercase(), Some(&value))?;
+        }
+        session.restore(options);
+        writer.send(&Authentication::Ok)?;
+        Ok(Some((session, registration)))
+    }
+
+    async fn authenticate(
+        &self,
+        reader: &mut Reader,
+        writer: &mut Writer,
+        user: &str,
+    ) -> Result<SqlSession> {
+        // The catalog has only the token's hash, from which no SCRAM verifier can be derived.
+        writer.send(&Authentication::CleartextPassword)?;
+        writer.flush().await?;
+        let Frontend::PasswordMessageFamily(message) = reader.next().await?.message else {
+            return Err(SqlState::PROTOCOL_VIOLATION.fatal("expected a password"));
+        };
+        let token = message.into_password()?.password;
+        let session =
+            self.sql.connect("postgres", (user != ANY_USER).then_some(user), &token).await;
+        session.map_err(|e| match SqlError::from(e) {
+            e if e.state == SqlState::INVALID_PASSWORD => e.state.fatal(format!(
+                "password authentication failed: {} (the password is an API token, and the user \
+                 is its owner's e-mail address or {ANY_USER:?})",
+                e.message
+            )),
+            e => e,
+        })
+    }
+}
+
+/// Parses `-c name=value` and `--name=value`. A backslash escapes the next character.
+fn parse_switches(text: &str) -> Result<Vec<(String, String)>> {
+    let (mut words, mut word, mut chars) = (Vec::new(), String::new(), text.chars());
+    while let Some(c) = chars.next() {
+        match c {
+            '\\' => word.extend(chars.next()),
+            c if c.is_whitespace() => words.push(std::mem::take(&mut word)),
+            c => word.push(c),
+        }
+    }
+    words.push(word);
+    let parse = |word: &String| {
+        let pair = word.strip_prefix("--").or_else(|| word.strip_prefix("-c")).unwrap_or(word);
+        let (name, value) = pair.split_once('=').ok_or_else(|| {
+            SqlState::SYNTAX_ERROR.fatal(format!("invalid option {word:?}; use -c name=value"))
+        })?;
+        Ok((name.replace('-', "_"), value.to_owned()))
+    };
+    words.iter().filter(|word| !word.is_empty() && *word != "-c").map(parse).collect()
+}

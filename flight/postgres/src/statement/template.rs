@@ -1,0 +1,171 @@
+//! A statement and the positions of its parameters.
+
+use std::ops::Range;
+
+use lakewright_query::pg_type_named;
+use pgwire::api::Type;
+use sqlparser::tokenizer::Token;
+
+use super::tokens::{tokenize, Tokens};
+use crate::error::{Result, SqlState};
+use crate::transport::MAX_MESSAGE_BYTES;
+
+/// Takes the place of a function name inside a list of sort or grouping keys.
+const KEYS: &str = "by";
+
+/// One occurrence of a parameter.
+#[derive(Clone)]
+pub(crate) struct Placeholder {
+    /// 0 for `$1`.
+    pub(crate) index: usize,
+    /// The type that a cast, `LIMIT` or function gives it.
+    pub(crate) of: Option<Type>,
+    /// Whether it follows a plus sign.
+    pub(crate) is_addend: bool,
+    /// Whether it is a whole sort or grouping key, where an integer would mean a column position.
+    is_key: bool,
+    /// The extent of `ANY($1)` or `ALL($1)`, if it occurs in that form.
+    pub(crate) quantifier: Option<Range<usize>>,
+    /// The extent of its cast, if that has no precision or scale.
+    pub(crate) plain_cast: Option<Range<usize>>,
+    /// The text that its value replaces.
+    pub(crate) range: Range<usize>,
+}
+
+impl Placeholder {
+    /// Examines the neighbours of the token at position `at`.
+    fn read(all: Tokens<'_>, at: usize, index: usize) -> Self {
+        let before = |count: usize| Tokens { rest: &all.rest[at.saturating_sub(count)..at], ..all };
+        let extent = |first: usize, last: usize| {
+            Some(all.rest.get(first)?.1.start..all.rest.get(last)?.1.end)
+        };
+        let mut after = Tokens { rest: &all.rest[at + 1..], ..all };
+        let is_quantified = before(2).eat_any(&["any (", "some (", "all ("]) && after.peek() == ")";
+        let is_call = before(2).eat("cast (") && after.eat("as");
+        let (of, plain_cast) = if is_call || after.eat("::") {
+            let of = type_name(&mut after);
+            let end = all.rest.len() - after.rest.len();
+            let is_plain = all.rest[at..end].iter().all(|(token, _)| *token != Token::LParen);
+            let cast = if is_call { extent(at - 2, end) } else { extent(at, end - 1) };
+            (of, cast.filter(|_| is_plain && (!is_call || after.peek() == ")")))
+        } else {
+            (before(1).eat_any(&["limit", "offset", "first", "next"]).then_some(Type::INT8), None)
+        };
+        Self {
+            index,
+            of,
+            is_addend: before(1).eat("+"),
+            is_key: false,
+            quantifier: if is_quantified { extent(at - 2, at + 1) } else { None },
+            plain_cast,
+            range: all.rest[at].1.clone(),
+        }
+    }
+}
+
+/// Returns whether an argument must be an integer. The engine infers no types from functions.
+fn takes_integer(&(function, position): &(&str, usize)) -> bool {
+    matches!(
+        (function.to_ascii_lowercase().as_str(), position),
+        ("ntile" | "chr", 0)
+            | ("round" | "trunc" | "lag" | "lead" | "nth_value", 1)
+            | ("left" | "right" | "lpad" | "rpad" | "repeat" | "substr", 1)
+            | ("substr" | "split_part", 2)
+    )
+}
+
+#[derive(Clone)]
+pub(crate) struct Template {
+    pub(crate) sql: String,
+    pub(crate) placeholders: Vec<Placeholder>,
+}
+
+impl Template {
+    pub(crate) fn new(sql: &str) -> Result<Self> {
+        let mut template = Self { sql: sql.to_owned(), placeholders: Vec::new() };
+        let lexemes = if sql.contains('$') { tokenize(sql)? } else { Vec::new() };
+        let from = |at: usize| Tokens { sql, rest: &lexemes[at..] };
+        // The parameters in `PREPARE` belong to its query, and `SHOW` takes none.
+        if from(0).eat_any(&["prepare", "show"]) {
+            return Ok(template);
+        }
+        // The enclosing function calls, each with the position of the current argument.
+        let mut calls: Vec<(&str, usize)> = vec![("", 0)];
+        for (at, (token, _)) in lexemes.iter().enumerate() {
+            let before = |count: usize| from(at.saturating_sub(count));
+            let starts_key = calls.last().is_some_and(|(name, _)| *name == KEYS)
+                && before(1).eat_any(&["by", ",", "(", "rollup", "cube", "sets"]);
+            match (token, calls.last_mut()) {
+                (Token::LParen, _) if starts_key || before(2).eat("distinct on") => {
+                    calls.push((KEYS, 0));
+                }
+                (Token::LParen | Token::LBracket, _) => calls.push((before(1).peek(), 0)),
+                (Token::Word(_), Some((name, _))) if from(at).eat("by") => *name = KEYS,
+                (Token::Word(_), Some((name, _))) if from(at).eat("select") => *name = "",
+                (Token::RParen | Token::RBracket, _) => _ = calls.pop(),
+                (Token::Comma, Some((_, position))) => *position += 1,
+                _ => {}
+            }
+            let Token::Placeholder(name) = token else { continue };
+            let Some(number) = name.strip_prefix('$') else { continue };
+            let index =
+                number.parse::<u16>().ok().and_then(|n| n.checked_sub(1)).ok_or_else(|| {
+                    SqlState::UNDEFINED_PARAMETER.error(format!("there is no parameter {name}"))
+                })?;
+            let mut placeholder = Placeholder::read(from(0), at, index.into());
+            let next = lexemes.get(at + 1).map(|(token, _)| token);
+            placeholder.is_key = starts_key
+                && matches!(next, None | Some(Token::Word(_) | Token::Comma | Token::RParen))
+                && !from(at + 1).eat_any(&["between", "in", "is", "not"]);
+            let is_argument = before(1).eat_any(&["(", ","]) && from(at + 1).eat_any(&[")", ","]);
+            if is_argument && calls.last().is_some_and(takes_integer) {
+                placeholder.of = Some(Type::INT4);
+            }
+            template.placeholders.push(placeholder);
+        }
+        Ok(template)
+    }
+
+    /// Returns the statement with one expression for each parameter.
+    pub(crate) fn fill(&self, values: &[String]) -> Result<String> {
+        let (mut sql, mut end) = (String::new(), 0);
+        for Placeholder { index, range, is_key, .. } in &self.placeholders {
+            let value = values.get(*index).ok_or_else(|| {
+                SqlState::UNDEFINED_PARAMETER.error(format!("there is no parameter ${}", index + 1))
+            })?;
+            // The spaces keep the value from merging with a neighbouring token.
+            let (open, close) = match *is_key && value.parse::<i64>().is_ok() {
+                true => (" CAST(", " AS bigint) "),
+                false => (" ", " "),
+            };
+            sql.extend([&self.sql[end..range.start], open, value.as_str(), close]);
+            end = range.end;
+            if sql.len() > MAX_MESSAGE_BYTES {
+                return Err(SqlState::LIMIT_EXCEEDED.error(format!(
+                    "the statement and its parameters exceed {MAX_MESSAGE_BYTES} bytes"
+                )));
+            }
+        }
+        Ok(sql + &self.sql[end..])
+    }
+}
+
+/// Reads a type name, ignoring its modifiers.
+pub(super) fn type_name(tokens: &mut Tokens<'_>) -> Option<Type> {
+    tokens.eat("pg_catalog .");
+    let mut name = match tokens.name().ok()?.as_str() {
+        "decimal" => "numeric",
+        "float" | "double" => "float8",
+        other => other,
+    }
+    .to_owned();
+    tokens.eat_any(&["precision", "varying"]);
+    tokens.group().ok()?;
+    tokens.eat("without time zone");
+    for (words, suffix) in [("with time zone", "tz"), ("[ ]", "[]")] {
+        if tokens.eat(words) {
+            name += suffix;
+        }
+    }
+    Type::from_oid(pg_type_named(&name)?)
+}

@@ -1,0 +1,100 @@
+//! The names, types and formats of result columns.
+
+use arrow::datatypes::{DataType, Schema};
+use lakewright_query::pg_type;
+use pgwire::api::Type;
+use pgwire::messages::data::{FieldDescription, RowDescription};
+
+use crate::error::{Result, SqlState, CHANGED_RESULT};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Column {
+    pub(crate) name: String,
+    pub(crate) of: Type,
+    modifier: i32,
+}
+
+impl Column {
+    pub(crate) fn text(name: &str) -> Self {
+        Self { name: name.to_owned(), of: Type::TEXT, modifier: -1 }
+    }
+
+    pub(crate) fn all(schema: &Schema) -> Result<Vec<Self>> {
+        if i16::try_from(schema.fields().len()).is_err() {
+            return Err(SqlState::LIMIT_EXCEEDED.error("the result has too many columns"));
+        }
+        let columns = schema.fields().iter().map(|field| Self {
+            name: field.name().replace('\0', ""),
+            of: type_of(field.data_type()),
+            modifier: pg_type(field.data_type()).1,
+        });
+        Ok(columns.collect())
+    }
+
+    fn size(&self) -> i16 {
+        match self.of {
+            Type::BOOL => 1,
+            Type::INT2 => 2,
+            Type::INT4 | Type::FLOAT4 | Type::DATE => 4,
+            Type::INT8 | Type::FLOAT8 | Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ => 8,
+            Type::INTERVAL => 16,
+            _ => -1,
+        }
+    }
+
+    /// Removes the precision and scale, which can depend on the values of parameters.
+    pub(crate) fn unconstrained(self) -> Self {
+        Self { modifier: -1, ..self }
+    }
+}
+
+pub(crate) fn type_of(data_type: &DataType) -> Type {
+    Type::from_oid(pg_type(data_type).0).unwrap_or(Type::TEXT)
+}
+
+/// Fails unless a new plan's columns can be sent as those that the client already knows.
+pub(crate) fn check_unchanged(known: &[Column], now: &[Column]) -> Result<()> {
+    let fits = |(known, now): (&Column, &Column)| {
+        // The scale of a parameter can decide whether decimal arithmetic returns a float.
+        let is_number = known.of == Type::NUMERIC && matches!(now.of, Type::INT8 | Type::FLOAT8);
+        // An untyped parameter is described as text, which can represent any value.
+        known.of == now.of || is_number || known.of == Type::TEXT
+    };
+    if known.len() == now.len() && known.iter().zip(now).all(fits) {
+        return Ok(());
+    }
+    Err(SqlState::NOT_SUPPORTED.error(CHANGED_RESULT))
+}
+
+/// Format codes: none for text, one for all values, or one for each.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Formats(Vec<i16>);
+
+impl Formats {
+    pub(crate) fn new(codes: Vec<i16>, values: usize) -> Result<Self> {
+        if codes.len() > 1 && codes.len() != values {
+            let message = format!("the message has {} formats for {values} values", codes.len());
+            return Err(SqlState::PROTOCOL_VIOLATION.error(message));
+        }
+        match codes.iter().find(|code| !matches!(code, 0 | 1)) {
+            Some(code) => Err(SqlState::INVALID_VALUE.error(format!("unknown format code {code}"))),
+            None => Ok(Self(codes)),
+        }
+    }
+
+    pub(crate) fn all(is_binary: bool) -> Self {
+        Self(vec![is_binary.into()])
+    }
+
+    pub(crate) fn is_binary(&self, at: usize) -> bool {
+        self.0.get(at).or(self.0.first()) == Some(&1)
+    }
+
+    pub(crate) fn describe(&self, columns: &[Column]) -> RowDescription {
+        let fields = columns.iter().enumerate().map(|(at, c)| {
+            let format = self.is_binary(at).into();
+            FieldDescription::new(c.name.clone(), 0, 0, c.of.oid(), c.size(), c.modifier, format)
+        });
+        RowDescription::new(fields.collect())
+    }
+}

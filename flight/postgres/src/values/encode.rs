@@ -1,0 +1,243 @@
+//! Encodes Arrow columns in the text and binary formats, one column at a time.
+
+use std::io::Write as _;
+use std::sync::Arc;
+
+use arrow::array::{Array, ArrayRef, AsArray as _, LargeBinaryArray, LargeBinaryBuilder};
+use arrow::compute::{cast_with_options, CastOptions};
+use arrow::datatypes::{
+    ArrowPrimitiveType, DataType, Date32Type, DurationMicrosecondType, Field, FieldRef,
+    Float32Type, Float64Type, Int16Type, Int32Type, Int64Type, IntervalMonthDayNanoType,
+    Time64MicrosecondType, TimeUnit, TimestampMicrosecondType,
+};
+use arrow::json::writer::{make_encoder, EncoderOptions};
+use bytes::BufMut;
+use lakewright_query::query_error;
+use lakewright_sql::functions::format_array;
+use pgwire::api::Type;
+
+use super::columns::type_of;
+use super::{numeric, DAY_MICROS, EPOCH_DAYS, EPOCH_MICROS};
+use crate::error::{Result, SqlState};
+
+/// The encoded values of a column.
+pub(crate) type Cells = LargeBinaryArray;
+
+pub(crate) fn cell(cells: &Cells, row: usize) -> Option<&[u8]> {
+    cells.is_valid(row).then(|| cells.value(row))
+}
+
+/// Writes a row as in a `DataRow` message or a binary `COPY`.
+pub(crate) fn put_row(out: &mut impl BufMut, columns: &[Cells], row: usize) {
+    out.put_i16(columns.len() as i16);
+    columns.iter().for_each(|cells| put_value(out, cell(cells, row)));
+}
+
+fn put_value(out: &mut impl BufMut, value: Option<&[u8]>) {
+    out.put_i32(value.map_or(-1, |bytes| bytes.len() as i32));
+    out.put_slice(value.unwrap_or_default());
+}
+
+/// Encodes a column as type `of`. Text timestamps are shown in `zone`.
+pub(crate) fn encode(values: &ArrayRef, of: &Type, is_binary: bool, zone: &str) -> Result<Cells> {
+    let is_binary = is_binary && *of != Type::TEXT;
+    match values.data_type() {
+        DataType::Null => Ok(Cells::new_null(values.len())),
+        _ if *of == Type::JSON => json(values),
+        DataType::List(item) | DataType::LargeList(item) | DataType::FixedSizeList(item, _) => {
+            array(values, item, is_binary, zone)
+        }
+        _ if is_binary => binary(values, of, zone),
+        _ => text(values, zone),
+    }
+}
+
+/// Casts without turning invalid values into nulls.
+fn cast(values: &dyn Array, to: &DataType) -> Result<ArrayRef> {
+    Ok(cast_with_options(values, to, &CastOptions { safe: false, ..CastOptions::default() })?)
+}
+
+fn bytes_of(values: &dyn Array) -> Result<Cells> {
+    Ok(cast(values, &DataType::LargeBinary)?.as_binary().clone())
+}
+
+/// Encodes each row that is not null. `write` returns `None` for a value that is out of range.
+fn each(
+    values: &dyn Array,
+    mut write: impl FnMut(usize, &mut Vec<u8>) -> Option<()>,
+) -> Result<Cells> {
+    let mut cells = LargeBinaryBuilder::with_capacity(values.len(), values.len() * 8);
+    let mut scratch = Vec::new();
+    for row in 0..values.len() {
+        if values.is_null(row) {
+            cells.append_null();
+            continue;
+        }
+        scratch.clear();
+        write(row, &mut scratch).ok_or_else(|| {
+            SqlState::OUT_OF_RANGE.error("a value is out of range for its PostgreSQL type")
+        })?;
+        cells.append_value(&scratch);
+    }
+    Ok(cells.finish())
+}
+
+fn fixed<T: ArrowPrimitiveType, const N: usize>(
+    values: &ArrayRef,
+    to_bytes: impl Fn(T::Native) -> Option<[u8; N]>,
+) -> Result<Cells> {
+    let values = cast(values, &T::DATA_TYPE)?;
+    let values = values.as_primitive::<T>();
+    each(values, |row, out| to_bytes(values.value(row)).map(|bytes| out.put_slice(&bytes)))
+}
+
+fn binary(values: &ArrayRef, of: &Type, zone: &str) -> Result<Cells> {
+    match *of {
+        Type::BOOL => fixed::<Int16Type, 1>(values, |v| Some([v as u8])),
+        Type::INT2 => fixed::<Int16Type, 2>(values, |v| Some(v.to_be_bytes())),
+        Type::INT4 => fixed::<Int32Type, 4>(values, |v| Some(v.to_be_bytes())),
+        Type::OID => fixed::<Int64Type, 4>(values, |v| u32::try_from(v).ok().map(u32::to_be_bytes)),
+        Type::INT8 => fixed::<Int64Type, 8>(values, |v| Some(v.to_be_bytes())),
+        Type::FLOAT4 => fixed::<Float32Type, 4>(values, |v| Some(v.to_be_bytes())),
+        Type::FLOAT8 => fixed::<Float64Type, 8>(values, |v| Some(v.to_be_bytes())),
+        Type::TIME => fixed::<Time64MicrosecondType, 8>(values, |v| Some(v.to_be_bytes())),
+        Type::DATE => {
+            fixed::<Date32Type, 4>(values, |v| v.checked_sub(EPOCH_DAYS).map(i32::to_be_bytes))
+        }
+        Type::TIMESTAMP | Type::TIMESTAMPTZ => fixed::<TimestampMicrosecondType, 8>(values, |v| {
+            v.checked_sub(EPOCH_MICROS).map(i64::to_be_bytes)
+        }),
+        Type::INTERVAL if matches!(values.data_type(), DataType::Duration(_)) => {
+            fixed::<DurationMicrosecondType, 16>(values, |v| {
+                Some(interval(v % DAY_MICROS, (v / DAY_MICROS) as i32, 0))
+            })
+        }
+        Type::INTERVAL => fixed::<IntervalMonthDayNanoType, 16>(values, |v| {
+            Some(interval(v.nanoseconds / 1_000, v.days, v.months))
+        }),
+        Type::NUMERIC => {
+            let texts = text(values, zone)?;
+            each(&texts, |row, out| numeric::to_binary(str::from_utf8(texts.value(row)).ok()?, out))
+        }
+        Type::BYTEA => bytes_of(values),
+        _ => text(values, zone),
+    }
+}
+
+fn interval(micros: i64, days: i32, months: i32) -> [u8; 16] {
+    let mut bytes = [0; 16];
+    let mut out = bytes.as_mut_slice();
+    out.put_i64(micros);
+    out.put_i32(days);
+    out.put_i32(months);
+    bytes
+}
+
+fn text(values: &ArrayRef, zone: &str) -> Result<Cells> {
+    let format = |values: &ArrayRef| bytes_of(&format_array(values).map_err(|e| query_error(&e))?);
+    let display = |values: &ArrayRef| bytes_of(&cast(values, &DataType::LargeUtf8)?);
+    let timestamp = |zone: Option<&str>| {
+        let micros = DataType::Timestamp(TimeUnit::Microsecond, zone.map(Arc::from));
+        with_eras(format(&cast(values, &micros)?)?)
+    };
+    match type_of(values.data_type()) {
+        Type::BOOL => fixed::<Int16Type, 1>(values, |v| Some(if v == 0 { *b"f" } else { *b"t" })),
+        Type::FLOAT4 => format(&cast(values, &DataType::Float32)?),
+        Type::FLOAT8 | Type::INTERVAL => format(values),
+        Type::TIMESTAMP => timestamp(None),
+        Type::TIMESTAMPTZ => timestamp(Some(zone)),
+        Type::DATE => with_eras(display(&cast(values, &DataType::Date32)?)?),
+        Type::TIME => {
+            // A time of day has the format of an interval.
+            let micros = cast(&cast(values, &Time64MicrosecondType::DATA_TYPE)?, &DataType::Int64)?;
+            format(&cast(&micros, &DurationMicrosecondType::DATA_TYPE)?)
+        }
+        Type::BYTEA => {
+            let bytes = bytes_of(values)?;
+            each(&bytes, |row, out| write!(out, "\\x{}", hex::encode(bytes.value(row))).ok())
+        }
+        _ => display(values),
+    }
+}
+
+/// Replaces the signed years of ISO 8601, in which year 0 is 1 BC.
+fn with_eras(dates: Cells) -> Result<Cells> {
+    if !dates
+        .iter()
+        .flatten()
+        .any(|d| matches!(d, [b'+' | b'-', ..] | [b'0', b'0', b'0', b'0', ..]))
+    {
+        return Ok(dates);
+    }
+    each(&dates, |row, out| {
+        let date = str::from_utf8(dates.value(row)).ok()?;
+        let (year, rest) = date.split_at(date.get(1..)?.find('-')? + 1);
+        match year.parse::<i32>().ok()? {
+            year @ 1.. => write!(out, "{year:04}{rest}").ok(),
+            year => write!(out, "{:04}{rest} BC", 1 - year).ok(),
+        }
+    })
+}
+
+fn json(values: &ArrayRef) -> Result<Cells> {
+    let field = Arc::new(Field::new("", values.data_type().clone(), true));
+    let options = EncoderOptions::default().with_explicit_nulls(true);
+    let mut encoder = make_encoder(&field, values.as_ref(), &options)?;
+    each(values, |row, out| {
+        encoder.encode(row, out);
+        Some(())
+    })
+}
+
+fn array(values: &ArrayRef, item: &FieldRef, is_binary: bool, zone: &str) -> Result<Cells> {
+    let lists = cast(values, &DataType::LargeList(Arc::clone(item)))?;
+    let lists = lists.as_list::<i64>();
+    let offset = |row: usize| lists.value_offsets()[row] as usize;
+    // A slice of a list column keeps the elements of all rows.
+    let first = offset(0);
+    let of = match type_of(values.data_type()) {
+        Type::OID_VECTOR => Type::OID,
+        _ => type_of(item.data_type()),
+    };
+    let items =
+        encode(&lists.values().slice(first, offset(lists.len()) - first), &of, is_binary, zone)?;
+    let is_vector = matches!(type_of(values.data_type()), Type::INT2_VECTOR | Type::OID_VECTOR);
+    each(lists, |row, out| {
+        let elements = (offset(row)..offset(row + 1)).map(|at| cell(&items, at - first));
+        if is_binary {
+            let length = i32::try_from(elements.len()).ok()?;
+            out.put_i32((length > 0).into());
+            out.put_i32(elements.clone().any(|element| element.is_none()).into());
+            out.put_u32(of.oid());
+            if length > 0 {
+                out.put_i32(length);
+                out.put_i32(if is_vector { 0 } else { 1 });
+            }
+            elements.for_each(|element| put_value(out, element));
+        } else if is_vector {
+            out.extend(elements.flatten().collect::<Vec<_>>().join(&b' '));
+        } else {
+            out.push(b'{');
+            for (at, element) in elements.enumerate() {
+                out.extend((at > 0).then_some(b','));
+                put_element(out, element);
+            }
+            out.push(b'}');
+        }
+        Some(())
+    })
+}
+
+fn put_element(out: &mut Vec<u8>, element: Option<&[u8]>) {
+    let Some(text) = element else { return out.put_slice(b"NULL") };
+    let is_special = |c: &u8| b"{},\"\\ \t\n\r\x0B\x0C".contains(c);
+    if !(text.is_empty() || text.eq_ignore_ascii_case(b"null") || text.iter().any(is_special)) {
+        return out.put_slice(text);
+    }
+    out.push(b'"');
+    for c in text {
+        out.extend(matches!(c, b'"' | b'\\').then_some(b'\\'));
+        out.push(*c);
+    }
+    out.push(b'"');
+}

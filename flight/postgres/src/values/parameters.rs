@@ -1,0 +1,246 @@
+//! Converts parameter values to SQL constants.
+//!
+//! The planner needs constants for table functions, date parts and the scale of decimals, and gives
+//! a quoted string the type of its context, as PostgreSQL does for an untyped parameter. A client's
+//! text reaches the statement only through [`quote`].
+
+use bigdecimal::BigDecimal;
+use bytes::Buf as _;
+use chrono::{DateTime, NaiveDateTime};
+use lakewright_sql::functions::array_elements;
+use pgwire::api::Type;
+use tokio_postgres::types::Kind;
+use uuid::Uuid;
+
+use super::{numeric, DAY_MICROS, EPOCH_MICROS};
+use crate::error::{Result, SqlState};
+
+/// The largest precision of the engine's decimals.
+const MAX_PRECISION: u64 = 76;
+
+pub(crate) fn quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', "''"))
+}
+
+pub(crate) fn utf8(bytes: &[u8]) -> Result<&str> {
+    let text = str::from_utf8(bytes).ok().filter(|text| !text.contains('\0'));
+    text.ok_or_else(|| SqlState::INVALID_CHARACTER.error("a parameter is not valid UTF-8 text"))
+}
+
+fn element_type(of: &Type) -> Option<&Type> {
+    match of.kind() {
+        Kind::Array(element) => Some(element),
+        _ => None,
+    }
+}
+
+/// Casts an expression to the engine's equivalent of a type.
+pub(crate) fn cast(expression: &str, of: &Type) -> String {
+    let (element, suffix) = element_type(of).map_or((of, ""), |element| (element, "[]"));
+    let name = match *element {
+        Type::INT2 | Type::INT4 | Type::INT8 | Type::OID => "bigint",
+        Type::NUMERIC => "numeric(1, 0)",
+        Type::BOOL
+        | Type::FLOAT4
+        | Type::FLOAT8
+        | Type::BYTEA
+        | Type::DATE
+        | Type::TIME
+        | Type::TIMESTAMP
+        | Type::TIMESTAMPTZ
+        | Type::INTERVAL => element.name(),
+        _ => "text",
+    };
+    format!("CAST({expression} AS {name}{suffix})")
+}
+
+/// Returns a constant with which a statement can be described before it has values.
+pub(crate) fn sample(of: &Type) -> String {
+    match *of {
+        // Row counts and the bounds of a series cannot be null.
+        Type::INT2 | Type::INT4 | Type::INT8 => "1".to_owned(),
+        _ => cast("NULL", of),
+    }
+}
+
+pub(crate) fn from_text(text: &str, of: &Type) -> Result<String> {
+    let invalid =
+        || SqlState::INVALID_TEXT.error(format!("invalid input syntax for type {of}: {text:?}"));
+    if let Some(element) = element_type(of) {
+        let items = array_elements(text).ok_or_else(invalid)?;
+        let items =
+            items.iter().map(|item| item.as_ref().map(|t| from_text(t, element)).transpose());
+        return Ok(array(items.collect::<Result<_>>()?, of, element));
+    }
+    Ok(match *of {
+        Type::BOOL => boolean(text).ok_or_else(invalid)?.to_string(),
+        Type::INT2 | Type::INT4 | Type::INT8 | Type::OID => {
+            match text.trim().parse::<i64>().map_err(|_| invalid())? {
+                number @ 0.. => number.to_string(),
+                number => cast(&quote(&number.to_string()), of),
+            }
+        }
+        Type::NUMERIC => match text.trim().to_lowercase().trim_start_matches(['+', '-']) {
+            "nan" | "inf" | "infinity" => cast(&quote(text.trim()), &Type::FLOAT8),
+            _ => decimal(text.trim())?,
+        },
+        Type::BYTEA => format!("X'{}'", hex::encode(bytea(text).ok_or_else(invalid)?)),
+        Type::DATE | Type::TIME | Type::TIMESTAMP => cast(&quote(without_offset(text.trim())), of),
+        Type::FLOAT4 | Type::FLOAT8 if is_out_of_range(text.trim(), of) => {
+            return Err(
+                SqlState::OUT_OF_RANGE.error(format!("{text:?} is out of range for type {of}"))
+            );
+        }
+        Type::FLOAT4 | Type::FLOAT8 | Type::TIMESTAMPTZ | Type::INTERVAL => {
+            cast(&quote(text.trim()), of)
+        }
+        Type::UUID => quote(&Uuid::try_parse(text).map_err(|_| invalid())?.to_string()),
+        _ => quote(text),
+    })
+}
+
+pub(crate) fn from_binary(bytes: &[u8], of: &Type) -> Result<String> {
+    let invalid = || {
+        SqlState::INVALID_BINARY.error(format!("invalid or unsupported binary value of type {of}"))
+    };
+    if let Some(element) = element_type(of) {
+        let items = binary_elements(bytes, element).ok_or_else(invalid)?;
+        let items = items.iter().map(|item| item.map(|b| from_binary(b, element)).transpose());
+        return Ok(array(items.collect::<Result<_>>()?, of, element));
+    }
+    match *of {
+        Type::TEXT | Type::VARCHAR | Type::BPCHAR | Type::NAME | Type::CHAR | Type::JSON => {
+            utf8(bytes).map(quote)
+        }
+        Type::JSONB => utf8(bytes.strip_prefix(&[1]).ok_or_else(invalid)?).map(quote),
+        _ => from_text(&binary_to_text(bytes, of).ok_or_else(invalid)?, of),
+    }
+}
+
+fn array(items: Vec<Option<String>>, of: &Type, element: &Type) -> String {
+    if items.is_empty() {
+        return cast("ARRAY[]", of);
+    }
+    let items = items.into_iter().map(|item| item.unwrap_or_else(|| cast("NULL", element)));
+    format!("ARRAY[{}]", items.collect::<Vec<_>>().join(","))
+}
+
+pub(crate) fn boolean(text: &str) -> Option<bool> {
+    match text.trim().to_lowercase().as_str() {
+        "t" | "true" | "y" | "yes" | "on" | "1" => Some(true),
+        "f" | "false" | "n" | "no" | "off" | "0" => Some(false),
+        _ => None,
+    }
+}
+
+/// Returns whether a finite number other than zero would become infinite or zero as a float.
+fn is_out_of_range(text: &str, of: &Type) -> bool {
+    let value =
+        if *of == Type::FLOAT4 { text.parse::<f32>().map(f64::from) } else { text.parse::<f64>() };
+    let mut mantissa = text.bytes().take_while(|c| !matches!(c, b'e' | b'E'));
+    value.is_ok_and(|v| v.is_infinite() || v == 0.0) && mantissa.any(|c| matches!(c, b'1'..=b'9'))
+}
+
+fn decimal(text: &str) -> Result<String> {
+    let too_long = || {
+        SqlState::OUT_OF_RANGE
+            .error(format!("a numeric parameter has more than {MAX_PRECISION} digits"))
+    };
+    // Parsing takes quadratic time.
+    if text.len() as u64 > 4 * MAX_PRECISION {
+        return Err(too_long());
+    }
+    let number: BigDecimal = text.parse().map_err(|_| {
+        SqlState::INVALID_TEXT.error(format!("invalid input syntax for type numeric: {text:?}"))
+    })?;
+    let scale = number.fractional_digit_count();
+    let (zeros, scale) = (scale.min(0).unsigned_abs(), scale.max(0).unsigned_abs());
+    match (number.digits() + zeros).max(scale) {
+        precision @ ..=MAX_PRECISION => {
+            Ok(format!("CAST('{}' AS numeric({precision}, {scale}))", number.to_plain_string()))
+        }
+        _ => Err(too_long()),
+    }
+}
+
+/// Parses the hex format or the escape format.
+fn bytea(text: &str) -> Option<Vec<u8>> {
+    if let Some(digits) = text.strip_prefix("\\x") {
+        return hex::decode(digits).ok();
+    }
+    let (mut bytes, mut rest) = (Vec::new(), text);
+    while let Some((plain, escaped)) = rest.split_once('\\') {
+        let (byte, length) = match escaped.starts_with('\\') {
+            true => (b'\\', 1),
+            false => (u8::from_str_radix(escaped.get(..3)?, 8).ok()?, 3),
+        };
+        bytes.extend(plain.bytes().chain([byte]));
+        rest = &escaped[length..];
+    }
+    bytes.extend(rest.bytes());
+    Some(bytes)
+}
+
+/// Removes the UTC offset that JDBC appends to dates and local times, and that PostgreSQL ignores.
+fn without_offset(text: &str) -> &str {
+    match text.rsplit_once(['+', '-']) {
+        Some((local, offset))
+            if local.contains([' ', ':'])
+                && offset.bytes().all(|c| c.is_ascii_digit() || c == b':') =>
+        {
+            local.trim_end()
+        }
+        _ => text.trim_end_matches('Z'),
+    }
+}
+
+fn binary_to_text(mut bytes: &[u8], of: &Type) -> Option<String> {
+    let time = |micros: i64| -> Option<NaiveDateTime> {
+        Some(DateTime::from_timestamp_micros(micros.checked_add(EPOCH_MICROS)?)?.naive_utc())
+    };
+    Some(match (of.clone(), bytes.len()) {
+        (Type::BOOL, 1) => (bytes.get_u8() != 0).to_string(),
+        (Type::INT2, 2) => bytes.get_i16().to_string(),
+        (Type::INT4, 4) => bytes.get_i32().to_string(),
+        (Type::INT8, 8) => bytes.get_i64().to_string(),
+        (Type::OID, 4) => bytes.get_u32().to_string(),
+        (Type::FLOAT4, 4) => format!("{:e}", bytes.get_f32()),
+        (Type::FLOAT8, 8) => format!("{:e}", bytes.get_f64()),
+        (Type::NUMERIC, _) => numeric::to_text(bytes)?,
+        (Type::BYTEA, _) => format!("\\x{}", hex::encode(bytes)),
+        (Type::UUID, 16) => hex::encode(bytes),
+        (Type::DATE, 4) => {
+            time(DAY_MICROS.checked_mul(bytes.get_i32().into())?)?.date().to_string()
+        }
+        (Type::TIME, 8) => {
+            let micros = Some(bytes.get_i64()).filter(|micros| (0..DAY_MICROS).contains(micros));
+            time(micros?)?.time().to_string()
+        }
+        (Type::TIMESTAMP, 8) => time(bytes.get_i64())?.to_string(),
+        (Type::TIMESTAMPTZ, 8) => format!("{}+00:00", time(bytes.get_i64())?),
+        (Type::INTERVAL, 16) => {
+            let (micros, days, months) = (bytes.get_i64(), bytes.get_i32(), bytes.get_i32());
+            format!("{months} months {days} days {micros} microseconds")
+        }
+        _ => return None,
+    })
+}
+
+/// Splits a binary array of at most one dimension.
+fn binary_elements<'a>(mut bytes: &'a [u8], element: &Type) -> Option<Vec<Option<&'a [u8]>>> {
+    let mut header = || bytes.try_get_u32().ok();
+    let (dimensions, _has_nulls, oid) = (header()?, header()?, header()?);
+    let (count, _lower_bound) = match dimensions {
+        0 => (0, 1),
+        1 if oid == element.oid() => (header()?, header()?),
+        _ => return None,
+    };
+    let mut items = Vec::new();
+    for _ in 0..count {
+        items.push(match usize::try_from(bytes.try_get_i32().ok()?) {
+            Ok(length) => Some(bytes.split_off(..length)?),
+            Err(_) => None,
+        });
+    }
+    bytes.is_empty().then_some(items)
+}

@@ -1,0 +1,136 @@
+//! Sessions for other protocols, with the authentication, limits and plan cache of Flight SQL.
+
+use std::sync::Arc;
+
+use arrow_schema::{DataType, SchemaRef};
+use futures::StreamExt as _;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::{Passport, Planned, QuerySession};
+use uuid::Uuid;
+
+use crate::execution::plan_cache::PlannedQuery;
+use crate::execution::polled::StartedQuery;
+use crate::execution::result_stream::with_metrics;
+use crate::execution::ticket::Use;
+use crate::session::auth::SqlUser;
+use crate::session::options::Options;
+use crate::session::store::Caller;
+use crate::sql::settings::Setting;
+use crate::state::{FlightState, Rows, SqlService};
+
+/// A user's session. The token is checked again for every statement.
+pub struct SqlSession {
+    service: Arc<FlightState>,
+    protocol: &'static str,
+    token: String,
+    caller: Caller,
+}
+
+/// A query that is planned at one catalog version and meets the session's requirements.
+pub struct BoundQuery {
+    /// The result's columns.
+    pub schema: SchemaRef,
+    /// The freshness and quality of the tables that it reads.
+    pub passport: Arc<Passport>,
+    ready: PlannedQuery,
+}
+
+impl SqlService {
+    /// Opens a session. If `user` is given, the token must belong to that user. The audit log
+    /// records denials under the name `protocol`.
+    pub async fn connect(
+        &self,
+        protocol: &'static str,
+        user: Option<&str>,
+        token: &str,
+    ) -> Result<SqlSession, Error> {
+        let service = Arc::clone(&self.state);
+        let who = match service.auth.login(protocol, user, token) {
+            // The token may have just been created through another node.
+            Err(e) if e.code == ErrorCode::Unauthenticated => {
+                service.current.catch_up().await.map_err(|_| e)?;
+                service.auth.login(protocol, user, token)?
+            }
+            who => who?,
+        };
+        let caller = Caller { who, state: Arc::default() };
+        Ok(SqlSession { service, protocol, token: token.to_owned(), caller })
+    }
+}
+
+impl SqlSession {
+    /// Returns the user who logged in.
+    pub fn user(&self) -> &SqlUser {
+        &self.caller.who
+    }
+
+    /// Fails if the token is no longer valid or its user may no longer query.
+    pub fn check_access(&self) -> Result<(), Error> {
+        self.current_caller().map(drop)
+    }
+
+    fn current_caller(&self) -> Result<Caller, Error> {
+        let who = self.service.auth.login(self.protocol, None, &self.token)?;
+        Ok(Caller { who, state: Arc::clone(&self.caller.state) })
+    }
+
+    /// Returns the session's options.
+    pub fn options(&self) -> Options {
+        self.caller.state.options()
+    }
+
+    /// Replaces the options without affecting the transaction.
+    pub fn restore(&self, options: Options) {
+        self.caller.state.restore(options);
+    }
+
+    /// Executes a session statement.
+    pub async fn apply(&self, setting: &Setting) -> Result<(), Error> {
+        self.service.change_session(&self.current_caller()?, setting).await
+    }
+
+    /// Ends the transaction, if any.
+    pub fn end_transaction(&self) {
+        self.caller.state.transact(false, None);
+    }
+
+    /// Returns the names of a query's parameters and the types that can be inferred.
+    pub async fn parameters(&self, sql: &str) -> Result<Vec<(String, Option<DataType>)>, Error> {
+        self.plan(sql).await?.1.typed_parameters()
+    }
+
+    /// Returns the columns of a query, which may have unbound parameters.
+    pub async fn describe(&self, sql: &str) -> Result<SchemaRef, Error> {
+        let (query, planned) = self.plan(sql).await?;
+        query.schema(&planned).await
+    }
+
+    async fn plan(&self, sql: &str) -> Result<(QuerySession, Planned), Error> {
+        let caller = self.current_caller()?;
+        let claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
+        self.service.catch_up_if_fresh(&claims).await?;
+        let query = self.service.open_session(&caller, &claims, None, None)?;
+        let planned = query.plan(sql).await?;
+        Ok((query, planned))
+    }
+
+    /// Plans a query. The plan is cached under `handle`, which must identify this text in this
+    /// session.
+    pub async fn bind(&self, sql: &str, handle: Option<Uuid>) -> Result<BoundQuery, Error> {
+        let caller = self.current_caller()?;
+        let claims = self.service.new_claims(&caller, Use::Ticket, sql.to_owned(), None, None);
+        let ready = Box::pin(self.service.plan_latest(&caller, &claims, handle)).await?;
+        let schema = ready.query.schema(&ready.planned).await?;
+        Ok(BoundQuery { schema, passport: Arc::clone(&ready.passport), ready })
+    }
+
+    /// Starts a query. It counts towards the tenant's limit until the stream is dropped, which also
+    /// cancels it.
+    pub async fn run(&self, query: BoundQuery) -> Result<Rows, Error> {
+        let (caller, ready) = (&self.caller, query.ready);
+        let slot = self.service.running.begin(caller, Uuid::new_v4())?;
+        let stream = Box::pin(ready.query.run(ready.planned.clone())).await?;
+        caller.state.record_passport(&ready.passport);
+        Ok(with_metrics(StartedQuery { stream, first: None, slot, ready }, &caller.slug).boxed())
+    }
+}

@@ -1,0 +1,109 @@
+"""The catalog as real clients see it, compared with PostgreSQL, and Flight SQL parameters."""
+
+from collections.abc import Iterator
+from datetime import UTC, datetime
+
+import psycopg
+import pyarrow as pa
+import pytest
+import sqlalchemy
+from bi_drivers import ODBC_CALLS, engine, odbc, psql
+from bi_shop import SALES, Shop, open_shop, result, statements
+from flightwire import Raw, command, read
+from psycopg.types import TypeInfo
+from pyarrow import flight
+
+SYNTAX = statements("syntax")
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
+    with open_shop(tmp_path_factory.mktemp("shop")) as shop:
+        yield shop
+
+
+@pytest.mark.parametrize("line", [r"\d sale", r"\dt sale", r"\dn silver"])
+def test_psql(shop: Shop, line: str) -> None:
+    assert psql(shop.lake, line) == psql(shop.postgres, line)
+
+
+@pytest.mark.parametrize("name", SYNTAX)
+def test_syntax(shop: Shop, name: str) -> None:
+    assert result(shop.lake, SYNTAX[name]) == result(shop.postgres, SYNTAX[name])
+
+
+def test_sqlalchemy_reflects_and_joins_tables(shop: Shop) -> None:
+    database, metadata = engine(shop.lake), sqlalchemy.MetaData()
+    metadata.reflect(database, only=["sale", "customer"])
+    sale, customer = metadata.tables["sale"], metadata.tables["customer"]
+    with database.connect() as connection:
+        rows = connection.execute(sale.join(customer).select().where(sale.c.line == 2)).all()
+    assert [row[:3] for row in rows] == [SALES[1][:3]]
+    assert sale.primary_key.columns.keys() == ["_key_scope", "_source_key"]
+
+
+def test_odbc_lists_key_columns(shop: Shop) -> None:
+    rows = ODBC_CALLS["primary keys"](odbc(shop.lake).cursor())
+    assert [row.column_name for row in rows] == ["_key_scope", "_source_key"]
+
+
+def test_psycopg_looks_up_types(shop: Shop) -> None:
+    with psycopg.connect(**shop.lake) as connection:
+        found = TypeInfo.fetch(connection, "bigint")
+        assert found is not None
+        assert (found.oid, found.array_oid) == (20, 1016)
+        assert TypeInfo.fetch(connection, "hstore") is None
+
+
+def test_only_the_postgresql_listener_reports_a_postgresql_version(shop: Shop) -> None:
+    query = "SELECT version(), current_setting('server_version')"
+    [(own, number)] = shop.node.sql(query)
+    assert own == f"Lakewright {number}"
+    assert result(shop.lake, query)[1] == [(f"PostgreSQL 15.0 ({own})", "15.0")]
+
+
+def test_statistics_describe_only_the_tenants_tables(shop: Shop) -> None:
+    token, file = shop.node.tenant("globex"), shop.node.dir / "visit.csv"
+    file.write_text("id,floor\n" + "".join(f"{n},{n % 4 or ''}\n" for n in range(2_000)))
+    shop.node.cli("load", str(file), token=token)
+    query = (
+        "SELECT attname, null_frac, n_distinct FROM pg_stats WHERE tablename = 'visit' ORDER BY 1"
+    )
+    expected = [("floor", 0.25, 3), ("id", 0, pytest.approx(-1, abs=0.1))]
+    assert result(shop.node.postgres(token), query)[1] == expected
+    assert result(shop.lake, query)[1] == []
+
+
+def test_flight_binds_unions_to_the_original_handle(shop: Shop) -> None:
+    raw = Raw(shop.node.addresses()["flight"], shop.node.token)
+    handle = raw.prepare("SELECT line FROM sale WHERE sale_no = ?")
+    for sale, count in (("s1", 2), ("s2", 1)):
+        choices = [pa.array([], pa.int64()), pa.array([sale])]
+        value = pa.UnionArray.from_dense(
+            pa.array([1], pa.int8()), pa.array([0], pa.int32()), choices
+        )
+        raw.bind(handle, pa.record_batch([value], ["p"]))
+        assert len(raw.table("CommandPreparedStatementQuery", f1=handle)) == count
+    with pytest.raises(pa.ArrowInvalid, match="0 values were given"):
+        raw.table("CommandPreparedStatementQuery", f1=handle)
+
+
+@pytest.mark.parametrize(
+    ("agent", "unit"), [("JDBC Flight SQL Driver 19.0.0", "ms"), ("grpc-java-netty/1.73.0", "us")]
+)
+def test_flight_declares_milliseconds_to_java(shop: Shop, agent: str, unit: str) -> None:
+    address = shop.node.addresses()["flight"]
+    raw = Raw(address, shop.node.token)
+    raw.client = flight.FlightClient(
+        f"grpc://{address}", generic_options=[("grpc.primary_user_agent", agent)]
+    )
+    request = command(
+        "ActionCreatePreparedStatementRequest", f1="SELECT line FROM sale WHERE sold_at = ?"
+    )
+    prepared = read(read(raw.action("CreatePreparedStatement", request)[0])[2][0])
+    schema = pa.ipc.read_schema(pa.py_buffer(prepared[3][0]))
+    assert schema.types[0].unit == unit
+    instant = pa.array([datetime(2026, 1, 31, 22, 30, tzinfo=UTC)], schema.types[0])
+    handle = raw.bind(prepared[1][0], pa.record_batch([instant], schema=schema))
+    # The sale one microsecond later must not match.
+    assert raw.table("CommandPreparedStatementQuery", f1=handle)["line"].to_pylist() == [1]
