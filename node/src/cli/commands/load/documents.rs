@@ -41,6 +41,8 @@ pub(super) struct Collection {
     /// The value of the `path` column, by absolute path.
     files: BTreeMap<PathBuf, String>,
     encoding: Option<&'static Encoding>,
+    /// The temporary directory of files from a browser, which is not part of their keys.
+    staging: PathBuf,
 }
 
 fn read_error(path: &Path) -> impl Fn(io::Error) -> Error + '_ {
@@ -155,9 +157,13 @@ pub(super) fn find(
             continue;
         }
         let dir = dir.canonicalize().map_err(read_error(path))?;
-        let name = hints.name.clone().unwrap_or_else(|| table_name(&file_name(&dir)));
+        let folder = if ctx.is_embedded() { "documents".to_owned() } else { file_name(&dir) };
+        let name = hints.name.clone().unwrap_or_else(|| table_name(&folder));
         let collection = collections.entry(name.clone()).or_default();
         collection.name = name;
+        if ctx.is_embedded() {
+            collection.staging.clone_from(&dir);
+        }
         if let Some(label) = &hints.encoding {
             let unknown = || invalid(format!("unknown encoding {label:?}"));
             collection.encoding = Some(Encoding::for_label(label.as_bytes()).ok_or_else(unknown)?);
@@ -169,6 +175,21 @@ pub(super) fn find(
 }
 
 impl Collection {
+    /// Returns the table's name. `taken` lists the tables of this command's data files.
+    fn table(&self, taken: &[String]) -> String {
+        let name = &self.name;
+        if taken.contains(name) {
+            format!("{name}_documents")
+        } else {
+            name.clone()
+        }
+    }
+
+    /// Describes what [`load`] would do.
+    pub fn preview(&self, taken: &[String]) -> Value {
+        json!({ "table": self.table(taken), "documents": self.files.len() })
+    }
+
     /// Extracts one document's record.
     fn record(&self, file: &Path, path: &str) -> Result<Value, String> {
         if std::fs::metadata(file).map_err(|e| e.to_string())?.len() > document::MAX_BYTES {
@@ -192,7 +213,8 @@ impl Collection {
             }
             document::fields(path, text.as_bytes())?
         };
-        let key = file.to_str().ok_or("the file name is not valid UTF-8")?;
+        let key = file.strip_prefix(&self.staging).unwrap_or(file);
+        let key = key.to_str().ok_or("the file name is not valid UTF-8")?;
         Ok(fields.into_iter().chain([("file", key.to_owned())]).collect())
     }
 
@@ -258,8 +280,10 @@ async fn deletions(
         }
         stored => stored?,
     };
-    let unlisted =
-        stored.into_iter().flatten().filter(|key| !collection.files.contains_key(Path::new(key)));
+    let unlisted = stored
+        .into_iter()
+        .flatten()
+        .filter(|key| !collection.files.contains_key(&collection.staging.join(key)));
     let (deleted, kept): (Vec<String>, Vec<String>) =
         unlisted.partition(|key| replace || collection.is_removed(Path::new(key)));
     if !kept.is_empty() && !collection.roots.is_empty() {
@@ -282,8 +306,7 @@ pub(super) async fn load(
     taken: &[String],
     args: &LoadArgs,
 ) -> Result<Option<Value>, Error> {
-    let name = &collection.name;
-    let table = if taken.contains(name) { format!("{name}_documents") } else { name.clone() };
+    let table = collection.table(taken);
     let (spooled, file) = Spooled::create()?;
     let write_error = |e: io::Error| invalid(format!("cannot write {}: {e}", spooled.0.display()));
     let (mut out, mut skipped) = (BufWriter::new(file), Vec::new());

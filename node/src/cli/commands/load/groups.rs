@@ -130,6 +130,10 @@ fn inputs(ctx: &Context, paths: &[String], hints: &Hints) -> Result<Vec<Input>, 
                 continue;
             }
             let mut input = Input { shown, path: Some(file.clone()), ..base.clone() };
+            if ctx.is_embedded() {
+                input.shown = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
+                input.is_from_browser = true;
+            }
             if let Some(encoding) = legacy_encoding(&file).filter(|_| hints.encoding.is_none()) {
                 ctx.out.remark(&format!("reading {} as {encoding}", input.shown));
                 input.config["encoding"] = Value::from(encoding);

@@ -1,4 +1,4 @@
-//! Reads the user's files in the CLI process, with the same reader as the node.
+//! Reads the user's files before they are uploaded, with the same reader as a connector.
 
 use std::io::Read as _;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -35,6 +35,8 @@ pub(super) struct Input {
     pub shown: String,
     /// The absolute path, or `None` if the node reads the URL in `shown`.
     pub path: Option<PathBuf>,
+    /// Whether `path` is a temporary copy of a file from a browser, which is known only by name.
+    pub is_from_browser: bool,
     /// The path within the archive.
     pub member: Option<String>,
     /// The reader's settings.
@@ -46,6 +48,13 @@ pub(super) struct Input {
 }
 
 impl Input {
+    /// Returns the path that identifies a local file from one load to the next.
+    pub fn origin(&self) -> Option<&Path> {
+        self.path
+            .as_deref()
+            .map(|path| if self.is_from_browser { Path::new(&self.shown) } else { path })
+    }
+
     /// Creates a connector that reads only this input.
     pub fn connector(&self) -> Result<Box<dyn Connector>, Error> {
         let mut config = self.config.clone();

@@ -1,5 +1,6 @@
 //! `lakewright load`: loads files into tables.
 
+pub(crate) mod console;
 mod documents;
 mod groups;
 mod ingest;
@@ -24,6 +25,7 @@ use serde_json::{json, Value};
 use crate::cli::client::{explain, Admin};
 use crate::cli::output::Format;
 use crate::cli::{local, Context};
+use documents::Collection;
 use groups::Group;
 use ingest::{ingest_file, Destination};
 use input::{legacy_encoding, Input, Spooled};
@@ -142,12 +144,7 @@ pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Res
 
 /// `lakewright load`.
 pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
-    args.hints.name.as_deref().map(validate_table).transpose()?;
-    let (documents, rest) = documents::find(ctx, &args.files, &args.hints)?;
-    let (groups, skipped) = groups::find(ctx, &rest, &args.hints, args.replace).await?;
-    if groups.is_empty() && documents.is_empty() && !args.files.is_empty() {
-        return Err(no_records(&args.files, &skipped));
-    }
+    let (documents, groups, skipped) = Box::pin(find(ctx, &args)).await?;
     skipped.iter().for_each(|why| ctx.out.remark(why));
     let (ctx, is_new) = local::ready(ctx).await?;
     let (ctx, admin) = (&ctx, &ctx.admin().await?);
@@ -156,26 +153,11 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     if planned.is_err() && is_new {
         local::end(ctx).await?;
     }
-    let (mut loaded, mut taken) = (Vec::new(), Vec::new());
-    for plan in planned? {
-        let destination = Destination { ctx, admin, tenant, table: &plan.group.name };
-        let mut summary = Box::pin(destination.load(&plan, args.replace)).await?;
-        summary["skipped"] = json!(skipped);
-        loaded.push(summary);
-        taken.push(plan.group.name);
-    }
-    if let (true, Some(table), Choice::Key(key)) =
-        (args.files.is_empty(), &args.hints.name, args.hints.choice())
-    {
-        loaded.push(Box::pin(change_key(&Destination { ctx, admin, tenant, table }, &key)).await?);
-    }
-    for collection in &documents {
-        loaded.extend(
-            Box::pin(documents::load(ctx, admin, tenant, collection, &taken, &args)).await?,
-        );
-    }
+    let mut loaded =
+        Box::pin(load_all(ctx, admin, tenant, &args, planned?, &documents, &skipped)).await?;
     let failure = loaded.iter().find_map(total_rejection);
     let next = Box::pin(search::enable(ctx, admin, tenant, &args.search, &mut loaded)).await?;
+    Box::pin(local::publish(ctx, admin.clone())).await;
     let first = loaded.first().and_then(|summary| summary["table"].as_str());
     let next = next.or_else(|| first.map(|table| format!("SELECT * FROM {table} LIMIT 10")));
     if let Some(query) = next.filter(|_| failure.is_none()) {
@@ -191,6 +173,50 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         ctx.out.json(&Value::from(loaded))?;
     }
     failure.map_or(Ok(()), Err)
+}
+
+/// Returns the documents and tables in the files, and the reasons why others are skipped.
+async fn find(
+    ctx: &Context,
+    args: &LoadArgs,
+) -> Result<(Vec<Collection>, Vec<Group>, Vec<String>), Error> {
+    args.hints.name.as_deref().map(validate_table).transpose()?;
+    let (documents, rest) = documents::find(ctx, &args.files, &args.hints)?;
+    let (groups, skipped) = groups::find(ctx, &rest, &args.hints, args.replace).await?;
+    if groups.is_empty() && documents.is_empty() && !args.files.is_empty() {
+        return Err(no_records(&args.files, &skipped));
+    }
+    Ok((documents, groups, skipped))
+}
+
+/// Loads the planned tables and the documents, and returns a summary for each table.
+async fn load_all(
+    ctx: &Context,
+    admin: &Admin,
+    tenant: &str,
+    args: &LoadArgs,
+    plans: Vec<Plan>,
+    documents: &[Collection],
+    skipped: &[String],
+) -> Result<Vec<Value>, Error> {
+    let (mut loaded, mut taken) = (Vec::new(), Vec::new());
+    for plan in plans {
+        let destination = Destination { ctx, admin, tenant, table: &plan.group.name };
+        let mut summary = Box::pin(destination.load(&plan, args.replace)).await?;
+        summary["skipped"] = json!(skipped);
+        loaded.push(summary);
+        taken.push(plan.group.name);
+    }
+    if let (true, Some(table), Choice::Key(key)) =
+        (args.files.is_empty(), &args.hints.name, args.hints.choice())
+    {
+        loaded.push(Box::pin(change_key(&Destination { ctx, admin, tenant, table }, &key)).await?);
+    }
+    for collection in documents {
+        loaded
+            .extend(Box::pin(documents::load(ctx, admin, tenant, collection, &taken, args)).await?);
+    }
+    Ok(loaded)
 }
 
 /// Returns the error for a table that accepted none of its records.
@@ -259,6 +285,9 @@ async fn plan_all(
         let destination = Destination { ctx, admin, tenant, table: &group.name };
         let is_chosen = args.hints.name.as_ref() == Some(&group.name);
         let existing = stored(&destination, group.inputs.first(), is_chosen).await?;
+        if existing.is_none() {
+            Box::pin(super::demo::check_new_table(admin, tenant, &group.name)).await?;
+        }
         plans.push(plan::plan(ctx, tenant, args, group, existing).await?);
     }
     Ok(plans)

@@ -12,6 +12,7 @@ use lakewright_proto::Error;
 use lakewright_storage::pack::FieldDef;
 
 use super::groups::Group;
+use super::input::Input;
 use super::plan::{Examined, Spellings};
 use super::{invalid, upload};
 use crate::cli::commands::sql::text_rows;
@@ -29,7 +30,7 @@ const SAMPLE_VALUES: usize = 200_000;
 fn rows_at_risk(group: &Group, found: &Examined) -> Option<String> {
     match found.identity {
         Identity::Position => {
-            let files = group.inputs.iter().filter_map(|input| input.path.as_deref());
+            let files = group.inputs.iter().filter_map(Input::origin);
             let tags: Vec<_> = files.map(|path| format!("'{}'", upload::path_tag(path))).collect();
             (!tags.is_empty())
                 .then(|| format!("split_part(_source_key, '-', 1) IN ({})", tags.join(", ")))

@@ -34,6 +34,8 @@ pub(super) struct Plan {
     pub found: Examined,
     /// The table as it will be after the load.
     pub target: Stored,
+    /// Whether the table does not exist yet.
+    pub is_new: bool,
     /// Whether the target's pack has to be pinned.
     pub is_pack_changed: bool,
 }
@@ -218,5 +220,5 @@ pub(super) async fn plan(
             found.notices.join("; ")
         )));
     }
-    Ok(Plan { group, found, target, is_pack_changed })
+    Ok(Plan { group, found, target, is_new: before.is_none(), is_pack_changed })
 }

@@ -37,13 +37,14 @@ pub(super) fn names(inputs: &[Input], by_path: bool) -> Result<Vec<Named<'_>>, E
         let is_new = |path: &&Path| files.last().is_none_or(|last| last.path != *path);
         let Some(path) = input.path.as_deref().filter(is_new) else { continue };
         let own = path.file_name().and_then(|n| n.to_str()).unwrap_or("data");
+        let tag = path_tag(input.origin().unwrap_or(path));
         let name = if input.spooled.is_some() {
             format!("{}-{}", digest(path)?, input.shown)
         } else if by_path {
-            format!("{}-{own}", path_tag(path))
+            format!("{tag}-{own}")
         } else {
             let checksum = checksum(path).map_err(|e| read_error(path, &e))?;
-            format!("{}{checksum:08x}-{own}", path_tag(path))
+            format!("{tag}{checksum:08x}-{own}")
         };
         files.push(Named { name, path, input });
     }

@@ -1,0 +1,67 @@
+//! Line and scatter charts over a numeric or time axis.
+
+use askama::Template;
+
+use super::axis::Axis;
+use super::{percent, ticks, Tick};
+
+/// A line with more points than this shows a point only under the pointer.
+const MARKED_POINTS: usize = 40;
+
+pub(super) struct Point {
+    pub x: f64,
+    /// `None` interrupts the line.
+    pub y: Option<f64>,
+    pub title: String,
+}
+
+struct Dot {
+    x: String,
+    y: String,
+    title: String,
+}
+
+struct Line {
+    path: String,
+    dots: Vec<Dot>,
+    is_dense: bool,
+}
+
+#[derive(Template)]
+#[template(path = "analysis/parts/lines.html")]
+pub(super) struct Lines {
+    title: String,
+    legend: Vec<String>,
+    across: Vec<Tick>,
+    up: Vec<Tick>,
+    lines: Vec<Line>,
+}
+
+impl Lines {
+    pub fn new(title: String, legend: Vec<String>, series: Vec<Vec<Point>>, is_time: bool) -> Self {
+        let xs = series.iter().flatten().map(|point| point.x);
+        let across = if is_time { Axis::times(xs) } else { Axis::numbers(xs) };
+        let up = Axis::numbers(series.iter().flatten().filter_map(|point| point.y).chain([0.0]));
+        let lines = series.into_iter().map(|points| line(points, &across, &up)).collect();
+        Self { title, legend, across: ticks(&across, false), up: ticks(&up, true), lines }
+    }
+}
+
+fn line(mut points: Vec<Point>, across: &Axis, up: &Axis) -> Line {
+    points.sort_by(|a, b| a.x.total_cmp(&b.x));
+    // Several values at one position have no order in which to connect them.
+    let is_connected = points.windows(2).all(|pair| pair[0].x < pair[1].x);
+    let (mut path, mut dots, mut is_drawing) = (String::new(), Vec::new(), false);
+    for point in points {
+        if let Some(y) = point.y {
+            let (x, y) = (across.percent(point.x), 100.0 - up.percent(y));
+            if !is_drawing {
+                path.push_str(&format!("M{x:.2} {y:.2}"));
+            }
+            path.push_str(&format!("L{x:.2} {y:.2}"));
+            dots.push(Dot { x: percent(x), y: percent(y), title: point.title });
+        }
+        is_drawing = is_connected && point.y.is_some();
+    }
+    Line { path, is_dense: is_connected && dots.len() > MARKED_POINTS, dots }
+}

@@ -1,0 +1,221 @@
+//! The home page's pipeline funnel and MRR bridge.
+
+use askama::Template;
+use chrono::NaiveDate;
+use lakewright_api::admin as pb;
+use tonic::Code;
+
+use super::catalog::{self, literal};
+use super::chart::bars::{Bar, Bars, Style};
+use super::chart::compact;
+use super::result::passport::Passport;
+use super::result::{select, ResultSet, Row, MAX_ROWS};
+use crate::web::{fmt, url, Context, Result};
+
+const STAGES: [(&str, &str); 6] = [
+    ("prospect", "Prospect"),
+    ("qualified", "Qualified"),
+    ("technical_validation", "Technical validation"),
+    ("business_validation", "Business validation"),
+    ("committed", "Committed"),
+    ("launched", "Launched"),
+];
+
+/// The label, column and metric of each step of the bridge.
+const STEPS: [(&str, &str, &str); 8] = [
+    ("Opening", "opening_usd", "opening_mrr"),
+    ("New", "new_usd", "new_mrr"),
+    ("Expansion", "expansion_usd", "expansion_mrr"),
+    ("Reactivation", "reactivation_usd", "reactivation_mrr"),
+    ("Contraction", "contraction_usd", "contraction_mrr"),
+    ("Churn", "churn_usd", "churned_mrr"),
+    ("Exchange rates", "fx_usd", "fx_mrr"),
+    ("Closing", "mrr_usd", "mrr"),
+];
+
+struct Card {
+    title: &'static str,
+    mart: &'static str,
+    figure: String,
+    caption: String,
+    chart: Bars,
+    note: String,
+    passport: Passport,
+}
+
+#[derive(Default, Template)]
+#[template(path = "analysis/parts/home.html")]
+struct Charts {
+    cards: Vec<Card>,
+    errors: Vec<String>,
+}
+
+/// Returns the charts as HTML, which is empty unless their marts have rows.
+pub(crate) async fn home_charts(cx: &Context) -> Result<String> {
+    let tables = catalog::tables(cx, pb::Layer::Gold).await?;
+    // Amounts are read as cents, so that the bridge adds up exactly.
+    let stages = "lifecycle_stage AS name, sum(opportunities)::bigint AS opportunities, \
+        sum(entered)::bigint AS entered, sum(without_value)::bigint AS without_value, \
+        (sum(pipeline_value_usd) * 100)::bigint AS open, \
+        (sum(won_value_usd) * 100)::bigint AS won";
+    let steps = STEPS.map(|(_, column, _)| format!("(sum({column}) * 100)::bigint AS {column}"));
+    let months = format!("month AS name, sum(unpriced)::bigint AS unpriced, {}", steps.join(", "));
+    let (pipeline, revenue) = futures::join!(
+        Box::pin(totals(cx, &tables, "pipeline_mart", stages, MAX_ROWS)),
+        Box::pin(totals(cx, &tables, "revenue_mart", &months, 12)),
+    );
+    let mut charts = Charts::default();
+    for card in
+        [pipeline.map(|found| found.map(funnel)), revenue.map(|found| found.and_then(bridge))]
+    {
+        match card {
+            Ok(card) => charts.cards.extend(card),
+            // A tenant's own mart can have the same name and other columns.
+            Err(e) if matches!(e.code, Code::InvalidArgument | Code::NotFound) => {}
+            Err(e) => charts.errors.push(e.message),
+        }
+    }
+    Ok(charts.render()?.trim().to_owned())
+}
+
+/// Groups the latest build of a mart by the first of `columns`, in descending order.
+async fn totals(
+    cx: &Context,
+    tables: &[pb::Table],
+    mart: &str,
+    columns: &str,
+    limit: usize,
+) -> Result<Option<ResultSet>> {
+    if !tables.iter().any(|table| table.name == mart && table.rows > 0) {
+        return Ok(None);
+    }
+    let day = match mart {
+        // This mart keeps the rows of every day.
+        "pipeline_mart" => format!(
+            "WHERE as_of_date = (SELECT max(as_of_date) FROM system.mart_builds WHERE mart = {})",
+            literal(mart)
+        ),
+        _ => String::new(),
+    };
+    let sql =
+        format!("SELECT {columns} FROM gold.{mart} {day} GROUP BY 1 ORDER BY 1 DESC LIMIT {limit}");
+    Ok(Some(select(cx, &sql, limit).await?).filter(|result| !result.rows.is_empty()))
+}
+
+fn sum<'a>(result: &ResultSet, rows: impl IntoIterator<Item = &'a Row>, column: &str) -> i64 {
+    let values = rows.into_iter().filter_map(|row| result.get(row, column)?.parse::<i64>().ok());
+    values.fold(0, i64::saturating_add)
+}
+
+fn dollars(cents: i64) -> String {
+    let (sign, cents) = (if cents < 0 { "−" } else { "" }, cents.unsigned_abs());
+    format!("{sign}${}.{:02}", fmt::count(cents / 100), cents % 100)
+}
+
+fn compact_dollars(cents: i64) -> String {
+    format!("{}${}", if cents < 0 { "−" } else { "" }, compact(cents.unsigned_abs() as f64 / 100.0))
+}
+
+fn funnel(result: ResultSet) -> Card {
+    let of = |stage: &str, column: &str| {
+        sum(
+            &result,
+            result.rows.iter().filter(|row| result.get(row, "name") == Some(stage)),
+            column,
+        )
+    };
+    let all = |column: &str| sum(&result, &result.rows, column);
+    let lost = of("closed_lost", "opportunities");
+    let (mut bars, mut other) = (Vec::new(), all("opportunities") - lost);
+    for (stage, label) in STAGES {
+        let (count, cents) = (of(stage, "opportunities"), of(stage, "open") + of(stage, "won"));
+        other -= count;
+        let entered = of(stage, "entered");
+        let key = format!("lifecycle_stage={stage}");
+        bars.push(Bar {
+            label: label.to_owned(),
+            from: 0.0,
+            to: entered as f64,
+            value: compact(entered as f64),
+            title: format!(
+                "{label}: {} entered, {} there now, worth {}",
+                fmt::count(entered.unsigned_abs()),
+                fmt::count(count.unsigned_abs()),
+                dollars(cents)
+            ),
+            class: if stage == "launched" { "gain" } else { "series-1" }.to_owned(),
+            href: url(
+                "/explain",
+                &[
+                    ("table", "metrics.pipeline"),
+                    ("column", "stages_entered"),
+                    ("key", key.as_str()),
+                ],
+            ),
+        });
+    }
+    let mut note = "Opportunities that have entered each stage.".to_owned();
+    for (what, count) in
+        [("Lost", lost), ("In other stages", other), ("Open without a value", all("without_value"))]
+    {
+        if count > 0 {
+            note.push_str(&format!(" {what}: {}.", fmt::count(count.unsigned_abs())));
+        }
+    }
+    Card {
+        title: "Pipeline funnel",
+        mart: "pipeline_mart",
+        figure: compact_dollars(all("open")),
+        caption: "open pipeline".to_owned(),
+        chart: Bars::new("Opportunities by stage".to_owned(), Style::Funnel, Vec::new(), bars),
+        note,
+        passport: result.passport,
+    }
+}
+
+fn bridge(result: ResultSet) -> Option<Card> {
+    let (newest, oldest) = (result.rows.first()?, result.rows.last()?);
+    let month = |row: &Row| {
+        Some(result.get(row, "name")?.parse::<NaiveDate>().ok()?.format("%B %Y").to_string())
+    };
+    let (mut bars, mut level) = (Vec::new(), 0_i64);
+    for (label, column, metric) in STEPS {
+        let (from, cents, class) = match column {
+            "opening_usd" => (0, sum(&result, [oldest], column), "series-1"),
+            "mrr_usd" => (0, sum(&result, [newest], column), "series-1"),
+            _ => {
+                let cents = sum(&result, &result.rows, column);
+                (level, cents, if cents > 0 { "gain" } else { "loss" })
+            }
+        };
+        level = from.saturating_add(cents);
+        bars.push(Bar {
+            label: label.to_owned(),
+            from: from as f64 / 100.0,
+            to: level as f64 / 100.0,
+            value: format!("{}{}", if class == "gain" { "+" } else { "" }, compact_dollars(cents)),
+            title: format!("{label}: {}", dollars(cents)),
+            class: class.to_owned(),
+            href: format!("/metrics?metric=revenue.{metric}"),
+        });
+    }
+    let mut note = format!("Movements in USD from {} to {}.", month(oldest)?, month(newest)?);
+    let unpriced = sum(&result, [newest], "unpriced");
+    if unpriced > 0 {
+        note.push_str(&format!(" Agreements without a value or a rate: {unpriced}."));
+    }
+    Some(Card {
+        title: "MRR bridge",
+        mart: "revenue_mart",
+        figure: compact_dollars(level),
+        caption: format!("MRR in {}", month(newest)?),
+        chart: Bars::new(
+            "Movements of monthly recurring revenue".to_owned(),
+            Style::Bridge,
+            Vec::new(),
+            bars,
+        ),
+        note,
+        passport: result.passport,
+    })
+}

@@ -1,0 +1,68 @@
+//! The screens that read data: tables, SQL, metrics, tracing, lineage and search.
+
+pub(crate) mod catalog;
+mod chart;
+mod explain;
+mod home;
+mod lineage;
+mod metrics;
+mod result;
+mod search;
+mod sql;
+mod table;
+mod tables;
+
+use axum::routing::{get, post};
+use axum::Router;
+
+pub(crate) use self::home::home_charts;
+pub use self::result::csv::{as_text, to_csv};
+use crate::web::{Asset, Page};
+
+pub(crate) const ASSETS: &[Asset] = &[
+    Asset { name: "analysis.css", bytes: include_bytes!("../../assets/analysis.css") },
+    Asset { name: "analysis.js", bytes: include_bytes!("../../assets/analysis.js") },
+    Asset { name: "analysis-editor.js", bytes: include_bytes!("../../assets/analysis-editor.js") },
+];
+
+pub(crate) fn routes() -> Router {
+    Router::new()
+        .route("/tables", get(tables::list))
+        .route("/tables/{name}", get(table::show))
+        .route("/tables/{name}/rebuild", post(table::rebuild))
+        .route("/sql", get(sql::editor).post(sql::run))
+        .route("/sql/csv", post(sql::download))
+        .route("/sql/schema", get(sql::schema))
+        .route("/metrics", get(metrics::show))
+        .route("/explain", get(explain::stored).post(explain::queried))
+        .route("/lineage", get(lineage::show))
+        .route("/search", get(search::show))
+}
+
+fn page(menu: &'static str, title: &str) -> Page {
+    Page::new(menu, title).asset("analysis.css").asset("analysis.js")
+}
+
+/// An option of a `<select>`.
+struct Choice {
+    value: String,
+    is_selected: bool,
+}
+
+fn choices<T: AsRef<str>>(values: impl IntoIterator<Item = T>, selected: &str) -> Vec<Choice> {
+    let choice = |value: &str| Choice { value: value.to_owned(), is_selected: value == selected };
+    values.into_iter().map(|value| choice(value.as_ref())).collect()
+}
+
+struct Link {
+    text: String,
+    href: String,
+}
+
+/// Shortens text to `most` characters, ending in an ellipsis.
+fn clip(text: &str, most: usize) -> String {
+    match text.chars().nth(most) {
+        Some(_) => text.chars().take(most - 1).chain(['…']).collect(),
+        None => text.to_owned(),
+    }
+}

@@ -1,0 +1,148 @@
+//! Runs a statement over Flight SQL and holds the first rows of its result as text.
+
+pub(super) mod csv;
+pub(super) mod grid;
+pub(super) mod passport;
+pub(super) mod script;
+
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::Arc;
+
+use arrow::array::{Array as _, AsArray as _, RecordBatch};
+use arrow::datatypes::SchemaRef;
+use arrow::util::display::{ArrayFormatter, FormatOptions};
+use futures::stream::{self, BoxStream};
+use futures::{StreamExt as _, TryStreamExt as _};
+
+use self::passport::Passport;
+use crate::web::{Context, Error, Flight, Result};
+
+/// Maximum rows on a page.
+pub(super) const MAX_ROWS: usize = 1_000;
+/// A page takes no further row once its cells have this many bytes.
+const MAX_BYTES: usize = 16 << 20;
+/// The bytes that a cell's markup is assumed to add.
+const CELL_BYTES: usize = 100;
+
+pub(super) type Row = Vec<Option<String>>;
+
+/// A planned statement. It runs when `batches` is polled, and is cancelled when that is dropped.
+pub(crate) struct Query {
+    pub schema: SchemaRef,
+    pub passport: Passport,
+    pub batches: BoxStream<'static, Result<RecordBatch>>,
+}
+
+impl Query {
+    pub async fn plan(mut session: Flight, sql: &str) -> Result<Self> {
+        let info = session.execute(sql.to_owned(), None).await?;
+        let passport = Passport::parse(&info.app_metadata)?;
+        let tickets: Vec<_> = info.endpoint.iter().filter_map(|e| e.ticket.clone()).collect();
+        let batches = stream::iter(tickets).then(move |ticket| {
+            let mut session = session.clone();
+            async move { session.do_get(ticket).await }
+        });
+        let batches = batches.try_flatten().map_err(Error::from).boxed();
+        Ok(Self { schema: Arc::new(info.try_decode_schema()?), passport, batches })
+    }
+
+    /// Reads at most `limit` rows.
+    pub async fn fetch(self, limit: usize) -> Result<ResultSet> {
+        let Self { schema, passport, mut batches } = self;
+        let mut result = ResultSet { schema, passport, rows: Vec::new(), is_truncated: false };
+        let mut bytes = 0;
+        while let Some(batch) = batches.try_next().await? {
+            for row in rows(&batch)? {
+                if result.rows.len() == limit || bytes > MAX_BYTES {
+                    result.is_truncated = true;
+                    return Ok(result);
+                }
+                let row = row?;
+                bytes +=
+                    row.len() * CELL_BYTES + row.iter().flatten().map(String::len).sum::<usize>();
+                result.rows.push(row);
+            }
+        }
+        Ok(result)
+    }
+}
+
+pub(crate) struct ResultSet {
+    pub schema: SchemaRef,
+    pub passport: Passport,
+    pub rows: Vec<Row>,
+    pub is_truncated: bool,
+}
+
+impl ResultSet {
+    /// Returns a row's value in the named column, or `None` if it is null or absent.
+    pub fn get<'a>(&self, row: &'a [Option<String>], column: &str) -> Option<&'a str> {
+        row.get(self.schema.index_of(column).ok()?)?.as_deref()
+    }
+}
+
+/// Runs one query in a new session.
+pub(super) async fn select(cx: &Context, sql: &str, limit: usize) -> Result<ResultSet> {
+    Query::plan(cx.flight()?, sql).await?.fetch(limit).await
+}
+
+/// Separates the error of a statement, which a page shows in place, from a lost login or right.
+pub(super) fn in_place<T>(result: Result<T>) -> Result<(Option<T>, String)> {
+    use tonic::Code::{PermissionDenied, Unauthenticated};
+    match result {
+        Ok(value) => Ok((Some(value), String::new())),
+        Err(e) if matches!(e.code, PermissionDenied | Unauthenticated) => Err(e),
+        Err(e) => Ok((None, e.message)),
+    }
+}
+
+/// Formats the rows of a batch. Binary values are shown as text.
+pub(super) fn rows(batch: &RecordBatch) -> Result<impl Iterator<Item = Result<Row>> + '_> {
+    const OPTIONS: &FormatOptions<'static> = &FormatOptions::new().with_null("NULL");
+    let mut columns = Vec::new();
+    for column in batch.columns() {
+        let formatter = ArrayFormatter::try_new(column.as_ref(), OPTIONS)?;
+        columns.push((column.logical_nulls(), column.as_binary_opt::<i32>(), formatter));
+    }
+    Ok((0..batch.num_rows()).map(move |at| -> Result<Row> {
+        let mut row = Vec::with_capacity(columns.len());
+        for (nulls, binary, formatter) in &columns {
+            row.push(match binary {
+                _ if nulls.as_ref().is_some_and(|nulls| nulls.is_null(at)) => None,
+                Some(binary) => Some(printable(binary.value(at))),
+                None => Some(formatter.value(at).try_to_string()?),
+            });
+        }
+        Ok(row)
+    }))
+}
+
+/// Decodes UTF-8, and writes invalid bytes and control characters as `\xNN`.
+pub(super) fn printable(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        for c in chunk.valid().chars() {
+            match c.is_ascii_control() && !c.is_ascii_whitespace() {
+                true => text.push_str(&format!("\\x{:02x}", u32::from(c))),
+                false => text.push(c),
+            }
+        }
+        text.extend(chunk.invalid().iter().map(|byte| format!("\\x{byte:02x}")));
+    }
+    text
+}
+
+/// Returns two hashes that identify a row when its query runs again, in any order. The second
+/// rounds floats, whose sums depend on the order of addition.
+pub(super) fn fingerprint(schema: &SchemaRef, row: &[Option<String>]) -> [u64; 2] {
+    let (mut exact, mut rounded) = (DefaultHasher::new(), DefaultHasher::new());
+    row.hash(&mut exact);
+    for (field, value) in schema.fields().iter().zip(row) {
+        let float = value.as_ref().filter(|_| field.data_type().is_floating());
+        match float.and_then(|text| text.parse::<f64>().ok()) {
+            Some(number) => format!("{number:.9e}").hash(&mut rounded),
+            None => value.hash(&mut rounded),
+        }
+    }
+    [exact.finish(), rounded.finish()]
+}

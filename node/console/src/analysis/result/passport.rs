@@ -1,0 +1,110 @@
+//! A result's passport in words.
+
+use askama::Template;
+use serde::Deserialize;
+
+use crate::analysis::catalog::link;
+use crate::web::{fmt, Error, Markup, Result};
+
+#[derive(Clone, Default, Deserialize, Template)]
+#[serde(default)]
+#[template(path = "analysis/parts/passport.html")]
+pub(crate) struct Passport {
+    pub snapshot: u64,
+    pub tables: Vec<Entry>,
+    notices: Vec<String>,
+}
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Entry {
+    schema: String,
+    table: String,
+    fresh_as_of: Option<String>,
+    quality_score: Option<f64>,
+    open_dead_letters: Option<u64>,
+    stale: bool,
+    made_of: Vec<Entry>,
+}
+
+impl Passport {
+    /// Parses Flight metadata, which is empty unless the statement is a query.
+    pub fn parse(json: &[u8]) -> Result<Self> {
+        if json.is_empty() {
+            return Ok(Self::default());
+        }
+        serde_json::from_slice(json).map_err(|e| Error::internal(format!("invalid passport: {e}")))
+    }
+
+    /// Returns whether the query read a table whose rows derive from source records.
+    pub fn has_sources(&self) -> bool {
+        self.tables
+            .iter()
+            .any(|t| !matches!(t.schema.as_str(), "bronze" | "system") || t.table == "dead_letters")
+    }
+
+    /// Returns the tables and the inputs of the marts among them, each once.
+    fn entries(&self) -> Vec<&Entry> {
+        let mut all: Vec<&Entry> = Vec::new();
+        for entry in self.tables.iter().chain(self.tables.iter().flat_map(|t| &t.made_of)) {
+            if all.iter().all(|known| known.name() != entry.name()) {
+                all.push(entry);
+            }
+        }
+        all
+    }
+
+    /// Returns the worst values of all tables.
+    pub fn overall(&self) -> Entry {
+        // Marts and change tables repeat the dead letters of their Silver tables.
+        let mut letters = std::collections::BTreeMap::new();
+        for entry in self.entries().into_iter().filter(|entry| entry.made_of.is_empty()) {
+            let table = entry.table.trim_end_matches("__changes");
+            letters.insert((&entry.schema, table), entry.dead_letters());
+        }
+        Entry {
+            fresh_as_of: self.tables.iter().filter_map(|t| t.fresh_as_of.clone()).min(),
+            quality_score: self.tables.iter().filter_map(|t| t.quality_score).reduce(f64::min),
+            open_dead_letters: Some(letters.values().sum()),
+            stale: self.tables.iter().any(|t| t.stale),
+            ..Entry::default()
+        }
+    }
+}
+
+impl Entry {
+    pub fn name(&self) -> String {
+        format!("{}.{}", self.schema, self.table)
+    }
+
+    fn href(&self) -> String {
+        link(&self.name()).href
+    }
+
+    pub fn freshness(&self) -> Markup {
+        let at: Option<prost_types::Timestamp> =
+            self.fresh_as_of.as_ref().and_then(|text| text.parse().ok());
+        fmt::time(at)
+    }
+
+    pub fn quality(&self) -> Markup {
+        self.quality_score.map(quality).unwrap_or_default()
+    }
+
+    pub fn dead_letters(&self) -> u64 {
+        self.open_dead_letters.unwrap_or_default()
+    }
+
+    fn dead_letters_text(&self) -> String {
+        fmt::plural(self.dead_letters(), "open dead letter")
+    }
+}
+
+/// Formats a quality score. Only a perfect score is shown as 100%.
+pub(crate) fn quality(score: f64) -> Markup {
+    if score >= 1.0 {
+        return fmt::badge("ok", "100% valid");
+    }
+    let tone = if score < 0.9 { "bad" } else { "warn" };
+    fmt::badge(tone, &format!("{:.1}% valid", (score * 100.0).min(99.9)))
+}

@@ -1,0 +1,110 @@
+//! The statements of the editor's text, which run in one session.
+
+use sqlparser::dialect::PostgreSqlDialect;
+use sqlparser::tokenizer::{Location, Token, Tokenizer};
+
+use super::Query;
+use crate::web::{Context, Error, Result};
+
+/// Maximum statements in one run.
+const MAX_STATEMENTS: usize = 100;
+
+#[derive(Default)]
+struct Statement {
+    text: String,
+    /// The first two words, in lower case.
+    words: Vec<String>,
+}
+
+impl Statement {
+    fn is_setting(&self) -> bool {
+        self.words.first().is_some_and(|word| word == "set" || word == "reset")
+    }
+}
+
+pub(crate) struct Script {
+    before: Vec<Statement>,
+    last: Statement,
+}
+
+impl Script {
+    pub fn parse(sql: &str) -> Result<Self> {
+        let mut before = split(sql);
+        if before.len() > MAX_STATEMENTS {
+            return Err(Error::invalid(format!("run at most {MAX_STATEMENTS} statements at once")));
+        }
+        let last = before.pop().ok_or_else(|| Error::invalid("enter a statement to run"))?;
+        Ok(Self { before, last })
+    }
+
+    /// Runs all statements but the last, and plans that one.
+    pub async fn start(&self, cx: &Context) -> Result<Query> {
+        let session = cx.flight()?;
+        for (at, statement) in self.before.iter().enumerate() {
+            let run = async { Query::plan(session.clone(), &statement.text).await?.fetch(0).await };
+            if let Err(mut e) = run.await {
+                e.message = format!("statement {}: {}", at + 1, e.message);
+                return Err(e);
+            }
+        }
+        Query::plan(session, &self.last.text).await
+    }
+
+    /// Returns the statements that reproduce the result without changing a view again.
+    pub fn repeatable(&self) -> String {
+        let kept = self.before.iter().filter(|s| s.is_setting()).chain([&self.last]);
+        // A statement can end in a line comment.
+        kept.map(|s| s.text.as_str()).collect::<Vec<_>>().join("\n;")
+    }
+
+    /// Returns the last statement if it is a query with the same result in a default session.
+    pub fn traceable(&self) -> Option<&str> {
+        let is_neutral = |s: &Statement| {
+            !s.is_setting()
+                || s.words
+                    .get(1)
+                    .is_some_and(|name| name.starts_with("require_") || name == "statement_timeout")
+        };
+        let is_query =
+            matches!(self.last.words.first()?.as_str(), "select" | "with" | "table" | "from");
+        (is_query && self.before.iter().all(is_neutral)).then_some(self.last.text.as_str())
+    }
+
+    pub fn ends_with_setting(&self) -> bool {
+        self.last.is_setting()
+    }
+}
+
+fn split(sql: &str) -> Vec<Statement> {
+    let Ok(tokens) = Tokenizer::new(&PostgreSqlDialect {}, sql).tokenize_with_location() else {
+        // The engine reports the syntax error.
+        return vec![Statement { text: sql.to_owned(), words: Vec::new() }];
+    };
+    let (mut all, mut current, mut is_blank) = (Vec::new(), Statement::default(), true);
+    let (mut chars, mut at) = (sql.chars(), Location::new(1, 1));
+    for token in tokens {
+        while at < token.span.end {
+            let Some(c) = chars.next() else { break };
+            current.text.push(c);
+            at = match c {
+                '\n' => Location::new(at.line + 1, 1),
+                _ => Location::new(at.line, at.column + 1),
+            };
+        }
+        match token.token {
+            Token::Whitespace(_) => {}
+            Token::SemiColon => {
+                current.text.pop();
+                all.extend((!is_blank).then_some(current));
+                (current, is_blank) = (Statement::default(), true);
+            }
+            Token::Word(word) if current.words.len() < 2 => {
+                current.words.push(word.value.to_lowercase());
+                is_blank = false;
+            }
+            _ => is_blank = false,
+        }
+    }
+    all.extend((!is_blank).then_some(current));
+    all
+}

@@ -1,0 +1,127 @@
+//! Search of indexed documents and rows.
+
+use askama::Template;
+
+use super::catalog::literal;
+use super::result::grid::silver_link;
+use super::result::{in_place, select, ResultSet, Row, MAX_ROWS};
+use super::{choices, clip, page, Choice};
+use crate::web::{Context, Error, Response, Result};
+
+const HITS: usize = 20;
+/// The characters of a passage that are shown.
+const EXCERPT: usize = 360;
+/// The words that are shown before the first match.
+const LEAD: usize = 16;
+
+struct Word {
+    text: String,
+    is_match: bool,
+}
+
+struct Hit {
+    title: String,
+    href: String,
+    place: String,
+    words: Vec<Word>,
+}
+
+#[derive(Default, Template)]
+#[template(path = "analysis/search.html")]
+struct Search {
+    indexes: Vec<Choice>,
+    /// Empty if the index has no vectors.
+    modes: Vec<Choice>,
+    query: String,
+    table: String,
+    is_stale: bool,
+    sql: String,
+    hits: Option<Vec<Hit>>,
+    error: String,
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let all =
+        select(&cx, "SELECT * FROM system.indexes ORDER BY chunks = 0, name", MAX_ROWS).await?;
+    let wanted = cx.param("index");
+    let mut body = Search { query: cx.param("q").trim().to_owned(), ..Search::default() };
+    let Some(index) =
+        all.rows.iter().find(|row| wanted.is_empty() || all.get(row, "name") == Some(wanted))
+    else {
+        return match wanted {
+            "" => cx.render(page("search", "Search"), &body),
+            _ => Err(Error::not_found(format!("search index {wanted} does not exist"))),
+        };
+    };
+    let name = all.get(index, "name").unwrap_or_default();
+    body.indexes = choices(all.rows.iter().filter_map(|row| all.get(row, "name")), name);
+    body.table = format!(
+        "silver.{}",
+        all.get(index, "table").unwrap_or_default().trim_start_matches("silver.")
+    );
+    body.is_stale = all.get(index, "stale") == Some("true");
+    if all.get(index, "vectors_stale").is_some() {
+        body.modes = choices(["both", "words", "vectors"], cx.param("mode"));
+    }
+    if !body.query.is_empty() {
+        let mode = body
+            .modes
+            .iter()
+            .find(|mode| mode.is_selected)
+            .map_or("both", |mode| mode.value.as_str());
+        let from = format!(
+            "FROM search({}, {}, {HITS}, mode => '{mode}')\nORDER BY rank",
+            literal(name),
+            literal(&body.query)
+        );
+        let (result, error) =
+            in_place(select(&cx, &format!("SELECT *, _source_key AS __key {from}"), HITS).await)?;
+        body.hits =
+            result.map(|result| result.rows.iter().map(|row| hit(&body, &result, row)).collect());
+        (body.sql, body.error) = (format!("SELECT *\n{from}"), error);
+    }
+    cx.render(page("search", "Search"), &body)
+}
+
+fn hit(body: &Search, result: &ResultSet, row: &Row) -> Hit {
+    let first = |columns: &[&str]| {
+        let mut values = columns.iter().filter_map(|column| result.get(row, column));
+        clip(values.find(|value| !value.trim().is_empty()).unwrap_or("Untitled"), 160)
+    };
+    let title = first(&["title", "project_title", "subject", "name", "__key"]);
+    let passage = result.get(row, "passage").unwrap_or_default();
+    let passage = passage.strip_prefix(format!("{title}\n").as_str()).unwrap_or(passage);
+    Hit {
+        title,
+        href: silver_link(result, row, &body.table, "").unwrap_or_default(),
+        place: first(&["path", "url", "__key"]),
+        words: excerpt(passage, &body.query),
+    }
+}
+
+/// Returns the part of a passage around the longest word of the query that it contains.
+fn excerpt(passage: &str, query: &str) -> Vec<Word> {
+    let is_break = |c: char| !c.is_alphanumeric();
+    let query = query.to_lowercase();
+    let mut terms: Vec<&str> = query.split(is_break).filter(|term| !term.is_empty()).collect();
+    terms.sort_by_key(|term| std::cmp::Reverse(term.len()));
+    // Short words are mostly stop words, which the search ignores.
+    let shortest = terms.first().map_or(0, |term| term.len().min(4));
+    terms.retain(|term| term.len() >= shortest);
+    let parts: Vec<&str> = passage.split_inclusive(is_break).collect();
+    let has = |part: &str, term: &str| part.to_lowercase().starts_with(term);
+    let first = terms.iter().find_map(|term| parts.iter().position(|part| has(part, term)));
+    let start = first.unwrap_or_default().saturating_sub(LEAD);
+    let text =
+        clip(&format!("{}{}", if start > 0 { "…" } else { "" }, parts[start..].concat()), EXCERPT);
+    let mut words = Vec::new();
+    for part in text.split_inclusive(is_break) {
+        let (word, rest) = part.split_at(part.trim_end_matches(is_break).len());
+        words.push(Word {
+            text: word.to_owned(),
+            is_match: terms.iter().any(|term| has(word, term)),
+        });
+        words.push(Word { text: rest.to_owned(), is_match: false });
+    }
+    words
+}

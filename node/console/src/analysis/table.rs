@@ -1,0 +1,209 @@
+//! One table, mart or view: its passport, first rows, columns and quality by run.
+
+use askama::Template;
+use lakewright_api::admin as pb;
+use tonic::Code;
+
+use super::catalog::{self, identifier, link, literal, relation};
+use super::result::grid::{grain_link, silver_link, Grid, SILVER_KEY};
+use super::result::passport::{quality, Entry, Passport};
+use super::result::{in_place, select, ResultSet};
+use super::tables::mart_state;
+use super::{page, Link};
+use crate::web::{fmt, url, Context, Error, Markup, Response, Result};
+
+const PREVIEW_ROWS: usize = 50;
+const SCORED_RUNS: u32 = 14;
+
+struct Preview {
+    grid: Grid,
+    overall: Entry,
+    passport: Passport,
+}
+
+struct Column {
+    name: String,
+    kind: String,
+    is_nullable: bool,
+    description: String,
+}
+
+struct Score {
+    run: String,
+    started: Markup,
+    badge: Markup,
+    counts: [String; 4],
+}
+
+#[derive(Default, Template)]
+#[template(path = "analysis/table.html")]
+struct Table {
+    name: String,
+    href: String,
+    actions: Vec<Link>,
+    stored: Option<pb::Table>,
+    rows: String,
+    mart: Option<pb::Mart>,
+    state: Markup,
+    can_rebuild: bool,
+    dead_letters_href: String,
+    notices: Vec<String>,
+    preview: Option<Preview>,
+    columns: Vec<Column>,
+    has_scores: bool,
+    /// `None` unless the quality tab is open, because scoring reads every rule result.
+    scores: Option<Vec<Score>>,
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let mut body = describe(&cx, cx.path("name")).await?;
+    let is_unbuilt = body.stored.is_none() && body.mart.is_some();
+    if cx.can("QueryData") && !is_unbuilt {
+        let sql = preview_sql(&body);
+        let result = select(&cx, &sql, PREVIEW_ROWS).await;
+        // Only the query shows whether a view exists.
+        let (result, error) = match result {
+            Err(e) if body.stored.is_none() && e.code == Code::InvalidArgument => {
+                return Err(Error::not_found(e.message))
+            }
+            result => in_place(result)?,
+        };
+        body.notices.push(error);
+        body.preview = result.map(|result| preview(&body, &sql, result));
+        let query = format!("SELECT *\nFROM {}\nLIMIT 100", relation(&body.name));
+        body.actions
+            .push(Link { text: "Query".to_owned(), href: url("/sql", &[("q", query.as_str())]) });
+    }
+    let has_lineage = !body.name.starts_with("bronze.") && !body.name.starts_with("system.");
+    if cx.can("ReadLineage") && has_lineage && !is_unbuilt {
+        body.actions.push(Link {
+            text: "Lineage".to_owned(),
+            href: url("/lineage", &[("table", body.name.as_str())]),
+        });
+    }
+    let silver = body.stored.as_ref().filter(|table| table.layer() == pb::Layer::Silver);
+    let entity = silver.map(|table| table.subject.clone()).unwrap_or_default();
+    body.dead_letters_href = url("/dead-letters", &[("entity", entity.as_str())]);
+    body.has_scores = !entity.is_empty() && cx.can("ReadQuality");
+    if cx.param("tab") == "quality" && !entity.is_empty() {
+        body.scores = Some(scores(&cx, entity).await?);
+    }
+    body.notices.retain(|notice| !notice.is_empty());
+    cx.render(page("tables", &body.name).parent("Tables", "/tables"), &body)
+}
+
+async fn describe(cx: &Context, name: &str) -> Result<Table> {
+    let request = pb::DescribeTableRequest { tenant: cx.tenant(), table: name.to_owned() };
+    let (found, missing) = match cx.admin().describe_table(request).await {
+        Ok(found) => (found.into_inner(), None),
+        Err(status) if status.code() == Code::NotFound => {
+            (pb::DescribeTableResponse::default(), Some(status))
+        }
+        Err(status) => return Err(status.into()),
+    };
+    let name = found.table.as_ref().map_or_else(|| name.to_owned(), catalog::qualified);
+    let mart = match name.split_once('.').unwrap_or(("gold", &name)) {
+        ("gold" | "platinum", plain) => {
+            catalog::marts(cx).await?.into_iter().find(|mart| mart.name == plain)
+        }
+        _ => None,
+    };
+    if let Some(status) = missing.filter(|_| mart.is_none() && !cx.can("QueryData")) {
+        return Err(status.into());
+    }
+    let mut body = Table { href: link(&name).href, name, ..Table::default() };
+    body.rows = fmt::count(found.table.as_ref().map_or(0_u64, |table| table.rows));
+    if let Some(mart) = &mart {
+        (body.state, body.rows) = (mart_state(mart), fmt::count(mart.rows));
+        body.notices = vec![mart.error.clone(), mart.waiting.clone()];
+        body.can_rebuild = cx.can("RunConnectors");
+    }
+    if let Some(rebuild) = found.rebuild.filter(|rebuild| !rebuild.reason.is_empty()) {
+        body.notices.push(format!("A rebuild is pending: {}", rebuild.reason));
+    }
+    let is_raw = body.name.starts_with("bronze.");
+    for column in found.columns.into_iter().filter(|column| is_raw || !column.system) {
+        let kind = catalog::type_name(&column.r#type);
+        body.columns.push(Column {
+            name: column.name,
+            kind,
+            is_nullable: column.nullable,
+            description: column.description,
+        });
+    }
+    Ok(Table { stored: found.table, mart, ..body })
+}
+
+/// Returns whether each row has the key of a current Silver row.
+fn is_keyed(body: &Table) -> bool {
+    body.mart.is_none()
+        && body.stored.as_ref().is_some_and(|table| {
+            matches!(table.layer(), pb::Layer::Silver | pb::Layer::Platinum)
+                && !catalog::is_auxiliary(table)
+        })
+}
+
+fn preview_sql(body: &Table) -> String {
+    let key = if is_keyed(body) { format!(", {SILVER_KEY}") } else { String::new() };
+    let mut sql = format!("SELECT *{key} FROM {}", relation(&body.name));
+    if let Some(mart) = &body.mart {
+        if mart.days == "all" && !mart.as_of_date.is_empty() {
+            sql.push_str(&format!(" WHERE as_of_date = {}", literal(&mart.as_of_date)));
+        }
+        if !mart.grain.is_empty() {
+            let grain: Vec<String> = mart.grain.iter().map(|column| identifier(column)).collect();
+            sql.push_str(&format!(" ORDER BY {}", grain.join(", ")));
+        }
+    }
+    format!("{sql} LIMIT {PREVIEW_ROWS}")
+}
+
+fn preview(body: &Table, sql: &str, result: ResultSet) -> Preview {
+    let (name, hidden) = (body.name.as_str(), if is_keyed(body) { 2 } else { 0 });
+    let mut grid = Grid::new(&result, hidden, Some(sql), &|row, column| match &body.mart {
+        Some(mart) if mart.grain.is_empty() => None,
+        Some(mart) => {
+            let date = if mart.days == "all" { mart.as_of_date.as_str() } else { "" };
+            let href = url("/explain", &[("table", name), ("column", column), ("date", date)]);
+            grain_link(&result, row, href, &mart.grain)
+        }
+        // The columns of a search index are not those of its Silver row.
+        None => {
+            silver_link(&result, row, name, if name.starts_with("silver.") { column } else { "" })
+        }
+    });
+    // The built-in packs start each table with two generated UUIDs.
+    if result.schema.index_of("tenant_id").is_ok() {
+        grid.move_last("id");
+        grid.move_last("tenant_id");
+    }
+    grid.move_last("_extra");
+    Preview { grid, overall: result.passport.overall(), passport: result.passport }
+}
+
+async fn scores(cx: &Context, entity: String) -> Result<Vec<Score>> {
+    let request = pb::ListQualityScoresRequest {
+        tenant: cx.tenant(),
+        entity,
+        page_size: SCORED_RUNS,
+        ..Default::default()
+    };
+    let scores = cx.admin().list_quality_scores(request).await?.into_inner().scores;
+    let score = |s: pb::QualityScore| Score {
+        started: fmt::time(s.run_started_at),
+        badge: quality(s.quality_score),
+        counts: [s.total_records, s.valid_records, s.flagged, s.warned].map(fmt::count),
+        run: s.ingestion_run_id,
+    };
+    Ok(scores.into_iter().map(score).collect())
+}
+
+pub(super) async fn rebuild(cx: Context) -> Result<Response> {
+    let name = cx.path("name");
+    let request = pb::RebuildMartRequest { tenant: cx.tenant(), mart: name.to_owned() };
+    let mart = cx.admin().rebuild_mart(request).await?.into_inner();
+    Ok(cx.redirect(
+        &link(name).href,
+        &format!("Rebuilt the mart with {}.", fmt::plural(mart.rows, "row")),
+    ))
+}

@@ -1,0 +1,300 @@
+//! The list of connectors, and a connector's page with its actions.
+
+use std::collections::HashMap;
+
+use askama::Template;
+use lakewright_api::admin as pb;
+
+use super::{new_connector, view};
+use crate::web::{self, fmt, segment, Context, Error, Form, Markup, Params, Response, Result};
+
+/// The length of a run strip.
+const RECENT_RUNS: u32 = 14;
+const CONNECTORS_PER_PAGE: u32 = 25;
+const MAX_SHARDS_SHOWN: usize = 100;
+
+/// Returns the tenant's schedules by connector ID.
+async fn schedules(cx: &Context) -> Result<HashMap<String, pb::Schedule>> {
+    let (mut all, mut page_token) = (HashMap::new(), String::new());
+    loop {
+        let request =
+            pb::ListSchedulesRequest { tenant: cx.tenant(), page_size: u32::MAX, page_token };
+        let page = cx.admin().list_schedules(request).await?.into_inner();
+        all.extend(page.schedules.into_iter().map(|s| (s.connector_id.clone(), s)));
+        page_token = page.next_page_token;
+        if page_token.is_empty() {
+            return Ok(all);
+        }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/connectors.html")]
+struct List<'a> {
+    cx: &'a Context,
+    connectors: Vec<pb::Connector>,
+    schedules: HashMap<String, pb::Schedule>,
+    pager: Markup,
+}
+
+/// Returns why a connector is not reading, or an empty string.
+fn obstacle(connector: &pb::Connector) -> String {
+    let broken = connector.broken.iter().map(|broken| &broken.reason);
+    let waits = connector.recent_runs.iter().map(|run| &run.waits_for);
+    broken.chain(waits).find(|why| !why.is_empty()).cloned().unwrap_or_default()
+}
+
+fn estimated_duration(plan: &pb::StreamPlan) -> String {
+    plan.takes.map_or_else(|| "–".to_owned(), |takes| fmt::duration(takes.seconds as f64))
+}
+
+pub(super) async fn list(cx: Context) -> Result<Response> {
+    let request = pb::ListConnectorsRequest {
+        tenant: cx.tenant(),
+        page_size: CONNECTORS_PER_PAGE,
+        page_token: cx.page_token(),
+        recent_runs: RECENT_RUNS,
+    };
+    let found = cx.admin().list_connectors(request).await?.into_inner();
+    let (schedules, pager) = (schedules(&cx).await?, cx.pager(&found.next_page_token));
+    cx.render(
+        view::page("connectors", "Connectors"),
+        &List { cx: &cx, connectors: found.connectors, schedules, pager },
+    )
+}
+
+/// What an action adds to the connector's page.
+#[derive(Default)]
+struct Feedback {
+    test: Option<pb::TestConnectorResponse>,
+    estimates: Option<Vec<pb::StreamPlan>>,
+    error: Option<Error>,
+    /// The refused form, so that it can be corrected.
+    form: Params,
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/connector.html")]
+struct Show<'a> {
+    cx: &'a Context,
+    connector: pb::Connector,
+    href: String,
+    config: String,
+    shard_count: usize,
+    runs: Vec<pb::IngestionRun>,
+    schedule: pb::Schedule,
+    feedback: Feedback,
+    /// Whether `load` owns the connector. Its files exist only during a load.
+    is_upload: bool,
+    is_paused: bool,
+    can_run: bool,
+    can_manage: bool,
+}
+
+impl Show<'_> {
+    /// Returns a field of the refused form, or else its stored value.
+    fn value(&self, name: &str, stored: impl std::fmt::Display) -> String {
+        self.feedback.form.all(name).first().map_or_else(|| stored.to_string(), |v| (*v).to_owned())
+    }
+}
+
+fn href(cx: &Context) -> String {
+    format!("/connectors/{}", segment(cx.path("name")))
+}
+
+async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
+    let request =
+        pb::GetConnectorRequest { tenant: cx.tenant(), connector: cx.path("name").to_owned() };
+    let mut connector = cx.admin().get_connector(request).await?.into_inner();
+    let request = pb::ListRunsRequest {
+        tenant: cx.tenant(),
+        connector: connector.id.clone(),
+        page_size: RECENT_RUNS,
+        ..Default::default()
+    };
+    let runs = cx.admin().list_runs(request).await?.into_inner().runs;
+    let schedule = schedules(cx).await?.remove(&connector.id).unwrap_or_default();
+    let config: serde_json::Value =
+        serde_json::from_str(&connector.config_json).unwrap_or_default();
+    let mut page = view::page("connectors", &connector.name).parent("Connectors", "/connectors");
+    if let Some(error) = &feedback.error {
+        page = page.status(error.http_status());
+    }
+    let shard_count = connector.shards.len();
+    connector.shards.truncate(MAX_SHARDS_SHOWN);
+    let exists = connector.status() != pb::ConnectorStatus::Deleted;
+    let body = Show {
+        cx,
+        href: href(cx),
+        is_upload: config["url"].as_str().is_some_and(|url| url.starts_with("upload:")),
+        is_paused: connector.status() == pb::ConnectorStatus::Paused,
+        can_run: exists && cx.can("RunConnectors"),
+        can_manage: exists && cx.can("ManageConnectors"),
+        config: format!("{config:#}"),
+        connector,
+        shard_count,
+        runs,
+        schedule,
+        feedback,
+    };
+    cx.render(page, &body)
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    render(&cx, Feedback::default()).await
+}
+
+pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
+    let result = match form.get("do") {
+        "test" => test(&cx).await,
+        "estimate" => estimate(&cx).await,
+        "start" => start(&cx, &form).await,
+        "infer" => infer(&cx).await,
+        _ => change(&cx, &form).await,
+    };
+    match result {
+        Err(e) if e.code != tonic::Code::Unauthenticated => {
+            let form = Params::clone(&form);
+            render(&cx, Feedback { error: Some(e), form, ..Feedback::default() }).await
+        }
+        result => result,
+    }
+}
+
+async fn test(cx: &Context) -> Result<Response> {
+    let request =
+        pb::TestConnectorRequest { tenant: cx.tenant(), connector: cx.path("name").to_owned() };
+    let test = Some(cx.admin().test_connector(request).await?.into_inner());
+    render(cx, Feedback { test, ..Feedback::default() }).await
+}
+
+async fn estimate(cx: &Context) -> Result<Response> {
+    let request = pb::PlanConnectorRequest {
+        tenant: cx.tenant(),
+        connector: cx.path("name").to_owned(),
+        ..Default::default()
+    };
+    let estimates = Some(cx.admin().plan_connector(request).await?.into_inner().streams);
+    render(cx, Feedback { estimates, ..Feedback::default() }).await
+}
+
+async fn start(cx: &Context, form: &Params) -> Result<Response> {
+    let (mode, scope) = match form.get("kind") {
+        "" => (pb::RunMode::Batch, pb::RunScope::Incremental),
+        "streaming" => (pb::RunMode::Streaming, pb::RunScope::Incremental),
+        "full" => (pb::RunMode::Batch, pb::RunScope::Full),
+        "backfill" => (pb::RunMode::Batch, pb::RunScope::Backfill),
+        other => return Err(Error::invalid(format!("unknown kind of run {other:?}"))),
+    };
+    let request = pb::StartRunRequest {
+        tenant: cx.tenant(),
+        connector: cx.path("name").to_owned(),
+        stream: form.get("stream").trim().to_owned(),
+        mode: mode.into(),
+        scope: scope.into(),
+        request_id: String::new(),
+    };
+    let started = cx.admin().start_run(request).await?.into_inner();
+    let to = match started.runs.as_slice() {
+        [only] => format!("/runs/{}", only.id),
+        _ => href(cx),
+    };
+    let runs = fmt::plural(started.runs.len() as u64, "run");
+    Ok(cx.redirect(&to, format!("Started {runs}. {}", started.still_read.join("; ")).trim()))
+}
+
+/// Stores a pack for the connector's records, and opens it for review.
+async fn infer(cx: &Context) -> Result<Response> {
+    let request = pb::InferPackRequest {
+        tenant: cx.tenant(),
+        connector: cx.path("name").to_owned(),
+        stream: String::new(),
+    };
+    let inferred = cx.admin().infer_pack(request).await?.into_inner();
+    let request = pb::LoadPackRequest { files: inferred.files, ..Default::default() };
+    let stored = cx.admin().load_pack(request).await?.into_inner();
+    let Some(pack) = stored.pack else {
+        let faults: Vec<String> = stored.faults.into_iter().map(|fault| fault.message).collect();
+        return Err(Error::invalid(format!("the inferred pack is invalid: {}", faults.join("; "))));
+    };
+    let notice = format!("Review the inferred pack, then pin it. {}", inferred.remarks.join("; "));
+    Ok(cx.redirect(&format!("/packs/{}", pack.hash), notice.trim()))
+}
+
+fn number(form: &Params, name: &str) -> Result<u64> {
+    match form.get(name).trim() {
+        "" => Ok(0),
+        text => text.parse().map_err(|_| Error::invalid(format!("{name} must be a whole number"))),
+    }
+}
+
+async fn change(cx: &Context, form: &Params) -> Result<Response> {
+    let (tenant, connector, request_id) = (cx.tenant(), cx.path("name").to_owned(), String::new());
+    let mut admin = cx.admin();
+    let notice = match form.get("do") {
+        "pause" => {
+            admin
+                .pause_connector(pb::PauseConnectorRequest { tenant, connector, request_id })
+                .await?;
+            "Paused the connector."
+        }
+        "resume" => {
+            admin
+                .resume_connector(pb::ResumeConnectorRequest { tenant, connector, request_id })
+                .await?;
+            "Resumed the connector."
+        }
+        "clear-broken" => {
+            admin.clear_broken(pb::ClearBrokenRequest { tenant, connector, request_id }).await?;
+            "The connector can run again."
+        }
+        "unschedule" => {
+            admin
+                .clear_schedule(pb::ClearScheduleRequest { tenant, connector, request_id })
+                .await?;
+            "Removed the schedule."
+        }
+
+        "schedule" => {
+            let request = pb::SetScheduleRequest {
+                tenant,
+                connector,
+                request_id,
+                cron: form.get("cron").trim().to_owned(),
+                zone: form.get("zone").trim().to_owned(),
+                jitter_seconds: number(form, "jitter")?,
+            };
+            admin.set_schedule(request).await?;
+            "Saved the schedule."
+        }
+        "configure" => {
+            let request = pb::UpdateConnectorRequest {
+                tenant,
+                connector,
+                config_json: form.get("config").to_owned(),
+                if_version: number(form, "version")?,
+                ..Default::default()
+            };
+            admin.update_connector(request).await?;
+            "Saved the configuration."
+        }
+        "reset" => {
+            admin
+                .reset_connector(pb::ResetConnectorRequest {
+                    tenant,
+                    connector,
+                    ..Default::default()
+                })
+                .await?;
+            "The next run reads from the beginning."
+        }
+        "delete" => {
+            let request = pb::DeleteConnectorRequest { tenant, connector, request_id };
+            let warning = admin.delete_connector(request).await?.into_inner().warning;
+            let notice = format!("Deleted the connector. Its data is kept. {warning}");
+            return Ok(cx.redirect("/connectors", notice.trim()));
+        }
+        other => return Err(Error::invalid(format!("unknown action {other:?}"))),
+    };
+    Ok(cx.redirect(&href(cx), notice))
+}

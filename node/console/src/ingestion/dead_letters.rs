@@ -1,0 +1,251 @@
+//! Dead letters by cause, their bytes, and replay. The URL selects the records for all three.
+
+use askama::Template;
+use lakewright_api::admin as pb;
+
+use super::view;
+use crate::web::{self, fmt, url, Context, Error, Markup, Response, Result, PAGE_SIZE};
+
+const MAX_PAYLOAD_SHOWN: usize = 64 << 10;
+
+/// Returns the group that the URL selects.
+fn cause(cx: &Context) -> Option<pb::DeadLetterCause> {
+    let [entity, reason, rule] = ["entity", "reason", "rule"].map(|name| cx.param(name).to_owned());
+    (!reason.is_empty()).then_some(pb::DeadLetterCause { entity, reason, rule })
+}
+
+/// Returns the query string for the page's records, or for one group of them.
+fn selection(cx: &Context, cause: Option<&pb::DeadLetterCause>) -> String {
+    let mut params = vec![("connector", cx.param("connector")), ("run", cx.param("run"))];
+    match cause {
+        Some(c) => params.extend([
+            ("entity", c.entity.as_str()),
+            ("reason", c.reason.as_str()),
+            ("rule", c.rule.as_str()),
+        ]),
+        None => params.push(("entity", cx.param("entity"))),
+    }
+    url("", &params)
+}
+
+fn describe(reason: &str, rule: &str) -> String {
+    match (reason, rule.strip_prefix("type:"), rule) {
+        ("out_of_range", Some(field), _) => format!("Value out of range in {field}"),
+        (_, Some(field), _) => format!("Invalid value in {field}"),
+        (_, _, "key") => "Missing or invalid key".to_owned(),
+        (_, _, "version") => "Missing or invalid version".to_owned(),
+        ("parse", _, "") => "Malformed record".to_owned(),
+        ("invalid_utf8", _, "") => "Invalid UTF-8".to_owned(),
+        ("oversize", _, "") => "Record too large".to_owned(),
+        ("too_deep", _, "") => "Nesting too deep".to_owned(),
+        (_, _, "") => format!("Rejected ({reason})"),
+        _ => format!("Rule {rule} failed"),
+    }
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/dead_letters/groups.html")]
+struct Groups<'a> {
+    cx: &'a Context,
+    found: pb::GroupDeadLettersResponse,
+    total: u64,
+    query: String,
+}
+
+impl Groups<'_> {
+    fn query_of(&self, group: &pb::DeadLetterGroup) -> String {
+        selection(self.cx, group.cause.as_ref())
+    }
+}
+
+pub(super) async fn groups(cx: Context) -> Result<Response> {
+    let [connector, run_id, entity] =
+        ["connector", "run", "entity"].map(|name| cx.param(name).to_owned());
+    let request = pb::GroupDeadLettersRequest { tenant: cx.tenant(), connector, run_id, entity };
+    let found = cx.admin().group_dead_letters(request).await?.into_inner();
+    let total = found.groups.iter().map(|group| group.count).sum();
+    cx.render(
+        view::page("dead-letters", "Dead letters"),
+        &Groups { cx: &cx, found, total, query: selection(&cx, None) },
+    )
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/dead_letters/records.html")]
+struct List<'a> {
+    cx: &'a Context,
+    title: String,
+    letters: Vec<pb::DeadLetter>,
+    query: String,
+    open_only: bool,
+    open_link: String,
+    all_link: String,
+    pager: Markup,
+}
+
+pub(super) async fn list(cx: Context) -> Result<Response> {
+    let (cause, open_only) = (cause(&cx), cx.param("all").is_empty());
+    let title = cause
+        .as_ref()
+        .map_or_else(|| "Rejected records".to_owned(), |c| describe(&c.reason, &c.rule));
+    let query = selection(&cx, cause.as_ref());
+    let request = pb::ListDeadLettersRequest {
+        tenant: cx.tenant(),
+        connector: cx.param("connector").to_owned(),
+        run_id: cx.param("run").to_owned(),
+        with_replays: true,
+        entity: cx.param("entity").to_owned(),
+        reason: String::new(),
+        cause,
+        open_only,
+        page_size: PAGE_SIZE,
+        page_token: cx.page_token(),
+    };
+    let found = cx.admin().list_dead_letters(request).await?.into_inner();
+    let page = view::page("dead-letters", &title).parent("Dead letters", "/dead-letters");
+    let body = List {
+        cx: &cx,
+        title,
+        query,
+        open_only,
+        open_link: cx.link(&[("all", "")]),
+        all_link: cx.link(&[("all", "1")]),
+        pager: cx.pager(&found.next_page_token),
+        letters: found.dead_letters,
+    };
+    cx.render(page, &body)
+}
+
+/// A part of a payload.
+struct Piece {
+    text: String,
+    is_marked: bool,
+}
+
+impl Piece {
+    fn new(text: &str, is_marked: bool) -> Self {
+        // HTML cannot contain NUL.
+        Self { text: text.replace('\0', "\\x00"), is_marked }
+    }
+}
+
+/// Returns the value that an error message quotes at its end, or else the name of its field.
+fn culprit(detail: &str) -> Option<String> {
+    let mut quotes = detail.match_indices('"');
+    let value = quotes.find_map(|(at, _)| serde_json::from_str::<String>(&detail[at..]).ok());
+    value.filter(|value| !value.is_empty()).or_else(|| {
+        let (field, _) = detail.split_once(" has ")?;
+        Some(format!("\"{}\"", field.rsplit('.').next()?))
+    })
+}
+
+/// Splits a payload at the culprit's occurrences and at invalid bytes, which are shown as `\xNN`.
+fn mark(payload: &[u8], culprit: Option<&str>) -> Vec<Piece> {
+    let mut pieces = Vec::new();
+    let mut push = |text: &str, is_marked: bool| {
+        if !text.is_empty() {
+            pieces.push(Piece::new(text, is_marked));
+        }
+    };
+    for chunk in payload.utf8_chunks() {
+        let (text, mut from) = (chunk.valid(), 0);
+        for (at, found) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit)) {
+            let end = at + found.len();
+            if !text[..at].ends_with(char::is_alphanumeric)
+                && !text[end..].starts_with(char::is_alphanumeric)
+            {
+                push(&text[from..at], false);
+                push(found, true);
+                from = end;
+            }
+        }
+        push(&text[from..], false);
+        push(&chunk.invalid().escape_ascii().to_string(), true);
+    }
+    pieces
+}
+
+/// Marks the position of a syntax error, or else the culprit.
+fn pieces(payload: &[u8], detail: &str) -> Vec<Piece> {
+    let at_position = || {
+        let at: usize = detail.rsplit_once(" at byte ")?.1.parse().ok()?;
+        let (before, rest) = std::str::from_utf8(payload).ok()?.split_at_checked(at)?;
+        let (found, after) = rest.split_at(rest.chars().next()?.len_utf8());
+        Some(vec![Piece::new(before, false), Piece::new(found, true), Piece::new(after, false)])
+    };
+    at_position().unwrap_or_else(|| mark(payload, culprit(detail).as_deref()))
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/dead_letters/record.html")]
+struct Show<'a> {
+    cx: &'a Context,
+    letter: pb::DeadLetter,
+    pieces: Vec<Piece>,
+    shown_bytes: u64,
+    group_query: String,
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let request = pb::GetDeadLetterRequest {
+        tenant: cx.tenant(),
+        address: cx.param("address").to_owned(),
+        entity: cx.param("entity").to_owned(),
+    };
+    let mut letter = cx.admin().get_dead_letter(request).await?.into_inner();
+    letter.payload.truncate(MAX_PAYLOAD_SHOWN);
+    let pieces = pieces(&letter.payload, &letter.detail);
+    let [entity, reason, rule] = [&letter.entity, &letter.reason, &letter.rule].map(String::clone);
+    let group_query = selection(&cx, Some(&pb::DeadLetterCause { entity, reason, rule }));
+    let page = view::page("dead-letters", &format!("Record {}", letter.address))
+        .parent("Dead letters", "/dead-letters");
+    let shown_bytes = letter.payload.len() as u64;
+    cx.render(page, &Show { cx: &cx, letter, pieces, shown_bytes, group_query })
+}
+
+pub(super) async fn replay(cx: Context) -> Result<Response> {
+    let request = pb::ReplayDeadLettersRequest {
+        tenant: cx.tenant(),
+        connector: cx.param("connector").to_owned(),
+        run_id: cx.param("run").to_owned(),
+        entity: cx.param("entity").to_owned(),
+        cause: cause(&cx),
+        addresses: cx.params().all("address").into_iter().map(str::to_owned).collect(),
+        ..Default::default()
+    };
+    let mut admin = cx.admin();
+    // The call starts one run after another, so closing the tab must not cancel it.
+    let call = tokio::spawn(async move { admin.replay_dead_letters(request).await });
+    let done =
+        call.await.map_err(|e| Error::internal(format!("the replay failed: {e}")))??.into_inner();
+    let rejected: u64 = done.runs.iter().filter_map(|run| run.counts).map(|c| c.rejected).sum();
+    let mut notice = vec![format!("Replayed {}.", fmt::plural(done.records, "record"))];
+    for (count, label) in [(rejected, "Rejected again"), (done.skipped, "Too large to replay")] {
+        notice.extend((count > 0).then(|| format!("{label}: {}.", fmt::count(count))));
+    }
+    let to = match done.runs.as_slice() {
+        [] => "/dead-letters".to_owned(),
+        [only] => format!("/runs/{}", only.id),
+        _ => "/runs".to_owned(),
+    };
+    Ok(cx.redirect(&to, &notice.join(" ")))
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests for marking the cause in a payload.
+
+    use super::*;
+
+    fn marked(payload: &[u8], detail: &str) -> String {
+        let show = |p: Piece| if p.is_marked { format!("[{}]", p.text) } else { p.text };
+        pieces(payload, detail).into_iter().map(show).collect()
+    }
+
+    #[test]
+    fn values_fields_and_invalid_bytes_are_marked() {
+        assert_eq!(marked(b"box,x,xy", r#"n is not a number: "x""#), "box,[x],xy");
+        assert_eq!(marked(br#"{"id":null}"#, "the key $.id has no value"), r#"{["id"]:null}"#);
+        assert_eq!(marked(b"a\xffb\0", "not UTF-8"), r"a[\xff]b\x00");
+    }
+}

@@ -1,0 +1,145 @@
+//! Loading files: choose, preview and confirm.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use askama::Template;
+use axum::body::Body;
+use axum::http::HeaderMap;
+use axum::Extension;
+use lakewright_api::admin as pb;
+
+use super::loader::{LoadOptions, Loader};
+use super::multipart::Multipart;
+use super::uploads::{State, Step, Upload, Uploads, MAX_UPLOAD_BYTES};
+use super::view;
+use crate::web::{self, fmt, Context, Error, Form, Response, Result};
+
+/// Work that takes longer is followed on a progress page.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+#[derive(Template)]
+#[template(path = "ingestion/load/choose.html")]
+struct Choose {
+    /// The ID and file names of each unfinished upload.
+    pending: Vec<(String, String)>,
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/load/upload.html")]
+struct Show<'a> {
+    cx: &'a Context,
+    state: State,
+    files: String,
+    is_loading: bool,
+    is_loaded: bool,
+}
+
+/// Asks the API whether the user may upload. A request without a file stores nothing.
+async fn authorize(cx: &Context) -> Result<()> {
+    let request = pb::UploadFileRequest {
+        tenant: cx.tenant(),
+        upload: "console".to_owned(),
+        ..Default::default()
+    };
+    cx.admin().upload_file(futures::stream::iter([request])).await?;
+    Ok(())
+}
+
+fn file_list(state: &State) -> String {
+    match state.files.as_slice() {
+        [first, rest @ ..] if rest.len() > 3 => format!("{first} and {} more files", rest.len()),
+        all => all.join(", "),
+    }
+}
+
+pub(super) async fn choose(cx: Context, uploads: Extension<Uploads>) -> Result<Response> {
+    authorize(&cx).await?;
+    let describe = |upload: Arc<Upload>| {
+        let state = upload.state.borrow();
+        (state.step != Step::Loaded).then(|| (upload.id.clone(), file_list(&state)))
+    };
+    let pending = uploads.of(&cx).into_iter().filter_map(describe).collect();
+    cx.render(view::page("load", "Load files"), &Choose { pending })
+}
+
+pub(super) async fn receive(
+    cx: Context,
+    uploads: Extension<Uploads>,
+    headers: HeaderMap,
+    body: Body,
+) -> Result<Response> {
+    let header = |name: &str| headers.get(name).and_then(|v| v.to_str().ok()).unwrap_or_default();
+    let mut form = Multipart::new(header("content-type"), body)?;
+    // The HTTP server enforces the declared length unless the body is chunked.
+    let length = header("content-length")
+        .parse::<u64>()
+        .ok()
+        .filter(|_| header("transfer-encoding").is_empty());
+    let length =
+        length.ok_or_else(|| Error::invalid("the upload needs a Content-Length header"))?;
+    let stored = store(&cx, &uploads, length, &mut form).await;
+    form.drain().await;
+    proceed(&cx, &stored?, Step::Previewing, LoadOptions::default()).await
+}
+
+async fn store(
+    cx: &Context,
+    uploads: &Uploads,
+    length: u64,
+    form: &mut Multipart,
+) -> Result<Arc<Upload>> {
+    authorize(cx).await?;
+    if length > MAX_UPLOAD_BYTES {
+        let limit = fmt::bytes(MAX_UPLOAD_BYTES);
+        return Err(Error::invalid(format!("the files exceed {limit}; use `lakewright load`")));
+    }
+    let upload = uploads.create(cx, cx.extension::<Arc<dyn Loader>>()?.staging(), length)?;
+    upload.receive(form).await?;
+    Ok(upload)
+}
+
+async fn proceed(
+    cx: &Context,
+    upload: &Arc<Upload>,
+    step: Step,
+    options: LoadOptions,
+) -> Result<Response> {
+    upload.start(cx, step, options)?;
+    let mut changes = upload.state.subscribe();
+    let done = async { changes.wait_for(|state| !state.is_busy()).await.is_ok() };
+    let _ = tokio::time::timeout(PATIENCE, done).await;
+    Ok(cx.redirect(&format!("/load/{}", upload.id), ""))
+}
+
+pub(super) async fn show(cx: Context, uploads: Extension<Uploads>) -> Result<Response> {
+    let state = uploads.get(&cx)?.state.borrow().clone();
+    let (is_loading, is_loaded) = (state.step == Step::Loading, state.step == Step::Loaded);
+    let files = file_list(&state);
+    let page = view::page("load", &files).parent("Load files", "/load");
+    cx.render(page, &Show { cx: &cx, state, files, is_loading, is_loaded })
+}
+
+pub(super) async fn act(cx: Context, uploads: Extension<Uploads>, form: Form) -> Result<Response> {
+    let upload = uploads.get(&cx)?;
+    let options = LoadOptions {
+        name: form.get("name").to_owned(),
+        key: form.get("key").to_owned(),
+        mode: form.get("mode").to_owned(),
+        header: form.get("header").to_owned(),
+        dates: form.get("dates").to_owned(),
+        decimals: form.get("decimals").to_owned(),
+        encoding: form.get("encoding").to_owned(),
+        search: form.get("search").to_owned(),
+    };
+    // A load must do what its preview showed.
+    let is_previewed = upload.state.borrow().options == options;
+    let step = match form.get("do") {
+        "discard" if upload.advance(Step::Discarded) => {
+            return Ok(cx.redirect("/load", "Discarded the upload."))
+        }
+        "load" if is_previewed => Step::Loading,
+        _ => Step::Previewing,
+    };
+    proceed(&cx, &upload, step, options).await
+}

@@ -1,0 +1,44 @@
+//! The ingestion screens: connectors, runs, dead letters, packs and file uploads.
+
+mod connectors;
+mod dead_letters;
+mod load;
+pub(crate) mod loader;
+mod multipart;
+mod new_connector;
+mod packs;
+mod runs;
+mod uploads;
+mod view;
+
+use axum::routing::{get, post};
+use axum::{Extension, Router};
+
+use crate::web::Asset;
+
+pub(crate) const ASSETS: &[Asset] = &[
+    Asset { name: "ingestion.css", bytes: include_bytes!("../../assets/ingestion.css") },
+    Asset { name: "ingestion.js", bytes: include_bytes!("../../assets/ingestion.js") },
+    Asset { name: "ingestion-drop.js", bytes: include_bytes!("../../assets/ingestion-drop.js") },
+];
+
+pub(crate) fn routes() -> Router {
+    Router::new()
+        .route("/connectors", get(connectors::list))
+        .route("/connectors/{name}", get(connectors::show).post(connectors::act))
+        .route("/new-connector", get(new_connector::show).post(new_connector::create))
+        .route("/runs", get(runs::list))
+        .route("/runs/{id}", get(runs::show))
+        .route("/runs/{id}/cancel", post(runs::cancel))
+        .route("/dead-letters", get(dead_letters::groups))
+        .route("/dead-letters/records", get(dead_letters::list))
+        .route("/dead-letters/record", get(dead_letters::show))
+        .route("/dead-letters/replay", post(dead_letters::replay))
+        .route("/packs", get(packs::list))
+        .route("/packs/{hash}", get(packs::show).post(packs::diff))
+        .route("/packs/{hash}/pin", post(packs::pin))
+        .route("/drift", get(packs::drift))
+        .route("/load", get(load::choose).post(load::receive))
+        .route("/load/{id}", get(load::show).post(load::act))
+        .layer(Extension(uploads::Uploads::default()))
+}

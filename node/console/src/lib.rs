@@ -1,0 +1,17 @@
+//! The server-rendered web console.
+//!
+//! It is an ordinary client of the admin API and Flight SQL, so those services authorize and audit
+//! everything that it does.
+
+mod analysis;
+mod ingestion;
+mod lifetimes;
+mod management;
+mod server;
+mod web;
+
+pub use analysis::{as_text, to_csv};
+pub use ingestion::loader::{LoadOptions, LoadRequest, Loader};
+pub use lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME};
+pub use server::serve;
+pub use web::backend::{Backend, Connect, Grpc, Transport};

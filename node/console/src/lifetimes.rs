@@ -1,0 +1,10 @@
+//! How long sessions and sign-in links are valid.
+
+use std::time::Duration;
+
+/// The maximum duration of a session.
+pub const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
+/// The time after which the token of an unused link is rejected.
+pub const LINK_LIFETIME: Duration = Duration::from_secs(15 * 60);
+/// The name that marks the token in a one-time link.
+pub const LINK_TOKEN_NAME: &str = "console sign-in link";

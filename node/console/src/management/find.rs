@@ -1,0 +1,172 @@
+//! Finds screens, tables, columns, connectors, metrics, runs and records by name.
+
+use askama::Template;
+use lakewright_api::admin as pb;
+
+use super::lists;
+use crate::analysis::catalog::{literal, qualified, relation};
+use crate::web::{icon, optional, segment, url, Context, Page, Response, Result};
+
+const MAX_PER_KIND: usize = 8;
+/// Runs searched for a part of an ID. A complete ID finds any run.
+const SEARCHED_RUNS: u32 = 500;
+/// Tables per query when looking up a key.
+const TABLES_PER_QUERY: usize = 16;
+const MAX_RECORDS: usize = 50;
+/// The label, path and required permission of each command.
+const COMMANDS: [(&str, &str, &str); 3] = [
+    ("New connector", "/new-connector", "ManageConnectors"),
+    ("Alerts", "/alerts", "ReadAlerts"),
+    ("Backups", "/cluster/backups", "ManageBackups"),
+];
+
+struct Hit {
+    icon: &'static str,
+    name: String,
+    context: String,
+    href: String,
+}
+
+fn hit(icon: &'static str, name: &str, context: &str, href: String) -> Hit {
+    Hit { icon, name: name.to_owned(), context: context.to_owned(), href }
+}
+
+#[derive(Template)]
+#[template(path = "management/find.html")]
+struct Find<'a> {
+    text: &'a str,
+    hits: Vec<Hit>,
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let text = cx.param("q").trim();
+    let hits = match cx.param("in") {
+        _ if text.is_empty() => commands(&cx),
+        "records" => records(&cx, text).await?,
+        _ => names(&cx, text).await?,
+    };
+    cx.render(Page::new("find", "Go to"), &Find { text, hits })
+}
+
+async fn names(cx: &Context, text: &str) -> Result<Vec<Hit>> {
+    let wanted = text.to_lowercase();
+    let mut kinds = vec![commands(cx), tables(cx).await?, connectors(cx).await?];
+    kinds.push(runs(cx, &wanted).await?);
+    if cx.can("QueryData") {
+        kinds.push(metrics(cx).await?);
+        kinds.push(columns(cx, &wanted).await?);
+    }
+    // Exact names come first, with or without their layer.
+    let is_partial = |hit: &Hit| {
+        let name = hit.name.to_lowercase();
+        name != wanted && name.split_once('.').is_none_or(|(_, plain)| plain != wanted)
+    };
+    let mut hits = Vec::new();
+    for mut kind in kinds {
+        kind.retain(|hit| hit.name.to_lowercase().contains(&wanted));
+        kind.sort_by_cached_key(is_partial);
+        hits.extend(kind.into_iter().take(MAX_PER_KIND));
+    }
+    hits.sort_by_cached_key(is_partial);
+    if cx.can("QueryData") {
+        // Reading every table is too expensive to do on each keystroke.
+        let href = url("/find", &[("q", text), ("in", "records")]);
+        hits.push(hit("key", &format!("Find records with the key {text}"), "Command", href));
+    }
+    Ok(hits)
+}
+
+fn commands(cx: &Context) -> Vec<Hit> {
+    let screens = cx.menu().into_iter().flat_map(|(_, screens)| screens);
+    let mut hits: Vec<Hit> =
+        screens.map(|s| hit(s.icon, s.label, "Page", format!("/{}", s.key))).collect();
+    hits.extend(cx.can_load().then(|| hit("upload", "Load a file", "Command", "/load".into())));
+    for (label, path, permission) in COMMANDS {
+        hits.extend(cx.can(permission).then(|| hit("arrow-right", label, "Command", path.into())));
+    }
+    hits
+}
+
+async fn tables(cx: &Context) -> Result<Vec<Hit>> {
+    let mut tables = lists::tables(cx).await?;
+    tables.sort_by_key(|t| (t.layer() == pb::Layer::Bronze, t.name.len()));
+    let names = tables.iter().map(qualified);
+    Ok(names.map(|name| hit("table", &name, "Table", table_path(&name))).collect())
+}
+
+async fn connectors(cx: &Context) -> Result<Vec<Hit>> {
+    let all = lists::connectors(cx, &cx.tenant()).await?;
+    let path = |name: &str| format!("/connectors/{}", segment(name));
+    Ok(all.iter().map(|c| hit("plug", &c.name, "Connector", path(&c.name))).collect())
+}
+
+async fn runs(cx: &Context, id: &str) -> Result<Vec<Hit>> {
+    if id.len() < 6 || !id.chars().all(|c| c.is_ascii_hexdigit() || c == '-') {
+        return Ok(Vec::new());
+    }
+    let tenant = cx.tenant();
+    let runs = if id.parse::<lakewright_proto::RunId>().is_ok() {
+        let request = pb::GetRunRequest { tenant, id: id.to_owned() };
+        Vec::from_iter(optional(cx.admin().get_run(request).await)?)
+    } else {
+        let request =
+            pb::ListRunsRequest { tenant, page_size: SEARCHED_RUNS, ..Default::default() };
+        cx.admin().list_runs(request).await?.into_inner().runs
+    };
+    let hits = runs.iter().map(|run| {
+        hit("play", &run.id, &format!("Run of {}", run.connector), format!("/runs/{}", run.id))
+    });
+    Ok(hits.collect())
+}
+
+async fn metrics(cx: &Context) -> Result<Vec<Hit>> {
+    let request = pb::ListMetricsRequest { tenant: cx.tenant(), ..Default::default() };
+    let all = optional(cx.admin().list_metrics(request).await)?.unwrap_or_default().metrics;
+    let path = |name: &str| url("/metrics", &[("metric", name)]);
+    Ok(all.iter().map(|m| hit("chart", &m.name, "Metric", path(&m.name))).collect())
+}
+
+async fn columns(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {
+    let sql = format!(
+        "SELECT column_name, table_schema || '.' || table_name FROM information_schema.columns \
+         WHERE table_schema IN ('silver', 'gold') AND left(column_name, 1) <> '_' \
+         AND strpos(table_name, '__') = 0 AND strpos(lower(column_name), {}) > 0 \
+         ORDER BY length(column_name), 1, 2 LIMIT {MAX_PER_KIND}",
+        literal(wanted)
+    );
+    let rows = cx.sql_text(sql, MAX_PER_KIND).await?;
+    let hits = rows.iter().filter_map(|row| {
+        let [Some(column), Some(table)] = row.as_slice() else { return None };
+        Some(hit("column", column, &format!("Column of {table}"), table_path(table)))
+    });
+    Ok(hits.collect())
+}
+
+async fn records(cx: &Context, key: &str) -> Result<Vec<Hit>> {
+    let mut selects = Vec::new();
+    for table in lists::tables(cx).await? {
+        if table.layer() == pb::Layer::Silver && table.rows > 0 && !table.name.contains("__") {
+            selects.push(format!(
+                "SELECT {} AS name, _key_scope FROM {} WHERE _source_key = {}",
+                literal(&qualified(&table)),
+                relation(&qualified(&table)),
+                literal(key)
+            ));
+        }
+    }
+    let mut hits = Vec::new();
+    for chunk in selects.chunks(TABLES_PER_QUERY) {
+        for row in cx.sql_text(chunk.join(" UNION ALL "), MAX_RECORDS - hits.len()).await? {
+            let [Some(table), scope] = row.as_slice() else { continue };
+            let scope = scope.as_deref().unwrap_or_default();
+            let href =
+                url("/explain", &[("table", table.as_str()), ("key", key), ("scope", scope)]);
+            hits.push(hit("key", key, &format!("Record in {table}"), href));
+        }
+    }
+    Ok(hits)
+}
+
+fn table_path(name: &str) -> String {
+    format!("/tables/{}", segment(name))
+}

@@ -1,0 +1,33 @@
+//! The home page, name search and the screens for the cluster, tenants and access.
+
+mod attention;
+mod cluster;
+mod find;
+mod home;
+mod lists;
+mod logs;
+mod tenants;
+mod tokens;
+mod users;
+
+use axum::routing::{get, post};
+use axum::Router;
+
+pub(crate) fn routes() -> Router {
+    Router::new()
+        .route("/", get(home::show))
+        .route("/find", get(find::show))
+        .route("/alerts", get(logs::alerts))
+        .route("/audit", get(logs::audit))
+        .route("/cluster", get(cluster::show))
+        .route("/cluster/nodes/{id}", post(cluster::set_state))
+        .route("/cluster/backups", get(cluster::backups).post(cluster::back_up))
+        .route("/tenants", get(tenants::list).post(tenants::create))
+        .route("/tenants/{slug}", post(tenants::set_status))
+        .route("/select-tenant", post(tenants::select))
+        .route("/users", get(users::list).post(users::create))
+        .route("/users/{id}", get(users::show).post(users::update))
+        .route("/users/{id}/delete", post(users::delete))
+        .route("/tokens", get(tokens::list).post(tokens::create))
+        .route("/tokens/{id}/revoke", post(tokens::revoke))
+}

@@ -1,0 +1,141 @@
+//! Identifies the user of each request and renders failures as pages.
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use axum::middleware::Next;
+use axum::response::{IntoResponse as _, Redirect};
+use lakewright_api::admin as pb;
+use tonic::metadata::MetadataValue;
+use tonic::Code;
+
+use super::guard::local_path;
+use crate::web::backend::Backend;
+use crate::web::cookies::{header, Cookies, SESSION, TENANT, THEME};
+use crate::web::{icon, url, Admin, Context, Error, Form, Page, Params, Response, Result, Session};
+
+const YEAR_SECONDS: u64 = 365 * 86_400;
+
+#[derive(Template)]
+#[template(path = "frame/error.html")]
+struct Failure<'a> {
+    title: &'a str,
+    message: &'a str,
+}
+
+pub(super) async fn require(
+    State(backend): State<Arc<Backend>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let (mut parts, body) = request.into_parts();
+    let cookies = Cookies::new(&parts.headers, backend.tls);
+    let wants_text = is_from_script(&parts);
+    let named = Params::of_query(&parts.uri).get("tenant").to_owned();
+    let tenant = if named.is_empty() { cookies.get(TENANT) } else { named.as_str() };
+    let (opened, unknown_tenant) = match open(&backend, &parts, &cookies, tenant).await {
+        Err(e) if e.code == Code::NotFound => (open(&backend, &parts, &cookies, "").await, Some(e)),
+        opened => (opened, None),
+    };
+    let cx = match opened {
+        Ok(cx) => cx,
+        Err(e) if e.code == Code::Unauthenticated => {
+            return signed_out(&parts, &cookies, wants_text)
+        }
+        Err(e) => return e.into_response(),
+    };
+    let is_selection_gone = unknown_tenant.is_some() && named.is_empty();
+    parts.extensions.insert(cx.clone());
+    let mut response = match unknown_tenant {
+        Some(e) => e.into_response(),
+        None => next.run(Request::from_parts(parts, body)).await,
+    };
+    if let Some(e) = response.extensions_mut().remove::<Error>().filter(|_| !wants_text) {
+        response = error_page(&cx, &e).into_response();
+    }
+    if is_selection_gone {
+        cookies.remove(&mut response, TENANT);
+    }
+    response
+}
+
+fn is_from_script(parts: &Parts) -> bool {
+    header(&parts.headers, "x-console") == "text"
+}
+
+async fn open(
+    backend: &Arc<Backend>,
+    parts: &Parts,
+    cookies: &Cookies,
+    tenant: &str,
+) -> Result<Context> {
+    let secret = cookies.get(SESSION).to_owned();
+    if secret.is_empty() {
+        return Err(tonic::Status::unauthenticated("not signed in").into());
+    }
+    let caller = identify(backend.admin.with_token(&secret).admin(), tenant).await?;
+    Ok(Context::new(Session {
+        backend: Arc::clone(backend),
+        cookies: cookies.clone(),
+        secret,
+        token: caller.token.unwrap_or_default(),
+        user: caller.user.unwrap_or_default(),
+        tenant: caller.tenant.unwrap_or_default(),
+        permissions: caller.permissions,
+        is_update: is_from_script(parts),
+        uri: parts.uri.clone(),
+        query: Params::of_query(&parts.uri),
+    }))
+}
+
+/// Reads this node's copy of the catalog first, so that the cluster page works without a leader.
+/// The calls that a page then makes are authenticated again.
+async fn identify(mut admin: Admin, tenant: &str) -> Result<pb::GetCallerResponse> {
+    let request = pb::GetCallerRequest { tenant: tenant.to_owned() };
+    let mut stale = tonic::Request::new(request.clone());
+    stale.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
+    if let Ok(caller) = admin.get_caller(stale).await {
+        return Ok(caller.into_inner());
+    }
+    Ok(admin.get_caller(request).await?.into_inner())
+}
+
+fn signed_out(parts: &Parts, cookies: &Cookies, wants_text: bool) -> Response {
+    if wants_text {
+        let message = "your session has ended; reload the page to sign in".to_owned();
+        return Error { code: Code::Unauthenticated, message }.into_response();
+    }
+    let next = parts.uri.path_and_query().map_or("", |path| path.as_str());
+    let next = if parts.method.is_safe() && next != "/" { next } else { "" };
+    let ended = if cookies.get(SESSION).is_empty() { "" } else { "1" };
+    let login = url("/login", &[("next", next), ("ended", ended)]);
+    let mut response = Redirect::to(&login).into_response();
+    cookies.remove(&mut response, SESSION);
+    response
+}
+
+fn error_page(cx: &Context, error: &Error) -> Result<Response> {
+    let status = error.http_status();
+    let title = match status.as_u16() {
+        401 | 403 => "Not allowed",
+        404 => "Not found",
+        400 | 409 => "The request was rejected",
+        429 | 503 => "Temporarily unavailable",
+        _ => "The request failed",
+    };
+    let page = Page::new("error", title).status(status);
+    cx.render(page, &Failure { title, message: &error.message })
+}
+
+pub(super) async fn set_theme(cx: Context, form: Form) -> Response {
+    let mut response = cx.redirect(local_path(form.get("next")), "");
+    match form.get("theme") {
+        theme @ ("light" | "dark") => {
+            cx.session.cookies.set(&mut response, THEME, theme, YEAR_SECONDS);
+        }
+        _ => cx.session.cookies.remove(&mut response, THEME),
+    }
+    response
+}

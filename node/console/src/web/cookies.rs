@@ -1,0 +1,71 @@
+//! Reads and writes the console's cookies.
+
+use axum::http::header::{COOKIE, HOST, ORIGIN, SET_COOKIE};
+use axum::http::{HeaderMap, HeaderValue};
+use axum::response::Response;
+use percent_encoding::percent_decode_str;
+
+use super::params::{segment, Params};
+
+pub(crate) const SESSION: &str = "session";
+/// The tenant that a system administrator selected.
+pub(crate) const TENANT: &str = "tenant";
+/// A message for the page that follows a redirect.
+pub(crate) const NOTICE: &str = "notice";
+pub(crate) const THEME: &str = "theme";
+
+/// Returns a header's value, or an empty string.
+pub(crate) fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
+    headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
+/// The cookies of one request.
+#[derive(Clone)]
+pub(crate) struct Cookies {
+    values: Params,
+    /// Browsers share cookies between ports, so names include the port to keep consoles apart.
+    port: String,
+    secure: bool,
+}
+
+impl Cookies {
+    pub fn new(headers: &HeaderMap, tls: bool) -> Self {
+        let lines = headers.get_all(COOKIE).into_iter().map(|line| line.as_bytes());
+        let text = lines.map(String::from_utf8_lossy).collect::<Vec<_>>().join(";");
+        let values = text.split(';').filter_map(|pair| {
+            let (name, value) = pair.trim().split_once('=')?;
+            Some((name.to_owned(), percent_decode_str(value).decode_utf8_lossy().into_owned()))
+        });
+        let port = header(headers, HOST.as_str()).rsplit(':').next().unwrap_or_default();
+        Self {
+            values: Params(values.collect()),
+            port: port.parse::<u16>().map(|port| format!("_{port}")).unwrap_or_default(),
+            // A proxy may terminate TLS.
+            secure: tls
+                || header(headers, ORIGIN.as_str()).starts_with("https:")
+                || header(headers, "x-forwarded-proto") == "https",
+        }
+    }
+
+    pub fn get(&self, name: &str) -> &str {
+        self.values.get(&format!("lakewright_{name}{}", self.port))
+    }
+
+    pub fn set(&self, response: &mut Response, name: &str, value: &str, seconds: u64) {
+        let cookie = format!(
+            "lakewright_{name}{}={}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{}",
+            self.port,
+            segment(value),
+            if self.secure { "; Secure" } else { "" }
+        );
+        if let Ok(cookie) = HeaderValue::try_from(cookie) {
+            response.headers_mut().append(SET_COOKIE, cookie);
+        }
+    }
+
+    pub fn remove(&self, response: &mut Response, name: &str) {
+        if !self.get(name).is_empty() {
+            self.set(response, name, "", 0);
+        }
+    }
+}

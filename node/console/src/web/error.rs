@@ -1,0 +1,107 @@
+//! Errors and their HTTP status codes.
+
+use arrow::error::ArrowError;
+use arrow_flight::error::FlightError;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use tonic::{Code, Status};
+
+pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
+
+/// A failure that is shown to the user.
+#[derive(Clone, Debug)]
+pub(crate) struct Error {
+    pub code: Code,
+    pub message: String,
+}
+
+impl Error {
+    pub fn invalid(message: impl Into<String>) -> Self {
+        Self { code: Code::InvalidArgument, message: message.into() }
+    }
+
+    pub fn not_found(message: impl Into<String>) -> Self {
+        Self { code: Code::NotFound, message: message.into() }
+    }
+
+    pub fn denied(message: impl Into<String>) -> Self {
+        Self { code: Code::PermissionDenied, message: message.into() }
+    }
+
+    pub fn internal(message: impl Into<String>) -> Self {
+        Self { code: Code::Internal, message: message.into() }
+    }
+
+    pub fn http_status(&self) -> StatusCode {
+        match self.code {
+            Code::InvalidArgument | Code::OutOfRange => StatusCode::BAD_REQUEST,
+            Code::Unauthenticated => StatusCode::UNAUTHORIZED,
+            Code::PermissionDenied => StatusCode::FORBIDDEN,
+            Code::NotFound => StatusCode::NOT_FOUND,
+            Code::AlreadyExists | Code::Aborted | Code::FailedPrecondition => StatusCode::CONFLICT,
+            Code::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
+            Code::Unavailable | Code::Cancelled => StatusCode::SERVICE_UNAVAILABLE,
+            _ => StatusCode::INTERNAL_SERVER_ERROR,
+        }
+    }
+}
+
+/// Returns a call's response, or `None` if the resource is missing or hidden from the user.
+pub(crate) fn optional<T>(result: Result<tonic::Response<T>, Status>) -> Result<Option<T>> {
+    match result {
+        Ok(response) => Ok(Some(response.into_inner())),
+        Err(s) if matches!(s.code(), Code::PermissionDenied | Code::NotFound) => Ok(None),
+        Err(s) => Err(s.into()),
+    }
+}
+
+impl std::fmt::Display for Error {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for Error {}
+
+impl IntoResponse for Error {
+    /// Returns plain text. The session middleware finds the extension and renders a page instead.
+    fn into_response(self) -> Response {
+        let mut response = (self.http_status(), self.message.clone()).into_response();
+        response.extensions_mut().insert(self);
+        response
+    }
+}
+
+impl From<Status> for Error {
+    fn from(status: Status) -> Self {
+        Self { code: status.code(), message: status.message().to_owned() }
+    }
+}
+
+impl From<lakewright_proto::Error> for Error {
+    fn from(e: lakewright_proto::Error) -> Self {
+        Self { code: e.code.to_grpc(), message: e.message }
+    }
+}
+
+impl From<FlightError> for Error {
+    fn from(e: FlightError) -> Self {
+        match e {
+            FlightError::Tonic(status) => (*status).into(),
+            FlightError::Arrow(e) => e.into(),
+            e => Self::internal(format!("cannot read the query result: {e}")),
+        }
+    }
+}
+
+impl From<ArrowError> for Error {
+    fn from(e: ArrowError) -> Self {
+        Self::internal(format!("cannot read the query result: {e}"))
+    }
+}
+
+impl From<askama::Error> for Error {
+    fn from(e: askama::Error) -> Self {
+        Self::internal(format!("cannot render the page: {e}"))
+    }
+}

@@ -1,0 +1,146 @@
+//! The frame around every page: the menu, breadcrumbs and account controls.
+
+use askama::Template;
+use axum::http::StatusCode;
+use axum::response::{Html, IntoResponse as _, Response};
+
+use super::context::Context;
+use super::cookies::{NOTICE, THEME};
+use super::error::Result;
+use super::markup::icon;
+
+/// An entry of the menu.
+pub(crate) struct Screen {
+    /// The first segment of its path.
+    pub key: &'static str,
+    pub label: &'static str,
+    pub icon: &'static str,
+    /// The permissions without which the screen is useless.
+    needs: &'static [&'static str],
+}
+
+const fn screen(
+    key: &'static str,
+    label: &'static str,
+    icon: &'static str,
+    needs: &'static [&'static str],
+) -> Screen {
+    Screen { key, label, icon, needs }
+}
+
+const MENU: [(&str, &[Screen]); 4] = [
+    ("", &[screen("", "Home", "home", &[])]),
+    (
+        "Ingest",
+        &[
+            screen("connectors", "Connectors", "plug", &["ReadConnectors"]),
+            screen("runs", "Runs", "play", &["ReadRuns"]),
+            screen("dead-letters", "Dead letters", "inbox", &["QueryData"]),
+            screen("packs", "Packs", "package", &["ReadPacks"]),
+        ],
+    ),
+    (
+        "Explore",
+        &[
+            screen("tables", "Tables", "table", &["ReadTables"]),
+            screen("sql", "SQL", "code", &["QueryData"]),
+            screen("metrics", "Metrics", "chart", &["QueryData"]),
+            screen("lineage", "Lineage", "graph", &["ReadLineage"]),
+            screen("search", "Search", "search", &["QueryData"]),
+        ],
+    ),
+    (
+        "Manage",
+        &[
+            screen("cluster", "Cluster", "server", &["ReadNode"]),
+            screen("tenants", "Tenants", "building", &["ManageTenants"]),
+            screen("users", "Users", "users", &["ReadUsers"]),
+            screen("tokens", "Tokens", "key", &[]),
+            screen("audit", "Audit log", "scroll", &["ReadAudit"]),
+        ],
+    ),
+];
+
+/// What the frame needs to know about a page.
+pub(crate) struct Page {
+    menu: &'static str,
+    title: String,
+    parents: Vec<(String, String)>,
+    assets: Vec<&'static str>,
+    status: StatusCode,
+}
+
+impl Page {
+    pub fn new(menu: &'static str, title: impl Into<String>) -> Self {
+        Self { menu, title: title.into(), parents: vec![], assets: vec![], status: StatusCode::OK }
+    }
+
+    /// Adds a breadcrumb.
+    pub fn parent(mut self, label: impl Into<String>, href: impl Into<String>) -> Self {
+        self.parents.push((label.into(), href.into()));
+        self
+    }
+
+    /// Adds a script or style sheet.
+    pub fn asset(mut self, name: &'static str) -> Self {
+        if !self.assets.contains(&name) {
+            self.assets.push(name);
+        }
+        self
+    }
+
+    pub fn status(self, status: StatusCode) -> Self {
+        Self { status, ..self }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "frame/layout.html")]
+struct Layout<'a> {
+    cx: &'a Context,
+    page: &'a Page,
+    body: &'a str,
+    theme: &'a str,
+    notice: &'a str,
+    initial: String,
+}
+
+impl Context {
+    /// Returns the screens that the user can use, by heading.
+    pub fn menu(&self) -> Vec<(&'static str, Vec<&'static Screen>)> {
+        let usable = |screen: &&Screen| screen.needs.iter().all(|need| self.can(need));
+        let groups = MENU.map(|(name, all)| (name, all.iter().filter(usable).collect::<Vec<_>>()));
+        groups.into_iter().filter(|(_, screens)| !screens.is_empty()).collect()
+    }
+
+    /// Returns whether the user can load files, which creates a connector and a pack.
+    pub fn can_load(&self) -> bool {
+        self.can("ManageConnectors") && self.can("ManagePacks")
+    }
+
+    /// Renders a template inside the frame.
+    pub fn render(&self, page: Page, body: &impl Template) -> Result<Response> {
+        self.frame(page, &body.render()?)
+    }
+
+    fn frame(&self, page: Page, body: &str) -> Result<Response> {
+        let page = if self.can_load() { page.asset("ingestion-drop.js") } else { page };
+        let cookies = &self.session.cookies;
+        let mut response = fragment(&Layout {
+            cx: self,
+            page: &page,
+            body,
+            theme: cookies.get(THEME),
+            notice: cookies.get(NOTICE),
+            initial: self.email().chars().take(1).collect(),
+        })?;
+        *response.status_mut() = page.status;
+        cookies.remove(&mut response, NOTICE);
+        Ok(response)
+    }
+}
+
+/// Renders a template without the frame.
+pub(crate) fn fragment(template: &impl Template) -> Result<Response> {
+    Ok(Html(template.render()?).into_response())
+}

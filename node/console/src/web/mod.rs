@@ -1,0 +1,20 @@
+//! What every screen uses: the request context, errors, the layout and formatting.
+
+mod asset;
+pub(crate) mod backend;
+mod context;
+pub(crate) mod cookies;
+mod error;
+pub(crate) mod fmt;
+mod layout;
+mod markup;
+mod params;
+
+pub(crate) use asset::Asset;
+pub(crate) use axum::response::Response;
+pub(crate) use backend::{Admin, Flight};
+pub(crate) use context::{Context, Session, PAGE_SIZE};
+pub(crate) use error::{optional, Error, Result};
+pub(crate) use layout::{fragment, Page};
+pub(crate) use markup::{icon, Markup};
+pub(crate) use params::{segment, url, Form, Params};

@@ -1,0 +1,91 @@
+"""Uploads behave as `lakewright load` does, with the user's rights."""
+
+import io
+import zipfile
+
+import pytest
+from console_site import Client, Site
+from ingestion_pages import directory, links, rows, submit, upload, words
+from lake import wait_until
+
+
+@pytest.fixture(scope="module")
+def token(site: Site) -> str:
+    return site.tenant("uploads")
+
+
+@pytest.fixture(scope="module")
+def client(site: Site, token: str) -> Client:
+    return site.http(token)
+
+
+def test_preview_changes_nothing_and_load_matches_the_cli(
+    site: Site, token: str, client: Client
+) -> None:
+    files = {
+        "orders.csv": 'ID;Total;Day;Zip\n7;1.200,50;03/04/2026;01067\n9;;05/06/2026;"a\r\n--b"\n'
+    }
+    page = upload(client, files)
+    assert "ambiguous date 03/04/2026" in words(page)
+    # Changed options are previewed even if the user asks to load.
+    page = submit(client, page, "load", dates="day-first")
+    for part in ("silver.orders New table 2 records", "Key: id.", "total decimal(", "day date"):
+        assert part in words(page)
+    assert "orders" not in words(client.get("/packs")) + words(client.get("/connectors"))
+    for _ in range(2):
+        assert "Read 2 Inserted 2" in words(submit(client, page, "load", dates="day-first"))
+    assert len(links(client.get("/runs?connector=orders"), "/runs/")) == 1
+    assert not list(site.node.data.glob("*uploads/*/*/orders.csv"))
+    site.cli(token, "load", directory(site, files), "--name=cli", "--dates=day-first")
+    loaded, expected = (
+        rows(site, token, f"SELECT * FROM {t} ORDER BY 1") for t in ("orders", "cli")
+    )
+    assert len(loaded) == 2 and loaded == expected
+
+
+def test_rows_without_a_key_belong_to_their_file_name(site: Site, client: Client) -> None:
+    def month(number: int) -> dict[str, str]:
+        return {"Größe 1%.csv": "day,n\n" + f"2026-0{number}-01,5\n" * 2}
+
+    page = submit(client, upload(client, month(1)), "load")
+    assert "Inserted 2" in words(page)
+    assert "Inserted 0 Updated 0 Unchanged 2" in words(
+        submit(client, upload(client, month(1)), "load")
+    )
+    page = upload(client, month(2))
+    assert "Größe 1%.csv would replace rows" in words(page)
+    assert str(site.node.data) not in page.text
+    assert "Existing table" in words(submit(client, page, "preview", mode="append"))
+    assert "Inserted 2 Updated 0" in words(submit(client, page, "load", mode="append"))
+
+
+def test_archives_encodings_and_unreadable_files_are_previewed(client: Client) -> None:
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as members:
+        members.writestr("cats.csv", "id,lives\n4,9\n")
+        members.writestr("dogs.ndjson", '{"id": 4, "good": true}\n')
+    cities = "id,city\n4,München und Köln\n".encode("cp1252")
+    page = upload(client, {"pets.zip": archive.getvalue(), "cities.csv": cities, "none.csv": ""})
+    for part in ("silver.cats", "silver.dogs", "München", "no records found in none.csv"):
+        assert part in words(page)
+
+
+@pytest.mark.parametrize("name", ["../x.csv", "/x.csv", "..", "x" * 300, ""], ids=range(5))
+def test_invalid_file_names_are_refused(client: Client, name: str) -> None:
+    reply = upload(client, {name: "id\n1\n"})
+    assert reply.status == 400
+    assert ("invalid file name" if name else "at least one file") in words(reply)
+
+
+def test_an_upload_is_private_and_needs_the_roles_of_load(site: Site, client: Client) -> None:
+    files = {"private.csv": "id,n\n4,5\n"}
+    assert upload(site.http(site.user("uploads", "analyst")), files).status == 403
+    operator = site.http(site.user("uploads", "operator"))
+    page = upload(operator, files)
+    assert "not allowed to load and pin packs" in words(submit(operator, page, "load"))
+    assert client.get(page.path).status == submit(client, page, "load").status == 404
+    assert links(operator.get("/load"), "/load/") == [page.path]
+    (copy,) = site.node.data.glob("*uploads/*/*/private.csv")
+    submit(operator, page, "discard")
+    assert operator.get(page.path).status == 404
+    wait_until("the copy is deleted", lambda: not copy.exists())
