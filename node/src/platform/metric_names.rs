@@ -139,6 +139,79 @@ metrics! {
     OBJECT_STORE_BYTES = "lakewright_object_store_bytes_total" Counter;
     /// Object store request duration in seconds. Labels: op.
     OBJECT_STORE_SECONDS = "lakewright_object_store_seconds" Histogram;
+    /// Records stored as dead letters, once for each entity that rejects them. Replays are not
+    /// counted. Labels: tenant, connector, reason.
+    REJECTED = "lakewright_rejected_records_total" Counter;
+    /// Unresolved dead letters of a Silver table. Labels: tenant, table.
+    DEAD_LETTERS = "lakewright_open_dead_letters" Gauge;
+    /// Fraction of valid records in a Silver table's last run that had records. Labels: tenant,
+    /// table.
+    QUALITY_SCORE = "lakewright_quality_score" Gauge;
+    /// The `max_age` of a table's strictest freshness rule. Labels: tenant, table.
+    TABLE_MAX_AGE = "lakewright_table_max_age_seconds" Gauge;
+    /// Finished runs. Labels: tenant, connector, status (succeeded, failed, cancelled).
+    RUNS = "lakewright_runs_total" Counter;
+    /// Unix time of a connector's last successful run other than a replay, in seconds. Labels:
+    /// tenant, connector.
+    RUN_SUCCEEDED = "lakewright_run_succeeded_at" Gauge;
+    /// Unix time of an active connector's last failed run, in seconds. Absent once each stream has
+    /// recovered. Labels: tenant, connector.
+    RUN_FAILED = "lakewright_run_failed_at" Gauge;
+    /// How long a run has been waiting for its source or a quota. Absent if no run waits. Labels:
+    /// tenant, connector.
+    RUN_WAITING = "lakewright_run_waiting_seconds" Gauge;
+    /// 1 if a connector is broken, otherwise 0. Labels: tenant, connector.
+    CONNECTOR_BROKEN = "lakewright_connector_broken" Gauge;
+    /// How long an active connector's scheduled start is overdue, or 0. Labels: tenant, connector.
+    SCHEDULE_OVERDUE = "lakewright_schedule_overdue_seconds" Gauge;
+    /// Starts skipped since the schedule was set. Labels: tenant, connector.
+    SCHEDULE_MISSED = "lakewright_schedule_missed_total" Counter;
+    /// Unix time of a mart's last build, in seconds. Labels: tenant, mart.
+    MART_BUILT = "lakewright_mart_built_at" Gauge;
+    /// 1 if a mart's inputs, pack or date have changed since its last build, otherwise 0. Labels:
+    /// tenant, mart.
+    MART_STALE = "lakewright_mart_stale" Gauge;
+    /// 1 if a mart's last build attempt failed, otherwise 0. Labels: tenant, mart.
+    MART_FAILED = "lakewright_mart_failed" Gauge;
+    /// Alerts raised. Labels: tenant, kind.
+    ALERTS = "lakewright_alerts_total" Counter;
+    /// Unix time of the last alert of a kind, in seconds. Labels: tenant, kind.
+    ALERT_RAISED = "lakewright_alert_raised_at" Gauge;
+    /// Alert conditions that have not ended. Labels: tenant, kind (freshness, lake_away,
+    /// clock_differs, backup_old).
+    ALERTS_ACTIVE = "lakewright_alerts_active" Gauge;
+    /// Source API calls reserved in the last 24 hours. Labels: quota.
+    QUOTA_USED = "lakewright_source_quota_used" Gauge;
+    /// Source API calls allowed in 24 hours. Labels: quota.
+    QUOTA_LIMIT = "lakewright_source_quota_limit" Gauge;
+    /// Tenants whose catalog metrics exceed a series limit or could not be read.
+    INCOMPLETE_TENANTS = "lakewright_metrics_incomplete_tenants" Gauge;
+    /// Queries running on this node. Labels: tenant.
+    QUERIES_RUNNING = "lakewright_queries_running" Gauge;
+    /// Maximum concurrent queries per tenant on this node (`flight.max_queries`).
+    QUERIES_LIMIT = "lakewright_queries_limit" Gauge;
+    /// Queries refused because the tenant had reached `flight.max_queries`. Labels: tenant.
+    QUERIES_REFUSED = "lakewright_queries_refused_total" Counter;
+    /// The value of `catalog.backup_every`, which is 0 if scheduled backups are off.
+    CATALOG_BACKUP_INTERVAL = "lakewright_catalog_backup_interval_seconds" Gauge;
+    /// Always 1. Labels: version.
+    BUILD_INFO = "lakewright_build_info" Gauge;
+    /// The machine's memory or the node's cgroup limit, whichever is lower.
+    MEMORY_LIMIT = "lakewright_memory_limit_bytes" Gauge;
+    /// Available space on the file system of `node.data_dir`.
+    DISK_FREE = "lakewright_disk_free_bytes" Gauge;
+    /// Size of the file system of `node.data_dir`.
+    DISK_SIZE = "lakewright_disk_size_bytes" Gauge;
+    /// Unix time at which the node started, in seconds.
+    PROCESS_START = "process_start_time_seconds" Gauge;
+    /// User and system CPU time of the node process.
+    PROCESS_CPU = "process_cpu_seconds_total" Counter;
+    /// Resident memory of the node process, under its standard name.
+    PROCESS_MEMORY = "process_resident_memory_bytes" Gauge;
+    /// Open file descriptors.
+    PROCESS_FILES = "process_open_fds" Gauge;
+    /// Maximum number of open file descriptors.
+    PROCESS_MAX_FILES = "process_max_fds" Gauge;
 }
 
 #[cfg(test)]
@@ -155,7 +228,7 @@ mod tests {
         for m in METRICS {
             assert!(seen.insert(m.name), "{} is defined twice", m.name);
             assert!(
-                m.name.starts_with("lakewright_")
+                (m.name.starts_with("lakewright_") || m.name.starts_with("process_"))
                     && m.name.bytes().all(|b| b.is_ascii_lowercase() || b == b'_'),
                 "{}",
                 m.name

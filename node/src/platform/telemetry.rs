@@ -1,5 +1,6 @@
 //! Logs on standard error, and metrics for Prometheus.
 
+use std::future::Future;
 use std::io::{self, IsTerminal as _};
 use std::sync::Arc;
 use std::time::Duration;
@@ -101,11 +102,14 @@ fn recorder(idle: Duration) -> Result<PrometheusRecorder, Error> {
 }
 
 /// Serves `GET /metrics` until `stop` is cancelled. Also drains histogram buffers between scrapes.
-pub async fn serve_metrics(
+pub async fn serve_metrics<F>(
     listener: TcpListener,
     handle: PrometheusHandle,
+    render: impl Fn(PrometheusHandle) -> F,
     stop: CancellationToken,
-) {
+) where
+    F: Future<Output = io::Result<String>> + Send + 'static,
+{
     let permits = Arc::new(Semaphore::new(MAX_SCRAPES));
     let mut upkeep = tokio::time::interval(Duration::from_secs(5));
     upkeep.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -126,17 +130,20 @@ pub async fn serve_metrics(
             upkeep.tick().await;
             continue;
         };
-        let handle = handle.clone();
+        let metrics = render(handle.clone());
         tokio::spawn(async move {
             // Ignore disconnects and timeouts.
-            let _ = tokio::time::timeout(SCRAPE_TIMEOUT, respond(stream, &handle)).await;
+            let _ = tokio::time::timeout(SCRAPE_TIMEOUT, respond(stream, metrics)).await;
             drop(permit);
         });
     }
 }
 
 /// Handles one HTTP request and closes the connection.
-async fn respond(mut stream: TcpStream, handle: &PrometheusHandle) -> io::Result<()> {
+async fn respond(
+    mut stream: TcpStream,
+    metrics: impl Future<Output = io::Result<String>>,
+) -> io::Result<()> {
     let mut head = Vec::with_capacity(1024);
     while !head.windows(4).any(|w| w == b"\r\n\r\n") {
         if head.len() >= MAX_HEAD || stream.read_buf(&mut head).await? == 0 {
@@ -145,7 +152,7 @@ async fn respond(mut stream: TcpStream, handle: &PrometheusHandle) -> io::Result
     }
     let line = head.split(|b| *b == b'\r').next().unwrap_or_default();
     let (status, body) = match line.split(|b| *b == b' ').collect::<Vec<_>>()[..] {
-        [b"GET", b"/metrics", ..] => ("200 OK", handle.render()),
+        [b"GET", b"/metrics", ..] => ("200 OK", metrics.await?),
         [b"GET", ..] => ("404 Not Found", "metrics are at /metrics\n".to_owned()),
         _ => ("405 Method Not Allowed", "only GET\n".to_owned()),
     };
@@ -210,7 +217,8 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let addr = listener.local_addr().unwrap();
         let stop = CancellationToken::new();
-        let served = tokio::spawn(serve_metrics(listener, handle, stop.clone()));
+        let render = |handle: PrometheusHandle| async move { Ok(handle.render()) };
+        let served = tokio::spawn(serve_metrics(listener, handle, render, stop.clone()));
 
         let text = ask(addr, "GET /metrics HTTP/1.1\r\nhost: x\r\n\r\n").await;
         assert!(text.starts_with("HTTP/1.1 200 OK\r\n"), "{text}");

@@ -1,0 +1,10 @@
+# Grafana reads PROMETHEUS_URL from its environment.
+apiVersion: 1
+datasources:
+  - name: Prometheus
+    type: prometheus
+    access: proxy
+    url: $PROMETHEUS_URL
+    isDefault: true
+    jsonData:
+      timeInterval: 15s
