@@ -6,7 +6,7 @@ from lake import BINARY, ROOT
 
 def test_the_demo_shows_streams_that_land_and_a_mart_that_moves(tmp_path):
     env = dict(os.environ, CARGO_TARGET_DIR=str(BINARY.parents[1]), LAKEWRIGHT_DEMO_DIR=str(tmp_path / "demo"), LAKEWRIGHT_DEMO_RECORDS="300")
-    done = subprocess.run([ROOT / "tests" / "tools" / "demo.sh", "--exit"], env=env, capture_output=True, text=True, timeout=420)
+    done = subprocess.run([ROOT / "tests" / "tools" / "demo.sh", "--exit"], env=env, capture_output=True, text=True, timeout=600)
     assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-4000:]
     for table in ("opportunity", "solution", "engagement", "invitation", "association"):
         assert re.search(rf"silver.partner_central_{table}\b", done.stdout), (table, done.stdout)

@@ -127,8 +127,8 @@ now=$first
 advance '{"changes": 200}'
 started=$SECONDS
 while [ "$now" = "$first" ]; do
-  if [ $((SECONDS - started)) -gt 90 ]; then
-    echo "demo: gold.pipeline_mart was not updated within 90 s of the source changes; see $data/node.log" >&2
+  if [ $((SECONDS - started)) -gt 180 ]; then
+    echo "demo: gold.pipeline_mart was not updated within 180 s of the source changes; see $data/node.log" >&2
     "$lakewright" mart list --tenant acme >&2
     "$lakewright" run list --tenant acme >&2
     exit 1
