@@ -127,6 +127,7 @@ pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> 
         created_at: Some(time(c.created_at)),
         version: c.version,
         shards: shards.into_iter().map(shard).collect(),
+        recent_runs: Vec::new(),
     }
 }
 
@@ -263,6 +264,7 @@ pub(super) fn layer_of(l: pb::Layer) -> Option<Layer> {
 
 pub(super) fn table(t: &Table) -> pb::Table {
     pb::Table {
+        open_dead_letters: 0,
         id: t.id.to_string(),
         tenant_id: t.tenant_id.to_string(),
         layer: layer(t.layer) as i32,

@@ -10,8 +10,10 @@ mod follow;
 mod idempotency;
 mod ingest;
 pub mod ingestion;
+mod lake;
 mod pages;
 mod push;
+mod run_index;
 mod service;
 pub mod tenancy;
 

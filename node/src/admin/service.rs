@@ -8,11 +8,14 @@ use lakewright_actors::runtime::turns::Turns;
 use lakewright_actors::services::Services;
 use lakewright_api::admin as pb;
 use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_publish::tables::{Options, Publisher};
+use lakewright_publish::vectors::LancePublisher;
 use lakewright_query::QueryEngine;
 use lakewright_storage::catalog::records::SealedSecret;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::admin::run_index::RunIndexes;
 use crate::admin::tenancy::new_tokens::NewTokens;
 use crate::auth::{DenialLog, Principal};
 use crate::backup::Backups;
@@ -32,6 +35,10 @@ pub struct NodeInfo {
     pub flight_address: String,
     /// Metrics address.
     pub metrics_address: String,
+    /// Console address, or empty if disabled.
+    pub console_address: String,
+    /// PostgreSQL address, or empty if disabled.
+    pub postgres_address: String,
     /// Object store URL.
     pub storage_url: String,
     /// Availability zone.
@@ -52,6 +59,8 @@ const MAX_VERIFICATIONS: usize = 2;
 pub struct AdminService {
     services: Arc<Services>,
     engine: Arc<QueryEngine>,
+    lance: LancePublisher,
+    publisher: Arc<Publisher>,
     secrets: Arc<KeyRing>,
     raft: RaftStatus,
     links: Links,
@@ -61,6 +70,7 @@ pub struct AdminService {
     verifying: Arc<Turns>,
     new_tokens: Arc<NewTokens>,
     denials: Arc<DenialLog>,
+    run_indexes: RunIndexes,
 }
 
 impl AdminService {
@@ -70,11 +80,22 @@ impl AdminService {
         engine: Arc<QueryEngine>,
         backups: Arc<Backups>,
         facts: NodeInfo,
-    ) -> Self {
+    ) -> Result<Self, Error> {
         let (services, secrets) = (Arc::clone(&parts.services), Arc::clone(&parts.keys));
         let (raft, links) = (parts.raft.status(), parts.links.clone());
-        Self {
+        let publish = &parts.config.publish;
+        let options = Options { enabled: publish.enabled, interval: publish.interval };
+        let mirror = crate::options::glue(&parts.config, &services)?;
+        Ok(Self {
+            publisher: Publisher::new(Arc::clone(&services), options, mirror),
             denials: Arc::new(DenialLog::new(services.catalog.clone())),
+            lance: LancePublisher {
+                services: Arc::clone(&services),
+                engine: Arc::clone(&engine),
+                is_enabled: parts.config.lance.enabled,
+                publish_every: parts.config.lance.publish_every,
+                keep_versions: parts.config.lance.keep_versions,
+            },
             services,
             engine,
             secrets,
@@ -84,7 +105,8 @@ impl AdminService {
             facts: Arc::new(facts),
             verifying: Arc::new(Turns::new(MAX_VERIFICATIONS)),
             new_tokens: Arc::default(),
-        }
+            run_indexes: RunIndexes::default(),
+        })
     }
 
     pub(crate) fn backups(&self) -> &Arc<Backups> {
@@ -99,12 +121,24 @@ impl AdminService {
         &self.engine
     }
 
+    pub(crate) fn publisher(&self) -> &Arc<Publisher> {
+        &self.publisher
+    }
+
+    pub(crate) fn lance(&self) -> &LancePublisher {
+        &self.lance
+    }
+
     pub(crate) fn verifying(&self) -> &Turns {
         &self.verifying
     }
 
     pub(crate) fn new_tokens(&self) -> &NewTokens {
         &self.new_tokens
+    }
+
+    pub(crate) fn run_indexes(&self) -> &RunIndexes {
+        &self.run_indexes
     }
 
     pub(crate) fn denials(&self) -> &Arc<DenialLog> {
@@ -206,6 +240,7 @@ calls! {
         update_tenant(UpdateTenantRequest) -> Tenant;
         suspend_tenant(SuspendTenantRequest) -> Tenant;
         create_user(CreateUserRequest) -> User;
+        get_caller(GetCallerRequest) -> GetCallerResponse;
         get_user(GetUserRequest) -> User;
         list_users(ListUsersRequest) -> ListUsersResponse;
         update_user(UpdateUserRequest) -> User;
@@ -220,6 +255,7 @@ calls! {
         list_marts(ListMartsRequest) -> ListMartsResponse;
         rebuild_mart(RebuildMartRequest) -> Mart;
         explain(ExplainRequest) -> ExplainResponse;
+        explain_query(ExplainQueryRequest) -> ExplainResponse;
         list_metrics(ListMetricsRequest) -> ListMetricsResponse;
         get_metric(GetMetricRequest) -> GetMetricResponse;
         explain_metric_change(ExplainMetricChangeRequest) -> MetricChange;
@@ -252,6 +288,7 @@ calls! {
         compact_table(CompactTableRequest) -> CompactTableResponse;
         list_quality_scores(ListQualityScoresRequest) -> ListQualityScoresResponse;
         list_quality_results(ListQualityResultsRequest) -> ListQualityResultsResponse;
+        list_open_alerts(ListOpenAlertsRequest) -> ListAlertsResponse;
         list_alerts(ListAlertsRequest) -> ListAlertsResponse;
         set_schedule(SetScheduleRequest) -> Schedule;
         list_schedules(ListSchedulesRequest) -> ListSchedulesResponse;
@@ -263,7 +300,10 @@ calls! {
         create_sink(CreateSinkRequest) -> Sink;
         list_sinks(ListSinksRequest) -> ListSinksResponse;
         delete_sink(DeleteSinkRequest) -> DeleteSinkResponse;
+        list_lance_datasets(ListLanceDatasetsRequest) -> ListLanceDatasetsResponse;
+        publish_lance_datasets(PublishLanceDatasetsRequest) -> ListLanceDatasetsResponse;
         list_dead_letters(ListDeadLettersRequest) -> ListDeadLettersResponse;
+        group_dead_letters(GroupDeadLettersRequest) -> GroupDeadLettersResponse;
         get_dead_letter(GetDeadLetterRequest) -> DeadLetter;
         replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse;
         walk_lineage(WalkLineageRequest) -> WalkLineageResponse;
@@ -271,6 +311,21 @@ calls! {
         create_backup(CreateBackupRequest) -> Backup;
         list_backups(ListBackupsRequest) -> ListBackupsResponse;
         reseal_secrets(ResealSecretsRequest) -> ResealSecretsResponse;
+        publish_tables(PublishTablesRequest) -> PublishTablesResponse;
+        get_lifecycle_policy(GetLifecyclePolicyRequest) -> LifecyclePolicy;
+        update_lifecycle_policy(UpdateLifecyclePolicyRequest) -> LifecyclePolicy;
+        expire_data(ExpireDataRequest) -> ExpireDataResponse;
+        tier_files(TierFilesRequest) -> TierFilesResponse;
+        get_storage_cost(GetStorageCostRequest) -> StorageCost;
+        create_hold(CreateHoldRequest) -> Hold;
+        list_holds(ListHoldsRequest) -> ListHoldsResponse;
+        release_hold(ReleaseHoldRequest) -> ReleaseHoldResponse;
+        plan_subject_erasure(PlanSubjectErasureRequest) -> SubjectErasurePlan;
+        start_subject_erasure(StartSubjectErasureRequest) -> SubjectErasure;
+        get_subject_erasure(SubjectErasureRequest) -> SubjectErasure;
+        list_subject_erasures(ListSubjectErasuresRequest) -> ListSubjectErasuresResponse;
+        get_erasure_certificate(GetErasureCertificateRequest) -> ErasureCertificate;
+        lift_subject_erasure(SubjectErasureRequest) -> SubjectErasure;
         release_backup(ReleaseBackupRequest) -> ReleaseBackupResponse;
     }
     streams {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use base64::Engine as _;
+use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME};
 use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, UserId};
 use lakewright_storage::catalog::records::{Role, Status, Tenant, Token, User};
 use subtle::ConstantTimeEq as _;
@@ -136,7 +137,10 @@ impl Authenticator {
                 r.token.name
             )));
         }
-        if r.token.expires_at.is_some_and(|at| at <= self.directory.now()) {
+        // A link's stored expiry limits the session that it opens. The link itself ends sooner.
+        let link_ends = (r.token.name == LINK_TOKEN_NAME)
+            .then(|| r.token.created_at + LINK_LIFETIME.as_micros() as i64);
+        if r.token.expires_at.into_iter().chain(link_ends).any(|at| at <= self.directory.now()) {
             return Err(unauthenticated(format!(
                 "token {:?} has expired; create a new one with `lakewright token create`",
                 r.token.name

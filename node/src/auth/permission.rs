@@ -60,11 +60,13 @@ pub enum Action {
     ReadAudit,
     /// Back up the catalog and release the deletion hold after a restore.
     ManageBackups,
+    /// Change retention periods, legal holds and storage tiers.
+    ManageRetention,
 }
 
 impl Action {
     /// All actions, for tests and documentation.
-    pub const ALL: [Self; 26] = [
+    pub const ALL: [Self; 27] = [
         Self::ReadNode,
         Self::ManageNodes,
         Self::ManageTenants,
@@ -91,6 +93,7 @@ impl Action {
         Self::ReadLineage,
         Self::ReadAudit,
         Self::ManageBackups,
+        Self::ManageRetention,
     ];
 
     fn describe(self) -> &'static str {
@@ -121,6 +124,7 @@ impl Action {
             Self::ReadLineage => "view lineage",
             Self::ReadAudit => "view the audit log",
             Self::ManageBackups => "back up the catalog",
+            Self::ManageRetention => "manage retention, legal holds and storage tiers",
         }
     }
 }
@@ -144,6 +148,7 @@ pub fn allowed(role: Role, action: Action) -> bool {
                 | A::ReadTables
                 | A::ReadAlerts
                 | A::ManageWebhooks
+                | A::ManageRetention
                 | A::ReadAudit
         ),
         Role::Operator => matches!(
@@ -218,6 +223,7 @@ pub fn allowed_across_tenants(action: Action) -> bool {
             | A::ManageModels
             | A::ReadAudit
             | A::ManageBackups
+            | A::ManageRetention
     )
 }
 

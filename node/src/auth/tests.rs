@@ -111,6 +111,17 @@ fn the_hash_of_a_token_is_frozen() {
 const FROZEN_HASH: &str = "0844ac528229aaa2b14e90a3c51e8123df36ef8e9591edac511f0153d41b77dc";
 
 #[test]
+fn an_unused_console_link_expires_after_fifteen_minutes() {
+    for (minutes, accepted) in [(14, true), (15, false)] {
+        let (auth, secret) = with(|r| {
+            r.token.name = lakewright_console::LINK_TOKEN_NAME.into();
+            r.token.created_at = NOW - minutes * 60_000_000;
+        });
+        assert_eq!(auth.bearer(secret.expose()).is_ok(), accepted);
+    }
+}
+
+#[test]
 fn bearer_and_basic_give_the_same_principal() {
     let (auth, secret) = with(|_| {});
     let bearer = auth.header(&format!("Bearer {}", secret.expose())).unwrap();
@@ -198,6 +209,7 @@ fn the_permission_table() {
         ReadLineage       . x x x .
         ReadAudit         x . . . x
         ManageBackups     . . . . x
+        ManageRetention   x . . . x
     ";
     let rows: Vec<Vec<&str>> = table
         .lines()

@@ -11,7 +11,8 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use lakewright_api::admin::{
-    CreateTenantRequest, CreateTokenRequest, CreateUserRequest, GetNodeRequest, Role,
+    CreateTenantRequest, CreateTokenRequest, CreateUserRequest, GetNodeRequest,
+    PublishTablesRequest, Role,
 };
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::Value;
@@ -118,6 +119,20 @@ pub(super) async fn ready(ctx: &Context) -> Result<(Context, bool), Error> {
             globals.token = supplied.or(globals.token);
             Ok((Context { globals, out: ctx.out }, true))
         }
+    }
+}
+
+/// Publishes the local node's tables as Iceberg, since it may be stopped before they are due.
+pub(super) async fn publish(ctx: &Context, mut admin: Admin) {
+    use tonic::Code::{InvalidArgument, PermissionDenied, Unimplemented};
+    if address(Path::new(DATA), "admin").as_ref() != Some(&ctx.globals.server) {
+        return;
+    }
+    let request = PublishTablesRequest { tenant: ctx.tenant(), ..Default::default() };
+    let Err(status) = admin.publish_tables(request).await else { return };
+    // Publishing may be turned off, not permitted to this user or unknown to an older node.
+    if !matches!(status.code(), InvalidArgument | PermissionDenied | Unimplemented) {
+        ctx.out.remark(&format!("the Iceberg tables are out of date: {}", status.message()));
     }
 }
 
@@ -262,7 +277,9 @@ fn place(ctx: &Context) -> PathBuf {
 pub(super) async fn end(ctx: &Context) -> Result<bool, Error> {
     let dir = place(ctx);
     let Some(pid) = process(&dir) else { return Ok(false) };
-    let result = Command::new("kill").arg(&pid).status().map_err(|e| io_error("kill", &e))?;
+    // Minimal systems have no `kill` program, only the shell's built-in command.
+    let result = Command::new("/bin/sh").args(["-c", "kill \"$0\"", &pid]).status();
+    let result = result.map_err(|e| io_error("kill", &e))?;
     if !result.success() {
         return Err(Error::new(
             ErrorCode::PermissionDenied,

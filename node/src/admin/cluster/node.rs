@@ -28,6 +28,8 @@ impl AdminService {
             admin_address: facts.admin_address.clone(),
             flight_address: facts.flight_address.clone(),
             metrics_address: facts.metrics_address.clone(),
+            console_address: facts.console_address.clone(),
+            postgres_address: facts.postgres_address.clone(),
             storage_url: facts.storage_url.clone(),
             health: pb::NodeHealth::Ok as i32,
             problems: Vec::new(),

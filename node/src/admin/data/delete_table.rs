@@ -49,11 +49,14 @@ impl AdminService {
         }
         let changes =
             if table.changes.is_some() { " Its change history is also deleted." } else { "" };
-        let notes = vec![format!(
+        let mut notes = vec![format!(
             "It contains {} rows.{changes} Bronze records are kept, so pinning a pack that \
              defines the table recreates it.",
             table.rows
         )];
+        if self.services().catalog.view().retained_offsets(&table)?.is_some() {
+            notes.push("Rows whose source records have expired cannot be recreated.".to_owned());
+        }
         let response = pb::DeleteResponse {
             what: format!("table {shown}"),
             id: table.id.to_string(),

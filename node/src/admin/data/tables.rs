@@ -5,21 +5,21 @@ use std::sync::Arc;
 use lakewright_actors::reprocess::verify::verify_index;
 use lakewright_api::admin as pb;
 use lakewright_api::cluster::CompactRequest;
-use lakewright_proto::{CommitSeq, Error, ErrorCode, TableId, TenantId};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::SEARCH;
-use lakewright_storage::catalog::keyspace::Buckets;
+use lakewright_storage::catalog::keyspace::{Buckets, TableQuality};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::table::stored_schema::decode_schema;
 use tokio::sync::oneshot;
 use tonic::Request;
 
-use crate::admin::access::not_found;
+use crate::admin::access::{not_found, Caller};
 use crate::admin::convert;
 use crate::admin::follow::failure;
 use crate::admin::pages::page;
 use crate::admin::service::AdminService;
-use crate::auth::Action;
+use crate::auth::{authorize, Action};
 
 /// Maximum reported lag, in Bronze commits.
 const LAG_CAP: usize = 1_000;
@@ -46,6 +46,18 @@ impl AdminService {
         first.ok_or_else(|| not_found(format_args!("table {name:?}")))
     }
 
+    fn table_message(&self, caller: &Caller, table: &Table) -> Result<pb::Table, Error> {
+        let mut message = convert::table(table);
+        if table.layer == Layer::Silver
+            && authorize(&caller.principal, Action::ReadQuality, table.tenant_id).is_ok()
+        {
+            let key = (table.tenant_id, table.name.clone());
+            let quality = self.services().catalog.view().get::<TableQuality>(&key)?;
+            message.open_dead_letters = quality.map_or(0, |summary| summary.unresolved());
+        }
+        Ok(message)
+    }
+
     pub(crate) async fn list_tables(
         &self,
         request: Request<pb::ListTablesRequest>,
@@ -58,7 +70,10 @@ impl AdminService {
         all.retain(|t| layer.is_none_or(|l| t.layer == l));
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
         Ok(pb::ListTablesResponse {
-            tables: rows.iter().map(convert::table).collect(),
+            tables: rows
+                .iter()
+                .map(|t| self.table_message(&caller, t))
+                .collect::<Result<_, _>>()?,
             next_page_token,
         })
     }
@@ -100,7 +115,7 @@ impl AdminService {
             };
         drop(view);
         Ok(pb::DescribeTableResponse {
-            table: Some(convert::table(&table)),
+            table: Some(self.table_message(&caller, &table)?),
             columns,
             buckets: buckets.into_iter().map(bucket).collect(),
             rebuild: self.table_rebuild(&table),

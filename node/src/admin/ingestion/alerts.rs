@@ -1,19 +1,32 @@
 //! Lists alerts by tenant or run.
 
+use std::collections::HashSet;
+
 use lakewright_api::admin as pb;
 use lakewright_proto::{ConnectorId, Error, RunId};
-use lakewright_storage::catalog::keyspace::Alerts;
-use lakewright_storage::catalog::records::{Alert, Run};
+use lakewright_storage::catalog::keyspace::{Alerts, Conditions};
+use lakewright_storage::catalog::records::{Alert, Run, CONDITIONS};
 use lakewright_storage::catalog::{Catalog, Read as _};
 use tonic::Request;
 
 use crate::admin::convert;
-use crate::admin::pages::page;
+use crate::admin::pages::{limit, offset, page};
 use crate::admin::service::AdminService;
 use crate::auth::Action;
 
 /// Maximum alerts in a run's final progress message.
 const MAX_RUN_ALERTS: usize = 100;
+/// How long an alert that is not a condition counts as open, in microseconds.
+const OPEN_FOR: i64 = 86_400_000_000;
+/// Maximum number of such alerts in a response.
+const MAX_OPEN: usize = 200;
+/// Kinds that the catalog does not track as conditions, and the kinds that resolve them.
+const RECOVERIES: [(&str, &str); 4] = [
+    ("index_late", "index_caught_up"),
+    ("index_recall", "index_recall_restored"),
+    ("metric_restated", "metric_restored"),
+    ("sink_failed", "sink_restored"),
+];
 
 /// An alert filter. Unset fields match all alerts.
 #[derive(Debug, Default)]
@@ -32,6 +45,36 @@ impl AlertFilter {
 }
 
 impl AdminService {
+    pub(crate) async fn list_open_alerts(
+        &self,
+        request: Request<pb::ListOpenAlertsRequest>,
+    ) -> Result<pb::ListAlertsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
+        let (tenant, catalog) = (caller.tenant.id, &self.services().catalog);
+        let oldest = lakewright_storage::clock::now_us() - OPEN_FOR;
+        let (mut seen, mut alerts) = (HashSet::new(), Vec::new());
+        catalog.back::<Alerts>(&tenant, None, |_, alert| {
+            let kind = alert.kind.as_str();
+            let resolves = RECOVERIES.iter().find(|pair| pair.1 == kind).map(|pair| pair.0);
+            let key = (resolves.unwrap_or(kind).to_owned(), alert.subject.clone());
+            let is_condition = CONDITIONS.iter().any(|pair| pair.0 == kind || pair.1 == kind);
+            if seen.insert(key) && resolves.is_none() && !is_condition && alert.at >= oldest {
+                alerts.push(convert::alert(&alert));
+            }
+            alert.at >= oldest && alerts.len() < MAX_OPEN
+        })?;
+        let view = catalog.view();
+        for ((_, kind, subject), since) in view.scan::<Conditions>(&tenant)? {
+            // The alert itself may have been deleted to make room for newer ones.
+            let raised = view.get::<Alerts>(&(tenant, since as u64))?;
+            let raised = raised.filter(|alert| alert.kind == kind && alert.subject == subject);
+            let message = raised.map(|alert| alert.message).unwrap_or_default();
+            let at = Some(convert::time(since));
+            alerts.push(pb::Alert { at, kind, subject, message, ..Default::default() });
+        }
+        Ok(pb::ListAlertsResponse { alerts, next_page_token: String::new() })
+    }
+
     pub(crate) async fn list_alerts(
         &self,
         request: Request<pb::ListAlertsRequest>,
@@ -47,14 +90,20 @@ impl AdminService {
             },
             run: if r.run_id.is_empty() { None } else { Some(r.run_id.parse()?) },
         };
-        let all = self
-            .services()
-            .catalog
-            .view()
-            .scan::<Alerts>(&caller.tenant.id)
-            .map_err(Error::from)?;
-        let found: Vec<Alert> =
-            all.into_iter().rev().map(|(_, a)| a).filter(|a| wanted.takes(a)).collect();
+        let (needed, mut found) = (offset(&r.page_token)? + limit(r.page_size), Vec::new());
+        let catalog = &self.services().catalog;
+        if wanted.kind.is_none() && wanted.connector.is_none() && wanted.run.is_none() {
+            catalog.back::<Alerts>(&caller.tenant.id, None, |_, alert| {
+                found.push(alert);
+                found.len() <= needed
+            })?;
+        } else {
+            // A filter may have to read every alert, which is faster in key order.
+            catalog.each::<Alerts>(&caller.tenant.id, |_, alert| {
+                found.extend(wanted.takes(&alert).then_some(alert));
+            })?;
+            found.reverse();
+        }
         let (rows, next_page_token) = page(found, r.page_size, &r.page_token)?;
         Ok(pb::ListAlertsResponse {
             alerts: rows.iter().map(convert::alert).collect(),

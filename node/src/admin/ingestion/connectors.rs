@@ -19,8 +19,12 @@ use super::connector_secrets::StoredSecrets;
 use crate::admin::access::{not_found, Caller};
 use crate::admin::convert;
 use crate::admin::pages::page;
+use crate::admin::run_index::RunFilter;
 use crate::admin::service::AdminService;
-use crate::auth::Action;
+use crate::auth::{authorize, Action};
+
+/// Maximum runs returned with each listed connector.
+const MAX_RECENT_RUNS: u32 = 20;
 
 fn parse(config_json: &str) -> Result<Value, Error> {
     serde_json::from_str(config_json).map_err(|e| {
@@ -222,8 +226,23 @@ impl AdminService {
             all.into_iter().map(|(_, c)| c).filter(|c| deleted_at(c).is_none()).collect();
         all.sort_by(|a, b| a.name.cmp(&b.name));
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
-        let connectors =
+        let mut connectors: Vec<pb::Connector> =
             rows.iter().map(|c| self.connector_message(c, false)).collect::<Result<_, _>>()?;
+        if r.recent_runs > 0 {
+            authorize(&caller.principal, Action::ReadRuns, caller.tenant.id)?;
+            let limit = r.recent_runs.min(MAX_RECENT_RUNS) as usize;
+            let filters: Vec<RunFilter> = rows
+                .iter()
+                .map(|c| RunFilter { connector: Some(c.id), limit, ..RunFilter::default() })
+                .collect();
+            let found = self
+                .run_indexes()
+                .find(&self.services().catalog, caller.tenant.id, filters)
+                .await?;
+            for (connector, runs) in connectors.iter_mut().zip(found) {
+                connector.recent_runs = runs.iter().map(|run| self.run_message(run)).collect();
+            }
+        }
         Ok(pb::ListConnectorsResponse { connectors, next_page_token })
     }
 

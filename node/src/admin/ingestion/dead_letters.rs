@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::{Duration, Instant};
 
 use lakewright_actors::reprocess::replay::{replay, MAX_ADDRESSES};
-use lakewright_actors::reprocess::resolved::Resolution::{Accepted, Superseded};
+use lakewright_actors::reprocess::resolved::Resolution::{self, Accepted, Superseded};
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, Layer, RecordAddress, RunId, ShardId, TableId};
 use lakewright_storage::catalog::command::Command;
@@ -13,12 +13,13 @@ use lakewright_storage::catalog::records::{QualitySummary, Run, Table, Tenant};
 use lakewright_storage::catalog::Read as _;
 use tonic::Request;
 
-use super::open_letters::{close_resolved, with_replays, LastReplays, ReplaySelection};
+use super::open_letters::{close_resolved, LastReplays, ReplaySelection};
 use super::quality::next;
 use crate::admin::access::not_found;
 use crate::admin::convert::{self, time};
 use crate::admin::data::sql::{equals, filter, quote, Columns};
 use crate::admin::pages::{limit, offset};
+use crate::admin::run_index::RunFilter;
 use crate::admin::service::AdminService;
 use crate::auth::Action;
 
@@ -38,7 +39,41 @@ const COUNT_INTERVAL: Duration = Duration::from_secs(10);
 /// After counting a table, the node pauses for this multiple of the time that it took.
 const COUNT_PAUSE: u32 = 20;
 
+/// Returns the condition for one group.
+fn of_cause(cause: Option<&pb::DeadLetterCause>) -> Option<String> {
+    let pb::DeadLetterCause { entity, reason, rule } = cause?;
+    let columns = [("entity", entity), ("reason", reason), ("rule", rule)];
+    Some(
+        columns
+            .map(|(name, value)| format!("coalesce({name}, '') = {}", quote(value)))
+            .join(" AND "),
+    )
+}
+
 impl AdminService {
+    /// Returns the condition for a connector, unless `name` is empty.
+    fn of_connector(&self, tenant: &Tenant, name: &str) -> Result<Option<String>, Error> {
+        if name.is_empty() {
+            return Ok(None);
+        }
+        Ok(equals("connector_id", &self.past_connector(tenant.id, name)?.id.to_string()))
+    }
+
+    /// Returns the condition for a run and its replays, any of which may hold a record's open dead
+    /// letter.
+    async fn of_run(&self, tenant: &Tenant, run: &str) -> Result<Option<String>, Error> {
+        if run.is_empty() {
+            return Ok(None);
+        }
+        let replays =
+            RunFilter { replay_of: Some(run.parse()?), limit: usize::MAX, ..RunFilter::default() };
+        let found =
+            self.run_indexes().find(&self.services().catalog, tenant.id, vec![replays]).await?;
+        let mut ids = vec![quote(run)];
+        ids.extend(found.iter().flatten().map(|replay| quote(&replay.id.to_string())));
+        Ok(Some(format!("ingestion_run_id IN ({})", ids.join(", "))))
+    }
+
     async fn letters(
         &self,
         tenant: &Tenant,
@@ -82,13 +117,14 @@ impl AdminService {
     ) -> Result<pb::ListDeadLettersResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
         let r = request.into_inner();
-        let connector = match r.connector.as_str() {
-            "" => String::new(),
-            name => self.past_connector(caller.tenant.id, name)?.id.to_string(),
+        let of_run = match r.with_replays {
+            true => self.of_run(&caller.tenant, &r.run_id).await?,
+            false => equals("ingestion_run_id", &r.run_id),
         };
         let wanted = filter([
-            equals("connector_id", &connector),
-            equals("ingestion_run_id", &r.run_id),
+            self.of_connector(&caller.tenant, &r.connector)?,
+            of_run,
+            of_cause(r.cause.as_ref()),
             equals("entity", &r.entity),
             equals("reason", &r.reason),
         ]);
@@ -131,6 +167,41 @@ impl AdminService {
                 });
             }
         }
+    }
+
+    pub(crate) async fn group_dead_letters(
+        &self,
+        request: Request<pb::GroupDeadLettersRequest>,
+    ) -> Result<pb::GroupDeadLettersResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let r = request.into_inner();
+        let of_run = self.of_run(&caller.tenant, &r.run_id).await?;
+        let wanted = filter([
+            self.of_connector(&caller.tenant, &r.connector)?,
+            of_run,
+            equals("entity", &r.entity),
+        ]);
+        let (mut counts, mut open) = (BTreeMap::<[String; 3], pb::DeadLetterGroup>::new(), 0);
+        let count = |letters: Vec<pb::DeadLetter>| {
+            for letter in letters.into_iter().filter(|letter| letter.open) {
+                let group = counts.entry([letter.entity, letter.reason, letter.rule]).or_default();
+                (group.detail, group.last_rejected_at) = (letter.detail, letter.rejected_at);
+                group.count += 1;
+                open += 1;
+            }
+            open <= MAX_ADDRESSES
+        };
+        let is_complete =
+            self.scan_letters(&caller.tenant, &wanted, &[Accepted, Superseded], count).await?;
+        let mut groups = Vec::new();
+        for ([entity, reason, rule], group) in counts {
+            groups.push(pb::DeadLetterGroup {
+                cause: Some(pb::DeadLetterCause { entity, reason, rule }),
+                ..group
+            });
+        }
+        groups.sort_by_key(|group| std::cmp::Reverse(group.count));
+        Ok(pb::GroupDeadLettersResponse { groups, truncated: !is_complete })
     }
 
     pub(crate) async fn get_dead_letter(
@@ -185,18 +256,23 @@ impl AdminService {
                 .collect();
             format!("({})", each.join(" OR "))
         });
-        let of_run = if r.run_id.is_empty() {
-            None
-        } else {
-            let runs = with_replays(&self.services().catalog, caller.tenant.id, &r.run_id)?;
-            Some(format!(
-                "ingestion_run_id IN ({})",
-                runs.iter().map(|id| quote(id)).collect::<Vec<_>>().join(", ")
-            ))
+        let of_run = self.of_run(&caller.tenant, &r.run_id).await?;
+        let wanted = filter([
+            self.of_connector(&caller.tenant, &r.connector)?,
+            of_run,
+            of_cause(r.cause.as_ref()),
+            equals("entity", &r.entity),
+            equals("reason", &r.reason),
+            chosen,
+        ]);
+        let mut chosen = ReplaySelection::default();
+        // Closed dead letters remain in the table, so count only open ones towards the limit.
+        let select = |letters: Vec<pb::DeadLetter>| {
+            chosen.add(letters);
+            chosen.open() <= MAX_ADDRESSES
         };
-        let wanted =
-            filter([of_run, equals("entity", &r.entity), equals("reason", &r.reason), chosen]);
-        let chosen = self.open_letters(&caller.tenant, &wanted).await?;
+        // A record that a rebuild accepted is still replayed, which corrects its quality score.
+        self.scan_letters(&caller.tenant, &wanted, &[Superseded], select).await?;
         let mut by_run: BTreeMap<String, BTreeSet<RecordAddress>> = BTreeMap::new();
         for letter in &chosen.letters {
             // Attribute repeated replays to the run that originally read the record.
@@ -226,26 +302,28 @@ impl AdminService {
         Ok(response)
     }
 
-    /// Selects matching open dead letters, up to the replay limit plus one page, and counts skipped
-    /// records.
-    async fn open_letters(&self, tenant: &Tenant, wanted: &str) -> Result<ReplaySelection, Error> {
-        let (mut chosen, mut checks, mut start) =
-            (ReplaySelection::default(), LastReplays::default(), 0);
-        // Closed dead letters remain in the table, so count only open ones towards the limit.
+    /// Passes pages of dead letters to `visit`, oldest first, until it returns false. Returns whether
+    /// all were visited.
+    async fn scan_letters(
+        &self,
+        tenant: &Tenant,
+        wanted: &str,
+        closed_by: &[Resolution],
+        mut visit: impl FnMut(Vec<pb::DeadLetter>) -> bool,
+    ) -> Result<bool, Error> {
+        let (mut checks, mut start) = (LastReplays::default(), 0);
         loop {
             let sql = format!(
-                "SELECT {PLAIN} FROM system.dead_letters {wanted} ORDER BY rejected_at, address_shard, address_offset, entity \
-                 LIMIT {MAX_ADDRESSES} OFFSET {start}"
+                "SELECT {PLAIN} FROM system.dead_letters {wanted} ORDER BY rejected_at, address_shard, address_offset, entity, \
+                 ingestion_run_id LIMIT {MAX_ADDRESSES} OFFSET {start}"
             );
             let mut found = self.letters(tenant, &sql, false).await?;
             let count = found.len();
             checks.mark(&self.services().catalog, tenant.id, &mut found)?;
-            // A record that a rebuild accepted is still replayed, which corrects its quality score.
-            close_resolved(self.services(), tenant.id, &mut found, &[Superseded]).await?;
-            chosen.add(found);
+            close_resolved(self.services(), tenant.id, &mut found, closed_by).await?;
             start += count;
-            if count < MAX_ADDRESSES || chosen.open() > MAX_ADDRESSES {
-                return Ok(chosen);
+            if !visit(found) || count < MAX_ADDRESSES {
+                return Ok(count < MAX_ADDRESSES);
             }
         }
     }

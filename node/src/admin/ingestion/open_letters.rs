@@ -8,8 +8,7 @@ use lakewright_actors::reprocess::resolved::{resolutions, Resolution};
 use lakewright_actors::services::Services;
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, RunId, ShardId, TenantId};
-use lakewright_storage::catalog::keyspace::{Runs, Shards, Tables};
-use lakewright_storage::catalog::records::Run;
+use lakewright_storage::catalog::keyspace::{Shards, Tables};
 use lakewright_storage::catalog::{Catalog, Read as _};
 
 /// The latest replay of each record, loaded lazily per shard.
@@ -127,23 +126,6 @@ impl ReplaySelection {
     pub(crate) fn already_replayed(&self) -> u64 {
         self.closed.difference(&self.open).count() as u64
     }
-}
-
-/// Returns the IDs of a run and its replays, any of which may hold a record's open dead letter.
-pub(crate) fn with_replays(
-    catalog: &Catalog,
-    tenant: TenantId,
-    run: &str,
-) -> Result<Vec<String>, Error> {
-    let id: RunId = run.parse()?;
-    let mut all = vec![run.to_owned()];
-    // Replays are always newer than the original run.
-    let visit = |(_, replay): (TenantId, RunId), r: Run| {
-        all.extend((r.replay_of == Some(id)).then(|| replay.to_string()));
-        replay > id
-    };
-    catalog.back::<Runs>(&tenant, None, visit).map_err(Error::from)?;
-    Ok(all)
 }
 
 #[cfg(test)]

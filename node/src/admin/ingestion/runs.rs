@@ -23,6 +23,7 @@ use super::alerts;
 use crate::admin::access::not_found;
 use crate::admin::convert;
 use crate::admin::pages::{limit, token};
+use crate::admin::run_index::{newest, RunFilter};
 use crate::admin::service::AdminService;
 use crate::auth::Action;
 
@@ -30,7 +31,7 @@ use crate::auth::Action;
 const PROGRESS: Duration = Duration::from_millis(250);
 
 impl AdminService {
-    fn run_message(&self, run: &Run) -> pb::IngestionRun {
+    pub(super) fn run_message(&self, run: &Run) -> pb::IngestionRun {
         let view = self.services().catalog.view();
         let connector = view.get::<Connectors>(&(run.tenant_id, run.connector_id)).ok().flatten();
         let waits = view.wait_reason(run).ok().flatten();
@@ -167,26 +168,24 @@ impl AdminService {
         } else {
             Some(self.past_connector(caller.tenant.id, &r.connector)?.id)
         };
-        let is_wanted = |run: &Run| {
-            only.is_none_or(|c| run.connector_id == c)
-                && (r.status() == pb::RunStatus::Unspecified
-                    || convert::run_status(run.status) == r.status())
+        let status = match r.status() {
+            pb::RunStatus::Unspecified => None,
+            pb::RunStatus::Running => Some(RunStatus::Running),
+            pb::RunStatus::Settling => Some(RunStatus::Settling),
+            pb::RunStatus::Succeeded => Some(RunStatus::Succeeded),
+            pb::RunStatus::Failed => Some(RunStatus::Failed),
+            pb::RunStatus::Cancelled => Some(RunStatus::Cancelled),
         };
         // The token is the last returned run ID. IDs are ordered by time.
-        let before = if r.page_token.is_empty() {
-            None
+        let before = if r.page_token.is_empty() { None } else { Some(token(&r.page_token)?) };
+        let (catalog, size) = (&self.services().catalog, limit(r.page_size));
+        let mut rows = if only.is_none() && status.is_none() {
+            newest(catalog, caller.tenant.id, before, size + 1)?
         } else {
-            Some((caller.tenant.id, token(&r.page_token)?))
+            let filter =
+                RunFilter { connector: only, status, replay_of: None, before, limit: size + 1 };
+            self.run_indexes().find(catalog, caller.tenant.id, vec![filter]).await?.concat()
         };
-        let (size, mut rows) = (limit(r.page_size), Vec::new());
-        let visit = |_, run: Run| {
-            rows.extend(Some(run).filter(is_wanted));
-            rows.len() <= size
-        };
-        self.services()
-            .catalog
-            .back::<Runs>(&caller.tenant.id, before.as_ref(), visit)
-            .map_err(Error::from)?;
         let is_last = rows.len() <= size;
         rows.truncate(size);
         let next_page_token =

@@ -68,6 +68,33 @@ impl AdminService {
         Ok(convert::user(&self.user(caller.tenant.id, &created.id)?))
     }
 
+    pub(crate) async fn get_caller(
+        &self,
+        request: Request<pb::GetCallerRequest>,
+    ) -> Result<pb::GetCallerResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let (principal, tenant) = (caller.principal, caller.tenant);
+        let user = self.user(principal.tenant_id, &principal.user_id.to_string())?;
+        let token = self.stored_token(principal.tenant_id, principal.token_id)?;
+        let permitted =
+            Action::ALL.iter().filter(|a| authorize(&principal, **a, tenant.id).is_ok());
+        Ok(pb::GetCallerResponse {
+            user: Some(convert::user(&user)),
+            token: Some(convert::token(&token)),
+            permissions: permitted.map(|action| format!("{action:?}")).collect(),
+            tenant: Some(
+                self.get_tenant(request.map(|r| pb::GetTenantRequest { tenant: r.tenant })).await?,
+            ),
+        })
+    }
+
+    fn stored_token(&self, tenant: TenantId, id: TokenId) -> Result<Token, Error> {
+        let view = self.services().catalog.view();
+        let hash = view.get::<TokenIds>(&(tenant, id)).map_err(Error::from)?;
+        let token = hash.map(|hash| view.get::<Tokens>(&hash)).transpose().map_err(Error::from)?;
+        token.flatten().ok_or_else(|| not_found("the token"))
+    }
+
     pub(crate) async fn get_user(
         &self,
         request: Request<pb::GetUserRequest>,
@@ -205,34 +232,15 @@ impl AdminService {
             .or_else(|_| self.caller(&request, &request.get_ref().tenant, Action::ManageTokens))?;
         let r = request.into_inner();
         let token: TokenId = r.id.parse()?;
-        {
-            let view = self.services().catalog.view();
-            let hash = view
-                .get::<TokenIds>(&(caller.tenant.id, token))
-                .map_err(Error::from)?
-                .ok_or_else(|| not_found("the token"))?;
-            let record = view
-                .get::<Tokens>(&hash)
-                .map_err(Error::from)?
-                .ok_or_else(|| not_found("the token"))?;
-            token_owner_filter(&caller.principal, caller.tenant.id, Some(record.user_id))?;
-        }
+        let owner = self.stored_token(caller.tenant.id, token)?.user_id;
+        token_owner_filter(&caller.principal, caller.tenant.id, Some(owner))?;
         self.propose(
             &caller.principal,
             &r.request_id,
             Command::RevokeToken { tenant: caller.tenant.id, token },
         )
         .await?;
-        let view = self.services().catalog.view();
-        let hash = view
-            .get::<TokenIds>(&(caller.tenant.id, token))
-            .map_err(Error::from)?
-            .ok_or_else(|| not_found("the token"))?;
-        let token = view
-            .get::<Tokens>(&hash)
-            .map_err(Error::from)?
-            .ok_or_else(|| not_found("the token"))?;
-        Ok(convert::token(&token))
+        Ok(convert::token(&self.stored_token(caller.tenant.id, token)?))
     }
 }
 

@@ -1,4 +1,4 @@
-//! RPCs for alert webhooks.
+//! RPCs for webhooks.
 
 use lakewright_actors::alerts::webhooks::{check_url, new_secret, NEVER};
 use lakewright_api::admin as pb;
@@ -6,7 +6,9 @@ use lakewright_proto::ids::validate_slug;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::keyspace::Webhooks;
-use lakewright_storage::catalog::records::{Alert, SealedSecret, Webhook};
+use lakewright_storage::catalog::records::{
+    Alert, LineageFact, SealedSecret, Webhook, WebhookFormat,
+};
 use lakewright_storage::catalog::Read as _;
 use rand::RngCore as _;
 use tonic::Request;
@@ -22,6 +24,8 @@ use crate::secrets::Purpose;
 const MAX_KINDS: usize = 64;
 /// Maximum bytes in a URL or alert kind.
 const MAX_TEXT: usize = 2_048;
+/// Maximum bytes in an API key.
+const MAX_API_KEY: usize = 8_192;
 
 impl AdminService {
     pub(crate) async fn create_webhook(
@@ -43,9 +47,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
         let url = check_url(&r.url, self.facts().webhooks)?;
-        let mut random = [0; 32];
-        rand::rng().fill_bytes(&mut random);
-        let secret = new_secret(&random);
+        let (format, secret) = format_and_secret(&r)?;
         let tenant = caller.tenant.id;
         let sealed =
             self.seal_for(Purpose::Webhook { tenant, name: &r.name, version: 1 }, &secret)?;
@@ -62,6 +64,7 @@ impl AdminService {
             last_error: None,
             delivered: 0,
             given_up: 0,
+            format,
         };
         let first = self.make(&by, Command::CreateWebhook(webhook)).await?;
         let created = self.webhook(tenant, &r.name)?;
@@ -69,7 +72,12 @@ impl AdminService {
             return Err(not_found(format_args!("webhook {:?} created by this request", r.name)));
         }
         // The secret is stored encrypted for signing, so a retry can return it too.
-        let secret = self.services().secrets.open_webhook(tenant, &r.name, &created.secret)?;
+        let secret = match created.format {
+            WebhookFormat::Alerts => {
+                self.services().secrets.open_webhook(tenant, &r.name, &created.secret)?
+            }
+            WebhookFormat::OpenLineage => String::new(),
+        };
         Ok(pb::CreateWebhookResponse { webhook: Some(message(&created)), secret })
     }
 
@@ -130,14 +138,43 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let webhook = self.webhook(caller.tenant.id, &request.into_inner().name)?;
         let text = format!("test alert requested for webhook {:?}", webhook.name);
-        self.propose(
-            &caller.principal,
-            "",
-            Command::RaiseAlert(Alert::new(caller.tenant.id, "webhook_test", webhook.name, text)),
-        )
-        .await?;
+        let command = match webhook.format {
+            WebhookFormat::Alerts => Command::RaiseAlert(Alert::new(
+                caller.tenant.id,
+                "webhook_test",
+                webhook.name,
+                text,
+            )),
+            WebhookFormat::OpenLineage => Command::NoteLineage(caller.tenant.id, LineageFact::Test),
+        };
+        self.propose(&caller.principal, "", command).await?;
         Ok(pb::TestWebhookResponse {})
     }
+}
+
+/// Returns the requested format, with a new signing secret or the given API key.
+fn format_and_secret(r: &pb::CreateWebhookRequest) -> Result<(WebhookFormat, String), Error> {
+    let is_token =
+        r.api_key.len() <= MAX_API_KEY && r.api_key.bytes().all(|b| b.is_ascii_graphic());
+    let why = match pb::WebhookFormat::try_from(r.format) {
+        Ok(pb::WebhookFormat::Alerts) if r.api_key.is_empty() => {
+            let mut random = [0; 32];
+            rand::rng().fill_bytes(&mut random);
+            return Ok((WebhookFormat::Alerts, new_secret(&random)));
+        }
+        Ok(pb::WebhookFormat::Alerts) => {
+            "an API key requires the format openlineage; alerts are signed instead".to_owned()
+        }
+        Ok(_) if !r.kinds.is_empty() => {
+            "alert kinds do not apply to the format openlineage".to_owned()
+        }
+        Ok(_) if !is_token => {
+            format!("an API key has at most {MAX_API_KEY} ASCII characters and no spaces")
+        }
+        Ok(_) => return Ok((WebhookFormat::OpenLineage, r.api_key.clone())),
+        Err(_) => format!("unknown webhook format {}", r.format),
+    };
+    Err(Error::new(ErrorCode::InvalidArgument, why))
 }
 
 /// Redacts a URL to its scheme and host. Chat services put secrets in the path.
@@ -154,6 +191,10 @@ fn message(w: &Webhook) -> pb::Webhook {
         name: w.name.clone(),
         url: w.url.clone(),
         kinds: w.kinds.clone(),
+        format: i32::from(match w.format {
+            WebhookFormat::Alerts => pb::WebhookFormat::Alerts,
+            WebhookFormat::OpenLineage => pb::WebhookFormat::Openlineage,
+        }),
         created_at: Some(time(w.created_at)),
         delivered: w.delivered,
         given_up: w.given_up,

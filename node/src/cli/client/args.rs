@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::cli::commands::{
-    audit, backup, cluster, connector, deadletter, explain, lineage, load, mart, metric, model,
-    pack, quality, run, schedule, sink, sql, table, tenant, token, user, webhook,
+    audit, backup, cluster, connector, console, deadletter, erase, explain, lance, lifecycle,
+    lineage, load, mart, metric, model, monitoring, pack, quality, run, schedule, sink, sql, table,
+    tenant, token, user, webhook,
 };
 use crate::cli::output::{Format, Output};
 use crate::config::{Sources, DEFAULT_FILE};
@@ -57,12 +58,26 @@ pub(crate) struct Globals {
     /// Output format.
     #[arg(long, short = 'o', global = true, help_heading = SHARED, hide_short_help = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
+    /// Set if the command runs inside a node, for a user of the console.
+    #[arg(skip)]
+    pub channels: Option<Channels>,
+}
+
+/// In-process connections to a node's services.
+#[derive(Clone, Debug)]
+pub(crate) struct Channels {
+    pub admin: tonic::transport::Channel,
+    pub flight: tonic::transport::Channel,
 }
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    /// Load sample data, and show its marts, a search and a link to the console.
+    Demo,
     /// Load files into tables, starting a local node if necessary.
     Load(load::LoadArgs),
+    /// Print a one-time link to the web console, starting a local node if necessary.
+    Console(console::ConsoleArgs),
     /// Start a background node that stores its data in ./lakewright-data.
     Start,
     /// Stop the background node started by `load` or `start`.
@@ -121,6 +136,21 @@ pub(crate) enum Command {
     /// Sync search indexes to external vector stores.
     #[command(subcommand)]
     Sink(sink::Cmd),
+    /// Erase one person's data and certify the result.
+    #[command(subcommand)]
+    Erase(erase::Cmd),
+    /// Manage how long each layer keeps its data.
+    #[command(subcommand)]
+    Retention(lifecycle::retention::Cmd),
+    /// Manage legal holds, which block expiry, deletion and erasure.
+    #[command(subcommand)]
+    Hold(lifecycle::hold::Cmd),
+    /// Report storage cost and manage storage tiers.
+    #[command(subcommand)]
+    Storage(lifecycle::storage::Cmd),
+    /// Publish vector indexes as Lance datasets.
+    #[command(subcommand)]
+    Lance(lance::Cmd),
     /// Inspect and replay dead letters (rejected records).
     #[command(subcommand)]
     Deadletter(deadletter::Cmd),
@@ -134,6 +164,9 @@ pub(crate) enum Command {
     Backup(backup::Cmd),
     /// Run a SQL query, or open an interactive prompt.
     Sql(sql::SqlArgs),
+    /// Print the Grafana dashboard or the Prometheus alert rules.
+    #[command(subcommand)]
+    Monitoring(monitoring::Cmd),
     /// Print a shell completion script.
     Completions(CompletionsArgs),
 }

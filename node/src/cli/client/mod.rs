@@ -20,9 +20,10 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity
 use tonic::{Code, Request, Status};
 use zeroize::Zeroizing;
 
+use super::output::{Format, Output};
 use super::Context;
 use crate::config::admin_token_file;
-use args::{Globals, SERVER};
+use args::{Channels, Globals, SERVER};
 
 /// Default Flight SQL address of a local node.
 const FLIGHT: &str = "http://127.0.0.1:7402";
@@ -42,6 +43,29 @@ impl Interceptor for Bearer {
 }
 
 impl Context {
+    /// Creates the context of a command that runs inside a node with a user's token.
+    pub(crate) fn embedded(channels: Channels, token: String, tenant: String) -> Self {
+        let globals = Globals {
+            server: String::new(),
+            flight: None,
+            token: Some(token),
+            data_dir: None,
+            ca: None,
+            client_cert: None,
+            client_key: None,
+            tenant,
+            // This format has no prompts, remarks or progress bars.
+            output: Format::Json,
+            channels: Some(channels),
+        };
+        Self { out: Output::new(globals.output), globals }
+    }
+
+    /// Returns whether the command runs inside a node.
+    pub(crate) fn is_embedded(&self) -> bool {
+        self.globals.channels.is_some()
+    }
+
     /// Connects to the admin API.
     pub(crate) async fn admin(&self) -> Result<Admin, Error> {
         let token = find_token(&self.globals)?;
@@ -50,8 +74,13 @@ impl Context {
                 invalid("the token contains invalid characters; check that it was copied correctly")
             })?;
         value.set_sensitive(true);
-        let channel =
-            connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER").await?;
+        let channel = match &self.globals.channels {
+            Some(channels) => channels.admin.clone(),
+            None => {
+                connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER")
+                    .await?
+            }
+        };
         Ok(AdminClient::with_interceptor(channel, Bearer(value))
             .max_decoding_message_size(64 << 20))
     }
@@ -59,6 +88,9 @@ impl Context {
     /// Connects to Flight SQL and returns the channel and token.
     pub(crate) async fn flight(&self) -> Result<(Channel, Zeroizing<String>), Error> {
         let token = find_token(&self.globals)?;
+        if let Some(channels) = &self.globals.channels {
+            return Ok((channels.flight.clone(), token));
+        }
         let address = match &self.globals.flight {
             Some(address) => address.clone(),
             None => self.discover_flight_address().await?,
@@ -110,26 +142,30 @@ impl Context {
     }
 }
 
-/// Returns the node's Flight SQL URL. Uses the host of `server` unless Flight SQL listens on a
-/// different external IP address from the admin API.
 fn flight_address(server: &str, node: &Node) -> String {
+    listener_url(server, node, &node.flight_address)
+}
+
+/// Returns the URL of one of the node's listeners. Uses the host of `server` unless the listener
+/// has a different external IP address from the admin API.
+pub(crate) fn listener_url(server: &str, node: &Node, address: &str) -> String {
     let (scheme, rest) = server.split_once("://").unwrap_or(("http", server));
     let authority = rest.split('/').next().unwrap_or_default();
     let host = authority
         .rsplit_once(':')
         .filter(|(_, port)| port.parse::<u16>().is_ok())
         .map_or(authority, |(host, _)| host);
-    let Ok(flight) = node.flight_address.parse::<SocketAddr>() else {
-        return format!("{scheme}://{}", node.flight_address);
+    let Ok(bound) = address.parse::<SocketAddr>() else {
+        return format!("{scheme}://{address}");
     };
     let admin = node.admin_address.parse::<SocketAddr>().map(|a| a.ip());
-    let elsewhere = !flight.ip().is_unspecified()
-        && !flight.ip().is_loopback()
-        && admin.is_ok_and(|admin| admin != flight.ip());
+    let elsewhere = !bound.ip().is_unspecified()
+        && !bound.ip().is_loopback()
+        && admin.is_ok_and(|admin| admin != bound.ip());
     if elsewhere {
-        return format!("{scheme}://{flight}");
+        return format!("{scheme}://{bound}");
     }
-    format!("{scheme}://{host}:{}", flight.port())
+    format!("{scheme}://{host}:{}", bound.port())
 }
 
 async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Channel, Error> {

@@ -69,7 +69,12 @@ async fn names(admin: &Admin, what: What, tenant: &str) -> Result<Vec<String>, S
         }
         What::Connector => {
             let list = admin
-                .list_connectors(ListConnectorsRequest { tenant, page_size, page_token })
+                .list_connectors(ListConnectorsRequest {
+                    tenant,
+                    page_size,
+                    page_token,
+                    recent_runs: 0,
+                })
                 .await?
                 .into_inner();
             list.connectors.into_iter().map(|c| c.name).collect()
@@ -82,8 +87,10 @@ async fn names(admin: &Admin, what: What, tenant: &str) -> Result<Vec<String>, S
             list.tables.iter().map(views::table_name).collect()
         }
         What::Pack => {
-            let list =
-                admin.list_packs(ListPacksRequest { page_size, page_token }).await?.into_inner();
+            let list = admin
+                .list_packs(ListPacksRequest { page_size, page_token, tenant: String::new() })
+                .await?
+                .into_inner();
             let names: BTreeSet<_> = list.packs.into_iter().map(|p| p.name).collect();
             names.into_iter().collect()
         }

@@ -26,7 +26,7 @@ use crate::cli::Context;
 use crate::config::Config;
 use crate::options::store_config;
 use crate::platform::telemetry;
-use crate::process::threads;
+use crate::threads;
 
 const COLUMNS: [Column<'static>; 6] = [
     ("ID", "id"),

@@ -240,7 +240,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 admin,
                 args.limit,
                 list_connectors,
-                ListConnectorsRequest { tenant: tenant },
+                ListConnectorsRequest { tenant: tenant, recent_runs: 0_u32 },
                 connectors
             ) {
                 Ok(found) => {

@@ -82,7 +82,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     run_id: run,
                     entity: entity,
                     reason: reason,
-                    open_only: open
+                    open_only: open,
+                    cause: None,
+                    with_replays: false
                 },
                 dead_letters
             );
@@ -141,6 +143,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 reason,
                 addresses,
                 request_id,
+                ..Default::default()
             };
             let done =
                 admin.replay_dead_letters(request).await.map_err(|s| explain(&s))?.into_inner();

@@ -129,7 +129,8 @@ fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
 fn sources(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
     let row = |s: &SourceRow| {
         let o = s.origin.clone().unwrap_or_default();
-        json!({ "table": s.table, "key": s.key, "through": s.through.join(" <- "), "address": o.address, "location": o.location })
+        let location = if o.expired.is_empty() { o.location } else { o.expired };
+        json!({ "table": s.table, "key": s.key, "through": s.through.join(" <- "), "address": o.address, "location": location })
     };
     let columns = [
         ("SOURCE", "table"),

@@ -164,8 +164,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
         }
         Cmd::List(args) => {
-            let found = pages!(admin, args.limit, list_packs, ListPacksRequest {}, packs)
-                .map_err(|s| explain(&s))?;
+            let any = String::new();
+            let found =
+                pages!(admin, args.limit, list_packs, ListPacksRequest { tenant: any }, packs)
+                    .map_err(|s| explain(&s))?;
             let rows: Vec<_> = found.iter().map(views::pack).collect();
             let columns = [
                 ("NAME", "name"),

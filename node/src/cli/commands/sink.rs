@@ -54,7 +54,7 @@ pub(crate) enum Cmd {
     },
 }
 
-fn secret_in(file: &Path) -> Result<String, Error> {
+pub(super) fn secret_in(file: &Path) -> Result<String, Error> {
     let failed = |e| Error::new(ErrorCode::InvalidArgument, format!("{}: {e}", file.display()));
     let text = std::fs::read_to_string(file).map_err(failed)?;
     Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())

@@ -44,6 +44,14 @@ pub(crate) enum Cmd {
         /// Qualified table name, such as silver.opportunity.
         table: String,
     },
+    /// Publish tables as Iceberg now, and show where other engines can read them.
+    Publish {
+        /// Qualified table name, such as silver.opportunity. The default is all tables.
+        table: Option<String>,
+        /// Show the state without publishing.
+        #[arg(long)]
+        status: bool,
+    },
     /// Delete a Silver table or mart that no pinned pack defines.
     Delete {
         /// Qualified table name, such as silver.opportunity.
@@ -115,6 +123,18 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::Delete { table, yes } => {
             return super::delete::run(ctx, DeleteTarget::Table(table), yes).await
+        }
+        Cmd::Publish { table, status: status_only } => {
+            let table = table.unwrap_or_default();
+            let request = api::PublishTablesRequest {
+                tenant: tenant.clone(),
+                table: table.clone(),
+                status_only,
+            };
+            match admin.publish_tables(request).await {
+                Ok(found) => return published(ctx, &found.into_inner().tables),
+                Err(status) => (table, status),
+            }
         }
         Cmd::Describe { table } => {
             match admin
@@ -194,6 +214,29 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
     };
     Err(explain_with_suggestions(&admin, What::Table, &tenant, &table, status).await)
+}
+
+fn published(ctx: &Context, tables: &[api::IcebergTable]) -> Result<(), Error> {
+    let text = |value: &str| (!value.is_empty()).then(|| value.to_owned());
+    let row = |t: &api::IcebergTable| {
+        json!({
+            "table": t.table,
+            "status": t.status,
+            "path": text(&t.path),
+            "metadata_location": text(&t.metadata_location),
+            "version": (t.version > 0).then_some(t.version),
+            "published_at": views::time(&t.published_at),
+            "error": text(&t.error),
+        })
+    };
+    let columns = [
+        ("TABLE", "table"),
+        ("STATUS", "status"),
+        ("PUBLISHED", "published_at"),
+        ("PATH", "path"),
+        ("ERROR", "error"),
+    ];
+    ctx.out.list(&tables.iter().map(row).collect::<Vec<_>>(), &columns, "no tables")
 }
 
 fn describe(ctx: &Context, d: &api::DescribeTableResponse) -> Result<(), Error> {

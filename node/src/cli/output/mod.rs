@@ -3,7 +3,6 @@
 pub(crate) mod explain_views;
 pub(crate) mod grid;
 pub(crate) mod progress;
-mod spreadsheet;
 pub(crate) mod sql;
 pub(crate) mod sql_table;
 pub(crate) mod views;
@@ -177,7 +176,7 @@ pub(super) fn csv(rows: &[Value], columns: &[Column<'_>]) -> String {
 
 /// Formats a cell of a report, which is likely to be opened in a spreadsheet.
 fn quote(s: &str) -> String {
-    let s = spreadsheet::as_text(s);
+    let s = lakewright_console::as_text(s);
     if s.contains([',', '"', '\n', '\r']) {
         format!("\"{}\"", s.replace('"', "\"\""))
     } else {

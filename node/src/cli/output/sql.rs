@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use arrow::util::display::{ArrayFormatter, FormatOptions};
 use arrow_array::RecordBatch;
-use arrow_schema::{ArrowError, DataType};
+use arrow_schema::ArrowError;
+use lakewright_console::to_csv;
 use lakewright_proto::{Error, ErrorCode};
 
-use super::spreadsheet::as_text;
 use super::sql_table::Rows;
 use super::{Format, Output};
 
@@ -125,14 +125,8 @@ impl Printer {
     }
 
     fn csv_rows(&self, batch: &RecordBatch, header: bool) -> Result<(), Error> {
-        let flat = flatten(batch, self.out.format() == Format::SafeCsv).map_err(format_error)?;
-        let mut bytes = Vec::new();
-        arrow_csv::WriterBuilder::new()
-            .with_header(header)
-            .build(&mut bytes)
-            .write(&flat)
-            .map_err(format_error)?;
-        self.out.bytes(&bytes)
+        let is_safe = self.out.format() == Format::SafeCsv;
+        self.out.bytes(&to_csv(batch, header, is_safe).map_err(format_error)?)
     }
 }
 
@@ -154,33 +148,6 @@ fn dedupe_column_names(batch: &RecordBatch) -> Result<RecordBatch, ArrowError> {
         .map(|(field, name)| field.as_ref().clone().with_name(name))
         .collect::<Vec<_>>();
     RecordBatch::try_new(Arc::new(arrow_schema::Schema::new(fields)), batch.columns().to_vec())
-}
-
-/// Converts nested columns, which CSV lacks, to strings. `is_safe` also escapes formulas.
-fn flatten(batch: &RecordBatch, is_safe: bool) -> Result<RecordBatch, ArrowError> {
-    let escape = |text: String| if is_safe { as_text(&text).into_owned() } else { text };
-    let options = FormatOptions::default();
-    let mut fields = Vec::new();
-    let mut columns = Vec::new();
-    for (field, column) in batch.schema().fields().iter().zip(batch.columns()) {
-        let (name, kind) = (escape(field.name().clone()), field.data_type());
-        if kind.is_nested() || is_safe && !kind.is_numeric() {
-            let shown = ArrayFormatter::try_new(column.as_ref(), &options)?;
-            let texts = (0..column.len()).map(|i| {
-                if column.is_null(i) {
-                    Ok(None)
-                } else {
-                    shown.value(i).try_to_string().map(escape).map(Some)
-                }
-            });
-            columns.push(Arc::new(texts.collect::<Result<arrow_array::StringArray, _>>()?) as _);
-            fields.push(Arc::new(arrow_schema::Field::new(name, DataType::Utf8, true)));
-        } else {
-            columns.push(Arc::clone(column));
-            fields.push(Arc::new(field.as_ref().clone().with_name(name)));
-        }
-    }
-    RecordBatch::try_new(Arc::new(arrow_schema::Schema::new(fields)), columns)
 }
 
 fn format_error(e: ArrowError) -> Error {

@@ -205,6 +205,14 @@ pub(crate) fn webhook(w: &api::Webhook) -> Value {
         "name": w.name, "url": w.url, "kinds": if w.kinds.is_empty() { "all".to_owned() } else { w.kinds.join(", ") }, "delivered": w.delivered,
         "given_up": w.given_up, "attempts": w.attempts, "retry_at": time(&w.retry_at), "last_error": text(&w.last_error),
         "created_at": time(&w.created_at), "tenant_id": w.tenant_id,
+        "format": w.format().as_str_name().trim_start_matches("WEBHOOK_FORMAT_").to_lowercase(),
+    })
+}
+
+pub(crate) fn lance_dataset(d: &api::LanceDataset) -> Value {
+    json!({
+        "index": d.index, "uri": d.uri, "version": d.version, "rows": d.rows,
+        "dimensions": d.dimensions, "is_current": d.is_current, "published_at": time(&d.published_at),
     })
 }
 
@@ -258,6 +266,7 @@ pub(crate) fn node(n: &api::Node) -> Value {
     json!({
         "id": n.id, "name": n.name, "version": n.version, "cluster_id": n.cluster_id, "health": word(n.health().as_str_name(), "NODE_HEALTH_"),
         "problems": n.problems, "admin_address": n.admin_address, "flight_address": n.flight_address, "metrics_address": n.metrics_address,
+        "postgres_address": n.postgres_address, "console_address": n.console_address,
         "storage_url": n.storage_url, "started_at": time(&n.started_at), "memory": super::bytes(n.memory_bytes), "memory_bytes": n.memory_bytes,
         "zone": text(&n.zone), "labels": labels, "raft": raft, "layers": layers,
     })

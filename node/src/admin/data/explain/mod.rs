@@ -3,6 +3,7 @@
 pub(crate) mod gold;
 pub(crate) mod lookup;
 mod metric;
+mod query;
 mod sources;
 
 use std::collections::BTreeMap;
@@ -33,6 +34,13 @@ const LIMIT: u32 = 100;
 /// Maximum number of history or contributing rows.
 const MAX_LIMIT: u32 = 10_000;
 
+fn row_limit(requested: u32) -> u32 {
+    match requested {
+        0 => LIMIT,
+        n => n.min(MAX_LIMIT),
+    }
+}
+
 impl AdminService {
     pub(crate) async fn explain(
         &self,
@@ -40,7 +48,7 @@ impl AdminService {
     ) -> Result<pb::ExplainResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
         let mut r = request.into_inner();
-        r.limit = if r.limit == 0 { LIMIT } else { r.limit.min(MAX_LIMIT) };
+        r.limit = row_limit(r.limit);
         if let Some(model) = r.table.strip_prefix("metrics.") {
             return Box::pin(self.explain_metric(caller.tenant.id, model, &r)).await;
         }
@@ -185,12 +193,15 @@ impl AdminService {
                 let payload = c.bytes("payload", 0)?;
                 out.location = c.text("_location", 0)?;
                 out.request_id = c.text("_request_id", 0)?;
+                out.payload_format = c.text("_payload_format", 0)?;
                 out.payload_bytes = payload.len() as u64;
                 out.payload = payload.into_iter().take(MAX_PAYLOAD).collect();
                 return Ok(out);
             }
         }
-        out.expired = format!("source record {address} is no longer stored");
+        let notice = services.catalog.view().expiry_notice(address)?;
+        out.expired =
+            notice.unwrap_or_else(|| format!("source record {address} is no longer stored"));
         Ok(out)
     }
 

@@ -4,6 +4,7 @@ use arrow_array::RecordBatch;
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
 use lakewright_proto::Error;
+use lakewright_query::marts::Traced;
 use lakewright_query::{Planned, QuerySession};
 use serde_json::value::to_raw_value;
 
@@ -54,7 +55,16 @@ impl AdminService {
         rows: &RecordBatch,
         limit: usize,
     ) -> Result<pb::ExplainResponse, Error> {
-        let (traced, notices) = session.trace(planned, rows, limit + 1).await?;
+        self.with_records(session, session.trace(planned, rows, limit + 1).await?, limit).await
+    }
+
+    /// Lists the first `limit` rows of a trace with their source records.
+    pub(super) async fn with_records(
+        &self,
+        session: &QuerySession,
+        (traced, notices): (Vec<Traced>, Vec<String>),
+        limit: usize,
+    ) -> Result<pb::ExplainResponse, Error> {
         let mut found = pb::ExplainResponse {
             notices,
             truncated: traced.len() > limit,
@@ -80,6 +90,7 @@ impl AdminService {
                 scope: source.scope,
                 through: source.through,
                 origin: Some(origin),
+                columns: Vec::new(),
             });
         }
         Ok(found)

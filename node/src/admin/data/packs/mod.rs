@@ -177,7 +177,7 @@ impl AdminService {
     ) -> Result<pb::ListPacksResponse, Error> {
         let principal = principal(&request)?;
         let r = request.into_inner();
-        let mut packs = if principal.is_system_admin {
+        let mut packs = if principal.is_system_admin && r.tenant.is_empty() {
             self.services()
                 .catalog
                 .view()
@@ -187,7 +187,7 @@ impl AdminService {
                 .map(|(_, p)| p)
                 .collect()
         } else {
-            self.packs_of(principal.tenant_id)?
+            self.packs_of(self.tenant(&principal, &r.tenant)?.id)?
         };
         packs.sort_by_key(|p| std::cmp::Reverse(p.created_at));
         let (rows, next_page_token) = page(packs, r.page_size, &r.page_token)?;
