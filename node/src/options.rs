@@ -8,7 +8,9 @@ use lakewright_actors::pipeline::pack_cache::PackCache;
 use lakewright_actors::runtime::restart::RestartPolicy;
 use lakewright_actors::services::{IngestOptions, Services};
 use lakewright_connector::access::SourceReach;
-use lakewright_proto::{ClusterId, NodeId};
+use lakewright_proto::{ClusterId, Error, NodeId};
+use lakewright_publish::glue::{Glue, GlueOptions};
+use lakewright_publish::tables::Mirror;
 use lakewright_sources::registry;
 use lakewright_storage::catalog::records::ClusterRecord;
 use lakewright_storage::catalog::{Catalog, ManifestCache};
@@ -112,6 +114,33 @@ fn ingest_options(config: &Config) -> IngestOptions {
             backoff_max: restart.backoff_max,
         },
         ..defaults
+    }
+}
+
+/// Returns the Glue mirror, if it is enabled.
+pub(crate) fn glue(
+    config: &Config,
+    services: &Arc<Services>,
+) -> Result<Option<Arc<dyn Mirror>>, Error> {
+    if !config.glue.enabled {
+        return Ok(None);
+    }
+    Ok(Some(Arc::new(Glue::new(Arc::clone(services), glue_options(config))?)))
+}
+
+/// Returns the Glue settings. The region and credentials default to the object store's.
+pub(crate) fn glue_options(config: &Config) -> GlueOptions {
+    let (glue, mut access) = (config.glue.clone(), store_config(config));
+    access.region = glue.region.unwrap_or(access.region);
+    if glue.access_key_id.is_some() {
+        access.access_key_id = glue.access_key_id;
+        access.secret_access_key = Some(glue.secret_access_key.expose().to_owned());
+    }
+    GlueOptions {
+        access,
+        endpoint: glue.endpoint,
+        catalog_id: glue.catalog_id,
+        database_prefix: glue.database_prefix,
     }
 }
 

@@ -4,6 +4,7 @@
 mod caches;
 mod load;
 mod nodes;
+mod query_memory;
 mod sections;
 mod units;
 mod validate;

@@ -104,15 +104,43 @@ sections! {
         /// Maximum concurrent queries per tenant on this node. Additional queries are rejected.
         max_queries: u32 = "64",
         /// Query memory limit per tenant on this node. A query that needs more spills to disk or
-        /// fails without affecting other queries.
-        query_memory_bytes: ByteSize = "\"192MiB\"",
+        /// fails without affecting other queries. 0 means an eighth of the machine's or cgroup's
+        /// memory, or a quarter of flight.node_query_memory_bytes if set, and at least 192MiB.
+        query_memory_bytes: ByteSize = "\"0\"",
         /// Query memory limit for all tenants together. One tenant can use at most two thirds, and
         /// less when others are active. 0 means four times flight.query_memory_bytes.
         node_query_memory_bytes: ByteSize = "\"0\"",
         /// Disk space in node.data_dir for query spill files. One tenant can use at most a quarter.
         spill_bytes: ByteSize = "\"16GiB\"",
+        /// Disk space in node.data_dir for data that queries read from S3. 0 disables the cache.
+        disk_cache_bytes: ByteSize = "\"4GiB\"",
         /// Maximum query duration. At most one day, because replaced files are deleted after a day.
         query_timeout: Duration = "\"5m\"",
+    }
+    /// The read-only PostgreSQL listener. It shares the query limits of the flight section.
+    postgres: PostgresSection {
+        /// Accept PostgreSQL connections.
+        enabled: bool = "true",
+        /// Listen address. If empty, 127.0.0.1:8432 is used, or a free port if that is busy or
+        /// admin.listen has port 0. A non-loopback address requires tls.cert and tls.key, or
+        /// tls.insecure.
+        listen: Option<SocketAddr> = "\"\"",
+        /// Maximum open connections on this node.
+        max_connections: u32 = "500",
+        /// Maximum open connections per tenant on this node.
+        max_tenant_connections: u32 = "200",
+    }
+    /// The web console.
+    console: ConsoleSection {
+        /// Serve the console.
+        enabled: bool = "true",
+        /// Listen address. If empty, 127.0.0.1:7400 is used, or a free port if that is busy or
+        /// admin.listen has port 0. A non-loopback address requires tls.cert and tls.key, or
+        /// tls.insecure.
+        listen: Option<SocketAddr> = "\"\"",
+        /// Host names that are accepted without TLS besides localhost and IP addresses, such as the
+        /// name of a proxy.
+        hosts: Vec<String> = "[]",
     }
     /// Prometheus metrics.
     metrics: MetricsSection {
@@ -144,14 +172,14 @@ sections! {
         /// CA certificate (PEM file) that signed all node certificates.
         ca: Option<PathBuf> = "\"\"",
     }
-    /// TLS for the admin API and Flight SQL.
+    /// TLS for the admin API, Flight SQL, the PostgreSQL listener and the console.
     tls: TlsSection {
         /// Server certificate chain (PEM file). If empty, TLS is disabled.
         cert: Option<PathBuf> = "\"\"",
         /// Private key (PEM file) for tls.cert.
         key: Option<PathBuf> = "\"\"",
         /// CA certificate (PEM file) for mutual TLS. If set, clients must present a certificate
-        /// signed by this CA.
+        /// signed by this CA, except on the console.
         ca: Option<PathBuf> = "\"\"",
         /// Allow non-loopback addresses without TLS. Tokens are then sent unencrypted.
         insecure: bool = "false",
@@ -238,11 +266,13 @@ sections! {
         /// can read files or run commands.
         taps: Vec<PathBuf> = "[]",
     }
-    /// Restrictions on alert webhooks.
+    /// Webhooks for alerts and OpenLineage events.
     webhooks: WebhooksSection {
         /// Allow http:// URLs and private network addresses. This lets tenant operators send
         /// requests to the node's internal network.
         allow_private: bool = "false",
+        /// Interval between the OpenLineage RUNNING events of an open run.
+        lineage_progress_every: Duration = "\"5m\"",
     }
     /// Search indexes.
     search: SearchSection {
@@ -253,6 +283,15 @@ sections! {
         /// this long raises an alert.
         probe_every: Duration = "\"5m\"",
     }
+    /// Publication of vector indexes as Lance datasets.
+    lance: LanceSection {
+        /// Publish every vector index. If false, datasets that were published are deleted.
+        enabled: bool = "true",
+        /// Minimum interval between publications of a changed index.
+        publish_every: Duration = "\"1m\"",
+        /// Minimum time for which a replaced version stays readable.
+        keep_versions: Duration = "\"1h\"",
+    }
     /// An optional OpenAI-compatible embedding service for semantic search.
     embeddings: EmbeddingsSection {
         /// Base URL, such as https://api.openai.com/v1. Text is sent there for models that are not
@@ -261,6 +300,44 @@ sections! {
         url: Option<String> = "\"\"",
         /// API key. Set LAKEWRIGHT__EMBEDDINGS__API_KEY to keep it out of the file.
         api_key: SecretText = "\"\"",
+    }
+    /// Publication of tables as Iceberg. Use the same settings on all nodes.
+    publish: PublishSection {
+        /// Publish every table. If false, published tables keep their last snapshot for a time.
+        enabled: bool = "true",
+        /// Minimum interval between snapshots of a changed table.
+        interval: Duration = "\"1m\"",
+    }
+    /// The read-only Iceberg REST catalog, served at /iceberg on admin.listen.
+    iceberg_rest: IcebergRestSection {
+        /// Role that the node assumes to give clients temporary read access to their tenant's
+        /// files. If empty, clients need their own S3 credentials.
+        role_arn: Option<String> = "\"\"",
+        /// STS endpoint URL. If empty, the S3-compatible store at storage.endpoint is used, or else
+        /// AWS.
+        sts_endpoint: Option<String> = "\"\"",
+        /// S3 endpoint URL for clients, if they cannot reach storage.endpoint.
+        s3_endpoint: Option<String> = "\"\"",
+    }
+    /// Registration of Iceberg tables in the AWS Glue Data Catalog. Use the same settings on all
+    /// nodes.
+    glue: GlueSection {
+        /// Register every published table.
+        enabled: bool = "false",
+        /// Start of each database name, which continues with the tenant and the layer.
+        database_prefix: String = "\"lakewright_\"",
+        /// Glue region. If empty, storage.region is used.
+        region: Option<String> = "\"\"",
+        /// Endpoint URL. If empty, the region's AWS endpoint is used.
+        endpoint: Option<String> = "\"\"",
+        /// ID of the AWS account that owns the catalog. If empty, the caller's account is used.
+        catalog_id: Option<String> = "\"\"",
+        /// Access key ID. If empty, the object store's credentials are used.
+        access_key_id: Option<String> = "\"\"",
+        /// Secret access key. Set LAKEWRIGHT__GLUE__SECRET_ACCESS_KEY to keep it out of the file.
+        secret_access_key: SecretText = "\"\"",
+        /// Interval at which unchanged tables are checked for optimizers and changes made in Glue.
+        check_every: Duration = "\"6h\"",
     }
     /// Logging to standard error.
     log: LogSection {

@@ -23,6 +23,7 @@ pub(super) fn validate(c: &Config, fault: &mut dyn FnMut(&str, String)) {
     }
     keys(c, fault);
     sources(c, fault);
+    catalogs(c, fault);
 }
 
 fn node(c: &Config, fault: &mut dyn FnMut(&str, String)) {
@@ -40,20 +41,22 @@ fn node(c: &Config, fault: &mut dyn FnMut(&str, String)) {
 }
 
 fn listeners(c: &Config, fault: &mut dyn FnMut(&str, String)) {
-    let all = [
+    let mut all = vec![
         ("admin.listen", c.admin.listen),
         ("flight.listen", c.flight.listen),
         ("metrics.listen", c.metrics.listen),
         ("cluster.listen", c.cluster.listen),
     ];
+    all.extend(c.postgres.listen.filter(|_| c.postgres.enabled).map(|a| ("postgres.listen", a)));
+    all.extend(c.console.listen.filter(|_| c.console.enabled).map(|a| ("console.listen", a)));
     for (i, (key, addr)) in all.iter().enumerate() {
         // Port 0 selects a free port.
         if let Some((other, _)) = all[..i].iter().find(|(_, a)| a.port() != 0 && clash(a, addr)) {
             fault(key, format!("{addr} conflicts with {other}; use a different port"));
         }
     }
-    // The admin API and Flight SQL carry tokens and data. Metrics carry neither.
-    for (key, addr) in &all[..2] {
+    // The client listeners carry tokens and data. Metrics carry neither.
+    for (key, addr) in all[..2].iter().chain(&all[4..]) {
         if !addr.ip().is_loopback() && c.tls.cert.is_none() && !c.tls.insecure {
             fault(key, format!("{addr} is reachable from other machines but TLS is disabled; set tls.cert and \
              tls.key, or set tls.insecure = true to allow unencrypted tokens"));
@@ -152,6 +155,34 @@ fn sources(c: &Config, fault: &mut dyn FnMut(&str, String)) {
     }
 }
 
+fn catalogs(c: &Config, fault: &mut dyn FnMut(&str, String)) {
+    let (glue, rest) = (&c.glue, &c.iceberg_rest);
+    let is_http = |url: &String| {
+        reqwest::Url::parse(url).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
+    };
+    for (key, url) in [
+        ("glue.endpoint", &glue.endpoint),
+        ("iceberg_rest.sts_endpoint", &rest.sts_endpoint),
+        ("iceberg_rest.s3_endpoint", &rest.s3_endpoint),
+    ] {
+        if !url.as_ref().is_none_or(is_http) {
+            fault(key, "must be an http:// or https:// URL".to_owned());
+        }
+    }
+    if let Some(why) = lakewright_publish::glue::names::check_prefix(&glue.database_prefix) {
+        fault("glue.database_prefix", why);
+    }
+    if glue.access_key_id.is_some() == glue.secret_access_key.expose().is_empty() {
+        fault("glue.access_key_id", "must be set together with glue.secret_access_key".to_owned());
+    }
+    if glue.check_every < Duration::from_secs(1) {
+        fault("glue.check_every", "must be at least 1s".to_owned());
+    }
+    if rest.role_arn.is_some() && !c.storage_url().starts_with("s3://") {
+        fault("iceberg_rest.role_arn", "requires an s3:// URL in storage.url".to_owned());
+    }
+}
+
 fn clash(a: &SocketAddr, b: &SocketAddr) -> bool {
     a.port() == b.port() && (a.ip() == b.ip() || a.ip().is_unspecified() || b.ip().is_unspecified())
 }
@@ -232,7 +263,8 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
     const MIB: u64 = 1 << 20;
     let least = [
         ("flight.max_queries", u64::from(c.flight.max_queries), 1),
-        ("flight.query_memory_bytes", c.flight.query_memory_bytes.0, 16 * MIB),
+        ("postgres.max_connections", u64::from(c.postgres.max_connections), 1),
+        ("postgres.max_tenant_connections", u64::from(c.postgres.max_tenant_connections), 1),
         ("flight.spill_bytes", c.flight.spill_bytes.0, 16 * MIB),
         ("node.total_cache_bytes", c.node.total_cache_bytes.0, 256 * MIB),
         ("catalog.snapshot_entries", c.catalog.snapshot_entries, 100),
@@ -242,13 +274,15 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
         ("ingest.batch_rows", c.ingest.batch_rows, 1),
         ("ingest.max_record_bytes", c.ingest.max_record_bytes.0, 1 << 10),
     ];
-    let own_caches = [
+    let automatic = [
+        ("flight.query_memory_bytes", c.flight.query_memory_bytes.0, 16 * MIB),
+        ("flight.node_query_memory_bytes", c.flight.node_query_memory_bytes.0, 16 * MIB),
         ("node.cache_bytes", c.node.cache_bytes.0, 16 * MIB),
         ("catalog.log_cache_bytes", c.catalog.log_cache_bytes.0, MIB),
         ("catalog.state_cache_bytes", c.catalog.state_cache_bytes.0, MIB),
     ];
-    let own_caches = own_caches.into_iter().filter(|(_, is, _)| *is != 0);
-    for (key, is, least) in least.into_iter().chain(own_caches) {
+    let explicit = automatic.into_iter().filter(|(_, is, _)| *is != 0);
+    for (key, is, least) in least.into_iter().chain(explicit) {
         if is < least {
             fault(key, format!("{is} is too small; the minimum is {least}"));
         }
@@ -283,6 +317,9 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
     }
     let positive = [
         ("flight.query_timeout", c.flight.query_timeout),
+        ("lance.keep_versions", c.lance.keep_versions),
+        ("webhooks.lineage_progress_every", c.webhooks.lineage_progress_every),
+        ("publish.interval", c.publish.interval),
         ("ingest.commit_interval", i.commit_interval),
         ("ingest.silver_commit_interval", i.silver_commit_interval),
     ];

@@ -121,6 +121,12 @@ impl Setting for Vec<String> {
     }
 }
 
+impl Setting for Option<SocketAddr> {
+    fn from_value(v: &Value) -> Result<Self, String> {
+        (!text(v)?.is_empty()).then(|| SocketAddr::from_value(v)).transpose()
+    }
+}
+
 impl Setting for SocketAddr {
     fn from_value(v: &Value) -> Result<Self, String> {
         let s = text(v)?;

@@ -1,31 +1,34 @@
-//! Connects Flight SQL to this node's query engine, authentication and signing keys.
+//! Connects the SQL listeners to this node's query engine, authentication and signing keys.
 
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_flight::{
-    Authenticate, FlightLimits, FlightParts, Key, KeyRing, ReadBarrier, SqlUser,
+    Authenticate, FlightLimits, FlightParts, Key, KeyRing, ReadBarrier, SqlService, SqlUser,
 };
+use lakewright_postgres::{Limits, Socket, Tls};
 use lakewright_proto::{Error, NodeId};
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_storage::deletion_vector::StoredDeletes;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tonic::transport::server::TcpIncoming;
 
-use super::threads::Threads;
 use crate::admin::data::packs::views::ViewEndpoint;
 use crate::admin::{AdminService, BulkIngestEndpoint};
 use crate::auth::ticket_ring::TicketRing;
 use crate::auth::{authorize, Action, Authenticator, DenialLog, Principal};
 use crate::cluster::log::ClusterLog;
+use crate::config::Config;
 use crate::platform::startup_error;
 use crate::raft::MetaLog as _;
 use crate::startup::RunningNode;
+use crate::threads::Threads;
 use crate::tls::ClientTls;
 
 /// Recreates a directory, removing files left by a crash.
@@ -47,9 +50,9 @@ pub fn engine(
     let temp_dir = parts.config.node.data_dir.join("spill");
     recreate_dir(&temp_dir)
         .map_err(|e| startup_error(&format!("emptying {}", temp_dir.display()), e))?;
-    let (memory, spill, caches) =
-        (flight.query_memory_bytes.as_usize(), flight.spill_bytes.0, parts.config.caches());
-    let of_all = flight.node_query_memory_bytes.as_usize();
+    let (spill, caches) = (flight.spill_bytes.0, parts.config.caches());
+    let (per_tenant, memory) = parts.config.query_memory(crate::platform::memory::limit_bytes());
+    let is_remote = parts.config.storage.url.as_ref().is_some_and(|url| url.starts_with("s3://"));
     let embeddings = &parts.config.embeddings;
     let service = |url: &String| Service::new(url, embeddings.api_key.expose());
     let embeddings = Embeddings {
@@ -59,8 +62,9 @@ pub fn engine(
     let options = QueryOptions {
         embeddings,
         builtin: crate::packs::BUILTIN,
-        memory_per_tenant: memory,
-        memory: if of_all == 0 { memory.saturating_mul(4) } else { of_all },
+        memory_per_tenant: per_tenant as usize,
+        memory: memory as usize,
+        disk_cache: if is_remote { flight.disk_cache_bytes.0 } else { 0 },
         spill_per_tenant: spill / 4,
         spill,
         delete_cache: caches.deletions.as_usize(),
@@ -92,18 +96,18 @@ pub fn engine(
 
 /// Serves Flight SQL until the node stops.
 pub async fn serve(
-    parts: FlightParts,
+    sql: SqlService,
     tls: Option<ClientTls>,
     listener: TcpListener,
     stop: CancellationToken,
 ) {
     let stop = stop.cancelled_owned();
     let served = match tls {
-        Some(tls) => lakewright_flight::serve(tls.incoming(listener), parts, stop).await,
+        Some(tls) => lakewright_flight::serve(tls.incoming(listener), sql, stop).await,
         None => {
             lakewright_flight::serve(
                 TcpIncoming::from(listener).with_nodelay(Some(true)),
-                parts,
+                sql,
                 stop,
             )
             .await
@@ -114,14 +118,42 @@ pub async fn serve(
     }
 }
 
-/// Builds the Flight SQL service's dependencies.
-pub fn flight_parts(
+/// Serves the PostgreSQL protocol in the background until the node stops.
+pub fn start_postgres(
+    config: &Config,
+    sql: SqlService,
+    tls: Option<ClientTls>,
+    listener: TcpListener,
+    stop: CancellationToken,
+) {
+    let limits = Limits {
+        connections: config.postgres.max_connections as usize,
+        tenant_connections: config.postgres.max_tenant_connections as usize,
+        query_timeout: config.flight.query_timeout,
+    };
+    let tls = tls.map(|tls| Box::new(tls.for_postgres()) as Box<dyn Tls>);
+    // Keepalive probes release the connections of clients that have vanished.
+    let sockets = TcpIncoming::from(listener)
+        .with_nodelay(Some(true))
+        .with_keepalive(Some(Duration::from_secs(60)));
+    tokio::spawn(lakewright_postgres::serve(sockets, sql, tls, limits, stop));
+}
+
+#[async_trait]
+impl Tls for ClientTls {
+    async fn upgrade(&self, tcp: TcpStream) -> std::io::Result<Box<dyn Socket>> {
+        Ok(Box::new(self.accept(tcp).await?))
+    }
+}
+
+/// Creates the state that the SQL listeners share.
+pub fn service(
     parts: &RunningNode,
     engine: QueryEngine,
     authenticator: Authenticator,
     ring: TicketRing,
     admin: AdminService,
-) -> FlightParts {
+) -> SqlService {
     let denials = Arc::clone(admin.denials());
     let views = ViewEndpoint::new(admin.clone());
     let tables = BulkIngestEndpoint::new(admin, authenticator.clone());
@@ -130,7 +162,7 @@ pub fn flight_parts(
         ..FlightLimits::default()
     };
     let current = Arc::new(ClusterReadBarrier(parts.links.log.clone()));
-    FlightParts {
+    SqlService::from(FlightParts {
         engine,
         current,
         auth: Arc::new(QueryAuthenticator { authenticator, denials }),
@@ -138,7 +170,7 @@ pub fn flight_parts(
         tables: Some(Arc::new(tables)),
         views: Some(Arc::new(views)),
         limits,
-    }
+    })
 }
 
 /// A read barrier backed by the cluster log.
@@ -163,10 +195,14 @@ struct QueryAuthenticator {
     denials: Arc<DenialLog>,
 }
 
-impl QueryAuthenticator {
-    fn session(&self, principal: Principal) -> Result<SqlUser, Error> {
+impl Authenticate for QueryAuthenticator {
+    fn login(&self, protocol: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error> {
+        let principal = match user {
+            Some(user) => self.authenticator.basic(user, token)?,
+            None => self.authenticator.bearer(token)?,
+        };
         let allowed = authorize(&principal, Action::QueryData, principal.tenant_id);
-        self.denials.audit(&principal, "flight_sql", allowed)?;
+        self.denials.audit(&principal, protocol, allowed)?;
         let hidden = GUARDED
             .iter()
             .filter(|(_, action)| authorize(&principal, *action, principal.tenant_id).is_err());
@@ -174,16 +210,6 @@ impl QueryAuthenticator {
         let may_send = BulkIngestEndpoint::admit(&principal).is_ok();
         let Principal { tenant_id, tenant_slug: slug, email: principal, user_id, .. } = principal;
         Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, may_send })
-    }
-}
-
-impl Authenticate for QueryAuthenticator {
-    fn basic(&self, user: &str, password: &str) -> Result<SqlUser, Error> {
-        self.session(self.authenticator.basic(user, password)?)
-    }
-
-    fn bearer(&self, token: &str) -> Result<SqlUser, Error> {
-        self.session(self.authenticator.bearer(token)?)
     }
 }
 

@@ -1,16 +1,12 @@
 //! Runs a node: startup, listeners, signal handling and graceful shutdown.
 
-use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_actors::services::outages::watch_lake;
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
-use lakewright_marts::{watch, JobKind};
 use lakewright_proto::Error;
-use lakewright_storage::clock::cluster_us;
 use lakewright_storage::clock::now_us;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -20,8 +16,8 @@ use tonic::transport::server::TcpIncoming;
 use tonic::transport::Server;
 
 use super::budgets;
+use super::listeners::{Addresses, Listeners};
 use super::query_server;
-use super::threads::{serving, Pools, Threads};
 use crate::admin::{AdminService, NodeInfo, PushEndpoint};
 use crate::auth::directory::CatalogDirectory;
 use crate::auth::{recovery_socket, recovery_token, ticket_ring};
@@ -33,10 +29,12 @@ use crate::cluster::log::ClusterLog;
 use crate::cluster::membership::witness::Witness;
 use crate::cluster::startup_retry::wait_for;
 use crate::config::Config;
+use crate::iceberg::RestCatalog;
 use crate::options::reach;
 use crate::platform::startup_error;
 use crate::platform::telemetry;
 use crate::startup::{start, RunningNode};
+use crate::threads::{serving, Pools, Threads};
 use crate::tls::certificate_expiry;
 use crate::tls::ClientTls;
 
@@ -64,14 +62,8 @@ pub fn run(config: Config) -> Result<(), Error> {
 
 async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let metrics = telemetry::init_metrics()?;
-    let admin_listener = bind("admin.listen", config.admin.listen).await?;
-    let flight_listener = bind("flight.listen", config.flight.listen).await?;
-    let metrics_listener = bind("metrics.listen", config.metrics.listen).await?;
-    let addresses = Addresses {
-        admin: local(&admin_listener)?,
-        flight: local(&flight_listener)?,
-        metrics: local(&metrics_listener)?,
-    };
+    let listeners = Listeners::bind(&config).await?;
+    let addresses = listeners.addresses()?;
     let stop = CancellationToken::new();
     let tls = ClientTls::new(&config.tls)?;
     let parts = start(config, addresses.flight, threads.work.clone()).await?;
@@ -87,16 +79,18 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         parts.raft.status(),
         parts.config.catalog.backups_kept,
     ));
-    let service = AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts);
+    let service = AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts)?;
     parts.services.work.spawn(service.clone().watch_dead_letters());
     let fresh = parts.links.log.clone();
     let push = PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.log.clone());
+    let publisher = Arc::clone(service.publisher());
+    let iceberg = RestCatalog::new(&parts, service.clone(), authenticator.clone(), publisher)?;
     let admin_server = admin_server(
-        (service.clone(), push),
+        (service.clone(), push, iceberg),
         fresh,
         authenticator.clone(),
         tls.clone(),
-        admin_listener,
+        listeners.admin,
         stop.clone(),
     )
     .await?;
@@ -106,26 +100,45 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let draining = parts.services.stop_fetching.clone();
     parts.services.work.spawn(budgets::count(parts.services.catalog.clone(), draining));
     parts.services.work.spawn(backups.keep(parts.config.catalog.backup_every));
-    for care in JobKind::ALL {
-        let (services, engine) = (Arc::clone(&parts.services), Arc::clone(&engine));
-        parts.services.work.spawn(watch(services, engine, care, cluster_us));
-    }
+    super::jobs::start(&parts, &engine, &service)?;
     let ring =
         ticket_ring::TicketRing::new(parts.services.catalog.clone(), Arc::clone(&parts.keys))?;
-    let flight = query_server::flight_parts(
+    let sql = query_server::service(
         &parts,
         engine.as_ref().clone(),
-        authenticator,
+        authenticator.clone(),
         ring.clone(),
-        service,
+        service.clone(),
     );
+    if let Some(listener) = listeners.console {
+        let tls = tls.as_ref().map(ClientTls::for_browsers);
+        super::console::start(
+            &parts,
+            service,
+            authenticator,
+            sql.clone(),
+            tls,
+            listener,
+            stop.clone(),
+        )?;
+    }
+    if let Some(listener) = listeners.postgres {
+        query_server::start_postgres(
+            &parts.config,
+            sql.clone(),
+            tls.clone(),
+            listener,
+            stop.clone(),
+        );
+    }
     let flight_server =
-        tokio::spawn(query_server::serve(flight, tls.clone(), flight_listener, stop.clone()));
+        tokio::spawn(query_server::serve(sql, tls.clone(), listeners.flight, stop.clone()));
     tokio::spawn(certificate_expiry::watch(
         certificate_expiry::used(tls.clone(), parts.links.peers.tls().cloned()),
         stop.clone(),
     ));
-    tokio::spawn(telemetry::serve_metrics(metrics_listener, metrics, stop.clone()));
+    let exporter = crate::monitoring::Exporter::new(Arc::clone(&parts.services), &parts.config);
+    tokio::spawn(exporter.serve(listeners.metrics, metrics, stop.clone()));
     let socket = recovery_socket::bind(&parts.config.recover_socket())?;
     let services = Arc::clone(&parts.services);
     let issue = move || {
@@ -142,8 +155,15 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     ));
     tokio::spawn(cluster::heartbeat::run(services, links.clone(), stop.clone()));
     tokio::spawn(ticket_ring::rotate(ring, TICKET_KEY_LIFE, stop.clone()));
-    addresses.write(&parts)?;
-    tracing::info!(admin = %addresses.admin, flight = %addresses.flight, metrics = %addresses.metrics, "node is up");
+    addresses.write(&parts.config.node.data_dir)?;
+    tracing::info!(
+        admin = %addresses.admin,
+        flight = %addresses.flight,
+        metrics = %addresses.metrics,
+        postgres = addresses.postgres.map(tracing::field::display),
+        console = addresses.console.map(tracing::field::display),
+        "node is up"
+    );
 
     // Removed and fenced nodes exit successfully because restarting would not help.
     let why = tokio::select! {
@@ -205,7 +225,7 @@ fn server(call_within: Duration) -> Server {
 }
 
 async fn admin_server(
-    (service, push): (AdminService, PushEndpoint),
+    (service, push, iceberg): (AdminService, PushEndpoint, RestCatalog),
     fresh: ClusterLog,
     authenticator: Authenticator,
     tls: Option<ClientTls>,
@@ -230,13 +250,14 @@ async fn admin_server(
         fresh,
     );
     let routes = Routes::new(push)
+        .add_service(iceberg)
         .add_service(health_service)
         .add_service(reflection)
         .add_service(reflection_alpha)
         .add_service(admin);
     // The gRPC fallback returns HTTP 200, which push clients would treat as success.
     let routes = routes.into_axum_router().fallback(|| async { StatusCode::NOT_FOUND });
-    // Push clients use HTTP/1.
+    // Push and Iceberg clients use HTTP/1.
     let router = server(CALL_WITHIN).accept_http1(true).add_routes(routes.into());
     Ok(tokio::spawn(async move {
         let served = match tls {
@@ -259,54 +280,20 @@ async fn admin_server(
     }))
 }
 
-/// The bound addresses, which differ from the configuration for port 0.
-struct Addresses {
-    admin: SocketAddr,
-    flight: SocketAddr,
-    metrics: SocketAddr,
-}
-
-impl Addresses {
-    /// Writes the addresses for local programs such as the CLI.
-    fn write(&self, parts: &RunningNode) -> Result<(), Error> {
-        let map: BTreeMap<&str, String> = [
-            ("admin", self.admin.to_string()),
-            ("flight", self.flight.to_string()),
-            ("metrics", self.metrics.to_string()),
-        ]
-        .into();
-        let path = parts.config.node.data_dir.join("addresses.json");
-        let draft = path.with_extension("json.new");
-        let text =
-            serde_json::to_string(&map).map_err(|e| startup_error("writing addresses", e))?;
-        std::fs::write(&draft, text)
-            .and_then(|()| std::fs::rename(&draft, &path))
-            .map_err(|e| startup_error(&format!("writing {}", path.display()), e))
-    }
-}
-
 fn facts(parts: &RunningNode, addresses: &Addresses) -> NodeInfo {
     NodeInfo {
         name: parts.config.node_name(),
         admin_address: addresses.admin.to_string(),
         flight_address: addresses.flight.to_string(),
         metrics_address: addresses.metrics.to_string(),
+        postgres_address: addresses.postgres.map(|a| a.to_string()).unwrap_or_default(),
+        console_address: addresses.console.map(|a| a.to_string()).unwrap_or_default(),
         storage_url: parts.config.storage_url(),
         zone: parts.config.node.zone.clone().unwrap_or_default(),
         labels: parts.config.node.labels.clone(),
         webhooks: reach(&parts.config),
         started_at: now_us(),
     }
-}
-
-async fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, Error> {
-    TcpListener::bind(address)
-        .await
-        .map_err(|e| startup_error(&format!("listening on {address} ({key})"), e))
-}
-
-fn local(listener: &TcpListener) -> Result<SocketAddr, Error> {
-    listener.local_addr().map_err(|e| startup_error("reading a listener's address", e))
 }
 
 async fn signal() -> Result<String, Error> {

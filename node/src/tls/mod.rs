@@ -37,11 +37,14 @@ pub fn install_provider() {
 pub struct ClientTls {
     shown: Arc<Watched<ServerIdentity>>,
     cert: PathBuf,
+    acceptor: fn(&ServerIdentity) -> &TlsAcceptor,
 }
 
 /// The loaded server certificate.
 struct ServerIdentity {
-    acceptor: TlsAcceptor,
+    grpc: TlsAcceptor,
+    postgres: TlsAcceptor,
+    browser: TlsAcceptor,
     valid_until: UnixTime,
 }
 
@@ -68,7 +71,11 @@ impl ClientTls {
                 format!("tls.cert ({cert}) and tls.key ({key}) cannot be used: {why}; {next}"),
             )
         })?;
-        Ok(Some(Self { shown: Arc::new(shown), cert: cert.clone() }))
+        Ok(Some(Self {
+            shown: Arc::new(shown),
+            cert: cert.clone(),
+            acceptor: |identity| &identity.grpc,
+        }))
     }
 
     /// Streams a listener's TLS connections.
@@ -76,28 +83,42 @@ impl ClientTls {
         &self,
         listener: TcpListener,
     ) -> impl Stream<Item = io::Result<TlsStream<TcpStream>>> + Send + 'static {
-        let shown = Arc::clone(&self.shown);
+        let tls = self.clone();
         handshakes::incoming(listener, "a client", move |tcp| {
-            let shown = Arc::clone(&shown);
-            async move {
-                let address = tcp.peer_addr()?;
-                tcp.set_nodelay(true)?;
-                let handshake = async { shown.current().await.acceptor.accept(tcp).await };
-                let late = |_| {
-                    io::Error::new(
-                        io::ErrorKind::TimedOut,
-                        format!("the handshake took longer than {:?}", handshakes::TIMEOUT),
-                    )
-                };
-                let done = tokio::time::timeout(handshakes::TIMEOUT, handshake)
-                    .await
-                    .map_err(late)
-                    .flatten();
-                done.map_err(|e| {
-                    io::Error::new(e.kind(), format!("TLS handshake with {address} failed: {e}"))
-                })
-            }
+            let tls = tls.clone();
+            async move { tls.accept(tcp).await }
         })
+    }
+
+    /// Performs the handshake on one connection.
+    pub async fn accept(&self, tcp: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+        let address = tcp.peer_addr()?;
+        tcp.set_nodelay(true)?;
+        let handshake = async {
+            let identity = self.shown.current().await;
+            (self.acceptor)(&identity).accept(tcp).await
+        };
+        let late = |_| {
+            io::Error::new(
+                io::ErrorKind::TimedOut,
+                format!("the handshake took longer than {:?}", handshakes::TIMEOUT),
+            )
+        };
+        let done =
+            tokio::time::timeout(handshakes::TIMEOUT, handshake).await.map_err(late).flatten();
+        done.map_err(|e| {
+            io::Error::new(e.kind(), format!("TLS handshake with {address} failed: {e}"))
+        })
+    }
+
+    /// Returns an acceptor for HTTP/1.1 that does not request client certificates.
+    pub fn for_browsers(&self) -> Self {
+        Self { acceptor: |identity| &identity.browser, ..self.clone() }
+    }
+
+    /// Returns an acceptor for the PostgreSQL protocol.
+    pub fn for_postgres(&self) -> Self {
+        Self { acceptor: |identity| &identity.postgres, ..self.clone() }
     }
 
     /// Reloads the certificate if it changed and returns its expiry. Blocks on disk.
@@ -125,6 +146,7 @@ impl ServerIdentity {
         let config = ServerConfig::builder_with_provider(Arc::clone(&provider))
             .with_safe_default_protocol_versions()
             .map_err(|e| describe_error(&e))?;
+        let anonymous = config.clone().with_no_client_auth();
         let config = match authorities.first() {
             Some(pem) => {
                 let mut roots = RootCertStore::empty();
@@ -141,14 +163,23 @@ impl ServerIdentity {
             }
             None => config.with_no_client_auth(),
         };
-        let mut config = config.with_single_cert(chain, key).map_err(|e| match e {
+        let config = config.with_single_cert(chain, key).map_err(|e| match e {
             rustls::Error::InconsistentKeys(_) => {
                 "the private key does not match the certificate".to_owned()
             }
             e => describe_error(&e),
         })?;
-        config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-        Ok(Self { acceptor: Arc::new(config).into(), valid_until })
+        let browser = anonymous.with_cert_resolver(Arc::clone(&config.cert_resolver));
+        let acceptor = |mut config: ServerConfig, protocols: &[&str]| {
+            config.alpn_protocols = protocols.iter().map(|name| name.as_bytes().to_vec()).collect();
+            TlsAcceptor::from(Arc::new(config))
+        };
+        Ok(Self {
+            grpc: acceptor(config.clone(), &["h2", "http/1.1"]),
+            postgres: acceptor(config, &["postgresql"]),
+            browser: acceptor(browser, &["http/1.1"]),
+            valid_until,
+        })
     }
 }
 

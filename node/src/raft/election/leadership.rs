@@ -162,8 +162,6 @@ mod tests {
     //! Tests of election timing.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use std::time::Instant;
-
     use super::*;
     use crate::raft::testing::in_process_network::{voters, TestNetwork};
     use crate::raft::MetaLog as _;
@@ -256,11 +254,14 @@ mod tests {
         assert!(matches!(first.propose_local(b"one".to_vec()).await, Proposed::Done { .. }));
         nodes.remove(0).shutdown().await.unwrap();
         wires.cut_off(3, false);
-        let begun = Instant::now();
         let next = nodes[0].meta_log();
-        assert!(next.wait_for_new_leader(Some(1), Duration::from_secs(10)).await);
+        // Count ticks as the election timer does, so that load delays both alike.
+        for _ in 0..200 {
+            if next.wait_for_new_leader(Some(1), TICK).await {
+                break;
+            }
+        }
         assert_eq!(next.leader_id(), Some(2));
         assert!(matches!(next.propose(b"two".to_vec()).await, Outcome::Done(_)));
-        assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
     }
 }

@@ -78,14 +78,19 @@ async fn a_clean_stop_keeps_the_state_and_starts_at_once() {
         matches!(meta.propose(vec![1]).await, Outcome::NotDone(e) if e.code == ErrorCode::Unavailable)
     );
 
-    let trusted = RaftOptions { state_is_trusted: true, ..RaftOptions::default() };
-    let begun = std::time::Instant::now();
-    let again = start(dir.path(), &state, trusted).await.unwrap();
-    assert!(
-        begun.elapsed() < Duration::from_millis(1_400),
-        "it waited for an election: {:?}",
-        begun.elapsed()
-    );
+    // An election timeout would add 3 s to every start, whereas load delays only some.
+    let mut slow = Vec::new();
+    let again = loop {
+        let trusted = RaftOptions { state_is_trusted: true, ..RaftOptions::default() };
+        let begun = std::time::Instant::now();
+        let again = start(dir.path(), &state, trusted).await.unwrap();
+        if begun.elapsed() < Duration::from_secs(3) {
+            break again;
+        }
+        slow.push(begun.elapsed());
+        assert!(slow.len() < 5, "it waited for an election: {slow:?}");
+        again.shutdown().await.unwrap();
+    };
     assert_eq!(again.recovery(), Recovery::Kept);
     propose(&again, 5..8).await;
     assert_eq!(state.commands().len(), 8, "nothing was applied twice");

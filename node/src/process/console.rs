@@ -1,0 +1,52 @@
+//! Connects the web console to this node's admin API and Flight SQL.
+
+use std::sync::Arc;
+
+use lakewright_api::admin::admin_server::AdminServer;
+use lakewright_console::{Backend, Grpc, Loader};
+use lakewright_flight::SqlService;
+use lakewright_proto::Error;
+use tokio::net::{TcpListener, TcpStream};
+use tokio_util::sync::CancellationToken;
+use tonic::codegen::http::Extensions;
+
+use crate::admin::AdminService;
+use crate::auth::{AuthInterceptor, Authenticator};
+use crate::cli::commands::load::console::ConsoleLoader;
+use crate::cluster::fresh::Fresh;
+use crate::startup::RunningNode;
+use crate::tls::{handshakes, ClientTls};
+
+/// Serves the console until the node stops.
+pub(super) fn start(
+    parts: &RunningNode,
+    service: AdminService,
+    authenticator: Authenticator,
+    sql: SqlService,
+    tls: Option<ClientTls>,
+    listener: TcpListener,
+    stop: CancellationToken,
+) -> Result<(), Error> {
+    let admin = AdminServer::with_interceptor(service, AuthInterceptor::new(authenticator));
+    let admin = Grpc::new(Fresh::new(admin, parts.links.log.clone()));
+    let flight = move || Grpc::new(sql.in_process());
+    let staging = parts.config.node.data_dir.join("console-uploads");
+    let loader = ConsoleLoader::new(admin.channel(), flight().channel(), staging);
+    let mut extensions = Extensions::new();
+    extensions.insert::<Arc<dyn Loader>>(Arc::new(loader));
+    let backend = Backend {
+        admin,
+        flight: Arc::new(flight),
+        extensions,
+        tls: tls.is_some(),
+        hosts: parts.config.console.hosts.clone(),
+    };
+    if let Some(tls) = tls {
+        tokio::spawn(lakewright_console::serve(tls.incoming(listener), backend, stop));
+    } else {
+        let accept = |tcp: TcpStream| std::future::ready(tcp.set_nodelay(true).map(|()| tcp));
+        let connections = handshakes::incoming(listener, "a browser", accept);
+        tokio::spawn(lakewright_console::serve(connections, backend, stop));
+    }
+    Ok(())
+}

@@ -1,0 +1,74 @@
+//! Starts the per-tenant background jobs.
+
+use std::sync::Arc;
+
+use lakewright_actors::alerts::webhooks::Sender;
+use lakewright_actors::services::jobs::{self, TenantJob};
+use lakewright_actors::services::Services;
+use lakewright_erasure::job::{close_local_copies, Eraser};
+use lakewright_marts::{Builder, JobKind};
+use lakewright_proto::{Error, Layer};
+use lakewright_publish::glue::{names, GlueCheck};
+use lakewright_publish::lineage::{GlueName, LineageJob};
+use lakewright_publish::tables::PublishJob;
+use lakewright_query::QueryEngine;
+
+use crate::admin::AdminService;
+use crate::config::Config;
+use crate::options::{glue_options, reach};
+use crate::startup::RunningNode;
+
+fn spawn(services: &Arc<Services>, job: impl TenantJob) {
+    services.work.spawn(jobs::run(Arc::clone(services), job));
+}
+
+/// Returns the names of Glue tables in lineage events, which need the account's ID.
+fn glue_names(config: &Config) -> Option<Box<GlueName>> {
+    let glue = glue_options(config);
+    let account = glue.catalog_id.filter(|_| config.glue.enabled)?;
+    let (arn, prefix) =
+        (format!("arn:aws:glue:{}:{account}", glue.access.region), glue.database_prefix);
+    Some(Box::new(move |slug: &str, layer: Layer, table: &str| {
+        (
+            arn.clone(),
+            format!("table/{}/{}", names::database(&prefix, slug, layer), names::table(table)),
+        )
+    }))
+}
+
+/// Starts the jobs, which run until the node stops.
+pub(super) fn start(
+    parts: &RunningNode,
+    engine: &Arc<QueryEngine>,
+    admin: &AdminService,
+) -> Result<(), Error> {
+    let (config, services) = (&parts.config, &parts.services);
+    for kind in JobKind::ALL {
+        spawn(services, Builder::new(Arc::clone(services), Arc::clone(engine), kind));
+    }
+    spawn(services, admin.lance().clone());
+    let lineage = LineageJob {
+        services: Arc::clone(services),
+        engine: Arc::clone(engine),
+        sender: Sender::new(reach(config))?,
+        progress_every: config.webhooks.lineage_progress_every,
+        glue: glue_names(config),
+    };
+    spawn(services, lineage);
+    if let Some(glue) = crate::options::glue(config, services)? {
+        let (catalog, publisher) = (services.catalog.clone(), Arc::clone(admin.publisher()));
+        spawn(services, GlueCheck { catalog, publisher, glue, every: config.glue.check_every });
+    }
+    spawn(services, PublishJob(Arc::clone(admin.publisher())));
+    spawn(services, lakewright_lifecycle::LifecycleJob(Arc::clone(services)));
+    let host = super::erasure::ErasureHost {
+        services: Arc::clone(services),
+        publisher: Arc::clone(admin.publisher()),
+        backups: Arc::clone(admin.backups()),
+        backup_every: config.catalog.backup_every,
+        backups_kept: config.catalog.backups_kept,
+    };
+    spawn(services, Eraser { services: Arc::clone(services), engine: Arc::clone(engine), host });
+    services.work.spawn(close_local_copies(Arc::clone(services), Arc::clone(engine)));
+    Ok(())
+}
