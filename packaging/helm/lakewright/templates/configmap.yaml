@@ -1,0 +1,55 @@
+{{- $name := include "lakewright.name" . }}
+{{- $replicas := int .Values.replicaCount }}
+{{- $ids := .Values.nodeIds | default (untilStep 1 (add1 $replicas | int) 1) | toStrings }}
+{{- if lt (len (uniq $ids)) (max $replicas (len $ids)) }}
+{{- fail "set nodeIds to a different ID for each pod" }}
+{{- end }}
+{{- $hasPeers := or .Values.cluster.secretName .Values.tls.insecure }}
+{{- if and (gt $replicas 1) (not (hasPrefix "s3://" (dig "storage" "url" "" .Values.settings))) }}
+{{- fail "the nodes of a cluster share one lake; set settings.storage.url to s3://BUCKET/PREFIX" }}
+{{- end }}
+{{- if and (gt $replicas 1) (not $hasPeers) }}
+{{- fail "the nodes of a cluster need certificates; set cluster.secretName or tls.insecure" }}
+{{- end }}
+
+{{- /* The node serves metrics to other hosts only with tls.insecure, which disables no certificate. */}}
+{{- $settings := dict "tls" (dict "insecure" (or .Values.tls.insecure .Values.metrics.enabled)) }}
+{{- if .Values.metrics.enabled }}
+{{- $_ := set $settings "metrics" (dict "listen" "0.0.0.0:7403") }}
+{{- end }}
+{{- if .Values.tls.secretName }}
+{{- $_ := merge $settings.tls (dict "cert" "tls/tls.crt" "key" "tls/tls.key") }}
+{{- end }}
+{{- $host := ternary "127.0.0.1" "0.0.0.0" (not (or .Values.tls.secretName .Values.tls.insecure)) }}
+{{- range $listener, $port := include "lakewright.clientPorts" . | fromYaml }}
+{{- $_ := set $settings $listener (dict "listen" (print $host ":" $port)) }}
+{{- end }}
+
+{{- if $hasPeers }}
+{{- $_ := set $settings "nodes" dict }}
+{{- $members := list }}
+{{- range $ordinal := until $replicas }}
+{{- $members = append $members (printf "%s-%d.%s-nodes.%s.svc:7404" $name $ordinal $name $.Release.Namespace) }}
+{{- end }}
+{{- range $ordinal, $member := $members }}
+{{- $id := index $ids $ordinal }}
+{{- $cluster := dict "listen" "0.0.0.0:7404" "advertise" (trimSuffix ":7404" $member) }}
+{{- if ne $id "1" }}
+{{- $_ := set $cluster "join" (without $members $member) }}
+{{- end }}
+{{- if $.Values.cluster.secretName }}
+{{- $_ := merge $cluster (dict "ca" "cluster/ca.pem" "cert" (print "cluster/node-" $id ".pem") "key" (print "cluster/node-" $id ".key")) }}
+{{- end }}
+{{- $_ := set $settings.nodes $id (dict "cluster" $cluster) }}
+{{- end }}
+{{- end -}}
+
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  labels: {{- include "lakewright.labels" . | nindent 4 }}
+data:
+  node-ids: {{ join " " $ids | quote }}
+  cluster.toml: |
+    {{- include "lakewright.toml" (dict "map" (mergeOverwrite $settings .Values.settings) "prefix" "") | trim | nindent 4 }}
