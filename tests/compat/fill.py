@@ -38,6 +38,7 @@ def fill(node):
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
     node.cli("webhook", "test", "ops", token=tokens["globex"])
     admin = (node.data / "admin.token").read_text().strip()
+    lifecycle(node, tokens, admin)
     node.cli("backup", "create", token=admin)
     deletions(node, tokens["globex"], admin)
     server.shutdown()
@@ -125,6 +126,19 @@ def appended(node):
     """Loads a table with a non-Latin name that keeps every record."""
     (file := node.dir / "продажи.csv").write_text("город,сумма\nРига,5\nРига,7\n")
     node.cli("load", str(file), "--append")
+
+
+def lifecycle(node, tokens, admin):
+    """Stores column statistics, an erasure, Iceberg snapshots, policies and a legal hold."""
+    file = node.source / "members.csv"
+    file.write_text("id,email\n" + "".join(f"{n},member{n}@example.com\n" for n in range(1100)))
+    node.cli("load", str(file))
+    node.cli("erase", "run", "--subject", "member7@example.com", "--yes", timeout=300)
+    node.cli("table", "publish")
+    node.cli("hold", "create", "audit", "--table", "silver.members", "--tenant", "initech", token=admin)
+    # A stored lake must not expire as it ages.
+    for slug in tokens:
+        node.cli("retention", "disable", "--tenant", slug, token=admin)
 
 
 def deletions(node, token, admin):

@@ -2,7 +2,9 @@
 
 # By tenant, whose token is used; `admin` is the cluster's administrator. What stands in braces is found in answers before it.
 QUESTIONS = {
-    "admin": ["status", "cluster status", "tenant list", "tenant show acme", "user list --tenant acme", "token list --tenant acme", "backup list", "audit"],
+    "admin": ["status", "cluster status", "tenant list", "tenant show acme", "user list --tenant acme", "token list --tenant acme", "backup list", "audit",
+              "retention show --tenant acme"],
+    "initech": ["erase list", "table publish --status"],
     "acme": ["connector list", "connector show opportunities", "schedule list", "mart list", "pack list", "pack plan aws-partner", "pack drift", "model list", "sink list",
              "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed"],
     "globex": ["run list", "run show {run}", "webhook list", "quality results", "quality alerts", "deadletter list", "deadletter show {letter}",
@@ -15,7 +17,7 @@ def outputs(node, tokens):
     tokens = {**tokens, "admin": (node.data / "admin.token").read_text().strip()}
     names = {"run": node.json("run", "list", token=tokens["globex"])[0]["id"],
              "letter": node.json("deadletter", "list", token=tokens["globex"])[0]["address"]}
-    return {q: fields(node.json(*q.format(**names).split(), token=tokens[tenant])) for tenant, asked in QUESTIONS.items() for q in asked}
+    return {q: fields(node.json(*q.format(**names).split(), token=tokens[tenant])) for tenant, asked in QUESTIONS.items() if tenant in tokens for q in asked}
 
 
 def fields(value, within=""):
