@@ -13,7 +13,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -50,6 +50,21 @@ test-long: ## Run all other tests: kill matrices, chaos, source conformance, vec
 	@tests/tools/check_container.sh
 	@$(call pytest,long)
 
+dist: ## Build a tarball, a wheel and a .deb in dist/ (DIST_BINARY=FILE skips the release build; DIST_ARGS=--fast)
+	@tests/tools/setup.sh
+ifndef DIST_BINARY
+	@cargo build --release --locked -p lakewright-node --bin lakewright
+endif
+	@python3 packaging/dist.py "$(or $(DIST_BINARY),$(CARGO_TARGET_DIR)/release/lakewright)" $(DIST_ARGS)
+
+test-dist: ## Install each package in dist/ outside the checkout, and run the README's first steps
+	@tests/tools/setup.sh dist
+	@LAKEWRIGHT_DIST="$(CURDIR)/dist" $(VENV)/bin/python -m pytest -q tests/python/distribution/packages_long_test.py
+
+test-install: ## Do the same for `cargo install --git` of the last commit (INSTALL_ARGS=--debug skips the release build)
+	@tests/tools/setup.sh python
+	@LAKEWRIGHT_INSTALL_ARGS="$(INSTALL_ARGS)" $(VENV)/bin/python -m pytest -q -s tests/python/distribution/cargo_install.py
+
 reference: ## Regenerate the reference pages of the manual
 	@tests/tools/setup.sh python
 	@cargo build -p lakewright-node --bin lakewright
@@ -60,11 +75,12 @@ sql-compare: ## Compare 2,000 generated queries with PostgreSQL (SQL_ARGS="--see
 	@cargo build -p lakewright-node --bin lakewright
 	@cd tests/python && $(VENV)/bin/python -m sql_compare $(SQL_ARGS)
 
-lint: ## Check formatting, dependency features, clippy and ruff; warnings are errors
-	@tests/tools/setup.sh python
+lint: ## Check formatting, dependency features, clippy, ruff and mypy; warnings are errors
+	@tests/tools/setup.sh lint
 	@cargo fmt --all --check
 	@$(VENV)/bin/ruff check --quiet .
 	@$(VENV)/bin/ruff format --quiet --check .
+	@.venv-mypy/bin/mypy --strict --python-version 3.11 --cache-dir /dev/null --no-error-summary packaging/dist.py
 	@$(VENV)/bin/python tests/tools/check_features.py
 	@time cargo clippy --workspace --all-targets -- -D warnings
 
@@ -108,6 +124,16 @@ bench-tenants: ## Measure the memory and CPU usage of 10,000 idle tenants
 	@tests/tools/setup.sh python
 	@cargo build --release -p lakewright-node --bin lakewright
 	@cd tests/bench && $(VENV)/bin/python tenants.py $(TENANTS_ARGS)
+
+bench-sql: ## Check TPC-H and TPC-DS against DuckDB, and time TPC-H (BENCH_ARGS="--suite tpch --scale 0.1")
+	@tests/tools/setup.sh sql
+	@cargo build --release -p lakewright-node --bin lakewright
+	@.venv-sql/bin/python tests/bench/sql.py $(BENCH_ARGS)
+
+bench-publish: ## Measure the lag of Iceberg publishing and its cost to ingestion
+	@tests/tools/setup.sh python
+	@cargo build --release -p lakewright-node --bin lakewright
+	@$(VENV)/bin/python tests/bench/publish.py $(BENCH_ARGS)
 
 bench-load: ## Compare the time from a 100 MB CSV file to the first query result with DuckDB and dlt
 	@tests/tools/setup.sh load

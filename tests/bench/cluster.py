@@ -117,7 +117,7 @@ def batches(cluster, path):
     """Rows of the cluster's Silver table, with the four columns that travel beside them, in batches of a fetch's size; answers their bytes."""
     import pyarrow as pa
     import pyarrow.parquet as pq
-    found = sorted((cluster.lake / "silver").glob("*/entity=partner_central_opportunity/**/*.parquet"))
+    found = sorted((cluster.lake / "silver").glob("*/entity=partner_central_opportunity/year=*/*/*.parquet"))
     rows = pa.concat_tables([pq.read_table(f, partitioning=None) for f in found]).combine_chunks()
     digests = lambda: pa.array([os.urandom(16) for _ in range(len(rows))], pa.binary(16))
     beside = {"keys": digests(), "versions": pa.array(range(len(rows)), pa.int64()), "operations": pa.array([0] * len(rows), pa.int8()), "hashes": digests()}

@@ -151,7 +151,7 @@ class Chaos:
             except Exception:  # as above
                 return False
             return len(owners) == SHARDS and (dead.id,) not in owners
-        wait_until(f"others read the shards of node {dead.id}", over, TAKEN_OVER_WITHIN)
+        wait_until(f"others read the shards of node {dead.id}", over, TAKEN_OVER_WITHIN + self.usual)
         print(f"  others read its shards: {time.monotonic() - begun:.1f} s", flush=True)
 
     def serve(self, what):

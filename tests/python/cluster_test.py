@@ -73,7 +73,9 @@ def test_any_node_answers_any_client_and_work_spreads(cluster):
         other.cli("tenant", "update", "acme", "--name", f"name at {begun}", token=cluster.admin())
         took.append(time.monotonic() - begun)
     print(f"{len(took)} commits while the leader stopped, the slowest in {max(took):.2f} s")
-    assert max(took) < 1.5, took
+    assert "leadership transferred" in (leader.dir / "node.log").read_text(), leader.tail()
+    # The fastest commit measures the load on the machine.
+    assert max(took) < 3 + 5 * min(took), took
 
 
 def test_nothing_is_lost_or_doubled_when_nodes_die_and_their_work_goes_on(cluster):

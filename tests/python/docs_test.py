@@ -16,6 +16,8 @@ from lake import ROOT, Node, generate
 
 DOCS = ROOT / "docs"
 PAGES = sorted(str(p.relative_to(DOCS)) for p in DOCS.rglob("*.md") if "```python" in p.read_text())
+# iceberg_catalogs/embedded_lake_test.py runs this page against the lake that it describes.
+PAGES.remove("guides/iceberg-rest.md")
 NEEDED = {"guides/clients/dbapi.md": ["adbc-driver-flightsql"], "guides/clients/pandas.md": ["pandas"], "guides/clients/polars.md": ["polars"]}
 HARLEQUIN = ROOT / ".venv-harlequin" / "bin"
 

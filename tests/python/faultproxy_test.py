@@ -98,7 +98,7 @@ def test_delay_and_loss_make_answers_late_and_lose_nothing(link):
     took = [ask(client, b"x" * 100) for _ in range(12)]
     assert max(took) >= 0.2, "with these dice some piece is lost"
     proxy.tell("heal a")
-    assert ask(client, b"fast") < 0.2
+    assert any(all(ask(client, b"fast") < 0.2 for _ in range(12)) for _ in range(10))
 
 
 def test_a_reset_closes_what_is_open(link):

@@ -173,6 +173,11 @@ class Node:
         return flight.connect("grpc://" + self.addresses()["flight"],
                               db_kwargs={"adbc.flight.sql.authorization_header": f"Bearer {token or self.token}"}, conn_kwargs=limits)
 
+    def postgres(self, token=None, user=None, **options):
+        """Returns the keyword arguments of `psycopg.connect` for the PostgreSQL listener."""
+        host, port = self.addresses()["postgres"].rsplit(":", 1)
+        return {"host": host, "port": int(port), "user": user or "token", "password": token or self.token, "dbname": "postgres", **options}
+
     def sql(self, query, token=None, seconds=None):
         """Rows of a query, as tuples."""
         with self.connect(token, seconds) as c, c.cursor() as cursor:

@@ -34,7 +34,7 @@ def test_all_caches_share_one_budget_and_every_limit_has_its_use(tmp_path):
         wait_until("the tenant with most of each kind is counted", is_counted, 120)
         assert gauges(node, "count_limit") == {"tenants": 100_000, "runs": 1_000_000} | dict.fromkeys(["users", "tokens", "packs", "tables"], 10_000)
         turns = gauges(node, "turns_limit")
-        assert turns == {"verify": 2} | dict.fromkeys(["marts", "indexes", "vectors", "probes", "sinks", "closings"], 4)
+        assert turns == {"verify": 2, "erasure": 2, "lance": 2, "lifecycle": 2, "lineage": 8} | dict.fromkeys(["iceberg", "marts", "indexes", "vectors", "probes", "sinks", "closings"], 4)
         assert gauges(node, "turns_used").keys() == turns.keys()
         caches = {name: limit for name, limit in gauges(node, "budget_limit_bytes").items() if name.startswith("cache_")}
         assert len(caches) == 10 and 255 << 20 < sum(caches.values()) <= 256 << 20, caches
@@ -72,7 +72,7 @@ def test_a_run_is_counted(node):
     assert node.token not in text
     assert re.search(r"^lakewright_broken_total\{.*\} 0$", text, re.M), "increase() would miss the first"
     used, limit = (set(re.findall(rf'^lakewright_budget_{what}_bytes\{{budget="(\w+)"', text, re.M)) for what in ("used", "limit"))
-    assert used == limit >= {"credit", "credit_remote", "query_memory", "query_spill", "cache_footers", "cache_key_index", "cache_search", "cache_models", "cache_catalog_log"}
+    assert used == limit >= {"credit", "credit_remote", "query_memory", "query_spill", "disk_cache", "cache_footers", "cache_key_index", "cache_search", "cache_models", "cache_catalog_log"}
     for counter in ("merge_read_again", "orphans_deleted", "catalog_snapshots_received", "exchange_parcels"):
         assert re.search(rf"^lakewright_{counter}_total\S* 0$", text, re.M), counter
     assert re.search(r"^lakewright_catalog_backup_failures_total 0$", text, re.M)

@@ -145,3 +145,11 @@ def test_completions(node, shell, mark):
     assert mark in script and not re.search(r"require(?![sd] )", script) and "deadletter" in script
     if shell == "bash":
         subprocess.run(["bash", "-n"], input=script, text=True, check=True)
+
+
+def test_wildcards_omit_extra_at_the_prompt(terminal, node):
+    query = f"SELECT * FROM {TABLE} LIMIT 1;"
+    assert "_extra" not in terminal.ask(query)
+    assert "_extra" in node.cli("sql", query).stdout
+    terminal.ask("SET select_extra = on;")
+    assert "_extra" in terminal.ask(query)

@@ -20,7 +20,7 @@ from xdist.scheduler import LoadFileScheduling
 SEED = int(os.environ.get("LAKEWRIGHT_TEST_SEED", "1"))
 
 # Builds in tests/compat that were recorded between releases. The short tier tests all others fully.
-INTERIM_BUILDS = ["2e064e2", "7247b40", "a4621c4", "b3e468c", "ef5e456"]
+INTERIM_BUILDS = ["2e064e2", "7247b40", "a4621c4", "b3e468c", "bd3261c", "ef5e456"]
 
 LONG = [
     "*_long",
@@ -40,6 +40,8 @@ LONG = [
     "snapshot",
     "vectors::no_vector_outlives_its_row",
     # Larger or slower scenarios for features that the short tier also covers.
+    "analytics/joins::many_narrow_rows",
+    "analytics/tpc::*tpcds",
     "backup::a_cluster_comes_back",
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
@@ -52,6 +54,11 @@ LONG = [
     "s3::a_store_that_loses_calls",
     "sql_compare::combinations",
     "sql_compare::generated_queries",
+    # These check the generators of the mock servers, not the product.
+    "standin_change::what_recorded_bodies_show",
+    "standin_change::what_is_generated_has",
+    "standin_history::the_same_seed",
+    "standin_access::a_long_truth",
 ]
 
 # The short tier runs this many tests of each pool, chosen by SEED. The long tier runs the others.
@@ -104,6 +111,7 @@ SAMPLED: list[tuple[int, list[str]]] = [
     # Upgrades from interim builds.
     (1, [f"compat::a_stored_lake*[{release}" for release in INTERIM_BUILDS]),
     # One check repeated over many inputs.
+    (1, ["analytics/joins::a_join_that_exceeds"]),
     (1, ["bad_input::a_corrupted_sled"]),
     (1, ["lookups::a_lead_is_what"]),
     (1, ["s3::the_lake_and_the_source"]),
@@ -137,7 +145,12 @@ SLOWEST = [
 ]
 
 # These use a node's default ports, so one worker runs them in turn.
-DEFAULT_PORTS = ["load", "operations"]
+DEFAULT_PORTS = [
+    "load",
+    "iceberg_catalogs/embedded_lake",
+    "operations",
+    "distribution/packages_long",
+]
 
 
 class Scheduler(LoadFileScheduling):
@@ -145,6 +158,9 @@ class Scheduler(LoadFileScheduling):
 
     def _split_scope(self, nodeid: str) -> str:
         suite = nodeid.partition("_test.py::")[0]
+        # These suites share one node and one browser.
+        if suite.startswith("console/"):
+            return "console"
         return DEFAULT_PORTS[0] if suite in DEFAULT_PORTS else suite
 
 

@@ -2,7 +2,7 @@
 # Installs the missing prerequisites of a make target. Requires Rust and Python; system packages
 # come from apt-get.
 #
-# Usage: tests/tools/setup.sh [build|demo|python|test|test-long|bench|load|search|sources]
+# Usage: tests/tools/setup.sh [build|demo|python|lint|dist|test|engines|test-long|bench|sql|load|search|sources]
 #
 # Python environments and npm packages are cached in ~/.cache/lakewright/environments, keyed by
 # their requirements, and linked into the repository. A new clone therefore installs nothing.
@@ -85,17 +85,56 @@ postgresql() {
   as_root rm "$settings/lakewright.conf"
 }
 
+# apt_require PACKAGE...: installs those that are missing.
+apt_require() {
+  local package missing=()
+  for package; do
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  [ ${#missing[@]} = 0 ] || apt_install "${missing[@]}"
+}
+
+# unpack_deb PACKAGE DIRECTORY: provides a package's programs without starting its service.
+unpack_deb() (
+  mkdir -p "$2"
+  cd "$2"
+  apt-get download -q "$1" >/dev/null 2>&1 || {
+    as_root apt-get update -q >/dev/null
+    apt-get download -q "$1" >/dev/null
+  }
+  dpkg-deb --extract "$1"_*.deb .
+  rm "$1"_*.deb
+)
+
+postgresql_clients() {
+  apt_require libpostgresql-jdbc-java odbc-postgresql unixodbc
+  has javac || apt_install default-jdk-headless
+}
+
+# conda_install PREFIX PACKAGE...
+conda_install() {
+  local prefix=$1
+  shift
+  if [ -e "$prefix/.ready" ]; then return; fi
+  has micromamba || fail "micromamba is required to install $*; see https://mamba.readthedocs.io"
+  log "installing $* from conda-forge in $prefix"
+  as_root "$(command -v micromamba)" create --quiet --yes --prefix "$prefix" --override-channels \
+    --channel conda-forge "$@"
+  as_root touch "$prefix/.ready"
+}
+
 # Debian 12 has neither pgvector nor OpenSearch. Both refuse to run as root, so they are installed
 # in a directory that every user can read.
-vector_stores() {
-  local prefix=/opt/lakewright-tests
-  if [ -e "$prefix/.ready" ]; then return; fi
-  has micromamba ||
-    fail "micromamba is required to install pgvector and OpenSearch; see https://mamba.readthedocs.io"
-  log "installing pgvector and OpenSearch from conda-forge in $prefix (800 MB)"
-  as_root "$(command -v micromamba)" create --quiet --yes --prefix "$prefix" --override-channels \
-    --channel conda-forge postgresql=18 pgvector=0.8.1 opensearch=3.5.0
-  as_root touch "$prefix/.ready"
+vector_stores() { conda_install /opt/lakewright-tests postgresql=18 pgvector=0.8.1 opensearch=3.5.0; }
+
+# Iceberg readers. Spark uses the Java 17 that comes with Trino.
+engines() {
+  conda_install /opt/lakewright-trino trino-server=434
+  tool_venvs spark
+}
+
+deployment_tools() {
+  conda_install /opt/lakewright-packaging kubernetes-helm=4.2.0 actionlint=1.7.12 docker-compose=5.5.1
 }
 
 test_tools() {
@@ -103,7 +142,10 @@ test_tools() {
   has strace || apt_install strace
   has systemd-analyze || apt_install systemd
   compgen -G "/usr/lib/*/faketime/libfaketimeMT.so.1" >/dev/null || apt_install faketime
+  has chromium || apt_install chromium
+  cached .prometheus prometheus unpack_deb prometheus
   postgresql
+  postgresql_clients
   kinesalite
   tool_venvs taps ministack harlequin
 }
@@ -119,14 +161,26 @@ case ${1:-build} in
   # The mock AWS servers read botocore's API models, and Marketplace uses CBOR.
   demo) venv .venv-standin <(grep -E '^(botocore|cbor2)' tests/python/requirements.txt) ;;
   python) clients ;;
+  lint)
+    clients
+    tool_venvs mypy ;;
+  dist)
+    clients
+    has systemd-analyze || apt_install systemd ;;
   test) test_tools ;;
+  engines) engines ;;
   test-long)
     vector_stores
+    engines
+    deployment_tools
     test_tools
-    tool_venvs tap-postgres tap-rest source-faker metricflow ;;
+    tool_venvs tap-postgres tap-rest source-faker metricflow superset flightsql-dbapi ;;
   bench)
     clients
     venv .venv-sail tests/bench/requirements-sail.txt ;;
+  sql)
+    clients
+    venv .venv-sql <(grep -E '^(adbc|duckdb|pyarrow)' tests/python/requirements.txt; cat tests/bench/requirements-sql.txt) ;;
   load) venv .venv-load tests/bench/requirements-load.txt ;;
   search)
     vector_stores

@@ -12,7 +12,7 @@ from lake import ROOT
 FENCE = re.compile(r"^ *```.*?^ *```", re.M | re.S)
 FOLDERS = r"\.cargo|\.config|actors|docs|flight|node|packaging|packs|proto|storage|tests"
 REPOSITORY_PATH = re.compile(rf"(?<![\w./-])(?:{FOLDERS})/[\w./*-]*")
-MANUAL_PATH = re.compile(r"(?<![\w./-])(?:\.\./)*(docs/[\w/-]+(?:\.md(?:#[\w-]+)?)?)")
+MANUAL_PATH = re.compile(r"(?<![\w./-])(?:\.\./)*(docs/[\w/-]+(?:\.png|\.md(?:#[\w-]+)?)?)")
 
 
 def git_files(*arguments: str) -> list[Path]:

@@ -10,6 +10,9 @@ sections:
     anomaly_rejects: A run rejects more records than usual, or one of a connector's first runs rejects all records.
     anomaly_values: An `enum` column has a value that no recent run had.
     ledger_residue: The totals in a run's ledger do not balance.
+  Iceberg tables:
+    publish_stalled: An [Iceberg table](../guides/iceberg.md#monitor-publishing) has been out of date for an hour.
+    publish_withdrawn: An Iceberg table was removed after 7 days without a new snapshot.
   Closed months:
     metric_restated: A figure of a [closed month](../guides/metric-history.md#restatements) changes. The message gives the amount and the causes.
     metric_restored: All figures of a closed month equal their closed values again.
@@ -26,6 +29,10 @@ sections:
     wal_retained: PostgreSQL [retains WAL](../guides/sources/postgres.md#load-on-the-server) for a stream that is not running.
     slot_lost: PostgreSQL no longer has a table's changes, so a new [snapshot](../guides/sources/postgres.md) is taken.
     page_skipped: A sitemap lists pages on another host.
+  Glue:
+    glue_table_changed: Another writer committed to a [Glue table](../guides/glue.md#what-is-registered), and its commit was overwritten.
+    glue_optimizer_removed: An enabled [table optimizer](../guides/glue.md#table-optimizers) was found and deleted.
+    glue_optimizer_unchecked: A table's optimizers cannot be read or deleted.
   Files:
     file_skipped: A file is skipped, for example because its format is unsupported.
     file_unreadable: A file cannot be opened, for example because access is denied.
@@ -64,6 +71,7 @@ sections:
     index_caught_up: The index is current again.
     index_recall: Vector search finds too few of the true nearest neighbours.
     index_recall_restored: Recall has recovered.
+    lance_failed: A [Lance dataset](../guides/lance.md) could not be published three times in a row. Publishing is retried.
     sink_failed: A [sink](../guides/sinks.md) cannot write to its vector store. It keeps retrying.
     sink_restored: The sink is current again.
     sink_unindexed: A sink's pgvector table has no vector index, so searches scan every row.

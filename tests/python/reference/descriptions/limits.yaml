@@ -11,10 +11,17 @@ Tenants:
     Runs per tenant: '<"runs", max_count: ?,>'
   storage/src/catalog/apply/webhooks.rs:
     Webhooks per tenant: <MAX_WEBHOOKS>
+  storage/src/catalog/apply/lineage.rs:
+    Queued OpenLineage entries per tenant: <MAX_LINEAGE_EVENTS>
   storage/src/catalog/apply/search.rs:
     Sinks per tenant: <MAX_SINKS>
   proto/src/ids.rs:
     Tenant slug, or name of a connector, webhook or sink: <s.len() <= ?> characters
+Iceberg catalogs:
+  node/src/iceberg/credentials.rs:
+    Lifetime of vended credentials: <LIFETIME_S|seconds>
+  actors/publish/src/glue/names.rs:
+    Glue database prefix: <MAX_PREFIX_BYTES> characters
 Metric history:
   storage/src/catalog/records/history.rs:
     Closings per tenant: <MAX>
@@ -22,6 +29,10 @@ Metric history:
   node/src/admin/data/metrics/why.rs:
     Rows per part in `metric why`: <MAX_ROWS>
 Retention:
+  storage/src/catalog/records/lifecycle.rs:
+    Legal holds per tenant: <MAX>
+  node/src/admin/lake/lifecycle.rs:
+    Longest finite retention period: <MAX_DAYS> days
   storage/src/catalog/apply/alerts.rs:
     Alerts per tenant: The latest <MAX_ALERTS>
     Gaps listed on a run: The latest <MAX_GAPS>
@@ -66,11 +77,23 @@ Views:
     Plan nodes of an expanded view: <MAX_VIEW_NODES>
   storage/src/catalog/apply/views.rs:
     Versions of a tenant's views: The latest <KEPT_VERSIONS>
+PostgreSQL protocol:
+  flight/postgres/src/transport.rs:
+    A client's message, or a statement with its parameters: <MAX_MESSAGE_BYTES|bytes>
+  flight/postgres/src/server.rs:
+    Concurrent logins per node: <MAX_LOGINS>; further clients wait
+    Time to log in: <LOGIN_TIMEOUT|seconds>
+  flight/postgres/src/connection/state.rs:
+    Prepared statements per connection: <MAX_STATEMENTS>, with <MAX_STATEMENT_BYTES|bytes> in total
+    Cursors and named portals per connection: <MAX_PORTALS>
+  flight/postgres/src/connection/transaction.rs:
+    Distinct savepoints per transaction: <MAX_SAVEPOINTS>
 Flight SQL:
   flight/src/execution/running.rs:
     Message size: "<message_bytes: ? }|bytes>"
   flight/src/execution/parameters.rs:
     Bound parameters: <MAX_BYTES|bytes>
+    Bindings kept per node for clients that ignore the updated handle: <MAX_PENDING>, with <MAX_PENDING_BYTES|bytes> in total, for <PENDING_TTL|seconds>
   storage/query/src/metrics/instants.rs:
     Instants in a `known_at` list: <MAX_INSTANTS>
   storage/query/src/metrics/aggregate.rs:
@@ -238,6 +261,8 @@ Sources:
   actors/sources/src/taps/tap.rs:
     Tap discovery time: <DISCOVERY_TIMEOUT|seconds>
 Administration:
+  node/src/monitoring/collector.rs:
+    Prometheus series read from the catalog: <MAX_TENANT_SERIES> per tenant, <MAX_SERIES> per node
   node/src/admin/pages.rs:
     Items per page of a list call: <n.min(?)>
   node/src/process/serve.rs:
@@ -280,3 +305,27 @@ Metric definitions:
     Depth of metric references: <MAX_DEPTH>
   storage/metrics/src/parse/values.rs:
     Length of a window or offset: <MAX_SPAN_YEARS> years
+Erasure:
+  storage/src/catalog/apply/subject.rs:
+    Erasures per tenant: <MAX_ERASURES>
+    Unfinished erasures per tenant: <MAX_OPEN_ERASURES>
+  actors/erasure/src/request/identifiers.rs:
+    Identifiers per erasure: <MAX_IDENTIFIERS>
+    Identifier or reference: <MAX_BYTES|bytes>
+  actors/erasure/src/request/survey.rs:
+    Keys per erasure: <MAX_KEYS>
+  actors/erasure/src/derived/traces.rs:
+    Values searched for in past days of marts: <MAX_TRACES>
+Console uploads:
+  node/console/src/ingestion/uploads.rs:
+    Size of an upload: <MAX_UPLOAD_BYTES|bytes>
+    Files per upload: <MAX_FILES>
+    Waiting uploads per tenant: <MAX_TENANT_BYTES|bytes>
+    Waiting uploads per node: <MAX_NODE_BYTES|bytes>
+  node/src/cli/commands/load/console/mod.rs:
+    Concurrent loads per node: <MAX_LOADS>, one per tenant
+Console server:
+  node/console/src/server/mod.rs:
+    Browser connections per node: <MAX_CONNECTIONS>
+  node/console/src/web/params.rs:
+    Size of a form: <MAX_FORM_BYTES|bytes>

@@ -1,15 +1,19 @@
 # Functions that only the planner's rewrites call.
-internal: [is_among, regclass, regnamespace, regtype, whole_seconds, "||"]
+internal: [is_among, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||"]
 
 # Lakewright's own functions. A key lists one or more calls, separated by semicolons.
 sections:
   Table functions:
+    generate_subscripts(array, dimension): One row per subscript of the array.
     search(index, query [, k, filter, mode]): The rows that best match a string or vector. See [Search text](../guides/search.md#query-an-index).
     similar(index, key [, k, filter, mode]): The rows most similar to the row with this key.
     generate_series(start, stop [, step]): Integers or timestamps up to and including `stop`. Outside `FROM`, returns a list.
     range(start, stop [, step]): The same, excluding `stop`.
     system.passport(): The [passport](passport.md) of the session's last query.
   Date and time:
+    date(value): Casts to a date.
+    statement_timestamp(); transaction_timestamp(); clock_timestamp(): The same as `now()`.
+    to_date(text, pattern); to_timestamp(text, pattern): Reads a constant PostgreSQL pattern. A pattern with `%` is read as in `strftime`.
     add_months(time, n): Adds months. The last day of a month maps to the last day of the target month.
     age([end,] start): The difference as an interval. `end` defaults to the current date.
     dateadd(unit, n, time); date_add(unit, n, time): Adds `n` units.
@@ -29,6 +33,10 @@ sections:
     timezone(zone, time): Equivalent to `time AT TIME ZONE zone`.
     to_char(value, pattern); date_format(value, pattern): Formats a timestamp or number with a pattern such as `'YYYY-MM-DD'` or `'999D99'`.
   JSON:
+    json_build_object(key, value, ...): An object. Cast a value to `json` in the call to embed it instead of quoting it.
+    json_array_length(json); jsonb_array_length(json): The number of elements.
+    json_extract_path(json, key, ...); jsonb_extract_path(json, key, ...): The value at a path, as JSON.
+    json_extract_path_text(json, key, ...); jsonb_extract_path_text(json, key, ...): The value at a path, as text.
     json_as_text(json, key, ...): The value as a string, like `->>`. Each key is a field name or a zero-based array index.
     json_get_json(json, key, ...): The value as JSON, like `->`.
     json_get_str(json, key, ...); json_get_int(json, key, ...); json_get_float(json, key, ...); json_get_bool(json, key, ...): The value as a string, integer, float or boolean.
@@ -37,14 +45,29 @@ sections:
     json_length(json [, key, ...]); json_len(json [, key, ...]): The number of elements or fields.
     json_object_keys(json [, key, ...]); json_keys(json [, key, ...]): An object's field names, as a list.
   Other scalar functions:
+    array_lower(array, dimension): 1, or null for an empty array.
+    ceiling(number): The same as `ceil`.
+    div(a, b): The quotient, truncated to an integer.
+    gen_random_uuid(): A random UUID, as a string.
+    num_nulls(value, ...); num_nonnulls(value, ...): The number of arguments that are null, or not null.
+    quote_nullable(value): Like `quote_literal`, but returns the string `NULL` for null.
+    regexp_match(text, pattern [, flags]): The groups of the first match, or the match itself if the pattern has none.
+    regexp_split_to_array(text, pattern [, flags]): The parts between the matches.
+    regexp_split_to_table(text, pattern); string_to_table(text, separator): One row per part. Allowed only in the select list.
+    regexp_substr(text, pattern [, start, occurrence, flags, group]): A match or one of its groups.
+    to_number(text, pattern): Reads a number with a pattern such as `9G999D99S`. More integer digits than the pattern has are an error.
+    width_bucket(value, low, high, count); width_bucket(value, bounds): The number of the histogram bucket that contains the value.
     array_length(list, dimension); array_upper(list, dimension): The length of a list in that dimension.
     decode(value, search, result, ... [, default]): The result for the first matching search value. Null matches null.
-    format(pattern, value, ...): Substitutes values into a constant pattern. Only `%s` and `%%` are supported.
+    format(pattern, value, ...): Substitutes values for `%s`, `%I` and `%L` in a constant pattern. `%%` is a percent sign.
     iff(condition, a, b); if(condition, a, b): Returns `a` if the condition is true, and otherwise `b`.
     mod(a, b): Equivalent to `a % b`.
     quote_ident(string); quote_literal(value): Quotes a SQL identifier or literal.
     sign(number): Returns -1, 0 or 1.
   Aggregates:
+    any_value(value): One of the values that are not null.
+    mode() WITHIN GROUP (ORDER BY value): The most frequent value, or the first of several.
+    rank(value, ...) WITHIN GROUP (ORDER BY key, ...): The rank that a row with these values would have. `dense_rank`, `percent_rank` and `cume_dist` have the same form.
     every(condition): Equivalent to `bool_and`.
     listagg(value [, separator]) [WITHIN GROUP (ORDER BY key)]: Concatenates the values as strings.
     percentile_cont(fraction) WITHIN GROUP (ORDER BY value); quantile_cont(value, fraction): The interpolated percentile, for a constant fraction from 0 to 1.
@@ -68,7 +91,17 @@ sections:
     pg_get_userbyid(oid): A role's name.
     pg_relation_size(table); pg_table_size(table); pg_total_relation_size(table): A table's size in bytes.
     pg_table_is_visible(oid); pg_type_is_visible(oid): Whether the name resolves without a schema.
-    to_regclass(name): A table's OID, or null.
+    to_regclass(name); to_regnamespace(name); to_regproc(name); to_regtype(name): An object's OID, or null.
+    parse_ident(name): The parts of a qualified name.
+    pg_typeof(value): The PostgreSQL name of the value's type.
+    pg_backend_pid(): The ID of a PostgreSQL connection, or null on Flight SQL.
+    pg_database_size(database); pg_tablespace_size(tablespace): The size of all visible tables in bytes.
+    pg_size_pretty(bytes): A size with a unit, such as `12 MB`.
+    pg_has_role([user,] role, privilege): Whether the role is the current user.
+    has_function_privilege([user,] function, privilege); pg_function_is_visible(oid): Every function is visible and can be executed.
+    getdatabaseencoding(); pg_client_encoding(); pg_char_to_encoding(name): The name or number of `UTF8`.
+    pg_indexes_size(table); pg_my_temp_schema(); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
+    pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid); pg_get_serial_sequence(table, column): Null, because these objects cannot be created.
     pg_encoding_to_char(encoding): Always `UTF8`.
     pg_is_in_recovery(): Always true, because SQL cannot change tables.
     pg_get_viewdef(view): The query that defines a view.

@@ -77,6 +77,7 @@ files:
     first_time, last_time: Range of the rows' partition or ingestion timestamps.
     added_version: Catalog version that added the file.
     written_at: Creation time.
+    tier: The [storage class](../operations/storage-tiers.md).
 indexes:
   about: Size, age and recall of [search indexes](../guides/search.md#freshness-and-recall).
   columns:
@@ -102,6 +103,16 @@ lineage:
     table: The output table, as `schema.name`. Null for edges into Bronze.
     bucket, watermark: The Silver bucket and the last Bronze commit in its merge.
     job: The job that wrote the output.
+iceberg_tables:
+  about: The state of each table's [Iceberg metadata](../guides/iceberg.md).
+  columns:
+    layer, table_name: The table.
+    status: "`current`, `pending`, `failing` or `unpublished`."
+    path: A stable URL for readers without a catalog.
+    metadata_location: The URL of the current metadata file.
+    version: The catalog version of the current snapshot, which is also its ID.
+    published_at: When the table was read for publishing.
+    error: Why publishing fails.
 mart_builds:
   about: The last build of each retained day of each mart.
   columns:

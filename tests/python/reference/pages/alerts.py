@@ -30,7 +30,7 @@ def kinds(source: str) -> set[str]:
 
 def render() -> Iterator[str]:
     described = descriptions.load(FILE)
-    paths = rust.files("actors", "flight", "node", "storage")
+    paths = rust.files("actors", "flight/src", "node", "storage")
     found = {kind for path in paths for kind in kinds(rust.source(path))}
     listed = (kind for section in described["sections"].values() for kind in section)
     descriptions.require_match(FILE, found - set(described["not_kinds"]), listed)

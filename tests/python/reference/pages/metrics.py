@@ -12,7 +12,7 @@ SOURCE = "node/src/platform/metric_names.rs"
 INTRO = """# Metrics
 
 Each node serves these Prometheus metrics at `metrics.listen`. A metric appears once it has a value.
-[Monitoring](../operations/monitoring.md#metrics) lists the ones to alert on, and
+[Monitoring](../operations/monitoring.md#alert-rules) lists the alert rules, and
 [Sizing](../operations/sizing.md) explains the values of the `budget` label.
 """
 

@@ -20,8 +20,10 @@ MATCH_ARM = r'\((?:"\w+"(?: \| )?)+, [\d.]+\)(?= =>| if)|"\w+" =>|name == "\w+"'
 UNREGISTERED = {
     "storage/sql/src/functions/forms.rs": MATCH_ARM,
     "storage/sql/src/functions/postgres/forms.rs": MATCH_ARM,
+    "storage/sql/src/functions/extras/forms.rs": MATCH_ARM,
     "storage/sql/src/functions/mod.rs": r'register_udtf\(\s*"\w+"',
     "storage/query/src/client/rewrite.rs": r'\(name\) == "\w+"',
+    "storage/query/src/client/rewrite/sets.rs": r'"generate_subscripts"',
     "storage/query/src/search/call.rs": r'"(?:search|similar)"',
     "storage/query/src/system/mod.rs": r'"passport"',
 }
