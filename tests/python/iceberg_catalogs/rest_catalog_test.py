@@ -2,12 +2,13 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from lake import Node, wait_until
 from pyiceberg.exceptions import NoSuchNamespaceError, NoSuchTableError
 
-from .clients import VEND, Tenant, running, values
+from .clients import VEND, Tenant, duck, running, values
 
 DEALS = "namespaces/silver/tables/deals"
 READS = ["config", "namespaces", "namespaces/silver/tables", DEALS, f"{DEALS}/credentials"]
@@ -49,6 +50,18 @@ def test_attached_client_sees_updates_to_a_table_with_a_non_ascii_name(acme: Ten
     acme.load("заказы", "id,n", "1,11", "3,30")
     wait_until("the update", lambda: db.execute(query).fetchall() == [(11,), (20,), (30,)])
     assert values(acme.catalog().load_table("silver.заказы")) == [11, 20, 30]
+
+
+def test_transaction_that_began_before_the_first_snapshot_reads_the_table(tmp_path: Path) -> None:
+    with running(tmp_path, "publish.enabled=false") as node:
+        tenant = Tenant.create(node, "acme")
+        tenant.load("deals", "id,n", "1,10")
+        node.stop()
+    db = duck().execute("BEGIN")
+    with running(tmp_path) as node:
+        uri = replace(tenant, node=node).uri
+        db.execute(f"ATTACH 'acme' AS lake (TYPE iceberg, ENDPOINT '{uri}', TOKEN '{tenant.token}')")
+        assert db.execute("SELECT n FROM lake.silver.deals").fetchall() == [(10,)]
 
 
 def test_missing_and_guarded_tables_do_not_exist(acme: Tenant) -> None:

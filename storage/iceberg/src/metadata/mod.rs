@@ -97,11 +97,15 @@ async fn write_with(
     let (parent, schema_id) = (history.snapshots.last(), writer.schema.schema_id());
     if manifests != previous || parent.is_none_or(|parent| parent.schema_id != schema_id) {
         let parent_snapshot_id = parent.map(|parent| parent.snapshot_id);
+        // DuckDB reads a table as of the start of its transaction, which precedes a snapshot that
+        // is published on its request. The first snapshot therefore dates from the last commit.
+        let committed_at = table.updated_at.max(table.created_at).min(request.now);
+        let valid_from = if parent.is_some() { request.now } else { committed_at };
         let snapshot = Snapshot {
             snapshot_id: writer.snapshot,
             parent_snapshot_id,
             sequence_number: writer.snapshot,
-            timestamp_ms: request.now / 1_000,
+            timestamp_ms: valid_from / 1_000,
             summary: summary(&previous, &manifests, writer.snapshot, read.at),
             manifest_list: writer.write_list(parent_snapshot_id, manifests).await?,
             schema_id,
