@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from embeddings import Meanings
-from lake import Node, wait_until
+from lake import Node
 from search_test import pdf
 
 
@@ -87,9 +87,5 @@ def test_columns_of_a_data_file_become_searchable(lake: Node, tmp_path: Path) ->
     search = f"SELECT subject FROM search('{loaded['index']}', '{{}}', 1, mode => '{{}}')"
     assert lake.sql(search.format("refund", "words")) == []
     lake.cli("load", folder, "--search", "subject,full_text")
-    # `load` can mistake a concurrent build of the previous definition for the new one.
-    wait_until("the index is rebuilt", lambda: lake.sql(search.format("refund", "words")), 120)
-    pending = f"SELECT 1 FROM system.indexes WHERE name = '{loaded['index']}' AND vectors_stale"
-    wait_until("the vectors are rebuilt", lambda: not lake.sql(pending), 120)
     assert lake.sql(search.format("refund", "words")) == [("Refund",)]
     assert lake.sql(search.format("vehicle", "vectors")) == [("Lease",)], "the model is kept"

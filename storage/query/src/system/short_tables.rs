@@ -122,7 +122,10 @@ pub(crate) fn indexes(s: &Scope) -> Rows {
         let view = s.catalog.view();
         let silver = view.table_by_name(s.tenant, Layer::Silver, &index.table)?;
         let input = silver.map(|silver| view.gold_input(&silver)).transpose()?;
-        let is_stale = |of: &GoldBuild| of.inputs != input.as_slice() || of.pack != build.pack;
+        let pins = view.scan::<PackPins>(&s.tenant)?;
+        let is_pinned = pins.iter().any(|(_, hash)| *hash == build.pack);
+        let is_stale =
+            |of: &GoldBuild| !is_pinned || of.inputs != input.as_slice() || of.pack != build.pack;
         let vectors = view.table_by_name(s.tenant, Layer::Platinum, &vectors_of(&table.name))?;
         let embedded = vectors.as_ref().map(|v| view.get::<GoldBuilds>(&(v.id, 0)));
         let embedded = embedded.transpose()?.flatten();

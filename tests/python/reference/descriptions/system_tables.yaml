@@ -85,9 +85,9 @@ indexes:
     segments, chunks, vectors: Numbers of segments, text chunks and embeddings.
     bytes: Stored size, including vectors.
     built_at: When the index last changed.
-    stale: Whether the keyword index is behind its table.
+    stale: Whether the keyword index is behind its table or its pinned pack.
     age_seconds: Time since `built_at`.
-    vectors_stale: Whether the vectors are behind the table. Null without a model.
+    vectors_stale: Whether the vectors are behind the table or the pinned pack. Null without a model.
     recall: Fraction of the true nearest neighbours that the latest probe found.
     probed_at: Time of the latest probe.
 lineage:
