@@ -42,6 +42,15 @@ def recorded(release, what):
     return yaml.safe_load((COMPAT / release / f"{what}.yaml").read_text())
 
 
+def without_build_stamps(lake: dict) -> dict:
+    """Daily verification stores a mart's previous day again, with the same values and new stamps."""
+    for tenant in lake.values():
+        for name, table in tenant["tables"].items():
+            if name.endswith("__days"):
+                del table["whole"], table["values"]["_built_at"], table["values"]["_snapshot"]
+    return lake
+
+
 def holds(release, before, now):
     missing = gone(before, now)
     assert not missing, f"a promise of {release} is broken:\n  " + "\n  ".join(missing)
@@ -50,7 +59,7 @@ def holds(release, before, now):
 @pytest.mark.parametrize("end", ENDS)
 def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
     node, made = open_lake(end)
-    before = recorded(release, "lake")
+    before = without_build_stamps(recorded(release, "lake"))
     holds(release, before, content(node, made["tokens"], made["made"]))
     if searched := made["tokens"].get("initech"):
         for asked in ("'cars', 1, mode => 'words'", "[0, 1, 0, 1], 1"):
