@@ -13,6 +13,9 @@ use super::{page, Link};
 use crate::web::{fmt, url, Context, Error, Markup, Response, Result};
 
 const PREVIEW_ROWS: usize = 50;
+/// A wide table shows fewer rows, so that its page stays small.
+const PREVIEW_CELLS: usize = 1_000;
+const MIN_PREVIEW_ROWS: usize = 10;
 const SCORED_RUNS: u32 = 14;
 
 struct Preview {
@@ -155,7 +158,8 @@ fn preview_sql(body: &Table) -> String {
             sql.push_str(&format!(" ORDER BY {}", grain.join(", ")));
         }
     }
-    format!("{sql} LIMIT {PREVIEW_ROWS}")
+    let rows = (PREVIEW_CELLS / body.columns.len().max(1)).clamp(MIN_PREVIEW_ROWS, PREVIEW_ROWS);
+    format!("{sql} LIMIT {rows}")
 }
 
 fn preview(body: &Table, sql: &str, result: ResultSet) -> Preview {

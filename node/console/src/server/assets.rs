@@ -74,7 +74,7 @@ pub(super) async fn compress_page(response: Response) -> Result<Response> {
     let failed = |e: String| Error::internal(format!("cannot compress the page: {e}"));
     let (mut parts, body) = response.into_parts();
     let page = axum::body::to_bytes(body, usize::MAX).await.map_err(|e| failed(e.to_string()))?;
-    let compressed = gzip(&page, 2).map_err(|e| failed(e.to_string()))?;
+    let compressed = gzip(&page, 4).map_err(|e| failed(e.to_string()))?;
     parts.headers.remove(CONTENT_LENGTH);
     parts.headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
     Ok(Response::from_parts(parts, Body::from(compressed)))
