@@ -308,11 +308,13 @@ def test_what_a_tenant_takes_is_what_lies_on_the_disk(tmp_path):
 
         def is_told():
             told = {l["layer"]: l for l in node.json("tenant", "storage", "acme")}
+            # Publishing adds files at any time, so the query runs between two equal measurements.
+            queried = node.sql("SELECT bytes FROM system.storage WHERE layer = 'silver'")
             lies = {layer: sum(p.stat().st_size for p in (node.lake / layer / f"tenant_id={tenant}").rglob("*") if p.is_file()) for layer in ("bronze", "silver")}
-            return told if all(told[layer]["bytes"] == size for layer, size in lies.items()) else None
-        told = wait_until("the command tells what lies there", is_told, 20)
+            return (told, queried) if all(told[layer]["bytes"] == size for layer, size in lies.items()) else None
+        told, queried = wait_until("the command tells what lies there", is_told, 20)
         assert 0 < told["silver"]["replaced_bytes"] < told["silver"]["bytes"], "what was compacted stays for a day"
-        assert node.sql("SELECT bytes FROM system.storage WHERE layer = 'silver'") == [(told["silver"]["bytes"],)]
+        assert queried == [(told["silver"]["bytes"],)]
         with urllib.request.urlopen(f"http://{node.addresses()['metrics']}/metrics", timeout=5) as answer:
             assert f'lakewright_tenant_storage_bytes{{tenant="acme",layer="silver",state="replaced"}} {told["silver"]["replaced_bytes"]}\n' in answer.read().decode()
     finally:

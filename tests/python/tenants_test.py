@@ -13,7 +13,8 @@ from lake import Node, generate, wait_until
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("tenants"))
+    # Objects that a publication writes during a tenant's deletion stay until the next scan, an hour later.
+    node = Node(tmp_path_factory.mktemp("tenants"), ["publish.interval=1h"])
     node.start()
     try:
         generate(node.source / "opps.ndjson", 200, bad=0.1)
@@ -165,8 +166,9 @@ def test_nothing_is_left_of_a_deleted_tenant(node):
     run = node.json("run", "start", "--tenant", "globex", "opps", token=gone)[0]["id"]
     wait_until("the run is over", lambda: node.json("run", "show", run, token=gone)["status"] == "succeeded")
     tenant = node.json("tenant", "show", "globex", token=admin(node))["id"]
+    node.cli("table", "publish", token=gone)
     stored = [name for name in node.objects() if tenant in name]
-    assert stored
+    assert any("/_iceberg/" in name for name in stored), stored
     asked = node.cli("tenant", "delete", "globex", token=admin(node), check=False)
     assert asked.returncode and "users (1)" in asked.stderr, asked.stderr
     node.cli("tenant", "delete", "globex", "--yes", token=admin(node))
