@@ -1,5 +1,6 @@
 //! Isolates the operators about which the optimizer would draw wrong conclusions.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use datafusion::common::config::ConfigOptions;
@@ -44,7 +45,7 @@ fn isolate(node: Plan, is_result: bool) -> DfResult<Plan> {
     for (side, child) in node.children().into_iter().enumerate() {
         let child = isolate(Arc::clone(child), is_result)?;
         let is_isolated = misuses_properties(&node, side, &child)
-            || is_nested_loop_mark_join(&child)
+            || misplaces_projection(&child)
             || (!is_result && (computes_volatile(&child) || (!is_limit && limits_rows(&child))));
         children.push(if is_isolated { barrier::above(child, Blocks::Everything) } else { child });
     }
@@ -56,10 +57,17 @@ fn limits_rows(node: &Plan) -> bool {
     node.is::<GlobalLimitExec>() || (node.is::<SortExec>() && node.fetch().is_some())
 }
 
-/// #22902: projection pushdown takes the mark for a column of the other input.
-fn is_nested_loop_mark_join(node: &Plan) -> bool {
-    node.downcast_ref::<NestedLoopJoinExec>()
-        .is_some_and(|join| *join.join_type() == JoinType::LeftMark)
+/// #22902: projection pushdown assumes that a join returns the left columns and then the right ones.
+/// Left semi and anti joins are included, because a later rule can swap their inputs.
+fn misplaces_projection(node: &Plan) -> bool {
+    let is_one_sided = |kind: JoinType| kind != JoinType::Inner && !kind.is_outer();
+    if let Some(join) = node.downcast_ref::<HashJoinExec>() {
+        // Keys are also matched by name, so the mistake requires two columns with the same name.
+        let schema = node.schema();
+        let names: HashSet<_> = schema.fields().iter().map(|field| field.name()).collect();
+        return is_one_sided(*join.join_type()) && names.len() < schema.fields().len();
+    }
+    node.downcast_ref::<NestedLoopJoinExec>().is_some_and(|join| is_one_sided(*join.join_type()))
 }
 
 /// A filter that moves below a projection repeats its calls of `random()`.
