@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use arrow::compute::kernels::numeric::{add, mul, neg, sub};
+use arrow::compute::kernels::numeric::{add, mul, sub};
 use arrow_array::{ArrayRef, Datum};
 use arrow_schema::{ArrowError, DataType};
 use datafusion::common::tree_node::Transformed;
@@ -18,8 +18,7 @@ use datafusion::logical_expr::{
 use datafusion::optimizer::{ApplyOrder, OptimizerConfig, OptimizerRule};
 use datafusion::physical_expr_common::datum::apply;
 
-use crate::dialect::numbers::tolerate_zero;
-use crate::functions::scalar::Scalar;
+use crate::dialect::numbers::{checked_negation, tolerate_zero};
 use crate::functions::time::midnight;
 use crate::walk::Rewrite as _;
 
@@ -113,8 +112,7 @@ impl Checked {
             }
             // DataFusion also cannot sort by a negated decimal or interval.
             Expr::Negative(value) if value.get_type(schema).is_ok_and(|own| can_negate(&own)) => {
-                let negate = Scalar::internal("negate", |values, _| Ok(neg(&values[0])?));
-                return Transformed::yes(negate.call(vec![*value]));
+                return Transformed::yes(checked_negation(*value));
             }
             other => return Transformed::no(other),
         };

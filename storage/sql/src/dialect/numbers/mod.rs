@@ -11,6 +11,7 @@ pub(super) mod origin;
 
 use std::sync::Arc;
 
+use arrow::compute::kernels::numeric::neg;
 use arrow_schema::DataType;
 use datafusion::common::tree_node::Transformed;
 use datafusion::common::{plan_err, DFSchema, ScalarValue};
@@ -20,6 +21,7 @@ use datafusion::logical_expr::{
     WindowFunctionDefinition,
 };
 
+use crate::functions::scalar::Scalar;
 use aggregates::Variant;
 
 /// Rewrites an operation on floats. Must be applied to an expression before its operands.
@@ -125,7 +127,7 @@ pub(super) fn correct_aggregate(mut expr: Expr) -> DfResult<Transformed<Expr>> {
     Ok(Transformed::yes(expr))
 }
 
-/// Allows negating a rank or an array length, which are unsigned.
+/// Allows negating a rank or an array length, which are unsigned, and a timestamp difference.
 pub(super) fn negate_signed(expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
     match expr {
         Expr::Negative(value)
@@ -133,8 +135,16 @@ pub(super) fn negate_signed(expr: Expr, schema: &DFSchema) -> Transformed<Expr> 
         {
             Transformed::yes(-cast(*value, DataType::Int64))
         }
+        Expr::Negative(value) if matches!(value.get_type(schema), Ok(DataType::Duration(_))) => {
+            Transformed::yes(checked_negation(*value))
+        }
         other => Transformed::no(other),
     }
+}
+
+/// Returns a negation that fails on overflow.
+pub(crate) fn checked_negation(value: Expr) -> Expr {
+    Scalar::internal("negate", |values, _| Ok(neg(&values[0])?)).call(vec![value])
 }
 
 /// Makes a float division return NULL for a zero divisor. The conditions of a filter are evaluated

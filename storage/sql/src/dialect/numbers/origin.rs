@@ -4,22 +4,24 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use arrow_schema::DataType;
 use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
 use datafusion::common::Column;
-use datafusion::logical_expr::{Distinct, Expr, LogicalPlan, TableType};
+use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, LogicalPlan, TableType};
 
 use crate::functions::scalar::Scalar;
 
 /// An identity function that distinguishes written casts from those that type coercion adds.
 const MARK: &str = "binary_float";
 
-/// Marks a cast to a float type. In VALUES, the planner has already cast the integers.
+/// Marks a cast to a float type. In VALUES, the planner has already cast integers and lists.
 pub(in crate::dialect) fn mark_cast(expr: Expr, is_values: bool) -> Transformed<Expr> {
     let is_integer =
         |e: &Expr| e.as_literal().is_some_and(|v| v.is_null() || v.data_type().is_integer());
     match &expr {
         Expr::Cast(e)
-            if e.field.data_type().is_floating() && !(is_values && is_integer(&e.expr)) =>
+            if has_floats(e.field.data_type())
+                && !(is_values && (is_integer(&e.expr) || e.field.data_type().is_nested())) =>
         {
             Transformed::yes(Scalar::internal(MARK, |c, _| Ok(Arc::clone(&c[0]))).call(vec![expr]))
         }
@@ -47,6 +49,18 @@ pub(super) fn is_binary(expr: &Expr, inputs: &[LogicalPlan]) -> bool {
     Search::default().expression(expr, &inputs.iter().collect::<Vec<_>>())
 }
 
+/// Returns whether a type is a float or may contain one.
+fn has_floats(own: &DataType) -> bool {
+    match own {
+        DataType::List(item)
+        | DataType::LargeList(item)
+        | DataType::FixedSizeList(item, _)
+        | DataType::Map(item, _) => has_floats(item.data_type()),
+        DataType::Struct(fields) => fields.iter().any(|field| has_floats(field.data_type())),
+        other => other.is_floating() || other.is_nested(),
+    }
+}
+
 #[derive(Default)]
 struct Search {
     visited: HashSet<(*const LogicalPlan, usize)>,
@@ -54,6 +68,9 @@ struct Search {
 
 impl Search {
     fn expression(&mut self, expr: &Expr, inputs: &[&LogicalPlan]) -> bool {
+        let is_integer = |e: &Expr| {
+            inputs.iter().any(|input| e.get_type(input.schema()).is_ok_and(|own| own.is_integer()))
+        };
         let walk = expr.apply(|part| {
             let is_binary = match part {
                 Expr::BinaryExpr(e) if !e.op.is_numerical_operators() => {
@@ -64,6 +81,7 @@ impl Search {
                 {
                     return Ok(TreeNodeRecursion::Jump)
                 }
+                Expr::ScalarFunction(_) if is_integer(part) => return Ok(TreeNodeRecursion::Jump),
                 Expr::ScalarFunction(call) => [MARK, "json_get_float"].contains(&call.func.name()),
                 Expr::Column(column) => self.input(column, inputs),
                 Expr::OuterReferenceColumn(field, _) => field.data_type().is_floating(),
@@ -83,9 +101,7 @@ impl Search {
 
     fn output(&mut self, plan: &LogicalPlan, at: usize) -> bool {
         let Some(own) = plan.schema().fields().get(at).map(|f| f.data_type()) else { return true };
-        if !(own.is_floating() || own.is_nested())
-            || !self.visited.insert((std::ptr::from_ref(plan), at))
-        {
+        if !has_floats(own) || !self.visited.insert((std::ptr::from_ref(plan), at)) {
             return false;
         }
         let inputs = plan.inputs();
