@@ -67,11 +67,15 @@ impl AnalyzerRule for BeforeCoercion {
     fn analyze(&self, plan: LogicalPlan, _: &ConfigOptions) -> DfResult<LogicalPlan> {
         let node = |plan: LogicalPlan| {
             let is_values = matches!(plan, LogicalPlan::Values(_));
+            let inputs: Vec<LogicalPlan> = plan.inputs().into_iter().cloned().collect();
             let plan = rewrite_expressions(plan, |expr, schema| {
                 expr.rewrite_up(|expr| {
                     quoted::resolve(expr, schema)
                         .transform_data(|expr| Ok(precision::widen(expr, schema)))?
                         .transform_data(|expr| Ok(dates::rewrite(expr, schema)))?
+                        .transform_data(|expr| {
+                            Ok(dates::direction::correct(expr, schema, &inputs))
+                        })?
                         .transform_data(|expr| Ok(numbers::origin::mark_cast(expr, is_values)))?
                         .transform_data(|expr| Ok(numbers::negate_signed(expr, schema)))?
                         .transform_data(|expr| Ok(patterns::rewrite(expr)))?

@@ -166,7 +166,22 @@ fn offset(text: &str) -> Option<i64> {
 
 /// Returns `timezone(zone, time)`, which implements `time AT TIME ZONE zone`.
 pub(crate) fn at_time_zone() -> Scalar {
-    Scalar { name: "timezone", coerce, returns, work }
+    Scalar { name: "timezone", coerce, returns, work: |c, rows| convert(c, rows, None) }
+}
+
+/// The name of [`local_to_utc`].
+pub(crate) const LOCAL_TO_UTC: &str = "local_to_utc";
+/// The name of [`utc_to_local`].
+pub(crate) const UTC_TO_LOCAL: &str = "utc_to_local";
+
+/// Returns a variant of `timezone` that reads an operand of any type as local time.
+pub(crate) fn local_to_utc() -> Scalar {
+    Scalar { name: LOCAL_TO_UTC, coerce, returns, work: |c, rows| convert(c, rows, Some(false)) }
+}
+
+/// Returns a variant of `timezone` that reads an operand of any type as UTC.
+pub(crate) fn utc_to_local() -> Scalar {
+    Scalar { name: UTC_TO_LOCAL, coerce, returns, work: |c, rows| convert(c, rows, Some(true)) }
 }
 
 fn coerce(types: &[DataType]) -> DfResult<Vec<DataType>> {
@@ -207,11 +222,13 @@ fn returns(types: &[DataType]) -> DataType {
     }
 }
 
-fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
+/// `is_instant` overrides the direction that the operand's type implies, but not the result type.
+fn convert(columns: &[ArrayRef], rows: usize, is_instant: Option<bool>) -> DfResult<ArrayRef> {
     let [zones, times] = columns else {
         return plan_err!("timezone requires a time zone and a timestamp");
     };
-    let is_instant = matches!(times.data_type(), DataType::Timestamp(_, Some(_)));
+    let has_zone = matches!(times.data_type(), DataType::Timestamp(_, Some(_)));
+    let is_instant = is_instant.unwrap_or(has_zone);
     let zone_at = zones_of(zones)?;
     let times = RowValues::<TimestampMicrosecondType>::new(times);
     let at = |row: usize| {
@@ -222,7 +239,7 @@ fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         })
     };
     let moved: Times = (0..rows).map(at).collect::<DfResult<_>>()?;
-    Ok(Arc::new(if is_instant { moved } else { moved.with_timezone("UTC") }))
+    Ok(Arc::new(if has_zone { moved } else { moved.with_timezone("UTC") }))
 }
 
 type ZoneAt<'a> = Box<dyn Fn(usize) -> DfResult<Option<Zone>> + 'a>;

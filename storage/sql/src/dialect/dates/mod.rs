@@ -1,6 +1,8 @@
 //! `date + integer`, which DataFusion limits to 292 years, and casts to `timestamp(0)` and
 //! `timestamp(3)`, which it truncates instead of rounding.
 
+pub(super) mod direction;
+
 use std::sync::Arc;
 
 use arrow::array::AsArray as _;
