@@ -33,7 +33,15 @@ ROWS = [
     (8, "axle", 11, "0.29", False, "2025-09-01", "2025-09-01T18:00:00Z"),
 ]
 RECORDS = [dict(zip(COLUMNS, row, strict=True), version=1) for row in ROWS]
-PARTS = Dataset("parts", {"item": COLUMNS}, {"item": ROWS}, {"item": [RECORDS]})
+TAG_COLUMNS = {"id": "int", "tags": "list"}
+TAG_ROWS = [(1, ["new", "vip", "eu"]), (2, ["eu"]), (3, ["a", "b", "c", "eu"]), (4, ["vip"])]
+TAG_RECORDS = [dict(zip(TAG_COLUMNS, row, strict=True), version=1) for row in TAG_ROWS]
+PARTS = Dataset(
+    "parts",
+    {"item": COLUMNS, "tagged": TAG_COLUMNS},
+    {"item": ROWS, "tagged": TAG_ROWS},
+    {"item": [RECORDS], "tagged": [TAG_RECORDS]},
+)
 
 
 @pytest.fixture(scope="module")
@@ -84,7 +92,7 @@ def assert_same(sides: Sides, queries: Iterable[str]) -> None:
         pytest.fail("\n".join(faults), pytrace=False)
 
 
-@pytest.mark.parametrize("subject", ["numbers", "windows", "names", "functions"])
+@pytest.mark.parametrize("subject", ["numbers", "windows", "names", "functions", "joins"])
 def test_results_match_postgresql(sides: Sides, subject: str) -> None:
     assert_same(sides, statements(subject))
 
@@ -131,6 +139,8 @@ def test_result_types(cursor: flight.Cursor) -> None:
         "CASE WHEN ok THEN n ELSE 'none' END": pa.string(),
         "array_upper(ARRAY[n], 1)": pa.int64(),
         "any_value(day) OVER ()": pa.date32(),
+        "day + interval '2 weeks'": pa.date32(),
+        "(day + interval '2 weeks') AT TIME ZONE 'Asia/Tokyo'": pa.timestamp("us"),
     }
     assert fetch(cursor, f"SELECT {', '.join(types)} FROM item").schema.types == [*types.values()]
 

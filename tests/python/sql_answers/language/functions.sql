@@ -50,3 +50,15 @@ SELECT id FROM item WHERE at > '2025-05-01 09:00:00'::timestamp(0)
 SELECT id FROM item WHERE at IN (SELECT at::timestamptz(0) FROM item)
 SELECT at::timestamptz(0) FROM item UNION SELECT at FROM item UNION SELECT at::timestamptz(3) FROM item
 SELECT at FROM item EXCEPT SELECT at::timestamptz(0) FROM item
+-- A date plus an interval is a local time, unlike a date.
+SELECT id, (day + interval '2 weeks') AT TIME ZONE 'Europe/Berlin', (day - interval '1 month') AT TIME ZONE 'Europe/Berlin', (interval '1 day' + day) AT TIME ZONE 'Europe/Berlin' FROM item
+SELECT id, day AT TIME ZONE 'Europe/Berlin', (day + 1) AT TIME ZONE 'Europe/Berlin', (day + interval '1 day')::date AT TIME ZONE 'Europe/Berlin' FROM item
+SELECT a.id, (t.due AT TIME ZONE 'Europe/Berlin')::date FROM item a CROSS JOIN (SELECT day + interval '2 weeks' FROM item) t (due)
+SELECT id, coalesce(due, day) AT TIME ZONE 'Europe/Berlin', (CASE WHEN ok THEN day ELSE due END) AT TIME ZONE 'Europe/Berlin', lag(due) OVER (ORDER BY id) AT TIME ZONE 'Europe/Berlin' FROM (SELECT id, ok, day, day + interval '1 day' AS due FROM item) t
+SELECT (day + interval '1 day') AT TIME ZONE 'Europe/Berlin', max(day + interval '1 month') AT TIME ZONE 'Europe/Berlin' FROM item GROUP BY day + interval '1 day'
+SELECT day AT TIME ZONE 'Europe/Berlin' FROM (SELECT day FROM item UNION ALL SELECT day + interval '1 day' FROM item) t
+SELECT id, (SELECT b.day + interval '1 day' FROM item b WHERE b.id = a.n) AT TIME ZONE 'Europe/Berlin' FROM item a
+SELECT id, due AT TIME ZONE 'Europe/Berlin', date_trunc('day', due) AT TIME ZONE 'Europe/Berlin' FROM (SELECT id, (day + interval '1 day') AT TIME ZONE 'Asia/Tokyo' AS due FROM item) t
+-- Negated differences of timestamps.
+SELECT id, -(at - day::timestamptz), at + -(at - day::timestamptz) FROM item
+SELECT id FROM (SELECT id, at - day::timestamptz AS span FROM item) t ORDER BY -span, id

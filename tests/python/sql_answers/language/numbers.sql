@@ -67,3 +67,8 @@ SELECT id, -n, -price, -rank() OVER (ORDER BY n), rank() OVER (ORDER BY n) - ran
 SELECT m, count(*), sum(-m) FROM (SELECT -i AS m FROM generate_series(1, 3) t (i) ORDER BY 1 LIMIT 2) s GROUP BY m
 -- Arithmetic binds more tightly than concatenation and the bitwise operators.
 SELECT 'Q' || id + 1, 'x' || id * 2 - 1 || 'y', 9 - id || '-' || id - 1 - 1, 8 | id & 3, id & 3 << 1 FROM item
+-- Integers that are derived from lists or floats.
+SELECT id FROM tagged WHERE array_position(tags, 'eu') * 0.1 > 0.3
+SELECT id, cardinality(tags) * 0.1 = 0.3, length(tags[1]) * 0.1 = 0.3 FROM tagged
+SELECT id, cardinality(a) * 0.1 = 0.3, a[1] * 0.1 = 0.3 FROM (SELECT id, ARRAY[id::float8, 1, 2] AS a FROM item) t
+SELECT id, a[1] * 0.1 = 0.3 FROM (SELECT id, ARRAY[id]::float8[] AS a FROM item) t
