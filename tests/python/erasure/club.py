@@ -6,6 +6,7 @@ from typing import Any
 
 from erased import holders
 from lake import Node, run_id, wait_until
+from notes import current
 
 ENTITIES = """
 pack: club
@@ -98,6 +99,8 @@ class Club:
             return done.returncode == 0 and self.node.sql(query) == [(count,)]
 
         wait_until("the texts are embedded", is_current, 90)
+        # An index of earlier versions of the same members has as many vectors.
+        current(self.node, 90)
 
     def read(self, records: list[Record]) -> dict[str, Any]:
         self.files += 1

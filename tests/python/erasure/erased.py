@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import os
 import pathlib
 import tempfile
 import zipfile
@@ -13,11 +14,12 @@ from lance.file import LanceFileReader
 
 def decoded(path: pathlib.Path) -> bytes:
     raw = path.read_bytes()
+    # A file that is still being written has no footer yet, so only its raw bytes are searched.
     if raw.startswith(b"PAR1") and raw.endswith(b"PAR1"):
         return raw + repr(pyarrow.parquet.ParquetFile(io.BytesIO(raw)).read().to_pydict()).encode()
     if raw.startswith(b"Obj\x01"):
         return raw + repr(list(fastavro.reader(io.BytesIO(raw)))).encode()
-    if raw.startswith(b"PK\x03\x04"):
+    if raw.startswith(b"PK\x03\x04") and zipfile.is_zipfile(io.BytesIO(raw)):
         with tempfile.TemporaryDirectory() as unpacked:
             zipfile.ZipFile(io.BytesIO(raw)).extractall(unpacked)
             return b"".join(decoded(p) for p in pathlib.Path(unpacked).rglob("*") if p.is_file())
@@ -32,7 +34,9 @@ def decoded(path: pathlib.Path) -> bytes:
 def holders(directory: pathlib.Path, marker: str) -> list[str]:
     """Returns the files that contain the marker in any case."""
     found = []
-    for path in sorted(directory.rglob("*")):
+    # Unlike `rglob`, `os.walk` continues if the node removes the folder of an unpacked segment.
+    paths = (pathlib.Path(top, name) for top, _, names in os.walk(directory) for name in names)
+    for path in sorted(paths):
         with contextlib.suppress(FileNotFoundError):
             if path.is_file() and marker.lower().encode() in decoded(path).lower():
                 found.append(str(path.relative_to(directory)))

@@ -3,6 +3,7 @@
 import hashlib
 import json
 import pathlib
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -10,7 +11,7 @@ from club import Club, member
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from embeddings import Meanings
 from erased import holders
-from lake import Node
+from lake import Node, clock
 
 
 @pytest.fixture(scope="module")
@@ -18,6 +19,8 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     service = Meanings()
     settings = [*service.settings, "ingest.silver_commit_interval=100ms"]
     node = Node(tmp_path_factory.mktemp("subject"), settings)
+    # The node starts at noon, because midnight would leave each mart with a past day.
+    node.env = clock((43_200 - int(time.time())) % 86_400)
     node.start()
     yield node
     node.kill()
