@@ -84,16 +84,19 @@ class AgingNode(Node):
         ]
         super().__init__(directory, settings=settings, lake=directory / "lake")
         self.day = 0
+        # Day 0 starts at the next noon, so that only `go_to` changes the date.
+        self.ahead = (DAY // 2 - int(time.time())) % DAY
 
     def go_to(self, day: int, crash_at: str | None = None) -> None:
-        """Restarts the node this many days from today."""
+        """Restarts the node this many days from day 0."""
         if self.process:
             self.kill()
-        self.day, self.env = day, clock(day * DAY) | {"AWS_EC2_METADATA_DISABLED": "true"}
+        self.day = day
+        self.env = clock(self.ahead + day * DAY) | {"AWS_EC2_METADATA_DISABLED": "true"}
         self.start(crash_at=crash_at)
 
     def now(self) -> str:
-        return datetime.fromtimestamp(time.time() + self.day * DAY, UTC).isoformat()
+        return datetime.fromtimestamp(time.time() + self.ahead + self.day * DAY, UTC).isoformat()
 
     def sweep(self) -> None:
         """Lets the files that were dropped until now be deleted."""

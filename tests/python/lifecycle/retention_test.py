@@ -70,12 +70,16 @@ def test_each_layer_expires_after_its_period(aging: AgingNode) -> None:
     shop("retention", "run")
     assert shop.sql(total(first)) == [(111,)]
     states = "SELECT amount FROM platinum.states ORDER BY 1"
-    wait_until("old features go", lambda: [n for (n,) in shop.sql(states)] == [0, 1, 10, 100, 200])
+    # The next build follows a pause of ten times the duration of the last one.
+    kept = [0, 1, 10, 100, 200]
+    wait_until("old features go", lambda: [n for (n,) in shop.sql(states)] == kept, 120)
 
     # The unchanged delivery must outlast its Bronze record.
     due = shop.due("plan", "--bronze", "7d", "--after", "20d")
     assert BRONZE in due and "system.data_quality_results" not in due
 
+    # Killing the node during a build would leave the marker in an orphan, which is swept later.
+    shop("mart", "rebuild", "daily")
     aging.go_to(1830)
     shop("retention", "run")
     assert shop.amounts() == {"resent": 10, "changed": 200, "idle2": 0}

@@ -16,6 +16,7 @@ def seaweed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Seaweed]:
 
 def test_files_move_by_age(aging: AgingNode, seaweed: Seaweed) -> None:
     # The server rejects requests from another day, so the lake ages in a directory.
+    aging.ahead = 0
     aging.go_to(-100)
     shop = Shop(aging, "shop")
     shop.load(*large("cold"))
@@ -59,6 +60,7 @@ def test_files_move_by_age(aging: AgingNode, seaweed: Seaweed) -> None:
     assert shop.sql("SELECT id, note FROM sale ORDER BY id") == rows
     shop.verify()
 
+    logged = len((aging.dir / "node.log").read_text())
     client.put_bucket_versioning(Bucket="lake", VersioningConfiguration={"Status": "Enabled"})
     aging.go_to(0)
-    assert "NoncurrentVersionExpiration" in aging.tail(200)
+    assert "NoncurrentVersionExpiration" in (aging.dir / "node.log").read_text()[logged:]
