@@ -19,6 +19,8 @@ def test_tables_are_created_updated_and_dropped(moto: Moto, tmp_path: Path) -> N
         lake.set("deals", 11)
         tenant.load("deals", "id,n,Closed At,note", "1,12,2026-03-05T17:15:00Z,won")
         lake.expect("deals", [12])
+        # The proxy records a call only after moto has applied it.
+        wait_until("the call is recorded", lambda: "closed_at" in str(lake.proxy.updates("deals")))
         # moto ignores SkipArchive, so the requests show what Glue would archive.
         skipped = [sent["SkipArchive"] for sent, _ in lake.proxy.updates("deals")]
         assert skipped[0] and skipped.count(False) == 1

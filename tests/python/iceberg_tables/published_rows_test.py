@@ -6,13 +6,15 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from iceberg_catalogs.clients import Tenant, running
-from lake import Node
+from iceberg_catalogs.clients import FAST, Tenant
+from lake import Node, clock
 from pyiceberg.table import StaticTable
 
 from .readers import ON_REQUEST, assert_published, assert_reads, files_of, local
 from .scenario import TABLES, Sales, steps
 
+# Seconds until noon. At midnight, marts would be rebuilt between publishing and reading them.
+AHEAD = (43_200 - int(time.time())) % 86_400
 # The expression and its Iceberg type.
 TYPES = {
     "id::tinyint": "int",
@@ -44,8 +46,13 @@ TYPES = {
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    with running(tmp_path_factory.mktemp("iceberg"), ON_REQUEST) as started:
-        yield started
+    node = Node(tmp_path_factory.mktemp("iceberg"), [*FAST, ON_REQUEST])
+    node.env = clock(AHEAD)
+    try:
+        node.start()
+        yield node
+    finally:
+        node.kill()
 
 
 @pytest.fixture(scope="module")
@@ -82,7 +89,7 @@ def test_every_type_of_a_mart_is_readable(sales: Sales) -> None:
     assert_reads(path, sales.query(f"SELECT {', '.join(selected)}, {own} FROM kinds"))
     # The sweep of abandoned uploads depends on the time in a copy's name.
     started = int(min(local(path).glob("data/*")).name.split("-")[0])
-    assert started / 1e6 == pytest.approx(time.time(), abs=3_600)
+    assert started / 1e6 == pytest.approx(time.time() + AHEAD, abs=3_600)
 
     sales.query("DROP MATERIALIZED VIEW kinds")
     assert "gold.kinds" not in sales.publish()
