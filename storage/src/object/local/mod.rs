@@ -112,6 +112,8 @@ fn make_dirs(dir: &FsPath) -> io::Result<()> {
 fn publish(file: &File, staged: &FsPath, dest: &FsPath, create: bool) -> Result<PutResult> {
     let done = (|| {
         file.sync_all().map_err(|e| io_error("syncing", staged, e))?;
+        // If the lake was unmounted during the sync, create nothing in its empty mount point.
+        fs::metadata(staged).map_err(|e| io_error("finding", staged, e))?;
         let parent = dest.parent().unwrap_or(dest);
         make_dirs(parent).map_err(|e| io_error("creating", parent, e))?;
         if create {
