@@ -15,6 +15,7 @@ use tonic::Code;
 
 use super::input::{Input, Spooled};
 use super::plan::Plan;
+use super::progress::Loading;
 use super::summary::{with_paths, Summary, REASONS};
 use super::upload::{self, Named};
 use super::{invalid, packs, preview};
@@ -53,7 +54,7 @@ pub(super) async fn ingest_file(
     destination.row_keys(Some(&input)).await?;
     let mut summary = Summary::new(table);
     let method = Method { stream: table, identity: Identity::Declared, replaces: false };
-    destination.run(&[input], method, &mut summary).await?;
+    destination.run(&[input], method, None, &mut summary).await?;
     summary.print(ctx)?;
     Ok(json!(summary))
 }
@@ -111,7 +112,7 @@ impl Destination<'_> {
         let lacks_columns = target.entity.fields().len() > found.table.fields.len();
         if replaces && (summary.stale > 0 || lacks_columns && summary.matched() > 0) {
             summary.restart();
-            self.run(&[empty_file()?], method, &mut summary).await?;
+            self.run(&[empty_file()?], method, None, &mut summary).await?;
             self.run_all(plan, Method { replaces: false, ..method }, &mut summary).await?;
         }
         summary.print(self.ctx)?;
@@ -150,8 +151,9 @@ impl Destination<'_> {
             let has_same_archive = a.path == b.path || a.member.is_none() && b.member.is_none();
             !is_ordered && a.config == b.config && has_same_archive
         };
+        let mut loading = Loading::new(self.table, plan.found.records);
         for inputs in plan.group.inputs.chunk_by(share_run) {
-            self.run(inputs, method, summary).await?;
+            self.run(inputs, method, Some(&mut loading), summary).await?;
             method.replaces = false;
         }
         Ok(())
@@ -162,6 +164,7 @@ impl Destination<'_> {
         &self,
         inputs: &[Input],
         method: Method<'_>,
+        loading: Option<&mut Loading>,
         summary: &mut Summary,
     ) -> Result<(), Error> {
         // A unique name keeps concurrent loads of the same table separate.
@@ -170,7 +173,7 @@ impl Destination<'_> {
         let loaded = Box::pin(async {
             upload::send(self.ctx, self.admin, self.tenant, &upload, &files).await?;
             self.connect(&connector_config(inputs, &upload, method)).await?;
-            self.read(method.stream, &files, summary).await
+            self.read(method.stream, &files, loading, summary).await
         })
         .await;
         // Either the records are now in Bronze or the load has failed.
@@ -209,6 +212,7 @@ impl Destination<'_> {
         &self,
         stream: &str,
         files: &[Named<'_>],
+        loading: Option<&mut Loading>,
         summary: &mut Summary,
     ) -> Result<(), Error> {
         let Self { ctx, admin, tenant, table } = *self;
@@ -229,7 +233,10 @@ impl Destination<'_> {
             )));
         };
         let report = |alert: &str| summary.notice(ctx, with_paths(alert, files));
-        let ended = progress::wait_for_run(ctx, admin, tenant, &run.id, report).await?;
+        let ended = match loading {
+            Some(loading) => Box::pin(loading.wait(ctx, admin, tenant, &run.id, report)).await?,
+            None => progress::wait_for_run(ctx, admin, tenant, &run.id, report).await?,
+        };
         summary.add(&ended);
         if ended.counts.is_some_and(|counts| counts.rejected > 0) {
             let request = ListDeadLettersRequest {

@@ -9,6 +9,7 @@ mod overwrite;
 mod packs;
 mod plan;
 mod preview;
+mod progress;
 mod search;
 mod summary;
 mod upload;
@@ -129,7 +130,7 @@ pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Res
     let (choice, mut notices, mut tables) = (hints.choice(), skipped, Vec::new());
     for group in &groups {
         let load = Load { choice: &choice, stored: None, replaces: false };
-        let mut found = plan::examine(None, group, hints, load).await?;
+        let mut found = plan::examine(None, ctx.out, group, hints, load).await?;
         notices.extend(preview::ambiguity_messages(&found.table));
         notices.extend(found.notices);
         notices.extend(found.table.guessed_key().filter(|_| choice == Choice::Automatic));

@@ -14,8 +14,8 @@ use lakewright_storage::pack::KeyScope;
 
 use super::groups::Group;
 use super::packs::other_pack;
-use super::{invalid, overwrite, preview, Hints, LoadArgs};
-use crate::cli::output::Format;
+use super::{invalid, overwrite, preview, progress, Hints, LoadArgs};
+use crate::cli::output::{Format, Output};
 use crate::cli::Context;
 
 /// The result of reading a group's files.
@@ -25,6 +25,8 @@ pub(super) struct Examined {
     pub evidence: Evidence,
     /// The beginning of the first file.
     pub first_rows: FirstRows,
+    /// The number of records in the files, including malformed ones.
+    pub records: u64,
     pub notices: Vec<String>,
 }
 
@@ -61,6 +63,7 @@ impl Spellings {
 /// Infers a group's table and verifies its key over every record. `ctx` allows prompts.
 pub(super) async fn examine(
     ctx: Option<&Context>,
+    out: Output,
     group: &Group,
     hints: &Hints,
     load: Load<'_>,
@@ -73,9 +76,11 @@ pub(super) async fn examine(
     let (mut key, mut check) = (Vec::new(), KeyCheck::new(&[], 1));
     // The first two files show whether row numbers identify rows.
     let mut beginnings = [FirstRows::default(), FirstRows::default()];
+    let bar = progress::examining(out, &group.name);
     for (file, input) in group.inputs.iter().enumerate() {
         let mut start: Option<u64> = None;
         let take = |batch: RawBatch| -> Result<bool, Error> {
+            bar.inc(batch.records());
             let batch = spellings.unify(batch);
             if inference.is_empty() {
                 let mut first = Inference::default();
@@ -109,6 +114,8 @@ pub(super) async fn examine(
         check.end_file();
     }
     let mut evidence = check.finish().map_err(spill_error)?;
+    let records = bar.position();
+    bar.finish_and_clear();
     let mut table = inference.finish(&group.name, answers);
     while let Some((ctx, ambiguity)) = ctx.zip(table.ambiguities.first()) {
         preview::ask(ctx, ambiguity, &mut answers)?;
@@ -122,7 +129,7 @@ pub(super) async fn examine(
     let added = load.stored.map(|stored| table.new_fields(&stored.entity));
     let remarks = added.as_ref().unwrap_or(&table.fields).iter().filter_map(|f| f.remark.clone());
     let notices = remarks.chain(notice).collect();
-    Ok(Examined { table, identity, evidence, first_rows, notices })
+    Ok(Examined { table, identity, evidence, first_rows, records, notices })
 }
 
 /// Makes a table read the column spellings of all files.
@@ -168,7 +175,7 @@ pub(super) async fn plan(
     let choice = if args.append { Choice::Append } else { args.hints.choice() };
     let load = Load { choice: &choice, stored: stored.as_ref(), replaces: args.replace };
     let can_ask = std::io::stdin().is_terminal() && ctx.out.format() == Format::Table;
-    let mut found = examine(can_ask.then_some(ctx), &group, &args.hints, load).await?;
+    let mut found = examine(can_ask.then_some(ctx), ctx.out, &group, &args.hints, load).await?;
     if !found.table.ambiguities.is_empty() {
         return Err(invalid(preview::ambiguity_messages(&found.table).join("; ")));
     }

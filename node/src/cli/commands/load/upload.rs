@@ -4,13 +4,12 @@ use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
 use futures::stream;
-use indicatif::{ProgressBar, ProgressStyle};
 use lakewright_api::admin::UploadFileRequest;
 use lakewright_proto::Error;
 use sha2::{Digest as _, Sha256};
 
 use super::input::{read_error, Input};
-use super::invalid;
+use super::{invalid, progress};
 use crate::cli::client::{explain, Admin};
 use crate::cli::Context;
 
@@ -70,15 +69,7 @@ pub(super) async fn send(
     files: &[Named<'_>],
 ) -> Result<(), Error> {
     let size = |f: &Path| std::fs::metadata(f).map_or(0, |m| m.len());
-    let bar = match ctx.out.draws_progress() {
-        true => ProgressBar::new(files.iter().map(|file| size(file.path)).sum()),
-        false => ProgressBar::hidden(),
-    };
-    if let Ok(style) =
-        ProgressStyle::with_template("{bar:30} {bytes} of {total_bytes}, {bytes_per_sec}")
-    {
-        bar.set_style(style);
-    }
+    let bar = progress::uploading(ctx.out, files.iter().map(|file| size(file.path)).sum());
     for named in files {
         let path = named.path;
         let file = std::fs::File::open(path).map_err(|e| read_error(path, &e))?;
