@@ -13,7 +13,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -139,6 +139,11 @@ bench-load: ## Compare the time from a 100 MB CSV file to the first query result
 	@tests/tools/setup.sh load
 	@cargo build --release -p lakewright-node --bin lakewright
 	@.venv-load/bin/python tests/bench/load.py $(LOAD_ARGS)
+
+bench-scale: ## Measure a growing table, 1 GiB loads and a PostgreSQL snapshot (BENCH_ARGS="growth --loads 8" runs part)
+	@tests/tools/setup.sh test
+	@cargo build --release -p lakewright-node --bin lakewright
+	@$(VENV)/bin/python tests/bench/scale.py $(BENCH_ARGS)
 
 bench-search: ## Compare search with pgvector, LanceDB and FAISS; measure embedding speed and index lag (BEIR=FOLDER measures only relevance)
 	@tests/tools/setup.sh search

@@ -1,0 +1,221 @@
+#!/usr/bin/env python3
+"""Measures large tables on one node. Every answer is checked before its time is printed.
+
+growth    Equal loads of narrow rows into one table, then scattered updates.
+files     One large CSV file, and the same rows as Parquet, compared with DuckDB.
+postgres  The initial copy of a table, compared with COPY TO alone.
+
+DuckDB's plain import only creates a table. For the same work, it also stores each record as JSON,
+hashes it, logs the changes and merges on a primary key. It keeps no lineage or quality results.
+The limits apply to the default sizes. Set TMPDIR to choose the disk.
+"""
+
+import argparse
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import duckdb
+from lakewright import BINARY, lake
+from load import generate
+from measure import hold_to, memory_mib, say, settle_disk, warm
+
+# isort: split
+# Importing `lakewright` adds this module's directory to the path.
+from servers import logical
+
+Target = tuple[str, str, str, bool]
+TIMEOUT = 4 * 3600
+EVENTS = "SELECT 'E-' || i AS event_id, i % 1000 AS account, i % 97 + {} AS units FROM {} t(i)"
+# Each check reads every column in constant memory, and ties values to their keys.
+EVENT_TOTALS = """
+    SELECT count(*), sum(account), sum(units), sum(CAST(substr(event_id, 3) AS BIGINT) * units)
+    FROM {}"""
+DEAL_TOTALS = """
+    SELECT count(*), sum(CAST(round(amount * 100) AS BIGINT)), max(close_date), sum(length(note)),
+        sum(CAST(substr(deal_id, 3) AS BIGINT) * (length(account) + length(stage)))
+    FROM {}"""
+PLAIN_IMPORT = "CREATE TABLE deals AS FROM '{file}'"
+SAME_WORK = """
+    CREATE TEMP TABLE batch AS
+        SELECT *, to_json(r) AS payload, md5_number(payload) AS hash, row_number() OVER () AS seq
+        FROM '{file}' r;
+    CREATE TABLE deals AS SELECT * EXCLUDE (payload) FROM batch LIMIT 0;
+    ALTER TABLE deals ADD PRIMARY KEY (deal_id);
+    BEGIN;
+    CREATE TABLE bronze AS SELECT seq, payload, now() AS received_at FROM batch;
+    CREATE TABLE changes AS
+        SELECT * EXCLUDE (payload) FROM batch ANTI JOIN deals USING (deal_id, hash)
+        WHERE seq IN (SELECT max(seq) FROM batch GROUP BY deal_id);
+    MERGE INTO deals USING changes USING (deal_id)
+        WHEN MATCHED THEN UPDATE WHEN NOT MATCHED THEN INSERT;
+    COMMIT"""
+
+
+def at_most(name: str, value: float, limit: float) -> Target:
+    return name, f"{value:,.2f}", f"{limit:,}", value <= limit
+
+
+def check(name: str, found: object, expected: object) -> None:
+    if found != expected:
+        sys.exit(f"bench: wrong answer for {name}: {found}, expected {expected}")
+
+
+@contextmanager
+def fresh_node(work: Path, binary: Path) -> Iterator[lake.Node]:
+    node = lake.Node(work / "lakewright", binary=binary.resolve())
+    try:
+        node.start()
+        node.token = node.tenant("bench")
+        yield node
+    finally:
+        node.kill()
+        shutil.rmtree(node.dir)
+
+
+def timed(node: lake.Node, *command: str) -> float:
+    settle_disk()
+    start = time.perf_counter()
+    node.cli(*command, timeout=TIMEOUT)
+    return time.perf_counter() - start
+
+
+def lake_bytes(node: lake.Node) -> int:
+    """Includes replaced files. Unlike `directory_bytes`, it tolerates concurrent deletion."""
+    total = 0
+    for folder, _, names in os.walk(node.lake):
+        for name in names:
+            with suppress(FileNotFoundError):
+                total += Path(folder, name).stat().st_size
+    return total
+
+
+def growth(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    file, total = work / "events.csv", args.rows * args.loads
+    times, csv_bytes = [], 0
+    with fresh_node(work, args.binary) as node:
+        for start in range(0, total, args.rows):
+            rows = EVENTS.format(0, f"range({start}, {start + args.rows})")
+            duckdb.execute(f"COPY ({rows}) TO '{file}'")
+            csv_bytes += file.stat().st_size
+            times.append(timed(node, "load", str(file)))
+            peak = memory_mib(node.process.pid, "VmHWM")
+            stored = lake_bytes(node)
+            # A full scan here would give background work unmeasured time to catch up.
+            check("the row count", node.sql("SELECT count(*) FROM events"), [(start + args.rows,)])
+            say(f"{start + args.rows:,} rows: peak {peak:,.0f} MiB, lake {stored >> 20:,} MiB")
+        stride = total // args.updates
+        end = stride * args.updates
+        rows = EVENTS.format(100, f"range(0, {end}, {stride})")
+        duckdb.execute(f"COPY ({rows}) TO '{file}'")
+        updating = timed(node, "load", str(file))
+        peak = memory_mib(node.process.pid, "VmHWM")
+        rows = EVENTS.format(f"if(i % {stride} = 0 AND i < {end}, 100, 0)", f"range({total})")
+        expected = duckdb.execute(EVENT_TOTALS.format(f"({rows})")).fetchall()
+        check("events", node.sql(EVENT_TOTALS.format("events")), expected)
+    say("seconds per load: " + ", ".join(f"{seconds:.1f}" for seconds in times))
+    yield at_most(f"node's peak memory up to {total:,} rows, MiB", peak, 1024)
+    yield at_most("slowest later load / first load", max(times[1:]) / times[0], 1.3)
+    yield at_most(f"{args.updates:,} scattered updates, s", updating, 10)
+    yield at_most("lake size / CSV size", stored / csv_bytes, 4)
+
+
+def time_duckdb(script: str, file: Path, expected: object) -> float:
+    warm(file)
+    settle_disk()
+    with tempfile.TemporaryDirectory() as folder, duckdb.connect(f"{folder}/peer.duckdb") as db:
+        start = time.perf_counter()
+        db.execute(script.format(file=file))
+        db.execute("CHECKPOINT")
+        seconds = time.perf_counter() - start
+        found = db.execute(DEAL_TOTALS.format("deals")).fetchall()
+    check(f"{file.name} in DuckDB", found, expected)
+    return seconds
+
+
+def files(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    csv, parquet = work / "deals.csv", work / "deals.parquet"
+    count = generate(csv, args.mib)
+    duckdb.execute(f"COPY (FROM '{csv}') TO '{parquet}'")
+    expected = duckdb.execute(DEAL_TOTALS.format(f"'{csv}'")).fetchall()
+    check("the generated row count", expected[0][0], count)
+    for name, file in [(f"{args.mib:,} MiB of CSV", csv), ("the same rows as Parquet", parquet)]:
+        with fresh_node(work, args.binary) as node:
+            warm(file)
+            ours = timed(node, "load", str(file))
+            check(file.name, node.sql(DEAL_TOTALS.format("deals")), expected)
+        plain, same = (time_duckdb(script, file, expected) for script in (PLAIN_IMPORT, SAME_WORK))
+        say(f"{name}, {count:,} rows: Lakewright {ours:.1f} s")
+        for way, seconds in [("plain import", plain), ("same work", same)]:
+            say(f"  DuckDB, {way}: {seconds:.1f} s (Lakewright / DuckDB: {ours / seconds:.2f})")
+        yield at_most(f"{name} / DuckDB's plain import", ours / plain, 3)
+
+
+def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    with logical() as server, fresh_node(work, args.binary) as node:
+        url, connection = server.create()
+        with connection:
+            rows = EVENTS.format(0, f"generate_series(1, {args.postgres_rows})")
+            connection.execute(f"CREATE TABLE events AS {rows}")
+            connection.execute("ALTER TABLE events ADD PRIMARY KEY (event_id)")
+            connection.execute("CREATE PUBLICATION lakewright FOR TABLE events")
+            connection.execute("VACUUM ANALYZE events")
+            expected = connection.execute(EVENT_TOTALS.format("events")).fetchall()
+        # A Python client would take longer to receive the rows than the server takes to send them.
+        psql = ["psql", "-X", "-o", work / "copy.tsv", "-c", "COPY events TO STDOUT", url]
+        settle_disk()
+        start = time.perf_counter()
+        subprocess.run(psql, check=True)
+        copy = time.perf_counter() - start
+        with (work / "copy.tsv").open("rb") as lines:
+            check("COPY TO", sum(1 for _ in lines), args.postgres_rows)
+        config = json.dumps({"url": url})
+        node.cli("connector", "create", "--name", "meter", "--kind", "postgres", "--config", config)
+        pack = node.cli("pack", "infer", "--connector", "meter", as_json=False).stdout
+        (node.source / "entities.yaml").write_text(pack)
+        node.cli("pack", "load", str(node.source), "--pin")
+        ours = timed(node, "run", "start", "meter", "--follow")
+        check("the snapshot", node.sql(EVENT_TOTALS.format("events")), expected)
+    say(f"PostgreSQL, {args.postgres_rows:,} rows: snapshot {ours:.1f} s, COPY TO {copy:.1f} s")
+    yield at_most("PostgreSQL snapshot / COPY TO", ours / copy, 5)
+
+
+def main() -> None:
+    parts = {"growth": growth, "files": files, "postgres": postgres}
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("parts", nargs="*", help="default: all")
+    for flag, default, meaning in [
+        ("--loads", 20, "growth: number of loads"),
+        ("--rows", 5_000_000, "growth: rows per load"),
+        ("--updates", 100_000, "growth: rows to update"),
+        ("--mib", 1024, "files: size of the CSV file"),
+        ("--postgres-rows", 5_000_000, "postgres: rows in the table"),
+    ]:
+        parser.add_argument(flag, type=int, default=default, help=f"{meaning} (default: {default})")
+    parser.add_argument("--binary", type=Path, default=BINARY)
+    args = parser.parse_args()
+    if set(args.parts) - set(parts):
+        parser.error(f"the parts are {', '.join(parts)}")
+    if args.loads < 2 or min(args.rows, args.updates, args.mib, args.postgres_rows) < 1:
+        parser.error("sizes must be positive, and --loads must be at least 2")
+    if not args.binary.exists():
+        parser.error(f"{args.binary} is missing; `make bench-scale` builds it")
+    args.updates = min(args.updates, args.rows * args.loads)
+    targets: list[Target] = []
+    for name in args.parts or parts:
+        with tempfile.TemporaryDirectory(prefix="lakewright-scale-") as work:
+            targets.extend(parts[name](Path(work), args))
+    hold_to(targets)
+
+
+if __name__ == "__main__":
+    main()
