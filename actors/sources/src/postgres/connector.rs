@@ -1,5 +1,6 @@
 //! The connector kind `postgres`, and its settings.
 
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -89,7 +90,12 @@ impl Configured for Config {
     }
 
     fn connect(self, host: Arc<dyn SourceHost>) -> Result<Box<dyn Connector>, Error> {
-        Ok(Box::new(Database { config: self, host, session: Mutex::default() }))
+        Ok(Box::new(Database {
+            config: self,
+            host,
+            session: Mutex::default(),
+            avoids_copy: Arc::default(),
+        }))
     }
 }
 
@@ -98,6 +104,8 @@ struct Database {
     host: Arc<dyn SourceHost>,
     /// The readers' connection, which closes with the last of them.
     session: Mutex<Weak<Session>>,
+    /// Outlives the session, because a rejected `COPY` may close the connection.
+    avoids_copy: Arc<AtomicBool>,
 }
 
 impl Database {
@@ -114,7 +122,8 @@ impl Database {
             return Ok(session);
         }
         let (host, publication) = (Arc::clone(&self.host), self.config.publication.clone());
-        let session = Arc::new(Session::new(self.client().await?, host, publication));
+        let avoids_copy = Arc::clone(&self.avoids_copy);
+        let session = Arc::new(Session::new(self.client().await?, host, publication, avoids_copy));
         *shared = Arc::downgrade(&session);
         Ok(session)
     }

@@ -2,7 +2,7 @@
 //! logical decoding. Each table is a stream with its own position, and all streams share one
 //! replication slot.
 //!
-//! - [`publication`] maps tables to streams, and [`table`] reads a table's rows.
+//! - [`publication`] maps tables to streams, and [`table`] and [`page`] read a table's rows.
 //! - [`session`] is the shared connection. It decodes the [`wal`] once for all tables, and advances
 //!   the slot only to the oldest committed [`position`].
 //! - [`definition`] detects DDL that changes rows without a WAL record.
@@ -12,6 +12,7 @@
 
 mod connector;
 mod definition;
+mod page;
 mod position;
 mod publication;
 mod reader;

@@ -4,6 +4,7 @@
 //! positions in the catalog, never by what the local readers have seen.
 
 use std::collections::HashMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
@@ -37,6 +38,8 @@ pub type Follower = Mutex<Option<(u64, Instant)>>;
 
 pub struct Session {
     pub client: Client,
+    /// Whether tables are read with plain queries, because `COPY` has failed.
+    pub avoids_copy: Arc<AtomicBool>,
     host: Arc<dyn SourceHost>,
     publication: String,
     /// The name of this session's temporary slot.
@@ -60,9 +63,15 @@ struct Cache {
 }
 
 impl Session {
-    pub fn new(client: Client, host: Arc<dyn SourceHost>, publication: String) -> Self {
+    pub fn new(
+        client: Client,
+        host: Arc<dyn SourceHost>,
+        publication: String,
+        avoids_copy: Arc<AtomicBool>,
+    ) -> Self {
         Self {
             client,
+            avoids_copy,
             host,
             publication,
             temporary: format!("lakewright_temporary_{:016x}", rand::random::<u64>()),

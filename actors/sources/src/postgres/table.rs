@@ -240,18 +240,12 @@ impl Table {
         client.query_one_scalar(sql, &[&ids]).await.map_err(query_error)
     }
 
-    /// Reads a page of the rows that meet `condition`, in the same text format as the decoded WAL.
-    /// The page starts after `key`, unless that is empty.
-    pub async fn page(
-        &self,
-        client: &Client,
-        condition: &str,
-        key: &[String],
-        limit: usize,
-    ) -> Result<Vec<SimpleQueryRow>, SourceError> {
+    /// Builds the query for a page of the rows that meet `condition`. The page starts after `key`,
+    /// unless that is empty.
+    pub fn page_query(&self, condition: &str, key: &[String], limit: usize) -> String {
         let after = if key.is_empty() { "true".to_owned() } else { self.after(&literals(key)) };
         let select = self.select(&self.column_names(), &format!("({condition}) AND {after}"));
-        rows(client, &format!("{select} LIMIT {limit}")).await
+        format!("{select} LIMIT {limit}")
     }
 
     /// Reads selected columns of one row, or returns `None` if it was deleted.
@@ -267,7 +261,7 @@ impl Table {
 }
 
 /// Reads the rows of a query until they fill a page.
-async fn rows(client: &Client, sql: &str) -> Result<Vec<SimpleQueryRow>, SourceError> {
+pub async fn rows(client: &Client, sql: &str) -> Result<Vec<SimpleQueryRow>, SourceError> {
     let mut messages = std::pin::pin!(client.simple_query_raw(sql).await.map_err(query_error)?);
     let (mut rows, mut bytes) = (Vec::new(), 0);
     while let Some(message) = messages.try_next().await.map_err(query_error)? {

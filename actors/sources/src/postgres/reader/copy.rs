@@ -8,6 +8,7 @@ use lakewright_proto::RecordOperation::Upsert;
 use super::{Step, TableReader};
 use crate::common::positions;
 use crate::postgres::definition::{Definition, Repair};
+use crate::postgres::page::Page;
 use crate::postgres::position::Position;
 use crate::postgres::records::Records;
 use crate::postgres::server::{self, wait};
@@ -96,8 +97,10 @@ impl TableReader {
 
     pub(super) async fn copy(&mut self, condition: &str) -> Result<Fetch, SourceError> {
         let after = self.position.copy.as_deref().unwrap_or_default();
-        let rows = self.table.page(&self.session.client, condition, after, self.page).await?;
-        if rows.is_empty() {
+        let select = self.table.page_query(condition, after, self.page);
+        let (client, avoids_copy) = (&self.session.client, &self.session.avoids_copy);
+        let page = Page::read(client, &select, self.table.columns.len(), avoids_copy).await?;
+        if page.rows() == 0 {
             return self.end_copy();
         }
         let (columns, WalPosition { lsn, version, .. }) =
@@ -106,15 +109,15 @@ impl TableReader {
         let places: Vec<usize> = self.table.key.iter().filter_map(place).collect();
         let mut records = Records::new(&self.stream, self.record_bytes);
         let mut key = vec![String::new(); places.len()];
-        for row in &rows {
+        for row in 0..page.rows() {
             for (part, at) in key.iter_mut().zip(&places) {
-                row.get(*at).unwrap_or_default().clone_into(part);
+                page.get(row, *at).unwrap_or_default().clone_into(part);
             }
-            let values = columns.iter().enumerate().map(|(at, column)| (column, row.get(at)));
+            let values = columns.iter().enumerate().map(|(at, column)| (column, page.get(row, at)));
             records.push((&key, version, lsn), Upsert, values);
         }
         self.position.copy = Some(key);
-        let fitting = PAGE_BYTES * rows.len() / records.bytes().max(1);
+        let fitting = PAGE_BYTES * page.rows() / records.bytes().max(1);
         self.page = fitting.clamp(1, PAGE_ROWS.min(self.page * 8));
         self.finish_batch(records)
     }
