@@ -92,6 +92,8 @@ def test_a_file_dropped_on_any_page_is_previewed(site: Site, visit: Visit) -> No
         session.send("Input.dispatchDragEvent", {"type": step, **drag})
     expect(page.locator("h1")).to_have_text(f"Preview of {name}")
     expect(page.locator("tbody")).to_contain_text("<script>alert(1)</script>")
+    # The deferred script that renames the button would miss earlier input.
+    page.wait_for_load_state()
     page.get_by_label("Key columns").fill("none")
     page.get_by_role("button", name="Preview the changes").click()
     expect(page.locator("main")).to_contain_text("Records are appended as new rows")
