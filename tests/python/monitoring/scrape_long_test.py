@@ -119,4 +119,4 @@ def test_one_node_reports_each_tenant_before_and_after_the_leader_fails(tmp_path
             # Vector matching must also work with several instances.
             for expression in [*panels.values(), *(rule["expr"] for rule in RULES.values())]:
                 query(expression)
-            assert query(RULES["LakewrightNodeDead"]["expr"])
+            wait_until("the rule is met", lambda: query(RULES["LakewrightNodeDead"]["expr"]), 60)

@@ -6,6 +6,7 @@ import resource
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import adbc_driver_flightsql.dbapi as flight
 import pytest
@@ -108,15 +109,16 @@ def test_every_dashboard_query_has_data(node: Node, tmp_path: Path) -> None:
         administer(node, "backup", "create")
         administer(node, "tenant", "storage", "acme")
 
-        def empty() -> set[str]:
-            return {title for title, text in QUERIES if not query(expand(text, "acme"))}
+        # A scrape that times out hides the node's series until the next one succeeds.
+        def series(expression: str) -> list[dict[str, Any]]:
+            return wait_until(f"{expression} has data", lambda: query(expression), 60)
 
-        with contextlib.suppress(AssertionError):
-            wait_until("the panels have data", lambda: empty() <= NEED_TLS_OR_A_CLUSTER, 60)
-        assert empty() <= NEED_TLS_OR_A_CLUSTER
+        for title, text in QUERIES:
+            check = query if title in NEED_TLS_OR_A_CLUSTER else series
+            check(expand(text, "acme"))
         for variable in DASHBOARD["templating"]["list"][1:]:
             selector, label = re.findall(r"label_values\((.*), (\w+)\)", variable["query"])[0]
-            assert label in query(expand(selector))[0]["metric"]
+            assert label in series(expand(selector))[0]["metric"]
         expected = {"DeadLettersGrowing", "QualityLow", "TenantAlert"}
 
         def met() -> set[str]:
