@@ -32,6 +32,7 @@ pub struct Store {
     /// The URL of its root.
     label: Arc<str>,
     uploads: Option<Arc<Uploads>>,
+    local: Option<Arc<DurableLocal>>,
 }
 
 impl Store {
@@ -57,7 +58,7 @@ impl Store {
                 let local = opened.map_err(|e| {
                     Error::new(ErrorCode::Internal, format!("opening {}: {e}", config.url))
                 })??;
-                Ok(Self::over(Arc::new(local), &label))
+                Ok(Self::over_local(local, &label))
             }
             StoreUrl::S3 { bucket, prefix } => {
                 let s3 = s3::build(config, &bucket)?;
@@ -111,12 +112,22 @@ impl Store {
 
     /// A handle over any object store (tests put a [`super::FaultStore`] here).
     pub fn over(inner: Arc<dyn ObjectStore>, label: &str) -> Self {
-        Self { inner: Arc::new(MeteredStore::new(inner)), label: label.into(), uploads: None }
+        Self {
+            inner: Arc::new(MeteredStore::new(inner)),
+            label: label.into(),
+            uploads: None,
+            local: None,
+        }
+    }
+
+    fn over_local(local: DurableLocal, label: &str) -> Self {
+        let local = Arc::new(local);
+        Self { local: Some(Arc::clone(&local)), ..Self::over(local, label) }
     }
 
     /// A local directory, for tools and tests that need no probe.
     pub fn local(dir: &std::path::Path) -> Result<Self> {
-        Ok(Self::over(Arc::new(DurableLocal::open(dir)?), &format!("file://{}", dir.display())))
+        Ok(Self::over_local(DurableLocal::open(dir)?, &format!("file://{}", dir.display())))
     }
 
     /// Returns a view of the store with all keys under `prefix`.
@@ -126,6 +137,7 @@ impl Store {
             inner: Arc::new(inner),
             label: format!("{}/{prefix}", self.label).into(),
             uploads: None,
+            local: None,
         })
     }
 
@@ -136,6 +148,7 @@ impl Store {
             inner: Arc::new(inner),
             label: format!("{}/{prefix}", self.label).into(),
             uploads: None,
+            local: None,
         })
     }
 
@@ -185,6 +198,14 @@ impl Store {
         match &self.uploads {
             Some(uploads) => uploads.abort(is_abandoned).await,
             None => Ok(0),
+        }
+    }
+
+    /// Removes the partial files that crashes left in a local directory. Listings omit them.
+    pub async fn remove_partial_files(&self) -> Result<()> {
+        match &self.local {
+            Some(local) => Ok(local.remove_abandoned().await?),
+            None => Ok(()),
         }
     }
 

@@ -95,6 +95,20 @@ async fn stale_staging_files_are_removed() {
 }
 
 #[tokio::test]
+async fn partial_files_are_removed_unless_their_writer_is_alive() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::local(dir.path()).unwrap();
+    let abandoned = dir.path().join("_lakewright/staging/put#1");
+    std::fs::write(&abandoned, "x").unwrap();
+    let mut upload = store.put_multipart("live").await.unwrap();
+    upload.put_part("part".into()).await.unwrap();
+    store.remove_partial_files().await.unwrap();
+    assert!(!abandoned.exists());
+    upload.complete().await.unwrap();
+    assert_eq!(store.get("live").await.unwrap(), "part");
+}
+
+#[tokio::test]
 async fn a_foreign_marker_stops_the_node() {
     let store = Store::over(Arc::new(InMemory::new()), "memory");
     let mine = ClusterMarker::new(ClusterId(Uuid::from_u128(1)), 1);

@@ -48,6 +48,8 @@ def test_no_object_holds_the_person_even_after_redelivery_and_replay(node: Node)
         1,
     )
     assert club.members() == [1, 2, 7]
+    # A node that is killed during a write leaves such a file.
+    (node.lake / "_lakewright" / "staging" / "put#1").write_text(club.email)
 
     node.cli("erase", "run", "--subject", club.email, "--yes")
     assert holders(node.data, club.marker) == []

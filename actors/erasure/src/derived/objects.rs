@@ -97,9 +97,10 @@ async fn keep_unreferenced(
     Ok(())
 }
 
-/// Deletes objects, unless a restore has given the store to another cluster.
+/// Deletes objects and partial files, unless a restore has given the store to another cluster.
 pub async fn delete(services: &Services, paths: &[String]) -> Result<(), Error> {
     services.check_store().await?;
+    services.store.remove_partial_files().await?;
     for some in paths.chunks(CONCURRENCY) {
         let deletes: Vec<_> = some.iter().map(|path| services.store.delete(path)).collect();
         try_join_all(deletes).await?;

@@ -62,7 +62,25 @@ impl DurableLocal {
         // Names that end in `#digits` are invisible to listings.
         let path = root.path().join(STAGING).join(format!("put#{}", Uuid::new_v4().as_u128()));
         let file = File::create_new(&path).map_err(|e| io_error("creating", &path, e))?;
+        // The lock marks the write as in progress. Not every file system has locks.
+        let _ = file.lock();
         Ok((file, path))
+    }
+
+    /// Removes the staging files of processes that have died, whatever their age.
+    pub(super) async fn remove_abandoned(&self) -> Result<()> {
+        let staging = self.root.path().join(STAGING);
+        blocking(move || {
+            for entry in fs::read_dir(&staging).map_err(|e| io_error("listing", &staging, e))? {
+                let path = entry.map_err(|e| io_error("listing", &staging, e))?.path();
+                match remove_if_abandoned(&path) {
+                    Err(e) if e.kind() == io::ErrorKind::NotFound => {}
+                    result => result.map_err(|e| io_error("removing", &path, e))?,
+                }
+            }
+            Ok(())
+        })
+        .await
     }
 }
 
@@ -87,6 +105,17 @@ fn io_error(what: &str, path: &FsPath, source: io::Error) -> Error {
         }
         _ => Error::Generic { store: "local directory", source: named.into() },
     }
+}
+
+/// Without working locks this also removes a write in progress, which then returns an error.
+fn remove_if_abandoned(staged: &FsPath) -> io::Result<()> {
+    let file = File::open(staged)?;
+    // The writer of an empty file may not have locked it yet.
+    let is_empty = file.metadata()?.len() == 0;
+    if is_empty || matches!(file.try_lock_shared(), Err(fs::TryLockError::WouldBlock)) {
+        return Ok(());
+    }
+    fs::remove_file(staged)
 }
 
 fn sync_dir(dir: &FsPath) -> io::Result<()> {
