@@ -60,7 +60,9 @@ def test_transaction_that_began_before_the_first_snapshot_reads_the_table(tmp_pa
     db = duck().execute("BEGIN")
     with running(tmp_path) as node:
         uri = replace(tenant, node=node).uri
-        db.execute(f"ATTACH 'acme' AS lake (TYPE iceberg, ENDPOINT '{uri}', TOKEN '{tenant.token}')")
+        db.execute(
+            f"ATTACH 'acme' AS lake (TYPE iceberg, ENDPOINT '{uri}', TOKEN '{tenant.token}')"
+        )
         assert db.execute("SELECT n FROM lake.silver.deals").fetchall() == [(10,)]
 
 
