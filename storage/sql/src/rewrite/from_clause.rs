@@ -117,9 +117,11 @@ fn subquery(
         expr: call("unnest", vec![list]),
         alias,
     };
-    let numbers = lists.first().filter(|_| is_numbered).map(|list| {
+    let counts = lists.iter().map(|list| call("cardinality", vec![list.clone()]));
+    let numbers = is_numbered.then(|| {
         let one = Expr::Value(Value::Number("1".to_owned(), false).into());
-        let count = call("cardinality", vec![list.clone()]);
+        // Shorter arrays are padded to the length of the longest.
+        let count = call("greatest", counts.collect());
         item(
             call("generate_series", vec![one, count]),
             names.get(lists.len()).cloned().unwrap_or_else(|| Ident::new("ordinality")),

@@ -24,6 +24,11 @@ impl VisitorMut for Expand {
     type Break = ();
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        if let Expr::UnaryOp { op: UnaryOperator::Not, expr: operand } = expr {
+            if let Some(opposite) = negate_in_subquery(operand) {
+                *expr = opposite;
+            }
+        }
         match expr {
             Expr::BinaryOp { left, right, .. }
             | Expr::IsDistinctFrom(left, right)
@@ -64,6 +69,18 @@ impl VisitorMut for Expand {
         }
         ControlFlow::Continue(())
     }
+}
+
+/// Moves a NOT into `(a, b) IN (query)`. EXISTS returns false for NULL, which NOT would make true.
+fn negate_in_subquery(operand: &mut Expr) -> Option<Expr> {
+    match operand {
+        Expr::Nested(inner) => return negate_in_subquery(inner),
+        Expr::InSubquery { expr: row, negated, .. } if fields(row).is_some() => {
+            *negated = !*negated;
+        }
+        _ => return None,
+    }
+    Some(take_expr(operand))
 }
 
 /// Returns the fields of `(a, b)` or `ROW(a, b)`.

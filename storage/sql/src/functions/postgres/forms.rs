@@ -105,7 +105,16 @@ pub(super) fn similar(pattern: &str, escape: Option<char>) -> String {
     let mut signs = pattern.chars();
     while let Some(sign) = signs.next() {
         match sign {
-            _ if Some(sign) == escape => out.extend(signs.next().map(escape_regex)),
+            _ if Some(sign) == escape => match signs.next() {
+                Some(class @ ('d' | 'D' | 's' | 'S' | 'w' | 'W')) => out.extend(['\\', class]),
+                other => out.extend(other.map(escape_regex)),
+            },
+            // The bracket that ends `[:alpha:]` does not end the enclosing set.
+            '[' if is_set && signs.as_str().starts_with(':') => {
+                out.push(sign);
+                out.extend(signs.by_ref().take_while(|next| *next != ']'));
+                out.push(']');
+            }
             ']' => {
                 is_set = false;
                 out.push(sign);
