@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
 
-use datafusion::sql::planner::IdentNormalizer;
 use datafusion::sql::sqlparser::ast::{
     ExcludeSelectItem, Ident, ObjectName, Query, Select, SelectItem,
     SelectItemQualifiedWildcardKind, Statement, TableFactor, TableWithJoins, Value, ValueWithSpan,
@@ -37,22 +36,8 @@ pub fn omit_hidden(statement: &mut Statement, hidden: &Hidden) {
 
 struct Omit<'a> {
     hidden: &'a Hidden,
-    /// The WITH queries of each enclosing query, innermost last.
-    ctes: Vec<Ctes>,
-}
-
-struct Ctes {
-    names: Vec<String>,
-    /// How many names are in scope. Without RECURSIVE, a name is visible after its definition.
-    visible: usize,
-}
-
-fn folded(name: &Ident) -> String {
-    IdentNormalizer::default().normalize(name.clone())
-}
-
-fn folded_parts(name: &ObjectName) -> Vec<String> {
-    name.0.iter().filter_map(|part| part.as_ident().map(folded)).collect()
+    /// Names of common table expressions in scope, innermost query last.
+    ctes: Vec<Vec<String>>,
 }
 
 impl VisitorMut for Omit<'_> {
@@ -60,19 +45,12 @@ impl VisitorMut for Omit<'_> {
 
     fn pre_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
         let with = query.with.iter().flat_map(|w| &w.cte_tables);
-        let names: Vec<String> = with.map(|c| folded(&c.alias.name)).collect();
-        let is_recursive = query.with.as_ref().is_some_and(|w| w.recursive);
-        let visible = if is_recursive { names.len() } else { 0 };
-        self.ctes.push(Ctes { names, visible });
+        self.ctes.push(with.map(|c| c.alias.name.value.clone()).collect());
         ControlFlow::Continue(())
     }
 
     fn post_visit_query(&mut self, _: &mut Query) -> ControlFlow<()> {
         self.ctes.pop();
-        // The definitions are the first subqueries to be visited.
-        if let Some(outer) = self.ctes.last_mut() {
-            outer.visible += 1;
-        }
         ControlFlow::Continue(())
     }
 
@@ -104,9 +82,7 @@ impl Omit<'_> {
     fn factor(&self, factor: &TableFactor, out: &mut Vec<Relation>) {
         match factor {
             TableFactor::Table { name, alias, .. } => {
-                let parts = folded_parts(name);
-                let mut ctes = self.ctes.iter().flat_map(|c| c.names.iter().take(c.visible));
-                let shadowed = parts.len() == 1 && ctes.any(|cte| parts.contains(cte));
+                let shadowed = matches!(name.0.as_slice(), [one] if one.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == i.value)));
                 let hidden = if shadowed {
                     Vec::new()
                 } else {
@@ -142,9 +118,11 @@ fn rewrite(item: SelectItem, relations: &[Relation]) -> Vec<SelectItem> {
             SelectItemQualifiedWildcardKind::ObjectName(name),
             mut options,
         ) => {
-            let parts = folded_parts(&name);
+            let sql_name = name.to_string();
             let same = |r: &&Relation| {
-                r.qualifier.as_ref().is_some_and(|q| folded_parts(q).ends_with(&parts))
+                r.qualifier.as_ref().is_some_and(|q| {
+                    q.to_string() == sql_name || q.to_string().ends_with(&format!(".{sql_name}"))
+                })
             };
             if let Some(r) = relations.iter().find(same) {
                 exclude(&mut options, &r.hidden);
