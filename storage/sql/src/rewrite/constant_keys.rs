@@ -5,9 +5,10 @@
 
 use std::ops::ControlFlow;
 
+use datafusion::sql::planner::IdentNormalizer;
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, Expr, FunctionArgumentClause, FunctionArguments, GroupByExpr, OrderByKind,
-    Query, Select, SelectItem, SetExpr, Statement, Value, Visitor, VisitorMut,
+    BinaryOperator, Expr, FunctionArgumentClause, FunctionArguments, GroupByExpr, Ident,
+    OrderByKind, Query, Select, SelectItem, SetExpr, Statement, Value, Visitor, VisitorMut,
 };
 
 use super::precedence::{call, take_expr};
@@ -25,32 +26,20 @@ impl VisitorMut for Orders {
 
     fn pre_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
         let SetExpr::Select(select) = query.body.as_ref() else { return ControlFlow::Continue(()) };
+        let places = places(&select.projection);
         let is_constant = |key: &Expr| {
-            let at = match key {
-                Expr::Value(value) => match &value.value {
-                    Value::Number(at, _) => at.parse::<usize>().ok(),
-                    _ => None,
-                },
-                _ => None,
-            };
-            match at.and_then(|at| select.projection.get(at.checked_sub(1)?)) {
-                Some(
-                    SelectItem::UnnamedExpr(item) | SelectItem::ExprWithAlias { expr: item, .. },
-                ) => is_literal(item),
-                _ => false,
-            }
+            let item = position(key).and_then(|at| places.get(at.checked_sub(1)?));
+            item.is_some_and(|item| is_literal(item))
         };
         if let Some(order) = &mut query.order_by {
             if let OrderByKind::Expressions(keys) = &mut order.kind {
                 keys.retain(|key| !is_constant(&key.expr));
                 // With DISTINCT, sort keys must resolve to output columns, so refer to them by
-                // position.
-                let places = select
-                    .distinct
-                    .as_ref()
-                    .map(|_| places(&select.projection))
-                    .unwrap_or_default();
-                for key in keys.iter_mut() {
+                // position. A number is a position already, and an alias hides an input column.
+                let is_unresolved = |key: &Expr| {
+                    select.distinct.is_some() && position(key).is_none() && !is_alias(key, select)
+                };
+                for key in keys.iter_mut().filter(|key| is_unresolved(&key.expr)) {
                     if let Some(at) = places.iter().position(|item| **item == key.expr) {
                         key.expr = Expr::value(Value::Number((at + 1).to_string(), false));
                     }
@@ -112,13 +101,28 @@ impl VisitorMut for Orders {
     }
 }
 
-/// Returns the output expressions, or none if a wildcard makes their positions unknown.
+/// Returns the position, counted from 1, that a sort key refers to.
+fn position(key: &Expr) -> Option<usize> {
+    let Expr::Value(value) = key else { return None };
+    let Value::Number(at, _) = &value.value else { return None };
+    at.parse().ok()
+}
+
+fn is_alias(key: &Expr, select: &Select) -> bool {
+    let Expr::Identifier(name) = key else { return false };
+    let fold = |name: &Ident| IdentNormalizer::default().normalize(name.clone());
+    select.projection.iter().any(
+        |item| matches!(item, SelectItem::ExprWithAlias { alias, .. } if fold(alias) == fold(name)),
+    )
+}
+
+/// Returns the output expressions before the first wildcard, after which positions are unknown.
 fn places<'a>(projection: &'a [SelectItem]) -> Vec<&'a Expr> {
     let expr = |item: &'a SelectItem| match item {
         SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. } => Some(expr),
         _ => None,
     };
-    projection.iter().map(expr).collect::<Option<_>>().unwrap_or_default()
+    projection.iter().map_while(expr).collect()
 }
 
 /// Finds expressions that may vary between rows or groups.

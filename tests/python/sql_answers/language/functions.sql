@@ -62,3 +62,6 @@ SELECT id, due AT TIME ZONE 'Europe/Berlin', date_trunc('day', due) AT TIME ZONE
 -- Negated differences of timestamps.
 SELECT id, -(at - day::timestamptz), at + -(at - day::timestamptz) FROM item
 SELECT id FROM (SELECT id, at - day::timestamptz AS span FROM item) t ORDER BY -span, id
+SELECT id FROM item WHERE NOT (id, n) IN (SELECT id, nullif(n, 12) FROM item WHERE id < 3)
+SELECT * FROM unnest(ARRAY[1], ARRAY[4, 5, 6]) WITH ORDINALITY x(p, q, n)
+SELECT '5' SIMILAR TO '\d', 'a_b' SIMILAR TO '[[:alpha:]_]+', 'a1' SIMILAR TO '[[:alpha:]_]+'

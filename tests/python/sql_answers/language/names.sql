@@ -39,3 +39,7 @@ SELECT id, (n, kind) IS NULL, (n + 1, ok) IS NOT NULL, NOT ROW(n) IS NULL, ROW(n
 SELECT n ISNULL, (n + 1) NOTNULL, 1 AS isnull FROM item
 -- A call is named after its function.
 SELECT t.count, max FROM (SELECT count(*), max(n) FROM item GROUP BY kind) t WHERE count > 1
+-- A position in ORDER BY is not the literal of the same value, and counts the columns of a wildcard.
+SELECT DISTINCT n, 1, kind FROM item ORDER BY 1 DESC, 3, 2
+SELECT *, 1 FROM (SELECT id, price FROM item) t ORDER BY 2, 1
+SELECT DISTINCT id AS n, n AS id FROM item ORDER BY id, n
