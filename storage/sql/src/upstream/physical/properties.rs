@@ -38,6 +38,7 @@ impl PhysicalOptimizerRule for HideProperties {
 
 /// `is_result` means that the node's rows reach the client in their order, which must stay visible.
 fn isolate(node: Plan, is_result: bool) -> DfResult<Plan> {
+    let node = offset_below_projection(node)?;
     let is_limit = node.is::<GlobalLimitExec>() || node.is::<LocalLimitExec>();
     let is_result = is_result
         && (is_limit || node.is::<ProjectionExec>() || node.name() == "ScalarSubqueryExec");
@@ -50,6 +51,15 @@ fn isolate(node: Plan, is_result: bool) -> DfResult<Plan> {
         children.push(if is_isolated { barrier::above(child, Blocks::Everything) } else { child });
     }
     with_new_children_if_necessary(node, children)
+}
+
+/// The sort below an OFFSET without LIMIT is removed if a projection between them drops its key.
+fn offset_below_projection(node: Plan) -> DfResult<Plan> {
+    let offset = node.downcast_ref::<GlobalLimitExec>().filter(|limit| limit.fetch().is_none());
+    let Some(input) = offset.map(|offset| Arc::clone(offset.input())) else { return Ok(node) };
+    let Some(projection) = input.downcast_ref::<ProjectionExec>() else { return Ok(node) };
+    let offset = node.with_new_children(vec![Arc::clone(projection.input())])?;
+    input.with_new_children(vec![offset])
 }
 
 /// #24958, #25408: an outer sort moves below a limit, which then selects other rows.
