@@ -166,7 +166,7 @@ impl Orders {
     /// Points a sort key to a new column, and returns the definition of that column.
     fn name(&mut self, key: &mut SortExpr) -> Expr {
         self.named += 1;
-        let name = format!("__sort_key_{}", self.named);
+        let name = format!("__order_key_{}", self.named);
         let column = Expr::Column(Column::new_unqualified(&name));
         std::mem::replace(&mut key.expr, column).unalias().alias(name)
     }

@@ -32,3 +32,4 @@ SELECT max(n) OVER (ORDER BY id ROWS 1 PRECEDING EXCLUDE TIES), lag(n, 1, id) OV
 SELECT sum(a), sum(b) FROM (SELECT avg(g % 97) OVER w AS a, sum(g) FILTER (WHERE g % 3 = 0) OVER w AS b FROM generate_series(1, 9000) t (g) WINDOW w AS (ORDER BY g / 10 + g / 8500 * 900 RANGE BETWEEN 600 PRECEDING AND 2 PRECEDING)) t
 SELECT sum(a), sum(b) FROM (SELECT stddev(g % 97) OVER w AS a, max(g * 7 % 501) OVER w AS b FROM generate_series(1, 600) t (g) WINDOW w AS (ORDER BY g ROWS BETWEEN 200 PRECEDING AND 200 FOLLOWING EXCLUDE CURRENT ROW)) t
 SELECT min(c), max(c) FROM (SELECT count(*) OVER (ORDER BY CASE WHEN g < 9 THEN g END RANGE BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS c, g FROM generate_series(1, 8300) t (g)) t WHERE g > 9
+SELECT id, row_number() OVER () > 0, rank() OVER (ORDER BY id % 2, abs(id - 5)) FROM (SELECT id FROM item ORDER BY -id) t
