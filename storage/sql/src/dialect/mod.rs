@@ -12,6 +12,7 @@ mod patterns;
 mod precision;
 mod quoted;
 mod row_count;
+mod sources;
 mod tokens;
 mod windows;
 
@@ -78,6 +79,7 @@ impl AnalyzerRule for BeforeCoercion {
                         })?
                         .transform_data(|expr| Ok(numbers::origin::mark_cast(expr, is_values)))?
                         .transform_data(|expr| Ok(numbers::negate_signed(expr, schema)))?
+                        .transform_data(|expr| Ok(numbers::ranks::divide(expr, schema, &inputs)))?
                         .transform_data(|expr| Ok(patterns::rewrite(expr)))?
                         .transform_data(|expr| windows::prepare(expr, schema))
                 })

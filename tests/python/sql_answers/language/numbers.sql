@@ -72,3 +72,11 @@ SELECT id FROM tagged WHERE array_position(tags, 'eu') * 0.1 > 0.3
 SELECT id, cardinality(tags) * 0.1 = 0.3, length(tags[1]) * 0.1 = 0.3 FROM tagged
 SELECT id, cardinality(a) * 0.1 = 0.3, a[1] * 0.1 = 0.3 FROM (SELECT id, ARRAY[id::float8, 1, 2] AS a FROM item) t
 SELECT id, a[1] * 0.1 = 0.3 FROM (SELECT id, ARRAY[id]::float8[] AS a FROM item) t
+-- A rank stays an integer in division after it is combined with other integers.
+SELECT id, r / 3, r / id, 10 / (r + 1), r / 2 / 2, r / 2.0 FROM (SELECT id, row_number() OVER (ORDER BY id) - 1 AS r FROM item) t
+SELECT r / 3 AS page, count(*), max(r) / 2 FROM (SELECT row_number() OVER (ORDER BY id) - 1 AS r FROM item) t GROUP BY 1
+SELECT page + 1, round(page, 1), page::text FROM (SELECT r / 3 AS page FROM (SELECT rank() OVER (ORDER BY id) - 1 AS r FROM item) t) u WHERE page > 0
+SELECT coalesce(n, rank() OVER (ORDER BY id)) / 2, CASE WHEN ok THEN n ELSE rank() OVER (ORDER BY id) END / 2 FROM item
+SELECT x / 2 FROM (SELECT n AS x FROM item UNION ALL SELECT regr_count(n, id) FROM item GROUP BY kind) t
+SELECT x / 2 FROM (SELECT n AS x FROM item UNION ALL SELECT price FROM item UNION ALL SELECT rank() OVER (ORDER BY id) FROM item) t
+SELECT r::numeric(20, 0) / 2 FROM (SELECT row_number() OVER (ORDER BY id) - 1 AS r FROM item) t

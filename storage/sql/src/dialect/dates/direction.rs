@@ -7,10 +7,11 @@ use std::collections::HashMap;
 
 use arrow_schema::DataType;
 use datafusion::common::tree_node::Transformed;
-use datafusion::common::{Column, DFSchema};
-use datafusion::logical_expr::utils::{grouping_set_to_exprlist, merge_schema};
-use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, LogicalPlan};
+use datafusion::common::DFSchema;
+use datafusion::logical_expr::utils::merge_schema;
+use datafusion::logical_expr::{Expr, ExprSchemable as _, LogicalPlan};
 
+use crate::dialect::sources::{locate, sources, Source};
 use crate::functions::time::zones;
 
 /// A PostgreSQL type. The common type of several values is the greatest.
@@ -71,7 +72,9 @@ impl Search {
             matches!(e.get_type(schema), Ok(DataType::Interval(_) | DataType::Duration(_)))
         };
         let (least, operands): (Kind, Vec<&Expr>) = match expr {
-            Expr::Column(column) => return self.input(column, inputs).or(Some(declared)),
+            Expr::Column(column) => {
+                return locate(column, inputs).map_or(Some(declared), |(p, at)| self.output(p, at))
+            }
             Expr::ScalarSubquery(query) => return self.output(&query.subquery, 0),
             Expr::Alias(e) => return self.expression(&e.expr, schema, inputs),
             Expr::BinaryExpr(e) if is_interval(&e.right) || is_interval(&e.left) => {
@@ -99,48 +102,19 @@ impl Search {
         Some(common.map_or(declared, |kind| kind.max(least)))
     }
 
-    fn input(&mut self, column: &Column, inputs: &[&LogicalPlan]) -> Option<Kind> {
-        let (plan, at) =
-            inputs.iter().find_map(|p| Some((*p, p.schema().maybe_index_of_column(column)?)))?;
-        self.output(plan, at)
-    }
-
     fn output(&mut self, plan: &LogicalPlan, at: usize) -> Option<Kind> {
         let key = (std::ptr::from_ref(plan), at);
         if let Some(kind) = self.known.get(&key) {
             return Some(*kind);
         }
         let declared = Kind::of(plan.schema().fields().get(at)?.data_type())?;
-        let kind = self.source(plan, at).unwrap_or(declared);
+        let inputs = plan.inputs();
+        let kinds = sources(plan, at).into_iter().filter_map(|source| match source {
+            Source::Computed(expr) => self.expression(expr, &merge_schema(&inputs), &inputs),
+            Source::Input(input, at) => self.output(input, at),
+        });
+        let kind = kinds.max().unwrap_or(declared);
         self.known.insert(key, kind);
         Some(kind)
-    }
-
-    fn source(&mut self, plan: &LogicalPlan, at: usize) -> Option<Kind> {
-        let inputs = plan.inputs();
-        let from_end = plan.schema().fields().len() - 1 - at;
-        let computed = match plan {
-            LogicalPlan::Projection(select) => select.expr.get(at),
-            LogicalPlan::Distinct(Distinct::On(select)) => select.select_expr.get(at),
-            LogicalPlan::Window(window) => window.window_expr.iter().nth_back(from_end),
-            LogicalPlan::Aggregate(all) => {
-                let key = grouping_set_to_exprlist(&all.group_expr).ok()?.get(at).copied();
-                all.aggr_expr.iter().nth_back(from_end).or(key)
-            }
-            LogicalPlan::Values(rows) => {
-                let values = rows.values.iter().filter_map(|row| row.get(at));
-                return values.filter_map(|e| self.expression(e, plan.schema(), &[])).max();
-            }
-            LogicalPlan::SubqueryAlias(_)
-            | LogicalPlan::Union(_)
-            | LogicalPlan::RecursiveQuery(_) => {
-                return inputs.iter().filter_map(|input| self.output(input, at)).max()
-            }
-            _ => None,
-        };
-        match computed {
-            Some(expr) => self.expression(expr, &merge_schema(&inputs), &inputs),
-            None => self.input(&Column::from(plan.schema().qualified_field(at)), &inputs),
-        }
     }
 }

@@ -8,6 +8,7 @@ mod exact;
 mod kernels;
 pub(super) mod literals;
 pub(super) mod origin;
+pub(super) mod ranks;
 
 use std::sync::Arc;
 
