@@ -45,7 +45,7 @@ impl Page {
         // No error code identifies a rejection, and a proxy may just close the connection.
         let page = Self::query(client, select, columns).await;
         if page.is_ok() || client.is_closed() {
-            tracing::info!(%error, "COPY failed, so the connector reads tables with SELECT");
+            tracing::info!(%error, "reading tables with SELECT, because COPY failed");
             avoids_copy.store(true, Ordering::Relaxed);
         }
         page
