@@ -15,6 +15,10 @@ def test_cargo_installs_the_last_commit() -> None:
         # `cargo install --git` ignores .cargo/config.toml, so users must install protoc. The
         # checkout's value keeps the dependencies in CARGO_TARGET_DIR valid.
         environment = {"PROTOC": str(ROOT / ".cargo" / "protoc"), **os.environ}
+        # Cargo would also reuse the workspace's crates, whichever commit they were built from. A
+        # wrapper with a new path makes it compile them.
+        (root / "env").symlink_to("/usr/bin/env")
+        environment["RUSTC_WORKSPACE_WRAPPER"] = str(root / "env")
         subprocess.run(command, cwd=root, env=environment, check=True)
         assert os.listdir(root / "bin") == ["lakewright"]
         check_first_steps(root / "bin" / "lakewright")
