@@ -32,6 +32,11 @@ def clock(ahead):
     return {"LD_PRELOAD": found[0], "FAKETIME": f"{ahead:+}s", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 
+def until_noon() -> int:
+    """Returns the seconds until the next noon UTC, for a `clock` that is far from midnight."""
+    return (43_200 - int(time.time())) % 86_400
+
+
 def wait_until(what, check, seconds=30):
     """The one place that waits: until `check` gives something true."""
     begun = time.monotonic()

@@ -3,7 +3,6 @@
 import hashlib
 import json
 import pathlib
-import time
 from collections.abc import Iterator
 
 import pytest
@@ -11,7 +10,7 @@ from club import Club, member
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from embeddings import Meanings
 from erased import holders
-from lake import Node, clock
+from lake import Node, clock, until_noon
 
 
 @pytest.fixture(scope="module")
@@ -20,7 +19,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     settings = [*service.settings, "ingest.silver_commit_interval=100ms"]
     node = Node(tmp_path_factory.mktemp("subject"), settings)
     # The node starts at noon, because midnight would leave each mart with a past day.
-    node.env = clock((43_200 - int(time.time())) % 86_400)
+    node.env = clock(until_noon())
     node.start()
     yield node
     node.kill()

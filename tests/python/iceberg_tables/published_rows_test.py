@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 from iceberg_catalogs.clients import FAST, Tenant
-from lake import Node, clock
+from lake import Node, clock, until_noon
 from pyiceberg.table import StaticTable
 
 from .readers import ON_REQUEST, assert_published, assert_reads, files_of, local
 from .scenario import TABLES, Sales, steps
 
-# Seconds until noon. At midnight, marts would be rebuilt between publishing and reading them.
-AHEAD = (43_200 - int(time.time())) % 86_400
+# At midnight, marts would be rebuilt between publishing and reading them.
+AHEAD = until_noon()
 # The expression and its Iceberg type.
 TYPES = {
     "id::tinyint": "int",

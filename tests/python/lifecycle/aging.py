@@ -10,7 +10,7 @@ from typing import Any
 
 import boto3
 import pyarrow.parquet as pq
-from lake import Node, clock, run_id, wait_until
+from lake import Node, clock, run_id, until_noon, wait_until
 from stores import KEY, SECRET, Server
 
 DAY = 86_400
@@ -85,7 +85,7 @@ class AgingNode(Node):
         super().__init__(directory, settings=settings, lake=directory / "lake")
         self.day = 0
         # Day 0 starts at the next noon, so that only `go_to` changes the date.
-        self.ahead = (DAY // 2 - int(time.time())) % DAY
+        self.ahead = until_noon()
 
     def go_to(self, day: int, crash_at: str | None = None) -> None:
         """Restarts the node this many days from day 0."""

@@ -1,12 +1,11 @@
 """Marts that read marts, system tables and borrowed tables, and tracing values through them."""
 
-import time
 from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal
 
 import pytest
-from lake import Node, clock, wait_until
+from lake import Node, clock, until_noon, wait_until
 from shop import BY_REGION, ENTITIES, NEVER, Shop, mart, sales
 
 TOTAL = "SELECT sum(n) AS n FROM regions"
@@ -23,7 +22,7 @@ metrics:
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     node = Node(tmp_path_factory.mktemp("chains"), ["ingest.silver_commit_interval=100ms"])
     # Start at the next noon, because a new day rebuilds every mart regardless of its debounce.
-    node.env = clock((43_200 - int(time.time())) % 86_400)
+    node.env = clock(until_noon())
     node.start()
     yield node
     node.kill()
