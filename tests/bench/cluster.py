@@ -192,7 +192,7 @@ def failover(a):
     shutil.rmtree(folder)
     for who, led in (("the leader", True), ("another node", False)):
         judge(f"failover, s to the first commit, {who}", [k["first"] for k in seen if k["leader"] == led] or [0])
-    judge("failover, s to the first commit, all kills", [k["first"] for k in seen], most=10, worst=True)
+    judge("failover, s to the first commit, all kills", [k["first"] for k in seen], most=5, worst=True)
     judge("failover, s until each of its shards has one", [k["last"] for k in seen], most=10, worst=True)
 
 

@@ -27,6 +27,8 @@ use crate::raft::{Members, RaftNode};
 
 /// Reconciliation interval when the catalog is idle.
 const EVERY: Duration = Duration::from_millis(500);
+/// Reconciliation interval while the leader is being replaced.
+const DURING_FAILOVER: Duration = Duration::from_millis(100);
 /// Debounce delay for catalog changes.
 const SETTLE: Duration = Duration::from_millis(20);
 /// Maximum number of units moved off healthy nodes per pass. Each move pauses its unit briefly.
@@ -42,16 +44,19 @@ pub async fn watch(services: Arc<Services>, links: Links, stop: CancellationToke
     let mut changed = services.catalog.store().subscribe();
     let mut duties = Duties::default();
     loop {
+        let is_urgent = duties.seen.expects_failover(Instant::now());
+        let interval = if is_urgent { DURING_FAILOVER } else { EVERY };
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(EVERY) => {}
+            () = tokio::time::sleep(interval) => {}
             _ = changed.changed() => tokio::time::sleep(SETTLE).await,
         }
         changed.borrow_and_update();
         if !members.leads() {
             beats.clear();
             duties.ended.clear();
-            duties.seen = plan::NodeChanges::default();
+            let leader = links.here.leader_id().map(NodeId).filter(|id| *id != services.node);
+            duties.seen.follow(leader.zip(Instant::now().checked_sub(links.here.without_leader())));
             duties.unplaced.clear();
             duties.agreement = Agreement::default();
             metrics::gauge!(CLUSTER_UNPLACED).set(0);

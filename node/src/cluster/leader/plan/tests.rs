@@ -135,6 +135,25 @@ fn node_dies_after_the_timeout_and_recovers_on_a_heartbeat() {
 }
 
 #[test]
+fn silence_before_the_election_counts_only_for_the_previous_leader() {
+    let (nodes, mut leader) = (active(&[1, 2, 3, 4]), TestLeader::of(&[1, 2, 3]));
+    let dead = |leader: &TestLeader, last_contact, now| {
+        let at = |ms| leader.begun + Duration::from_millis(ms);
+        let mut seen = NodeChanges::default();
+        seen.follow(Some((NodeId(3), at(last_contact))));
+        seen.follow(None);
+        seen.observe(&nodes, at(now));
+        states(&nodes, &seen, &leader.heard, &leader.voters, at(now))
+    };
+    leader.hear(3_200, &[1, 2]);
+    assert_eq!(dead(&leader, 0, 3_400), [], "it can still report");
+    assert_eq!(dead(&leader, 0, 3_500), [(NodeId(3), NodeState::Dead)]);
+    assert_eq!(dead(&leader, 3_000, 3_500), [], "it was healthy until the election");
+    leader.hear(3_400, &[3]);
+    assert_eq!(dead(&leader, 0, 3_500), []);
+}
+
+#[test]
 fn node_with_stalled_replication_is_declared_dead() {
     let (nodes, mut leader) = (active(&[1, 2, 3]), TestLeader::of(&[1, 2, 3]));
     leader.send_beats(0, 10_000, &[1, 2, 3]);
