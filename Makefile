@@ -140,7 +140,7 @@ bench-load: ## Compare the time from a 100 MB CSV file to the first query result
 	@cargo build --release -p lakewright-node --bin lakewright
 	@.venv-load/bin/python tests/bench/load.py $(LOAD_ARGS)
 
-bench-scale: ## Measure a growing table, 1 GiB loads and a PostgreSQL snapshot (BENCH_ARGS="growth --loads 8" runs part)
+bench-scale: ## Measure a growing table, 1 GiB loads, a PostgreSQL snapshot and two nodes (BENCH_ARGS="growth --loads 8" runs part)
 	@tests/tools/setup.sh test
 	@cargo build --release -p lakewright-node --bin lakewright
 	@$(VENV)/bin/python tests/bench/scale.py $(BENCH_ARGS)

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Measures large tables on one node. Every answer is checked before its time is printed.
+"""Measures large tables. Every answer is checked before its time is printed.
 
 growth    Equal loads of narrow rows into one table, then scattered updates.
 files     One large CSV file, and the same rows as Parquet, compared with DuckDB.
 postgres  The initial copy of a table, compared with COPY TO alone.
+nodes     Ingestion into one table and TPC-H on two one-core nodes, compared with one such node.
 
 DuckDB's plain import only creates a table. For the same work, it also stores each record as JSON,
 hashes it, logs the changes and merges on a primary key. It keeps no lineage or quality results.
@@ -18,18 +19,25 @@ import subprocess
 import sys
 import tempfile
 import time
+import timeit
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
+from statistics import geometric_mean, median
 
 import duckdb
-from lakewright import BINARY, lake
+from lakewright import BINARY, ROOT, lake
 from load import generate
-from measure import hold_to, memory_mib, say, settle_disk, warm
+from measure import hold_to, memory_mib, quiet, say, settle_disk, warm
 
 # isort: split
-# Importing `lakewright` adds this module's directory to the path.
+# Importing `lakewright` adds the directory of these modules to the path.
+from cluster import Cluster
 from servers import logical
+
+sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
+from tpc_suites import Suite, fetch  # noqa: E402
 
 Target = tuple[str, str, str, bool]
 TIMEOUT = 4 * 3600
@@ -187,20 +195,73 @@ def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     yield at_most("PostgreSQL snapshot / COPY TO", ours / copy, 5)
 
 
+@contextmanager
+def pinned_cluster(work: Path, size: int, binary: Path) -> Iterator[lake.Node]:
+    """Starts nodes that have one core each, and yields the first."""
+    cores = sorted(os.sched_getaffinity(0))
+    if len(cores) < size:
+        sys.exit(f"bench: this part needs {size} cores")
+    cluster = Cluster(work / "cluster", size, binary=binary.resolve())
+    for node, core in zip(cluster.nodes, cores, strict=False):
+        node.wrap = ["taskset", "--cpu-list", str(core)]
+    try:
+        node = cluster.start().nodes[0]
+        node.token = node.tenant("bench")
+        yield node
+    finally:
+        cluster.close()
+        shutil.rmtree(cluster.dir)
+
+
+def time_queries(node: lake.Node, suite: Suite) -> float:
+    """Returns the geometric mean over the queries of the median of three runs."""
+    quiet(lambda: len(node.objects()), limit=600)
+    check("TPC-H", suite.failures(node), {})
+    with node.connect() as connection:
+        return geometric_mean(
+            median(timeit.repeat(partial(fetch, connection, query), repeat=3, number=1))
+            for query in suite.queries.values()
+        )
+
+
+def time_second_load(node: lake.Node, file: Path, rows: int) -> float:
+    """The first load is not timed, because a table gains buckets only as it grows."""
+    for start in (0, rows):
+        duckdb.execute(f"COPY ({EVENTS.format(0, f'range({start}, {start + rows})')}) TO '{file}'")
+        seconds = timed(node, "load", str(file))
+    expected = EVENT_TOTALS.format(f"({EVENTS.format(0, f'range({2 * rows})')})")
+    check("events", node.sql(EVENT_TOTALS.format("events")), duckdb.execute(expected).fetchall())
+    return seconds
+
+
+def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    suite = Suite("tpch", args.scale, work)
+    loads, queries = [], []
+    for size in (1, 2):
+        with pinned_cluster(work, size, args.binary) as node:
+            loads.append(time_second_load(node, work / "events.csv", args.rows))
+            suite.load(node)
+            queries.append(time_queries(node, suite))
+        say(f"nodes: {size}, load: {loads[-1]:.1f} s, TPC-H query: {queries[-1]:.2f} s")
+    for name, (one, two) in [("ingestion", loads), ("TPC-H", queries)]:
+        yield f"{name}, speed of two nodes / one", f"{one / two:.2f}", "1.5", one / two >= 1.5
+
+
 def main() -> None:
-    parts = {"growth": growth, "files": files, "postgres": postgres}
+    parts = {"growth": growth, "files": files, "postgres": postgres, "nodes": nodes}
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("parts", nargs="*", help="default: all")
     for flag, default, meaning in [
         ("--loads", 20, "growth: number of loads"),
-        ("--rows", 5_000_000, "growth: rows per load"),
+        ("--rows", 5_000_000, "growth and nodes: rows per load"),
         ("--updates", 100_000, "growth: rows to update"),
         ("--mib", 1024, "files: size of the CSV file"),
         ("--postgres-rows", 5_000_000, "postgres: rows in the table"),
     ]:
         parser.add_argument(flag, type=int, default=default, help=f"{meaning} (default: {default})")
+    parser.add_argument("--scale", type=float, default=1, help="nodes: TPC-H scale (default: 1)")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()
     if set(args.parts) - set(parts):
