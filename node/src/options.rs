@@ -107,6 +107,11 @@ fn ingest_options(config: &Config) -> IngestOptions {
         commit_rows: ingest.batch_rows,
         commit_interval: ingest.commit_interval,
         silver_interval: ingest.silver_commit_interval,
+        key_bucket_rows: ingest.key_bucket_rows,
+        key_buckets_per_node: match ingest.key_buckets_per_node {
+            0 => defaults.key_buckets_per_node,
+            limit => limit as usize,
+        },
         restart: RestartPolicy {
             max_restarts: restart.max_restarts,
             window: restart.window,

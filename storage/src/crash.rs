@@ -2,7 +2,7 @@
 //! process kill itself (SIGKILL, nothing is flushed) the n-th time it passes that point.
 
 /// Every point, in the order a record passes them. Tests kill the node at each.
-pub const POINTS: [&str; 22] = [
+pub const POINTS: [&str; 23] = [
     "fetch.done",
     "bronze.file.written",
     "bronze.commit.before",
@@ -11,6 +11,7 @@ pub const POINTS: [&str; 22] = [
     "raft.append.after_sync",
     "catalog.apply.before",
     "catalog.apply.after",
+    "silver.key_bucket.written",
     "silver.files.written",
     "silver.commit.before",
     "silver.commit.after",

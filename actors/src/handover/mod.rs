@@ -2,4 +2,5 @@
 
 pub mod buffer;
 pub mod credit;
+pub mod key_buckets;
 pub mod remote;

@@ -4,11 +4,14 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use lakewright_proto::{CommitSeq, NodeId, ShardId, TableId, TenantId};
 use lakewright_storage::silver::MergeBatch;
 use tokio::sync::oneshot;
 
 use super::credit::Permit;
+use super::key_buckets::{KeyBucketInputs, KeyBucketMerge, KeyBucketRequest};
+use crate::error::WorkError;
 
 /// One Silver table's rows, sent to another node while their Bronze commit is in progress.
 pub struct RemoteBatch {
@@ -49,6 +52,16 @@ impl CommitTicket {
 pub trait RemoteHandover: Send + Sync + 'static {
     /// Sends a batch without blocking.
     fn post(&self, to: NodeId, outbound: RemoteBatch) -> CommitTicket;
+
+    /// Opens a key bucket's session on another node. It resolves once that node has accepted.
+    fn open_key_bucket(
+        &self,
+        _to: NodeId,
+        _request: KeyBucketRequest,
+        _inputs: KeyBucketInputs,
+    ) -> BoxFuture<'static, Result<KeyBucketMerge, WorkError>> {
+        Box::pin(async { Err(WorkError::Restart("this node has no peers".into())) })
+    }
 }
 
 /// The no-op implementation for a single node.

@@ -27,7 +27,7 @@ use std::fmt;
 use lakewright_proto::{NodeId, ShardId, TableId, TenantId};
 
 pub use home::home;
-pub use rules::labelled;
+pub use rules::{labelled, merging_nodes};
 pub use solve::solve;
 
 /// The allowed relative gap between the busiest and idlest nodes of a pool. Moving a unit pauses it

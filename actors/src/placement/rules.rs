@@ -3,12 +3,28 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_proto::NodeId;
+use lakewright_storage::catalog::records::{NodeRecord, NodeState};
 
 use super::{PlacementNode, Unplaced};
 
 /// Returns whether a label is set. Any value but `false` and `0` counts, including an empty one.
 pub fn labelled(labels: &BTreeMap<String, String>, label: &str) -> bool {
     labels.get(label).is_some_and(|value| value != "false" && value != "0")
+}
+
+/// Returns the members that may merge.
+pub fn merging_nodes(members: &[NodeRecord]) -> Vec<NodeId> {
+    let node = |member: &NodeRecord| PlacementNode {
+        id: member.id,
+        zone: member.zone.clone(),
+        labels: member.labels.clone(),
+        takes_work: member.state == NodeState::Active,
+        spare: 0.0,
+    };
+    let nodes: Vec<_> = members.iter().map(node).collect();
+    let nodes: Vec<_> = nodes.iter().collect();
+    let allowed = allowed(&nodes, true, &BTreeMap::new(), &BTreeSet::new()).unwrap_or_default();
+    allowed.into_iter().map(|n| nodes[n].id).collect()
 }
 
 /// Returns the indexes of the nodes that are eligible for a shard or bucket.

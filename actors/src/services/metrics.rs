@@ -26,6 +26,8 @@ pub const MERGED: &str = "lakewright_merged_records_total";
 pub const READ_AGAIN: &str = "lakewright_merge_read_again_total";
 /// Seconds to merge one Bronze commit.
 pub const MERGE_SECONDS: &str = "lakewright_merge_seconds";
+/// Key buckets merged, by outcome.
+pub const KEY_BUCKETS: &str = "lakewright_key_bucket_merges_total";
 /// Silver commits.
 pub const SILVER_COMMITS: &str = "lakewright_silver_commits_total";
 /// Children restarted after a failure.
@@ -117,6 +119,12 @@ pub(crate) fn merged(services: &Services, table: &Table, records: u64, took: Dur
     counter!(READ_AGAIN, labels.clone()).increment(0);
     counter!(ORPHANS, labels.clone()).increment(0);
     histogram!(MERGE_SECONDS, labels).record(took.as_secs_f64());
+}
+
+pub(crate) fn key_bucket(services: &Services, table: &Table, outcome: &'static str) {
+    let mut labels = of_table(services, table);
+    labels.push(Label::new("outcome", outcome));
+    counter!(KEY_BUCKETS, labels).increment(1);
 }
 
 pub(crate) fn read_again(services: &Services, table: &Table) {

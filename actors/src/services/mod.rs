@@ -21,11 +21,13 @@ use lakewright_storage::catalog::{Catalog, ManifestCache, Read as _};
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::{ClusterMarker, Store};
 use lakewright_storage::parquet::{Footer, Owner, Span};
+use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
 use crate::error::WorkError;
 use crate::handover::buffer::HandoverBuffer;
 use crate::handover::credit::Credit;
+use crate::handover::key_buckets::KeyBucketBudget;
 use crate::handover::remote::{NoRemoteHandover, RemoteHandover};
 use crate::pipeline::pack_cache::PackCache;
 use crate::placement::home;
@@ -86,6 +88,10 @@ pub struct IngestOptions {
     pub silver_bytes: u64,
     /// The idle time after which a merge stops. It restarts on demand.
     pub merge_idle: Duration,
+    /// The rows per key bucket above which a table's key buckets double.
+    pub key_bucket_rows: u64,
+    /// The key buckets that this node merges at a time.
+    pub key_buckets_per_node: usize,
     /// The restart policy.
     pub restart: RestartPolicy,
 }
@@ -100,6 +106,8 @@ impl Default for IngestOptions {
             silver_interval: Duration::from_secs(2),
             silver_bytes: 512 << 20,
             merge_idle: Duration::from_secs(20),
+            key_bucket_rows: 1_000_000,
+            key_buckets_per_node: std::thread::available_parallelism().map_or(1, usize::from),
             restart: RestartPolicy::default(),
         }
     }
@@ -130,6 +138,10 @@ pub struct Services {
     pub exchange: HandoverBuffer,
     /// Handover to merges on other nodes.
     pub remote_handover: Arc<dyn RemoteHandover>,
+    /// The budget for the sessions of key buckets.
+    pub key_buckets: KeyBucketBudget,
+    /// Limits the background merges of key indexes.
+    pub index_merges: Semaphore,
     /// Shard and bucket load meters.
     pub loads: Loads,
     /// Lake availability.
@@ -176,6 +188,8 @@ impl Services {
             remote_credit: Credit::new(SMALL, SMALL),
             exchange: HandoverBuffer::default(),
             remote_handover: Arc::new(NoRemoteHandover),
+            key_buckets: KeyBucketBudget::default(),
+            index_merges: Semaphore::new(2),
             loads: Loads::default(),
             outages: Outages::default(),
             refusals: Refusals::default(),

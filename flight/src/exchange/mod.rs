@@ -9,9 +9,12 @@
 //! Transfers are only an optimization: the merge reads and validates missing rows again from
 //! Bronze. After a connection failure, a transfer is retried unless the merge has passed its
 //! commit. Duplicates are ignored.
+//!
+//! The merging node can pass ranges of keys on to other nodes; see `key_buckets`.
 
 mod budget;
 mod columns;
+mod key_buckets;
 mod receive;
 pub(crate) mod resend;
 mod send;

@@ -270,9 +270,13 @@ impl FlightService for ExchangeService {
 
     async fn do_exchange(
         &self,
-        _: Request<Streaming<FlightData>>,
+        request: Request<Streaming<FlightData>>,
     ) -> Result<Response<Self::DoExchangeStream>, Status> {
-        unsupported()
+        let services =
+            self.services().ok_or_else(|| Status::unavailable("it is still starting"))?;
+        super::key_buckets::serve(Arc::clone(services), request.into_inner())
+            .await
+            .map(Response::new)
     }
 
     async fn do_action(

@@ -10,7 +10,10 @@ use arrow_flight::encode::FlightDataEncoderBuilder;
 use arrow_flight::error::FlightError;
 use arrow_flight::flight_service_client::FlightServiceClient;
 use arrow_flight::{FlightData, FlightDescriptor};
+use futures::future::BoxFuture;
 use futures::{stream, Future, FutureExt as _, Stream, StreamExt as _, TryStreamExt as _};
+use lakewright_actors::error::WorkError;
+use lakewright_actors::handover::key_buckets::{KeyBucketInputs, KeyBucketMerge, KeyBucketRequest};
 use lakewright_actors::handover::remote::{CommitTicket, RemoteBatch, RemoteHandover};
 use lakewright_actors::runtime::workers::Workers;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, NodeId};
@@ -69,6 +72,15 @@ impl RemoteHandover for FlightHandover {
             metrics::counter!("lakewright_exchange_bytes_total", "outcome" => outcome).increment(bytes);
         });
         posted
+    }
+
+    fn open_key_bucket(
+        &self,
+        to: NodeId,
+        request: KeyBucketRequest,
+        inputs: KeyBucketInputs,
+    ) -> BoxFuture<'static, Result<KeyBucketMerge, WorkError>> {
+        super::key_buckets::open(Arc::clone(&self.channels), to, request, inputs).boxed()
     }
 }
 

@@ -235,6 +235,10 @@ sections! {
         commit_interval: Duration = "\"1s\"",
         /// Minimum interval between commits to a Silver table.
         silver_commit_interval: Duration = "\"2s\"",
+        /// A Silver table's key buckets, which merge in parallel, double above this many rows each.
+        key_bucket_rows: u64 = "1000000",
+        /// Key buckets that this node merges at a time. If 0, the number of cores is used.
+        key_buckets_per_node: u32 = "0",
         /// Upper limit for a connector's `max_record_bytes`. Larger records become dead letters
         /// that keep only the first 64 KiB.
         max_record_bytes: ByteSize = "\"16MiB\"",

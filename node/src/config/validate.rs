@@ -315,6 +315,9 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
             ),
         );
     }
+    if i.key_bucket_rows == 0 {
+        fault("ingest.key_bucket_rows", "must be greater than zero".to_owned());
+    }
     let positive = [
         ("flight.query_timeout", c.flight.query_timeout),
         ("lance.keep_versions", c.lance.keep_versions),

@@ -43,6 +43,9 @@ metrics! {
     READ_AGAIN = "lakewright_merge_read_again_total" Counter;
     /// Time to merge one Bronze commit into Silver, in seconds. Labels: tenant, table.
     MERGE_SECONDS = "lakewright_merge_seconds" Histogram;
+    /// Key buckets of large merges, counted by the table's owner. Labels: tenant, table, outcome
+    /// (local, remote, failed).
+    KEY_BUCKET_MERGES = "lakewright_key_bucket_merges_total" Counter;
     /// Commits to Silver. Labels: tenant, table.
     SILVER_COMMITS = "lakewright_silver_commits_total" Counter;
     /// File entries moved from the catalog into manifests in the object store. Labels: tenant.
@@ -133,6 +136,10 @@ metrics! {
     QUERY_BYTES = "lakewright_query_bytes_total" Counter;
     /// Query duration in seconds. Labels: tenant.
     QUERY_SECONDS = "lakewright_query_seconds" Histogram;
+    /// Attempts to distribute a query from this node. Labels: outcome (started, retried, local).
+    DISTRIBUTED_QUERIES = "lakewright_distributed_queries_total" Counter;
+    /// Tasks of distributed queries that this node started as a worker.
+    QUERY_TASKS = "lakewright_query_tasks_total" Counter;
     /// Object store requests. Labels: op, outcome.
     OBJECT_STORE_CALLS = "lakewright_object_store_calls_total" Counter;
     /// Bytes transferred to and from the object store. Labels: op.

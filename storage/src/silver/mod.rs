@@ -3,6 +3,7 @@
 //! time in order.
 //!
 //! - [`merge`]: applies batches and produces a delta. `key_state` holds the upsert decision.
+//! - [`key_buckets`]: splits a merge into sessions that can run in parallel.
 //! - [`compact`]: combines small files.
 //! - [`read`]: reads rows from files.
 //! - [`lookups`]: fills columns from other tables.
@@ -13,6 +14,7 @@
 //! of new Silver files and hide rows replaced within the merge (`DataFile.hidden`).
 
 pub mod compact;
+pub mod key_buckets;
 pub(crate) mod lookups;
 pub mod merge;
 mod read;

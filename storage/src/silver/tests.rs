@@ -2,6 +2,7 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod edge_cases;
+mod key_buckets;
 mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -59,6 +60,7 @@ pub(super) fn context() -> SilverContext {
     SilverContext {
         store: Store::over(Arc::new(InMemory::new()), "memory"),
         blocks: Arc::new(BlockCache::new(1 << 20)),
+        compact_index: true,
         cluster: ClusterId::generate(),
         incarnation: 1,
         tenant: TenantId::generate(),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lakewright_proto::ShardEpoch;
+use lakewright_storage::catalog::command::INDEX_LEVEL;
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::catalog::{LookupSource, View};
 use lakewright_storage::clock::now_us;
@@ -37,6 +38,7 @@ pub fn silver_context(
     Ok(SilverContext {
         store: services.store.clone(),
         blocks: Arc::clone(&services.blocks),
+        compact_index: services.catalog.supports_level(INDEX_LEVEL)?,
         cluster: services.cluster.id,
         incarnation: u64::from(services.cluster.incarnation),
         tenant: table.tenant_id,

@@ -6,6 +6,8 @@ mod actor;
 mod compact;
 pub mod context;
 pub mod from_bronze;
+mod index;
+pub mod key_buckets;
 mod lookups;
 mod message;
 mod pause;

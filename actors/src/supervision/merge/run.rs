@@ -10,13 +10,14 @@ use lakewright_storage::catalog::keyspace::Runs;
 use lakewright_storage::catalog::records::{BronzeCommit, Run, RunMode, RunStatus, Table};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::crash;
-use lakewright_storage::silver::MergeSession;
 use lakewright_storage::table::BucketState;
 use tokio::sync::{watch, OwnedMutexGuard};
 
 use super::compact::compact_if_due;
 use super::context::silver_context;
 use super::from_bronze::from_bronze;
+use super::index::IndexMerger;
+use super::key_buckets::Sessions;
 use super::lookups::look_up_if_due;
 use super::message::MergeEnd;
 use super::state::{next, Next, Pending};
@@ -41,6 +42,8 @@ pub(super) async fn merge_bucket(
         return Err(WorkError::Restart("unexpected catalog response to a bucket claim".into()));
     };
     drop(held);
+    let tenant = services.catalog.view().table(table)?.tenant_id;
+    let index = IndexMerger::start(&services, tenant, table, bucket, epoch);
     let changed = services.catalog.store().subscribe();
     let (last, took, runs, deferred_since) = (None, Duration::ZERO, BTreeSet::new(), None);
     let mut merge = Merge {
@@ -54,8 +57,12 @@ pub(super) async fn merge_bucket(
         runs,
         deferred_since,
         held: None,
+        last_rows: 0,
+        last_months: 1,
+        splitting: Splitting::Allowed,
     };
     loop {
+        index.keep_up().await?;
         let held = merge.services.rebuilds.hold(table).await;
         let stops = merge.services.stop_merging.is_cancelled();
         if !stops
@@ -65,7 +72,8 @@ pub(super) async fn merge_bucket(
             compact_if_due(&merge.services, table, bucket, epoch).await?;
         }
         drop(held);
-        match merge.session().await? {
+        match merge.attempt().await? {
+            Some(MergeEnd::Idle) if index.is_busy() => {}
             Some(end) => return Ok(end),
             None => {
                 let since = *merge.deferred_since.get_or_insert_with(Instant::now);
@@ -94,6 +102,20 @@ struct Merge {
     held: Option<(CommitSeq, CommittedBatch)>,
     /// When compaction was first deferred for a running load.
     deferred_since: Option<Instant>,
+    /// The rows of the last commit, which predict those of the next during a run.
+    last_rows: u64,
+    /// The months that it wrote. Each key bucket needs a file for each.
+    last_months: u64,
+    splitting: Splitting,
+}
+
+/// Whether the current merge uses key buckets.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Splitting {
+    Allowed,
+    Active,
+    /// It repeats a failed merge in one session, which depends on no other node.
+    Failed,
 }
 
 /// The maximum time that compaction is deferred.
@@ -101,7 +123,7 @@ const MAX_COMPACTION_DELAY: Duration = Duration::from_secs(60);
 
 /// An open merge session.
 struct OpenSession {
-    session: MergeSession,
+    session: Sessions,
     table: Table,
     /// The table lock, which blocks rebuild swaps.
     _held: OwnedMutexGuard<()>,
@@ -111,6 +133,20 @@ struct OpenSession {
 }
 
 impl Merge {
+    /// Runs one session. If its key buckets fail, the next session reads their rows from Bronze.
+    async fn attempt(&mut self) -> Result<Option<MergeEnd>, WorkError> {
+        match Box::pin(self.session()).await {
+            Err(WorkError::Restart(error) | WorkError::Broken(error))
+                if self.splitting == Splitting::Active =>
+            {
+                tracing::warn!(table = %self.table, error, "repeating a merge in one session");
+                (self.splitting, self.held) = (Splitting::Failed, None);
+                Ok(None)
+            }
+            result => result,
+        }
+    }
+
     /// Runs one session. Returns `Some` if the merge should stop.
     async fn session(&mut self) -> Result<Option<MergeEnd>, WorkError> {
         let options = self.services.options.clone();
@@ -148,7 +184,8 @@ impl Merge {
                 Next::Take => {
                     let Some(commit) = queue.pop_front() else { continue };
                     if taken.is_none() {
-                        taken = Some(self.open().await?);
+                        let rows = self.expected_rows(&commit, &queue)?;
+                        taken = Some(Box::pin(self.open(&commit, rows)).await?);
                         // A rebuild may have consumed queued commits before the lock was acquired.
                         queue.clear();
                     }
@@ -163,8 +200,9 @@ impl Merge {
                     pending.began = pending.began.or_else(|| Some(Instant::now()));
                     runs.insert((commit.tenant_id, commit.run));
                     pending.commits += 1;
-                    pending.rows += commit.counts.accepted;
-                    pending.bytes += commit.counts.bytes;
+                    pending.rows =
+                        t.session.most_rows().unwrap_or(pending.rows + commit.counts.accepted);
+                    pending.bytes += commit.counts.bytes / t.session.count();
                 }
                 Next::Commit => {
                     if let Some(t) = taken.take() {
@@ -255,7 +293,21 @@ impl Merge {
         }
     }
 
-    async fn open(&self) -> Result<OpenSession, WorkError> {
+    /// Estimates the rows per month of the merge that starts with `first`.
+    fn expected_rows(
+        &self,
+        first: &BronzeCommit,
+        queue: &VecDeque<BronzeCommit>,
+    ) -> Result<u64, WorkError> {
+        if self.splitting == Splitting::Failed {
+            return Ok(0);
+        }
+        let queued: u64 = queue.iter().chain([first]).map(|commit| commit.counts.accepted).sum();
+        let rows = if self.are_over(&self.runs)? { queued } else { queued.max(self.last_rows) };
+        Ok(rows / self.last_months)
+    }
+
+    async fn open(&mut self, first: &BronzeCommit, rows: u64) -> Result<OpenSession, WorkError> {
         let held = self.services.rebuilds.hold(self.table).await;
         let (table, state): (Table, BucketState) = {
             let view = self.services.catalog.view();
@@ -270,7 +322,13 @@ impl Merge {
         let from = state.watermark;
         let context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
         let revised_from = context.revised_from;
-        let session = MergeSession::open(context, state).await?;
+        let hand_over = self.take(&table, first).await?;
+        let start = (first.seq, hand_over.batches.as_slice());
+        let session = Sessions::open(&self.services, &table, context, state, rows, start).await?;
+        self.held = Some((first.seq, hand_over));
+        if session.count() > 1 {
+            self.splitting = Splitting::Active;
+        }
         Ok(OpenSession { session, table, _held: held, from, to: from, revised_from })
     }
 
@@ -280,25 +338,13 @@ impl Merge {
         taken: &mut OpenSession,
         commit: &BronzeCommit,
     ) -> Result<bool, WorkError> {
-        let held = self.held.take().filter(|(seq, _)| *seq == commit.seq).map(|(_, held)| held);
-        let hand_over = match held {
-            Some(held) => held,
-            None => self.take(&taken.table, commit).await?,
-        };
-        if taken.session.must_finish_before(commit.seq)
-            || !taken.session.prepare(&hand_over.batches)?
-        {
+        let hand_over = self.take(&taken.table, commit).await?;
+        if !taken.session.prepare(commit.seq, &hand_over.batches)? {
             self.held = Some((commit.seq, hand_over));
             return Ok(false);
         }
         let started = Instant::now();
-        if hand_over.batches.is_empty() {
-            taken.session.apply_empty(commit.seq)?;
-        }
-        for batch in hand_over.batches {
-            taken.session.apply(commit.seq, batch).await?;
-        }
-        drop(hand_over.permits);
+        taken.session.apply(commit.seq, hand_over).await?;
         taken.to = commit.seq;
         self.services.loads.add(UnitId::Bucket(self.table, self.bucket), commit.counts.bytes);
         crate::services::metrics::merged(
@@ -312,10 +358,13 @@ impl Merge {
 
     /// Returns a commit's rows from the handover buffer, or else from Bronze.
     async fn take(
-        &self,
+        &mut self,
         table: &Table,
         commit: &BronzeCommit,
     ) -> Result<CommittedBatch, WorkError> {
+        if let Some((_, held)) = self.held.take().filter(|(seq, _)| *seq == commit.seq) {
+            return Ok(held);
+        }
         Ok(match self.services.exchange.take(self.table, commit).await {
             Some(hand_over) => hand_over,
             None => {
@@ -333,7 +382,10 @@ impl Merge {
         let OpenSession { session, table, _held, from, to, .. } = taken;
         let ended = Instant::now();
         self.services.outages.check().map_err(WorkError::Lake)?;
-        let delta = session.finish().await?;
+        let delta = Box::pin(session.finish()).await?;
+        self.last_rows = delta.outcomes.iter().map(|(_, counts)| counts.total()).sum();
+        let months = delta.added.iter().map(|file| &file.partition).collect::<BTreeSet<_>>().len();
+        self.last_months = months.max(1) as u64;
         self.services.outages.record_success(table.tenant_id);
         crash::point("silver.files.written");
         crash::point("silver.commit.before");
@@ -350,6 +402,7 @@ impl Merge {
         crash::point("silver.commit.after");
         crate::services::metrics::silver_commit(&self.services, &table, started.elapsed());
         self.services.exchange.drop_up_to(self.table, to);
+        self.splitting = Splitting::Allowed;
         self.last = Some(Instant::now());
         self.took = ended.elapsed();
         Ok(())

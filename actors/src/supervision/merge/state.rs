@@ -15,9 +15,9 @@ const MAX_INTERVAL_FACTOR: u32 = 10;
 pub(super) struct Pending {
     /// Bronze commits merged.
     pub commits: usize,
-    /// Payload bytes merged.
+    /// Payload bytes merged, per key bucket.
     pub bytes: u64,
-    /// Accepted rows merged.
+    /// Accepted rows merged by the fullest key bucket.
     pub rows: u64,
     /// When the first commit was merged.
     pub began: Option<Instant>,

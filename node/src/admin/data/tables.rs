@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use lakewright_actors::reprocess::verify::verify_index;
+use lakewright_actors::supervision::merge::key_buckets::key_buckets;
 use lakewright_api::admin as pb;
 use lakewright_api::cluster::CompactRequest;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
@@ -98,6 +99,7 @@ impl AdminService {
             system: f.name().starts_with('_'),
         });
         let columns = columns.collect();
+        let key_buckets = key_buckets(self.services(), &table).map_err(Error::from)? as u32;
         let view = self.services().catalog.view();
         let waiting =
             view.queue_after(table.id, CommitSeq(0), LAG_CAP).map_err(Error::from)?.len() as u64;
@@ -111,6 +113,7 @@ impl AdminService {
                     watermark: b.watermark.0,
                     live_rows: b.live_rows,
                     lag_commits: waiting,
+                    key_buckets,
                 }
             };
         drop(view);

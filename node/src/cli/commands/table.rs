@@ -273,6 +273,7 @@ fn describe(ctx: &Context, d: &api::DescribeTableResponse) -> Result<(), Error> 
         ("WATERMARK", "watermark"),
         ("ROWS", "live_rows"),
         ("LAG", "lag_commits"),
+        ("KEY BUCKETS", "key_buckets"),
     ];
     ctx.out.list(&buckets, &heads, "")
 }

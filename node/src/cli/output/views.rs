@@ -167,7 +167,7 @@ pub(crate) fn column(c: &api::Column) -> Value {
 }
 
 pub(crate) fn bucket(b: &api::Bucket) -> Value {
-    json!({ "number": b.number, "owner": b.owner, "epoch": b.epoch, "watermark": b.watermark, "live_rows": b.live_rows, "lag_commits": b.lag_commits })
+    json!({ "number": b.number, "owner": b.owner, "epoch": b.epoch, "watermark": b.watermark, "live_rows": b.live_rows, "lag_commits": b.lag_commits, "key_buckets": b.key_buckets })
 }
 
 pub(crate) fn score(s: &api::QualityScore) -> Value {

@@ -94,7 +94,7 @@ impl MergeSession {
             .filter_map(|(d, place)| (d == Some(true)).then_some(*place))
             .collect();
         let keys = self.keys_of(&rows)?;
-        self.load_key_states(&keys).await?;
+        self.load_key_states(&keys, &rows).await?;
         let mut months: BTreeMap<String, (i64, Vec<u32>)> = BTreeMap::new();
         let partitions = column(&rows, "_partition_at")?.as_primitive::<TimestampMicrosecondType>();
         for (row, place) in (0u32..).zip(&places) {

@@ -72,7 +72,9 @@ impl MergeSession {
             let mut stored = rows_at(&self.context.store, file, &wanted, Some(&COLUMNS)).await?;
             while let Some(rows) = stored.try_next().await? {
                 for (hash, key) in hashes(&rows)?.zip(keys.by_ref()) {
-                    self.slots.entry(key).and_modify(|slot| slot.unhashed = hash);
+                    if let Some(slot) = self.slots.get_mut(&key) {
+                        slot.unhashed = hash;
+                    }
                 }
             }
         }

@@ -12,7 +12,7 @@ use arrow_array::{
 use futures::stream::BoxStream;
 use futures::TryStreamExt;
 use lakewright_proto::{CommitSeq, FileId};
-use roaring::RoaringTreemap;
+use roaring::{RoaringBitmap, RoaringTreemap};
 
 use super::context::SilverContext;
 use super::key_state::{KeyState, Place};
@@ -33,13 +33,29 @@ const FEW_FILES: usize = 2;
 /// The `_change` of a row that is not part of the net change.
 const VERSION: &str = "version";
 
-/// Changed rows by file. They arrive in key hash order and are sorted once.
+/// Changed rows by file.
 #[derive(Default)]
 pub(crate) struct ChangedRows {
-    /// Removed rows of existing files, and whether each was replaced.
-    before: BTreeMap<FileId, Vec<(u64, bool)>>,
-    /// Live rows of new files, and whether each replaced an existing row.
-    after: BTreeMap<FileId, Vec<(u64, bool)>>,
+    /// Removed rows of existing files.
+    before: BTreeMap<FileId, NetRows>,
+    /// Live rows of new files.
+    after: BTreeMap<FileId, NetRows>,
+}
+
+/// The rows of one file that are part of the net change.
+#[derive(Clone, Default)]
+struct NetRows {
+    /// Inserted or deleted rows.
+    single: RoaringBitmap,
+    /// Images of updates.
+    updates: RoaringBitmap,
+}
+
+impl NetRows {
+    fn insert(&mut self, row: u32, is_update: bool) {
+        let rows = if is_update { &mut self.updates } else { &mut self.single };
+        rows.insert(row);
+    }
 }
 
 /// The cause of a change.
@@ -67,10 +83,10 @@ impl ChangedRows {
     /// Records the old and new row of one key.
     pub fn insert(&mut self, before: Option<(FileId, u32)>, after: Option<(FileId, u32)>) {
         if let Some((file, row)) = before {
-            self.before.entry(file).or_default().push((u64::from(row), after.is_some()));
+            self.before.entry(file).or_default().insert(row, after.is_some());
         }
         if let Some((file, row)) = after {
-            self.after.entry(file).or_default().push((u64::from(row), before.is_some()));
+            self.after.entry(file).or_default().insert(row, before.is_some());
         }
     }
 
@@ -92,14 +108,17 @@ impl ChangedRows {
 struct FileChanges<'a> {
     file: &'a DataFile,
     rows: RoaringTreemap,
-    /// The rows of the net change, and whether each belongs to an update.
-    net: BTreeMap<u64, bool>,
+    net: NetRows,
     names: [&'static str; 2],
 }
 
 impl FileChanges<'_> {
     fn change(&self, row: u64) -> &'static str {
-        self.net.get(&row).map_or(VERSION, |is_update| self.names[usize::from(*is_update)])
+        match row as u32 {
+            row if self.net.single.contains(row) => self.names[0],
+            row if self.net.updates.contains(row) => self.names[1],
+            _ => VERSION,
+        }
     }
 
     /// Keeps the first `count` rows and returns the others, if there are any.
@@ -108,7 +127,7 @@ impl FileChanges<'_> {
         let mut rows = self.rows.clone();
         rows.remove_range(..at);
         self.rows -= &rows;
-        Some(Self { file: self.file, rows, net: self.net.split_off(&at), names: self.names })
+        Some(Self { file: self.file, rows, net: self.net.clone(), names: self.names })
     }
 }
 
@@ -143,15 +162,14 @@ pub(crate) async fn write_changes(
     for (rows_by_file, names) in
         [(changed.before, ["delete", "update_before"]), (changed.after, ["insert", "update_after"])]
     {
-        for (file, rows) in rows_by_file {
+        for (file, net) in rows_by_file {
             let file = files.get(&file).ok_or_else(|| {
                 StorageError::corrupt("a merge", format!("file {file} is not live"))
             })?;
-            let net: BTreeMap<u64, bool> = rows.into_iter().collect();
             let is_new = names[0] == "insert";
             let rows = match is_new && context.keeps_versions {
                 true => (0..file.rows).collect(),
-                false => net.keys().copied().collect(),
+                false => RoaringTreemap::from_bitmaps([(0, &net.single | &net.updates)]),
             };
             let share = FileChanges { file, rows, net, names };
             // Hidden rows still take space, so mostly deleted files are copied instead of spliced.

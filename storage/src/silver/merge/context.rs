@@ -5,7 +5,7 @@ use std::sync::Arc;
 use arrow_schema::SchemaRef;
 use lakewright_proto::{ClusterId, CommitSeq, FileId, ShardEpoch, TableId, TenantId};
 
-use crate::keyindex::BlockCache;
+use crate::keyindex::{BlockCache, IndexTarget};
 use crate::object::Store;
 use crate::parquet::{Footer, Owner, Profile, Span};
 use crate::paths::{Key, Month, SilverPart};
@@ -19,6 +19,8 @@ pub struct SilverContext {
     pub store: Store,
     /// The key index block cache.
     pub blocks: Arc<BlockCache>,
+    /// Whether new index runs use the format of catalog level 12.
+    pub compact_index: bool,
     /// The cluster, for footers.
     pub cluster: ClusterId,
     /// The cluster's incarnation.
@@ -60,6 +62,17 @@ pub struct SilverContext {
 }
 
 impl SilverContext {
+    /// Returns the destination of new index runs.
+    pub fn index_target(&self) -> IndexTarget {
+        IndexTarget {
+            store: self.store.clone(),
+            cache: Arc::clone(&self.blocks),
+            tenant: self.tenant,
+            table: self.name.clone(),
+            is_compact: self.compact_index,
+        }
+    }
+
     pub(crate) fn key(&self, part: SilverPart, file: FileId) -> Key {
         Key::Silver { tenant: self.tenant, entity: self.name.clone(), part, file }
     }

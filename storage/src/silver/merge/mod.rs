@@ -3,10 +3,12 @@
 mod annotations;
 pub(crate) mod changes;
 pub(crate) mod context;
+pub(crate) mod finish;
 mod kept_columns;
 pub(crate) mod key_state;
 pub(crate) mod live_keys;
 pub(crate) mod open_files;
 pub(crate) mod session;
 pub(crate) mod shared_payloads;
+mod slots;
 pub(crate) mod splice;

@@ -1,6 +1,6 @@
 //! A merge session, which applies batches to a bucket and produces a delta to commit.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow::compute::take_record_batch;
@@ -12,21 +12,19 @@ use arrow_array::{
 };
 use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
 use roaring::RoaringTreemap;
-use xxhash_rust::xxh3::Xxh3Builder;
 
-use super::changes::{write_changes, Cause, ChangedRows};
 use super::context::SilverContext;
 use super::kept_columns::WrittenRows;
 use super::key_state::{Incoming, KeyState, Place};
 use super::open_files::{span, Files, Rows};
 use super::shared_payloads::{AlignedRows, PackedPayload};
-use crate::deletion_vector;
+use super::slots::Slots;
 use crate::error::{Result, StorageError};
-use crate::keyindex::{merge_plan, merge_runs, Entry, Key, KeyIndex, RunReader, RunWriter, State};
+use crate::keyindex::{Entry, Key, KeyIndex, Ordinals, State};
 use crate::parquet::file_schema;
-use crate::paths::{Month, SilverPart};
+use crate::paths::Month;
 use crate::table::schemas::PAYLOAD;
-use crate::table::{BucketState, DataFile, OutcomeCounts, SilverDelta};
+use crate::table::{BucketState, OutcomeCounts};
 
 /// Separates the column names in [`MergeBatch::missing`].
 pub const COLUMN_NAME_SEPARATOR: &str = "\n";
@@ -57,10 +55,12 @@ pub struct MergeSession {
     pub(crate) context: SilverContext,
     pub(crate) state: BucketState,
     index: KeyIndex,
-    pub(crate) slots: HashMap<Key, KeyState, Xxh3Builder>,
+    pub(crate) slots: Slots,
+    /// Covers the source keys of all slots.
+    pub(crate) ordinals: Ordinals,
     pub(crate) files: Files,
     /// Rows written and then replaced by this merge, by file number.
-    dead_new: BTreeMap<u32, RoaringTreemap>,
+    pub(crate) dead_new: BTreeMap<u32, RoaringTreemap>,
     /// Rows removed from existing files.
     pub(crate) dead_old: BTreeMap<FileId, RoaringTreemap>,
     pub(crate) outcomes: Vec<(CommitSeq, OutcomeCounts)>,
@@ -75,7 +75,8 @@ impl MergeSession {
             context,
             state,
             index,
-            slots: HashMap::default(),
+            slots: Slots::default(),
+            ordinals: Ordinals::NONE,
             files: Files::default(),
             dead_new: BTreeMap::new(),
             dead_old: BTreeMap::new(),
@@ -108,15 +109,15 @@ impl MergeSession {
         let batch = self.conform(batch)?;
         let at = self.counts(commit)?;
         for batch in batch.parts()? {
-            self.load_key_states(&batch.keys).await?;
+            let slots = self.load_key_states(&batch.keys, &batch.rows).await?;
             let mut batch = self.keep_columns(batch).await?;
             if commit >= self.context.revised_from {
                 self.hash_annotations(&mut batch).await?;
             }
-            let (writes, partitions) = self.decide(commit, &batch, at)?;
+            let (writes, partitions) = self.decide(commit, &batch, &slots, at)?;
             self.note_written(&batch, &writes)?;
             if !writes.is_empty() {
-                self.write(commit, &batch, writes, partitions).await?;
+                self.write(commit, &batch, &slots, writes, partitions).await?;
             }
         }
         Ok(())
@@ -157,23 +158,31 @@ impl MergeSession {
         Ok(MergeBatch { rows, ..batch })
     }
 
-    /// Loads the index entries of keys that this merge has not seen.
-    pub(crate) async fn load_key_states(&mut self, keys: &FixedSizeBinaryArray) -> Result<()> {
-        let mut unknown: Vec<Key> =
-            (0..keys.len()).map(|row| key(keys, row)).collect::<Result<_>>()?;
-        unknown.retain(|k| !self.slots.contains_key(k));
-        unknown.sort_unstable();
-        unknown.dedup();
-        self.slots.reserve(unknown.len());
-        for k in &unknown {
-            self.slots.insert(*k, KeyState::of(None));
+    /// Loads the index entries of keys that this merge has not seen. Returns each row's slot number.
+    pub(crate) async fn load_key_states(
+        &mut self,
+        keys: &FixedSizeBinaryArray,
+        rows: &RecordBatch,
+    ) -> Result<Vec<usize>> {
+        let (mut numbers, mut unknown) = (Vec::with_capacity(keys.len()), Vec::new());
+        for row in 0..keys.len() {
+            let key = key(keys, row)?;
+            let (number, is_new) = self.slots.add(key);
+            numbers.push(number);
+            unknown.extend(is_new.then_some(key));
         }
+        unknown.sort_unstable_by_key(|key| u128::from_be_bytes(*key));
+        let source_keys = column(rows, "_source_key")?.as_string_opt::<i32>();
+        let ordinals = source_keys.map_or(Ordinals::ANY, Ordinals::of);
+        self.ordinals = self.ordinals.union(ordinals);
         let slots = &mut self.slots;
-        self.index
-            .lookup(&unknown, |entry| {
-                slots.insert(entry.key, KeyState::of(Some(entry)));
-            })
-            .await
+        let found = |entry: Entry| {
+            if let Some(slot) = slots.get_mut(&entry.key) {
+                *slot = KeyState::of(Some(entry));
+            }
+        };
+        self.index.lookup_within(&unknown, ordinals, found).await?;
+        Ok(numbers)
     }
 
     /// Applies each row to its key's state. Returns the rows to write and the partition timestamp
@@ -182,6 +191,7 @@ impl MergeSession {
         &mut self,
         commit: CommitSeq,
         batch: &MergeBatch,
+        slots: &[usize],
         at: usize,
     ) -> Result<(Vec<u32>, Vec<i64>)> {
         let column = |name: &str| column(&batch.rows, name);
@@ -191,11 +201,9 @@ impl MergeSession {
         let mut writes = vec![false; batch.rows.num_rows()];
         let mut keyed = Vec::with_capacity(writes.len());
         let counts = &mut self.outcomes[at].1;
-        for row in 0..batch.rows.num_rows() {
+        for (row, number) in slots.iter().enumerate() {
             let key = key(&batch.keys, row)?;
-            let Some(slot) = self.slots.get_mut(&key) else {
-                return Err(StorageError::corrupt("a merge", "a key was not looked up"));
-            };
+            let slot = &mut self.slots.states[*number];
             let address = RecordAddress {
                 shard: ShardId(shards.value(row) as u64),
                 offset: offsets.value(row) as u64,
@@ -246,27 +254,11 @@ impl MergeSession {
         &mut self,
         commit: CommitSeq,
         batch: &MergeBatch,
+        slots: &[usize],
         writes: Vec<u32>,
         partitions: Vec<i64>,
     ) -> Result<()> {
-        let mut by_month: BTreeMap<String, (i64, Vec<u32>)> = BTreeMap::new();
-        let mut last: Option<(i64, String)> = None;
-        for row in writes {
-            let at = partitions[row as usize];
-            // Consecutive rows usually share a day, so format the month once.
-            let day = at.div_euclid(86_400_000_000);
-            if last.as_ref().is_none_or(|(d, _)| *d != day) {
-                last = Some((day, Month::of_micros(at).to_string()));
-            }
-            if let Some((_, month)) = &last {
-                match by_month.get_mut(month) {
-                    Some((_, rows)) => rows.push(row),
-                    None => {
-                        by_month.insert(month.clone(), (at, vec![row]));
-                    }
-                }
-            }
-        }
+        let by_month = by_month(&writes, &partitions);
         let rows = with_columns(&batch.rows, commit, partitions)?;
         let rows = match &self.context.lookups {
             Some(lookups) => lookups.fill(&rows).await?,
@@ -301,9 +293,9 @@ impl MergeSession {
         let put = self.files.append(&self.context, parts, span).await?;
         for ((_, picked), (file, first)) in by_month.values().zip(put) {
             for (i, row) in (0u32..).zip(picked) {
-                let k = key(&batch.keys, *row as usize)?;
+                let slot = &mut self.slots.states[slots[*row as usize]];
                 let place = whole.as_ref().map_or(i, |whole| whole.places[i as usize]);
-                if let Some(slot) = self.slots.get_mut(&k).filter(|slot| slot.is_at(*row)) {
+                if slot.is_at(*row) {
                     slot.place = Some(Place::New(file, first + place));
                 } else {
                     self.dead_new.entry(file).or_default().insert(u64::from(first + place));
@@ -318,129 +310,18 @@ impl MergeSession {
         }
         Ok(())
     }
-
-    /// Writes all data, deletion vector, index and change files durably. Only the returned delta
-    /// references them.
-    pub async fn finish(self) -> Result<SilverDelta> {
-        self.end(true).await
-    }
-
-    /// Finishes without writing change rows, for a table with no change consumers.
-    pub async fn finish_without_changes(self) -> Result<SilverDelta> {
-        self.end(false).await
-    }
-
-    async fn end(self, with_changes: bool) -> Result<SilverDelta> {
-        let Self { context, state, index, slots, files, dead_new, dead_old, outcomes, .. } = self;
-        let to = outcomes.last().map_or(state.watermark, |(c, _)| *c);
-        let span = span(state.watermark, to);
-        let file_ids = files.ids();
-        let mut delta = SilverDelta { outcomes, ..SilverDelta::default() };
-        // A session either applies commits or refreshes lookups.
-        let cause = if delta.outcomes.is_empty() { Cause::Lookup } else { Cause::Source };
-        let rows = async {
-            let added = files.finish(&context, span).await?;
-            let changes = async {
-                if !with_changes {
-                    return Ok(Vec::new());
-                }
-                let changed = ChangedRows::of(slots.values(), &file_ids);
-                write_changes(&context, &state, &added, changed, to, cause).await
-            };
-            let vectors = vectors(&context, &state, &added, &file_ids, dead_new, dead_old);
-            let (changes, vectors) = tokio::try_join!(changes, vectors)?;
-            Ok((added, changes, vectors))
-        };
-        // Write the rows and the index concurrently to reduce latency.
-        let keys = write_index(&context, &state, &index, &slots, &file_ids, &mut delta);
-        ((delta.added, delta.changes, delta.deletion_vectors), ()) = tokio::try_join!(rows, keys)?;
-        Ok(delta)
-    }
 }
 
-async fn vectors(
-    context: &SilverContext,
-    state: &BucketState,
-    added: &[DataFile],
-    file_ids: &[FileId],
-    dead_new: BTreeMap<u32, RoaringTreemap>,
-    dead_old: BTreeMap<FileId, RoaringTreemap>,
-) -> Result<Vec<crate::table::DeletionVectorRef>> {
-    let mut out = Vec::new();
-    let new = dead_new.into_iter().map(|(n, rows)| (file_ids[n as usize], rows));
-    for (file, mut rows) in new.chain(dead_old) {
-        let data = added.iter().chain(&state.files).find(|f| f.id == file);
-        let data = data.ok_or_else(|| {
-            StorageError::corrupt(
-                "a merge",
-                format!("cannot delete rows of file {file} because it is not live"),
-            )
-        })?;
-        let mut version = 1;
-        if let Some(old) = state.deletion_vectors.iter().find(|v| v.data_file == file) {
-            rows |= deletion_vector::read(&context.store, old).await?;
-            version = old.version + 1;
-        }
-        let path = context.key(SilverPart::DeletionVector, FileId::generate()).to_string();
-        out.push(
-            deletion_vector::write(&context.store, path, file, &data.path, version, &rows).await?,
-        );
+/// Groups rows by month, with one timestamp of each month.
+fn by_month(rows: &[u32], partitions: &[i64]) -> BTreeMap<Month, (i64, Vec<u32>)> {
+    let day = |row: &u32| partitions[*row as usize].div_euclid(86_400_000_000);
+    let mut months = BTreeMap::new();
+    // Consecutive rows usually share a day.
+    for same in rows.chunk_by(|a, b| day(a) == day(b)) {
+        let at = partitions[same[0] as usize];
+        months.entry(Month::of_micros(at)).or_insert((at, Vec::new())).1.extend_from_slice(same);
     }
-    Ok(out)
-}
-
-/// Writes the changed entries as a new run, merging older runs if needed.
-async fn write_index(
-    context: &SilverContext,
-    state: &BucketState,
-    index: &KeyIndex,
-    slots: &HashMap<Key, KeyState, Xxh3Builder>,
-    file_ids: &[FileId],
-    delta: &mut SilverDelta,
-) -> Result<()> {
-    let mut entries: Vec<Entry> = Vec::with_capacity(slots.len());
-    for slot in slots.values().filter(|s| s.dirty || s.seen) {
-        let Some(entry) = slot.entry else { continue };
-        let entry_state = match slot.place {
-            Some(Place::New(file, row)) => State::Live { file: file_ids[file as usize], row },
-            Some(Place::Old(file, row)) => State::Live { file, row },
-            Some(Place::Batch(_)) => {
-                return Err(StorageError::corrupt("a merge", "an accepted row was not written"))
-            }
-            None => State::Tombstone,
-        };
-        entries.push(Entry { state: entry_state, ..entry });
-    }
-    entries.sort_unstable_by_key(|e| u128::from_be_bytes(e.key));
-    add_run(context, state, index.runs(), entries, delta).await
-}
-
-/// Writes sorted entries as a run. `older` is ordered newest first.
-pub(crate) async fn add_run(
-    context: &SilverContext,
-    state: &BucketState,
-    older: &[RunReader],
-    entries: Vec<Entry>,
-    delta: &mut SilverDelta,
-) -> Result<()> {
-    if entries.is_empty() {
-        return Ok(());
-    }
-    let order = state.index.iter().map(|r| r.level_order).max().unwrap_or(0) + 1;
-    let count = entries.len() as u64;
-    let merged = &older[..merge_plan(&state.index, count).min(older.len())];
-    let expected = count + merged.iter().map(|r| r.run().entries).sum::<u64>();
-    let id = FileId::generate();
-    let writer = RunWriter::new(
-        &context.store,
-        id,
-        context.key(SilverPart::Index, id).to_string(),
-        order,
-        expected,
-    );
-    delta.index_added.push(merge_runs(entries, merged, writer).await?);
-    delta.index_removed.extend(merged.iter().map(|r| r.run().id));
-    Ok(())
+    months
 }
 
 pub(crate) fn key(keys: &FixedSizeBinaryArray, row: usize) -> Result<Key> {

@@ -57,11 +57,9 @@ pub(crate) async fn splice(
             }));
         }
         let shift = writer.rows();
-        writer.hide(
-            (first..first + count)
-                .filter(|row| !rows.contains(*row))
-                .map(|row| shift + row - first),
-        );
+        let mut all = RoaringTreemap::new();
+        all.insert_range(first..first + count);
+        writer.hide((all - rows).into_iter().map(|row| shift + row - first));
         writer.write_group(columns, count).await?;
         first += count;
     }

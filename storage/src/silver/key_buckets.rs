@@ -1,0 +1,99 @@
+//! Splits one merge into key buckets: equal ranges of keys, each with its own session. The sessions
+//! open the same state and share no key, so their outputs combine into one delta. Nothing stored
+//! depends on the number of key buckets.
+
+use std::collections::BTreeMap;
+
+use arrow::compute::{take, take_record_batch};
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::{Array as _, UInt32Array};
+use lakewright_proto::{CommitSeq, FileId};
+use serde::{Deserialize, Serialize};
+
+use super::merge::context::SilverContext;
+use super::merge::finish::{write_vectors, DeadRows, Ending};
+use super::merge::session::{key, MergeBatch, MergeSession};
+use crate::deletion_vector::{decode_blob, encode_blob};
+use crate::error::Result;
+use crate::table::{BucketState, OutcomeCounts, SilverDelta};
+
+impl MergeBatch {
+    /// Returns the row numbers of each of `count` key buckets. `count` must not be 0.
+    pub fn route(&self, count: usize) -> Result<Vec<UInt32Array>> {
+        let mut rows = vec![Vec::<u32>::new(); count];
+        for row in 0..self.keys.len() {
+            let [prefix, ..] = key(&self.keys, row)?;
+            rows[usize::from(prefix) * count / 256].push(row as u32);
+        }
+        Ok(rows.into_iter().map(UInt32Array::from).collect())
+    }
+
+    /// Returns these rows. They cannot share the compressed payloads of the whole batch.
+    pub fn take(&self, rows: &UInt32Array) -> Result<Self> {
+        let all = match &self.payload {
+            Some(payload) => payload.fill(self.rows.clone())?,
+            None => self.rows.clone(),
+        };
+        let numbers = || rows.values().iter().map(|row| *row as usize);
+        let missing = self.missing.as_ref().map(|missing| take(missing, rows, None)).transpose()?;
+        Ok(Self {
+            rows: take_record_batch(&all, rows)?,
+            keys: take(&self.keys, rows, None)?.as_fixed_size_binary().clone(),
+            versions: take(&self.versions, rows, None)?.as_primitive::<Int64Type>().clone(),
+            operations: numbers().map(|row| self.operations[row]).collect(),
+            content_hash: numbers().map(|row| self.content_hash[row]).collect(),
+            payload: None,
+            missing: missing.map(|missing| missing.as_string::<i32>().clone()),
+        })
+    }
+}
+
+/// The result of one key bucket's session.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct KeyBucketOutput {
+    /// It has deletion vectors only for the files that it adds.
+    delta: SilverDelta,
+    /// The replaced rows of older files, which all key buckets share, as deletion vector blobs.
+    replaced: Vec<(FileId, Vec<u8>)>,
+}
+
+impl MergeSession {
+    /// Finishes one key bucket of a merge whose last commit is `to`.
+    pub async fn finish_key_bucket(mut self, to: CommitSeq) -> Result<KeyBucketOutput> {
+        // All change rows of a merge name the same commit.
+        self.apply_empty(to)?;
+        let mut replaced = Vec::new();
+        for (file, rows) in std::mem::take(&mut self.dead_old) {
+            replaced.push((file, encode_blob(&rows)?));
+        }
+        Ok(KeyBucketOutput { delta: Box::pin(self.end(Ending::KeyBucket)).await?, replaced })
+    }
+}
+
+/// Combines the outputs of all key buckets of a merge, and writes the older files' deletion vectors.
+pub async fn combine(
+    context: &SilverContext,
+    state: &BucketState,
+    commits: &[CommitSeq],
+    outputs: Vec<KeyBucketOutput>,
+) -> Result<SilverDelta> {
+    let (mut whole, mut dead) = (SilverDelta::default(), DeadRows::new());
+    let mut outcomes: BTreeMap<_, _> =
+        commits.iter().map(|commit| (*commit, OutcomeCounts::default())).collect();
+    for KeyBucketOutput { delta, replaced } in outputs {
+        whole.added.extend(delta.added);
+        whole.changes.extend(delta.changes);
+        whole.deletion_vectors.extend(delta.deletion_vectors);
+        whole.index_added.extend(delta.index_added);
+        for (commit, counts) in delta.outcomes {
+            outcomes.entry(commit).or_default().add(&counts);
+        }
+        for (file, rows) in replaced {
+            *dead.entry(file).or_default() |= decode_blob("a key bucket's output", &rows)?;
+        }
+    }
+    whole.outcomes = outcomes.into_iter().collect();
+    whole.deletion_vectors.extend(write_vectors(context, state, &[], dead).await?);
+    Ok(whole)
+}

@@ -1,0 +1,84 @@
+//! A merge in any number of key buckets equals the same merge in one session.
+
+use super::*;
+use crate::silver::key_buckets::combine;
+
+type Commits = Vec<(CommitSeq, Option<MergeBatch>)>;
+
+async fn whole(c: &SilverContext, state: &BucketState, commits: Commits) -> SilverDelta {
+    let mut session = MergeSession::open(c.clone(), state.clone()).await.unwrap();
+    for (seq, batch) in commits {
+        match batch {
+            Some(batch) => session.apply(seq, batch).await.unwrap(),
+            None => session.apply_empty(seq).unwrap(),
+        }
+    }
+    session.finish().await.unwrap()
+}
+
+async fn split(c: &SilverContext, state: &BucketState, commits: Commits, n: usize) -> SilverDelta {
+    let numbers: Vec<CommitSeq> = commits.iter().map(|(seq, _)| *seq).collect();
+    let mut outputs = Vec::new();
+    for number in 0..n {
+        let mut session = MergeSession::open(c.clone(), state.clone()).await.unwrap();
+        for (seq, batch) in &commits {
+            let Some(batch) = batch else { continue };
+            let rows = batch.route(n).unwrap().remove(number);
+            if !rows.is_empty() {
+                session.apply(*seq, batch.take(&rows).unwrap()).await.unwrap();
+            }
+        }
+        outputs.push(session.finish_key_bucket(*numbers.last().unwrap()).await.unwrap());
+    }
+    combine(c, state, &numbers, outputs).await.unwrap()
+}
+
+async fn compare(c: SilverContext, sessions: Vec<(u32, Vec<Vec<Op>>)>) {
+    let mut one = BucketState { buckets: 1, ..BucketState::default() };
+    let mut many = one.clone();
+    let (mut one_replayed, mut many_replayed) = (BTreeMap::new(), BTreeMap::new());
+    let (mut offset, mut seq) = (0, 0);
+    for (doublings, session) in sessions {
+        let mut commits = Commits::new();
+        for ops in session {
+            seq += 1;
+            commits.push((CommitSeq(seq), (!ops.is_empty()).then(|| batch(&c, offset, &ops))));
+            offset += ops.len() as u64;
+        }
+        let want = Box::pin(whole(&c, &one, commits.clone())).await;
+        let got = match doublings {
+            0 => Box::pin(whole(&c, &many, commits)).await,
+            _ => Box::pin(split(&c, &many, commits, 1 << doublings)).await,
+        };
+        assert_eq!(got.outcomes, want.outcomes);
+        one.advance(&want).unwrap();
+        many.advance(&got).unwrap();
+        assert_eq!(
+            BTreeSet::from_iter(replay(&c, &got, &mut many_replayed).await),
+            BTreeSet::from_iter(replay(&c, &want, &mut one_replayed).await),
+        );
+        assert_eq!(many_replayed, one_replayed);
+        assert_eq!(live(&c, &many).await, one_replayed);
+    }
+    let report = Box::pin(crate::silver::rebuild::verify::verify(&c, &c, &many)).await.unwrap();
+    assert_eq!(report.faults, Vec::<String>::new());
+}
+
+fn commit() -> impl Strategy<Value = Vec<Op>> {
+    prop::collection::vec((0u8..16, op()).prop_map(|(key, op)| Op { key, ..op }), 0..24)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(16))]
+
+    #[test]
+    fn any_key_bucket_counts_equal_one_session(
+        sessions in prop::collection::vec((0u32..5, prop::collection::vec(commit(), 1..4)), 2..5),
+        keeps_versions in any::<bool>(),
+        by_content in any::<bool>(),
+    ) {
+        let c = SilverContext { keeps_versions, by_content, ..context() };
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        runtime.block_on(compare(c, sessions));
+    }
+}
