@@ -45,13 +45,18 @@ impl CancelGuard {
 }
 
 impl CancelToken {
-    /// Wraps each join filter in a cancellation check.
-    pub fn guard_joins(&self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
+    /// Returns the function that checks this token.
+    pub(crate) fn check(&self) -> Arc<ScalarUDF> {
         let check = CancelCheck {
             is_cancelled: Arc::clone(&self.0),
             signature: Signature::any(1, Volatility::Volatile),
         };
-        let check = Arc::new(ScalarUDF::from(check));
+        Arc::new(ScalarUDF::from(check))
+    }
+
+    /// Wraps each join filter in a cancellation check.
+    pub fn guard_joins(&self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
+        let check = self.check();
         let watched = plan.rewrite_all_up(|node| match node {
             LogicalPlan::Join(mut join) => {
                 let changes = join.filter.is_some();
@@ -66,7 +71,7 @@ impl CancelToken {
 
 /// Returns its argument, or fails if the query was cancelled.
 #[derive(Debug)]
-struct CancelCheck {
+pub(crate) struct CancelCheck {
     is_cancelled: Arc<AtomicBool>,
     signature: Signature,
 }

@@ -7,8 +7,10 @@
 //! 3. [`prepare`] applies the plan rewrites in [`relations`] and [`subqueries`].
 //! 4. [`rules`] adds analyzer and optimizer rules, and [`upstream`] guards DataFusion's own.
 //! 5. [`cancel`] makes long-running joins cancellable.
+//! 6. [`codec`] encodes the parts of the plan that run on other nodes.
 
 pub mod cancel;
+pub mod codec;
 pub mod dialect;
 pub mod functions;
 pub mod relations;

@@ -14,7 +14,7 @@ mod quoted;
 mod row_count;
 mod sources;
 mod tokens;
-mod windows;
+pub(crate) mod windows;
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use datafusion::common::tree_node::TreeNode as _;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
 use datafusion::logical_expr::expr_rewriter::FunctionRewrite as _;
-use datafusion::logical_expr::LogicalPlan;
+use datafusion::logical_expr::{LogicalPlan, ScalarUDF};
 use datafusion::optimizer::AnalyzerRule;
 use datafusion::sql::sqlparser::ast::Statement;
 
@@ -36,6 +36,11 @@ pub use tokens::parse;
 /// Adds the expression planners to a session.
 pub fn register(state: &mut SessionState) -> DfResult<()> {
     state.register_expr_planner(Arc::new(quoted::QuotedOperands))
+}
+
+/// Returns the functions that only rewrites can call.
+pub(crate) fn unregistered() -> impl Iterator<Item = ScalarUDF> {
+    numbers::kernels::all().chain(dates::functions())
 }
 
 /// Resolves precedence, named windows and literals. Must precede [`crate::normalize`].

@@ -28,6 +28,7 @@ use std::sync::Arc;
 
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
+use datafusion::logical_expr::ScalarUDF;
 use datafusion::sql::sqlparser::ast::Statement;
 
 /// Adds the functions to a session.
@@ -50,6 +51,23 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
     state.add_analyzer_rule(Arc::new(spans::compared::CompareIntervals));
     state.register_expr_planner(Arc::new(sorted::InputsFirst))?;
     postgres::register(state)
+}
+
+/// Returns the functions that only rewrites can call.
+pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 10] {
+    let rounding::RoundIntegerCasts { up, to_even } = rounding::RoundIntegerCasts::default();
+    [
+        up,
+        to_even,
+        Arc::clone(&postgres::texts::TEXT),
+        Arc::clone(&spans::MULTIPLY_INTERVAL),
+        Arc::clone(&spans::DIVIDE_INTERVAL),
+        Arc::clone(&spans::LENGTH),
+        Arc::clone(&spans::LONGEST),
+        Arc::clone(&spans::SHORTEST),
+        Arc::new(time::zones::local_to_utc().udf()),
+        Arc::new(time::zones::utc_to_local().udf()),
+    ]
 }
 
 /// Rewrites syntax that DataFusion cannot plan.

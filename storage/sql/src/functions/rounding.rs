@@ -22,8 +22,8 @@ use datafusion::logical_expr::{
 /// Rounds casts. Runs again after type coercion, which can turn an integer CASE into a fraction.
 #[derive(Debug)]
 pub struct RoundIntegerCasts {
-    up: Arc<ScalarUDF>,
-    to_even: Arc<ScalarUDF>,
+    pub(super) up: Arc<ScalarUDF>,
+    pub(super) to_even: Arc<ScalarUDF>,
 }
 
 impl Default for RoundIntegerCasts {

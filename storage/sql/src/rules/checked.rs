@@ -25,9 +25,9 @@ use crate::walk::Rewrite as _;
 /// Replaces operators with checked functions.
 #[derive(Debug)]
 pub(crate) struct Checked {
-    plus: Arc<ScalarUDF>,
-    minus: Arc<ScalarUDF>,
-    times: Arc<ScalarUDF>,
+    pub(super) plus: Arc<ScalarUDF>,
+    pub(super) minus: Arc<ScalarUDF>,
+    pub(super) times: Arc<ScalarUDF>,
 }
 
 impl Default for Checked {

@@ -6,6 +6,7 @@ pub(crate) mod set_operations;
 
 use std::sync::Arc;
 
+use datafusion::logical_expr::ScalarUDF;
 use datafusion::optimizer::{AnalyzerRule, OptimizerRule};
 use datafusion::physical_optimizer::PhysicalOptimizerRule;
 
@@ -13,6 +14,12 @@ use crate::cancel::YieldAfterJoins;
 use crate::upstream;
 use checked::Checked;
 use null_keys::NullKeys;
+
+/// Returns the functions that only these rules can call.
+pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 4] {
+    let Checked { plus, minus, times } = Checked::default();
+    [plus, minus, times, Arc::clone(&null_keys::UNKNOWN)]
+}
 
 /// Returns the analyzer rules.
 pub fn analysis() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {

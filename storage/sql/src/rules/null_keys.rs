@@ -108,7 +108,7 @@ fn keys(left: &Expr, right: &Expr, join: &Join) -> Option<Vec<(Expr, Expr)>> {
 
 /// `IS NULL` as an opaque function. The optimizer drops keys that fold to a constant, which would
 /// make NULL equal zero.
-static UNKNOWN: LazyLock<Arc<ScalarUDF>> =
+pub(super) static UNKNOWN: LazyLock<Arc<ScalarUDF>> =
     LazyLock::new(|| Arc::new(Unknown(Signature::any(1, Volatility::Immutable)).into()));
 
 #[derive(Debug, PartialEq, Eq, Hash)]

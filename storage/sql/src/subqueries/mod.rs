@@ -11,7 +11,7 @@
 
 mod dependent;
 mod nodes;
-mod only_row;
+pub(crate) mod only_row;
 mod plans;
 mod predicates;
 mod values;

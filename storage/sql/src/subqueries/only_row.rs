@@ -16,7 +16,7 @@ use crate::relations::deferred;
 
 /// `only_row(value, rows)` returns the value, or fails if `rows` exceeds 1. Without `rows`, it only
 /// makes the value nullable.
-pub(super) fn only_row() -> Arc<ScalarUDF> {
+pub(crate) fn only_row() -> Arc<ScalarUDF> {
     static FUNCTION: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
         Arc::new(deferred(OnlyRow(Signature::variadic_any(Volatility::Volatile)).into()))
     });

@@ -13,7 +13,9 @@ use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::tree_node::Transformed;
 use datafusion::common::{exec_datafusion_err, DFSchema};
 use datafusion::error::Result as DfResult;
-use datafusion::logical_expr::{cast, lit, BinaryExpr, Cast, Expr, ExprSchemable as _, Operator};
+use datafusion::logical_expr::{
+    cast, lit, BinaryExpr, Cast, Expr, ExprSchemable as _, Operator, ScalarUDF,
+};
 
 use crate::functions::scalar::{RowValues, Scalar};
 
@@ -26,6 +28,15 @@ const ADD_DAYS: Scalar = Scalar {
     returns: |_| DataType::Date32,
     work: add_days,
 };
+
+/// Returns the functions that [`rewrite`] inserts.
+pub(super) fn functions() -> [ScalarUDF; 2] {
+    [ADD_DAYS.udf(), rounding()]
+}
+
+fn rounding() -> ScalarUDF {
+    Scalar::internal("round_time", round_time)
+}
 
 /// Rewrites an expression of either form.
 pub(super) fn rewrite(expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
@@ -74,7 +85,7 @@ fn rounded(e: &Cast, schema: &DFSchema) -> Option<Expr> {
     (own.is_string() || matches!(own, DataType::Timestamp(..))).then(|| {
         let micros = DataType::Timestamp(TimeUnit::Microsecond, zone.clone());
         let args = vec![cast(Expr::clone(&e.expr), micros), lit(step)];
-        cast(Scalar::internal("round_time", round_time).call(args), e.field.data_type().clone())
+        cast(rounding().call(args), e.field.data_type().clone())
     })
 }
 

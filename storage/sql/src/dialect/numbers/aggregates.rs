@@ -15,13 +15,14 @@ use datafusion::logical_expr::{
     Signature,
 };
 use datafusion_functions_aggregate_common::aggregate::groups_accumulator::prim_op::PrimitiveGroupsAccumulator;
+use serde::{Deserialize, Serialize};
 
 use super::exact;
 use crate::functions::finished::{over_distinct, Finished};
 
 /// A change to an aggregate. The optimizer cannot reverse the window frame of any variant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(in crate::dialect) enum Variant {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) enum Variant {
     /// `avg` of decimals, rounded instead of truncated.
     RoundedAverage,
     /// `sum` of floats that represent decimals.
@@ -39,15 +40,15 @@ pub(in crate::dialect) enum Variant {
 
 impl Variant {
     /// Returns this variant of a function.
-    pub(in crate::dialect) fn of(self, function: &Arc<AggregateUDF>) -> Arc<AggregateUDF> {
+    pub(crate) fn of(self, function: &Arc<AggregateUDF>) -> Arc<AggregateUDF> {
         Arc::new(Varied { inner: Arc::clone(function), variant: self }.into())
     }
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct Varied {
-    inner: Arc<AggregateUDF>,
-    variant: Variant,
+pub(crate) struct Varied {
+    pub(crate) inner: Arc<AggregateUDF>,
+    pub(crate) variant: Variant,
 }
 
 impl AggregateUDFImpl for Varied {

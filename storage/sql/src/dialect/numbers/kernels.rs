@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arrow::array::AsArray as _;
+use arrow::compute::kernels::numeric::neg;
 use arrow::datatypes::{Decimal128Type, Float64Type};
 use arrow_array::{ArrayRef, Decimal128Array, Float64Array};
 use datafusion::common::{exec_datafusion_err, exec_err};
@@ -14,6 +15,21 @@ use crate::functions::scalar::{RowValues, Scalar};
 
 /// The functions that fail for a zero divisor. With a third argument, they return NULL instead.
 pub(super) const DIVISIONS: [&str; 3] = ["float_divide", "exact_divide", "exact_remainder"];
+
+/// Returns every function of this module.
+pub(in crate::dialect) fn all() -> impl Iterator<Item = ScalarUDF> {
+    [Operator::Plus, Operator::Minus, Operator::Multiply, Operator::Divide, Operator::Modulo]
+        .into_iter()
+        .flat_map(|op| [operator(op, true), operator(op, false)])
+        .chain(["power", "round", "trunc"].map(function))
+        .flatten()
+        .chain([to_decimal(), negate()])
+}
+
+/// Returns a negation that fails on overflow.
+pub(super) fn negate() -> ScalarUDF {
+    Scalar::internal("negate", |values, _| Ok(neg(&values[0])?))
+}
 
 /// Returns the replacement for an operator on floats, if it needs one.
 pub(super) fn operator(op: Operator, is_exact: bool) -> Option<ScalarUDF> {

@@ -3,16 +3,15 @@
 //! `0.1` and `qty * 0.1` are `numeric` in PostgreSQL and floats here. [`origin`] distinguishes them
 //! from true floats, and [`exact`] computes them in decimal, so that `3 * 0.1` is the float `0.3`.
 
-pub(super) mod aggregates;
+pub(crate) mod aggregates;
 mod exact;
-mod kernels;
+pub(super) mod kernels;
 pub(super) mod literals;
 pub(super) mod origin;
 pub(super) mod ranks;
 
 use std::sync::Arc;
 
-use arrow::compute::kernels::numeric::neg;
 use arrow_schema::DataType;
 use datafusion::common::tree_node::Transformed;
 use datafusion::common::{plan_err, DFSchema, ScalarValue};
@@ -22,7 +21,6 @@ use datafusion::logical_expr::{
     WindowFunctionDefinition,
 };
 
-use crate::functions::scalar::Scalar;
 use aggregates::Variant;
 
 /// Rewrites an operation on floats. Must be applied to an expression before its operands.
@@ -145,7 +143,7 @@ pub(super) fn negate_signed(expr: Expr, schema: &DFSchema) -> Transformed<Expr> 
 
 /// Returns a negation that fails on overflow.
 pub(crate) fn checked_negation(value: Expr) -> Expr {
-    Scalar::internal("negate", |values, _| Ok(neg(&values[0])?)).call(vec![value])
+    kernels::negate().call(vec![value])
 }
 
 /// Makes a float division return NULL for a zero divisor. The conditions of a filter are evaluated

@@ -16,16 +16,17 @@ use datafusion::logical_expr::{
 };
 use datafusion::physical_expr::aggregate::AggregateExprBuilder;
 use datafusion::physical_expr::expressions::{Column, Literal};
+use serde::{Deserialize, Serialize};
 
 use super::exclusion::Exclusion;
 use super::segments::Segments;
 
 /// What a call computes.
-#[derive(Debug, PartialEq, Eq, Hash)]
-pub(super) enum Kind {
+#[derive(Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) enum Kind<F = Arc<AggregateUDF>> {
     /// An aggregate. The condition of its FILTER clause is the last argument.
     Aggregate {
-        function: Arc<AggregateUDF>,
+        function: F,
         is_distinct: bool,
         has_filter: bool,
         /// False if the call needs the whole partition, to locate the current row or its first row.
@@ -37,18 +38,31 @@ pub(super) enum Kind {
     Shift(i64),
 }
 
+impl<F> Kind<F> {
+    /// Converts the aggregate function to or from its encoding.
+    pub(crate) fn try_map<T>(&self, convert: impl FnOnce(&F) -> DfResult<T>) -> DfResult<Kind<T>> {
+        Ok(match *self {
+            Self::Aggregate { ref function, is_distinct, has_filter, streams } => {
+                Kind::Aggregate { function: convert(function)?, is_distinct, has_filter, streams }
+            }
+            Self::Nth => Kind::Nth,
+            Self::Shift(direction) => Kind::Shift(direction),
+        })
+    }
+}
+
 /// The function of one window call, whose arguments are already coerced.
 #[derive(Debug, PartialEq, Eq, Hash)]
-pub(super) struct Call {
+pub(crate) struct Call {
     name: String,
-    kind: Kind,
-    exclusion: Exclusion,
-    result: FieldRef,
+    pub(crate) kind: Kind,
+    pub(crate) exclusion: Exclusion,
+    pub(crate) result: FieldRef,
     signature: Signature,
 }
 
 impl Call {
-    pub(super) fn new(name: &str, kind: Kind, exclusion: Exclusion, result: FieldRef) -> Self {
+    pub(crate) fn new(name: &str, kind: Kind, exclusion: Exclusion, result: FieldRef) -> Self {
         let signature = Signature::variadic_any(Volatility::Immutable);
         Self { name: name.to_owned(), kind, exclusion, result, signature }
     }

@@ -2,9 +2,11 @@
 
 use std::ops::Range;
 
+use serde::{Deserialize, Serialize};
+
 /// The rows that are removed from a frame.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(in crate::dialect) enum Exclusion {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) enum Exclusion {
     NoOthers,
     CurrentRow,
     Group,

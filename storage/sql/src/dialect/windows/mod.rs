@@ -5,8 +5,8 @@
 //! that omit the current row lose rows (#24185, #25860). Such calls, frames with EXCLUDE, and offsets
 //! that vary by row use the functions in [`evaluator`].
 
-mod evaluator;
-pub(super) mod exclusion;
+pub(crate) mod evaluator;
+pub(crate) mod exclusion;
 mod keys;
 pub(super) mod named;
 mod segments;

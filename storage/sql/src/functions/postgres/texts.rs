@@ -29,7 +29,7 @@ const DAY: i64 = 86_400_000_000;
 /// Functions that implicitly convert their arguments to strings.
 const JOINS: [&str; 2] = ["concat", "concat_ws"];
 
-static TEXT: LazyLock<Arc<ScalarUDF>> =
+pub(crate) static TEXT: LazyLock<Arc<ScalarUDF>> =
     LazyLock::new(|| Arc::new(Text(Signature::any(1, Volatility::Immutable)).into()));
 
 /// Replaces DataFusion's string conversions with PostgreSQL-compatible ones.

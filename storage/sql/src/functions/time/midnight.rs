@@ -27,7 +27,7 @@ pub(crate) fn midnight(time: &DataType) -> ScalarUDF {
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct Midnight {
+pub(crate) struct Midnight {
     time: DataType,
     signature: Signature,
 }

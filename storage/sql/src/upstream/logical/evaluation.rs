@@ -9,13 +9,12 @@ use datafusion::common::DFSchema;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::{AggregateFunction, InList};
 use datafusion::logical_expr::{
-    lit, not, when, Case, Cast, Expr, ExprSchemable as _, LogicalPlan, Operator, ScalarUDF,
-    TryCast, Volatility,
+    lit, not, when, Case, Cast, Expr, ExprSchemable as _, LogicalPlan, Operator, ScalarUDF, TryCast,
 };
 use datafusion::optimizer::AnalyzerRule;
 
 use super::maps::Broadcast;
-use super::opaque::{is_variable, rewrite_expressions, wrap};
+use super::opaque::{exactly, is_variable, rewrite_expressions};
 use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// Runs after type coercion, so that all casts are explicit.
@@ -49,7 +48,7 @@ fn rewrite(expr: Expr, type_of: &dyn Fn(&Expr) -> DataType) -> DfResult<Transfor
         | Expr::TryCast(TryCast { expr: ref value, ref field })
             if is_variable(value) && changes_values(&type_of(value), field.data_type()) =>
         {
-            wrap("exactly", Volatility::Immutable, expr)
+            exactly().call(vec![expr])
         }
         // #25143: a boolean CASE without an operand becomes AND and OR, which evaluate all branches.
         Expr::Case(case) if protects_boolean_branch(&case, type_of) => {

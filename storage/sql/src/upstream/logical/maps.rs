@@ -10,7 +10,7 @@ use datafusion::logical_expr::{
 
 /// Calls a function with only constants or only arrays.
 #[derive(Debug, PartialEq, Eq, Hash)]
-pub(super) struct Broadcast(pub(super) Arc<ScalarUDF>);
+pub(crate) struct Broadcast(pub(crate) Arc<ScalarUDF>);
 
 impl ScalarUDFImpl for Broadcast {
     fn name(&self) -> &str {

@@ -5,8 +5,8 @@ pub(crate) mod dependencies;
 mod evaluation;
 mod filters;
 mod grouping_keys;
-mod maps;
-mod opaque;
+pub(crate) mod maps;
+pub(crate) mod opaque;
 mod recursive_columns;
 mod simplify;
 

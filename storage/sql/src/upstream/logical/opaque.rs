@@ -17,6 +17,11 @@ pub(super) fn wrap(name: &'static str, volatility: Volatility, expr: Expr) -> Ex
     ScalarUDF::from(Identity { name, signature: Signature::any(1, volatility) }).call(vec![expr])
 }
 
+/// Returns the identity function that stays in the final plan.
+pub(crate) fn exactly() -> ScalarUDF {
+    Identity { name: "exactly", signature: Signature::any(1, Volatility::Immutable) }.into()
+}
+
 /// Returns whether an expression has no value until the query runs.
 pub(super) fn is_variable(expr: &Expr) -> bool {
     expr.any_column_refs() || expr.contains_scalar_subquery() || expr.is_volatile()

@@ -10,26 +10,27 @@ use datafusion::physical_expr::EquivalenceProperties;
 use datafusion::physical_plan::{
     DisplayAs, DisplayFormatType, ExecutionPlan, PlanProperties, Statistics,
 };
+use serde::{Deserialize, Serialize};
 
 pub(super) type Plan = Arc<dyn ExecutionPlan>;
 
 /// What a barrier blocks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Blocks {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Blocks {
     Filters,
     /// Also sorts, and knowledge of the input's order and constant columns.
     Everything,
 }
 
 #[derive(Debug)]
-pub(super) struct Barrier {
+pub(crate) struct Barrier {
     pub(super) input: Plan,
-    pub(super) blocks: Blocks,
+    pub(crate) blocks: Blocks,
     properties: Arc<PlanProperties>,
 }
 
 /// Puts a barrier above an operator.
-pub(super) fn above(input: Plan, blocks: Blocks) -> Plan {
+pub(crate) fn above(input: Plan, blocks: Blocks) -> Plan {
     let mut properties = Arc::clone(input.properties());
     if blocks == Blocks::Everything {
         Arc::make_mut(&mut properties)

@@ -1,6 +1,6 @@
 //! Guards for DataFusion's physical optimizer rules.
 
-mod barrier;
+pub(crate) mod barrier;
 mod filters;
 mod properties;
 mod scans;
