@@ -8,7 +8,7 @@ const PARTS: u64 = 256;
 /// The capacity of each cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Caches {
-    /// Key index blocks.
+    /// Key index filters, footers and blocks.
     pub key_index: ByteSize,
     /// Parquet footers.
     pub footers: ByteSize,
@@ -37,8 +37,10 @@ impl Config {
         let or_parts = |own: ByteSize, n: u64| if own.0 == 0 { parts(n) } else { own };
         let store = or_parts(self.node.cache_bytes, 20);
         let tenths = |n: u64| ByteSize(store.0 / 10 * n);
+        // By default, the filters of 100 million keys fit.
+        let filters = parts(if self.node.cache_bytes.0 == 0 { 26 } else { 0 });
         Caches {
-            key_index: tenths(3),
+            key_index: ByteSize(tenths(3).0 + filters.0),
             footers: tenths(3),
             deletions: tenths(2),
             manifests: tenths(2),
@@ -47,7 +49,7 @@ impl Config {
             packs: parts(1),
             pack_keys: parts(1),
             search: or_parts(self.search.cache_bytes, 64),
-            models: parts(164),
+            models: parts(138),
         }
     }
 }

@@ -62,17 +62,17 @@ fn one_budget_is_divided_among_all_caches() {
     } = small;
     let of_store = key_index.0 + footers.0 + deletions.0 + manifests.0;
     let others = catalog_log.0 + catalog_state.0 + packs.0 + pack_keys.0 + search.0 + models.0;
-    assert_eq!((of_store, of_store + others), (20 << 20, 256 << 20));
+    assert_eq!((of_store, of_store + others), (46 << 20, 256 << 20));
     let own = caches(&[("node.total_cache_bytes", "256MiB"), ("search.cache_bytes", "4GiB")]);
     assert_eq!(own, Caches { search: ByteSize(4 << 30), ..small });
-    // The explicit defaults of earlier releases give the same cache sizes.
+    // The explicit defaults of earlier releases give the cache sizes of those releases.
     let printed = [
         ("node.cache_bytes", "160MiB"),
         ("catalog.log_cache_bytes", "16MiB"),
         ("catalog.state_cache_bytes", "32MiB"),
         ("search.cache_bytes", "512MiB"),
     ];
-    assert_eq!(caches(&printed), caches(&[]));
+    assert_eq!(caches(&printed), Caches { key_index: ByteSize(48 << 20), ..caches(&[]) });
     for key in ["node.total_cache_bytes", "node.cache_bytes", "catalog.log_cache_bytes"] {
         assert!(flag_faults(&[(key, "1KiB")])[0].contains("too small"), "{key}");
     }

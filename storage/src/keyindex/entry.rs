@@ -1,4 +1,4 @@
-//! One entry of the index, of fixed width.
+//! One entry of the index, and its encoding in format 1.
 
 use lakewright_proto::{CommitSeq, FileId, RecordAddress, ShardId};
 use uuid::Uuid;

@@ -1,75 +1,60 @@
-//! Looking keys up in all runs of a bucket, the newest first.
+//! Looks keys up in the runs of a bucket, newest first.
 
 use std::sync::Arc;
 
+use futures::future::try_join_all;
+use futures::FutureExt as _;
+
 use super::cache::BlockCache;
 use super::entry::{Entry, Key};
+use super::ordinals::Ordinals;
 use super::reader::RunReader;
 use crate::error::Result;
 use crate::object::Store;
 use crate::table::IndexRun;
 
-/// Blocks held at once while looking up.
-const GROUP: usize = 256;
+/// The runs of one layer that are searched concurrently.
+const CONCURRENCY: usize = 8;
 
-/// The open runs of a bucket.
+/// The runs of a bucket.
 pub struct KeyIndex {
     /// Newest first.
     runs: Vec<RunReader>,
 }
 
 impl KeyIndex {
-    /// Opens the runs, given oldest first.
+    /// Takes the runs, oldest first. They are read when needed, so they must remain in the store.
     pub async fn open(store: &Store, runs: &[IndexRun], cache: &Arc<BlockCache>) -> Result<Self> {
-        let mut open = Vec::with_capacity(runs.len());
-        for run in runs.iter().rev() {
-            open.push(RunReader::open(store, run, cache).await?);
-        }
-        Ok(Self { runs: open })
+        Ok(Self { runs: runs.iter().rev().map(|run| RunReader::new(store, run, cache)).collect() })
     }
 
     /// Calls `found` for each of the keys (ascending, each once) that the index has.
-    pub async fn lookup(&self, keys: &[Key], mut found: impl FnMut(Entry)) -> Result<()> {
-        let mut wanted: Vec<Key> = keys.to_vec();
-        for run in &self.runs {
-            if wanted.is_empty() {
-                break;
-            }
-            let candidates: Vec<(usize, usize)> = wanted
-                .iter()
-                .enumerate()
-                .filter(|(_, k)| run.may_have(k))
-                .filter_map(|(i, k)| Some((i, run.block_of(k)?)))
-                .collect();
-            let mut hit = vec![false; wanted.len()];
-            let mut rest = candidates.as_slice();
-            while !rest.is_empty() {
-                let mut blocks: Vec<usize> = Vec::new();
-                let mut n = 0;
-                for (_, block) in rest {
-                    if blocks.last() != Some(block) {
-                        if blocks.len() == GROUP {
-                            break;
-                        }
-                        blocks.push(*block);
-                    }
-                    n += 1;
+    pub async fn lookup(&self, keys: &[Key], found: impl FnMut(Entry)) -> Result<()> {
+        self.lookup_within(keys, Ordinals::ANY, found).await
+    }
+
+    /// Like [`Self::lookup`], but skips the runs outside `ordinals`, which must cover all keys.
+    pub async fn lookup_within(
+        &self,
+        keys: &[Key],
+        ordinals: Ordinals,
+        mut found: impl FnMut(Entry),
+    ) -> Result<()> {
+        let runs: Vec<&RunReader> =
+            self.runs.iter().filter(|r| ordinals.overlaps(Ordinals::of_run(r.run()))).collect();
+        let groups: Vec<&[&RunReader]> = runs
+            .chunk_by(|a, b| a.run().level_order == b.run().level_order)
+            .flat_map(|layer| layer.chunks(CONCURRENCY))
+            .collect();
+        let mut done = vec![false; keys.len()];
+        for group in groups {
+            let searches: Vec<_> = group.iter().map(|run| run.find(keys, &done).boxed()).collect();
+            let results = try_join_all(searches).await?;
+            for (position, entry) in results.into_iter().flatten() {
+                if !std::mem::replace(&mut done[position], true) {
+                    found(entry);
                 }
-                let read = run.read(&blocks).await?;
-                let mut at = 0;
-                for (i, block) in &rest[..n] {
-                    while blocks[at] != *block {
-                        at += 1;
-                    }
-                    if let Some(entry) = read[at].find(&wanted[*i])? {
-                        hit[*i] = true;
-                        found(entry);
-                    }
-                }
-                rest = &rest[n..];
             }
-            let mut hits = hit.into_iter();
-            wanted.retain(|_| !hits.next().unwrap_or(false));
         }
         Ok(())
     }

@@ -1,155 +1,122 @@
-//! Merging runs: streaming, block by block, the newest entry of a key wins.
+//! Adds the entries of a commit to the index, and executes background merges.
+
+use futures::FutureExt as _;
 
 use super::entry::Entry;
-use super::reader::{Block, RunReader};
-use super::writer::RunWriter;
+use super::layer::{IndexTarget, LayerWriter};
+use super::lookup::KeyIndex;
+use super::ordinals::Ordinals;
+use super::plan::{self, hull, plan_merge, MergePlan, LIMITS};
+use super::scan::Merged;
 use crate::error::Result;
-use crate::table::IndexRun;
+use crate::table::{BucketState, IndexRun, SilverDelta};
 
-/// Blocks of each run held while merging.
-const AHEAD: usize = 16;
-
-/// Returns how many recent runs to merge with a new run of `entries`. A run is included if it is at
-/// most twice the accumulated size, so runs grow geometrically and each entry is rewritten O(log n)
-/// times. `runs` is ordered oldest first.
-pub fn merge_plan(runs: &[IndexRun], entries: u64) -> usize {
-    let mut gathered = entries;
-    let mut n = 0;
-    for run in runs.iter().rev() {
-        if run.entries > gathered.saturating_mul(2) {
-            break;
-        }
-        gathered = gathered.saturating_add(run.entries);
-        n += 1;
-    }
-    n
+/// Writes sorted entries as a layer above `runs`, and merges the small newest layers into it.
+/// `ordinals` must cover the source keys of the entries.
+pub async fn add_run(
+    target: &IndexTarget,
+    runs: &[IndexRun],
+    entries: Vec<Entry>,
+    ordinals: Ordinals,
+    delta: &mut SilverDelta,
+) -> Result<()> {
+    let replaced = LIMITS.inline(runs, entries.len() as u64, target.is_compact);
+    add_layer(target, runs, replaced, entries, ordinals, delta).boxed().await
 }
 
-struct Cursor {
-    /// None: entries in memory.
-    run: Option<RunReader>,
-    fresh: std::vec::IntoIter<Entry>,
-    next_block: usize,
-    blocks: std::vec::IntoIter<Block>,
-    block: Option<Block>,
-    at: usize,
-    head: Option<Entry>,
+/// Like [`add_run`], but merges nothing. Calls with the same `runs` and disjoint key ranges write
+/// one layer, and must be committed together. Needs catalog level 12.
+pub async fn add_partial_run(
+    target: &IndexTarget,
+    runs: &[IndexRun],
+    entries: Vec<Entry>,
+    ordinals: Ordinals,
+    delta: &mut SilverDelta,
+) -> Result<()> {
+    add_layer(target, runs, &[], entries, ordinals, delta).boxed().await
 }
 
-impl Cursor {
-    async fn open(run: Option<RunReader>, fresh: Vec<Entry>) -> Result<Self> {
-        let fresh = fresh.into_iter();
-        let mut me = Self {
-            run,
-            fresh,
-            next_block: 0,
-            blocks: Vec::new().into_iter(),
-            block: None,
-            at: 0,
-            head: None,
-        };
-        me.advance().await?;
-        Ok(me)
-    }
-
-    async fn advance(&mut self) -> Result<()> {
-        let Some(run) = &self.run else {
-            self.head = self.fresh.next();
-            return Ok(());
-        };
-        loop {
-            if let Some(block) = &self.block {
-                if self.at < block.len() {
-                    self.head = Some(block.entry(self.at)?);
-                    self.at += 1;
-                    return Ok(());
-                }
-            }
-            self.at = 0;
-            self.block = self.blocks.next();
-            if self.block.is_none() {
-                let end = (self.next_block + AHEAD).min(run.blocks());
-                if self.next_block == end {
-                    self.head = None;
-                    return Ok(());
-                }
-                let wanted: Vec<usize> = (self.next_block..end).collect();
-                self.next_block = end;
-                self.blocks = run.read(&wanted).await?.into_iter();
-            }
-        }
-    }
-}
-
-/// Yields the newest entry of every key in ascending order. Uses 1 MiB of memory per run.
-pub struct Merged(Vec<Cursor>);
-
-impl Merged {
-    /// Opens a merge of `runs`, ordered newest first.
-    pub async fn open(runs: &[RunReader]) -> Result<Self> {
-        Self::over(Vec::new(), runs).await
-    }
-
-    /// Opens a merge that includes sorted `fresh` entries, which supersede all runs.
-    async fn over(fresh: Vec<Entry>, runs: &[RunReader]) -> Result<Self> {
-        let mut cursors = Vec::with_capacity(runs.len() + 1);
-        cursors.push(Cursor::open(None, fresh).await?);
-        for run in runs {
-            cursors.push(Cursor::open(Some(run.clone()), Vec::new()).await?);
-        }
-        Ok(Self(cursors))
-    }
-
-    /// The next entry.
-    pub async fn next(&mut self) -> Result<Option<Entry>> {
-        self.next_with(|_| {}).await
-    }
-
-    /// Returns the next entry and calls `older` for each entry that it supersedes.
-    pub async fn next_with(&mut self, mut older: impl FnMut(Entry)) -> Result<Option<Entry>> {
-        let least = self.0.iter().filter_map(|c| c.head.map(|h| h.key)).min();
-        let Some(key) = least else { return Ok(None) };
-        let mut newest: Option<Entry> = None;
-        for cursor in &mut self.0 {
-            if let Some(head) = cursor.head.filter(|h| h.key == key) {
-                match newest {
-                    None => newest = Some(head),
-                    Some(_) => older(head),
-                }
-                cursor.advance().await?;
-            }
-        }
-        Ok(newest)
-    }
-}
-
-/// Calls `each` with the newest entry of every key, ascending. Readers are newest first.
-pub async fn scan_all(runs: &[RunReader], mut each: impl FnMut(Entry) -> Result<()>) -> Result<()> {
-    let mut merged = Merged::open(runs).await?;
-    while let Some(entry) = merged.next().await? {
-        each(entry)?;
-    }
+pub(super) async fn add_layer(
+    target: &IndexTarget,
+    runs: &[IndexRun],
+    replaced: &[IndexRun],
+    entries: Vec<Entry>,
+    ordinals: Ordinals,
+    delta: &mut SilverDelta,
+) -> Result<()> {
+    let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Ok(()) };
+    let range = (u128::from_be_bytes(first.key), u128::from_be_bytes(last.key));
+    let range = hull(replaced.iter().map(IndexRun::range).chain([range]));
+    let order = runs.iter().map(|run| run.level_order).max().unwrap_or(0) + 1;
+    let expected = entries.len() as u64 + plan::entries(replaced);
+    // An empty range cannot cover any entries.
+    let ordinals = if ordinals == Ordinals::NONE { Ordinals::ANY } else { ordinals };
+    let ordinals = ordinals.union(Ordinals::of_runs(replaced));
+    let mut writer = LayerWriter::new(target, order, expected, ordinals);
+    writer.prefix_bits = LIMITS.prefix_bits(expected, range);
+    let older = KeyIndex::open(&target.store, replaced, &target.cache).await?;
+    delta.index_added.extend(write(target, entries, &older, writer, &mut Vec::new()).await?);
+    delta.index_removed.extend(replaced.iter().map(|run| run.id));
     Ok(())
 }
 
-/// Merges sorted `fresh` entries and `runs` (newest first) into one run.
-pub async fn merge_runs(
-    fresh: Vec<Entry>,
-    runs: &[RunReader],
-    mut writer: RunWriter,
-) -> Result<IndexRun> {
-    let copied = copy(fresh, runs, &mut writer).await;
-    if let Err(e) = copied {
-        writer.abort().await;
-        return Err(e);
+/// Executes a plan and returns the runs that replace its inputs. Needs catalog level 12.
+/// `written` receives each path before its upload, so that a cancelled merge can be cleaned up.
+pub async fn run_merge(
+    target: &IndexTarget,
+    plan: &MergePlan,
+    written: &mut Vec<String>,
+) -> Result<Vec<IndexRun>> {
+    let inputs = plan.inputs.as_slice();
+    let order = inputs.last().map_or(0, |run| run.level_order);
+    let mut writer =
+        LayerWriter::new(target, order, plan::entries(inputs), Ordinals::of_runs(inputs));
+    writer.prefix_bits = plan.prefix_bits;
+    let index = KeyIndex::open(&target.store, inputs, &target.cache).await?;
+    for run in index.runs() {
+        writer.age = writer.age.max(Some(run.age().boxed().await?));
     }
-    writer.finish().await
+    write(target, Vec::new(), &index, writer, written).boxed().await
 }
 
-async fn copy(fresh: Vec<Entry>, runs: &[RunReader], writer: &mut RunWriter) -> Result<()> {
-    let mut merged = Merged::over(fresh, runs).await?;
-    while let Some(entry) = merged.next().await? {
+/// Runs all due merges of a bucket that has no background job. Returns the replaced runs.
+pub async fn settle(target: &IndexTarget, state: &mut BucketState) -> Result<Vec<IndexRun>> {
+    let mut replaced = Vec::new();
+    while let Some(plan) = plan_merge(state).filter(|_| target.is_compact) {
+        let index_added = run_merge(target, &plan, &mut Vec::new()).boxed().await?;
+        let index_removed = plan.inputs.iter().map(|run| run.id).collect();
+        state.advance(&SilverDelta { index_added, index_removed, ..SilverDelta::default() })?;
+        replaced.extend(plan.inputs);
+    }
+    Ok(replaced)
+}
+
+async fn write(
+    target: &IndexTarget,
+    fresh: Vec<Entry>,
+    older: &KeyIndex,
+    mut writer: LayerWriter,
+    written: &mut Vec<String>,
+) -> Result<Vec<IndexRun>> {
+    if let Err(error) = copy(Merged::over(fresh, older.runs()), &mut writer, written).await {
+        writer.abort().await;
+        return Err(error);
+    }
+    let runs = writer.finish().await?;
+    older.runs().iter().for_each(|reader| target.cache.forget(reader.run().id));
+    Ok(runs)
+}
+
+async fn copy(
+    mut entries: Merged,
+    writer: &mut LayerWriter,
+    written: &mut Vec<String>,
+) -> Result<()> {
+    while let Some(entry) = entries.next().await? {
         writer.add(&entry).await?;
+        if let Some(path) = writer.started.take() {
+            written.push(path);
+        }
     }
     Ok(())
 }

@@ -1,22 +1,35 @@
-//! The key index of a bucket: from a key to its row, version and content hash. Immutable sorted
-//! runs in the object store, newest first; each has a Bloom filter, so that a new key costs no
-//! read.
+//! The key index of a bucket, which maps a key to its row, version and content hash.
+//!
+//! It is a log-structured merge tree of immutable, sorted runs in the object store. Runs with the
+//! same `level_order` have disjoint key ranges and form a layer. A newer layer hides the entries of
+//! older ones. Each commit adds a layer, and background merges combine layers of similar size.
+//!
+//! Runs are written in format `v2` from catalog level 12, and in format `v1` below it.
 
 mod cache;
 mod entry;
 mod id;
+mod layer;
 mod lookup;
 mod merge;
+mod ordinals;
+mod plan;
 mod reader;
-mod writer;
+mod scan;
+mod v1;
+mod v2;
 
 pub use cache::BlockCache;
 pub use entry::{Entry, Key, State, ENTRY_BYTES};
 pub use id::{record_id, ID_NAMESPACE};
+pub use layer::{IndexTarget, LayerWriter};
 pub use lookup::KeyIndex;
-pub use merge::{merge_plan, merge_runs, scan_all, Merged};
+pub use merge::{add_partial_run, add_run, run_merge, settle};
+pub use ordinals::Ordinals;
+pub use plan::{is_backlogged, plan_merge, MergePlan};
 pub use reader::RunReader;
-pub use writer::RunWriter;
+pub use scan::{scan_all, Merged};
+pub use v1::writer::RunWriter;
 
 #[cfg(test)]
 mod tests;

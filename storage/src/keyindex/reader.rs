@@ -1,77 +1,68 @@
-//! Reading a run: its footer once, then blocks as they are needed.
+//! Reads a run of either format. No request is made until an entry is needed.
 
 use std::sync::Arc;
 
 use lakewright_proto::FileId;
+use tokio::sync::OnceCell;
 
-use super::cache::{BlockCache, FOOTER};
-use super::entry::{Entry, Key, ENTRY_BYTES};
-use super::writer::{probes, MAGIC};
-use crate::error::{Result, StorageError};
+use super::cache::BlockCache;
+use super::entry::{Entry, Key};
+use super::{v1, v2};
+use crate::error::Result;
 use crate::object::Store;
-use crate::table::IndexRun;
+use crate::table::{IndexRun, RunKeys};
 
-/// After the footer: checksum, length, magic.
-const TRAILER: u64 = 4 + 8 + 5;
-/// One block in the footer.
-const BLOCK_BYTES: usize = 16 + 8 + 4;
-/// Blocks fetched in one request.
-const FETCH: usize = 64;
+/// Returns the part of an ID that grows with the time of its creation.
+pub(super) fn age_of(id: FileId) -> u64 {
+    id.0.as_u64_pair().0
+}
 
-/// An open run.
+/// A handle to a run.
 #[derive(Clone)]
 pub struct RunReader {
     store: Store,
     run: IndexRun,
     cache: Arc<BlockCache>,
-    footer: Arc<Vec<u8>>,
-    blocks: usize,
-    words: usize,
+    /// Format 1 stays open, because its footer can be too large for the cache.
+    v1: OnceCell<v1::reader::Reader>,
+}
+
+/// The position of a scan in one run.
+#[derive(Default)]
+pub(super) struct Position {
+    steps: usize,
+    v2: v2::reader::Scan,
 }
 
 impl RunReader {
-    /// Reads the footer, unless it is in the cache.
-    pub async fn open(store: &Store, run: &IndexRun, cache: &Arc<BlockCache>) -> Result<Self> {
-        let footer = match cache.get(run.id, FOOTER) {
-            Some(footer) => footer,
-            None => {
-                let footer = Arc::new(read_footer(store, run).await?);
-                cache.put(run.id, FOOTER, Arc::clone(&footer));
-                footer
-            }
-        };
-        let number = |at: usize| -> Option<u64> {
-            Some(u64::from_le_bytes(footer.get(at..at + 8)?.try_into().ok()?))
-        };
-        let end = footer.len();
-        let counts = end.checked_sub(24).and_then(|at| {
-            Some((number(at)?, number(at + 8)? as usize, number(at + 16)? as usize))
-        });
-        let Some((entries, blocks, words)) = counts else {
-            return Err(StorageError::corrupt(&run.path, "its footer is truncated"));
-        };
-        let fits = |blocks: usize, words: usize| {
-            Some(blocks.checked_mul(BLOCK_BYTES)?.checked_add(words.checked_mul(8)?)? + 24)
-        };
-        if entries != run.entries || words == 0 || fits(blocks, words) != Some(end) {
-            return Err(StorageError::corrupt(&run.path, "its footer does not match the catalog"));
-        }
-        Ok(Self {
+    pub(super) fn new(store: &Store, run: &IndexRun, cache: &Arc<BlockCache>) -> Self {
+        Self {
             store: store.clone(),
             run: run.clone(),
             cache: Arc::clone(cache),
-            footer,
-            blocks,
-            words,
-        })
+            v1: OnceCell::new(),
+        }
     }
 
-    /// Describes a stored run that the catalog does not list.
+    /// Returns a handle to the run.
+    pub async fn open(store: &Store, run: &IndexRun, cache: &Arc<BlockCache>) -> Result<Self> {
+        Ok(Self::new(store, run, cache))
+    }
+
+    /// Describes a stored run that the catalog does not list. Its `level_order` is the time at
+    /// which its newest entries were first written, which a background merge preserves.
     pub async fn describe(store: &Store, id: FileId, path: String, size: u64) -> Result<IndexRun> {
-        let run = IndexRun { id, path, size, entries: 0, level_order: 0 };
-        let footer = read_footer(store, &run).await?;
-        let count = footer.last_chunk::<24>().and_then(|counts| counts.first_chunk::<8>());
-        Ok(IndexRun { entries: count.map_or(0, |n| u64::from_le_bytes(*n)), ..run })
+        let mut run = IndexRun { id, path, size, entries: 0, level_order: age_of(id), keys: None };
+        let cache = BlockCache::new(0);
+        let footer = v2::reader::Reader { store, run: &run, cache: &cache }.read_footer().await?;
+        match footer {
+            Some(footer) => {
+                (run.entries, run.level_order) = (footer.entries, footer.age);
+                run.keys = Some(RunKeys::new(footer.range(), None));
+            }
+            None => run.entries = v1::reader::count_entries(store, &run).await?,
+        }
+        Ok(run)
     }
 
     /// The run.
@@ -79,151 +70,48 @@ impl RunReader {
         &self.run
     }
 
-    /// Returns the number of blocks.
-    pub fn blocks(&self) -> usize {
-        self.blocks
+    async fn v1(&self) -> Result<&v1::reader::Reader> {
+        let open = || v1::reader::Reader::open(&self.store, &self.run, &self.cache);
+        self.v1.get_or_try_init(open).await
     }
 
-    /// Checks the Bloom filter. False means that the key is definitely absent.
-    pub fn may_have(&self, key: &Key) -> bool {
-        let filter = &self.footer[self.blocks * BLOCK_BYTES..];
-        probes(key, self.words as u64).all(|(word, bit)| {
-            let bytes = filter
-                .get(word * 8..word * 8 + 8)
-                .and_then(|b| b.try_into().ok())
-                .map_or(0, u64::from_le_bytes);
-            bytes & bit != 0
-        })
+    fn v2(&self) -> Option<v2::reader::Reader<'_>> {
+        let reader = v2::reader::Reader { store: &self.store, run: &self.run, cache: &self.cache };
+        self.run.is_compact().then_some(reader)
     }
 
-    /// The block that would hold the key.
-    pub fn block_of(&self, key: &Key) -> Option<usize> {
-        let first = |i: usize| &self.footer[i * BLOCK_BYTES..i * BLOCK_BYTES + 16];
-        let (mut low, mut high) = (0, self.blocks);
-        while low < high {
-            let middle = (low + high) / 2;
-            if first(middle) <= key.as_slice() {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
+    /// Returns when the newest entries were first written.
+    pub(super) async fn age(&self) -> Result<u64> {
+        match self.v2() {
+            Some(reader) => Ok(reader.footer().await?.age),
+            None => Ok(age_of(self.run.id)),
         }
-        low.checked_sub(1)
     }
 
-    fn range(&self, block: usize) -> (u64, u64) {
-        let at = &self.footer[block * BLOCK_BYTES + 16..];
-        let offset = at.get(..8).and_then(|b| b.try_into().ok()).map_or(0, u64::from_le_bytes);
-        let length = at.get(8..12).and_then(|b| b.try_into().ok()).map_or(0, u32::from_le_bytes);
-        (offset, u64::from(length))
-    }
-
-    /// Blocks by number, ascending; fetched together where they are not in the cache.
-    pub async fn read(&self, wanted: &[usize]) -> Result<Vec<Block>> {
-        let mut out = Vec::with_capacity(wanted.len());
-        for group in wanted.chunks(FETCH) {
-            let cached: Vec<Option<Arc<Vec<u8>>>> =
-                group.iter().map(|b| self.cache.get(self.run.id, *b as u32)).collect();
-            let missing: Vec<usize> =
-                group.iter().zip(&cached).filter(|(_, c)| c.is_none()).map(|(b, _)| *b).collect();
-            let ranges: Vec<_> =
-                missing.iter().map(|b| self.range(*b)).map(|(o, l)| o..o + l).collect();
-            let fetched = if ranges.is_empty() {
-                Vec::new()
-            } else {
-                self.store.get_ranges(&self.run.path, &ranges).await?
-            };
-            let mut fetched = fetched.into_iter();
-            for (block, cached) in group.iter().zip(cached) {
-                let bytes = match cached {
-                    Some(bytes) => bytes,
-                    None => {
-                        let bytes = fetched.next().ok_or_else(|| {
-                            StorageError::corrupt(&self.run.path, "a block was not read")
-                        })?;
-                        let bytes = Arc::new(self.verify_checksum(&bytes)?.to_vec());
-                        self.cache.put(self.run.id, *block as u32, Arc::clone(&bytes));
-                        bytes
-                    }
-                };
-                out.push(Block { bytes, path: self.run.path.clone() });
-            }
+    /// Looks up the sorted keys that are not `done`. Returns each entry with its key's position.
+    pub(super) async fn find(&self, keys: &[Key], done: &[bool]) -> Result<Vec<(usize, Entry)>> {
+        let (first, last) = self.run.range();
+        let end = keys.partition_point(|key| u128::from_be_bytes(*key) <= last);
+        let start = keys[..end].partition_point(|key| u128::from_be_bytes(*key) < first);
+        let (keys, done) = (&keys[start..end], &done[start..end]);
+        if !done.contains(&false) {
+            return Ok(Vec::new());
         }
-        Ok(out)
+        let mut found = match self.v2() {
+            Some(reader) => reader.find(keys, done).await?,
+            None => self.v1().await?.find(keys, done).await?,
+        };
+        found.iter_mut().for_each(|(position, _)| *position += start);
+        Ok(found)
     }
 
-    fn verify_checksum<'a>(&self, bytes: &'a [u8]) -> Result<&'a [u8]> {
-        let bad =
-            || StorageError::corrupt(&self.run.path, "the checksum of a block does not match");
-        let (entries, checksum) = bytes.split_last_chunk::<4>().ok_or_else(bad)?;
-        if crc32fast::hash(entries) != u32::from_le_bytes(*checksum)
-            || entries.len() % ENTRY_BYTES != 0
-        {
-            return Err(bad());
+    /// Appends the next entries, or nothing at the end of the run.
+    pub(super) async fn scan(&self, position: &mut Position, out: &mut Vec<Entry>) -> Result<()> {
+        match self.v2() {
+            Some(reader) => reader.scan(&mut position.v2, position.steps, out).await?,
+            None => self.v1().await?.scan(position.steps, out).await?,
         }
-        Ok(entries)
+        position.steps += 1;
+        Ok(())
     }
-}
-
-/// A block in memory.
-pub struct Block {
-    bytes: Arc<Vec<u8>>,
-    path: String,
-}
-
-impl Block {
-    /// Returns the number of entries.
-    pub fn len(&self) -> usize {
-        self.bytes.len() / ENTRY_BYTES
-    }
-
-    /// Returns whether the block is empty.
-    pub fn is_empty(&self) -> bool {
-        self.bytes.is_empty()
-    }
-
-    fn key(&self, i: usize) -> &[u8] {
-        &self.bytes[i * ENTRY_BYTES..i * ENTRY_BYTES + 16]
-    }
-
-    /// The i-th entry.
-    pub fn entry(&self, i: usize) -> Result<Entry> {
-        Entry::decode(&self.path, &self.bytes[i * ENTRY_BYTES..(i + 1) * ENTRY_BYTES])
-    }
-
-    /// The entry of a key.
-    pub fn find(&self, key: &Key) -> Result<Option<Entry>> {
-        let (mut low, mut high) = (0, self.len());
-        while low < high {
-            let middle = (low + high) / 2;
-            match self.key(middle).cmp(key.as_slice()) {
-                std::cmp::Ordering::Equal => return self.entry(middle).map(Some),
-                std::cmp::Ordering::Less => low = middle + 1,
-                std::cmp::Ordering::Greater => high = middle,
-            }
-        }
-        Ok(None)
-    }
-}
-
-async fn read_footer(store: &Store, run: &IndexRun) -> Result<Vec<u8>> {
-    let bad = |why: &str| StorageError::corrupt(&run.path, why);
-    if run.size < TRAILER + MAGIC.len() as u64 {
-        return Err(bad("it is too small to be a key index run"));
-    }
-    let trailer = store.get_range(&run.path, run.size - TRAILER..run.size).await?;
-    let Some((head, _)) = trailer.split_at_checked(12).filter(|(_, magic)| magic == MAGIC) else {
-        return Err(bad("invalid key index trailer"));
-    };
-    let (checksum, length) = head.split_at(4);
-    let length = length.try_into().map(u64::from_le_bytes).unwrap_or(u64::MAX);
-    let checksum = checksum.try_into().map(u32::from_le_bytes).unwrap_or(0);
-    let start = (run.size - TRAILER)
-        .checked_sub(length)
-        .ok_or_else(|| bad("its footer's length does not match"))?;
-    let footer = store.get_range(&run.path, start..run.size - TRAILER).await?;
-    if crc32fast::hash(&footer) != checksum {
-        return Err(bad("the checksum of its footer does not match"));
-    }
-    Ok(footer.to_vec())
 }

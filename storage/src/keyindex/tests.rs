@@ -2,21 +2,24 @@
 //! bytes.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+mod compact;
 mod damage;
 mod frozen;
 mod lookups;
+mod model;
 mod uploads;
 
 use std::sync::Arc;
 
-use lakewright_proto::{CommitSeq, FileId, RecordAddress, ShardId};
+use lakewright_proto::{CommitSeq, FileId, RecordAddress, ShardId, TenantId};
 use object_store::memory::InMemory;
 use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_128;
 
-use super::writer::BLOCK_ENTRIES;
+use super::v1::writer::BLOCK_ENTRIES;
 use super::*;
 use crate::object::Store;
-use crate::table::IndexRun;
+use crate::table::{IndexRun, SilverDelta};
 
 /// The key of a number; keys ascend with their numbers.
 fn key(n: u32) -> Key {
@@ -40,6 +43,21 @@ fn entry(n: u32, version: i64) -> Entry {
 
 fn tombstone(n: u32, version: i64) -> Entry {
     Entry { state: State::Tombstone, ..entry(n, version) }
+}
+
+/// Returns the sorted entries of a bulk load, whose keys are hashes.
+fn loaded(records: std::ops::Range<u32>) -> Vec<Entry> {
+    let hashed = |n: u32| Entry {
+        key: xxh3_128(&n.to_le_bytes()).to_be_bytes(),
+        ..entry(n, i64::from(n / 50_000))
+    };
+    let mut entries: Vec<Entry> = records.map(hashed).collect();
+    entries.sort_unstable_by_key(|entry| u128::from_be_bytes(entry.key));
+    entries
+}
+
+fn block_on(test: impl std::future::Future<Output = ()>) {
+    tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(test);
 }
 
 struct Lake {
@@ -69,6 +87,42 @@ impl Lake {
             writer.add(e).await.unwrap();
         }
         writer.finish().await.unwrap()
+    }
+
+    fn target(&self, is_compact: bool) -> IndexTarget {
+        let (store, cache) = (self.store.clone(), Arc::clone(&self.cache));
+        IndexTarget { store, cache, tenant: TenantId(Uuid::nil()), table: "t".into(), is_compact }
+    }
+
+    /// Writes entries in the compact format.
+    async fn layer(&self, entries: &[Entry], ordinals: Ordinals) -> Vec<IndexRun> {
+        let mut delta = SilverDelta::default();
+        add_run(&self.target(true), &[], entries.to_vec(), ordinals, &mut delta).await.unwrap();
+        delta.index_added
+    }
+
+    async fn scanned(&self, runs: &[IndexRun]) -> Vec<Entry> {
+        let (index, mut all) = (self.index(runs).await, Vec::new());
+        let scanned = scan_all(index.runs(), |entry| {
+            all.push(entry);
+            Ok(())
+        });
+        scanned.await.unwrap();
+        all
+    }
+
+    /// Looks up the keys of `entries`.
+    async fn lookup(
+        &self,
+        runs: &[IndexRun],
+        entries: &[Entry],
+        ordinals: Ordinals,
+    ) -> crate::Result<Vec<Entry>> {
+        let keys: Vec<Key> = entries.iter().map(|entry| entry.key).collect();
+        let mut out = Vec::new();
+        self.index(runs).await.lookup_within(&keys, ordinals, |e| out.push(e)).await?;
+        out.sort_by_key(|e| e.key);
+        Ok(out)
     }
 
     async fn index(&self, runs: &[IndexRun]) -> KeyIndex {

@@ -3,6 +3,7 @@
 
 pub mod evolve;
 mod outcome;
+mod pin;
 pub mod schemas;
 mod silver;
 pub mod statistics;
@@ -10,7 +11,8 @@ pub mod stored_schema;
 pub mod tiers;
 
 pub use outcome::{OutcomeCounts, StreamCounts};
-pub use silver::{BucketState, DeletionVectorRef, IndexRun, SilverDelta};
+pub use pin::{IndexPin, IndexPins, IndexVersion};
+pub use silver::{BucketState, DeletionVectorRef, IndexRun, RunKeys, SilverDelta};
 
 use lakewright_proto::FileId;
 use serde::{Deserialize, Serialize};

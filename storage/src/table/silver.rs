@@ -2,8 +2,9 @@
 
 use lakewright_proto::{CommitSeq, FileId, ShardEpoch};
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
-use super::{DataFile, OutcomeCounts};
+use super::{DataFile, IndexPin, OutcomeCounts};
 use crate::error::{Result, StorageError};
 
 /// The deletion vector of one data file: a Puffin file with one `deletion-vector-v1` blob.
@@ -36,8 +37,41 @@ pub struct IndexRun {
     pub size: u64,
     /// Entries.
     pub entries: u64,
-    /// Newer runs have higher numbers and hide older entries of the same key.
+    /// Newer runs have higher numbers and hide older entries of the same key. Runs with the same
+    /// number have disjoint key ranges.
     pub level_order: u64,
+    /// The bounds of its keys. Only runs in the compact format have them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keys: Option<RunKeys>,
+}
+
+impl IndexRun {
+    /// Returns whether the run has the compact format, which needs catalog level 12.
+    pub fn is_compact(&self) -> bool {
+        self.keys.is_some()
+    }
+
+    /// Returns the inclusive range of its keys, as big-endian numbers.
+    pub fn range(&self) -> (u128, u128) {
+        self.keys.map_or((0, u128::MAX), |keys| (keys.first.as_u128(), keys.last.as_u128()))
+    }
+}
+
+/// The bounds of the keys in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunKeys {
+    /// The lowest key.
+    pub first: Uuid,
+    /// The highest key.
+    pub last: Uuid,
+    /// The inclusive range of the ordinals of the source keys, if known.
+    pub ordinals: Option<(u64, u64)>,
+}
+
+impl RunKeys {
+    pub(crate) fn new((first, last): (u128, u128), ordinals: Option<(u64, u64)>) -> Self {
+        Self { first: Uuid::from_u128(first), last: Uuid::from_u128(last), ordinals }
+    }
 }
 
 /// The state that the owner of a Silver bucket needs to resume merging.
@@ -59,6 +93,9 @@ pub struct BucketState {
     pub index: Vec<IndexRun>,
     /// Live rows.
     pub live_rows: u64,
+    /// Keeps the index runs from being reclaimed.
+    #[serde(skip)]
+    pub pin: IndexPin,
 }
 
 /// The atomic change that one merge or compaction makes to a bucket.

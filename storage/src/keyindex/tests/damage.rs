@@ -1,6 +1,7 @@
 //! A corrupt run produces an error, never a wrong result.
 
 use bytes::Bytes;
+use futures::StreamExt as _;
 
 use super::*;
 
@@ -89,8 +90,7 @@ async fn a_merge_of_a_damaged_run_fails_and_writes_nothing() {
     let mut bytes = lake.store.get(&run.path).await.unwrap().to_vec();
     bytes[20] ^= 1;
     lake.store.put(&run.path, bytes.into()).await.unwrap();
-    let readers = lake.index(std::slice::from_ref(&run)).await.runs().to_vec();
-    let writer = lake.writer(3);
-    assert!(merge_runs(vec![entry(3, 1)], &readers, writer).await.is_err());
-    assert!(lake.store.head(&format!("index/{}.run", FileId(Uuid::from_u128(2)))).await.is_err());
+    let (target, mut delta) = (lake.target(true), SilverDelta::default());
+    assert!(add_run(&target, &[run], vec![entry(3, 1)], Ordinals::ANY, &mut delta).await.is_err());
+    assert_eq!(lake.store.list("").count().await, 1);
 }

@@ -4,6 +4,8 @@
 use std::path::PathBuf;
 
 use super::*;
+use crate::keyindex::v2::writer::Writer;
+use crate::object::parts::PartWriter;
 
 fn frozen_entries() -> Vec<Entry> {
     let extreme = Entry {
@@ -17,16 +19,41 @@ fn frozen_entries() -> Vec<Entry> {
     vec![entry(1, 5), tombstone(2, 6), entry(700, 7), extreme]
 }
 
+fn fixture(name: &str, written: &str) -> String {
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/compat").join(name);
+    if std::env::var_os("LAKEWRIGHT_FREEZE").is_some() && !path.exists() {
+        std::fs::write(&path, written).unwrap();
+    }
+    std::fs::read_to_string(&path).unwrap()
+}
+
+#[tokio::test]
+async fn the_bytes_of_a_compact_run_are_frozen() {
+    let (lake, mut entries) = (Lake::new(), [frozen_entries(), loaded(0..130)].concat());
+    entries.sort_by_key(|entry| entry.key);
+    let parts = PartWriter::new(&lake.store, "index/compact.run".into());
+    let mut writer = Writer::new(FileId(Uuid::nil()), parts, 7, entries.len());
+    entries.iter().for_each(|entry| writer.push(entry));
+    let run = writer.finish(1, Ordinals::ANY).await.unwrap();
+    let written = hex::encode(lake.store.get(&run.path).await.unwrap());
+    assert_eq!(written, fixture("keyindex-v2.hex", &written).trim());
+    assert_eq!(lake.lookup(&[run], &entries, Ordinals::ANY).await.unwrap(), entries);
+}
+
+#[test]
+fn ordinals_are_frozen() {
+    let keys = ["", "4095", "4096", "E-1234567", "é", "a.csv:0099999", "999999999999999999999999"];
+    let ordinals = keys.map(|key| Ordinals::of([Some(key)]).stored().unwrap().0.to_be_bytes());
+    let written = hex::encode(ordinals.concat());
+    assert_eq!(written, fixture("keyindex-ordinals.hex", &written).trim());
+}
+
 #[tokio::test]
 async fn the_bytes_of_a_run_are_frozen() {
     let mut lake = Lake::new();
     let run = lake.run(&frozen_entries()).await;
     let written = hex::encode(lake.store.get(&run.path).await.unwrap());
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/compat/keyindex-v1.hex");
-    if std::env::var_os("LAKEWRIGHT_FREEZE").is_some() && !path.exists() {
-        std::fs::write(&path, &written).unwrap();
-    }
-    let frozen = std::fs::read_to_string(&path).unwrap();
+    let frozen = fixture("keyindex-v1.hex", &written);
     assert_eq!(written, frozen.trim(), "today's bytes are those of version 1");
     let bytes = hex::decode(frozen.trim()).unwrap();
     let old = IndexRun {
@@ -35,6 +62,7 @@ async fn the_bytes_of_a_run_are_frozen() {
         size: bytes.len() as u64,
         entries: 4,
         level_order: 1,
+        keys: None,
     };
     lake.store.put(&old.path, bytes.into()).await.unwrap();
     assert_eq!(lake.found(&[old], &[1, 2, 3, 700, u32::MAX]).await, frozen_entries());

@@ -146,11 +146,13 @@ async fn entries_merged_with_older_runs_are_written_once() {
     let (mut lake, counting) = over(Counting::default());
     let old = lake.run(&[entry(1, 1), entry(2, 1)]).await;
     let before = counting.puts.load(Ordering::SeqCst);
-    let readers = lake.index(&[old]).await.runs().to_vec();
-    let writer = lake.writer(3);
-    let merged = merge_runs(vec![entry(2, 2), entry(3, 1)], &readers, writer).await.unwrap();
+    let (fresh, mut delta) = (vec![entry(2, 2), entry(3, 1)], SilverDelta::default());
+    add_run(&lake.target(true), &[old], fresh, Ordinals::ANY, &mut delta).await.unwrap();
     assert_eq!(counting.puts.load(Ordering::SeqCst), before + 1);
-    assert_eq!(lake.found(&[merged], &[1, 2, 3]).await, [entry(1, 1), entry(2, 2), entry(3, 1)]);
+    assert_eq!(
+        lake.found(&delta.index_added, &[1, 2, 3]).await,
+        [entry(1, 1), entry(2, 2), entry(3, 1)]
+    );
 }
 
 #[tokio::test]

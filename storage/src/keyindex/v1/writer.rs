@@ -7,15 +7,15 @@
 use lakewright_proto::FileId;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::entry::{Entry, Key, ENTRY_BYTES};
 use crate::error::{Result, StorageError};
+use crate::keyindex::entry::{Entry, Key, ENTRY_BYTES};
 use crate::object::parts::PartWriter;
 use crate::object::Store;
 use crate::table::IndexRun;
 
 pub(super) const MAGIC: &[u8; 5] = b"LWKI\x01";
 /// Entries of a full block: just under 64 KiB.
-pub(super) const BLOCK_ENTRIES: usize = 680;
+pub(crate) const BLOCK_ENTRIES: usize = 680;
 /// Bloom filter size per key, and the number of bits that each key sets.
 const BITS_PER_KEY: u64 = 10;
 pub(super) const PROBES: u64 = 7;
@@ -30,7 +30,7 @@ pub(super) fn probes(key: &Key, words: u64) -> impl Iterator<Item = (usize, u64)
     })
 }
 
-/// A run being written.
+/// Writes a single run of any size in format 1.
 pub struct RunWriter {
     id: FileId,
     level_order: u64,
@@ -137,6 +137,7 @@ impl RunWriter {
             size,
             entries: self.entries,
             level_order: self.level_order,
+            keys: None,
         })
     }
 }

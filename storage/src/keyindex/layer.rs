@@ -1,0 +1,149 @@
+//! Writes sorted entries as runs of bounded size.
+
+use std::sync::Arc;
+
+use futures::FutureExt as _;
+use lakewright_proto::{FileId, TenantId};
+
+use super::cache::BlockCache;
+use super::entry::Entry;
+use super::ordinals::Ordinals;
+use super::plan::LIMITS;
+use super::reader::age_of;
+use super::v1::writer::RunWriter;
+use super::v2::writer::Writer;
+use crate::error::{Result, StorageError};
+use crate::object::parts::PartWriter;
+use crate::object::Store;
+use crate::paths::{Key, SilverPart};
+use crate::table::IndexRun;
+
+/// Entries written between two flushes.
+const FLUSH_ENTRIES: u64 = 4096;
+
+/// Where and how a table's runs are written.
+#[derive(Clone)]
+pub struct IndexTarget {
+    /// The object store.
+    pub store: Store,
+    /// The cache.
+    pub cache: Arc<BlockCache>,
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The table name, used in object paths.
+    pub table: String,
+    /// Whether to write the compact format, which needs catalog level 12.
+    pub is_compact: bool,
+}
+
+/// Writes runs with disjoint key ranges. Below catalog level 12, it writes a single run.
+pub struct LayerWriter {
+    target: IndexTarget,
+    level_order: u64,
+    expected: u64,
+    ordinals: Ordinals,
+    /// The keys of a run share this many leading bits, so the runs of different layers line up.
+    pub(super) prefix_bits: u32,
+    /// When the newest entries were first written, unless they are new.
+    pub(super) age: Option<u64>,
+    /// The path of the run that the last call started. Nothing of it is uploaded yet.
+    pub(super) started: Option<String>,
+    last: Option<u128>,
+    v1: Option<Box<RunWriter>>,
+    v2: Option<Box<Writer>>,
+    runs: Vec<IndexRun>,
+}
+
+impl LayerWriter {
+    /// Starts a layer of about `expected` entries, whose source keys `ordinals` must cover.
+    pub fn new(target: &IndexTarget, level_order: u64, expected: u64, ordinals: Ordinals) -> Self {
+        Self {
+            target: target.clone(),
+            level_order,
+            expected,
+            ordinals,
+            prefix_bits: LIMITS.prefix_bits(expected, (0, u128::MAX)),
+            age: None,
+            started: None,
+            last: None,
+            v1: None,
+            v2: None,
+            runs: Vec::new(),
+        }
+    }
+
+    /// Adds an entry. Keys must ascend. After an error, the writer must not be finished.
+    pub async fn add(&mut self, entry: &Entry) -> Result<()> {
+        let key = u128::from_be_bytes(entry.key);
+        let last = self.last.replace(key);
+        if last.is_some_and(|last| last >= key) {
+            return Err(StorageError::corrupt("a key index", "keys were added out of order"));
+        }
+        if last.is_none_or(|last| self.ends_between(last, key)) {
+            self.end_run().boxed().await?;
+            self.start_run();
+        }
+        if let Some(writer) = &mut self.v2 {
+            writer.push(entry);
+            if writer.entries().is_multiple_of(FLUSH_ENTRIES) {
+                writer.flush().boxed().await?;
+            }
+        } else if let Some(writer) = &mut self.v1 {
+            writer.add(entry).boxed().await?;
+        }
+        Ok(())
+    }
+
+    fn ends_between(&self, last: u128, key: u128) -> bool {
+        self.v2.as_ref().is_some_and(|writer| {
+            (last ^ key).leading_zeros() < self.prefix_bits || writer.entries() >= 2 * LIMITS.run
+        })
+    }
+
+    fn start_run(&mut self) {
+        let IndexTarget { store, tenant, table, is_compact, .. } = &self.target;
+        let (file, part) = (FileId::generate(), SilverPart::Index);
+        let path = Key::Silver { tenant: *tenant, entity: table.clone(), part, file }.to_string();
+        self.started = Some(path.clone());
+        if *is_compact {
+            let (parts, age) = (PartWriter::new(store, path), self.age.unwrap_or(age_of(file)));
+            let expected = self.expected.min(LIMITS.run) as usize;
+            self.v2 = Some(Box::new(Writer::new(file, parts, age, expected)));
+        } else {
+            let writer = RunWriter::new(store, file, path, self.level_order, self.expected);
+            self.v1 = Some(Box::new(writer));
+        }
+    }
+
+    async fn end_run(&mut self) -> Result<()> {
+        if let Some(writer) = self.v1.take() {
+            self.runs.push(writer.finish().await?);
+        }
+        if let Some(writer) = self.v2.take() {
+            self.runs.push(writer.finish(self.level_order, self.ordinals).await?);
+        }
+        Ok(())
+    }
+
+    /// Makes the runs durable and returns them. There are none if no entry was added.
+    pub async fn finish(mut self) -> Result<Vec<IndexRun>> {
+        self.end_run().boxed().await?;
+        Ok(self.runs)
+    }
+
+    /// Removes what was written, so that repeated failures do not fill the store.
+    pub(super) async fn abort(mut self) {
+        if let Some(writer) = &mut self.v1 {
+            writer.abort().await;
+        }
+        if let Some(writer) = &mut self.v2 {
+            writer.abort().await;
+        }
+        for run in &self.runs {
+            if self.target.store.delete(&run.path).await.is_err() {
+                // The sweep for orphans deletes the rest.
+                break;
+            }
+        }
+    }
+}
