@@ -25,13 +25,17 @@ const INTERVAL: Duration = Duration::from_secs(600);
 
 /// Sweeps until the node stops.
 pub async fn sweep(services: Arc<Services>) {
+    tokio::join!(sweep_old(&services), Box::pin(super::reclaim_index::reclaim(&services)));
+}
+
+async fn sweep_old(services: &Services) {
     loop {
-        match sweep_all(&services).await {
+        match sweep_all(services).await {
             Ok(0) => {}
             Ok(n) => tracing::info!(files = n, "dropped files deleted"),
             Err(e) => tracing::warn!(error = %e, "failed to sweep dropped files; will retry"),
         }
-        if let Err(e) = sweep_uploads(&services).await {
+        if let Err(e) = sweep_uploads(services).await {
             tracing::warn!(error = %e, "old uploads could not be deleted");
         }
         tokio::select! {
@@ -127,7 +131,10 @@ async fn withdraw(services: &Services, publication: &Publication) -> Result<(), 
 }
 
 /// Deletes objects, then their catalog entries, so that a crash causes a retry.
-async fn delete(services: &Services, due: Vec<(u64, FileId, String)>) -> Result<usize, WorkError> {
+pub(super) async fn delete(
+    services: &Services,
+    due: Vec<(u64, FileId, String)>,
+) -> Result<usize, WorkError> {
     if due.is_empty() {
         return Ok(0);
     }

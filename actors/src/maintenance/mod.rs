@@ -9,6 +9,7 @@ pub mod delete_dropped;
 pub mod delete_orphans;
 pub mod erase_deleted;
 pub mod fold_manifests;
+mod reclaim_index;
 pub mod repack_appended;
 pub mod repack_bronze;
 

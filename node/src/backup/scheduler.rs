@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_actors::services::Services;
-use lakewright_proto::Error;
-use lakewright_storage::catalog::command::Command;
+use lakewright_proto::{Error, FileId};
+use lakewright_storage::catalog::command::{Command, IndexCommand};
 use lakewright_storage::catalog::keyspace::{Conditions, Tenants};
 use lakewright_storage::catalog::records::{Alert, BACKUP_NEW, BACKUP_OLD};
 use lakewright_storage::catalog::Read as _;
@@ -35,7 +35,7 @@ pub struct Backups {
     /// Time of the newest known backup in microseconds since the Unix epoch, or 0 if unknown.
     written_at: AtomicI64,
     /// The last backup that `create_extra` wrote.
-    extra: Mutex<Option<lakewright_proto::FileId>>,
+    extra: Mutex<Option<FileId>>,
     /// Start time in microseconds since the Unix epoch.
     begun_at: i64,
 }
@@ -56,8 +56,25 @@ impl Backups {
 
     /// Returns a current catalog snapshot and its metadata.
     pub async fn copy(&self) -> Result<(File, Backup), Error> {
+        let id = FileId::generate();
+        self.pin_index(id, None).await;
         let (copy, at) = self.raft.copy_state(SNAPSHOT_TIMEOUT).await?;
-        archive::describe(copy, at, now_us()).await
+        let (copy, backup) = archive::describe(copy, at, now_us()).await?;
+        self.pin_index(id, Some(backup.version)).await;
+        Ok((copy, Backup { id, ..backup }))
+    }
+
+    /// Keeps a backup's key index runs. A failure does not stop the backup, because a restore can
+    /// rebuild the tables whose runs are missing.
+    async fn pin_index(&self, backup: FileId, version: Option<u64>) {
+        let command = Command::Index(IndexCommand::PinBackup(backup, version));
+        let catalog = &self.services.catalog;
+        if !catalog.supports_level(command.level()).unwrap_or(false) {
+            return;
+        }
+        if let Err(e) = Box::pin(catalog.propose("node", command)).await {
+            tracing::warn!(%backup, error = %e, "failed to pin the index runs of a backup");
+        }
     }
 
     /// Writes a backup and prunes old ones. Nothing is pruned during a restore's deletion hold,

@@ -1,5 +1,7 @@
 //! Typed key spaces: the whole catalog is one ordered map, and each space is a prefix of it.
 
+use std::collections::BTreeSet;
+
 use lakewright_proto::{
     CommandId, CommitSeq, ConnectorId, FileId, Layer, NodeId, RunId, ShardId, TableId, TenantId,
     TokenId, UserId,
@@ -10,6 +12,7 @@ use serde::Serialize;
 use super::records::*;
 use super::state::codec::{decode_value, encode_value, KeyPart};
 use crate::error::{Result, StorageError};
+use crate::table::SilverDelta;
 
 /// A prefix of the catalog with the types of its keys and values.
 pub trait KeySpace {
@@ -145,6 +148,12 @@ spaces! {
     DeletionVectors = 0x43 "deletion_vectors": (TableId, u32, FileId, u32) => DeletionVectorEntry;
     /// Runs of the key index by table and bucket.
     IndexRuns = 0x44 "index_runs": (TableId, u32, FileId) => IndexRunEntry;
+    /// Replaced index runs that can be deleted early, by their key in `Dropped`.
+    ReplacedRuns = 0x4b "replaced_runs": (u64, FileId) => ReplacedRun;
+    /// The index versions that each node's long-running work reads.
+    ReaderPins = 0x4c "reader_pins": NodeId => BTreeSet<(TableId, u64)>;
+    /// The catalog versions of the last day's backups.
+    BackupPins = 0x4d "backup_pins": FileId => BackupPin;
     /// Immutable lists of older files, by table and bucket.
     Manifests = 0x47 "manifests": (TableId, u32, FileId) => Manifest;
     /// Removed Silver and Gold files awaiting garbage collection, by removal version. They are
@@ -183,6 +192,8 @@ spaces! {
     IndexProbes = 0x5e "index_probes": TableId => IndexProbe;
     /// Rebuilds and added columns of Silver tables, by catalog time.
     TableEvents = 0x5f "table_events": (TableId, u64) => TableEvent;
+    /// Files that await a rebuild's swap, by stage number, with their attempt.
+    RebuildStages = 0x60 "rebuild_stages": (TableId, u32) => (uuid::Uuid, SilverDelta);
     /// Original responses by command ID.
     Answers = 0x70 "answers": CommandId => Answer;
     /// Responses by expiry time.

@@ -17,6 +17,7 @@ mod disk;
 mod ended;
 mod folding;
 mod gold;
+mod index;
 mod keys;
 mod levels;
 mod lineage;

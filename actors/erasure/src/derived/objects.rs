@@ -8,7 +8,7 @@ use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
-use lakewright_storage::catalog::command::SubjectCommand;
+use lakewright_storage::catalog::command::{SubjectCommand, INDEX_LEVEL};
 use lakewright_storage::catalog::keyspace::Dropped;
 use lakewright_storage::catalog::reads::manifests;
 use lakewright_storage::clock::cluster_us;
@@ -34,11 +34,15 @@ pub async fn obsolete(
     subject: &Subject,
 ) -> Result<Vec<String>, Error> {
     let mut orphans = Listing::new();
+    // Older nodes would commit a banned run.
+    let bans_runs = services.catalog.supports_level(INDEX_LEVEL)?;
     for root in tenant_roots(tenant) {
         let mut objects = services.store.list(&root);
         while let Some(object) = objects.try_next().await? {
             let path = object.location.to_string();
-            if let (Ok(key), "parquet" | "zip") = (path.parse::<Key>(), extension(&path)) {
+            let kind = extension(&path);
+            let is_wanted = matches!(kind, "parquet" | "zip") || bans_runs && kind == "run";
+            if let (Ok(key), true) = (path.parse::<Key>(), is_wanted) {
                 orphans.insert(path, (key.file(), object.size));
             }
         }

@@ -14,9 +14,8 @@ use lakewright_proto::{Error, ErrorCode, FileId, ShardEpoch, TableId};
 use lakewright_storage::catalog::command::{Reply, RewriteCommand, RewriteReceipt, RewriteSilver};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
-use lakewright_storage::keyindex::{Entry, KeyIndex, Merged, RunWriter, State};
+use lakewright_storage::keyindex::{Entry, KeyIndex, LayerWriter, Merged, Ordinals, State};
 use lakewright_storage::parquet::Profile;
-use lakewright_storage::paths::{Key, SilverPart};
 use lakewright_storage::silver::{conform, live_rows, Copies, SilverContext};
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::{BucketState, DataFile, SilverDelta};
@@ -119,7 +118,7 @@ impl BucketRewrite {
         Ok(output)
     }
 
-    /// Rewrites the key index as one run and commits. `tombstone` returns the entry to store for
+    /// Rewrites the key index as one layer and commits. `tombstone` returns the entry to store for
     /// each existing tombstone, and for each removed row, whose entry is still `State::Live`.
     pub async fn commit(
         self,
@@ -139,23 +138,21 @@ impl BucketRewrite {
     ) -> Result<RewriteSilver> {
         let (context, runs) = (&self.context, &self.state.index);
         let index = KeyIndex::open(&context.store, runs, &context.blocks).await?;
-        let (tenant, entity, file) = (context.tenant, context.name.clone(), FileId::generate());
-        let path = Key::Silver { tenant, entity, part: SilverPart::Index, file }.to_string();
         let order = runs.last().map_or(0, |run| run.level_order) + 1;
         let expected = runs.iter().map(|run| run.entries).sum();
-        let mut writer = RunWriter::new(&context.store, file, path, order, expected);
-        let (mut entries, mut is_empty) = (Merged::open(index.runs()).await?, true);
+        // The bounds of the ordinals could reveal an erased key.
+        let ordinals = if receipt.is_some() { Ordinals::ANY } else { Ordinals::of_runs(runs) };
+        let target = context.index_target();
+        let mut writer = LayerWriter::new(&target, order, expected, ordinals);
+        let mut entries = Merged::open(index.runs()).await?;
         while let Some(entry) = entries.next().await? {
             let state = self.relocate(entry.state);
             let kept = if state == State::Tombstone { tombstone(entry) } else { Some(entry) };
             if let Some(entry) = kept {
                 writer.add(&Entry { state, ..entry }).await?;
-                is_empty = false;
             }
         }
-        if !is_empty {
-            self.delta.index_added.push(writer.finish().await?);
-        }
+        self.delta.index_added = writer.finish().await?;
         self.delta.index_removed = runs.iter().map(|run| run.id).collect();
         let command = RewriteSilver {
             table: self.table.id,

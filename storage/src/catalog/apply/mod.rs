@@ -16,6 +16,7 @@ mod deletions;
 mod erasures;
 mod fold;
 mod gold;
+mod index;
 mod ingest;
 mod keys;
 mod lifecycle;
@@ -180,6 +181,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::PutPack(p) => tables::put_pack(tx, p),
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
         Command::PinViews(c) => views::pin(tx, c),
+        Command::Index(c) => index::apply(tx, c),
         Command::Lifecycle(c) => lifecycle::apply(tx, c),
         Command::Publish(c) => publish::apply(tx, c),
         Command::Rewrite(c) => rewrite::apply(tx, c),
@@ -235,6 +237,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
             rebuilds::request(tx, *tenant, *table, reason)
         }
         Command::CommitRebuild(c) => rebuilds::commit(tx, c),
+        Command::Rebuild(c) => rebuilds::staged(tx, c),
         Command::TakeQuota(ask) => quotas::take(tx, ask),
         Command::PutNode(node) => nodes::put(tx, node),
         Command::SetNodeState { node, state } => nodes::set_state(tx, *node, *state),

@@ -5,8 +5,7 @@ use lakewright_proto::{CommitSeq, ErrorCode, NodeId, ShardEpoch, TableId};
 use super::ingest::next_epoch;
 use super::runs::settle;
 use super::tables::{
-    add_file, check_object, current_vector, drop_object, end_vector, remove_file, table_by_id,
-    touch,
+    add_file, check_object, current_vector, end_vector, remove_file, table_by_id, touch,
 };
 use crate::catalog::command::{CommitCompaction, CommitSilver, Reply};
 use crate::catalog::keyspace::*;
@@ -209,25 +208,7 @@ pub(super) fn apply_delta(
         moved -=
             i128::from(entry.file.rows) - vector.map_or(0, |v| i128::from(v.vector.cardinality));
     }
-    for run in &delta.index_added {
-        check_object(tx, table, &run.path)?;
-        if tx.get::<IndexRuns>(&(table.id, bucket, run.id))?.is_some() {
-            return refuse(
-                ErrorCode::Conflict,
-                format!("index run {} is in the table already", run.path),
-            );
-        }
-        tx.put::<IndexRuns>(
-            &(table.id, bucket, run.id),
-            &IndexRunEntry { run: run.clone(), added: tx.version },
-        )?;
-    }
-    for id in &delta.index_removed {
-        let key = (table.id, bucket, *id);
-        let entry = tx.need::<IndexRuns>(&key, || format!("index run {id}"))?;
-        tx.remove::<IndexRuns>(&key);
-        drop_object(tx, table.id, bucket, *id, &entry.run.path)?;
-    }
+    super::index::replace_runs(tx, table, bucket, &delta.index_added, &delta.index_removed)?;
     Ok(moved)
 }
 

@@ -341,6 +341,9 @@ pub(super) fn forget_files(tx: &mut Tx<'_>, files: &[(u64, FileId)]) -> Result<R
             continue;
         };
         tx.remove::<Dropped>(key);
+        if tx.has::<ReplacedRuns>(key)? {
+            tx.remove::<ReplacedRuns>(key);
+        }
         if tx.has::<FileTiers>(&(dropped.table, key.1))? {
             tx.remove::<FileTiers>(&(dropped.table, key.1));
         }

@@ -4,7 +4,7 @@ use std::fmt;
 
 use lakewright_proto::TenantId;
 
-use super::Command;
+use super::{Command, RebuildCommand};
 use crate::catalog::records::Status;
 
 /// Shows a command's kind and subject, but never its payload.
@@ -41,6 +41,7 @@ impl fmt::Display for Command {
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
             Self::PinViews(c) => f.write_str(&c.action),
+            Self::Index(c) => write!(f, "{c}"),
             Self::Lifecycle(c) => write!(f, "{c}"),
             Self::Publish(c) => write!(f, "{c}"),
             Self::Rewrite(c) => write!(f, "{c}"),
@@ -105,6 +106,10 @@ impl fmt::Display for Command {
             Self::RequestRebuild { table, .. } => write!(f, "ask for a rebuild of table {table}"),
             Self::CommitRebuild(c) => {
                 write!(f, "commit rebuild {}/{} at {}", c.table, c.bucket, c.watermark)
+            }
+            Self::Rebuild(RebuildCommand::Stage(s)) => write!(f, "stage rebuild of {}", s.table),
+            Self::Rebuild(RebuildCommand::Swap { attempt, .. }) => {
+                write!(f, "commit staged rebuild {attempt}")
             }
             Self::TakeQuota(a) => write!(f, "take {} calls of quota {}", a.calls, a.name),
             Self::PutNode(n) => write!(f, "register node {} {}", n.id, n.name),
@@ -191,6 +196,8 @@ impl Command {
                 | Self::SettleSink(_)
                 | Self::NoteLineage(..)
                 | Self::Tick
+                | Self::Index(_)
+                | Self::Rebuild(_)
                 | Self::NoteClosingCheck(_)
                 | Self::NoteProbe(..)
                 | Self::NoteResolved(..)

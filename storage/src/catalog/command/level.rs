@@ -2,14 +2,17 @@
 
 use lakewright_proto::Layer;
 
-use super::{Command, CommitRebuild};
+use super::{Command, CommitRebuild, Expired, LifecycleCommand, RewriteCommand};
 use crate::catalog::records::CONDITIONS;
+use crate::table::IndexRun;
 
 impl Command {
     /// Returns the level that every node needs for this command, or 0 if it predates levels. A
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::Index(_) | Self::Rebuild(_) => 12,
+            _ if self.added_runs().iter().any(|run| run.keys.is_some()) => 12,
             Self::Publish(_) | Self::Lifecycle(_) | Self::Subject(_) | Self::Rewrite(_) => 11,
             Self::NoteLineage(..) => 11,
             Self::CreateWebhook(w) if !w.format.is_alerts() => 11,
@@ -46,6 +49,22 @@ impl Command {
             Self::CreateSink(..) | Self::DeleteSink(..) | Self::SettleSink(_) => 6,
             Self::NoteProbe(..) => 6,
             _ => 0,
+        }
+    }
+
+    /// Returns the index runs in a command that predates level 12.
+    fn added_runs(&self) -> &[IndexRun] {
+        match self {
+            Self::CommitSilver(c) => &c.delta.index_added,
+            Self::CommitCompaction(c) => &c.delta.index_added,
+            Self::CommitLookups(c) => &c.delta.index_added,
+            Self::CommitRebuild(c) => &c.made.index,
+            Self::Rewrite(RewriteCommand::Silver(c)) => &c.delta.index_added,
+            Self::Lifecycle(LifecycleCommand::Expire(step)) => match &step.what {
+                Expired::Rows(c) => &c.delta.index_added,
+                _ => &[],
+            },
+            _ => &[],
         }
     }
 }

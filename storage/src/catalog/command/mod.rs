@@ -490,4 +490,8 @@ pub enum Command {
     Rewrite(RewriteCommand),
     /// Queues a lineage event that no other command implies.
     NoteLineage(TenantId, super::records::LineageFact),
+    /// Merges or pins key index runs.
+    Index(IndexCommand),
+    /// Commits a rebuild in stages.
+    Rebuild(RebuildCommand),
 }

@@ -134,6 +134,7 @@ impl<R: Read> KeyCollector<'_, R> {
             Files,
             DeletionVectors,
             IndexRuns,
+            RebuildStages,
             Manifests,
             EndedFiles,
             EndedVectors,

@@ -190,6 +190,7 @@ impl View<'_> {
             deletion_vectors: vectors.collect(),
             index,
             live_rows: b.live_rows,
+            pin: self.store().pins.pin(table, self.version()?),
         })
     }
 

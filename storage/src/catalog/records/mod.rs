@@ -5,6 +5,7 @@ mod cluster;
 mod control;
 mod gold;
 mod history;
+mod index;
 mod ingest;
 mod lifecycle;
 mod lineage;
@@ -32,6 +33,7 @@ pub use control::{
 };
 pub use gold::{GoldBuild, GoldInput, Refresh};
 pub use history::{Closing, ClosingCheck, Restatement, TableEvent};
+pub use index::{BackupPin, ReplacedRun};
 pub use ingest::{
     Arrival, BronzeCommit, BronzeSource, EntityCounts, EntityLedger, LookupCommit, Run, RunMode,
     RunScope, RunStatus, RunWaits, Shard, ShardStatus, SilverCommit, BACKFILL_SHARD,

@@ -21,6 +21,7 @@ use super::packed_commits::{has_pages, merged};
 use super::tenant_changes::TenantChanges;
 use super::view::{View, ViewGuard};
 use crate::error::{Result, StorageError};
+use crate::table::IndexPins;
 
 /// Larger values are split, because sled would write them to blob files that it never syncs.
 const MAX_VALUE: usize = 48 << 10;
@@ -56,6 +57,8 @@ pub struct CatalogStore {
     version: watch::Sender<u64>,
     changed: TenantChanges,
     pub(crate) pages: PageCache,
+    /// The index versions that this process reads.
+    pub pins: IndexPins,
 }
 
 /// The Raft metadata of an export.
@@ -89,6 +92,7 @@ impl CatalogStore {
             version: watch::channel(0).0,
             changed: TenantChanges::default(),
             pages: PageCache::default(),
+            pins: IndexPins::default(),
         };
         let (_, version) = store.clock()?;
         store.changed.all(version);

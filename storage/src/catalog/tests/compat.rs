@@ -32,6 +32,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v007", 9),
     ("v008", 10),
     ("v009", 11),
+    ("v010", 12),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -344,6 +345,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     let (mut w, mut out) = everything();
     out.extend(super::compat_samples::of_level_10());
     out.extend(super::compat_samples::of_level_11());
+    out.extend(super::compat_samples::of_level_12());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
@@ -423,6 +425,7 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
             BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
             ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
             LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers,
+            ReplacedRuns, ReaderPins, BackupPins, RebuildStages,
             SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
         _ => panic!("{name} is not known"),
     }

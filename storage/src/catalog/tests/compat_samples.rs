@@ -1,12 +1,13 @@
-//! Samples of the records and commands of levels 10 and 11, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 to 12, for the tests in `compat`.
 
-use lakewright_proto::{CommandId, FileId};
+use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, ShardEpoch};
 
 use super::world::*;
 use crate::catalog::command::*;
 use crate::catalog::encode_command;
 use crate::catalog::keyspace::*;
 use crate::catalog::records::*;
+use crate::table::{BucketState, SilverDelta};
 
 fn space<S: KeySpace>(value: &S::Value) -> (String, Vec<u8>) {
     (format!("space-{}", S::NAME), S::encode(value).unwrap())
@@ -140,5 +141,44 @@ fn of_erasure() -> Vec<(String, Vec<u8>)> {
         command("Subject-advance", Command::Subject(advance)),
         command("Rewrite-pause", Command::Rewrite(pause)),
         command("Rewrite-appended", Command::Rewrite(RewriteCommand::Appended(appended))),
+    ]
+}
+
+pub(super) fn of_level_12() -> Vec<(String, Vec<u8>)> {
+    let (table, bucket, epoch, attempt) = (silver(), 0, ShardEpoch(1), id(2));
+    let (run, file) = (super::index::ranged_run(3), FileId(id(4)));
+    let delta = SilverDelta { index_added: vec![run.clone()], ..SilverDelta::default() };
+    let merge = IndexMerge { table, bucket, epoch, removed: vec![file], added: vec![run.clone()] };
+    let compaction =
+        CommitCompaction { table, bucket, epoch, inputs: vec![], delta: delta.clone() };
+    let stage = RebuildStage { table, attempt, number: 0, delta: delta.clone() };
+    let commit = Box::new(CommitRebuild {
+        table,
+        bucket,
+        epoch,
+        watermark: CommitSeq(3),
+        version: 4,
+        pack: "p1".into(),
+        made: BucketState::default(),
+        changes: vec![],
+        quality: vec![],
+        dead_letters: vec![],
+        revised: true,
+    });
+    let swap = RebuildCommand::Swap { attempt, stages: 1, commit };
+    let readers = IndexCommand::PinReaders(NodeId(1), [(table, 5)].into());
+    let entry = IndexRuns::encode(&IndexRunEntry { run, added: 5 }).unwrap();
+    vec![
+        ("space-index_runs-ranged".to_owned(), entry),
+        space::<ReplacedRuns>(&ReplacedRun { table, added: 5, removed: 6 }),
+        space::<ReaderPins>(&[(table, 5)].into()),
+        space::<BackupPins>(&BackupPin { version: 5, is_exact: true, at: 7 }),
+        space::<RebuildStages>(&(attempt, delta)),
+        command("CommitCompaction-ranged", Command::CommitCompaction(compaction)),
+        command("Index-merge", Command::Index(IndexCommand::Merge(merge))),
+        command("Index-readers", Command::Index(readers)),
+        command("Index-backup", Command::Index(IndexCommand::PinBackup(file, Some(5)))),
+        command("Rebuild-stage", Command::Rebuild(RebuildCommand::Stage(stage))),
+        command("Rebuild-swap", Command::Rebuild(swap)),
     ]
 }

@@ -247,6 +247,7 @@ impl World {
             size: 9,
             entries: rows,
             level_order: to.0,
+            keys: None,
         };
         let delta = SilverDelta {
             added,

@@ -1,5 +1,6 @@
 //! Reads for publishing, expiring and erasing stored data.
 
+mod index;
 pub mod lifecycle;
 pub mod publish;
 pub mod subject;

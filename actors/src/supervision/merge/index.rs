@@ -1,0 +1,216 @@
+//! Merges the runs of a bucket's key index beside its merge loop, under the same epoch. It takes no
+//! table lock: the catalog refuses a merge whose inputs have been replaced.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt as _;
+use lakewright_proto::{ErrorCode, ShardEpoch, TableId, TenantId};
+use lakewright_storage::catalog::command::{Command, IndexCommand, IndexMerge, INDEX_LEVEL};
+use lakewright_storage::catalog::keyspace::Buckets;
+use lakewright_storage::catalog::records::Alert;
+use lakewright_storage::catalog::{ProposeError, Read as _};
+use lakewright_storage::crash;
+use lakewright_storage::keyindex::{is_backlogged, plan_merge, run_merge, IndexTarget, MergePlan};
+use lakewright_storage::table::{BucketState, IndexRun};
+use tokio::sync::{watch, Notify};
+use tokio_util::sync::{CancellationToken, DropGuard};
+
+use crate::error::WorkError;
+use crate::services::Services;
+
+/// Consecutive failures that raise an alert.
+const ALERT_AFTER: u32 = 3;
+/// The longest wait between attempts, in seconds.
+const MAX_RETRY_S: u64 = 300;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Status {
+    Idle,
+    Merging,
+    /// Commits do not wait, because that would stop ingestion for as long as the failure lasts.
+    Failing,
+}
+
+/// The handle of a bucket's index merges. Dropping it stops them.
+pub(super) struct IndexMerger {
+    job: Arc<Job>,
+    status: watch::Receiver<Status>,
+    _stop: DropGuard,
+}
+
+struct Job {
+    services: Arc<Services>,
+    tenant: TenantId,
+    table: TableId,
+    bucket: u32,
+    epoch: ShardEpoch,
+    wake: Notify,
+    stop: CancellationToken,
+}
+
+impl IndexMerger {
+    /// Starts the job. Its task is never aborted, so that it can delete uncommitted runs.
+    pub(super) fn start(
+        services: &Arc<Services>,
+        tenant: TenantId,
+        table: TableId,
+        bucket: u32,
+        epoch: ShardEpoch,
+    ) -> Self {
+        let (wake, stop) = (Notify::new(), services.stop_merging.child_token());
+        let _stop = stop.clone().drop_guard();
+        let job = Job { services: Arc::clone(services), tenant, table, bucket, epoch, wake, stop };
+        let (job, (sender, status)) = (Arc::new(job), watch::channel(Status::Idle));
+        let work = Arc::clone(&job).run(sender).boxed();
+        services.work.spawn(services.work.clone().of_tenant(tenant, work));
+        Self { job, status, _stop }
+    }
+
+    /// Starts any merge that is due, and waits while the backlog is too large.
+    pub(super) async fn keep_up(&self) -> Result<(), WorkError> {
+        self.job.wake.notify_one();
+        let mut status = self.status.clone();
+        loop {
+            let is_merging = *status.borrow_and_update() == Status::Merging;
+            let must_wait = is_merging && is_backlogged(&self.job.state()?);
+            if !must_wait || status.changed().await.is_err() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Returns whether a merge is running or due.
+    pub(super) fn is_busy(&self) -> bool {
+        self.status.has_changed().is_ok() && *self.status.borrow() != Status::Idle
+    }
+}
+
+impl Job {
+    async fn run(self: Arc<Self>, status: watch::Sender<Status>) {
+        let mut failures = 0;
+        while !self.stop.is_cancelled() {
+            let busy = if failures < ALERT_AFTER { Status::Merging } else { Status::Failing };
+            let is_due = self.is_due();
+            status.send_replace(if matches!(is_due, Ok(false)) { Status::Idle } else { busy });
+            let outcome = match is_due {
+                Ok(true) => self.merge().boxed().await,
+                Ok(false) => {
+                    self.stop.run_until_cancelled(self.wake.notified()).await;
+                    Ok(())
+                }
+                Err(e) => Err(e),
+            };
+            match outcome {
+                Ok(()) => failures = 0,
+                Err(_) if self.stop.is_cancelled() || !self.is_owner() => return,
+                Err(e) => {
+                    failures += 1;
+                    self.back_off(failures, &e).boxed().await;
+                }
+            }
+        }
+    }
+
+    fn state(&self) -> Result<BucketState, WorkError> {
+        Ok(self.services.catalog.view().bucket_state(self.table, self.bucket)?)
+    }
+
+    fn is_due(&self) -> Result<bool, WorkError> {
+        let is_supported = self.services.catalog.supports_level(INDEX_LEVEL)?;
+        Ok(is_supported && plan_merge(&self.state()?).is_some())
+    }
+
+    fn is_owner(&self) -> bool {
+        let bucket = self.services.catalog.view().get::<Buckets>(&(self.table, self.bucket));
+        bucket.ok().flatten().is_some_and(|bucket| bucket.epoch == self.epoch)
+    }
+
+    /// Completes when the job must stop. An erasure starts a new epoch, after which no more of the
+    /// old keys may be written.
+    async fn superseded(&self) -> WorkError {
+        let mut changed = self.services.catalog.store().subscribe();
+        let fenced = async { while self.is_owner() && changed.changed().await.is_ok() {} };
+        self.stop.run_until_cancelled(fenced).await;
+        WorkError::Superseded("the index merge was stopped".into())
+    }
+
+    /// Runs and commits one merge, or deletes its output.
+    async fn merge(&self) -> Result<(), WorkError> {
+        let _turn = tokio::select! {
+            turn = self.services.index_merges.acquire() => turn,
+            e = self.superseded() => return Err(e),
+        };
+        // The state pins the inputs.
+        let (state, mut written) = (self.state()?, Vec::new());
+        let Some(plan) = plan_merge(&state) else { return Ok(()) };
+        let outcome = match self.write(&plan, &mut written).await {
+            Ok(added) => match self.commit(&plan, added).await {
+                Ok(()) => return Ok(()),
+                // The runs may be live. If they are not, the orphan sweep deletes them.
+                Err(e @ ProposeError::Unknown(_)) => return Err(e.into()),
+                // A rebuild or a commit replaced an input first.
+                Err(ProposeError::NotDone(e)) if e.code == ErrorCode::NotFound => Ok(()),
+                Err(e) => Err(e.into()),
+            },
+            Err(e) => Err(e),
+        };
+        for path in written {
+            if let Err(e) = self.services.store.delete(&path).await {
+                tracing::warn!(path, error = %e, "failed to delete an uncommitted index run");
+                break;
+            }
+        }
+        outcome
+    }
+
+    async fn write(
+        &self,
+        plan: &MergePlan,
+        written: &mut Vec<String>,
+    ) -> Result<Vec<IndexRun>, WorkError> {
+        let services = &self.services;
+        services.outages.check().map_err(WorkError::Lake)?;
+        let table = services.catalog.view().table(self.table)?.name;
+        let (store, cache) = (services.store.clone(), Arc::clone(&services.blocks));
+        let target = IndexTarget { store, cache, tenant: self.tenant, table, is_compact: true };
+        tokio::select! {
+            biased;
+            e = self.superseded() => Err(e),
+            added = run_merge(&target, plan, written).boxed() => Ok(added?),
+        }
+    }
+
+    async fn commit(&self, plan: &MergePlan, added: Vec<IndexRun>) -> Result<(), ProposeError> {
+        crash::point("index.files.written");
+        let Self { table, bucket, epoch, .. } = *self;
+        let removed = plan.inputs.iter().map(|run| run.id).collect();
+        let merge = IndexCommand::Merge(IndexMerge { table, bucket, epoch, removed, added });
+        self.services.catalog.propose("node", Command::Index(merge)).await?;
+        crash::point("index.commit.after");
+        tracing::debug!(%table, inputs = plan.inputs.len(), "index runs merged");
+        Ok(())
+    }
+
+    async fn back_off(&self, failures: u32, error: &WorkError) {
+        tracing::warn!(table = %self.table, %error, "failed to merge index runs; will retry");
+        if failures == ALERT_AFTER {
+            if let Err(e) = self.alert(error).await {
+                tracing::warn!(error = %e, "failed to raise an alert");
+            }
+        }
+        let wait = Duration::from_secs(2u64.saturating_pow(failures - 1).min(MAX_RETRY_S));
+        self.stop.run_until_cancelled(tokio::time::sleep(wait)).await;
+    }
+
+    async fn alert(&self, error: &WorkError) -> Result<(), WorkError> {
+        let name = self.services.catalog.view().table(self.table)?.name;
+        let message = format!(
+            "failed to merge the key index of silver.{name}; ingestion slows down until a retry \
+             succeeds: {error}"
+        );
+        let alert = Alert::new(self.tenant, "index_merge_failed", name.as_str(), message);
+        self.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        Ok(())
+    }
+}
