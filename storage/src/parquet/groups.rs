@@ -17,6 +17,7 @@ use parquet::file::properties::WriterProperties;
 use parquet::file::reader::{ChunkReader, Length};
 use parquet::file::writer::SerializedFileWriter;
 
+use super::constants::Constants;
 use super::pages::Pages;
 use crate::error::{Result, StorageError};
 
@@ -73,6 +74,8 @@ pub(super) struct Groups {
     open: Vec<ArrowColumnWriter>,
     /// Precompressed columns of the current row group.
     packed: Vec<(usize, Pages)>,
+    /// For each column, its rows in the current row group for as long as every batch is constant.
+    constants: Vec<Option<Constants>>,
 }
 
 /// Precompressed columns of a batch, by column index.
@@ -87,7 +90,21 @@ impl Groups {
     pub fn start(schema: &SchemaRef, properties: WriterProperties) -> Result<Self> {
         let writer = ArrowWriter::try_new(Vec::new(), schema.clone(), Some(properties))?;
         let (file, factory) = writer.into_serialized_writer()?;
-        Ok(Self { file, factory, schema: schema.clone(), open: Vec::new(), packed: Vec::new() })
+        Ok(Self {
+            file,
+            factory,
+            schema: schema.clone(),
+            open: Vec::new(),
+            packed: Vec::new(),
+            constants: Vec::new(),
+        })
+    }
+
+    /// Starts collecting a column's constants, unless the schema has a column of several leaves.
+    fn start_constants(&self, at: usize) -> Option<Constants> {
+        let leaves = self.file.schema_descr().columns();
+        let leaf = leaves.get(at).filter(|_| leaves.len() == self.schema.fields().len())?;
+        Constants::new(Arc::clone(leaf))
     }
 
     /// Appends rows. Starts a new row group if the set of precompressed columns changes.
@@ -98,6 +115,8 @@ impl Groups {
         if self.open.is_empty() {
             self.open = self.factory.create_column_writers(self.file.flushed_row_groups().len())?;
             self.packed = packed.iter().map(|(at, _)| (*at, Pages::default())).collect();
+            let columns = 0..self.schema.fields().len();
+            self.constants = columns.map(|at| self.start_constants(at)).collect();
         }
         for ((_, existing), (_, more)) in self.packed.iter_mut().zip(packed) {
             if more.rows() as usize != batch.num_rows() {
@@ -110,12 +129,22 @@ impl Groups {
         }
         let mut writers = self.open.iter_mut();
         for (at, (field, column)) in self.schema.fields().iter().zip(batch.columns()).enumerate() {
+            let mut constants = self.constants[at].take();
             if packed.iter().any(|(packed, _)| *packed == at) {
                 writers.next();
                 continue;
             }
+            if constants.as_mut().map_or(Ok(false), |earlier| earlier.push(field, column))? {
+                self.constants[at] = constants;
+                writers.next();
+                continue;
+            }
             for leaf in compute_leaves(field, column)? {
-                writers.next().ok_or_else(schema_mismatch)?.write(&leaf)?;
+                let writer = writers.next().ok_or_else(schema_mismatch)?;
+                if let Some(earlier) = &constants {
+                    earlier.replay(field, writer)?;
+                }
+                writer.write(&leaf)?;
             }
         }
         Ok(())
@@ -130,7 +159,12 @@ impl Groups {
         let packed = std::mem::take(&mut self.packed)
             .into_iter()
             .map(|(at, pages)| Ok((at, pages.chunk(&schema.column(at))?)));
-        let packed: Vec<(usize, Chunk)> = packed.collect::<Result<_>>()?;
+        let mut packed: Vec<(usize, Chunk)> = packed.collect::<Result<_>>()?;
+        for (at, constants) in std::mem::take(&mut self.constants).into_iter().enumerate() {
+            if let Some(constants) = constants {
+                packed.push((at, constants.chunk()?));
+            }
+        }
         let mut group = self.file.next_row_group()?;
         for (at, writer) in std::mem::take(&mut self.open).into_iter().enumerate() {
             match packed.iter().find(|(packed, _)| *packed == at) {
@@ -143,10 +177,17 @@ impl Groups {
     }
 
     /// Adds a whole row group.
-    pub fn add(&mut self, columns: Vec<GroupColumn>) -> Result<()> {
+    pub fn add(&mut self, mut columns: Vec<GroupColumn>) -> Result<()> {
         self.end()?;
         if columns.len() != self.schema.fields().len() {
             return Err(schema_mismatch());
+        }
+        for (at, column) in columns.iter_mut().enumerate() {
+            let GroupColumn::Values(values) = &*column else { continue };
+            let Some(mut constants) = self.start_constants(at) else { continue };
+            if constants.push(self.schema.field(at), values)? {
+                *column = GroupColumn::Chunk(Box::new(constants.chunk()?));
+            }
         }
         let mut encoded = self.encode(&columns)?.into_iter();
         let mut group = self.file.next_row_group()?;
@@ -172,6 +213,9 @@ impl Groups {
                 GroupColumn::Chunk(_) => None,
             });
         let (fields, values): (Vec<FieldRef>, Vec<&ArrayRef>) = values.unzip();
+        if values.is_empty() {
+            return Ok(Vec::new());
+        }
         let schema = Arc::new(Schema::new(fields));
         let properties = self.file.properties();
         let root = ArrowSchemaConverter::new()

@@ -1,6 +1,7 @@
 //! Immutable Parquet data files: written in a stream with bounded memory, labelled by a footer,
 //! read whole or by record address.
 
+mod constants;
 pub mod footer;
 mod groups;
 mod origin;

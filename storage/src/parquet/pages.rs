@@ -199,7 +199,7 @@ fn header(page: &Page, levels: usize, out: &mut Vec<u8>) {
     out.extend_from_slice(&[0x11, 0, 0]);
 }
 
-fn varint(mut n: u64, out: &mut Vec<u8>) {
+pub(super) fn varint(mut n: u64, out: &mut Vec<u8>) {
     while n >= 0x80 {
         out.push(n as u8 | 0x80);
         n >>= 7;

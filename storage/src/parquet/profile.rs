@@ -17,6 +17,8 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::error::Result;
 
+/// The maximum length of a text in statistics.
+pub(super) const STATISTICS_BYTES: usize = 64;
 /// Rows sampled to choose encodings.
 const SAMPLE: usize = 1_024;
 /// Average size in bytes above which strings count as long.
@@ -72,15 +74,16 @@ impl Profile {
         }
     }
 
-    /// Returns writer properties, using `sample` to choose the dictionary columns.
+    /// Returns writer properties, using `sample` to choose the dictionary columns. Delta encodings
+    /// are not used, because older versions of Iceberg's vectorized reader for Spark reject them.
     pub(super) fn properties(&self, sample: &RecordBatch) -> Result<WriterProperties> {
         let b = WriterProperties::builder()
             // Java readers ignore text statistics unless this has the form `NAME version X`.
             .set_created_by(concat!("lakewright version ", env!("CARGO_PKG_VERSION")).to_owned())
             .set_compression(Compression::ZSTD(ZstdLevel::try_new(1)?))
             .set_data_page_size_limit(1 << 20)
-            .set_statistics_truncate_length(Some(64))
-            .set_column_index_truncate_length(Some(64));
+            .set_statistics_truncate_length(Some(STATISTICS_BYTES))
+            .set_column_index_truncate_length(Some(STATISTICS_BYTES));
         let b = match self {
             Self::Bronze => {
                 // Small pages of offsets: a record is found by decoding one page of each column.
@@ -136,7 +139,8 @@ fn tune_from_sample(
         }
         let path = ColumnPath::from(field.name().as_str());
         b = b.set_column_dictionary_enabled(path.clone(), false);
-        if first.bytes / first.values > LONG {
+        // `load` finds the rows of a file by the prefix of their keys.
+        if first.bytes / first.values > LONG && field.name() != "_source_key" {
             b = b.set_column_statistics_enabled(path, EnabledStatistics::None);
         } else if compacted && !field.name().starts_with('_') {
             tried.push(path);
