@@ -1,26 +1,20 @@
 //! Flight SQL bulk ingestion. Rows are staged as uploaded files and then ingested by an ordinary
 //! connector.
 
+mod staging;
+
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use arrow::json::writer::{LineDelimited, WriterBuilder};
-use arrow_array::{BinaryViewArray, RecordBatch};
-use arrow_schema::SchemaRef;
 use async_trait::async_trait;
-use bytes::Bytes;
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_actors::packs::infer::{
-    stored, table_name, FormatHints, Inference, Sizes, Table, WholeFloats,
-};
+use lakewright_actors::packs::infer::{stored, table_name, Table};
 use lakewright_api::admin as pb;
-use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Layer, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::catalog::keyspace::OpenRuns;
 use lakewright_storage::catalog::records::Connector;
 use lakewright_storage::catalog::Read as _;
-use lakewright_storage::object::Store;
 use lakewright_storage::paths;
 use parking_lot::Mutex;
 use serde_json::{json, Value};
@@ -29,16 +23,13 @@ use uuid::Uuid;
 
 use super::service::AdminService;
 use crate::auth::{authorize, Action, Authenticator, Principal};
+use staging::Upload;
 
 /// The system tenant, whose packs are shared with all tenants.
 const SYSTEM: &str = "system";
-/// Target size of a staged file, in bytes.
-const FILE: usize = 16 << 20;
-/// Maximum staged bytes per request.
-const MAX_BYTES: usize = 8 << 30;
-/// Rows converted to JSON at a time. A small message can encode many rows.
-const SLICE: usize = 4_096;
-/// Maximum rows in replace mode, which compares all keys.
+/// The catalog level from which nodes read staged Parquet files and replace tables of any size.
+const COLUMNAR_LEVEL: u32 = 12;
+/// Maximum rows in replace mode below that level.
 const MAX_REPLACE_ROWS: u64 = 5_000_000;
 /// Permissions required for bulk ingestion.
 const ACTIONS: [Action; 3] = [Action::ManagePacks, Action::ManageConnectors, Action::RunConnectors];
@@ -72,69 +63,6 @@ struct Read {
 
 fn invalid(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
-}
-
-/// Rows being staged in the object store.
-struct Upload {
-    place: Store,
-    inference: Inference,
-    sizes: Sizes,
-    schema: Option<SchemaRef>,
-    lines: Vec<u8>,
-    bytes: usize,
-    rows: u64,
-}
-
-impl Upload {
-    async fn take(&mut self, batch: &RecordBatch) -> Result<(), Error> {
-        if self.schema.get_or_insert_with(|| batch.schema()).fields() != batch.schema_ref().fields()
-        {
-            return Err(invalid("all batches of a request must have the same schema"));
-        }
-        for first in (0..batch.num_rows()).step_by(SLICE) {
-            let slice = batch.slice(first, SLICE.min(batch.num_rows() - first));
-            tokio::task::block_in_place(|| self.add(&slice))?;
-            if self.lines.len() >= FILE {
-                self.end_file().await?;
-            }
-        }
-        Ok(())
-    }
-
-    fn add(&mut self, batch: &RecordBatch) -> Result<(), Error> {
-        self.sizes.take(batch).map_err(invalid)?;
-        let unfit = |e| invalid(format!("cannot convert the rows to JSON: {e}"));
-        // Preserve columns that contain only nulls.
-        let builder = WriterBuilder::new().with_explicit_nulls(true);
-        let builder = builder.with_encoder_factory(Arc::new(WholeFloats));
-        let mut lines = Vec::new();
-        let mut writer = builder.build::<_, LineDelimited>(&mut lines);
-        writer.write(batch).and_then(|()| writer.finish()).map_err(unfit)?;
-        drop(writer);
-        let records = lines.split(|b| *b == b'\n').filter(|line| !line.is_empty());
-        let records = BinaryViewArray::from_iter_values(records);
-        let position = SourcePosition(String::new());
-        self.inference.take(&RawBatch::new(PayloadFormat::Json, records, position));
-        self.rows += batch.num_rows() as u64;
-        self.bytes += lines.len();
-        if self.bytes > MAX_BYTES {
-            return Err(invalid(format!(
-                "bulk ingestion is limited to {} GiB of JSON per request; send the table in parts",
-                MAX_BYTES >> 30
-            )));
-        }
-        self.lines.append(&mut lines);
-        Ok(())
-    }
-
-    /// Writes the buffered rows to a file. Its name must be unique because row keys include it.
-    async fn end_file(&mut self) -> Result<(), Error> {
-        let lines = std::mem::take(&mut self.lines);
-        if !lines.is_empty() {
-            self.place.put(&format!("{}.ndjson", Uuid::now_v7()), Bytes::from(lines)).await?;
-        }
-        Ok(())
-    }
 }
 
 impl BulkIngestEndpoint {
@@ -311,43 +239,35 @@ impl BulkIngestEndpoint {
         while let Some(batch) = rows.try_next().await? {
             upload.take(&batch).await?;
         }
-        if upload.rows == 0 {
-            // A replacement needs a file, even one without records.
-            upload.lines.push(b'\n');
-        }
-        upload.end_file().await?;
-        let Some(schema) = upload.schema.filter(|schema| !schema.fields().is_empty()) else {
-            return Err(invalid("no columns were sent; bulk ingestion requires at least one"));
-        };
-        if to.existing == IfExists::Replace && upload.rows > MAX_REPLACE_ROWS {
+        let (table, sent) = upload.finish(&to.table).await?;
+        let is_limited = !self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        if to.existing == IfExists::Replace && is_limited && sent > MAX_REPLACE_ROWS {
             let message = format!(
-                "replace mode is limited to {MAX_REPLACE_ROWS} rows; append to a new table instead"
+                "replace mode is limited to {MAX_REPLACE_ROWS} rows until all nodes are upgraded"
             );
             return Err(invalid(message));
         }
-        let table = upload.inference.finish(&to.table, FormatHints::default());
-        let table = table.typed(&schema, &upload.sizes);
         let (_held, known) = self.lock_table(by, &to.table)?;
         // Another client may have created the table during the upload.
         self.check(by, to)?;
         self.pin(by, &table).await?;
         self.connect(by, (&to.table, name), (to.existing, known)).await?;
         let Read { records, rejected } = self.read(by, &to.table).await?;
-        if records < upload.rows {
+        if records < sent {
             let message = format!(
-                "only {records} of {} rows were ingested because of a concurrent write to {}",
-                upload.rows, to.table
+                "only {records} of {sent} rows were ingested because of a concurrent write to {}",
+                to.table
             );
             return Err(Error::new(ErrorCode::UnknownOutcome, message));
         }
         if rejected > 0 {
             return Err(invalid(format!(
-                "{rejected} of {} rows were rejected and the rest were written to {}; see \
+                "{rejected} of {sent} rows were rejected and the rest were written to {}; see \
                  `lakewright deadletter list`",
-                upload.rows, to.table
+                to.table
             )));
         }
-        Ok(upload.rows)
+        Ok(sent)
     }
 }
 
@@ -382,15 +302,8 @@ impl BulkIngest for BulkIngestEndpoint {
         let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
         let place =
             self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
-        let upload = Upload {
-            place: place.clone(),
-            inference: Inference::default(),
-            sizes: Sizes::default(),
-            schema: None,
-            lines: Vec::new(),
-            bytes: 0,
-            rows: 0,
-        };
+        let allows_parquet = self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        let upload = Upload::new(place.clone(), allows_parquet);
         let written = self.write(&by, &to, &upload_name, upload, rows).await;
         if matches!(&written, Err(e) if e.code == ErrorCode::UnknownOutcome) {
             // A run may still need the files. Uploads expire after a day.

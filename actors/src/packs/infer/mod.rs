@@ -7,11 +7,14 @@ pub mod stored;
 mod types;
 pub mod yaml;
 
+use arrow_array::RecordBatch;
+use arrow_schema::ArrowError;
 use lakewright_connector::{KeyPath, RawBatch};
 
 pub use names::{column_name, distinct, stream_table_name, table_name};
 pub use types::{
-    Ambiguity, DayPosition, DecimalSeparator, Field, FormatHints, Kind, Sizes, WholeFloats,
+    is_flat, text_lengths, Ambiguity, DayPosition, DecimalSeparator, Field, FormatHints, Kind,
+    Relevant, Sizes,
 };
 
 /// An inferred table.
@@ -55,6 +58,20 @@ impl Inference {
     /// value, so that the caller can verify a key.
     pub fn take_with(&mut self, batch: &RawBatch, each: impl FnMut(u64, usize, &str)) {
         self.columns.take(batch, each);
+    }
+
+    /// Examines rows whose schema [`is_flat`], and passes the values of the `wanted` columns to
+    /// `each`. The table equals that of their JSON, unless [`Relevant::All`] values affect it.
+    ///
+    /// # Errors
+    /// Fails if the rows have no JSON form.
+    pub fn take_rows(
+        &mut self,
+        rows: &RecordBatch,
+        wanted: impl Fn(usize) -> bool,
+        each: impl FnMut(u64, usize, &str),
+    ) -> Result<(), ArrowError> {
+        self.columns.take_rows(rows, wanted, each)
     }
 
     /// Returns the number of records examined.

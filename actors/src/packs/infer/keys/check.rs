@@ -82,6 +82,12 @@ impl KeyCheck {
         }
     }
 
+    /// Returns whether the check needs the values of a column.
+    #[inline]
+    pub fn reads(&self, column: usize) -> bool {
+        self.compares_content || self.columns.contains(&column)
+    }
+
     /// Examines a value.
     pub fn take(&mut self, record: u64, column: usize, text: &str) {
         let is_key = self.columns.contains(&column);

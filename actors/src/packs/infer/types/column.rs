@@ -56,6 +56,8 @@ pub struct Column {
     shapes: Vec<u64>,
     /// A bit for each of [`ANSWERS`] that occurs, and a ninth for any other value.
     answers: u16,
+    /// A bit for each [`Layout`] whose further values cannot change the formats or sizes.
+    settled: [u64; 32],
 }
 
 impl Column {
@@ -66,6 +68,26 @@ impl Column {
     pub fn declare(&mut self, declared: DeclaredType) {
         if !self.declared.contains(&declared) {
             self.declared.push(declared);
+        }
+    }
+
+    /// Examines a CSV cell like [`Self::take`], but skips most of the work for a common layout.
+    pub fn take_cell(&mut self, text: &str) {
+        let Some(layout) = Layout::of(text.as_bytes()) else {
+            return self.take(Origin::Untyped, text);
+        };
+        let (word, bit) = (layout.index / 64, 1_u64 << (layout.index % 64));
+        if self.settled[word] & bit != 0 {
+            self.values += 1;
+            if layout.is_fraction {
+                self.numbers.take_spelling(text);
+            }
+            return;
+        }
+        self.take(Origin::Untyped, text);
+        // Formats are only ever ruled out, so this remains true.
+        if self.times.patterns.is_empty() {
+            self.settled[word] |= bit;
         }
     }
 
@@ -139,6 +161,37 @@ impl Column {
     }
 }
 
+/// The [`shape`] of a short plain number, or of an ISO date that is valid in any month.
+struct Layout {
+    /// A number below 2,048 that identifies the shape.
+    index: usize,
+    is_fraction: bool,
+}
+
+impl Layout {
+    fn of(text: &[u8]) -> Option<Self> {
+        let digits = text.strip_prefix(b"-").unwrap_or(text);
+        let first = digits.first().filter(|b| b.is_ascii_digit() && text.len() < 16)?;
+        let first = usize::from(first - b'0').min(2);
+        let whole = digits.iter().take_while(|b| b.is_ascii_digit()).count();
+        let are_digits = |part: &[u8]| part.iter().all(u8::is_ascii_digit);
+        let is_within =
+            |pair: [u8; 2], last: [u8; 2]| are_digits(&pair) && (*b"01"..=last).contains(&pair);
+        let is_fraction = match digits[whole..] {
+            [] => false,
+            [b'.', ref places @ ..] if are_digits(places) => true,
+            [b'-', m0, m1, b'-', d0, d1] if whole == 4 && text.len() == 10 && first > 0 => {
+                let is_valid = is_within([m0, m1], *b"12") && is_within([d0, d1], *b"28");
+                // No number has these indexes, because it has at least one digit.
+                return is_valid.then_some(Self { index: first, is_fraction: false });
+            }
+            _ => return None,
+        };
+        let sign = text.len() - digits.len();
+        Some(Self { index: ((whole * 16 + digits.len()) * 2 + sign) * 3 + first, is_fraction })
+    }
+}
+
 /// Hashes a text with its digits masked, except a leading 0 or 1.
 fn shape(origin: Origin, text: &str) -> u64 {
     let mut is_first = true;
@@ -147,4 +200,30 @@ fn shape(origin: Origin, text: &str) -> u64 {
         is_first &= !byte.is_ascii_digit();
         (hash ^ u64::from(if is_masked { b'9' } else { byte })).wrapping_mul(0x100_0000_01b3)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn cells_are_examined_like_other_values(
+            cells in prop_oneof![
+                prop::collection::vec(r"-?[1-3][01]?(\.[015]{1,3})?", 1..40),
+                prop::collection::vec(r"-?[0-2]{1,2}([.,][01]{0,3})?|n/a|[12][05]{9}", 1..20),
+                prop::collection::vec("[129]0[02]4-(01|02|12|13)-(0[0-9]|2[0-9])", 1..6),
+            ],
+        ) {
+            let (mut fast, mut plain) = (Column::new("v"), Column::new("v"));
+            for cell in &cells {
+                fast.take_cell(cell);
+                plain.take(Origin::Untyped, cell);
+            }
+            fast.settled = plain.settled;
+            prop_assert_eq!(format!("{:?}", fast), format!("{:?}", plain));
+        }
+    }
 }

@@ -3,7 +3,11 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use arrow::json::writer::EncoderOptions;
+use arrow_array::RecordBatch;
+use arrow_schema::ArrowError;
 use lakewright_connector::csv::{cells, is_null_word};
+use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{python, DeclaredColumn, PayloadFormat, RawBatch, METADATA_MEMBER};
 use serde_json::value::RawValue;
 
@@ -12,10 +16,11 @@ use super::declared::declared_kind;
 use super::field::{Ambiguity, Field, FormatHints};
 use super::guess::{guess, Guess};
 use super::kind::Kind;
+use super::rows::{with_all_digits, Values};
 use crate::packs::infer::names::{column_name, distinct};
 
 /// The maximum number of columns. Further ones are stored in `_extra`.
-const COLUMNS: usize = 2_000;
+pub const COLUMNS: usize = 2_000;
 
 /// The columns of the records examined so far, in order of first appearance.
 #[derive(Default)]
@@ -50,7 +55,7 @@ impl Columns {
             let places: Vec<_> = header.iter().map(|name| self.place(name)).collect();
             let mut found = Vec::with_capacity(places.len());
             for line in batch.payload.iter().flatten() {
-                let Ok(line) = std::str::from_utf8(line) else { continue };
+                let Ok(line) = simdutf8::basic::from_utf8(line) else { continue };
                 if cells(line, dialect, &mut found).is_err() {
                     continue;
                 }
@@ -61,7 +66,7 @@ impl Columns {
                     let is_null = cell.is_empty() || !cell.quoted && is_null_word(&cell.text);
                     let Some(at) = place.filter(|_| !is_null) else { continue };
                     if !is_malformed {
-                        self.columns[at].take(Origin::Untyped, &cell.text);
+                        self.columns[at].take_cell(&cell.text);
                     }
                     each(self.records, at, &cell.text);
                 }
@@ -78,6 +83,36 @@ impl Columns {
             let has_values = column.values > before.get(at).copied().unwrap_or(0);
             column.has_undeclared |= has_values && !declared.contains(&at);
         }
+    }
+
+    /// Examines Arrow rows, and passes the values of the `wanted` columns to `each`.
+    pub fn take_rows(
+        &mut self,
+        rows: &RecordBatch,
+        wanted: impl Fn(usize) -> bool,
+        mut each: impl FnMut(u64, usize, &str),
+    ) -> Result<(), ArrowError> {
+        let options = EncoderOptions::default();
+        let columns: Vec<_> = rows.columns().iter().map(with_all_digits).collect();
+        let mut passed = Vec::new();
+        for (field, column) in rows.schema_ref().fields().iter().zip(&columns) {
+            let Some(at) = self.place(field.name()) else { continue };
+            let mut values = Values::new(field, column, &options)?;
+            values.summarize(&mut self.columns[at])?;
+            if wanted(at) {
+                passed.push((at, values));
+            }
+        }
+        for row in 0..rows.num_rows() {
+            for (at, values) in &mut passed {
+                if let Some(text) = values.text(row)? {
+                    each(self.records, *at, text);
+                }
+            }
+            self.records += 1;
+        }
+        self.add_declared(&from_arrow(rows.schema_ref()));
+        Ok(())
     }
 
     fn take_members(

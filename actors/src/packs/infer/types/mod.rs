@@ -10,6 +10,7 @@ mod guess;
 mod kind;
 mod numbers;
 mod numeric_size;
+mod rows;
 mod times;
 mod widen;
 
@@ -17,6 +18,7 @@ pub use columns::Columns;
 pub use field::{Ambiguity, Field, FormatHints};
 pub use kind::Kind;
 pub use numbers::DecimalSeparator;
-pub use numeric_size::{Sizes, WholeFloats};
+pub use numeric_size::Sizes;
+pub use rows::{is_flat, text_lengths, Relevant};
 pub use times::DayPosition;
 pub use widen::{field_of, widen_columns};

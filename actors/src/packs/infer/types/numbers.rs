@@ -1,9 +1,11 @@
 //! Tracks the number formats that preserve all values of a column, and the digits that they need.
 
 use std::collections::HashMap;
+use std::hash::{BuildHasherDefault, Hasher};
 use std::net::Ipv4Addr;
 
 use lakewright_storage::pack::{FieldType, Format};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::numeric_size::Size;
 use crate::pipeline::values::floats::{round_trips_as_float, without_noise};
@@ -58,6 +60,20 @@ impl Reading {
     }
 }
 
+/// Hashes the keys of a small map that is searched for most cells of a file.
+#[derive(Default)]
+struct FastHasher(u64);
+
+impl Hasher for FastHasher {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 = xxh3_64_with_seed(bytes, self.0);
+    }
+
+    fn finish(&self) -> u64 {
+        self.0
+    }
+}
+
 /// Observations of a column's values as numbers.
 #[derive(Clone, Debug)]
 pub struct Numbers {
@@ -73,7 +89,7 @@ pub struct Numbers {
     units: Vec<String>,
     has_bare: bool,
     /// The number of trailing zeros, by the digits and scale of a fraction.
-    spellings: HashMap<u32, u8>,
+    spellings: HashMap<u32, u8, BuildHasherDefault<FastHasher>>,
 }
 
 impl Default for Numbers {
@@ -94,7 +110,7 @@ impl Default for Numbers {
             synonyms: None,
             units: Vec::new(),
             has_bare: false,
-            spellings: HashMap::new(),
+            spellings: HashMap::default(),
         }
     }
 }

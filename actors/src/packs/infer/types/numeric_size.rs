@@ -1,15 +1,16 @@
 //! Measures the digits of numbers, since values that overflow an exact column would become null.
 
 use std::collections::HashMap;
-use std::fmt::{Display, LowerExp, Write as _};
-use std::io::Write as _;
+use std::fmt::{Display, Write as _};
 
 use arrow::compute::cast;
-use arrow::json::writer::{Encoder, EncoderFactory, EncoderOptions, NullableEncoder};
 use arrow_array::cast::AsArray as _;
-use arrow_array::types::{Float32Type, Float64Type};
-use arrow_array::{Array, ArrayRef, ArrowPrimitiveType, RecordBatch};
-use arrow_schema::{ArrowError, DataType, FieldRef};
+use arrow_array::types::{
+    Decimal128Type, Decimal256Type, Decimal32Type, Decimal64Type, DecimalType, Float32Type,
+    Float64Type,
+};
+use arrow_array::{Array as _, ArrayRef, ArrowPrimitiveType, RecordBatch};
+use arrow_schema::DataType;
 use lakewright_storage::pack::FieldType;
 
 use super::kind::{Kind, DIGITS};
@@ -29,7 +30,7 @@ impl Sizes {
     /// Measures a batch.
     ///
     /// # Errors
-    /// Fails if a column contains an infinite value.
+    /// Fails if a column contains an infinite value, or a decimal that exceeds its precision.
     pub fn take(&mut self, batch: &RecordBatch) -> Result<(), String> {
         for (field, column) in batch.schema_ref().fields().iter().zip(batch.columns()) {
             let name = field.name();
@@ -53,6 +54,7 @@ impl Sizes {
                 Size::of_floats::<Float32Type>(&plain(DataType::Float32)?)?
             }
             exact => {
+                check_precision(&plain(exact.clone())?)?;
                 let numbers = plain(DataType::Float64)?;
                 let numbers = numbers.as_primitive::<Float64Type>().iter().flatten();
                 // Conversion to float may have rounded down.
@@ -73,6 +75,23 @@ impl Sizes {
     pub(super) fn of(&self, column: &str) -> Option<Size> {
         self.0.get(column).copied()
     }
+}
+
+/// Refuses decimals with more digits than their type declares. JSON and Parquet would cut them.
+fn check_precision(column: &ArrayRef) -> Result<(), String> {
+    fn fits<T: DecimalType>(column: &ArrayRef) -> bool {
+        column.as_primitive_opt::<T>().is_none_or(|numbers| {
+            let precision = numbers.precision();
+            numbers.iter().flatten().all(|n| T::is_valid_decimal_precision(n, precision))
+        })
+    }
+    let is_valid = fits::<Decimal32Type>(column)
+        && fits::<Decimal64Type>(column)
+        && fits::<Decimal128Type>(column)
+        && fits::<Decimal256Type>(column);
+    is_valid.then_some(()).ok_or_else(|| {
+        format!("has a value that does not fit {}; increase its precision", column.data_type())
+    })
 }
 
 impl Size {
@@ -147,42 +166,5 @@ impl Size {
         // Writing to a string cannot fail.
         let _ = write!(text, "{number}");
         Self::of_text(text).unwrap_or_default()
-    }
-}
-
-/// Encodes `1.0` as `1` in JSON. Keys are compared as strings, and pandas converts an integer
-/// column to floats if it has a null.
-#[derive(Debug)]
-pub struct WholeFloats;
-
-impl EncoderFactory for WholeFloats {
-    fn make_default_encoder<'a>(
-        &self,
-        _: &'a FieldRef,
-        array: &'a dyn Array,
-        _: &'a EncoderOptions,
-    ) -> Result<Option<NullableEncoder<'a>>, ArrowError> {
-        let encoder: Box<dyn Encoder + 'a> = match array.data_type() {
-            DataType::Float64 => Box::new(Floats(array.as_primitive::<Float64Type>().values())),
-            DataType::Float32 => Box::new(Floats(array.as_primitive::<Float32Type>().values())),
-            _ => return Ok(None),
-        };
-        Ok(Some(NullableEncoder::new(encoder, array.nulls().cloned())))
-    }
-}
-
-struct Floats<'a, N>(&'a [N]);
-
-impl<N: Copy + Display + LowerExp + Into<f64>> Encoder for Floats<'_, N> {
-    fn encode(&mut self, row: usize, out: &mut Vec<u8>) {
-        let number = self.0[row];
-        let size = number.into().abs();
-        // Writing into memory cannot fail.
-        let _ = match size {
-            _ if !size.is_finite() => write!(out, "null"),
-            0.0 => write!(out, "0"),
-            1e-6..1e20 => write!(out, "{number}"),
-            _ => write!(out, "{number:e}"),
-        };
     }
 }
