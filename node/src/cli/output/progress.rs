@@ -108,7 +108,7 @@ pub(crate) async fn wait_for_run(
     admin: &Admin,
     tenant: &str,
     id: &str,
-    mut report: impl FnMut(&str),
+    report: impl FnMut(&str),
 ) -> Result<IngestionRun, Error> {
     let target = match ctx.out.draws_progress() {
         true => ProgressDrawTarget::stderr(),
@@ -116,6 +116,17 @@ pub(crate) async fn wait_for_run(
     };
     let bars = MultiProgress::with_draw_target(target);
     let ended = follow_one(admin, tenant, id, &bars).await?;
+    finished_run(admin, tenant, &ended, report).await
+}
+
+/// Returns the run that has `ended`, and passes its alerts to `report`. Fails unless it succeeded.
+pub(crate) async fn finished_run(
+    admin: &Admin,
+    tenant: &str,
+    ended: &RunProgress,
+    mut report: impl FnMut(&str),
+) -> Result<IngestionRun, Error> {
+    let id = ended.run_id.as_str();
     ended.alerts.iter().for_each(|alert| report(&alert.message));
     if ended.status() != RunStatus::Succeeded {
         return Err(Error::new(
@@ -149,14 +160,37 @@ async fn follow_one(
     id: &str,
     bars: &MultiProgress,
 ) -> Result<RunProgress, Error> {
-    let request = FollowRunRequest { tenant: tenant.to_owned(), id: id.to_owned() };
-    let mut stream =
-        admin.clone().follow_run(request.clone()).await.map_err(|s| explain(&s))?.into_inner();
     let bar = bars.add(ProgressBar::no_length());
     bar.set_style(style(false));
     bar.enable_steady_tick(Duration::from_millis(120));
-    let mut last: Option<RunProgress> = None;
     let mut rate = Rate::default();
+    let show = |p: &RunProgress| {
+        if bar.length().is_none() {
+            if let Some(total) = p.estimated_bytes.filter(|n| *n > 0) {
+                bar.set_style(style(true));
+                bar.set_length(total);
+            }
+        }
+        bar.set_position(p.bytes);
+        bar.set_prefix(p.stream.clone());
+        bar.set_message(printable(progress_message(p, rate.of(p))).into_owned());
+    };
+    let ended = watch_run(admin, tenant, id, show).await?;
+    bar.finish();
+    Ok(ended)
+}
+
+/// Passes each progress update of a run to `show`, and returns the last one.
+pub(crate) async fn watch_run(
+    admin: &Admin,
+    tenant: &str,
+    id: &str,
+    mut show: impl FnMut(&RunProgress),
+) -> Result<RunProgress, Error> {
+    let request = FollowRunRequest { tenant: tenant.to_owned(), id: id.to_owned() };
+    let mut stream =
+        admin.clone().follow_run(request.clone()).await.map_err(|s| explain(&s))?.into_inner();
+    let mut last: Option<RunProgress> = None;
     let mut breaks = 0;
     loop {
         let p = match stream.message().await {
@@ -171,18 +205,9 @@ async fn follow_one(
             Err(s) => return Err(explain(&s)),
         };
         breaks = 0;
-        if bar.length().is_none() {
-            if let Some(total) = p.estimated_bytes.filter(|n| *n > 0) {
-                bar.set_style(style(true));
-                bar.set_length(total);
-            }
-        }
-        bar.set_position(p.bytes);
-        bar.set_prefix(p.stream.clone());
-        bar.set_message(printable(&progress_message(&p, rate.of(&p))).into_owned());
+        show(&p);
         last = Some(p);
     }
-    bar.finish();
     let last = last.filter(|p| is_over(p.status()));
     last.ok_or_else(|| {
         Error::new(

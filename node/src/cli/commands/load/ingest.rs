@@ -8,7 +8,7 @@ use lakewright_api::admin::{
     ConnectorKind, CreateConnectorRequest, GetConnectorRequest, ListDeadLettersRequest, RunMode,
     RunScope, StartRunRequest, UpdateConnectorRequest,
 };
-use lakewright_connector::names::{is_stream_of, sanitize};
+use lakewright_connector::names::is_stream_of;
 use lakewright_proto::Error;
 use serde_json::{json, Value};
 use tonic::Code;
@@ -17,7 +17,7 @@ use super::input::{Input, Spooled};
 use super::plan::Plan;
 use super::progress::Loading;
 use super::summary::{with_paths, Summary, REASONS};
-use super::upload::{self, Named};
+use super::upload::{self, Named, Sent};
 use super::{invalid, packs, preview};
 use crate::cli::client::{explain, Admin};
 use crate::cli::output::progress;
@@ -37,6 +37,8 @@ struct Method<'a> {
     stream: &'a str,
     identity: Identity,
     replaces: bool,
+    /// The run's only file, if it is already uploaded.
+    sent: Option<&'a Sent>,
 }
 
 /// Loads one file into a table whose pack is already pinned, and returns the summary.
@@ -53,7 +55,8 @@ pub(super) async fn ingest_file(
         Input { shown: table.to_owned(), path: Some(file.to_owned()), config, ..Input::default() };
     destination.row_keys(Some(&input)).await?;
     let mut summary = Summary::new(table);
-    let method = Method { stream: table, identity: Identity::Declared, replaces: false };
+    let method =
+        Method { stream: table, identity: Identity::Declared, replaces: false, sent: None };
     destination.run(&[input], method, None, &mut summary).await?;
     summary.print(ctx)?;
     Ok(json!(summary))
@@ -105,8 +108,8 @@ impl Destination<'_> {
         };
         let stream = streams.iter().find(is_own).or(streams.first());
         let stream = stream.map_or(self.table, String::as_str);
-        let method = Method { stream, identity: found.identity, replaces };
-        self.run_all(plan, method, &mut summary).await?;
+        let method = Method { stream, identity: found.identity, replaces, sent: None };
+        self.run_all(plan, Method { sent: plan.sent.as_ref(), ..method }, &mut summary).await?;
         // A merge keeps newer versions and the values of missing columns, but a replacement must
         // not. The table is emptied only now that the files are known to load.
         let lacks_columns = target.entity.fields().len() > found.table.fields.len();
@@ -167,11 +170,20 @@ impl Destination<'_> {
         loading: Option<&mut Loading>,
         summary: &mut Summary,
     ) -> Result<(), Error> {
-        // A unique name keeps concurrent loads of the same table separate.
-        let upload = format!("{}-{}", sanitize(self.table), uuid::Uuid::new_v4().simple());
-        let files = upload::names(inputs, method.identity == Identity::Position)?;
+        let (upload, files) = match method.sent.zip(inputs[0].path.as_deref()) {
+            Some((sent, path)) => {
+                let file = Named { name: sent.file.clone(), path, input: &inputs[0] };
+                (sent.upload.clone(), vec![file])
+            }
+            None => {
+                let by_path = method.identity == Identity::Position;
+                (upload::unique(self.table), upload::names(inputs, by_path)?)
+            }
+        };
         let loaded = Box::pin(async {
-            upload::send(self.ctx, self.admin, self.tenant, &upload, &files).await?;
+            if method.sent.is_none() {
+                upload::send(self.ctx, self.admin, self.tenant, &upload, &files).await?;
+            }
             self.connect(&connector_config(inputs, &upload, method)).await?;
             self.read(method.stream, &files, loading, summary).await
         })

@@ -2,6 +2,7 @@
 
 pub(crate) mod console;
 mod documents;
+mod examine;
 mod groups;
 mod ingest;
 mod input;
@@ -27,6 +28,7 @@ use crate::cli::client::{explain, Admin};
 use crate::cli::output::Format;
 use crate::cli::{local, Context};
 use documents::Collection;
+use examine::EarlyUpload;
 use groups::Group;
 use ingest::{ingest_file, Destination};
 use input::{legacy_encoding, Input, Spooled};
@@ -203,7 +205,12 @@ async fn load_all(
     let (mut loaded, mut taken) = (Vec::new(), Vec::new());
     for plan in plans {
         let destination = Destination { ctx, admin, tenant, table: &plan.group.name };
-        let mut summary = Box::pin(destination.load(&plan, args.replace)).await?;
+        let outcome = Box::pin(destination.load(&plan, args.replace)).await;
+        if let Some(sent) = plan.sent.as_ref().filter(|_| outcome.is_err()) {
+            // An upload that cannot be deleted expires.
+            let _ = Box::pin(upload::clear(admin, tenant, &sent.upload)).await;
+        }
+        let mut summary = outcome?;
         summary["skipped"] = json!(skipped);
         loaded.push(summary);
         taken.push(plan.group.name);
@@ -267,6 +274,8 @@ async fn plan_all(
     groups: Vec<Group>,
 ) -> Result<Vec<Plan>, Error> {
     let mut plans = Vec::new();
+    // The console also plans for previews, and another table could be refused after the upload.
+    let uploads_early = groups.len() == 1 && !ctx.is_embedded();
     let stems: Vec<String> =
         groups.iter().map(|g| g.short_name().unwrap_or_else(|| g.name.clone())).collect();
     for mut group in groups {
@@ -289,7 +298,15 @@ async fn plan_all(
         if existing.is_none() {
             Box::pin(super::demo::check_new_table(admin, tenant, &group.name)).await?;
         }
-        plans.push(plan::plan(ctx, tenant, args, group, existing).await?);
+        let early = match uploads_early {
+            true => Box::pin(EarlyUpload::of(&group, args, existing.as_ref())).await,
+            false => None,
+        };
+        let planning = Box::pin(plan::plan(ctx, tenant, args, group, existing));
+        plans.push(match early {
+            Some(upload) => Box::pin(upload.during(ctx.out, admin, tenant, planning)).await?,
+            None => planning.await?,
+        });
     }
     Ok(plans)
 }

@@ -6,14 +6,14 @@ use std::collections::{HashMap, HashSet};
 use lakewright_actors::packs::infer::keys::naming::{is_identifier, is_period, is_plausible};
 use lakewright_actors::packs::infer::keys::{FirstRows, Identity, Overlap, Period};
 use lakewright_actors::packs::infer::stored::Stored;
-use lakewright_actors::packs::infer::{Field, Inference};
-use lakewright_connector::RawBatch;
+use lakewright_actors::packs::infer::Field;
 use lakewright_proto::Error;
-use lakewright_storage::pack::FieldDef;
+use lakewright_storage::pack::{FieldDef, FieldType};
 
+use super::examine::any_value;
 use super::groups::Group;
 use super::input::Input;
-use super::plan::{Examined, Spellings};
+use super::plan::Examined;
 use super::{invalid, upload};
 use crate::cli::commands::sql::text_rows;
 use crate::cli::Context;
@@ -24,24 +24,24 @@ const MIN_NUMBERED_RECORDS: u64 = 3;
 const SAMPLE_ROWS: usize = 1_000;
 /// The number of stored values that are compared with the records of the same key.
 const SAMPLE_VALUES: usize = 200_000;
+/// The maximum number of key ranges in a query.
+const MAX_RANGES: usize = 16;
 
-/// Returns the SQL condition for the rows that a load would overwrite only because of their
-/// position in a file.
-fn rows_at_risk(group: &Group, found: &Examined) -> Option<String> {
-    match found.identity {
-        Identity::Position => {
-            let files = group.inputs.iter().filter_map(Input::origin);
-            let tags: Vec<_> = files.map(|path| format!("'{}'", upload::path_tag(path))).collect();
-            (!tags.is_empty())
-                .then(|| format!("split_part(_source_key, '-', 1) IN ({})", tags.join(", ")))
-        }
-        Identity::Guessed => {
-            let records = found.table.records;
-            let is_numbered = found.evidence.is_row_number && records >= MIN_NUMBERED_RECORDS;
-            is_numbered.then(|| format!("TRY_CAST(_source_key AS bigint) <= {records}"))
-        }
-        _ => None,
+/// Returns the SQL condition for the rows that came from the paths of the group's files.
+fn rows_of_files(group: &Group) -> Option<String> {
+    let files = group.inputs.iter().filter_map(Input::origin);
+    let mut tags: Vec<String> = files.map(upload::path_tag).collect();
+    if tags.is_empty() {
+        return None;
     }
+    tags.sort();
+    // The ranges are redundant, but statistics let the scan skip the rows outside them.
+    let range = |tags: &[String]| {
+        format!("_source_key BETWEEN '{}' AND '{}z'", tags[0], tags[tags.len() - 1])
+    };
+    let ranges: Vec<String> = tags.chunks(tags.len().div_ceil(MAX_RANGES)).map(range).collect();
+    let (ranges, tags) = (ranges.join(" OR "), tags.join("', '"));
+    Some(format!("({ranges}) AND split_part(_source_key, '-', 1) IN ('{tags}')"))
 }
 
 /// Fails if the files do not resemble the rows that they would overwrite. Returns any notice.
@@ -93,6 +93,29 @@ struct Comparison<'a> {
 }
 
 impl Comparison<'_> {
+    /// Returns the SQL condition for the rows that a load would overwrite only because of their
+    /// position in a file.
+    fn rows_at_risk(&self, found: &Examined) -> Option<String> {
+        let records = found.table.records;
+        let is_numbered = found.evidence.is_row_number && records >= MIN_NUMBERED_RECORDS;
+        match found.identity {
+            Identity::Position => rows_of_files(self.group),
+            Identity::Guessed if is_numbered => {
+                Some(format!("{} <= {records}", self.number(found)))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns a row's key as a SQL integer, preferably a column whose statistics limit the scan.
+    fn number(&self, found: &Examined) -> String {
+        let mut integers = self.columns.iter().filter(|c| c.0.kind == FieldType::Int);
+        match integers.find(|c| found.table.key == [c.1]) {
+            Some((def, ..)) => format!("\"{}\"", def.name),
+            None => "TRY_CAST(_source_key AS bigint)".to_owned(),
+        }
+    }
+
     /// Describes how the files differ from the rows that they would overwrite, if they are unrelated.
     async fn difference(
         &self,
@@ -100,7 +123,7 @@ impl Comparison<'_> {
         is_doubtful: bool,
     ) -> Result<Option<String>, Error> {
         let mut difference = None;
-        if let Some(condition) = rows_at_risk(self.group, found) {
+        if let Some(condition) = self.rows_at_risk(found) {
             let rows = format!("{} WHERE {condition}", self.table);
             difference = self.other_period(&rows).await?;
             if difference.is_none() && found.identity == Identity::Position {
@@ -129,10 +152,12 @@ impl Comparison<'_> {
     /// Describes the difference if the files give the same row numbers to unrelated rows.
     async fn other_rows(&self, found: &Examined) -> Result<Option<String>, Error> {
         let names: Vec<String> = self.columns.iter().map(|c| format!("\"{}\"", c.0.name)).collect();
-        let query =
-            format!(
-            "SELECT {}, _source_key FROM {} WHERE TRY_CAST(_source_key AS bigint) BETWEEN 1 AND {}",
-            names.join(", "), self.table, FirstRows::LAST
+        let query = format!(
+            "SELECT {}, _source_key FROM {} WHERE {} BETWEEN 1 AND {}",
+            names.join(", "),
+            self.table,
+            self.number(found),
+            FirstRows::LAST
         );
         let mut stored = FirstRows::default();
         for row in text_rows(self.ctx, query).await? {
@@ -148,7 +173,7 @@ impl Comparison<'_> {
 
     /// Returns a notice if the files look like a later export of rows that came from other files.
     async fn duplicates(&self, found: &Examined) -> Result<Option<String>, Error> {
-        let own = rows_at_risk(self.group, found).filter(|_| found.identity == Identity::Position);
+        let own = self.rows_at_risk(found).filter(|_| found.identity == Identity::Position);
         let identifier = self.columns.iter().find(|c| is_identifier(c.2));
         let (Some(own), Some(&(def, at, _))) = (own, identifier) else { return Ok(None) };
         let rows = format!("{} WHERE NOT ({own})", self.table);
@@ -188,27 +213,9 @@ impl Comparison<'_> {
             overlap.take(record, column, text);
             false
         };
-        self.any(take).await?;
+        let compared: Vec<usize> = columns.iter().map(|c| c.0).collect();
+        any_value(self.group, &compared, take).await?;
         Ok(overlap.finish())
-    }
-
-    /// Returns whether `test` accepts some value of the files, given its record, column and text.
-    async fn any(&self, mut test: impl FnMut(u64, usize, &str) -> bool) -> Result<bool, Error> {
-        let (mut inference, mut spellings) = (Inference::default(), Spellings::default());
-        let mut is_found = false;
-        for input in &self.group.inputs {
-            let take = |batch: RawBatch| -> Result<bool, Error> {
-                inference.take_with(&spellings.unify(batch), |record, column, text| {
-                    is_found = is_found || test(record, column, text);
-                });
-                Ok(!is_found)
-            };
-            input.read(take).await?;
-            if is_found {
-                break;
-            }
-        }
-        Ok(is_found)
     }
 
     /// Describes the difference if no date in the files lies in the period of the rows.
@@ -227,7 +234,9 @@ impl Comparison<'_> {
         }
         let is_within =
             |_: u64, at: usize, text: &str| periods.get(&at).is_some_and(|p| p.contains(text));
-        Ok((!periods.is_empty() && !self.any(is_within).await?).then_some(difference))
+        let dated: Vec<usize> = periods.keys().copied().collect();
+        let is_other = !dated.is_empty() && !any_value(self.group, &dated, is_within).await?;
+        Ok(is_other.then_some(difference))
     }
 
     /// Describes the difference if the rows have distinct identifiers and the files lack most.
@@ -245,7 +254,7 @@ impl Comparison<'_> {
         let has_half = |_: u64, index: usize, text: &str| {
             index == at && missing.remove(text.trim()) && missing.len() * 2 <= values.len()
         };
-        let is_similar = self.any(has_half).await?;
+        let is_similar = any_value(self.group, &[at], has_half).await?;
         Ok((!is_similar).then(|| format!("no longer has most of their {column} values")))
     }
 }

@@ -1,19 +1,18 @@
 //! Reads a group's files in full and plans its table, before anything is changed.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::io::IsTerminal as _;
 
-use lakewright_actors::packs::infer::keys::{
-    Choice, Evidence, FirstRows, Identity, KeyCheck, Load,
-};
-use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, spelling, Stored};
-use lakewright_actors::packs::infer::{Inference, Table};
-use lakewright_connector::RawBatch;
+use lakewright_actors::packs::infer::keys::{Choice, Evidence, FirstRows, Identity, Load};
+use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Stored};
+use lakewright_actors::packs::infer::Table;
 use lakewright_proto::Error;
 use lakewright_storage::pack::KeyScope;
 
+use super::examine::{scan, Scan};
 use super::groups::Group;
 use super::packs::other_pack;
+use super::upload::Sent;
 use super::{invalid, overwrite, preview, progress, Hints, LoadArgs};
 use crate::cli::output::{Format, Output};
 use crate::cli::Context;
@@ -40,24 +39,8 @@ pub(super) struct Plan {
     pub is_new: bool,
     /// Whether the target's pack has to be pinned.
     pub is_pack_changed: bool,
-}
-
-/// The first spelling of each CSV column, so that all files contribute to one inferred column.
-#[derive(Default)]
-pub(super) struct Spellings(HashMap<String, String>);
-
-impl Spellings {
-    pub fn unify(&mut self, mut batch: RawBatch) -> RawBatch {
-        if let Some(header) = &mut batch.csv_header {
-            let reduced: Vec<String> = header.iter().map(|name| spelling(name)).collect();
-            if reduced.iter().collect::<BTreeSet<_>>().len() == header.len() {
-                for (name, reduced) in header.iter_mut().zip(reduced) {
-                    *name = self.0.entry(reduced).or_insert_with(|| name.clone()).clone();
-                }
-            }
-        }
-        batch
-    }
+    /// The group's only file, if it was uploaded during planning.
+    pub sent: Option<Sent>,
 }
 
 /// Infers a group's table and verifies its key over every record. `ctx` allows prompts.
@@ -68,52 +51,10 @@ pub(super) async fn examine(
     hints: &Hints,
     load: Load<'_>,
 ) -> Result<Examined, Error> {
-    let spill_error = |e: std::io::Error| {
-        invalid(format!("cannot verify the key: {e}; set TMPDIR to a directory with free space"))
-    };
     let mut answers = hints.answers();
-    let (mut inference, mut spellings) = (Inference::default(), Spellings::default());
-    let (mut key, mut check) = (Vec::new(), KeyCheck::new(&[], 1));
-    // The first two files show whether row numbers identify rows.
-    let mut beginnings = [FirstRows::default(), FirstRows::default()];
     let bar = progress::examining(out, &group.name);
-    for (file, input) in group.inputs.iter().enumerate() {
-        let mut start: Option<u64> = None;
-        let take = |batch: RawBatch| -> Result<bool, Error> {
-            bar.inc(batch.records());
-            let batch = spellings.unify(batch);
-            if inference.is_empty() {
-                let mut first = Inference::default();
-                first.take_with(&batch, |_, _, _| {});
-                if first.is_empty() {
-                    return Ok(true);
-                }
-                key = load.candidate(&first.finish(&group.name, answers))?;
-                check = KeyCheck::new(&key, group.inputs.len());
-            }
-            inference.take_with(&batch, |record, column, text| {
-                check.take(record, column, text);
-                if let Some(rows) = beginnings.get_mut(file) {
-                    rows.take(record + 1 - *start.get_or_insert(record), column, text);
-                }
-            });
-            check.end_batch().map_err(spill_error)?;
-            Ok(true)
-        };
-        let notices = input.read(take).await?;
-        let failure = notices.iter().find(|n| {
-            n.kind.starts_with("bad_")
-                || matches!(n.kind, "file_unreadable" | "file_limit_exceeded")
-        });
-        if let Some(failure) = failure.filter(|_| load.replaces) {
-            return Err(invalid(format!(
-                "nothing was loaded, because --replace needs all records of every file: {}",
-                failure.message
-            )));
-        }
-        check.end_file();
-    }
-    let mut evidence = check.finish().map_err(spill_error)?;
+    let Scan { inference, key, mut evidence, beginnings } =
+        scan(group, answers, load, &bar).await?;
     let records = bar.position();
     bar.finish_and_clear();
     let mut table = inference.finish(&group.name, answers);
@@ -227,5 +168,5 @@ pub(super) async fn plan(
             found.notices.join("; ")
         )));
     }
-    Ok(Plan { group, found, target, is_new: before.is_none(), is_pack_changed })
+    Ok(Plan { group, found, target, is_new: before.is_none(), is_pack_changed, sent: None })
 }

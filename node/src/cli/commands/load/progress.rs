@@ -1,7 +1,6 @@
 //! Shows the progress of a load and its remaining time, on a terminal only.
 
 use std::collections::VecDeque;
-use std::convert::Infallible;
 use std::fmt::Write;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -9,16 +8,16 @@ use std::time::{Duration, Instant};
 use indicatif::{
     HumanCount, HumanDuration, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle,
 };
-use lakewright_api::admin::{GetRunRequest, IngestionRun};
+use lakewright_api::admin::{IngestionRun, RunProgress};
 use lakewright_proto::Error;
 
 use crate::cli::client::Admin;
-use crate::cli::output::progress::wait_for_run;
-use crate::cli::output::{Format, Output};
+use crate::cli::output::progress::{finished_run, watch_run};
+use crate::cli::output::Output;
 use crate::cli::Context;
 use crate::platform::terminal::printable;
 
-/// Interval between redraws, and between requests for a run's counts.
+/// Interval between redraws.
 const REFRESH: Duration = Duration::from_millis(250);
 /// Older samples are dropped, because the rate changes as a table grows.
 const WINDOW: Duration = Duration::from_secs(45);
@@ -96,10 +95,12 @@ pub(super) fn examining(out: Output, table: &str) -> ProgressBar {
     draw(out, bar, "examining {prefix} {spinner} {human_pos} records", Arc::default())
 }
 
-/// Shows the progress of an upload.
-pub(super) fn uploading(out: Output, bytes: u64) -> ProgressBar {
+/// Shows the progress of an upload on its hidden bar.
+pub(super) fn uploading(out: Output, bar: &ProgressBar, bytes: u64) {
     let template = "uploading {bar:12} {bytes} of {total_bytes}, {bytes_per_sec}{left}";
-    draw(out, ProgressBar::new(bytes), template, Arc::default())
+    bar.set_length(bytes);
+    bar.set_draw_target(ProgressDrawTarget::stderr());
+    draw(out, bar.clone(), template, Arc::default());
 }
 
 /// The progress of a table's load, across all of its runs.
@@ -131,41 +132,21 @@ impl Loading {
             .with_prefix(self.table.clone())
             .with_position(self.earlier);
         let bar = draw(ctx.out, bar, template, Arc::clone(&self.estimate));
-        // This format hides the bar of a single run, which is full before Silver has the rows.
-        let quiet = Context { out: Output::new(Format::Json), globals: ctx.globals.clone() };
-        let print = |alert: &str| bar.suspend(|| report(alert));
-        let request = GetRunRequest { tenant: tenant.to_owned(), id: id.to_owned() };
-        let run = tokio::select! {
-            ended = wait_for_run(&quiet, admin, tenant, id, print) => ended?,
-            never = self.watch(admin, &request, &bar), if !bar.is_hidden() => match never {},
-        };
-        self.show(&run, &bar);
-        self.earlier += run.counts.unwrap_or_default().read;
-        Ok(run)
+        let ended = watch_run(admin, tenant, id, |run| self.show(run, &bar)).await?;
+        self.earlier += ended.records;
+        finished_run(admin, tenant, &ended, |alert| bar.suspend(|| report(alert))).await
     }
 
-    async fn watch(&self, admin: &Admin, request: &GetRunRequest, bar: &ProgressBar) -> Infallible {
-        loop {
-            tokio::time::sleep(REFRESH).await;
-            // `wait_for_run` decides whether an error ends the load.
-            if let Ok(run) = admin.clone().get_run(request.clone()).await {
-                self.show(run.get_ref(), bar);
-            }
-        }
-    }
-
-    fn show(&self, run: &IngestionRun, bar: &ProgressBar) {
-        let counts = run.counts.unwrap_or_default();
-        // Several tables may map the stream, and the run waits for the slowest.
-        let unmerged = run.ledger.iter().filter_map(|e| u64::try_from(e.residue).ok()).max();
-        let done = self.earlier + counts.read.saturating_sub(unmerged.unwrap_or(0));
+    fn show(&self, run: &RunProgress, bar: &ProgressBar) {
+        // If several tables map the stream, `settling` counts a record once for each of them.
+        let done = bar.position().max(self.earlier + run.records.saturating_sub(run.settling));
         bar.set_position(done);
         // The files may have grown since they were examined.
         bar.set_length(self.total.max(done));
         bar.set_message(if !run.waits_for.is_empty() {
             format!("; waiting: {}", printable(&run.waits_for))
-        } else if counts.rejected > 0 {
-            format!("; {} rejected", HumanCount(counts.rejected))
+        } else if run.rejected > 0 {
+            format!("; {} rejected", HumanCount(run.rejected))
         } else {
             String::new()
         });
@@ -176,8 +157,6 @@ impl Loading {
 #[cfg(test)]
 mod tests {
     //! Tests for the estimate and the counts that it uses.
-
-    use lakewright_api::admin::{LedgerEntry, RunCounts};
 
     use super::*;
 
@@ -227,11 +206,7 @@ mod tests {
 
     #[test]
     fn records_count_only_once_they_are_merged() {
-        let run = IngestionRun {
-            counts: Some(RunCounts { read: 500, ..RunCounts::default() }),
-            ledger: [300, 100].map(|residue| LedgerEntry { residue, ..Default::default() }).into(),
-            ..IngestionRun::default()
-        };
+        let run = RunProgress { records: 500, settling: 300, ..RunProgress::default() };
         let bar = ProgressBar::hidden();
         Loading { earlier: 50, ..Loading::new("events", 1000) }.show(&run, &bar);
         assert_eq!((bar.position(), bar.length()), (250, Some(1000)));

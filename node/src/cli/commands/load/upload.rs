@@ -4,9 +4,12 @@ use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
 use futures::stream;
+use indicatif::ProgressBar;
 use lakewright_api::admin::UploadFileRequest;
+use lakewright_connector::names::sanitize;
 use lakewright_proto::Error;
 use sha2::{Digest as _, Sha256};
+use tokio_util::sync::CancellationToken;
 
 use super::input::{read_error, Input};
 use super::{invalid, progress};
@@ -21,6 +24,21 @@ pub(super) struct Named<'a> {
     pub name: String,
     pub path: &'a Path,
     pub input: &'a Input,
+}
+
+/// A file that is already uploaded.
+pub(super) struct Sent {
+    pub upload: String,
+    pub file: String,
+}
+
+/// Returns a new upload name, which keeps concurrent loads of the same table separate.
+pub(super) fn unique(table: &str) -> String {
+    format!("{}-{}", sanitize(table), uuid::Uuid::new_v4().simple())
+}
+
+pub(super) fn size(file: &Path) -> u64 {
+    std::fs::metadata(file).map_or(0, |m| m.len())
 }
 
 /// Returns the prefix that makes a file name unique across directories.
@@ -68,42 +86,55 @@ pub(super) async fn send(
     name: &str,
     files: &[Named<'_>],
 ) -> Result<(), Error> {
-    let size = |f: &Path| std::fs::metadata(f).map_or(0, |m| m.len());
-    let bar = progress::uploading(ctx.out, files.iter().map(|file| size(file.path)).sum());
-    for named in files {
-        let path = named.path;
-        let file = std::fs::File::open(path).map_err(|e| read_error(path, &e))?;
-        let first = UploadFileRequest {
-            tenant: tenant.to_owned(),
-            upload: name.to_owned(),
-            file: named.name.clone(),
-            ..Default::default()
-        };
-        let shown = bar.clone();
-        let pieces = stream::unfold((file, Some(first)), move |(mut file, first)| {
-            let mut data = vec![0; CHUNK_BYTES];
-            let mut n = 0;
-            while n < data.len() {
-                match file.read(&mut data[n..]) {
-                    Ok(0) | Err(_) => break,
-                    Ok(k) => n += k,
-                }
-            }
-            data.truncate(n);
-            shown.inc(n as u64);
-            let is_over = n == 0 && first.is_none();
-            let message = UploadFileRequest { data, ..first.unwrap_or_default() };
-            async move { (!is_over).then_some((message, (file, None))) }
-        });
-        let sent = admin.clone().upload_file(pieces).await.map_err(|s| explain(&s))?.into_inner();
-        if sent.bytes != size(path) {
-            return Err(invalid(format!(
-                "{} changed during the upload; load it again",
-                path.display()
-            )));
-        }
+    let (bar, never) = (ProgressBar::hidden(), CancellationToken::new());
+    progress::uploading(ctx.out, &bar, files.iter().map(|file| size(file.path)).sum());
+    for file in files {
+        send_file(admin, tenant, name, file, &bar, &never).await?;
     }
     bar.finish_and_clear();
+    Ok(())
+}
+
+/// Stores one file in the upload `name`. After `stop`, it ends the file early and fails.
+pub(super) async fn send_file(
+    admin: &Admin,
+    tenant: &str,
+    name: &str,
+    named: &Named<'_>,
+    bar: &ProgressBar,
+    stop: &CancellationToken,
+) -> Result<(), Error> {
+    let path = named.path;
+    let file = std::fs::File::open(path).map_err(|e| read_error(path, &e))?;
+    let first = UploadFileRequest {
+        tenant: tenant.to_owned(),
+        upload: name.to_owned(),
+        file: named.name.clone(),
+        ..Default::default()
+    };
+    let (shown, stop) = (bar.clone(), stop.clone());
+    let pieces = stream::unfold((file, Some(first)), move |(mut file, first)| {
+        let mut data = vec![0; CHUNK_BYTES];
+        let mut n = 0;
+        while n < data.len() && !stop.is_cancelled() {
+            match file.read(&mut data[n..]) {
+                Ok(0) | Err(_) => break,
+                Ok(k) => n += k,
+            }
+        }
+        data.truncate(n);
+        shown.inc(n as u64);
+        let is_over = n == 0 && first.is_none();
+        let message = UploadFileRequest { data, ..first.unwrap_or_default() };
+        async move { (!is_over).then_some((message, (file, None))) }
+    });
+    let sent = admin.clone().upload_file(pieces).await.map_err(|s| explain(&s))?.into_inner();
+    if sent.bytes != size(path) {
+        return Err(invalid(format!(
+            "{} changed during the upload; load it again",
+            path.display()
+        )));
+    }
     Ok(())
 }
 

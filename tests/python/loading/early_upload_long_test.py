@@ -1,0 +1,29 @@
+"""A large file is uploaded while it is examined, and no upload outlives its load."""
+
+from .loader import Loader
+
+ROWS = 1_700
+
+
+def lines(*last: str) -> str:
+    rows = [f"V-{n},{n},{'x' * 10_000}" for n in range(ROWS)]
+    return " / ".join(["id,n,note", *rows, *last])
+
+
+def uploads(loader: Loader) -> list[str]:
+    return [str(path) for path in loader.node.dir.rglob("*.csv")]
+
+
+def test_a_keyed_file_is_loaded_or_refused(loader: Loader) -> None:
+    assert loader.load("visits.csv", lines())["key"] == ["id"]
+    assert "it is not unique" in loader.refusal("visits.csv", lines("V-0,-1,y"))
+    assert uploads(loader) == []
+    assert loader.values("visits") == list(range(ROWS))
+
+
+def test_a_file_whose_key_fails_late_still_replaces_its_rows(loader: Loader) -> None:
+    assert loader.load("views.csv", lines("V-0,-1,y", "V-0,-2,y"))["key"] == []
+    summary = loader.load("views.csv", lines("V-0,-3,y"))
+    assert [summary[count] for count in ("inserted", "updated", "deleted")] == [0, 1, 1]
+    assert uploads(loader) == []
+    assert loader.values("views") == [-3, *range(ROWS)]
