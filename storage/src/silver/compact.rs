@@ -1,4 +1,5 @@
-//! Compaction of Silver files. Planning is pure, and execution streams the rows.
+//! Compaction of Silver files in steps of bounded size. Planning is pure, and execution streams the
+//! rows. A file that exceeds one step is drained: its deletion vector hides the rows that have moved.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -9,167 +10,226 @@ use lakewright_proto::FileId;
 use roaring::RoaringTreemap;
 
 use super::merge::context::SilverContext;
-use super::merge::open_files::{span, Files, Rows};
-use super::merge::session::{add_run, column};
-use super::read::live_rows;
+use super::merge::open_files::{span, Files, RowLocation, Rows};
+use super::merge::session::column;
+use super::read::{except, rows_at};
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
-use crate::keyindex::{record_id, Entry, Key, KeyIndex, State};
-use crate::table::tiers::{smallest, LARGE};
+use crate::keyindex::{add_run, record_id, Entry, Key, KeyIndex, Ordinals, State};
+use crate::parquet::Span;
+use crate::paths::SilverPart;
+use crate::table::tiers::{smallest, LARGE, MAX_INPUTS};
 use crate::table::{BucketState, DataFile, SilverDelta};
 
 /// Percentage of deleted rows above which a large file is rewritten.
 const MAX_DELETED: u64 = 30;
-/// Maximum input size, which keeps each compaction short.
-const MAX_BYTES: u64 = 512 << 20;
+/// Rows from which a file counts as large. Moving a row also rewrites its index entry, which costs
+/// more than larger files of narrow rows would save.
+const LARGE_ROWS: u64 = 1 << 16;
+/// Maximum rows per step. Each holds about 160 bytes until the commit.
+const MAX_ROWS: u64 = 1 << 18;
+/// Maximum stored size of the rows of a step, which keeps it short.
+const MAX_BYTES: u64 = 4 * LARGE;
+/// Number of small files in one month at which compaction takes priority over merging.
+const BACKLOG: usize = 64;
 
 /// Files from one month to compact together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompactionPlan {
     inputs: Vec<FileId>,
+    max_rows: u64,
+    is_urgent: bool,
 }
 
 impl CompactionPlan {
     /// Creates a plan. All inputs must belong to the same month.
     pub fn of(inputs: Vec<FileId>) -> Self {
-        Self { inputs }
+        Self { inputs, max_rows: MAX_ROWS, is_urgent: false }
     }
 
     /// Returns the input files.
     pub fn inputs(&self) -> &[FileId] {
         &self.inputs
     }
+
+    /// Returns whether so many small files have accumulated that merges should wait.
+    pub fn is_urgent(&self) -> bool {
+        self.is_urgent
+    }
 }
 
-/// Plans the next compaction, if any. Prefers the month with the most small files, then a large
-/// file with many deleted rows. A small file is never compacted alone, which would rewrite it
-/// repeatedly.
+/// A small file, with the estimated size and the number of its live rows.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Small {
+    bytes: u64,
+    id: FileId,
+    rows: u64,
+}
+
+/// Returns `value * part / whole` without overflow.
+fn scale(value: u64, part: u64, whole: u64) -> u64 {
+    (u128::from(value) * u128::from(part) / u128::from(whole.max(1))) as u64
+}
+
+/// Plans the next step, if any. Prefers the month with the most small files, then a large file with
+/// many deleted rows. A small file is never compacted alone, which would rewrite it repeatedly.
 pub fn plan(state: &BucketState) -> Option<CompactionPlan> {
     let deleted: HashMap<FileId, u64> =
         state.deletion_vectors.iter().map(|v| (v.data_file, v.cardinality)).collect();
-    let mut months: BTreeMap<&str, Vec<(u64, &DataFile)>> = BTreeMap::new();
+    let mut months: BTreeMap<&str, Vec<Small>> = BTreeMap::new();
     let mut sparse = None;
     for file in &state.files {
         let deleted_rows = deleted.get(&file.id).copied().unwrap_or(0);
-        if file.size < LARGE {
-            // Estimated size of the live rows.
-            let live = u128::from(file.size) * u128::from(file.rows.saturating_sub(deleted_rows))
-                / u128::from(file.rows.max(1));
-            months.entry(&file.partition).or_default().push((live as u64, file));
-        } else if deleted_rows * 100 > file.rows * MAX_DELETED {
-            sparse = sparse.or(Some(CompactionPlan { inputs: vec![file.id] }));
+        if file.size < LARGE && file.rows < LARGE_ROWS {
+            let rows = file.rows.saturating_sub(deleted_rows);
+            let small = Small { bytes: scale(file.size, rows, file.rows), id: file.id, rows };
+            months.entry(&file.partition).or_default().push(small);
+        } else if sparse.is_none() && deleted_rows * 100 > file.rows * MAX_DELETED {
+            let max_rows = scale(file.rows, MAX_BYTES, file.size).clamp(1, MAX_ROWS);
+            sparse = Some(CompactionPlan { max_rows, ..CompactionPlan::of(vec![file.id]) });
         }
     }
     let mut months: Vec<_> = months.into_values().collect();
     months.sort_by_key(|files| std::cmp::Reverse(files.len()));
-    for mut small in months {
-        small.sort_by_key(|(live, file)| (*live, file.id));
-        let sizes: Vec<u64> = small.iter().map(|(live, _)| *live).collect();
-        let mut bytes = 0;
-        let within = small.iter().take(smallest(&sizes)).take_while(|(_, f)| {
-            bytes += f.size;
-            bytes <= MAX_BYTES
-        });
-        let inputs: Vec<FileId> = within.map(|(_, f)| f.id).collect();
-        if !inputs.is_empty() {
-            return Some(CompactionPlan { inputs });
-        }
-    }
-    sparse
+    months.into_iter().find_map(combine).or(sparse)
 }
 
-/// Writes the inputs' live rows as one file. Returns the delta and the deletion vector version read
-/// for each input (0 if it had none).
+/// Selects the smallest files of a month. Any four fit into a step, so each step leaves fewer.
+fn combine(mut files: Vec<Small>) -> Option<CompactionPlan> {
+    files.sort_unstable();
+    let sizes: Vec<u64> = files.iter().map(|file| file.bytes).collect();
+    let (mut bytes, mut rows) = (0, 0);
+    let within = files.iter().take(smallest(&sizes).min(MAX_INPUTS)).take_while(|file| {
+        (bytes, rows) = (bytes + file.bytes, rows + file.rows);
+        bytes <= MAX_BYTES && rows <= MAX_ROWS
+    });
+    let inputs: Vec<FileId> = within.map(|file| file.id).collect();
+    let is_urgent = files.len() >= BACKLOG;
+    (!inputs.is_empty()).then(|| CompactionPlan { is_urgent, ..CompactionPlan::of(inputs) })
+}
+
+/// Moves the inputs' live rows to one file, up to the plan's limit. Returns the delta and the
+/// deletion vector version read for each input (0 if it had none).
 pub async fn execute(
     context: SilverContext,
     state: &BucketState,
     plan: &CompactionPlan,
 ) -> Result<(SilverDelta, Vec<(FileId, u32)>)> {
-    let span = span(state.watermark, state.watermark);
-    let index = KeyIndex::open(&context.store, &state.index, &context.blocks).await?;
-    let mut files = Files::compacted();
-    let mut read = Vec::new();
-    let mut moved: HashMap<Key, (FileId, u32, u32, u32)> = HashMap::new();
-    let mut scratch = Vec::new();
+    let mut step = Step {
+        context: &context,
+        span: span(state.watermark, state.watermark),
+        files: Files::compacted(),
+        moves: Vec::new(),
+        ordinals: Ordinals::NONE,
+    };
+    let (mut delta, mut read) = (SilverDelta::default(), Vec::new());
     for id in &plan.inputs {
         let file = state.files.iter().find(|f| f.id == *id);
         let file = file.ok_or_else(|| {
             StorageError::corrupt("a compaction", format!("file {id} is not live"))
         })?;
-        let vector = state.deletion_vectors.iter().find(|v| v.data_file == *id);
-        let deleted = match vector {
-            Some(v) => deletion_vector::read(&context.store, v).await?,
-            None => RoaringTreemap::new(),
+        let (version, deleted) = match state.deletion_vectors.iter().find(|v| v.data_file == *id) {
+            Some(v) => (v.version, deletion_vector::read(&context.store, v).await?),
+            None => (0, RoaringTreemap::new()),
         };
-        read.push((*id, vector.map_or(0, |v| v.version)));
-        let mut live = (0..file.rows).filter(|r| !deleted.contains(*r));
-        let mut batches = live_rows(&context.store, file, &deleted, None).await?;
-        while let Some(batch) = batches.try_next().await? {
-            let was = batch.schema();
-            let mut batch = super::rebuild::verify::conform(&batch, &context.schema)?;
-            if let Some(lookups) = &context.lookups {
-                batch = lookups.fill_record_columns(&was, batch)?;
+        read.push((*id, version));
+        let room = plan.max_rows as usize - step.moves.len();
+        let rows: RoaringTreemap = except(0..file.rows, deleted.clone()).take(room).collect();
+        if rows.len() + deleted.len() < file.rows {
+            let path = context.key(SilverPart::DeletionVector, FileId::generate()).to_string();
+            let (store, hidden) = (&context.store, &deleted | &rows);
+            let vector = deletion_vector::write(store, path, *id, &file.path, version + 1, &hidden);
+            delta.deletion_vectors.push(vector.await?);
+        } else {
+            delta.removed.push(*id);
+        }
+        if !rows.is_empty() {
+            Box::pin(step.copy(file, &rows)).await?;
+        }
+    }
+    Box::pin(step.finish(state, &mut delta)).await?;
+    Ok((delta, read))
+}
+
+/// The old and new location of a row.
+struct Move {
+    key: Key,
+    from: State,
+    to: RowLocation,
+}
+
+/// The output of one step.
+struct Step<'a> {
+    context: &'a SilverContext,
+    span: Span,
+    files: Files,
+    moves: Vec<Move>,
+    ordinals: Ordinals,
+}
+
+impl Step<'_> {
+    /// Copies rows in the table's current schema.
+    async fn copy(&mut self, file: &DataFile, rows: &RoaringTreemap) -> Result<()> {
+        let (c, mut places, mut scratch) = (self.context, rows.iter(), Vec::new());
+        let mut batches = rows_at(&c.store, file, rows, None).await?;
+        while let Some(stored) = batches.try_next().await? {
+            let mut batch = super::rebuild::verify::conform(&stored, &c.schema)?;
+            if let Some(lookups) = &c.lookups {
+                batch = lookups.fill_record_columns(stored.schema_ref(), batch)?;
             }
             let scopes = column(&batch, "_key_scope")?.as_string::<i32>();
             let keys = column(&batch, "_source_key")?.as_string::<i32>();
-            let partitions =
-                column(&batch, "_partition_at")?.as_primitive::<TimestampMicrosecondType>();
-            let at = partitions.value(0);
-            let (scopes, keys) = (scopes.clone(), keys.clone());
-            let n = batch.num_rows();
-            let put =
-                files.append(&context, vec![Rows { at, rows: batch, payload: None }], span).await?;
+            let times = column(&batch, "_partition_at")?.as_primitive::<TimestampMicrosecondType>();
+            let part = Rows { at: times.value(0), rows: batch.clone(), payload: None };
+            let put = self.files.append(c, vec![part], self.span).await?;
             let (number, first) = put.first().copied().ok_or_else(|| {
                 StorageError::corrupt("a compaction", "rows were not written to any file")
             })?;
-            for row in 0..n {
-                let key = record_id(
-                    context.tenant,
-                    &context.entity,
-                    scopes.value(row),
-                    keys.value(row),
-                    &mut scratch,
-                );
-                let old = live.next().ok_or_else(|| {
-                    StorageError::corrupt(
-                        &file.path,
-                        "the file has more rows than the catalog records",
-                    )
-                })?;
-                moved.insert(key, (*id, old as u32, number, first + row as u32));
+            self.ordinals = self.ordinals.union(Ordinals::of(keys));
+            for (i, old) in (0..batch.num_rows()).zip(places.by_ref()) {
+                let key =
+                    record_id(c.tenant, &c.entity, scopes.value(i), keys.value(i), &mut scratch);
+                let from = State::Live { file: file.id, row: old as u32 };
+                self.moves.push(Move { key, from, to: (number, first + i as u32) });
             }
         }
+        if places.next().is_some() {
+            let why = "the file has fewer rows than the catalog records";
+            return Err(StorageError::corrupt(&file.path, why));
+        }
+        Ok(())
     }
-    let ids = files.ids();
-    let mut delta = SilverDelta {
-        added: files.finish(&context, span).await?,
-        removed: plan.inputs.clone(),
-        ..SilverDelta::default()
-    };
-    let mut keys: Vec<Key> = moved.keys().copied().collect();
-    keys.sort_unstable();
-    let mut entries: Vec<Entry> = Vec::with_capacity(keys.len());
-    index
-        .lookup(&keys, |entry| {
-            if let Some((file, row, number, new_row)) = moved.get(&entry.key) {
-                if entry.state == (State::Live { file: *file, row: *row }) {
-                    entries.push(Entry {
-                        state: State::Live { file: ids[*number as usize], row: *new_row },
-                        ..entry
-                    });
-                }
+
+    /// Closes the output and points the index entries to it.
+    async fn finish(self, state: &BucketState, delta: &mut SilverDelta) -> Result<()> {
+        let Self { context, span, files, mut moves, ordinals } = self;
+        let ids = files.ids();
+        delta.added = files.finish(context, span).await?;
+        moves.sort_unstable_by_key(|moved| u128::from_be_bytes(moved.key));
+        let keys: Vec<Key> = moves.iter().map(|moved| moved.key).collect();
+        let mut entries = Vec::with_capacity(keys.len());
+        let found = |entry: Entry| {
+            let moved = keys.binary_search(&entry.key).ok().map(|at| &moves[at]);
+            if let Some(Move { to: (number, row), .. }) = moved.filter(|m| m.from == entry.state) {
+                let state = State::Live { file: ids[*number as usize], row: *row };
+                entries.push(Entry { state, ..entry });
             }
-        })
-        .await?;
-    if entries.len() != moved.len() {
-        let why = format!(
-            "found {} live rows, but only {} are in the key index; run `table verify`",
-            moved.len(),
-            entries.len()
-        );
-        return Err(StorageError::corrupt(format!("table {}", context.name), why));
+        };
+        let index = KeyIndex::open(&context.store, &state.index, &context.blocks).await?;
+        index.lookup_within(&keys, ordinals, found).await?;
+        entries.sort_unstable_by_key(|entry| u128::from_be_bytes(entry.key));
+        entries.dedup_by_key(|entry| entry.key);
+        if entries.len() != keys.len() {
+            let why = format!(
+                "found {} live rows, but only {} are in the key index; run `table verify`",
+                keys.len(),
+                entries.len()
+            );
+            return Err(StorageError::corrupt(format!("table {}", context.name), why));
+        }
+        add_run(&context.index_target(), &state.index, entries, ordinals, delta).await
     }
-    entries.sort_unstable_by_key(|e| e.key);
-    add_run(&context, state, index.runs(), entries, &mut delta).await?;
-    Ok((delta, read))
 }
+
+#[cfg(test)]
+mod tests;

@@ -7,9 +7,7 @@ use arrow_array::RecordBatch;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryFutureExt, TryStreamExt};
 use object_store::path::Path;
-use parquet::arrow::arrow_reader::{
-    ArrowReaderMetadata, ArrowReaderOptions, RowSelection, RowSelector,
-};
+use parquet::arrow::arrow_reader::{ArrowReaderMetadata, ArrowReaderOptions, RowSelection};
 use parquet::arrow::async_reader::{ParquetObjectReader, ParquetRecordBatchStreamBuilder};
 use parquet::arrow::ProjectionMask;
 use parquet::file::metadata::PageIndexPolicy;
@@ -25,6 +23,9 @@ use crate::table::DataFile;
 /// Rows per batch. Wide rows take kilobytes each, and a merge reads several files at once.
 const BATCH: usize = 2_048;
 
+/// Row numbers in ascending order.
+pub(crate) type RowNumbers = Box<dyn Iterator<Item = u64> + Send>;
+
 /// Streams the live rows in file order. `columns` optionally selects top-level columns.
 pub async fn live_rows(
     store: &Store,
@@ -32,19 +33,13 @@ pub async fn live_rows(
     deleted: &RoaringTreemap,
     columns: Option<&[&str]>,
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
-    let mut selectors = Vec::new();
-    let mut at = 0u64;
-    for row in deleted {
-        if row > at {
-            selectors.push(RowSelector::select((row - at) as usize));
-        }
-        selectors.push(RowSelector::skip(1));
-        at = row + 1;
-    }
-    if at < file.rows {
-        selectors.push(RowSelector::select((file.rows - at) as usize));
-    }
-    select(store, file, selectors.into(), columns).await
+    select(store, file, except(0..file.rows, deleted.clone()), columns).await
+}
+
+/// Returns the row numbers of a range without `deleted`.
+pub(crate) fn except(rows: Range<u64>, deleted: RoaringTreemap) -> RowNumbers {
+    let is_whole = deleted.is_empty();
+    Box::new(rows.filter(move |row| is_whole || !deleted.contains(*row)))
 }
 
 /// Streams a range of an append-only table's file in order, skipping hidden rows.
@@ -54,21 +49,11 @@ pub async fn rows_between(
     rows: Range<u64>,
     columns: &[&str],
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
-    if let Some(vector) = file.hidden_vector() {
-        let mut shown = RoaringTreemap::new();
-        shown.insert_range(rows);
-        return rows_at(
-            store,
-            file,
-            &(shown - deletion_vector::read(store, &vector).await?),
-            Some(columns),
-        )
-        .await;
-    }
-    let count = rows.end.saturating_sub(rows.start);
-    let selectors =
-        vec![RowSelector::skip(rows.start as usize), RowSelector::select(count as usize)];
-    select(store, file, selectors.into(), Some(columns)).await
+    let hidden = match file.hidden_vector() {
+        Some(vector) => deletion_vector::read(store, &vector).await?,
+        None => RoaringTreemap::new(),
+    };
+    select(store, file, except(rows, hidden), Some(columns)).await
 }
 
 /// Streams the given rows in file order, reading only the pages that contain them.
@@ -78,16 +63,7 @@ pub async fn rows_at(
     rows: &RoaringTreemap,
     columns: Option<&[&str]>,
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
-    let mut selectors = Vec::new();
-    let mut at = 0u64;
-    for row in rows {
-        if row > at {
-            selectors.push(RowSelector::skip((row - at) as usize));
-        }
-        selectors.push(RowSelector::select(1));
-        at = row + 1;
-    }
-    select(store, file, selectors.into(), columns).await
+    select(store, file, Box::new(rows.clone().into_iter()), columns).await
 }
 
 /// Opens a stream in a background task that prefetches the next batch.
@@ -115,10 +91,11 @@ where
     futures::stream::unfold((take, Some(reading)), next).boxed()
 }
 
+/// Expands the selection for one row group at a time, because it can take 32 bytes per row.
 async fn select(
     store: &Store,
     file: &DataFile,
-    selection: RowSelection,
+    rows: RowNumbers,
     columns: Option<&[&str]>,
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
     let location = Path::parse(&file.path).map_err(|e| StorageError::ObjectStore(e.into()))?;
@@ -126,12 +103,30 @@ async fn select(
         ParquetObjectReader::new(store.inner().clone(), location).with_file_size(file.size);
     let options = ArrowReaderOptions::new().with_page_index_policy(PageIndexPolicy::Optional);
     let metadata = ArrowReaderMetadata::load_async(&mut reader, options).await?;
-    let mut builder = ParquetRecordBatchStreamBuilder::new_with_metadata(reader, metadata)
-        .with_batch_size(BATCH)
-        .with_row_selection(selection);
-    if let Some(columns) = columns {
-        let mask = ProjectionMask::columns(builder.parquet_schema(), columns.iter().copied());
-        builder = builder.with_projection(mask);
-    }
-    Ok(builder.build()?.map_err(crate::StorageError::from).boxed())
+    let mask = columns.map_or_else(ProjectionMask::all, |columns| {
+        ProjectionMask::columns(metadata.parquet_schema(), columns.iter().copied())
+    });
+    let (groups, mut end) = (metadata.metadata().num_row_groups(), 0_u64);
+    let mut rows = rows.peekable();
+    let open = move |group: usize| {
+        let (start, count) = (end, metadata.metadata().row_group(group).num_rows() as u64);
+        end += count;
+        let wanted = std::iter::from_fn(|| rows.next_if(|row| *row < end));
+        let ranges = wanted.map(|row| (row - start) as usize).map(|row| row..row + 1);
+        let selection = RowSelection::from_consecutive_ranges(ranges, count as usize);
+        if !selection.selects_any() {
+            return None;
+        }
+        let mut builder =
+            ParquetRecordBatchStreamBuilder::new_with_metadata(reader.clone(), metadata.clone())
+                .with_batch_size(BATCH)
+                .with_projection(mask.clone())
+                .with_row_groups(vec![group]);
+        if selection.skipped_row_count() > 0 {
+            builder = builder.with_row_selection(selection);
+        }
+        Some(builder.build())
+    };
+    let streams = futures::stream::iter((0..groups).filter_map(open));
+    Ok(streams.try_flatten().map_err(StorageError::from).boxed())
 }

@@ -25,6 +25,7 @@ const BLOCKS: usize = 4 << 20;
 /// Limits per step, which bound the pause of merges and the keys held in memory.
 const STEP_FILES: usize = 256;
 const STEP_BYTES: u64 = 256 << 20;
+const STEP_ROWS: u64 = 2_000_000;
 
 /// Row numbers by file.
 type Rows = BTreeMap<FileId, RoaringTreemap>;
@@ -38,14 +39,15 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
         let state = pass.services.catalog.view().bucket_state(table.id, bucket)?;
         let mut old = old_rows(pass, table, &state, before).await?;
         while !old.is_empty() {
-            let (mut step, mut bytes) = (Vec::new(), 0);
+            let (mut step, mut bytes, mut keys) = (Vec::new(), 0, 0);
             for file in &state.files {
-                if step.len() == STEP_FILES || bytes >= STEP_BYTES {
+                if step.len() == STEP_FILES || bytes >= STEP_BYTES || keys >= STEP_ROWS {
                     break;
                 }
                 let Some(rows) = old.remove(&file.id) else { continue };
                 if !due.spares(pass, table, file).await? {
                     bytes += file.size;
+                    keys += rows.len();
                     step.push((file.clone(), rows));
                 }
             }

@@ -15,43 +15,40 @@ use super::context::silver_context;
 use crate::error::WorkError;
 use crate::services::Services;
 
-/// The maximum compactions between merges. One merge can add files to several monthly partitions.
-const ROUNDS: usize = 4;
+/// The steps and rows after which compaction yields to waiting work. One merge can add files to
+/// several monthly partitions.
+const TURN_STEPS: usize = 4;
+const TURN_ROWS: u64 = 100_000;
 
-/// Runs a bounded number of due compactions.
+/// Compacts until nothing is due. If other work waits, it ends after one turn, unless small files
+/// accumulate faster than turns remove them.
 pub(super) async fn compact_if_due(
     services: &Arc<Services>,
     table: TableId,
     bucket: u32,
     epoch: ShardEpoch,
 ) -> Result<(), WorkError> {
-    for _ in 0..ROUNDS {
-        if !compact_once(services, table, bucket, epoch).await? {
-            return Ok(());
+    let (mut steps, mut rows) = (0, 0);
+    while !services.stop_merging.is_cancelled() {
+        let (record, state) = {
+            let view = services.catalog.view();
+            (view.table(table)?, view.bucket_state(table, bucket)?)
+        };
+        let Some(plan) = compact::plan(&candidates(services, table, &state)?) else { break };
+        let had_turn = steps >= TURN_STEPS || rows >= TURN_ROWS;
+        if had_turn && !plan.is_urgent() && services.catalog.view().has_merge_work(&record)? {
+            break;
         }
+        services.outages.check().map_err(WorkError::Lake)?;
+        tracing::debug!(table = record.name, inputs = plan.inputs().len(), "compacting");
+        let context = silver_context(services, &record, bucket, epoch)?;
+        let (delta, inputs) = compact::execute(context, &state, &plan).await?;
+        steps += 1;
+        rows += delta.added.iter().map(|file| file.rows).sum::<u64>();
+        let command = CommitCompaction { table, bucket, epoch, inputs, delta };
+        services.catalog.propose("node", Command::CommitCompaction(command)).await?;
     }
     Ok(())
-}
-
-/// Runs the most urgent compaction. Returns false if none is due.
-async fn compact_once(
-    services: &Arc<Services>,
-    table: TableId,
-    bucket: u32,
-    epoch: ShardEpoch,
-) -> Result<bool, WorkError> {
-    let (record, state) = {
-        let view = services.catalog.view();
-        (view.table(table)?, view.bucket_state(table, bucket)?)
-    };
-    let Some(plan) = compact::plan(&candidates(services, table, &state)?) else { return Ok(false) };
-    services.outages.check().map_err(WorkError::Lake)?;
-    tracing::debug!(table = record.name, inputs = plan.inputs().len(), "compacting");
-    let context = silver_context(services, &record, bucket, epoch)?;
-    let (delta, inputs) = compact::execute(context, &state, &plan).await?;
-    let command = CommitCompaction { table, bucket, epoch, inputs, delta };
-    services.catalog.propose("node", Command::CommitCompaction(command)).await?;
-    Ok(true)
 }
 
 /// Omits tiered files, unless a quarter of their rows is deleted and no early-deletion fee applies.
