@@ -1,26 +1,23 @@
 //! Implements [`SourceHost`] on the catalog and the object store.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
-use arrow_array::cast::AsArray;
-use arrow_array::types::Int64Type;
 use async_trait::async_trait;
-use futures::TryStreamExt as _;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::Inbox;
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
-use lakewright_proto::{ConnectorId, Layer, ShardId, TenantId};
+use lakewright_proto::{ConnectorId, TenantId};
 use lakewright_storage::catalog::command::{Command, Reply};
-use lakewright_storage::catalog::keyspace::{Connectors, Quotas, Shards, Tables};
-use lakewright_storage::catalog::records::{Connector, QuotaGrant, QuotaRequest, Shard};
+use lakewright_storage::catalog::keyspace::Quotas;
+use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, Shard};
 use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
-use lakewright_storage::silver::live_keys;
 use lakewright_storage::StorageError;
+
+use super::live_keys::LiveKeys;
 
 /// Gives a source access to the catalog and object store.
 pub struct NodeHost {
@@ -112,145 +109,24 @@ impl SourceHost for NodeHost {
     }
 
     async fn known(&self, request: Rows<'_>) -> Result<Known, SourceError> {
-        self.known_where(request, |_| true).await
-    }
-}
-
-impl NodeHost {
-    /// Returns the live keys that `keep` selects.
-    pub(crate) async fn known_where(
-        &self,
-        request: Rows<'_>,
-        mut keep: impl FnMut(&str) -> bool + Send,
-    ) -> Result<Known, SourceError> {
-        let states = {
-            let view = self.catalog.view();
-            let mut states = Vec::new();
-            for (_, table) in
-                view.scan::<Tables>(&(self.tenant, Layer::Silver)).map_err(read_error)?
-            {
-                let is_one = table.streams.len() == 1;
-                let is_fed = table.streams.iter().any(|stream| stream == request.stream);
-                if is_fed && (is_one || request.only.is_some()) {
-                    for bucket in 0..table.buckets {
-                        let state = view.bucket_state(table.id, bucket).map_err(read_error)?;
-                        states.push((state, is_one));
-                    }
-                }
-            }
-            states
-        };
-        let mut own = Vec::new();
-        if let Some(only) = request.only {
-            let replaced = self.catalog.view().replaced_shards(only).map_err(read_error)?;
-            own.extend(replaced.iter().map(|shard| shard.id).chain([only]));
-        }
+        let connector = (self.tenant, self.connector);
+        let mut keys =
+            LiveKeys::open(&self.catalog, &self.store, connector, request).map_err(read_error)?;
         let mut known = Known::new();
-        let mut alike = HashMap::new();
-        let mut other_streams = HashMap::new();
-        for (state, is_one) in &states {
-            let mut rows = live_keys(&self.store, state);
-            while let Some(batch) = rows.try_next().await.map_err(read_error)? {
-                let column = |name: &str| batch.column_by_name(name).ok_or_else(|| missing(name));
-                let (scopes, keys) = (
-                    column("_key_scope")?.as_string::<i32>(),
-                    column("_source_key")?.as_string::<i32>(),
-                );
-                let versions = column("_version")?.as_primitive::<Int64Type>();
-                let shards = column("_address_shard")?.as_primitive::<Int64Type>();
-                for row in 0..batch.num_rows() {
-                    let below = match scopes.value(row).strip_prefix(request.scope) {
-                        Some("") => None,
-                        Some(rest) if rest.starts_with('/') => Some(&rest[1..]),
-                        _ => continue,
-                    };
-                    if !own.is_empty() && !own.contains(&ShardId(shards.value(row) as u64)) {
-                        let shard = shards.value(row);
-                        if !is_one
-                            && self.is_other_stream(shard, request.stream, &mut other_streams)?
-                        {
-                            // A key missing from this stream may still exist in another.
-                            return Ok(Known::new());
-                        }
-                        continue;
-                    }
-                    if !self.has_matching_connector(shards.value(row), request, &mut alike)? {
-                        continue;
-                    }
-                    let key = keys.value(row);
-                    let id: Box<str> =
-                        below.map_or_else(|| key.into(), |scope| format!("{scope}/{key}").into());
-                    if keep(&id) {
-                        known.insert(id, versions.value(row));
-                    }
-                }
-                if known.len() > request.max_keys {
-                    let message = format!(
-                        "{} has more than {} existing keys, too many to compare with a full \
-                         listing; raise max_keys if the connector supports it",
-                        request.stream, request.max_keys
-                    );
-                    return Err(SourceError::Fatal(message));
-                }
+        while known.len() <= request.max_keys {
+            let mut add = |key: &str, version: i64| {
+                known.insert(key.into(), version);
+            };
+            if !keys.read(&mut add).await.map_err(read_error)? {
+                return Ok(if keys.has_other_stream() { Known::new() } else { known });
             }
         }
-        Ok(known)
+        Err(SourceError::Fatal(format!(
+            "{} has more than {} existing keys, too many to compare with a full listing; raise \
+             max_keys if the connector supports it",
+            request.stream, request.max_keys
+        )))
     }
-
-    /// Returns whether a shard belongs to another stream.
-    fn is_other_stream(
-        &self,
-        shard: i64,
-        stream: &str,
-        known: &mut HashMap<i64, bool>,
-    ) -> Result<bool, SourceError> {
-        if let Some(is_other_stream) = known.get(&shard) {
-            return Ok(*is_other_stream);
-        }
-        let found =
-            self.catalog.view().get::<Shards>(&ShardId(shard as u64)).map_err(read_error)?;
-        let is_other_stream = found.is_none_or(|found| found.stream != stream);
-        known.insert(shard, is_other_stream);
-        Ok(is_other_stream)
-    }
-
-    /// Returns whether a shard's connector, even a deleted one, has the same kind and setting.
-    fn has_matching_connector(
-        &self,
-        shard: i64,
-        request: Rows<'_>,
-        known: &mut HashMap<i64, bool>,
-    ) -> Result<bool, SourceError> {
-        let Some(setting) = request.alike else { return Ok(true) };
-        if let Some(is_alike) = known.get(&shard) {
-            return Ok(*is_alike);
-        }
-        let view = self.catalog.view();
-        let of = |id| {
-            Ok(view
-                .get::<Connectors>(&(self.tenant, id))
-                .map_err(read_error)?
-                .map(|c| (setting_of(&c, setting), c.kind)))
-        };
-        let other = match view.get::<Shards>(&ShardId(shard as u64)).map_err(read_error)? {
-            Some(shard) => of(shard.connector_id)?,
-            None => None,
-        };
-        let is_alike = other.is_some() && other == of(self.connector)?;
-        known.insert(shard, is_alike);
-        Ok(is_alike)
-    }
-}
-
-/// Returns a connector's setting, or the default.
-fn setting_of(connector: &Connector, (setting, otherwise): (&str, &str)) -> String {
-    let config: serde_json::Value =
-        serde_json::from_str(&connector.config_json).unwrap_or_default();
-    config.get(setting).and_then(|v| v.as_str()).unwrap_or(otherwise).to_owned()
-}
-
-fn missing(column: &str) -> SourceError {
-    SourceError::Fatal(format!("a Silver file has no column {column}"))
 }
 
 fn read_error(e: StorageError) -> SourceError {

@@ -1,6 +1,7 @@
 //! Starts runs by listing the source's shards, and raises alerts for failed runs.
 
 pub mod host;
+pub(crate) mod live_keys;
 mod offloaded;
 pub mod schedule;
 pub mod secrets;

@@ -1,6 +1,9 @@
 //! Deletes the rows that a complete listing lacks. Readers only state whether a listing is complete;
 //! the comparison and its safeguards are here.
 
+mod absent;
+mod sorter;
+
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
@@ -11,17 +14,17 @@ use lakewright_storage::catalog::keyspace::{Queue, Shards, Tables};
 use lakewright_storage::catalog::records::{Run, Shard};
 use lakewright_storage::catalog::Read as _;
 use parking_lot::Mutex;
-use xxhash_rust::xxh3::xxh3_64;
 
+use self::absent::{Absent, Listing};
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
-use crate::runs::host::NodeHost;
+use crate::runs::live_keys::LiveKeys;
 use crate::services::Services;
 
-/// The maximum number of keys compared.
-const MAX_KEYS: usize = 50_000_000;
-/// The maximum number of rows that one export deletes.
-const MAX_DELETES: usize = 5_000_000;
+/// The approximate size of a batch of deletes.
+const BATCH_BYTES: usize = 4 << 20;
+/// The maximum deletes of a stream that has no position yet, which must all commit together.
+const MAX_ATOMIC_DELETES: usize = 5_000_000;
 /// Deletes are refused if they exceed both this row count and this percentage.
 const DELETE_THRESHOLD: usize = 20;
 const PERCENT: usize = 20;
@@ -53,20 +56,16 @@ impl Claim {
     /// Returns why `missing` of `live` rows must not be deleted after an export of `listed` keys.
     fn objection(&self, listed: usize, missing: usize, live: usize) -> Option<String> {
         let is_limited = !(self.by_file || self.replaces || self.is_vouched);
-        let limit = if listed == 0 && missing > 0 && !self.is_vouched {
+        if listed == 0 && missing > 0 && !self.is_vouched {
             // An empty export usually indicates an upstream failure.
             return Some("the export is empty".to_owned());
-        } else if missing > MAX_DELETES {
-            MAX_DELETES.to_string()
-        } else if is_limited && missing > DELETE_THRESHOLD && missing * 100 > live * PERCENT {
-            format!("{PERCENT}%")
-        } else {
-            return None;
-        };
-        Some(format!(
-            "the export lacks {missing} of {live} rows, more than {limit}; if this is intended, \
-             delete the table and reload the export with `run start --full`"
-        ))
+        }
+        (is_limited && missing > DELETE_THRESHOLD && missing * 100 > live * PERCENT).then(|| {
+            format!(
+                "the export lacks {missing} of {live} rows, more than {PERCENT}%; if this is \
+                 intended, delete the table and reload the export with `run start --full`"
+            )
+        })
     }
 }
 
@@ -105,52 +104,33 @@ pub(super) async fn wait_until_merged(
 }
 
 /// The keys of an export, collected during validation.
-#[derive(Clone, Default)]
-pub(super) struct Export(Arc<Mutex<Keys>>);
-
-/// Keys are held as hashes. A collision between two keys keeps a row and never deletes one.
-#[derive(Default)]
-struct Keys {
-    listed: Vec<u64>,
-    /// The files that positional keys name.
-    files: Vec<u64>,
-    /// The number of records without a readable key.
-    unknown: usize,
-}
-
-fn file_of(key: &str) -> Option<u64> {
-    key.rsplit_once('#').map(|(file, _)| xxh3_64(file.as_bytes()))
-}
-
-impl Keys {
-    fn add(&mut self, key: &str) {
-        if self.listed.len() <= MAX_KEYS {
-            self.listed.push(xxh3_64(key.as_bytes()));
-            let file = file_of(key).filter(|file| self.files.last() != Some(file));
-            self.files.extend(file);
-        }
-    }
-
-    fn sorted(mut self) -> Self {
-        self.listed.sort_unstable();
-        self.files.sort_unstable();
-        self
-    }
-
-    /// Returns whether the sorted listing proves a key absent. With positional keys, it covers only
-    /// the files that were read.
-    fn lacks(&self, key: &str, by_file: bool) -> bool {
-        (!by_file || file_of(key).is_some_and(|file| self.files.binary_search(&file).is_ok()))
-            && self.listed.binary_search(&xxh3_64(key.as_bytes())).is_err()
-    }
+#[derive(Clone)]
+pub(super) struct Export {
+    listing: Arc<Mutex<Listing>>,
+    by_file: bool,
+    /// The reader's latest position, from which an unfinished export is read again.
+    position: Option<SourcePosition>,
 }
 
 impl Export {
-    /// Adds the keys of accepted and rejected records.
+    pub fn new(by_file: bool, position: Option<SourcePosition>) -> Self {
+        Self { listing: Arc::new(Mutex::new(Listing::new(by_file))), by_file, position }
+    }
+
+    /// Records a position that was passed to the committer.
+    pub fn follow(&mut self, position: &SourcePosition) {
+        self.position = Some(position.clone());
+    }
+
+    fn take(&self) -> Listing {
+        std::mem::replace(&mut *self.listing.lock(), Listing::new(self.by_file))
+    }
+
+    /// Adds the keys of accepted and rejected records. Call this on the blocking pool.
     pub fn add(&self, output: &PipelineOutput) {
         let Some(keys) = output.quality.column_by_name("source_key") else { return };
         let keys = keys.as_string::<i32>();
-        let mut own = self.0.lock();
+        let mut own = self.listing.lock();
         for key in keys {
             match key {
                 Some(key) => own.add(key),
@@ -160,10 +140,10 @@ impl Export {
     }
 
     /// Ends the export without deleting anything.
-    pub fn refuse(&self, shard: &Shard, position: SourcePosition, why: &str) -> RawBatch {
-        std::mem::take(&mut *self.0.lock());
+    pub fn refuse(&self, shard: &Shard, position: SourcePosition, why: &str) -> Ending {
+        self.take();
         let message = format!("{}: no rows were deleted because {why}", shard.stream);
-        batch(Vec::new(), position, Some(message))
+        Ending { refusal: Some(message), ..Ending::at(position) }
     }
 
     /// Ends the export without deletes, or fails if it was meant to replace the table.
@@ -172,7 +152,7 @@ impl Export {
         (shard, position): (&Shard, SourcePosition),
         replaces: bool,
         why: &str,
-    ) -> Result<RawBatch, WorkError> {
+    ) -> Result<Ending, WorkError> {
         if replaces {
             let message = format!("{}: the old rows were not removed because {why}", shard.stream);
             return Err(WorkError::Broken(message));
@@ -188,17 +168,13 @@ impl Export {
         run: &Run,
         position: SourcePosition,
         claim: Claim,
-    ) -> Result<RawBatch, WorkError> {
+    ) -> Result<Ending, WorkError> {
         let Claim { by_file, replaces, is_vouched, .. } = claim;
-        let mut keys = std::mem::take(&mut *self.0.lock());
+        let mut keys = self.take();
         claim.unread.iter().for_each(|key| keys.add(key));
-        let (listed, unknown) = (keys.listed.len(), keys.unknown);
+        let (listed, unknown) = (keys.listed, keys.unknown);
         if listed == 0 && by_file {
-            return Ok(batch(Vec::new(), position, None));
-        }
-        if listed > MAX_KEYS {
-            let why = format!("the export has more than {MAX_KEYS} keys, too many to compare");
-            return self.refuse_or_fail((shard, position), replaces, &why);
+            return Ok(Ending::at(position));
         }
         if unknown > 0 {
             let why = format!("{unknown} records in the export have no readable key");
@@ -208,78 +184,68 @@ impl Export {
             let why = "no pack maps the stream; pin a pack, then start a run with --full";
             return Ok(self.refuse(shard, position, why));
         }
-        let host = NodeHost {
-            tenant: shard.tenant_id,
-            connector: shard.connector_id,
-            catalog: services.catalog.clone(),
-            store: services.store.clone(),
-            reach: Arc::new(services.reach.clone()),
-            share: services.work.shares().of(shard.tenant_id),
-            secrets: None,
-        };
         let scope = crate::pipeline::pack_cache::key_scope(&services.catalog, shard)?;
         let (alike, only) = (None, Some(shard.id));
-        let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: MAX_KEYS };
-        let sorted = tokio::task::spawn_blocking(move || keys.sorted()).await;
-        let keys = sorted.map_err(|e| WorkError::Restart(e.to_string()))?;
-        let (mut live, mut missing) = (0, 0);
-        let is_absent = |key: &str| {
-            let is_missing = keys.lacks(key, by_file);
-            live += 1;
-            missing += usize::from(is_missing);
-            is_missing && missing <= MAX_DELETES
-        };
-        let absent = host.known_where(rows, is_absent).await?;
-        // A key that feeds several tables was counted once for each.
-        let copies = (missing.min(MAX_DELETES) / absent.len().max(1)).max(1);
-        let missing = if missing > MAX_DELETES { missing } else { absent.len() };
-        if let Some(why) = claim.objection(listed, missing, live / copies) {
+        let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
+        let connector = (shard.tenant_id, shard.connector_id);
+        let live = LiveKeys::open(&services.catalog, &services.store, connector, rows)?;
+        let absent = Box::pin(keys.compare(live)).await?;
+        if let Some(why) = claim.objection(listed, absent.missing, absent.live) {
             return self.refuse_or_fail((shard, position), replaces, &why);
         }
-        let mut deleted: Vec<&str> = absent.keys().map(AsRef::as_ref).collect();
-        deleted.sort_unstable();
-        tracing::info!(run = %run.id, stream = shard.stream, rows = deleted.len(), "deleting rows that are missing from the full export");
-        // This source may supply versions that are higher than the scan number.
-        let version = is_vouched.then(|| Int64Array::from_value(i64::MAX, deleted.len()));
-        let deleted = batch(deleted.into_iter().map(str::to_owned).collect(), position, None);
-        Ok(RawBatch { version, ..deleted })
+        if self.position.is_none() && absent.missing > MAX_ATOMIC_DELETES {
+            let why = "the stream's first export is empty; start a run with --full to confirm it";
+            return Ok(self.refuse(shard, position, why));
+        }
+        tracing::info!(run = %run.id, stream = shard.stream, rows = absent.missing, "deleting rows that are missing from the full export");
+        let (absent, before) = (Some(Box::new(absent)), self.position.clone());
+        Ok(Ending { absent, before, is_vouched, ..Ending::at(position) })
     }
 }
 
-fn batch(keys: Vec<String>, position: SourcePosition, refused: Option<String>) -> RawBatch {
-    let notice = |message| SourceNotice { kind: "absence_refused", message };
-    let payload = BinaryViewArray::from_iter_values(keys.iter().map(|_| ABSENT_PAYLOAD));
-    RawBatch {
-        operation: Some(vec![RecordOperation::Absent; keys.len()]),
-        key: Some(StringArray::from(keys)),
-        notices: refused.into_iter().map(notice).collect(),
-        ..RawBatch::new(PayloadFormat::Json, payload, position)
+/// The absence markers that end an export. Only the last batch has the position after the export,
+/// so an interruption repeats the export and loses no delete.
+pub(super) struct Ending {
+    absent: Option<Box<Absent>>,
+    before: Option<SourcePosition>,
+    after: Option<SourcePosition>,
+    refusal: Option<String>,
+    is_vouched: bool,
+}
+
+impl Ending {
+    fn at(position: SourcePosition) -> Self {
+        Self { absent: None, before: None, after: Some(position), refusal: None, is_vouched: false }
+    }
+
+    /// Returns the next batch. There is at least one, which may be empty.
+    pub async fn next(&mut self) -> Result<Option<RawBatch>, WorkError> {
+        let (mut keys, mut bytes) = (Vec::new(), 0);
+        while let Some(absent) = self.absent.as_mut().filter(|absent| absent.missing > 0) {
+            if let Some(before) = self.before.as_ref().filter(|_| bytes >= BATCH_BYTES) {
+                return Ok(Some(self.batch(keys, before.clone())));
+            }
+            let found = absent.take().await?;
+            bytes += found.iter().map(|key| key.len() + ABSENT_PAYLOAD.len()).sum::<usize>();
+            keys.extend(found);
+        }
+        Ok(self.after.take().map(|after| self.batch(keys, after)))
+    }
+
+    fn batch(&self, mut keys: Vec<String>, position: SourcePosition) -> RawBatch {
+        keys.sort_unstable();
+        let notice = |message| SourceNotice { kind: "absence_refused", message };
+        let payload = BinaryViewArray::from_iter_values(keys.iter().map(|_| ABSENT_PAYLOAD));
+        RawBatch {
+            operation: Some(vec![RecordOperation::Absent; keys.len()]),
+            // This source may supply versions that are higher than the scan number.
+            version: self.is_vouched.then(|| Int64Array::from_value(i64::MAX, keys.len())),
+            key: Some(StringArray::from(keys)),
+            notices: self.refusal.iter().cloned().map(notice).collect(),
+            ..RawBatch::new(PayloadFormat::Json, payload, position)
+        }
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn positional_keys_cover_only_the_files_that_were_read() {
-        let mut keys = Keys::default();
-        ["b.csv#1", "a#1.csv#1", "b.csv#2"].into_iter().for_each(|key| keys.add(key));
-        let keys = keys.sorted();
-        assert!(keys.lacks("b.csv#3", true) && keys.lacks("a#1.csv#2", true));
-        assert!(!keys.lacks("b.csv#2", true) && !keys.lacks("c.csv#1", true));
-        assert!(keys.lacks("c.csv#1", false));
-    }
-
-    #[test]
-    fn only_a_confirmed_listing_may_be_empty_or_much_smaller() {
-        let (plain, confirmed) = (Claim::default(), Claim { is_vouched: true, ..Claim::default() });
-        for (listed, missing, is_refused) in
-            [(1, 20, false), (800, 200, false), (79, 21, true), (0, 1, true)]
-        {
-            assert_eq!(plain.objection(listed, missing, listed + missing).is_some(), is_refused);
-            assert_eq!(confirmed.objection(listed, missing, listed + missing), None);
-        }
-        assert!(confirmed.objection(1, MAX_DELETES + 1, MAX_KEYS).is_some());
-    }
-}
+mod tests;

@@ -1,0 +1,171 @@
+//! Scans the source keys of a stream's live rows.
+
+use std::collections::HashMap;
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::RecordBatch;
+use futures::stream::{self, BoxStream};
+use futures::{StreamExt as _, TryStreamExt as _};
+use lakewright_connector::Rows;
+use lakewright_proto::{ConnectorId, Layer, ShardId, TenantId};
+use lakewright_storage::catalog::keyspace::{Connectors, Shards, Tables};
+use lakewright_storage::catalog::records::Connector;
+use lakewright_storage::catalog::{Catalog, Read as _, SilverFile};
+use lakewright_storage::error::Result;
+use lakewright_storage::object::Store;
+use lakewright_storage::silver::live_keys;
+use lakewright_storage::StorageError;
+
+/// How the shard that wrote a row relates to the request.
+#[derive(Clone, Copy)]
+enum Writer {
+    Selected,
+    Ignored,
+    OtherStream,
+}
+
+/// A scan of one snapshot, which yields the same keys in the same order when it is repeated.
+pub(crate) struct LiveKeys {
+    catalog: Catalog,
+    store: Store,
+    connector: (TenantId, ConnectorId),
+    stream: String,
+    scope: String,
+    alike: Option<(String, String)>,
+    /// The selected shards, or none to select all.
+    own: Vec<ShardId>,
+    writers: HashMap<ShardId, Writer>,
+    /// Each file, and whether several streams feed its table.
+    files: Vec<(SilverFile, bool)>,
+    opened: usize,
+    batches: BoxStream<'static, Result<RecordBatch>>,
+    has_other_stream: bool,
+}
+
+impl LiveKeys {
+    /// Starts a scan of the current snapshot.
+    pub fn open(
+        catalog: &Catalog,
+        store: &Store,
+        connector: (TenantId, ConnectorId),
+        request: Rows<'_>,
+    ) -> Result<Self> {
+        let (view, mut files, mut own) = (catalog.view(), Vec::new(), Vec::new());
+        for (_, table) in view.scan::<Tables>(&(connector.0, Layer::Silver))? {
+            let is_shared = table.streams.len() > 1;
+            let is_fed = table.streams.iter().any(|stream| stream == request.stream);
+            if is_fed && table.buckets > 0 && (!is_shared || request.only.is_some()) {
+                let snapshot = view.table_snapshot(&table, None)?;
+                files.extend(snapshot.files.into_iter().map(|file| (file, is_shared)));
+            }
+        }
+        if let Some(only) = request.only {
+            own.extend(view.replaced_shards(only)?.iter().map(|shard| shard.id).chain([only]));
+        }
+        Ok(Self {
+            catalog: catalog.clone(),
+            store: store.clone(),
+            connector,
+            stream: request.stream.to_owned(),
+            scope: request.scope.to_owned(),
+            alike: request.alike.map(|(name, default)| (name.to_owned(), default.to_owned())),
+            own,
+            writers: HashMap::new(),
+            files,
+            opened: 0,
+            batches: stream::empty().boxed(),
+            has_other_stream: false,
+        })
+    }
+
+    /// Starts the scan again.
+    pub fn rewind(&mut self) {
+        (self.opened, self.batches) = (0, stream::empty().boxed());
+    }
+
+    /// Returns whether the scan ended at a row of another stream. Its keys must then be discarded,
+    /// because a key that is missing from this stream may still exist in the other.
+    pub fn has_other_stream(&self) -> bool {
+        self.has_other_stream
+    }
+
+    /// Visits the keys and versions of the next batch. Returns false at the end.
+    pub async fn read(&mut self, visit: &mut (dyn FnMut(&str, i64) + Send)) -> Result<bool> {
+        while !self.has_other_stream {
+            if let Some(batch) = self.batches.try_next().await? {
+                self.select(&batch, visit)?;
+                tokio::task::yield_now().await;
+                return Ok(true);
+            }
+            let Some((file, _)) = self.files.get(self.opened) else { break };
+            self.batches =
+                Box::pin(live_keys(&self.store, &file.file, file.vector.as_ref())).await?;
+            self.opened += 1;
+        }
+        Ok(false)
+    }
+
+    fn select(
+        &mut self,
+        batch: &RecordBatch,
+        visit: &mut (dyn FnMut(&str, i64) + Send),
+    ) -> Result<()> {
+        let column = |name: &str| {
+            let missing = || StorageError::corrupt("a Silver file", format!("it lacks {name}"));
+            batch.column_by_name(name).ok_or_else(missing)
+        };
+        let scopes = column("_key_scope")?.as_string::<i32>();
+        let keys = column("_source_key")?.as_string::<i32>();
+        let versions = column("_version")?.as_primitive::<Int64Type>();
+        let shards = column("_address_shard")?.as_primitive::<Int64Type>();
+        for row in 0..batch.num_rows() {
+            let below = match scopes.value(row).strip_prefix(self.scope.as_str()) {
+                Some("") => None,
+                Some(rest) if rest.starts_with('/') => Some(&rest[1..]),
+                _ => continue,
+            };
+            let (key, version) = (keys.value(row), versions.value(row));
+            match (self.writer(ShardId(shards.value(row) as u64))?, below) {
+                (Writer::Selected, None) => visit(key, version),
+                (Writer::Selected, Some(scope)) => visit(&format!("{scope}/{key}"), version),
+                (Writer::OtherStream, _) => self.has_other_stream |= self.files[self.opened - 1].1,
+                (Writer::Ignored, _) => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn writer(&mut self, id: ShardId) -> Result<Writer> {
+        let is_own = self.own.is_empty() || self.own.contains(&id);
+        if is_own && self.alike.is_none() {
+            return Ok(Writer::Selected);
+        }
+        if let Some(writer) = self.writers.get(&id) {
+            return Ok(*writer);
+        }
+        let shard = self.catalog.view().get::<Shards>(&id)?;
+        let writer = match shard {
+            Some(shard) if is_own && self.is_alike(shard.connector_id)? => Writer::Selected,
+            Some(shard) if shard.stream == self.stream => Writer::Ignored,
+            _ if is_own => Writer::Ignored,
+            _ => Writer::OtherStream,
+        };
+        self.writers.insert(id, writer);
+        Ok(writer)
+    }
+
+    /// Returns whether a connector, even a deleted one, has the same kind and setting.
+    fn is_alike(&self, other: ConnectorId) -> Result<bool> {
+        let Some((name, default)) = &self.alike else { return Ok(true) };
+        let describe = |connector: Connector| {
+            let config: serde_json::Value =
+                serde_json::from_str(&connector.config_json).unwrap_or_default();
+            let value = config.get(name).and_then(|value| value.as_str());
+            (value.unwrap_or(default).to_owned(), connector.kind)
+        };
+        let view = self.catalog.view();
+        let other = view.get::<Connectors>(&(self.connector.0, other))?.map(describe);
+        Ok(other.is_some() && other == view.get::<Connectors>(&self.connector)?.map(describe))
+    }
+}

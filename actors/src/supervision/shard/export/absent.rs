@@ -1,0 +1,166 @@
+//! Finds the live keys that a listing lacks, in bounded memory.
+//!
+//! The hashes of listed and live keys are sorted together, each live one with its number in the
+//! scan. A second scan of the same snapshot turns the unmatched numbers back into keys. A collision
+//! between two keys keeps a row and never deletes one.
+
+use std::collections::{HashSet, VecDeque};
+use std::io;
+
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::sorter::{Sorted, Sorter};
+use crate::error::WorkError;
+use crate::runs::live_keys::LiveKeys;
+
+/// Values passed to or from the blocking pool at a time.
+const CHUNK: usize = 1 << 15;
+
+/// The keys of a listing.
+#[derive(Default)]
+pub(super) struct Listing {
+    hashes: Sorter,
+    /// With positional keys, the files that were read. The listing covers only those.
+    files: Option<HashSet<u64>>,
+    /// The number of listed keys.
+    pub listed: usize,
+    /// The number of records without a readable key.
+    pub unknown: usize,
+    failure: Option<io::Error>,
+}
+
+fn file_of(key: &str) -> Option<u64> {
+    key.rsplit_once('#').map(|(file, _)| xxh3_64(file.as_bytes()))
+}
+
+/// Live keys are numbered from 1, so a listed key sorts before its rows.
+pub(super) fn entry(key: &str, number: u64) -> u128 {
+    (u128::from(xxh3_64(key.as_bytes())) << 64) | u128::from(number)
+}
+
+impl Listing {
+    pub fn new(by_file: bool) -> Self {
+        Self { files: by_file.then(HashSet::new), ..Self::default() }
+    }
+
+    /// Adds a key, which can block. A failure is reported by [`Self::compare`].
+    pub fn add(&mut self, key: &str) {
+        self.listed += 1;
+        if let Some(files) = &mut self.files {
+            files.extend(file_of(key));
+        }
+        if self.failure.is_none() {
+            self.failure = self.hashes.push(entry(key, 0)).err();
+        }
+    }
+
+    /// Returns whether the listing would have the key if it existed.
+    pub fn covers(&self, key: &str) -> bool {
+        self.files.as_ref().is_none_or(|all| file_of(key).is_some_and(|file| all.contains(&file)))
+    }
+
+    /// Compares the listing with the live keys.
+    pub async fn compare(mut self, mut keys: LiveKeys) -> Result<Absent, WorkError> {
+        if let Some(e) = &self.failure {
+            return Err(spill_error(e));
+        }
+        let (mut scanned, mut has_more) = (0, true);
+        while has_more {
+            let mut entries = Vec::new();
+            while has_more && entries.len() < CHUNK {
+                let mut visit = |key: &str, _: i64| {
+                    scanned += 1;
+                    if self.covers(key) {
+                        entries.push(entry(key, scanned));
+                    }
+                };
+                has_more = keys.read(&mut visit).await?;
+            }
+            let mut hashes = std::mem::take(&mut self.hashes);
+            let add = move || entries.into_iter().try_for_each(|e| hashes.push(e)).map(|()| hashes);
+            self.hashes = blocking(add).await?;
+        }
+        let hashes = if keys.has_other_stream() { Sorter::default() } else { self.hashes };
+        let (numbers, missing, live) = blocking(move || unmatched(hashes)).await?;
+        keys.rewind();
+        Ok(Absent { missing, live, keys, numbers, upcoming: VecDeque::new(), scanned: 0 })
+    }
+}
+
+/// Returns the numbers of the unlisted keys, their count and the count of live keys. A key that
+/// feeds several tables counts once.
+pub(super) fn unmatched(hashes: Sorter) -> io::Result<(Sorted, usize, usize)> {
+    let (mut entries, mut numbers) = (hashes.sorted()?, Sorter::default());
+    let (mut last_listed, mut last_live, mut missing, mut live) = (None, None, 0, 0);
+    while let Some(entry) = entries.pop()? {
+        let (hash, number) = (Some(entry >> 64), entry as u64);
+        if number == 0 {
+            last_listed = hash;
+        } else if hash != last_live {
+            last_live = hash;
+            live += 1;
+            if hash != last_listed {
+                missing += 1;
+                numbers.push(u128::from(number))?;
+            }
+        }
+    }
+    Ok((numbers.sorted()?, missing, live))
+}
+
+/// The live keys that a listing lacks.
+pub(super) struct Absent {
+    /// The number of keys that have yet to be taken.
+    pub missing: usize,
+    /// The number of live keys that the listing covers.
+    pub live: usize,
+    keys: LiveKeys,
+    numbers: Sorted,
+    upcoming: VecDeque<u64>,
+    scanned: u64,
+}
+
+impl Absent {
+    /// Returns the absent keys among the next rows of the scan.
+    pub async fn take(&mut self) -> Result<Vec<String>, WorkError> {
+        // A batch of the scan has fewer rows than a chunk.
+        if self.upcoming.len() < CHUNK.min(self.missing) {
+            let mut numbers = std::mem::take(&mut self.numbers);
+            let (more, numbers) = blocking(move || {
+                let more = std::iter::from_fn(|| numbers.pop().transpose()).take(CHUNK);
+                let more = more.collect::<io::Result<Vec<u128>>>()?;
+                Ok((more, numbers))
+            })
+            .await?;
+            self.numbers = numbers;
+            self.upcoming.extend(more.into_iter().map(|number| number as u64));
+        }
+        let mut found = Vec::new();
+        let mut visit = |key: &str, _: i64| {
+            self.scanned += 1;
+            if self.upcoming.front() == Some(&self.scanned) {
+                self.upcoming.pop_front();
+                found.push(key.to_owned());
+            }
+        };
+        if !self.keys.read(&mut visit).await? {
+            return Err(WorkError::Restart("a table's keys changed between two scans".into()));
+        }
+        self.missing -= found.len();
+        Ok(found)
+    }
+}
+
+fn spill_error(e: &io::Error) -> WorkError {
+    WorkError::Restart(format!(
+        "cannot sort the keys of a snapshot in {} ({e}); free disk space or set TMPDIR",
+        std::env::temp_dir().display()
+    ))
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> Result<T, WorkError> {
+    let done = tokio::task::spawn_blocking(work).await;
+    done.map_err(|e| WorkError::Restart(e.to_string()))?.map_err(|e| spill_error(&e))
+}
