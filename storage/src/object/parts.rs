@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use futures::stream::FuturesUnordered;
 use futures::TryStreamExt;
+use lakewright_proto::{Error, ErrorCode};
 use object_store::{MultipartUpload, UploadPart};
 
 use super::Store;
@@ -10,6 +11,11 @@ use crate::error::{Result, StorageError};
 
 /// Part size in bytes. Objects up to this size use a single put.
 pub const PART_BYTES: usize = 8 << 20;
+/// The most parts that S3 accepts.
+const MAX_PARTS: u64 = 10_000;
+const MAX_BYTES: u64 = MAX_PARTS * PART_BYTES as u64;
+/// The size at which a writer of unbounded output starts another file.
+pub const FILE_BYTES: u64 = 32 << 30;
 /// Maximum concurrent part uploads.
 const IN_FLIGHT: usize = 2;
 
@@ -100,6 +106,12 @@ impl PartWriter {
     }
 
     async fn send_parts(&mut self, bytes: Bytes) -> Result<()> {
+        // Local stores have the limit too, so that every lake can be copied to S3.
+        if self.sent + bytes.len() as u64 > MAX_BYTES {
+            let why =
+                format!("{} exceeds the object size limit of {} GiB", self.key, MAX_BYTES >> 30);
+            return Err(Error::new(ErrorCode::InvalidArgument, why).into());
+        }
         for at in (0..bytes.len()).step_by(PART_BYTES) {
             while self.in_flight.len() >= IN_FLIGHT {
                 self.in_flight.try_next().await?;
@@ -121,6 +133,28 @@ impl PartWriter {
         match &mut self.upload {
             Some(upload) => Ok(upload.complete().await.map(drop)?),
             None => Err(StorageError::corrupt(&self.key, "its multipart upload was not started")),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use futures::StreamExt as _;
+    use object_store::memory::InMemory;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_object_has_at_most_ten_thousand_parts() {
+        for (last, fits) in [(PART_BYTES, true), (PART_BYTES + 1, false)] {
+            let store = Store::over(Arc::new(InMemory::new()), "memory");
+            let mut writer = PartWriter::new(&store, "a/large".into());
+            writer.sent = 9_998 * PART_BYTES as u64;
+            assert!(writer.send(&mut vec![0; PART_BYTES]).await.is_ok());
+            assert_eq!(writer.finish(vec![0; last]).await.is_ok(), fits);
+            assert_eq!(store.list("a").count().await, usize::from(fits));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Rebuilds one table. Its Bronze commits are revalidated with the current pack and merged into
-//! uncommitted files, the last few under the table lock. One command then swaps the files in. A
-//! crash leaves only orphans.
+//! uncommitted files, the last few under the table lock. The files are staged in the catalog, and
+//! one command swaps them in. The next attempt discards the stages that a crash leaves.
 
 use std::sync::Arc;
 
@@ -59,6 +59,8 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
     if let Some(retained) = &retained {
         rebuild.carry(Carry { live: &state, retained, verifies: false }).await?;
     }
+    // Holding the state would keep replaced index runs from being deleted.
+    drop(state);
     let mut job = Job {
         services,
         table: record,
@@ -67,9 +69,10 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         rejected: RejectedRecords::default(),
         progress: Progress::default(),
     };
-    while job.follow(read(services, table)?.1.watermark).await? > MAX_LOCKED_COMMITS {}
+    let watermark = || read(services, table).map(|(_, state)| state.watermark);
+    while job.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
     job.rejected.write(services, &job.table, &job.wanted.pack).await?;
-    while job.follow(read(services, table)?.1.watermark).await? > MAX_LOCKED_COMMITS {}
+    while job.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
     // Block merges until the swap is complete.
     let held = services.rebuilds.hold(table).await;
     let (record, state) = {
@@ -309,6 +312,13 @@ async fn commit(
         dead_letters,
         revised: is_revised(context),
     };
-    services.catalog.propose("node", Command::CommitRebuild(command)).await?;
+    if !services.catalog.view().supports_level(12)? {
+        services.catalog.propose("node", Command::CommitRebuild(command)).await?;
+        return Ok(());
+    }
+    for step in command.into_stages()? {
+        crash::point("rebuild.stage.before");
+        services.catalog.propose("node", Command::Rebuild(step)).await?;
+    }
     Ok(())
 }

@@ -4,7 +4,7 @@
 //! [`job`] merges the table's Bronze commits into uncommitted files using the current pack, while
 //! the live table keeps ingesting. When nearly caught up, it takes the lock shared with merges,
 //! compactions and lookups, and continues to the watermark. It compares row digests and writes the
-//! differences as change rows with the cause `rebuild`. One `CommitRebuild` replaces all files and
+//! differences as change rows with the cause `rebuild`. One command replaces all files and
 //! index runs; `apply` rejects it if the table or pack has changed.
 //!
 //! `Table.last_rebuild` records the pack version and last commit, so that verification can

@@ -13,6 +13,7 @@ use lakewright_storage::catalog::levels::check_command;
 use lakewright_storage::catalog::records::{BronzeCommit, Table};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::now_us;
+use lakewright_storage::object::parts::FILE_BYTES;
 use lakewright_storage::parquet::{Footer, Owner, Profile, Span};
 use lakewright_storage::paths::{Key, Month};
 use lakewright_storage::table::{schemas, BucketState, DataFile};
@@ -40,6 +41,10 @@ pub(super) struct RejectedRecords {
     begun: Option<Instant>,
     letters: Option<OpenFile>,
     quality: Option<OpenFile>,
+    /// The size of the open files before encoding.
+    bytes: u64,
+    /// Earlier quality result and dead letter files that reached the size limit.
+    full: Vec<[Option<OpenFile>; 2]>,
     /// The number of rejected records that the table previously contained.
     pub records: u64,
 }
@@ -120,6 +125,11 @@ impl RejectedRecords {
             .await?;
             for rejections in rejections {
                 let (letter, result) = rejections?;
+                if self.bytes >= FILE_BYTES {
+                    self.full.push([self.quality.take(), self.letters.take()]);
+                    self.bytes = 0;
+                }
+                self.bytes += letter.get_array_memory_size() as u64;
                 for (slot, batch, name, schema, time) in [
                     (
                         &mut self.letters,
@@ -169,6 +179,7 @@ impl RejectedRecords {
     ) -> Result<[Vec<DataFile>; 2], WorkError> {
         if self.begun.is_some_and(|begun| begun.elapsed() > MAX_FILE_AGE) {
             (self.written, self.letters, self.quality) = (0, None, None);
+            self.full.clear();
         }
         self.write(services, table, pack).await?;
         let span = Span::Watermark { from: CommitSeq(0), to: live.watermark };
@@ -183,7 +194,13 @@ impl RejectedRecords {
                 span,
             )
         };
-        Ok([finish(self.quality, footer).await?, finish(self.letters, footer).await?])
+        self.full.push([self.quality, self.letters]);
+        let mut files = [Vec::new(), Vec::new()];
+        for [quality, letters] in self.full {
+            files[0].extend(finish(quality, footer).await?);
+            files[1].extend(finish(letters, footer).await?);
+        }
+        Ok(files)
     }
 }
 

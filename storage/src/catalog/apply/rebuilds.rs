@@ -1,10 +1,11 @@
 //! Requests rebuilds from Bronze and swaps in the results under the bucket's epoch.
 
 use lakewright_proto::{CommitSeq, ErrorCode, TableId, TenantId};
+use uuid::Uuid;
 
 use super::silver::{add_changes, apply_delta, fence};
 use super::tables::{table_by_id, touch};
-use crate::catalog::command::{CommitRebuild, Reply, TableSpec};
+use crate::catalog::command::{CommitRebuild, RebuildCommand, RebuildStage, Reply, TableSpec};
 use crate::catalog::keyspace::*;
 use crate::catalog::records::*;
 use crate::catalog::state::transaction::{refuse, ApplyError, Tx};
@@ -76,6 +77,53 @@ fn follow_up_rebuild(pack: String, now: i64) -> RebuildRequest {
     }
 }
 
+pub(super) fn staged(tx: &mut Tx<'_>, command: &RebuildCommand) -> Result<Reply, ApplyError> {
+    let (attempt, stages, mut whole) = match command {
+        RebuildCommand::Stage(stage) => return store_stage(tx, stage),
+        RebuildCommand::Swap { attempt, stages, commit } => (*attempt, *stages, commit.clone()),
+    };
+    for number in 0..stages {
+        let delta = stage_of(tx, (whole.table, number), attempt)?;
+        whole.made.files.extend(delta.added);
+        whole.made.deletion_vectors.extend(delta.deletion_vectors);
+        whole.made.index.extend(delta.index_added);
+        whole.changes.extend(delta.changes);
+    }
+    commit(tx, &whole)
+}
+
+/// Stages exist only while a rebuild is pending, which keeps the orphan sweep and erasure away
+/// from their objects. The swap validates them.
+fn store_stage(tx: &mut Tx<'_>, stage: &RebuildStage) -> Result<Reply, ApplyError> {
+    let table = table_by_id(tx, stage.table)?;
+    if table.pending_rebuild.is_none() {
+        return refuse(ErrorCode::Conflict, format!("{} has no pending rebuild", table.name));
+    }
+    match stage.number.checked_sub(1) {
+        Some(previous) => drop(stage_of(tx, (table.id, previous), stage.attempt)?),
+        None => discard_stages(tx, table.id)?,
+    }
+    tx.put::<RebuildStages>(&(table.id, stage.number), &(stage.attempt, stage.delta.clone()))?;
+    Ok(Reply::Done)
+}
+
+fn stage_of(tx: &Tx<'_>, key: (TableId, u32), attempt: Uuid) -> Result<SilverDelta, ApplyError> {
+    match tx.get::<RebuildStages>(&key)? {
+        Some((of, delta)) if of == attempt => Ok(delta),
+        _ => refuse(ErrorCode::Conflict, format!("stage {} of the rebuild is missing", key.1)),
+    }
+}
+
+/// Forgets a table's stages. Objects that no swap has committed become orphans.
+fn discard_stages(tx: &mut Tx<'_>, table: TableId) -> Result<(), ApplyError> {
+    let mut number = 0;
+    while tx.has::<RebuildStages>(&(table, number))? {
+        tx.remove::<RebuildStages>(&(table, number));
+        number += 1;
+    }
+    Ok(())
+}
+
 pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyError> {
     let mut table = table_by_id(tx, c.table)?;
     let key = (c.table, c.bucket);
@@ -128,6 +176,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyE
     add_changes(tx, &table, &delta, c.watermark)?;
     super::ingest::add_system_files(tx, table.tenant_id, c.watermark, &c.quality, &c.dead_letters)?;
     table.pending_rebuild = None;
+    discard_stages(tx, c.table)?;
     state.live_rows = c.made.live_rows;
     state.removed_rows = 0;
     let queue = tx.between::<Queue>(

@@ -5,7 +5,10 @@ use lakewright_proto::*;
 use super::commits::merged;
 use super::world::*;
 use crate::catalog::command::*;
+use crate::catalog::keyspace::RebuildStages;
 use crate::catalog::records::*;
+use crate::catalog::state::codec::encode_value;
+use crate::catalog::Read as _;
 use crate::invariants;
 use crate::table::*;
 
@@ -134,5 +137,57 @@ fn a_rebuild_replaces_the_table_and_its_row_count() {
     let late = CommitBronze { pack: "p0".into(), ..w.bronze(shard, epoch, run, 17, 1, 0) };
     w.done(Command::CommitBronze(late));
     assert_eq!(table(&w).pending_rebuild.unwrap().pack, "p1");
+    invariants::check_all(&w.store.view()).unwrap();
+}
+
+#[test]
+fn a_large_rebuild_is_staged_and_swapped_atomically() {
+    let mut w = World::new();
+    let (_, _, _, epoch) = merged(&mut w);
+    w.done(Command::RequestRebuild { tenant: tenant(), table: silver(), reason: "r".into() });
+    let state = |w: &World| w.store.view().bucket_state(silver(), 0).unwrap();
+    let stored = |w: &World| w.store.view().all::<RebuildStages>().unwrap().len();
+    let before = state(&w);
+    // Long entries exceed the limit for a command with few files.
+    let mut files: Vec<DataFile> =
+        (0..600).map(|_| DataFile { partition: "p".repeat(8_000), ..w.file(0x31, 2) }).collect();
+    files.sort_by_key(|file| file.id);
+    let watermark = before.watermark;
+    let whole = CommitRebuild {
+        table: silver(),
+        bucket: 0,
+        epoch,
+        watermark,
+        version: w.store.view().table(silver()).unwrap().version,
+        pack: "p1".into(),
+        made: BucketState { files, live_rows: 1_200, watermark, ..BucketState::default() },
+        changes: vec![],
+        quality: vec![],
+        dead_letters: vec![],
+        revised: true,
+    };
+    assert!(encode_value(&whole).unwrap().len() > 4 << 20);
+    let attempt = || -> Vec<Command> {
+        whole.clone().into_stages().unwrap().into_iter().map(Command::Rebuild).collect()
+    };
+    let (abandoned, mut stages) = (attempt(), attempt());
+    assert!(stages.iter().all(|command| encode_value(command).unwrap().len() < 1 << 20));
+    for stage in &abandoned[..3] {
+        w.done(stage.clone());
+    }
+    let swap = stages.pop().unwrap();
+    for (number, stage) in stages.into_iter().enumerate() {
+        assert_eq!(w.refused(swap.clone()), ErrorCode::Conflict, "a stage is missing");
+        w.done(stage);
+        assert_eq!(stored(&w), number + 1);
+        assert_eq!(state(&w).files, before.files);
+    }
+    for late in [&abandoned[3], abandoned.last().unwrap()] {
+        assert_eq!(w.refused(late.clone()), ErrorCode::Conflict);
+    }
+    w.done(swap);
+    assert!(state(&w).files == whole.made.files);
+    assert_eq!(w.refused(abandoned[0].clone()), ErrorCode::Conflict, "no rebuild is pending");
+    assert_eq!(stored(&w), 0);
     invariants::check_all(&w.store.view()).unwrap();
 }

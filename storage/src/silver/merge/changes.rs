@@ -10,7 +10,7 @@ use arrow_array::{
     new_null_array, ArrayRef, Int64Array, RecordBatch, StringArray, TimestampMicrosecondArray,
 };
 use futures::stream::BoxStream;
-use futures::TryStreamExt;
+use futures::{FutureExt as _, StreamExt as _, TryStreamExt};
 use lakewright_proto::{CommitSeq, FileId};
 use roaring::{RoaringBitmap, RoaringTreemap};
 
@@ -26,6 +26,8 @@ use crate::table::{BucketState, DataFile};
 
 /// Number of re-encoded rows above which change files are written in parallel.
 const ROWS_PER_FILE: usize = 5_000;
+/// The input bytes at which a change file ends. Only a rebuild changes this much.
+const BYTES_PER_FILE: u64 = 1 << 30;
 /// Splicing keeps a file's row groups. Below this row count their metadata outweighs the data, so
 /// such files are spliced only when there are few.
 const MIN_ROWS_PER_GROUP: u64 = 256;
@@ -140,6 +142,25 @@ struct Part<'a> {
     spliced: Vec<FileChanges<'a>>,
 }
 
+impl Part<'_> {
+    /// Divides the inputs among files of bounded size, preserving order.
+    fn bounded(self) -> Vec<Self> {
+        let (mut full, mut open, mut bytes) = (Vec::new(), Self::default(), 0);
+        for (shares, is_spliced) in [(self.copied, false), (self.spliced, true)] {
+            for share in shares.into_iter().filter(|share| !share.rows.is_empty()) {
+                if bytes >= BYTES_PER_FILE {
+                    full.push(std::mem::take(&mut open));
+                    bytes = 0;
+                }
+                bytes += share.file.size.div_ceil(share.file.rows.max(1)).max(1) * share.rows.len();
+                if is_spliced { &mut open.spliced } else { &mut open.copied }.push(share);
+            }
+        }
+        full.extend((bytes > 0).then_some(open));
+        full
+    }
+}
+
 /// Writes the change files, if any. Large changes are written in parallel because the merge waits
 /// for them.
 pub(crate) async fn write_changes(
@@ -190,11 +211,11 @@ pub(crate) async fn write_changes(
         [only] => only.spliced = spliced,
         _ => parts.push(Part { spliced, ..Part::default() }),
     }
-    parts.retain(|p| !(p.copied.iter().all(|s| s.rows.is_empty()) && p.spliced.is_empty()));
-    let span = span(state.watermark, to);
-    let written =
-        parts.into_iter().map(|part| write_part(context, part, span, Origin { to, cause }));
-    futures::future::try_join_all(written).await
+    let (span, mut written) = (span(state.watermark, to), Vec::new());
+    for part in parts.into_iter().flat_map(Part::bounded) {
+        written.push(write_part(context, part, span, Origin { to, cause }).boxed());
+    }
+    futures::stream::iter(written).buffered(workers + 2).boxed().try_collect().await
 }
 
 /// Splits the inputs into parts of at most `rows` rows, preserving order.

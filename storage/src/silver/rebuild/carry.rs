@@ -5,6 +5,7 @@
 //! That record thus inherits the partition and the omitted columns that expired records gave it.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::ops::Range;
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
@@ -16,16 +17,20 @@ use roaring::RoaringTreemap;
 
 use super::verify::conform;
 use crate::error::{Result, StorageError};
-use crate::keyindex::{record_id, Entry, Key, KeyIndex, Merged, RunWriter, State};
-use crate::paths::SilverPart;
+use crate::keyindex::{
+    add_run, record_id, Entry, Key, KeyIndex, LayerWriter, Merged, Ordinals, State,
+};
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::open_files::{span, Files, Rows};
-use crate::silver::merge::session::{add_run, column, key, MergeBatch};
-use crate::silver::read::{live_rows, rows_at};
+use crate::silver::merge::session::{column, key, MergeBatch};
+use crate::silver::read::{rows_at, rows_between};
 use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
 
 const COLUMNS: [&str; 6] =
     ["_address_shard", "_address_offset", "_commit_seq", "_version", "_source_key", "_key_scope"];
+
+/// Rows whose index entries are held at a time.
+const STEP_ROWS: u64 = 1 << 18;
 
 /// The first retained offset of each shard that has expired records.
 pub type Retained = HashMap<ShardId, u64>;
@@ -52,7 +57,7 @@ pub(super) fn has_expired(retained: &Retained, address: RecordAddress) -> bool {
 }
 
 impl Carry<'_> {
-    /// Fills an empty bucket. Holds the index entries of one file at a time.
+    /// Fills an empty bucket.
     pub(super) async fn seed(&self, c: &SilverContext, state: &mut BucketState) -> Result<()> {
         let is_carried = |e: &Entry| {
             e.state == State::Tombstone
@@ -61,27 +66,19 @@ impl Carry<'_> {
         state.index = filter_index(c, &self.live.index, &is_carried).await?;
         let index = KeyIndex::open(&c.store, &self.live.index, &c.blocks).await?;
         for file in &self.live.files {
-            let rows = indexed_rows(c, &index, file).await?;
-            state.live_rows += rows.len() as u64;
-            // After a restore, rows can be newer than the watermark. They wait for their records.
-            let (mut copied, mut entries) = (Vec::new(), Vec::new());
-            for row in rows {
-                if has_expired(self.retained, row.record.2) {
-                    copied.push((row.number, row.entry));
-                } else if row.record.1 > self.live.watermark {
-                    copied.push((row.number, self.placeholder(&row)));
-                } else {
-                    entries.push(self.placeholder(&row));
-                }
+            state.files.push(file.clone());
+            for first in (0..file.rows).step_by(STEP_ROWS as usize) {
+                let range = first..file.rows.min(first + STEP_ROWS);
+                let (rows, ordinals) = Box::pin(indexed_rows(c, &index, file, range)).await?;
+                state.live_rows += rows.len() as u64;
+                let (mut copied, mut entries) = self.classify(rows);
+                let added = Box::pin(self.copy(c, file, &mut copied)).await?;
+                let mut delta = SilverDelta { added, ..SilverDelta::default() };
+                entries.extend(copied.into_iter().map(|(_, entry)| entry));
+                entries.sort_unstable_by_key(|entry| entry.key);
+                add_run(&c.index_target(), &state.index, entries, ordinals, &mut delta).await?;
+                Box::pin(super::advance(c, state, &delta)).await?;
             }
-            let added = self.copy(c, file, &mut copied).await?;
-            let mut delta = SilverDelta { added, ..SilverDelta::default() };
-            delta.added.push(file.clone());
-            entries.extend(copied.into_iter().map(|(_, entry)| entry));
-            entries.sort_unstable_by_key(|entry| entry.key);
-            let own = KeyIndex::open(&c.store, &state.index, &c.blocks).await?;
-            add_run(c, state, own.runs(), entries, &mut delta).await?;
-            state.advance(&delta)?;
         }
         if state.live_rows != self.live.live_rows {
             let why = format!(
@@ -91,6 +88,22 @@ impl Carry<'_> {
             return Err(StorageError::corrupt(format!("table {}", c.name), why));
         }
         Ok(())
+    }
+
+    /// Returns the rows to copy, by number, and the placeholders of the others.
+    fn classify(&self, rows: Vec<Row>) -> (Vec<(u64, Entry)>, Vec<Entry>) {
+        let (mut copied, mut placeholders) = (Vec::new(), Vec::new());
+        for row in rows {
+            if has_expired(self.retained, row.record.2) {
+                copied.push((row.number, row.entry));
+            } else if row.record.1 > self.live.watermark {
+                // After a restore, such a row waits for its record.
+                copied.push((row.number, self.placeholder(&row)));
+            } else {
+                placeholders.push(self.placeholder(&row));
+            }
+        }
+        (copied, placeholders)
     }
 
     fn placeholder(&self, row: &Row) -> Entry {
@@ -179,10 +192,16 @@ impl Decisions {
     }
 }
 
-/// Returns the rows of a file that the index points to, in file order.
-async fn indexed_rows(c: &SilverContext, index: &KeyIndex, file: &DataFile) -> Result<Vec<Row>> {
+/// Returns the rows of a range that the index points to, in file order.
+async fn indexed_rows(
+    c: &SilverContext,
+    index: &KeyIndex,
+    file: &DataFile,
+    range: Range<u64>,
+) -> Result<(Vec<Row>, Ordinals)> {
+    let (first, mut ordinals) = (range.start, Ordinals::NONE);
     let (mut keys, mut records, mut scratch) = (Vec::<Key>::new(), Vec::new(), Vec::new());
-    let mut batches = live_rows(&c.store, file, &RoaringTreemap::new(), Some(&COLUMNS)).await?;
+    let mut batches = rows_between(&c.store, file, range, &COLUMNS).await?;
     while let Some(batch) = batches.try_next().await? {
         let numbers =
             |at: usize| column(&batch, COLUMNS[at]).map(|a| a.as_primitive::<Int64Type>());
@@ -190,6 +209,7 @@ async fn indexed_rows(c: &SilverContext, index: &KeyIndex, file: &DataFile) -> R
         let (commits, versions) = (numbers(2)?, numbers(3)?);
         let names = column(&batch, "_source_key")?.as_string::<i32>();
         let scopes = column(&batch, "_key_scope")?.as_string::<i32>();
+        ordinals = ordinals.union(Ordinals::of(names));
         for i in 0..batch.num_rows() {
             keys.push(record_id(
                 c.tenant,
@@ -208,14 +228,14 @@ async fn indexed_rows(c: &SilverContext, index: &KeyIndex, file: &DataFile) -> R
     let mut rows = Vec::new();
     let found = |entry: Entry| match entry.state {
         State::Live { file: id, row } if id == file.id => {
-            let record = records.get(row as usize);
+            let record = u64::from(row).checked_sub(first).and_then(|at| records.get(at as usize));
             rows.extend(record.map(|&record| Row { number: u64::from(row), entry, record }));
         }
         _ => {}
     };
-    index.lookup(&keys, found).await?;
+    index.lookup_within(&keys, ordinals, found).await?;
     rows.sort_unstable_by_key(|row: &Row| row.number);
-    Ok(rows)
+    Ok((rows, ordinals))
 }
 
 /// Removes the live table's files from a rebuilt bucket, with the placeholders that no record
@@ -235,27 +255,24 @@ pub(super) async fn release(
     Ok(())
 }
 
-/// Starts a run that has room for all entries of `runs`.
-pub(super) fn run_writer(c: &SilverContext, runs: &[IndexRun]) -> RunWriter {
-    let (id, expected) = (FileId::generate(), runs.iter().map(|run| run.entries).sum());
-    RunWriter::new(&c.store, id, c.key(SilverPart::Index, id).to_string(), 1, expected)
+/// Starts a layer that has room for all entries of `runs`.
+pub(super) fn layer_writer(c: &SilverContext, runs: &[IndexRun]) -> LayerWriter {
+    let expected = runs.iter().map(|run| run.entries).sum();
+    LayerWriter::new(&c.index_target(), 1, expected, Ordinals::of_runs(runs))
 }
 
-/// Writes the selected entries of an index as one run, or none if there are no such entries.
+/// Writes the selected entries of an index as one layer.
 async fn filter_index(
     c: &SilverContext,
     runs: &[IndexRun],
     keeps: &(dyn Fn(&Entry) -> bool + Sync),
 ) -> Result<Vec<IndexRun>> {
     let index = KeyIndex::open(&c.store, runs, &c.blocks).await?;
-    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, None);
+    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, layer_writer(c, runs));
     while let Some(entry) = entries.next().await? {
         if keeps(&entry) {
-            writer.get_or_insert_with(|| run_writer(c, runs)).add(&entry).await?;
+            writer.add(&entry).await?;
         }
     }
-    match writer {
-        Some(writer) => Ok(vec![writer.finish().await?]),
-        None => Ok(Vec::new()),
-    }
+    writer.finish().await
 }

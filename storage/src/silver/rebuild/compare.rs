@@ -56,7 +56,7 @@ impl Comparison {
 }
 
 /// Compares a live bucket with a rebuilt one, spilling sorted runs to the rebuilt bucket's store.
-/// `read` receives row counts from both sides. Uses the sort buffers plus 1 MiB per 400,000 rows.
+/// `read` receives row counts from both sides.
 pub async fn compare(
     live: Side<'_>,
     rebuilt: Side<'_>,

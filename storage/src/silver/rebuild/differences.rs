@@ -26,7 +26,7 @@ pub type Place = (FileId, u32);
 
 /// Writes the differences between two tables as change files, sorting in `scratch`. The callback
 /// receives the old and new location of each differing row in key order. Uses the sort buffers plus
-/// a few bytes per differing row.
+/// a few bits per row.
 pub async fn write_differences(
     live: Side<'_>,
     rebuilt: Side<'_>,

@@ -14,15 +14,18 @@ use xxhash_rust::xxh3::xxh3_128;
 use super::verify::conform;
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
-use crate::keyindex::{record_id, Entry, Key, Merged, RunReader, RunWriter, State};
-use crate::paths::SilverPart;
+use crate::keyindex::{
+    record_id, Entry, IndexTarget, Key, KeyIndex, LayerWriter, Merged, Ordinals, State,
+};
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::session::column;
 use crate::silver::read::live_rows;
-use crate::table::{BucketState, DataFile};
+use crate::table::{BucketState, DataFile, IndexRun};
 
 /// Rows sorted in memory at a time, 48 bytes each.
 const SORT_BUFFER_ROWS: usize = 400_000;
+/// Layers of one tier that are merged into one, because reading takes about 1 MiB for each.
+const FAN_IN: usize = 32;
 
 /// Maximum number of duplicate keys reported individually.
 const MAX_DUPLICATES: usize = 20;
@@ -39,8 +42,10 @@ struct Digest {
 pub(crate) struct Digests {
     /// The number of live rows, including duplicates.
     pub rows: u64,
-    runs: Vec<RunReader>,
-    /// The first duplicate pairs found within a single run.
+    target: IndexTarget,
+    /// Sorted layers, by the number of times that they were merged.
+    tiers: Vec<Vec<Vec<IndexRun>>>,
+    /// The first duplicate pairs found within a single layer.
     duplicates: Vec<(State, State)>,
 }
 
@@ -53,7 +58,9 @@ impl Digests {
         columns: &[usize],
         read: &(dyn Fn(u64) + Sync),
     ) -> Result<Self> {
-        let mut me = Self { rows: 0, runs: Vec::new(), duplicates: Vec::new() };
+        // No other node reads these runs, so their format does not depend on the catalog level.
+        let target = IndexTarget { is_compact: true, ..scratch.index_target() };
+        let mut me = Self { rows: 0, target, tiers: Vec::new(), duplicates: Vec::new() };
         let mut piece: Vec<Digest> = Vec::new();
         let hasher = Hasher::new(context, columns)?;
         let names = hasher.names();
@@ -68,7 +75,7 @@ impl Digests {
                 me.rows += batch.num_rows() as u64;
                 read(batch.num_rows() as u64);
                 if piece.len() >= SORT_BUFFER_ROWS {
-                    me.spill(&state.files, scratch, &mut piece).await?;
+                    me.spill(&state.files, &mut piece).await?;
                 }
             }
             if places.next().is_some() {
@@ -78,17 +85,12 @@ impl Digests {
                 ));
             }
         }
-        me.spill(&state.files, scratch, &mut piece).await?;
+        me.spill(&state.files, &mut piece).await?;
         Ok(me)
     }
 
-    /// Sorts the buffer and writes it as a run.
-    async fn spill(
-        &mut self,
-        files: &[DataFile],
-        scratch: &SilverContext,
-        piece: &mut Vec<Digest>,
-    ) -> Result<()> {
+    /// Sorts the buffer and writes it as a layer.
+    async fn spill(&mut self, files: &[DataFile], piece: &mut Vec<Digest>) -> Result<()> {
         piece.sort_unstable_by_key(|d| d.key);
         let place =
             |d: &Digest| files.get(d.file as usize).map(|f| State::Live { file: f.id, row: d.row });
@@ -103,24 +105,47 @@ impl Digests {
         if piece.is_empty() {
             return Ok(());
         }
-        let id = FileId::generate();
-        let order = self.runs.len() as u64 + 1;
-        let path = scratch.key(SilverPart::Index, id).to_string();
-        let mut writer = RunWriter::new(&scratch.store, id, path, order, piece.len() as u64);
+        let mut writer = LayerWriter::new(&self.target, 1, piece.len() as u64, Ordinals::ANY);
         for d in piece.drain(..) {
             let file = files.get(d.file as usize).map(|f| f.id);
             let file =
                 file.ok_or_else(|| StorageError::corrupt("a digest", "its file is not listed"))?;
             writer.add(&entry(&d, file)).await?;
         }
-        let run = writer.finish().await?;
-        self.runs.push(RunReader::open(&scratch.store, &run, &scratch.blocks).await?);
+        let layer = writer.finish().await?;
+        Box::pin(self.push(layer)).await
+    }
+
+    /// Adds a layer and merges each tier that becomes full.
+    async fn push(&mut self, mut layer: Vec<IndexRun>) -> Result<()> {
+        for tier in 0..self.tiers.len() {
+            self.tiers[tier].push(layer);
+            if self.tiers[tier].len() < FAN_IN {
+                return Ok(());
+            }
+            let runs = std::mem::take(&mut self.tiers[tier]).concat();
+            let expected = runs.iter().map(|run| run.entries).sum();
+            let mut writer = LayerWriter::new(&self.target, 1, expected, Ordinals::ANY);
+            let (mut merged, mut others) = (self.merged(&runs).await?, Vec::new());
+            while let Some(kept) = merged.next_with(|e| others.push(e.state)).await? {
+                self.duplicates.extend(others.drain(..).map(|other| (other, kept.state)));
+                self.duplicates.truncate(MAX_DUPLICATES);
+                writer.add(&kept).await?;
+            }
+            layer = writer.finish().await?;
+        }
+        self.tiers.push(vec![layer]);
         Ok(())
+    }
+
+    async fn merged(&self, runs: &[IndexRun]) -> Result<Merged> {
+        let index = KeyIndex::open(&self.target.store, runs, &self.target.cache).await?;
+        Merged::open(index.runs()).await
     }
 
     /// Reads the digests in key order.
     pub async fn in_order(&self) -> Result<Merged> {
-        Merged::open(&self.runs).await
+        self.merged(&self.tiers.concat().concat()).await
     }
 
     /// Returns roughly the first 20 pairs of rows with duplicate keys.
@@ -255,5 +280,32 @@ pub(crate) async fn row_at(
     match batches.try_next().await? {
         Some(batch) => Ok(Some(conform(&batch, &context.schema)?)),
         None => Ok(None),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use super::*;
+    use crate::silver::tests::context;
+
+    #[tokio::test]
+    async fn merged_tiers_keep_every_key_and_duplicate() {
+        let (c, state, file) = (context(), BucketState::default(), FileId::generate());
+        let mut digests = Digests::of(&c, &state, &c, &[], &|_| ()).await.unwrap();
+        // One duplicate is within a merged tier, and one spans two tiers.
+        for key in [60].into_iter().chain((0..70).rev()).chain([61]) {
+            let mut writer = LayerWriter::new(&digests.target, 1, 1, Ordinals::ANY);
+            let digest = Digest { key: [key; 16], hash: u128::from(key), file: 0, row: 0 };
+            writer.add(&entry(&digest, file)).await.unwrap();
+            digests.push(writer.finish().await.unwrap()).await.unwrap();
+        }
+        assert_eq!(digests.tiers.iter().map(Vec::len).collect::<Vec<_>>(), [8, 2]);
+        let mut sorted = digests.in_order().await.unwrap();
+        for hash in (0..70).map(Some).chain([None]) {
+            assert_eq!(sorted.next().await.unwrap().map(|entry| entry.hash), hash);
+        }
+        assert_eq!(digests.duplicates().await.unwrap().len(), 2);
     }
 }

@@ -15,17 +15,19 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_proto::{CommitSeq, FileId, NodeId};
 use uuid::Uuid;
 
+use super::compact;
 use super::merge::context::SilverContext;
 use super::merge::session::{MergeBatch, MergeSession};
 use crate::error::Result;
+use crate::keyindex::settle;
 use crate::object::Store;
 use crate::paths;
-use crate::table::{BucketState, DataFile, OutcomeCounts};
+use crate::table::{BucketState, DataFile, OutcomeCounts, SilverDelta};
 
 /// Row limit per merge, which holds a few hundred bytes per key.
-const SESSION_ROWS: u64 = 50_000;
+const SESSION_ROWS: u64 = 150_000;
 /// Byte limit per merge, which buffers rows in one encoder per month.
-const SESSION_BYTES: usize = 32 << 20;
+const SESSION_BYTES: usize = 64 << 20;
 /// Maximum number of concurrent deletes.
 const DELETES: usize = 16;
 
@@ -121,9 +123,26 @@ impl Rebuild {
                 delta
             }
         };
-        self.state.advance(&delta)?;
+        Box::pin(advance(&self.context, &mut self.state, &delta)).await?;
         self.outcomes.extend(delta.outcomes);
-        Ok(())
+        Box::pin(self.compact()).await
+    }
+
+    /// Limits the number of files when records are spread over many months.
+    async fn compact(&mut self) -> Result<()> {
+        // The deleted rows are versions that the change table still needs.
+        if self.context.keeps_versions {
+            return Ok(());
+        }
+        loop {
+            let mut own = self.state.clone();
+            own.files.retain(|file| !self.borrowed.contains(&file.id));
+            let Some(plan) = compact::plan(&own).filter(|plan| plan.is_urgent()) else {
+                return Ok(());
+            };
+            let (delta, _) = compact::execute(self.context.clone(), &own, &plan).await?;
+            Box::pin(advance(&self.context, &mut self.state, &delta)).await?;
+        }
     }
 
     /// Finishes the rebuild and returns the bucket and the outcomes of each commit.
@@ -140,6 +159,25 @@ impl Rebuild {
         self.end_session().await?;
         Ok((self.state, self.changes.unwrap_or_default()))
     }
+}
+
+/// Applies a delta to an uncommitted bucket, merges its index and deletes what they replace.
+async fn advance(c: &SilverContext, state: &mut BucketState, delta: &SilverDelta) -> Result<()> {
+    let mut replaced: Vec<String> = {
+        let runs = state.index.iter().filter(|run| delta.index_removed.contains(&run.id));
+        let files = state.files.iter().filter(|file| delta.removed.contains(&file.id));
+        runs.map(|run| run.path.clone()).chain(files.map(|file| file.path.clone())).collect()
+    };
+    state.advance(delta)?;
+    let merged = settle(&c.index_target(), state).await?;
+    replaced.extend(merged.into_iter().map(|run| run.path));
+    for path in replaced {
+        // Otherwise the object is deleted later, with the scratch area or as an orphan.
+        if let Err(e) = c.store.delete(&path).await {
+            tracing::debug!(path, error = %e, "failed to delete an object that a rebuild replaced");
+        }
+    }
+    Ok(())
 }
 
 /// A private prefix for temporary objects.

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashSet};
 use futures::TryStreamExt as _;
 use lakewright_proto::{CommitSeq, FileId};
 
-use super::carry::{has_expired, run_writer, Retained};
+use super::carry::{has_expired, layer_writer, Retained};
 use crate::error::{Result, StorageError};
 use crate::keyindex::{Entry, KeyIndex, Merged, RunReader, State};
 use crate::parquet::FileReader;
@@ -42,14 +42,12 @@ pub async fn salvage(
         let why = "its key index is missing, and Bronze no longer has all records";
         return Err(StorageError::corrupt(format!("table {}", c.name), why));
     }
-    runs.sort_by_key(|run| run.id);
+    runs.sort_by_key(|run| (run.level_order, run.id));
     let mut state = BucketState { watermark, ..BucketState::default() };
     let mut used = HashSet::new();
     for some in runs.chunks(RUNS) {
         state.index.extend_from_slice(some);
-        let run;
-        (run, state.live_rows, used) = latest(c, &state.index, &files, retained).await?;
-        state.index = vec![run];
+        (state.index, state.live_rows, used) = latest(c, &state.index, &files, retained).await?;
     }
     for (id, (path, size)) in files {
         if used.contains(&id) {
@@ -78,13 +76,13 @@ async fn latest(
     runs: &[IndexRun],
     files: &BTreeMap<FileId, (String, u64)>,
     retained: &Retained,
-) -> Result<(IndexRun, u64, HashSet<FileId>)> {
+) -> Result<(Vec<IndexRun>, u64, HashSet<FileId>)> {
     let rank = |e: &Entry| match e.state {
         State::Live { file, .. } => (files.contains_key(&file), e.commit),
         State::Tombstone => (true, e.commit),
     };
     let index = KeyIndex::open(&c.store, runs, &c.blocks).await?;
-    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, run_writer(c, runs));
+    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, layer_writer(c, runs));
     let (mut rows, mut used, mut older) = (0, HashSet::new(), Vec::new());
     while let Some(mut best) = entries.next_with(|entry| older.push(entry)).await? {
         for entry in older.drain(..) {

@@ -44,8 +44,7 @@ impl Report {
     }
 }
 
-/// Compares all rows of a bucket with its index, sorting in `scratch`. Uses the sort buffer plus 1
-/// MiB per 400,000 rows.
+/// Compares all rows of a bucket with its index, sorting in `scratch`.
 pub async fn verify(
     context: &SilverContext,
     scratch: &SilverContext,

@@ -114,7 +114,6 @@ Flight SQL:
     Sessions per connection: <MAX_USERS>; further users get a new session on each call
   node/src/admin/ingest.rs:
     Staged data per bulk ingestion: <MAX_BYTES|bytes>
-    Rows per bulk ingestion in replace mode: <MAX_REPLACE_ROWS>
 Packs and tables:
   node/src/cli/commands/pack.rs:
     Pack size: <MAX_BYTES|bytes>
@@ -139,6 +138,12 @@ Packs and tables:
     "Days kept with `days: latest`, besides month ends": <DAYS_KEPT>
   storage/src/silver/lookups/mod.rs:
     Lookup matches per batch: <MAX_MATCHES>
+  storage/src/silver/compact.rs:
+    Rows per compaction step: <MAX_ROWS>
+    Silver files that compaction combines: Those with fewer than <LARGE_ROWS> rows and under 64 MiB
+    Deleted rows before a larger file is rewritten: <MAX_DELETED>%
+  storage/src/object/parts.rs:
+    Data file, such as one build of a mart: <MAX_PARTS> parts of <PART_BYTES|bytes>
   actors/src/packs/infer/types/columns.rs:
   actors/src/packs/infer/types/columns.rs:
     Inferred columns: <COLUMNS>
@@ -196,8 +201,7 @@ Ingestion:
   actors/sources/src/common/batch.rs:
     Part of an oversized record that is kept: <HEAD_BYTES|bytes>
   actors/src/supervision/shard/export.rs:
-    Keys compared to detect deletes in a snapshot: <MAX_KEYS>
-    Rows deleted by one snapshot: <MAX_DELETES>
+    Rows deleted by an empty snapshot that is a stream's first read: <MAX_ATOMIC_DELETES>; the next full run deletes any number
     Rows deleted by a snapshot that may be incomplete: <DELETE_THRESHOLD> or <PERCENT>%, whichever is greater
   actors/src/reprocess/replay.rs:
     Dead letters per replay: <MAX_ADDRESSES>
