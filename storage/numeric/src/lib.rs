@@ -1,9 +1,11 @@
-//! Numeric kernels for embedding models and vector search. This is a separate crate so that debug
-//! builds can optimise it; unoptimised, one text takes minutes to embed.
+//! Numeric kernels for embedding models, vector search and record IDs. This is a separate crate so
+//! that debug builds can optimise it; unoptimised, one text takes minutes to embed.
 
 mod functions;
 mod matrix;
+mod sha1;
 mod simd;
 
 pub use functions::{softmax, Activation, Norm};
 pub use matrix::{Packed, Rows};
+pub use sha1::Sha1Batch;
