@@ -68,13 +68,22 @@ pub fn cells<'a>(
             end
         } else {
             let end = memchr(dialect.delimiter, &bytes[at..]).map_or(bytes.len(), |n| at + n);
-            out.push(Cell { text: record[at..end].trim().into(), quoted: false });
+            out.push(Cell { text: trim(&record[at..end]).into(), quoted: false });
             end
         };
         if end >= bytes.len() {
             return Ok(());
         }
         at = end + 1;
+    }
+}
+
+/// Equals [`str::trim`], but decodes no characters if both ends are visible ASCII.
+#[inline]
+pub fn trim(text: &str) -> &str {
+    match text.as_bytes() {
+        [b'!'..=b'~', .., b'!'..=b'~'] => text,
+        _ => text.trim(),
     }
 }
 
@@ -137,6 +146,7 @@ fn quoted(
 }
 
 /// Returns whether an unquoted cell is a null marker.
+#[inline]
 pub fn is_null_word(text: &str) -> bool {
     matches!(text, r"\N" | "NULL" | "n/a" | "N/A" | "#N/A" | "-")
 }

@@ -4,6 +4,7 @@
 //! shard has an opaque position and yields batches of raw records.
 
 pub mod access;
+pub mod bulk;
 pub mod csv;
 pub mod gap;
 pub mod host;
@@ -19,7 +20,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arrow_array::{
-    Array as _, BinaryViewArray, Int64Array, StringArray, TimestampMicrosecondArray,
+    Array as _, BinaryViewArray, Int64Array, RecordBatch, StringArray, TimestampMicrosecondArray,
 };
 use async_trait::async_trait;
 use lakewright_proto::{Error, ErrorCode, RecordOperation, SourcePosition, TenantId};
@@ -115,6 +116,9 @@ pub struct RawBatch {
     pub columns: Vec<DeclaredColumn>,
     /// The bytes as received. Views into the fetched buffers: nothing is copied per record.
     pub payload: BinaryViewArray,
+    /// Every member of flat JSON payloads as a string column, in order, so that they need no
+    /// parsing. Strings are unescaped, and other scalars have the same text as in the payload.
+    pub cells: Option<RecordBatch>,
     /// Where each record came from (`file.ndjson:1234`), dense or absent.
     pub location: Option<StringArray>,
     /// Keys, if supplied separately from the payloads.
@@ -143,6 +147,7 @@ impl RawBatch {
             csv_header: None,
             columns: Vec::new(),
             payload,
+            cells: None,
             location: None,
             key: None,
             version: None,
@@ -160,9 +165,10 @@ impl RawBatch {
         (self.payload.len() + self.oversize.len()) as u64
     }
 
-    /// Returns the size of the payloads in bytes.
+    /// Returns the size of the payloads and cells in bytes.
     pub fn bytes(&self) -> usize {
         self.payload.get_buffer_memory_size()
+            + self.cells.as_ref().map_or(0, RecordBatch::get_array_memory_size)
             + self.oversize.iter().map(|o| o.head.len()).sum::<usize>()
     }
 }

@@ -15,4 +15,5 @@ pub mod sqs;
 pub mod taps;
 
 pub use common::aws::Access as AwsAccess;
+pub use common::cells::CellsBuilder;
 pub use common::document;

@@ -1,12 +1,12 @@
 //! Builds record batches as zero-copy views into the fetched buffers.
 
-use std::fmt::Write;
-
 use arrow_array::builder::{BinaryViewBuilder, StringBuilder};
 use arrow_buffer::Buffer;
 use lakewright_connector::{OversizeRecord, PayloadFormat, RawBatch, SourceError, SourceNotice};
 use lakewright_proto::SourcePosition;
 use sha2::{Digest, Sha256};
+
+use super::cells::CellsBuilder;
 
 /// Bytes kept of a record that is too large.
 pub const HEAD_BYTES: usize = 64 << 10;
@@ -26,6 +26,8 @@ pub struct BatchBuilder {
     /// The payload format and CSV header, set by the first file.
     pub kind: Option<(PayloadFormat, Option<Vec<String>>)>,
     payload: BinaryViewBuilder,
+    /// The cells of flat records, if the source collects them.
+    pub cells: CellsBuilder,
     location: StringBuilder,
     /// Positional keys, if enabled. `next` holds the file and number of the next record.
     keys: Option<StringBuilder>,
@@ -43,6 +45,7 @@ impl BatchBuilder {
         Self {
             kind: None,
             payload: BinaryViewBuilder::new(),
+            cells: CellsBuilder::default(),
             location: StringBuilder::new(),
             keys: None,
             next: (String::new(), 0),
@@ -82,17 +85,20 @@ impl BatchBuilder {
         let internal =
             |e: String| SourceError::Fatal(format!("cannot build a batch from {label}: {e}"));
         let id = self.payload.append_block(Buffer::from_vec(block));
+        let (mut location, mut key) = (label.to_owned(), format!("{}#", self.next.0));
         for s in spans {
             let u32s = u32::try_from(s.at).ok().zip(u32::try_from(s.len).ok());
             let (at, len) = u32s.ok_or_else(|| internal("block exceeds 4 GiB".to_owned()))?;
             self.payload.try_append_view(id, at, len).map_err(|e| internal(e.to_string()))?;
-            // Writing into the builder cannot fail.
-            let _ = write!(self.location, "{label}{}{suffix}", s.place);
-            self.location.append_value("");
+            location.truncate(label.len());
+            push_number(&mut location, s.place);
+            location.push_str(suffix);
+            self.location.append_value(&location);
             self.next.1 += 1;
             if let Some(keys) = &mut self.keys {
-                let _ = write!(keys, "{}#{}", self.next.0, self.next.1);
-                keys.append_value("");
+                key.truncate(self.next.0.len() + 1);
+                push_number(&mut key, self.next.1);
+                keys.append_value(&key);
             }
             self.bytes += s.len;
         }
@@ -112,6 +118,7 @@ impl BatchBuilder {
         let (format, csv_header) = self.kind.unwrap_or((PayloadFormat::Json, None));
         RawBatch {
             csv_header,
+            cells: self.cells.finish(self.rows).filter(|_| self.oversize.is_empty()),
             location: Some(self.location.finish()),
             key: self.keys.as_mut().map(StringBuilder::finish),
             oversize: self.oversize,
@@ -119,6 +126,14 @@ impl BatchBuilder {
             ..RawBatch::new(format, self.payload.finish(), position)
         }
     }
+}
+
+/// Appends a number in decimal, without the overhead of `write!`.
+fn push_number(out: &mut String, number: u64) {
+    if number >= 10 {
+        push_number(out, number / 10);
+    }
+    out.push(char::from(b'0' + (number % 10) as u8));
 }
 
 /// Computes the length, hash and prefix of an oversize record incrementally.

@@ -2,6 +2,7 @@
 
 pub mod aws;
 pub mod batch;
+pub mod cells;
 pub mod clock;
 pub mod document;
 pub mod messages;

@@ -21,8 +21,8 @@ use super::snapshot::{Census, Snapshot};
 use super::source::{FileError, SourceFile, FILE_SKIPPED};
 use crate::common::batch::BatchBuilder;
 
-/// Approximate maximum records per batch.
-const BATCH_ROWS: usize = 60_000;
+/// Approximate maximum records per batch. Narrow records take far more memory than their bytes.
+const BATCH_ROWS: usize = 32_768;
 /// After this many deletions the position is stored again, so that late objects stay detectable.
 const MAX_DELETED: usize = 8;
 /// Retry interval for files with permission errors.
@@ -355,7 +355,7 @@ impl Engine {
         columns: &mut Vec<DeclaredColumn>,
         max_bytes: usize,
     ) -> Result<(), SourceError> {
-        while batch.bytes < max_bytes && batch.rows < BATCH_ROWS {
+        while batch.bytes + batch.cells.bytes() < max_bytes && batch.rows < BATCH_ROWS {
             let Some(mut c) = self.next_file()? else { break };
             if batch.is_empty() {
                 batch.kind = Some(c.kind.clone());

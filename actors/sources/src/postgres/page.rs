@@ -91,14 +91,19 @@ impl Page {
     /// Appends a line of `COPY` text. Returns `None`, and leaves the page unusable, for anything
     /// that `COPY TO` does not write. That includes octal and hexadecimal escapes.
     fn decode(&mut self, line: &[u8]) -> Option<()> {
-        let (line, excess) = std::str::from_utf8(line).ok()?.split_once('\n')?;
-        for mut field in line.split('\t') {
+        let line = std::str::from_utf8(line).ok()?.strip_suffix('\n')?;
+        let is_plain = memchr::memchr2(b'\\', b'\n', line.as_bytes()).is_none();
+        let mut from = 0;
+        for end in memchr::memchr_iter(b'\t', line.as_bytes()).chain([line.len()]) {
+            let mut field = &line[from..end];
+            from = end + 1;
             if field == r"\N" {
                 self.values.push(None);
                 continue;
             }
             let start = self.text.len();
-            while let Some((plain, escaped)) = field.split_once('\\') {
+            while let Some((plain, escaped)) = if is_plain { None } else { field.split_once('\\') }
+            {
                 self.text.push_str(plain);
                 self.text.push(match escaped.chars().next()? {
                     'b' => '\x08',
@@ -116,7 +121,8 @@ impl Page {
             self.values.push(Some(start..self.text.len()));
         }
         self.rows += 1;
-        (excess.is_empty() && self.values.len() == self.rows * self.columns).then_some(())
+        let is_one_line = is_plain || !line.contains('\n');
+        (is_one_line && self.values.len() == self.rows * self.columns).then_some(())
     }
 }
 

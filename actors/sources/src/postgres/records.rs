@@ -29,6 +29,8 @@ const AS_JSON: [Type; 9] = [
 pub struct Records {
     batch: BatchBuilder,
     label: String,
+    /// The JSON key of each column, if all records have the same columns.
+    members: Vec<String>,
     block: Vec<u8>,
     spans: Vec<Span>,
     keys: StringBuilder,
@@ -63,6 +65,7 @@ impl Records {
         Self {
             batch: BatchBuilder::new(),
             label: format!("{stream}@"),
+            members: Vec::new(),
             block: Vec::new(),
             spans: Vec::new(),
             keys: StringBuilder::new(),
@@ -70,6 +73,13 @@ impl Records {
             operations: Vec::new(),
             limit,
         }
+    }
+
+    /// Declares that every record has exactly these columns, so that the batch can carry cells.
+    pub fn with_columns(mut self, columns: &[Column]) -> Self {
+        self.batch.cells.begin(columns.iter().map(|column| column.name.as_str()));
+        self.members = columns.iter().map(|c| serde_json::json!(c.name).to_string()).collect();
+        self
     }
 
     pub fn bytes(&self) -> usize {
@@ -84,11 +94,16 @@ impl Records {
         values: impl Iterator<Item = (&'a Column, Option<&'a str>)>,
     ) {
         let (out, at) = (&mut self.block, self.spans.last().map_or(0, |last| last.at + last.len));
-        for (column, value) in values {
+        for (index, (column, value)) in values.enumerate() {
             out.push(if out.len() == at { b'{' } else { b',' });
-            write_text(out, &column.name);
+            match self.members.get(index) {
+                Some(member) => out.extend_from_slice(member.as_bytes()),
+                None => write_text(out, &column.name),
+            }
             out.push(b':');
+            let start = out.len();
             write_value(out, column, value);
+            self.batch.cells.push(index, &out[start..]);
         }
         out.push(b'}');
         let len = out.len() - at;

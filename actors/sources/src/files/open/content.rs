@@ -177,7 +177,8 @@ impl Content {
                     Format::Avro => Rows::avro(&file, start.at, limit)?,
                     _ => Rows::parquet(&file, start.at, limit)?,
                 };
-                opened(Body::Rows(Box::new(rows)), (PayloadFormat::ParquetJson, None))
+                let format = rows.format();
+                opened(Body::Rows(Box::new(rows)), (format, None))
             }
             Format::Sheet => self.sheet(config, stream, &self.unpacked(file)?, start.at),
             Format::Document => {

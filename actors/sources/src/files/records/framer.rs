@@ -18,8 +18,8 @@ use crate::files::source::FileError;
 
 const FIRST_BLOCK: usize = 256 << 10;
 const LARGEST_BLOCK: usize = 8 << 20;
-/// The target number of records per block.
-const BLOCK_ROWS: usize = 60_000;
+/// The target number of records per block, by which a batch can exceed its limit.
+const BLOCK_ROWS: usize = 12_000;
 
 /// The length of CRLF.
 const LINE_END: usize = 2;

@@ -8,11 +8,11 @@ use arrow::compute::{cast, cast_with_options, CastOptions};
 use arrow_array::cast::AsArray;
 use arrow_array::types::Float64Type;
 use arrow_array::{ArrayRef, RecordBatch, StringArray};
-use arrow_json::writer::LineDelimited;
-use arrow_json::WriterBuilder;
+use arrow_json::writer::EncoderOptions;
 use arrow_schema::{ArrowError, DataType, FieldRef, Schema};
+use lakewright_connector::bulk::{is_staged, WholeFloats};
 use lakewright_connector::schema::from_arrow;
-use lakewright_connector::{DeclaredColumn, DeclaredType, SourceError};
+use lakewright_connector::{DeclaredColumn, DeclaredType, PayloadFormat, SourceError};
 use memchr::memchr_iter;
 use parquet::arrow::arrow_reader::{
     ArrowReaderMetadata, ArrowReaderOptions, ParquetRecordBatchReaderBuilder,
@@ -44,6 +44,8 @@ pub struct Rows {
     pub non_finite: BTreeSet<String>,
     /// The columns that some batch delivered as text, and those that some batch delivered as hex.
     forms: [BTreeSet<String>; 2],
+    /// Whether the file holds the rows of an ADBC ingestion, which count as JSON records.
+    is_staged: bool,
     /// The notice kind for invalid content.
     kind: &'static str,
     file: Option<SourceFile>,
@@ -67,6 +69,7 @@ impl Rows {
         for column in columns.iter_mut().filter(|column| uuids.contains(&column.name)) {
             column.declared = DeclaredType::Uuid;
         }
+        let is_staged = is_staged(builder.schema());
         let skip = usize::try_from(at).unwrap_or(usize::MAX);
         let reader = builder.with_batch_size(BATCH_ROWS).with_offset(skip).build().map_err(bad)?;
         Ok(Self {
@@ -75,6 +78,7 @@ impl Rows {
             reader: Box::new(reader),
             uuids,
             columns,
+            is_staged,
             kind: "bad_parquet",
             file: Some(file),
             at,
@@ -110,6 +114,7 @@ impl Rows {
             forms: [BTreeSet::new(), BTreeSet::new()],
             reader: Box::new(rest),
             uuids: HashSet::new(),
+            is_staged: false,
             columns,
             kind,
             file: Some(file),
@@ -129,11 +134,20 @@ impl Rows {
             forms: [BTreeSet::new(), BTreeSet::new()],
             reader: Box::new(reader),
             uuids: HashSet::new(),
+            is_staged: false,
             columns,
             kind,
             file: None,
             at,
             limit,
+        }
+    }
+
+    /// Returns the payload format of a Parquet or Avro file.
+    pub fn format(&self) -> PayloadFormat {
+        match self.is_staged {
+            true => PayloadFormat::Json,
+            false => PayloadFormat::ParquetJson,
         }
     }
 
@@ -163,18 +177,19 @@ impl Rows {
             };
             self.forms[form].insert(field.name().clone());
         }
-        let affected = columns.filter(|(_, column)| has_non_finite(column));
+        let affected = columns.filter(|(_, column)| !self.is_staged && has_non_finite(column));
         self.non_finite.extend(affected.map(|(field, _)| field.name().clone()));
-        let mut out = Vec::new();
-        let mut writer =
-            WriterBuilder::new().with_explicit_nulls(true).build::<_, LineDelimited>(&mut out);
-        if let Err(e) = writer.write(&rows).and_then(|()| writer.finish()) {
-            return Ok(Pull::Fault(FileError::Bad(
-                self.kind,
-                format!("cannot convert the rows to JSON: {e}"),
-            )));
+        let mut options = EncoderOptions::default();
+        if self.is_staged {
+            options = options.with_encoder_factory(Arc::new(WholeFloats));
         }
-        drop(writer);
+        let out = match batch.cells.render(&rows, options) {
+            Ok(out) => out,
+            Err(e) => {
+                let why = format!("cannot convert the rows to JSON: {e}");
+                return Ok(Pull::Fault(FileError::Bad(self.kind, why)));
+            }
+        };
         let (mut start, mut spans) = (0, Vec::with_capacity(rows.num_rows()));
         for end in memchr_iter(b'\n', &out) {
             if end - start > self.limit {

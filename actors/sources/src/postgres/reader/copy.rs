@@ -107,7 +107,7 @@ impl TableReader {
             (&self.table.columns, self.position.place);
         let place = |name: &String| columns.iter().position(|column| column.name == *name);
         let places: Vec<usize> = self.table.key.iter().filter_map(place).collect();
-        let mut records = Records::new(&self.stream, self.record_bytes);
+        let mut records = Records::new(&self.stream, self.record_bytes).with_columns(columns);
         let mut key = vec![String::new(); places.len()];
         for row in 0..page.rows() {
             for (part, at) in key.iter_mut().zip(&places) {
