@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use super::bronze::Input;
 use super::entity::{Records, ValidatedBatch};
 use super::scan::layout::Layout;
-use super::scan::{Scan, Scanner};
+use super::scan::{Decoded, Scan, Scanner};
 use super::values::unnamed_fields::Extra;
 use super::verdict::outputs::{BatchOrigin, DeadLetters, Payload};
 use super::verdict::reject::{Reason, Reject};
@@ -57,6 +57,8 @@ pub struct PipelineOutput {
     pub dead_letters: RecordBatch,
     /// Counted before anything is written.
     pub counts: StreamCounts,
+    /// Whether the records were decoded without parsing JSON.
+    pub is_columnar: bool,
 }
 
 struct Target {
@@ -144,7 +146,31 @@ impl Pipeline {
         let rows = bronze::to_rows(&input, &self.context).map_err(internal_error)?;
         // Compress once, for Bronze and for every entity that stores the payload.
         let payload = Arc::new(Pages::of(&input.payload).map_err(Error::from)?);
-        self.check(&input, rows, Some(&payload), ingested_at)
+        let columnar = catch_unwind(AssertUnwindSafe(|| {
+            self.decode_columns(batch).map(|decoded| {
+                self.output(&input, rows.clone(), Some(&payload), ingested_at, decoded, true)
+            })
+        }));
+        match columnar.unwrap_or(Err("validation panicked")) {
+            Ok(output) => {
+                tracing::debug!(%shard, records = batch.records(), "decoded a batch as columns");
+                output.map_err(internal_error)
+            }
+            Err(reason) => {
+                tracing::debug!(%shard, reason, "parsing a batch as JSON");
+                self.check(&input, rows, Some(&payload), ingested_at)
+            }
+        }
+    }
+
+    fn decode_columns(&self, batch: &RawBatch) -> Result<Decoded, &'static str> {
+        scan::columnar::decode(batch, &self.layout, &self.projection, |shape, example| {
+            self.targets.iter().any(|Target { entity, extra, .. }| {
+                entity.is_per_record()
+                    || entity.fields().iter().any(|f| matches!(f.source, FieldSource::Payload))
+                    || extra.lock().of(shape, example).is_some()
+            })
+        })
     }
 
     /// Revalidates Bronze rows, which must be from one shard and in offset order.
@@ -202,8 +228,10 @@ impl Pipeline {
         checked_at: i64,
         poison: BTreeMap<usize, Reject>,
     ) -> Result<Result<PipelineOutput, ArrowError>, String> {
-        catch_unwind(AssertUnwindSafe(|| self.output(input, bronze, payload, checked_at, poison)))
-            .map_err(|p| crate::runtime::background::panic_text(&p))
+        catch_unwind(AssertUnwindSafe(|| {
+            self.output(input, bronze, payload, checked_at, self.decode_json(input, poison)?, false)
+        }))
+        .map_err(|p| crate::runtime::background::panic_text(&p))
     }
 
     /// Bisects the batch to find the records that cause a panic.
@@ -235,16 +263,11 @@ impl Pipeline {
         out
     }
 
-    fn output(
+    fn decode_json(
         &self,
         input: &Input,
-        bronze: RecordBatch,
-        pages: Option<&Arc<Pages>>,
-        checked_at: i64,
-        poison: BTreeMap<usize, Reject>,
-    ) -> Result<PipelineOutput, ArrowError> {
-        let n = input.payload.len();
-        let mut rejects = poison;
+        mut rejects: BTreeMap<usize, Reject>,
+    ) -> Result<Decoded, ArrowError> {
         let mut texts = scan::json_text::records(input, &mut rejects);
         #[cfg(test)]
         super::tests::panic_on_poison(&texts.json);
@@ -255,13 +278,27 @@ impl Pipeline {
             scanner = Scanner::new(&self.layout);
             scans = scan_all(&mut scanner, &texts.json, &mut rejects);
         }
+        let Scanner { gather, captures, mismatches, .. } = scanner;
+        let columns = gather.finish(&self.projection, scans.len())?;
+        Ok(Decoded { columns, texts, scans, rejects, captures, mismatches })
+    }
+
+    fn output(
+        &self,
+        input: &Input,
+        bronze: RecordBatch,
+        pages: Option<&Arc<Pages>>,
+        checked_at: i64,
+        decoded: Decoded,
+        is_columnar: bool,
+    ) -> Result<PipelineOutput, ArrowError> {
+        let n = input.payload.len();
+        let Decoded { columns, texts, scans, mut rejects, captures, mismatches } = decoded;
         // The scan rejects the empty payload of a stub, but a stub is not a dead letter.
         let is_erased = |row: &usize| input.format.value(*row) == bronze::ERASED;
         let erased: Vec<usize> = rejects.keys().copied().filter(is_erased).collect();
         rejects.retain(|row, _| !is_erased(row));
         let (json, as_received) = (texts.json, texts.as_received);
-        let Scanner { gather, captures, mismatches, .. } = scanner;
-        let decoded = gather.finish(&self.projection, n)?;
         let place = BatchOrigin {
             context: &self.context,
             pack: &self.pack,
@@ -270,7 +307,8 @@ impl Pipeline {
             checked_at,
         };
         let records = Records {
-            decoded: &decoded,
+            decoded: &columns,
+            is_uniform: is_columnar,
             json: &json,
             pages: pages.filter(|_| as_received),
             rejects: &rejects,
@@ -337,6 +375,7 @@ impl Pipeline {
             quality,
             dead_letters: dead.finish(&place)?,
             counts,
+            is_columnar,
         })
     }
 }

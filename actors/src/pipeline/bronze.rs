@@ -85,8 +85,6 @@ pub fn csv_of(format: &str) -> Option<(Dialect, &str)> {
 /// Converts a source batch, inserting oversize records at their original positions.
 pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at: i64) -> Input {
     let total = batch.payload.len() + batch.oversize.len();
-    let mut format = StringBuilder::with_capacity(total, total * 8);
-    let mut location = StringBuilder::new();
     let plain = match (&batch.format, &batch.csv_header) {
         (PayloadFormat::Json, _) => "json".to_owned(),
         (PayloadFormat::ParquetJson, _) => "parquet_json".to_owned(),
@@ -95,6 +93,30 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
             csv_format(*dialect, header.as_deref().unwrap_or_default())
         }
     };
+    let input = Input {
+        shard: shard as i64,
+        offsets: Int64Array::from_iter_values((0..total as i64).map(|i| first_offset as i64 + i)),
+        ingested_at: TimestampMicrosecondArray::from_value(ingested_at, total).with_timezone("UTC"),
+        payload: batch.payload.clone(),
+        format: StringArray::new_repeated(&plain, total),
+        location: batch.location.clone(),
+        keys: batch.key.clone(),
+        versions: batch.version.clone(),
+        event_time: batch.event_time.clone().map(|times| times.with_timezone("UTC")),
+        operations: batch.operation.clone(),
+        request_id: batch.request_id.clone(),
+    };
+    match batch.oversize.is_empty() {
+        true => input,
+        false => with_oversize(input, batch, &plain),
+    }
+}
+
+/// Rebuilds the source's columns with a row for each oversize record.
+fn with_oversize(input: Input, batch: &RawBatch, plain: &str) -> Input {
+    let total = input.offsets.len();
+    let mut format = StringBuilder::with_capacity(total, total * 8);
+    let mut location = StringBuilder::new();
     // The input row of each output row, or `None` for an oversize record.
     let mut sources: Vec<Option<usize>> = Vec::with_capacity(total);
     let mut large = batch.oversize.iter().peekable();
@@ -105,7 +127,7 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
             sources.push(None);
         }
         if row < batch.payload.len() {
-            format.append_value(&plain);
+            format.append_value(plain);
             location.append_option(
                 batch.location.as_ref().filter(|l| l.is_valid(row)).map(|l| l.value(row)),
             );
@@ -124,9 +146,6 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
         sources.iter().map(key).collect()
     };
     Input {
-        shard: shard as i64,
-        offsets: Int64Array::from_iter_values((0..total as i64).map(|i| first_offset as i64 + i)),
-        ingested_at: TimestampMicrosecondArray::from_value(ingested_at, total).with_timezone("UTC"),
         payload: payloads(batch),
         format: format.finish(),
         location: Some(location.finish()),
@@ -144,14 +163,12 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
             .as_ref()
             .map(|o| sources.iter().map(|s| s.map_or(RecordOperation::Upsert, |r| o[r])).collect()),
         request_id: batch.request_id.as_ref().map(texts),
+        ..input
     }
 }
 
 /// Returns the payloads in order, including the truncated oversize records.
 fn payloads(batch: &RawBatch) -> BinaryViewArray {
-    if batch.oversize.is_empty() {
-        return batch.payload.clone();
-    }
     let mut out = BinaryViewBuilder::with_capacity(batch.payload.len() + batch.oversize.len());
     let mut large = batch.oversize.iter().peekable();
     for row in 0..=batch.payload.len() {
@@ -215,9 +232,7 @@ pub fn from_rows(batch: &RecordBatch) -> Result<Input, ArrowError> {
 /// Converts pipeline input to Bronze rows.
 pub fn to_rows(input: &Input, context: &Context) -> Result<RecordBatch, ArrowError> {
     let n = input.payload.len();
-    let same = |text: &str| -> ArrayRef {
-        Arc::new(StringArray::from_iter_values(std::iter::repeat_n(text, n)))
-    };
+    let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
     let optional = |a: Option<&StringArray>| -> ArrayRef {
         Arc::new(a.cloned().unwrap_or_else(|| StringArray::new_null(n)))
     };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow::compute::take;
-use arrow_array::builder::{FixedSizeBinaryBuilder, StringBuilder};
+use arrow_array::builder::StringBuilder;
 use arrow_array::{
     Array, ArrayRef, FixedSizeBinaryArray, Int64Array, RecordBatch, StringArray, StringViewArray,
     TimestampMicrosecondArray, UInt32Array,
@@ -12,7 +12,7 @@ use arrow_array::{
 use arrow_schema::{ArrowError, DataType, SchemaRef};
 use lakewright_proto::RecordOperation;
 use lakewright_storage::catalog::records::{EntityCounts, EntityProfile};
-use lakewright_storage::keyindex::{record_id, Key};
+use lakewright_storage::keyindex::Key;
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyScope, OnError};
 use lakewright_storage::parquet::Pages;
 use lakewright_storage::silver::{MergeBatch, PackedPayload};
@@ -28,7 +28,7 @@ use super::values::unnamed_fields::Extra;
 use super::values::{content_hash, extract, money, parse, typed};
 use super::verdict::reject::{Reason, Reject};
 use super::verdict::row_state::RowState;
-use super::verdict::{missing_columns, profile, record_identity, rules};
+use super::verdict::{ids, missing_columns, profile, record_identity, rules};
 use super::Context;
 
 /// Accepted rows of one entity, in offset order, ready for its merge.
@@ -102,7 +102,9 @@ impl From<EntityBatch> for MergeBatch {
 pub struct Records<'a> {
     /// Decoded columns, one row per record. Rejected records are null.
     pub decoded: &'a RecordBatch,
-    /// The records as JSON text.
+    /// Whether all records are known to have the same format and columns.
+    pub is_uniform: bool,
+    /// The records as JSON text. They are null for CSV if no entity reads them.
     pub json: &'a StringViewArray,
     /// The compressed Bronze payloads, if identical to `json`.
     pub pages: Option<&'a Arc<Pages>>,
@@ -172,7 +174,9 @@ pub fn check(
         operations.iter().map(|o| *o != RecordOperation::Upsert).collect(),
     );
     let is_csv = |format: Option<&str>| format.and_then(csv_of).is_some();
-    if r.format.iter().any(is_csv) {
+    if r.is_uniform {
+        rows.set_csv_rows(vec![r.format.iter().take(1).any(is_csv); len]);
+    } else if r.format.iter().any(is_csv) {
         rows.set_csv_rows(r.format.iter().map(is_csv).collect());
     }
     let mut absent = record_identity::absent(entity, r, &operations)?;
@@ -196,7 +200,7 @@ pub fn check(
             .map_or(context.key_scope.as_str(), |s| s.value(row))
     };
 
-    let ids = ids(entity, context, &keys, scope, len)?;
+    let ids = ids::of(context.tenant, entity.name(), &context.key_scope, scopes.as_ref(), &keys)?;
     let columns = columns(entity, schema, context, r, &ids, &mut rows)?;
     wrong_kinds(entity, r, &mut rows);
     rules::apply(entity, r.decoded, &columns, &mut rows)?;
@@ -226,18 +230,13 @@ pub fn check(
         }
     };
     let partition = partition(entity, r)?;
-    let mut scope_column = StringBuilder::new();
-    let mut extras = StringBuilder::new();
-    let mut extra = extra.lock();
-    for row in picks.values().iter().map(|p| *p as usize) {
-        scope_column.append_value(scope(row));
-        extras.append_option(r.scans[row].and_then(|s| extra.of(s.shape, r.json.value(row))));
-    }
-    drop(extra);
     let n = picks.len();
-    let same = |text: &str| -> ArrayRef {
-        Arc::new(StringArray::from_iter_values(std::iter::repeat_n(text, n)))
+    let scope_column = match &scopes {
+        Some(_) => StringArray::from_iter_values(picks.values().iter().map(|p| scope(*p as usize))),
+        None => StringArray::new_repeated(&context.key_scope, n),
     };
+    let extras = extras(&mut extra.lock(), r, picks.values());
+    let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
     let flags_field = schema.field_with_name("_flags")?;
     let DataType::List(item) = flags_field.data_type() else {
         return Err(ArrowError::SchemaError("_flags is not a list".into()));
@@ -250,14 +249,14 @@ pub fn check(
         Arc::new(Int64Array::from_value(0, n)),
         Arc::clone(&versions),
         pick(&(Arc::new(keys.clone()) as ArrayRef))?,
-        Arc::new(scope_column.finish()),
+        Arc::new(scope_column),
         pick(&(Arc::new(partition) as ArrayRef))?,
         pick(&(Arc::new(r.ingested_at.clone()) as ArrayRef))?,
         same(&context.run.to_string()),
         same(pack),
         same("source"),
         Arc::new(rows.flags.lists(picks.values().iter().map(|p| *p as usize), item, true)),
-        Arc::new(extras.finish()),
+        Arc::new(extras),
     ];
     let mut all = system;
     for column in &columns {
@@ -365,26 +364,16 @@ fn partition(entity: &Entity, r: &Records<'_>) -> Result<TimestampMicrosecondArr
     Ok(TimestampMicrosecondArray::from_iter_values((0..text.len()).map(value)).with_timezone("UTC"))
 }
 
-fn ids<'a>(
-    entity: &Entity,
-    context: &Context,
-    keys: &StringArray,
-    scope: impl Fn(usize) -> &'a str,
-    len: usize,
-) -> Result<FixedSizeBinaryArray, ArrowError> {
-    let mut builder = FixedSizeBinaryBuilder::with_capacity(len, 16);
-    let mut scratch = Vec::with_capacity(128);
-    for row in 0..len {
-        let key = if keys.is_valid(row) { keys.value(row) } else { "" };
-        builder.append_value(record_id(
-            context.tenant,
-            entity.name(),
-            scope(row),
-            key,
-            &mut scratch,
-        ))?;
+/// Returns the `_extra` column of the given rows.
+fn extras(extra: &mut Extra, r: &Records<'_>, rows: &[u32]) -> StringArray {
+    let mut of = |row: &u32| {
+        let row = *row as usize;
+        r.scans[row].and_then(|scan| extra.of(scan.shape, r.json.value(row)))
+    };
+    if r.is_uniform && rows.first().and_then(&mut of).is_none() {
+        return StringArray::new_null(rows.len());
     }
-    Ok(builder.finish())
+    rows.iter().map(of).collect()
 }
 
 fn columns(
@@ -411,7 +400,7 @@ fn columns(
             }
             FieldSource::Tenant => {
                 let tenant = context.tenant.to_string();
-                Arc::new(StringArray::from_iter_values(std::iter::repeat_n(tenant.as_str(), len)))
+                Arc::new(StringArray::new_repeated(tenant.as_str(), len))
             }
             FieldSource::Payload => Arc::new(r.json.clone()),
             FieldSource::Path(path, _) if def.kind == FieldType::Json => {

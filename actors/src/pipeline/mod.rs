@@ -2,7 +2,8 @@
 //! its Bronze rows give the same result, which recovery, replay and rebuild rely on.
 //!
 //! 1. [`scan`] checks each record's syntax, depth and shape, and extracts the pack's fields as
-//!    strings. It predicts keys from previous records.
+//!    strings. It predicts keys from previous records. Flat source batches skip JSON
+//!    ([`scan::columnar`]). Bronze rows never do, so verifying a table compares the two paths.
 //! 2. [`values`] parses the strings and computes content hashes.
 //! 3. [`verdict`] applies the pack's rules, determines keys, versions and operations, and builds
 //!    quality results, dead letters and profiles.

@@ -3,6 +3,7 @@
 
 mod bad;
 mod batches;
+mod columnar;
 mod files;
 mod fixtures;
 mod floats;

@@ -23,7 +23,7 @@ pub struct Texts {
 }
 
 /// Flags a record with fewer cells than columns. The remaining columns are null.
-const SHORT: &str = "short_row";
+pub(super) const SHORT: &str = "short_row";
 /// Flags a record in which `NaN` or an infinity was replaced with null.
 const NO_NUMBER: &str = "not_a_number";
 
@@ -132,7 +132,47 @@ fn write_record(
     if header.encoded != names {
         *header = Header::new(names)?;
     }
-    write_csv(text.trim_end_matches(['\r', '\n']), dialect, header, out)
+    write_csv(text, dialect, header, out)
+}
+
+/// Splits a CSV line into at most as many cells as there are `names`.
+pub(super) fn csv_cells<'a>(
+    line: &'a str,
+    dialect: Dialect,
+    names: &[String],
+    cells: &mut Vec<csv::Cell<'a>>,
+) -> Result<(), Reject> {
+    let line = line.trim_end_matches(['\r', '\n']);
+    if let Err(why) = csv::cells(line, dialect, cells) {
+        // Tab-separated files often contain literal quotes.
+        let plain = Dialect { quotes: csv::Quotes::Text, ..dialect };
+        let is_plain = dialect.delimiter == b'\t'
+            && csv::cells(line, plain, cells).is_ok()
+            && cells.len() == names.len();
+        if !is_plain {
+            return Err(Reject::new(Reason::Parse, why));
+        }
+    }
+    let columns = names.len();
+    while cells.len() > columns && cells.last().is_some_and(csv::Cell::is_empty) {
+        cells.pop();
+    }
+    // A single cell is probably free text, not a short row.
+    if cells.len() > columns || cells.len() == 1 && columns > 1 {
+        let names: String = names.join(", ").chars().take(SHOWN).collect();
+        let detail = format!(
+            "the row has {} cells separated by {:?}, but the header has {columns}: {names}",
+            cells.len(),
+            char::from(dialect.delimiter)
+        );
+        return Err(Reject::new(Reason::Parse, detail));
+    }
+    Ok(())
+}
+
+/// Returns a cell's text, or `None` if it stands for null.
+pub(super) fn csv_value<'a>(cell: &'a csv::Cell<'_>) -> Option<&'a str> {
+    (!cell.is_empty() && (cell.quoted || !csv::is_null_word(&cell.text))).then_some(&*cell.text)
 }
 
 /// Writes a CSV line as an object of strings. Empty cells become null.
@@ -143,42 +183,17 @@ fn write_csv(
     out: &mut Vec<u8>,
 ) -> Result<bool, Reject> {
     let mut cells = Vec::with_capacity(header.names.len());
-    if let Err(why) = csv::cells(line, dialect, &mut cells) {
-        // Tab-separated files often contain literal quotes.
-        let plain = Dialect { quotes: csv::Quotes::Text, ..dialect };
-        let is_plain = dialect.delimiter == b'\t'
-            && csv::cells(line, plain, &mut cells).is_ok()
-            && cells.len() == header.names.len();
-        if !is_plain {
-            return Err(Reject::new(Reason::Parse, why));
-        }
-    }
-    let columns = header.names.len();
-    while cells.len() > columns && cells.last().is_some_and(csv::Cell::is_empty) {
-        cells.pop();
-    }
-    // A single cell is probably free text, not a short row.
-    if cells.len() > columns || cells.len() == 1 && columns > 1 {
-        let names: String = header.names.join(", ").chars().take(SHOWN).collect();
-        let detail = format!(
-            "the row has {} cells separated by {:?}, but the header has {columns}: {names}",
-            cells.len(),
-            char::from(dialect.delimiter)
-        );
-        return Err(Reject::new(Reason::Parse, detail));
-    }
+    csv_cells(line, dialect, &header.names, &mut cells)?;
     for (i, (column, key)) in header.keys.iter().enumerate() {
         out.push(if i == 0 { b'{' } else { b',' });
         out.extend_from_slice(key.as_bytes());
-        match cells.get(*column) {
-            Some(cell) if !cell.is_empty() && (cell.quoted || !csv::is_null_word(&cell.text)) => {
-                write_text(&cell.text, out);
-            }
-            _ => out.extend_from_slice(b"null"),
+        match cells.get(*column).and_then(csv_value) {
+            Some(text) => write_text(text, out),
+            None => out.extend_from_slice(b"null"),
         }
     }
     out.extend_from_slice(if header.keys.is_empty() { b"{}" } else { b"}" });
-    Ok(cells.len() < columns)
+    Ok(cells.len() < header.names.len())
 }
 
 /// Writes a JSON string.

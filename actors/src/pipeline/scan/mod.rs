@@ -3,6 +3,7 @@
 //! [`Layout`] requests.
 
 mod bytes;
+pub mod columnar;
 pub mod columns;
 pub mod json_columns;
 pub mod json_text;
@@ -11,7 +12,11 @@ pub mod layout;
 pub mod names;
 pub mod projection;
 
-use super::verdict::reject::Reason;
+use std::collections::BTreeMap;
+
+use arrow_array::RecordBatch;
+
+use super::verdict::reject::{Reason, Reject};
 pub(crate) use bytes::string_end;
 use bytes::{deduplicate_keys, has_duplicates, key_hash, scalar_end, skip_space};
 use columns::ColumnBuilders;
@@ -20,6 +25,22 @@ use layout::{child, element, Kind, Layout, ROOT};
 
 /// The maximum nesting depth, which protects recursive decoders.
 pub const MAX_DEPTH: usize = 128;
+
+/// A batch whose mapped fields are extracted as strings.
+pub struct Decoded {
+    /// The columns of the projection. Rejected records are null.
+    pub columns: RecordBatch,
+    /// The records as JSON. They are null for CSV if no entity reads them.
+    pub texts: json_text::Texts,
+    /// Each record's shape, or `None` if it is rejected.
+    pub scans: Vec<Option<Scan>>,
+    /// Records rejected for all entities.
+    pub rejects: BTreeMap<usize, Reject>,
+    /// Values that stay JSON.
+    pub captures: Vec<Capture>,
+    /// Values of the wrong kind.
+    pub mismatches: Vec<Mismatch>,
+}
 
 /// The result of scanning one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,29 +10,30 @@ use xxhash_rust::xxh3::xxh3_128;
 
 enum Column<'a> {
     Text(&'a arrow_array::StringArray),
-    Long(&'a [i64], &'a ArrayRef),
-    Float(&'a [f64], &'a ArrayRef),
-    Days(&'a [i32], &'a ArrayRef),
-    Wide(&'a [i128], &'a ArrayRef),
+    Long(&'a [i64]),
+    Float(&'a [f64]),
+    Days(&'a [i32]),
+    Wide(&'a [i128]),
     Bool(&'a arrow_array::BooleanArray),
     List(&'a arrow_array::ListArray, &'a arrow_array::StringArray),
 }
 
 /// Returns one hash per row. Null tags and length prefixes make the hashed bytes unambiguous.
 pub fn rows(columns: &[&ArrayRef], len: usize) -> Result<Vec<u128>, ArrowError> {
+    let nulls: Vec<_> = columns.iter().map(|column| column.nulls()).collect();
     let columns: Vec<Column<'_>> = columns
         .iter()
         .map(|c| {
             Ok(match c.data_type() {
                 DataType::Utf8 => Column::Text(c.as_string()),
-                DataType::Int64 => Column::Long(c.as_primitive::<Int64Type>().values(), c),
+                DataType::Int64 => Column::Long(c.as_primitive::<Int64Type>().values()),
                 DataType::Timestamp(..) => {
-                    Column::Long(c.as_primitive::<TimestampMicrosecondType>().values(), c)
+                    Column::Long(c.as_primitive::<TimestampMicrosecondType>().values())
                 }
-                DataType::Float64 => Column::Float(c.as_primitive::<Float64Type>().values(), c),
-                DataType::Date32 => Column::Days(c.as_primitive::<Date32Type>().values(), c),
+                DataType::Float64 => Column::Float(c.as_primitive::<Float64Type>().values()),
+                DataType::Date32 => Column::Days(c.as_primitive::<Date32Type>().values()),
                 DataType::Decimal128(..) => {
-                    Column::Wide(c.as_primitive::<Decimal128Type>().values(), c)
+                    Column::Wide(c.as_primitive::<Decimal128Type>().values())
                 }
                 DataType::Boolean => Column::Bool(c.as_boolean()),
                 DataType::List(_) => {
@@ -51,8 +52,11 @@ pub fn rows(columns: &[&ArrayRef], len: usize) -> Result<Vec<u128>, ArrowError> 
     Ok((0..len)
         .map(|row| {
             bytes.clear();
-            for column in &columns {
-                column.put(row, &mut bytes);
+            for (column, nulls) in columns.iter().zip(&nulls) {
+                match nulls {
+                    Some(nulls) if nulls.is_null(row) => bytes.push(NULL),
+                    _ => column.put(row, &mut bytes),
+                }
             }
             xxh3_128(&bytes)
         })
@@ -65,13 +69,13 @@ const VALUE: u8 = 1;
 impl Column<'_> {
     fn put(&self, row: usize, out: &mut Vec<u8>) {
         match self {
-            Self::Text(a) if a.is_valid(row) => text(a.value(row), out),
-            Self::Long(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
-            Self::Float(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
-            Self::Days(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
-            Self::Wide(values, a) if a.is_valid(row) => fixed(&values[row].to_le_bytes(), out),
-            Self::Bool(a) if a.is_valid(row) => fixed(&[u8::from(a.value(row))], out),
-            Self::List(list, values) if list.is_valid(row) => {
+            Self::Text(a) => text(a.value(row), out),
+            Self::Long(values) => fixed(&values[row].to_le_bytes(), out),
+            Self::Float(values) => fixed(&values[row].to_le_bytes(), out),
+            Self::Days(values) => fixed(&values[row].to_le_bytes(), out),
+            Self::Wide(values) => fixed(&values[row].to_le_bytes(), out),
+            Self::Bool(a) => fixed(&[u8::from(a.value(row))], out),
+            Self::List(list, values) => {
                 let (from, to) =
                     (list.value_offsets()[row] as usize, list.value_offsets()[row + 1] as usize);
                 fixed(&((to - from) as u32).to_le_bytes(), out);
@@ -83,7 +87,6 @@ impl Column<'_> {
                     }
                 }
             }
-            _ => out.push(NULL),
         }
     }
 }
@@ -93,6 +96,7 @@ fn text(value: &str, out: &mut Vec<u8>) {
     out.extend_from_slice(value.as_bytes());
 }
 
+#[inline]
 fn fixed(bytes: &[u8], out: &mut Vec<u8>) {
     out.push(VALUE);
     out.extend_from_slice(bytes);

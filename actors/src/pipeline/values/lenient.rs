@@ -45,7 +45,7 @@ pub fn is_error_value(text: &str) -> bool {
 
 /// Returns whether a number's point could be a thousands separator, as in `12.500`.
 pub fn is_ambiguous(text: &str) -> bool {
-    let digits = text.trim().trim_start_matches(['-', '+']).as_bytes();
+    let digits = lakewright_connector::csv::trim(text).trim_start_matches(['-', '+']).as_bytes();
     let at = digits.len().wrapping_sub(4);
     (1..=3).contains(&at)
         && digits[at] == b'.'

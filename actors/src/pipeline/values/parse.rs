@@ -8,6 +8,9 @@ pub type Unreadable = (Reason, &'static str);
 /// Parses a decimal into its unscaled value. Digits beyond the scale must be zero, so money is
 /// never rounded. An empty string is null, `12.` is 12, and exponents are applied exactly.
 pub fn decimal(text: &str, precision: u8, scale: i8) -> Result<Option<i128>, Unreadable> {
+    if let Some(value) = short_decimal(text.as_bytes(), precision, scale) {
+        return Ok(Some(value.into()));
+    }
     let text = text.trim();
     if text.is_empty() {
         return Ok(None);
@@ -57,6 +60,22 @@ pub fn decimal(text: &str, precision: u8, scale: i8) -> Result<Option<i128>, Unr
     Ok(Some(if negative { -value } else { value }))
 }
 
+/// Parses the common case in 64 bits: unsigned digits with an optional point that fit their type.
+fn short_decimal(text: &[u8], precision: u8, scale: i8) -> Option<i64> {
+    let (mut value, mut places) = (0_i64, None);
+    for (at, byte) in text.iter().enumerate() {
+        match *byte {
+            b'0'..=b'9' if at < 18 => value = value * 10 + i64::from(byte - b'0'),
+            b'.' if at > 0 && places.is_none() => places = Some(text.len() - at - 1),
+            _ => return None,
+        }
+    }
+    let shift = usize::try_from(scale).ok()?.checked_sub(places.unwrap_or(0))?;
+    let width = text.len() - usize::from(places.is_some()) + shift;
+    (!text.is_empty() && width <= usize::from(precision.min(18)))
+        .then(|| value * 10_i64.pow(shift as u32))
+}
+
 /// Parses a float, rejecting `NaN` and infinities.
 pub fn float(text: &str) -> Result<Option<f64>, Unreadable> {
     let text = text.trim();
@@ -97,7 +116,7 @@ pub fn date(text: &str) -> Result<Option<i32>, Unreadable> {
     }
     let wrong = (Reason::Schema, "is not a date (YYYY-MM-DD)");
     // Parquet files and some programs write dates as midnight timestamps.
-    let day = match text.find(['T', 't', ' ']) {
+    let day = match time_separator(text) {
         Some(at) if is_midnight(&text[at + 1..]) => &text[..at],
         Some(_) => return Err(wrong),
         None => text,
@@ -109,7 +128,14 @@ pub fn date(text: &str) -> Result<Option<i32>, Unreadable> {
     Ok(Some(days_from_civil(y, m, d) as i32))
 }
 
+fn time_separator(text: &str) -> Option<usize> {
+    text.bytes().position(|byte| matches!(byte, b'T' | b't' | b' '))
+}
+
 fn year_month_day(b: &[u8]) -> Option<(i64, i64, i64)> {
+    if let [_, _, _, _, b'-', _, _, b'-', _, _] = b {
+        return Some((digits(&b[..4])?, digits(&b[5..7])?, digits(&b[8..])?));
+    }
     if b.len() == 8 && b.iter().all(u8::is_ascii_digit) {
         return Some((digits(&b[..4])?, digits(&b[4..6])?, digits(&b[6..])?));
     }
@@ -168,7 +194,7 @@ pub fn timestamp(text: &str) -> Result<Option<i64>, Unreadable> {
         return Ok(None);
     }
     let wrong = (Reason::Schema, "is not a timestamp (RFC 3339)");
-    let Some(at) = text.find(['T', 't', ' ']) else {
+    let Some(at) = time_separator(text) else {
         if let Some(at) = since_1970(text) {
             return Ok(Some(at));
         }
@@ -356,6 +382,15 @@ mod tests {
             let sign = if n < 0 { "-" } else { "" };
             let text = format!("{sign}{}.{:0width$}", n.abs() / p, n.abs() % p, width = scale as usize);
             prop_assert_eq!(decimal(&text, 38, scale), Ok(Some(n)));
+        }
+
+        #[test]
+        fn short_decimals_agree_with_long_ones(
+            text in "[0-9]{0,19}[.]{0,2}[0-9]{0,4}", precision in 1u8..24, scale in -1i8..6,
+        ) {
+            // A leading space selects the general parser.
+            let padded = format!(" {text}");
+            prop_assert_eq!(decimal(&text, precision, scale), decimal(&padded, precision, scale));
         }
 
         #[test]

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use arrow_array::builder::StringBuilder;
+use arrow_array::builder::{PrimitiveBuilder, StringBuilder};
 use arrow_array::types::{
     Date32Type, Decimal128Type, Float64Type, Int64Type, TimestampMicrosecondType,
 };
@@ -94,9 +94,11 @@ fn read<T: arrow_array::types::ArrowPrimitiveType>(
     rows: &mut RowState,
     parse: impl Fn(&str) -> Result<Option<T::Native>, Unreadable>,
 ) -> PrimitiveArray<T> {
-    let values: Vec<Option<T::Native>> =
-        (0..text.len()).map(|row| parse_value(text, row, def, rows, &parse)).collect();
-    PrimitiveArray::from_iter(values)
+    let mut values = PrimitiveBuilder::<T>::with_capacity(text.len());
+    for row in 0..text.len() {
+        values.append_option(parse_value(text, row, def, rows, &parse));
+    }
+    values.finish()
 }
 
 fn parse_value<V>(
@@ -114,9 +116,9 @@ fn parse_value<V>(
     let mut number = Cow::Borrowed(value);
     let wrong = match parse(value) {
         Ok(_)
-            if lenient::is_ambiguous(value)
+            if rows.is_csv_row(row)
                 && has_ambiguous_format(def)
-                && rows.is_csv_row(row) =>
+                && lenient::is_ambiguous(value) =>
         {
             ambiguous
         }

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use arrow_array::builder::{ListBuilder, StringBuilder};
-use arrow_array::ListArray;
+use arrow_array::{new_empty_array, ListArray};
+use arrow_buffer::{NullBuffer, OffsetBuffer};
 use arrow_schema::Field;
 
 /// A set of labels for each row.
@@ -43,16 +44,26 @@ impl Marks {
 
     /// Returns whether a row has a label.
     pub fn has(&self, row: usize) -> bool {
-        self.of(row).next().is_some()
+        !self.marks.is_empty() && self.of(row).next().is_some()
     }
 
     /// Returns a list of labels for each given row. Empty lists are null if `null_empty` is set.
     pub fn lists(
         &self,
-        rows: impl Iterator<Item = usize>,
+        rows: impl ExactSizeIterator<Item = usize>,
         item: &Arc<Field>,
         null_empty: bool,
     ) -> ListArray {
+        if self.marks.is_empty() {
+            let offsets = OffsetBuffer::new_zeroed(rows.len());
+            let nulls = null_empty.then(|| NullBuffer::new_null(rows.len()));
+            return ListArray::new(
+                Arc::clone(item),
+                offsets,
+                new_empty_array(item.data_type()),
+                nulls,
+            );
+        }
         let mut builder = ListBuilder::new(StringBuilder::new()).with_field(Arc::clone(item));
         for row in rows {
             let mut any = false;

@@ -17,8 +17,13 @@ use crate::pipeline::PipelineOutput;
 
 /// Returns the missing columns of each record, or `None` if there are none.
 pub fn of(entity: &Entity, r: &Records<'_>) -> Option<StringArray> {
-    if entity.missing_is_null() {
+    if entity.missing_is_null() || r.format.iter().all(|format| format == Some("json")) {
         return None;
+    }
+    if r.is_uniform {
+        let row = r.scans.iter().position(Option::is_some)?;
+        let lacks = missing_names(entity, &names(r.format.value(row), r.json.value(row)))?;
+        return Some(StringArray::new_repeated(lacks, r.json.len()));
     }
     let mut known: HashMap<(&str, u64), Option<String>> = HashMap::new();
     let mut last: Option<((&str, u64), Option<String>)> = None;
@@ -83,10 +88,8 @@ fn missing_names(entity: &Entity, names: &HashSet<String>) -> Option<String> {
 /// Returns the entity, file name and missing columns of each incomplete file.
 pub fn files(output: &PipelineOutput) -> BTreeSet<(String, String, String)> {
     let mut found = BTreeSet::new();
-    let text = |name: &str, row: usize| -> Option<String> {
-        let column = output.bronze.column_by_name(name)?.as_string_opt::<i32>()?;
-        column.is_valid(row).then(|| column.value(row).to_owned())
-    };
+    let locations = output.bronze.column_by_name("_location");
+    let Some(locations) = locations.and_then(|l| l.as_string_opt::<i32>()) else { return found };
     let offsets = |rows: &RecordBatch, name: &str| -> Option<Int64Array> {
         Some(rows.column_by_name(name)?.as_primitive_opt::<Int64Type>()?.clone())
     };
@@ -96,12 +99,15 @@ pub fn files(output: &PipelineOutput) -> BTreeSet<(String, String, String)> {
         let Some(own) = offsets(&entity.rows, "_address_offset") else { continue };
         let mut last = None;
         for row in (0..missing.len()).filter(|row| missing.is_valid(*row)) {
-            let location = (own.value(row) - all.value(0)) as usize;
-            let Some(location) = text("_location", location) else { continue };
-            let file = location.rsplit_once('@').map_or(location.as_str(), |(file, _)| file);
-            let item = (entity.entity.clone(), file.to_owned(), missing.value(row).to_owned());
-            if last.as_ref() != Some(&item) {
-                found.insert(item.clone());
+            let at = (own.value(row) - all.value(0)) as usize;
+            if locations.is_null(at) {
+                continue;
+            }
+            let location = locations.value(at);
+            let file = location.rsplit_once('@').map_or(location, |(file, _)| file);
+            let item = (file, missing.value(row));
+            if last != Some(item) {
+                found.insert((entity.entity.clone(), file.to_owned(), item.1.to_owned()));
                 last = Some(item);
             }
         }

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use arrow::compute::filter_record_batch;
 use arrow_array::builder::{
-    BinaryBuilder, BooleanBuilder, Int64Builder, StringBuilder, TimestampMicrosecondBuilder,
+    BinaryBuilder, Int64Builder, StringBuilder, TimestampMicrosecondBuilder,
 };
 use arrow_array::{ArrayRef, BooleanArray, Int64Array, RecordBatch, StringArray};
+use arrow_buffer::BooleanBuffer;
 use arrow_schema::{ArrowError, DataType};
 use lakewright_storage::table::schemas;
 
@@ -40,13 +41,8 @@ pub fn quality(
         Ok(DataType::List(item)) => Ok(item),
         _ => Err(ArrowError::SchemaError(format!("{name} is not a list"))),
     };
-    let same = |text: &str| -> ArrayRef {
-        Arc::new(StringArray::from_iter_values(std::iter::repeat_n(text, n)))
-    };
-    let mut valid = BooleanBuilder::with_capacity(n);
-    for row in 0..n {
-        valid.append_value(!checked.state.failed.has(row));
-    }
+    let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
+    let valid = BooleanBuffer::collect_bool(n, |row| !checked.state.failed.has(row));
     let columns: Vec<ArrayRef> = vec![
         same(&place.context.tenant.to_string()),
         same(&place.context.connector.to_string()),
@@ -55,7 +51,7 @@ pub fn quality(
         Arc::new(Int64Array::from_value(place.shard, n)),
         Arc::new(place.offsets.clone()),
         Arc::new(checked.keys.clone()),
-        Arc::new(valid.finish()),
+        Arc::new(BooleanArray::new(valid, None)),
         Arc::new(checked.state.failed.lists(0..n, &list("failed_rules")?, false)),
         Arc::new(checked.state.warnings.lists(0..n, &list("warnings")?, false)),
         Arc::new(
@@ -127,9 +123,7 @@ impl DeadLetters {
     pub fn finish(mut self, place: &BatchOrigin<'_>) -> Result<RecordBatch, ArrowError> {
         let offsets = self.offset.finish();
         let n = offsets.len();
-        let same = |text: &str| -> ArrayRef {
-            Arc::new(StringArray::from_iter_values(std::iter::repeat_n(text, n)))
-        };
+        let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
         let columns: Vec<ArrayRef> = vec![
             same(&place.context.tenant.to_string()),
             same(&place.context.connector.to_string()),

@@ -1,8 +1,10 @@
 //! Determines each record's key, version and operation from source metadata, or else from its
 //! fields. The choice is per record, so batching does not affect the result.
 
+use arrow_array::builder::BinaryBuilder;
 use arrow_array::{Array, Int64Array, StringArray};
 use arrow_schema::ArrowError;
+use lakewright_connector::csv::trim;
 use lakewright_proto::RecordOperation;
 use lakewright_storage::pack::{Entity, FieldType, Path, Segment, VersionType};
 use xxhash_rust::xxh3::xxh3_64;
@@ -22,26 +24,14 @@ pub fn keys(
     r: &Records<'_>,
     rows: &mut RowState,
 ) -> Result<StringArray, ArrowError> {
-    let own = match entity.key_and() {
-        _ if entity.is_per_record() => record_keys(r),
-        _ if entity.is_rekeyed() => qualified_keys(entity, r)?,
-        [] => texts(r.decoded, entity.key())?,
-        others => composite_keys(r, [entity.key()].into_iter().chain(others))?,
+    let complete = r.keys.filter(|supplied| supplied.null_count() == 0 && !entity.is_rekeyed());
+    let keys = match complete {
+        Some(supplied) => supplied.clone(),
+        None => untrimmed_keys(entity, r)?,
     };
-    // An absence marker has no fields, so its supplied key always applies.
-    let is_marker = |row: usize| r.operations.is_some_and(|o| o[row] == RecordOperation::Absent);
-    let keys: StringArray = match r.keys {
-        None => own,
-        Some(supplied) => (0..own.len())
-            .map(|row| {
-                if supplied.is_valid(row) && (!entity.is_rekeyed() || is_marker(row)) {
-                    Some(supplied.value(row))
-                } else {
-                    own.is_valid(row).then(|| own.value(row))
-                }
-            })
-            .collect(),
-    };
+    if keys.iter().all(|key| key.is_some_and(|k| !k.is_empty() && trim(k).len() == k.len())) {
+        return Ok(keys);
+    }
     // Ignore accidental whitespace around keys.
     let keys = match keys.iter().flatten().any(|k| k.trim().len() < k.len()) {
         true => keys.iter().map(|k| k.map(str::trim)).collect(),
@@ -66,6 +56,30 @@ pub fn keys(
     Ok(keys)
 }
 
+fn untrimmed_keys(entity: &Entity, r: &Records<'_>) -> Result<StringArray, ArrowError> {
+    let own = match entity.key_and() {
+        _ if entity.is_per_record() => record_keys(r),
+        _ if entity.is_rekeyed() => qualified_keys(entity, r)?,
+        [] => texts(r.decoded, entity.key())?,
+        others => composite_keys(r, [entity.key()].into_iter().chain(others))?,
+    };
+    // An absence marker has no fields, so its supplied key always applies.
+    let is_marker = |row: usize| r.operations.is_some_and(|o| o[row] == RecordOperation::Absent);
+    let keys: StringArray = match r.keys {
+        None => own,
+        Some(supplied) => (0..own.len())
+            .map(|row| {
+                if supplied.is_valid(row) && (!entity.is_rekeyed() || is_marker(row)) {
+                    Some(supplied.value(row))
+                } else {
+                    own.is_valid(row).then(|| own.value(row))
+                }
+            })
+            .collect(),
+    };
+    Ok(keys)
+}
+
 /// Identifies each record by its location and content, so that only a redelivery matches a row.
 fn record_keys(r: &Records<'_>) -> StringArray {
     let key = |row: usize| match r.location.filter(|l| !is_blank(l, row)) {
@@ -83,7 +97,7 @@ fn qualified_keys(entity: &Entity, r: &Records<'_>) -> Result<StringArray, Arrow
 }
 
 fn is_blank(texts: &StringArray, row: usize) -> bool {
-    texts.is_null(row) || texts.value(row).trim().is_empty()
+    texts.is_null(row) || trim(texts.value(row)).is_empty()
 }
 
 /// Encodes composite keys unambiguously as JSON arrays. A missing part makes the key null.
@@ -92,15 +106,17 @@ fn composite_keys<'a>(
     paths: impl Iterator<Item = &'a Path>,
 ) -> Result<StringArray, ArrowError> {
     let parts = paths.map(|path| texts(r.decoded, path)).collect::<Result<Vec<_>, _>>()?;
-    let value = |part: &StringArray, row: usize| {
-        let text = part.is_valid(row).then(|| part.value(row).trim()).filter(|t| !t.is_empty())?;
-        Some(text.to_owned())
-    };
-    let key = |row: usize| {
-        let parts: Option<Vec<String>> = parts.iter().map(|part| value(part, row)).collect();
-        parts.map(|parts| serde_json::json!(parts).to_string())
-    };
-    Ok((0..r.json.len()).map(key).collect())
+    let (mut keys, mut values, mut key) =
+        (BinaryBuilder::new(), Vec::<&str>::new(), Vec::<u8>::new());
+    for row in 0..r.json.len() {
+        values.clear();
+        key.clear();
+        values.extend(parts.iter().filter(|p| !is_blank(p, row)).map(|p| trim(p.value(row))));
+        // Writing into memory cannot fail.
+        let _ = serde_json::to_writer(&mut key, &values);
+        keys.append_option((values.len() == parts.len()).then_some(&key));
+    }
+    StringArray::try_from_binary(keys.finish())
 }
 
 /// Returns a hint if the CSV header lacks the path's column, or else an empty string.
@@ -183,6 +199,13 @@ pub fn versions(
     operations: &[RecordOperation],
     rows: &mut RowState,
 ) -> Result<Int64Array, ArrowError> {
+    match r.versions {
+        Some(supplied) if supplied.null_count() == 0 => return Ok(supplied.clone()),
+        None if entity.version().is_none() => {
+            return Ok(Int64Array::from_value(context.scan, r.json.len()))
+        }
+        _ => {}
+    }
     let own = match entity.version() {
         Some((path, kind)) => Some((path, kind, texts(r.decoded, path)?)),
         None => None,

@@ -30,6 +30,9 @@ use crate::services::Services;
 /// The maximum number of batches queued for the committer.
 const READ_AHEAD: usize = 2;
 
+/// The least credit for a record, because even a narrow one gets an ID and system columns.
+const RECORD_CREDIT: usize = 128;
+
 /// The wait reasons of slow steps.
 const SLOW_SOURCE: &str = "the source has not yet returned its next records";
 const SLOW_MERGE: &str = "earlier records must be merged into Silver first";
@@ -115,6 +118,7 @@ async fn read_with_pack(
         Committer { services: Arc::clone(services), run: run.id, epoch, pack, origin, durable };
     let commits = commit_loop(committer, shard.clone(), batches);
     let commits = tokio::spawn(services.work.clone().of_tenant(shard.tenant_id, commits));
+    let export = Export::new(reader.has_positional_keys(), shard.position.clone());
     let mut reading = ReadLoop {
         services: Arc::clone(services),
         source: Arc::clone(source),
@@ -127,7 +131,7 @@ async fn read_with_pack(
         acknowledged,
         stop: stop.clone(),
         waits: waits.clone(),
-        export: Export::default(),
+        export,
         checks: TaskTracker::new(),
     };
     let read = reading.run().await;
@@ -149,6 +153,11 @@ async fn read_with_pack(
         ))),
         Err(e) => Err(WorkError::Restart(e.to_string())),
     }
+}
+
+/// Returns the credit for a batch that is already fetched.
+fn weight(batch: &RawBatch) -> usize {
+    batch.bytes().max(batch.records() as usize * RECORD_CREDIT)
 }
 
 fn committing_ended() -> WorkError {
@@ -220,7 +229,7 @@ impl ReadLoop {
                     lakewright_storage::crash::point("fetch.done");
                     let permit = match permit {
                         Some(permit) => permit,
-                        None => match self.credit(batch.bytes()).await? {
+                        None => match self.credit(weight(&batch)).await? {
                             Some(permit) => permit,
                             None => return Ok(Some(ShardEnd::Stopped)),
                         },
@@ -267,17 +276,17 @@ impl ReadLoop {
         }
     }
 
-    /// Deletes rows missing from a full export and advances the position in the same commit.
+    /// Deletes rows missing from a full export. The position advances with the last delete.
     /// Returns `None` if reading was stopped.
     async fn end_export(
         &mut self,
-        offset: u64,
+        mut offset: u64,
         position: SourcePosition,
     ) -> Result<Option<u64>, WorkError> {
         self.checks.close();
         self.checks.wait().await;
         self.checks.reopen();
-        let ended = if self.pipeline.has_scopes() {
+        let mut ended = if self.pipeline.has_scopes() {
             self.export.refuse(
                 &self.shard,
                 position,
@@ -294,17 +303,19 @@ impl ReadLoop {
                     merged = self.waits.during(SLOW_MERGE, merged) => merged?,
                 }
             }
-            self.export.end(&self.services, &self.shard, &self.run, position, claim).await?
+            Box::pin(self.export.end(&self.services, &self.shard, &self.run, position, claim))
+                .await?
         };
-        if ended.records() == 0 {
-            self.raise_alerts(&ended.notices).await?;
-            self.send(ReaderEvent::Moved(ended.position)).await?;
-            return Ok(Some(offset));
+        while let Some(batch) = ended.next().await? {
+            if batch.records() == 0 {
+                self.raise_alerts(&batch.notices).await?;
+                self.send(ReaderEvent::Moved(batch.position)).await?;
+                continue;
+            }
+            let Some(permit) = self.credit(weight(&batch)).await? else { return Ok(None) };
+            offset = self.check(batch, offset, permit).await?;
         }
-        match self.credit(ended.bytes()).await? {
-            Some(permit) => Ok(Some(self.check(ended, offset, permit).await?)),
-            None => Ok(None),
-        }
+        Ok(Some(offset))
     }
 
     /// Waits for the next poll, acknowledging commits meanwhile. Returns true if stopped.
@@ -389,6 +400,9 @@ impl ReadLoop {
     }
 
     async fn send(&mut self, event: ReaderEvent) -> Result<(), WorkError> {
+        if let ReaderEvent::Batch { position, .. } | ReaderEvent::Moved(position) = &event {
+            self.export.follow(position);
+        }
         self.waits
             .during(SLOW_COMMIT, self.events.send(event))
             .await

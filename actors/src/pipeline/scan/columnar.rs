@@ -1,0 +1,122 @@
+//! Decodes CSV lines, and the cells that a source carries, without parsing JSON. It declines any
+//! batch for which the scanner could give a different result.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use arrow_array::builder::StringBuilder;
+use arrow_array::{new_null_array, Array as _, ArrayRef, StringViewArray};
+use arrow_array::{RecordBatch, RecordBatchOptions};
+use arrow_schema::SchemaRef;
+use lakewright_connector::csv::Dialect;
+use lakewright_connector::{PayloadFormat, RawBatch};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::json_text::{csv_cells, csv_value, Texts, SHORT};
+use super::layout::{child, Kind, Layout, ROOT};
+use super::{Decoded, Scanner};
+
+/// Decodes a batch, or returns the reason why it must be scanned. `needs_json` receives the shape
+/// and an example of CSV records, and returns whether an entity reads their JSON text.
+pub fn decode(
+    batch: &RawBatch,
+    layout: &Layout,
+    projection: &SchemaRef,
+    needs_json: impl FnOnce(u64, &str) -> bool,
+) -> Result<Decoded, &'static str> {
+    let (dialect, names): (Option<Dialect>, Vec<String>) = match (batch.format, &batch.cells) {
+        _ if !batch.oversize.is_empty() => return Err("a record is too large"),
+        (PayloadFormat::Csv(dialect), _) => {
+            (Some(dialect), batch.csv_header.clone().ok_or("the header is missing")?)
+        }
+        (_, Some(cells)) => {
+            (None, cells.schema_ref().fields().iter().map(|f| f.name().clone()).collect())
+        }
+        _ => return Err("the source supplies no flat columns"),
+    };
+    let mapped = mapped_columns(&names, layout, dialect.is_none())?;
+    let members: Vec<String> =
+        names.iter().map(|name| format!("{}:null", serde_json::json!(name))).collect();
+    let example = format!("{{{}}}", members.join(","));
+    let scan = Scanner::new(layout).scan(0, example.as_bytes()).ok();
+    let scan = scan.filter(|scan| !scan.duplicate_keys).ok_or("a column name repeats")?;
+    if dialect.is_some() && needs_json(scan.shape, &example) {
+        return Err("the pack uses the payload or leaves a column unmapped");
+    }
+    let json = batch.payload.clone().to_string_view().map_err(|_| "a record is not UTF-8")?;
+    let options = RecordBatchOptions::new().with_row_count(Some(json.len()));
+    let mut decoded = Decoded {
+        columns: RecordBatch::new_empty(Arc::clone(projection)),
+        scans: vec![Some(scan); json.len()],
+        texts: Texts { json, as_received: true, marks: Vec::new() },
+        rejects: Default::default(),
+        captures: Vec::new(),
+        mismatches: Vec::new(),
+    };
+    let cells = match dialect {
+        Some(dialect) => split_lines(&mut decoded, dialect, &names),
+        None => batch.cells.iter().flat_map(RecordBatch::columns).cloned().collect(),
+    };
+    let columns = projection.fields().iter().map(|field| match mapped.get(field.name().as_str()) {
+        Some(at) => Arc::clone(&cells[*at]),
+        None => new_null_array(field.data_type(), batch.payload.len()),
+    });
+    decoded.columns =
+        RecordBatch::try_new_with_options(Arc::clone(projection), columns.collect(), &options)
+            .map_err(|_| "the cells do not match the records")?;
+    Ok(decoded)
+}
+
+/// Returns the index of each column that the pack reads.
+fn mapped_columns<'a>(
+    names: &'a [String],
+    layout: &Layout,
+    has_numbers: bool,
+) -> Result<HashMap<&'a str, usize>, &'static str> {
+    let mut mapped = HashMap::new();
+    for (at, name) in names.iter().enumerate() {
+        let Some(slot) = layout.slot(child(ROOT, xxh3_64(name.as_bytes()))) else {
+            // The scanner looks for an alias of the escaped name.
+            let quoted = serde_json::json!(name).to_string();
+            if layout.alias(&quoted[1..quoted.len() - 1]).is_some() {
+                return Err("the pack spells a column differently");
+            }
+            continue;
+        };
+        let slot = layout.expects(slot);
+        let column = slot.column.filter(|_| slot.kind == Some(Kind::Scalar) && !slot.keep);
+        let column = column.ok_or("the pack reads a column as JSON, an object or a list")?;
+        // Cells do not distinguish numbers from strings, to which alone a format applies.
+        if has_numbers && layout.columns()[usize::from(column)].marks_numbers {
+            return Err("a column has a number format");
+        }
+        mapped.insert(name.as_str(), at);
+    }
+    Ok(mapped)
+}
+
+/// Splits the texts of `decoded`, which are CSV lines, into columns and leaves the texts null.
+fn split_lines(decoded: &mut Decoded, dialect: Dialect, names: &[String]) -> Vec<ArrayRef> {
+    let rows = decoded.scans.len();
+    let lines = std::mem::replace(&mut decoded.texts.json, StringViewArray::new_null(rows));
+    decoded.texts.as_received = false;
+    let bytes: usize = lines.lengths().map(|length| length as usize).sum();
+    let mut columns: Vec<StringBuilder> =
+        names.iter().map(|_| StringBuilder::with_capacity(rows, bytes / names.len())).collect();
+    let mut cells = Vec::with_capacity(names.len());
+    for row in 0..rows {
+        match csv_cells(lines.value(row), dialect, names, &mut cells) {
+            Ok(()) if cells.len() < names.len() => decoded.texts.marks.push((row as u32, SHORT)),
+            Ok(()) => {}
+            Err(reject) => {
+                decoded.rejects.insert(row, reject);
+                decoded.scans[row] = None;
+                cells.clear();
+            }
+        }
+        for (at, column) in columns.iter_mut().enumerate() {
+            column.append_option(cells.get(at).and_then(csv_value));
+        }
+    }
+    columns.iter_mut().map(|column| Arc::new(column.finish()) as ArrayRef).collect()
+}
