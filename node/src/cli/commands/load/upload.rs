@@ -37,7 +37,7 @@ pub(super) fn unique(table: &str) -> String {
     format!("{}-{}", sanitize(table), uuid::Uuid::new_v4().simple())
 }
 
-pub(super) fn size(file: &Path) -> u64 {
+fn size(file: &Path) -> u64 {
     std::fs::metadata(file).map_or(0, |m| m.len())
 }
 

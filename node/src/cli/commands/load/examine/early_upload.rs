@@ -2,6 +2,7 @@
 
 use std::future::Future;
 use std::pin::pin;
+use std::time::SystemTime;
 
 use futures::future::{select, Either};
 use indicatif::ProgressBar;
@@ -27,16 +28,23 @@ const MIN_BYTES: u64 = 16 << 20;
 pub(in crate::cli::commands::load) struct EarlyUpload {
     input: Input,
     bytes: u64,
+    modified: SystemTime,
     upload: String,
     /// Whether rows are expected to be identified by position, which determines the file's name.
     by_path: bool,
+}
+
+/// Returns the size and modification time of a local file.
+fn version(input: &Input) -> Option<(u64, SystemTime)> {
+    let metadata = std::fs::metadata(input.path.as_deref()?).ok()?;
+    Some((metadata.len(), metadata.modified().ok()?))
 }
 
 impl EarlyUpload {
     /// Prepares the upload if the group is one large local file.
     pub async fn of(group: &Group, args: &LoadArgs, stored: Option<&Stored>) -> Option<Self> {
         let [input] = group.inputs.as_slice() else { return None };
-        let bytes = Some(upload::size(input.path.as_deref()?)).filter(|n| *n >= MIN_BYTES)?;
+        let (bytes, modified) = version(input).filter(|found| found.0 >= MIN_BYTES)?;
         let by_path = match stored {
             _ if args.append || args.hints.choice() != Choice::Automatic => false,
             Some(stored) => stored.identity == Identity::Position,
@@ -51,7 +59,8 @@ impl EarlyUpload {
                 load.candidate(&first.finish(&group.name, args.hints.answers())).ok()?.is_empty()
             }
         };
-        Some(Self { input: input.clone(), bytes, upload: upload::unique(&group.name), by_path })
+        let upload = upload::unique(&group.name);
+        Some(Self { input: input.clone(), bytes, modified, upload, by_path })
     }
 
     /// Uploads the file during `planning`, and adds it to the plan. It is deleted if the load is
@@ -80,7 +89,7 @@ impl EarlyUpload {
             Either::Right((sent, planning)) => (planning.await, sent),
         };
         bar.finish_and_clear();
-        let is_unchanged = self.input.path.as_deref().map(upload::size) == Some(self.bytes);
+        let is_unchanged = version(&self.input) == Some((self.bytes, self.modified));
         let sent = sent.filter(|_| fits(&planned) && is_unchanged);
         if sent.is_none() {
             // An upload that cannot be deleted expires.
