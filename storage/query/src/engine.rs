@@ -25,6 +25,7 @@ use object_store::ObjectStore;
 use parking_lot::Mutex;
 
 use super::client::{self, SessionSettings};
+use super::distributed::Cluster;
 use super::failure::query_error;
 use super::marts::{LoadedPack, Overlay, Shapes};
 use super::memory::budget::{Disk, DiskShare, Memory, Share, Shared};
@@ -134,6 +135,7 @@ pub struct QueryEngine {
     snapshots: Arc<Snapshots>,
     segments: Arc<Segments>,
     pub(crate) shapes: Arc<Shapes>,
+    pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
     known: Arc<ReadCache<TenantId, (String, u64)>>,
     node: Arc<Node>,
@@ -177,6 +179,7 @@ impl QueryEngine {
             keys,
             snapshots: Arc::default(),
             segments,
+            cluster: Arc::default(),
             known: Arc::default(),
             node: Arc::new(node),
             tenants: Arc::default(),

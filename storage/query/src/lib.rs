@@ -3,6 +3,7 @@
 
 mod client;
 mod cpu_meter;
+mod distributed;
 mod engine;
 mod execution;
 mod failure;
@@ -30,6 +31,7 @@ pub use client::listing::{TableListing, SCHEMA_NAMES};
 pub use client::{
     pg_type, pg_type_named, setting, time_zone, SessionSettings, Setting, POSTGRES_VERSION,
 };
+pub use distributed::{WorkerService, Workers};
 pub use engine::{Budget, QueryEngine, SessionRequest};
 pub use failure::query_error;
 pub use marts::{table_of, BuiltinPacks, LoadedPack, MartShape, Relation, Substitute, Traced};

@@ -22,13 +22,19 @@ pub(super) fn pausing(
     plan: Arc<dyn ExecutionPlan>,
     share: &TenantShare,
 ) -> DfResult<Arc<dyn ExecutionPlan>> {
-    let pauses = |step: Arc<dyn ExecutionPlan>| {
-        Ok(match WORKING.iter().any(|word| step.name().contains(word)) {
-            true => Transformed::yes(Arc::new(PausingExec { step, share: share.clone() }) as _),
-            false => Transformed::no(step),
-        })
-    };
+    let pauses = |step| Ok(Transformed::yes(pausing_operator(step, share)));
     plan.transform_up(pauses).data()
+}
+
+/// Makes one operator pausable, if it is CPU-intensive.
+pub(super) fn pausing_operator(
+    step: Arc<dyn ExecutionPlan>,
+    share: &TenantShare,
+) -> Arc<dyn ExecutionPlan> {
+    match WORKING.iter().any(|word| step.name().contains(word)) {
+        true => Arc::new(PausingExec { step, share: share.clone() }),
+        false => step,
+    }
 }
 
 #[derive(Debug)]

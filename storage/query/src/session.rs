@@ -300,7 +300,7 @@ impl QuerySession {
         }
         check_literals(plan).map_err(|e| query_error(&e))?;
         let plan = cancel.guard_joins(plan.clone()).map_err(|e| query_error(&e))?;
-        self.start(plan).boxed().await.map_err(|e| query_error(&e))
+        self.start(plan, cancel).boxed().await.map_err(|e| query_error(&e))
     }
 
     /// Runs a query once, or once per parameter row, subject to the memory and time limits.

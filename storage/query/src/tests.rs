@@ -12,6 +12,7 @@ use lakewright_proto::ErrorCode;
 use lakewright_storage::catalog::command::Command;
 
 mod clients;
+mod distributed;
 mod elsewhere;
 mod fixture;
 mod growing;

@@ -103,7 +103,7 @@ pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
 }
 
 /// The UDF adapter for a system information function.
-struct InfoFunction {
+pub(crate) struct InfoFunction {
     function: Arc<Function>,
     signature: Signature,
 }

@@ -23,12 +23,14 @@ use datafusion::catalog::{SchemaProvider, TableProvider};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
 
+pub(crate) use evaluate::InfoFunction;
 pub(super) use rewrite::result::ResultColumns;
 pub(super) use rewrite::rewrite;
 pub use session_settings::SessionSettings;
 pub use settings::{setting, Setting, POSTGRES_VERSION};
 pub use types::{pg_type, pg_type_named};
 pub use zone::time_zone;
+pub(crate) use zone::LocalTime;
 
 use super::table::resolve::Scope;
 

@@ -20,6 +20,8 @@ enum Accepts {
     Nothing,
     /// A Boolean, which is stored as `on` or `off`.
     Switch,
+    /// One of these values, which is stored in lower case.
+    Choice(&'static [&'static str]),
     /// The session validates the value.
     Own,
 }
@@ -53,10 +55,10 @@ const fn shown(shown: &'static str, of: Setting) -> Setting {
     Setting { name: of.name, shown, default: of.default, about: of.about, accepts: of.accepts }
 }
 
-use Accepts::{Anything, Beginning, Nothing, Own, Switch, Words};
+use Accepts::{Anything, Beginning, Choice, Nothing, Own, Switch, Words};
 
 /// All recognized settings.
-pub static SETTINGS: [Setting; 43] = [
+pub static SETTINGS: [Setting; 44] = [
     one("application_name", "", Anything, "The name of the client application."),
     one("bytea_output", "hex", Words(&["hex"]), "The text format of binary values."),
     one(
@@ -84,6 +86,12 @@ pub static SETTINGS: [Setting; 43] = [
         "Whether new transactions read one snapshot or a new snapshot per query.",
     ),
     one("default_transaction_read_only", "on", Anything, "Has no effect; SQL is read-only."),
+    one(
+        "distributed_queries",
+        "auto",
+        Choice(&["auto", "always", "never"]),
+        "Whether queries run on several nodes: `auto` for large ones, `always` or `never`.",
+    ),
     one("escape_string_warning", "on", Anything, "Has no effect."),
     one(
         "extra_float_digits",
@@ -195,6 +203,11 @@ impl Setting {
             Words(words) => words.contains(&small.as_str()),
             Beginning(word) => small.starts_with(word),
             Nothing => false,
+            Choice(words) if words.contains(&small.as_str()) => return Ok(small),
+            Choice(words) => {
+                let words = words.join(", ");
+                return Err(format!("{} must be one of {words}, not {value:?}", self.shown));
+            }
             Switch => {
                 return match small.as_str() {
                     "on" | "true" | "yes" | "1" => Ok("on".to_owned()),

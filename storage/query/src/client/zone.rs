@@ -117,7 +117,7 @@ pub(super) struct CastToLocalTime(Arc<ScalarUDF>);
 
 impl Default for CastToLocalTime {
     fn default() -> Self {
-        Self(Arc::new(LocalTime(Signature::any(1, Volatility::Immutable)).into()))
+        Self(Arc::new(LocalTime::default().into()))
     }
 }
 
@@ -162,7 +162,13 @@ impl AnalyzerRule for CastToLocalTime {
 
 /// Converts a timestamp to local time in the zone of its type.
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct LocalTime(Signature);
+pub(crate) struct LocalTime(Signature);
+
+impl Default for LocalTime {
+    fn default() -> Self {
+        Self(Signature::any(1, Volatility::Immutable))
+    }
+}
 
 impl ScalarUDFImpl for LocalTime {
     fn name(&self) -> &'static str {

@@ -1,14 +1,16 @@
 //! Runs an optimized plan, and runs it again on one core if its joins exhaust the tenant's memory.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use datafusion::common::tree_node::TreeNode as _;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::{SendableRecordBatchStream, SessionState};
 use datafusion::logical_expr::LogicalPlan;
-use datafusion::physical_plan::execute_stream;
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
+use datafusion::physical_plan::{execute_stream, ExecutionPlan};
 use futures::{stream, FutureExt as _, StreamExt as _, TryFutureExt as _};
+use lakewright_sql::cancel::CancelToken;
 
 use crate::cpu_meter::{is_long, CpuMeter};
 use crate::failure::external;
@@ -20,10 +22,28 @@ use crate::stream::spawn_stream;
 const RELEASE_CHECKS: (Duration, usize) = (Duration::from_millis(10), 100);
 
 impl QuerySession {
-    /// Starts a plan on the thread pool for its priority.
-    pub(crate) async fn start(&self, plan: LogicalPlan) -> DfResult<SendableRecordBatchStream> {
+    /// Starts a plan on this node or on several.
+    pub(crate) async fn start(
+        &self,
+        plan: LogicalPlan,
+        cancel: &CancelToken,
+    ) -> DfResult<SendableRecordBatchStream> {
+        let physical = physical_plan(&plan, &self.state).await?;
+        match self.may_distribute(&plan, &physical) {
+            true => self.distribute(plan, physical, cancel.clone()).boxed().await,
+            false => self.start_local(plan, physical),
+        }
+    }
+
+    /// Starts a plan on this node.
+    pub(crate) fn start_local(
+        &self,
+        plan: LogicalPlan,
+        physical: Arc<dyn ExecutionPlan>,
+    ) -> DfResult<SendableRecordBatchStream> {
         let reserved = self.state.runtime_env().memory_pool.reserved();
-        let (mut rows, has_join) = self.attempt(&plan, &self.state).await?;
+        let has_join = physical.exists(|node| Ok(node.name().ends_with("HashJoinExec")))?;
+        let mut rows = self.attempt(physical, &self.state)?;
         if !has_join || self.state.config().target_partitions() == 1 {
             return Ok(rows);
         }
@@ -49,6 +69,18 @@ impl QuerySession {
         reserved: usize,
     ) -> DfResult<SendableRecordBatchStream> {
         tracing::debug!(tenant = %self.tenant(), "retrying a query with joins that can spill");
+        self.await_release(reserved).await;
+        let mut state = SessionState::clone(&self.state);
+        let options = &mut state.config_mut().options_mut().execution;
+        options.target_partitions = 1;
+        // Each sort reserves this before it reads a row, which must leave room for the joins.
+        let reserve = &mut options.sort_spill_reservation_bytes;
+        *reserve = (*reserve).min(self.scope.options.memory_per_tenant / 16);
+        self.attempt(physical_plan(&plan, &state).await?, &state)
+    }
+
+    /// Waits briefly until the tenant's memory use is back at `reserved` bytes.
+    pub(crate) async fn await_release(&self, reserved: usize) {
         let (interval, checks) = RELEASE_CHECKS;
         for _ in 0..checks {
             if self.state.runtime_env().memory_pool.reserved() <= reserved {
@@ -56,33 +88,32 @@ impl QuerySession {
             }
             tokio::time::sleep(interval).await;
         }
-        let mut state = SessionState::clone(&self.state);
-        let options = &mut state.config_mut().options_mut().execution;
-        options.target_partitions = 1;
-        // Each sort reserves this before it reads a row, which must leave room for the joins.
-        let reserve = &mut options.sort_spill_reservation_bytes;
-        *reserve = (*reserve).min(self.scope.options.memory_per_tenant / 16);
-        Ok(self.attempt(&plan, &state).await?.0)
     }
 
-    /// Returns the result, and whether the physical plan has a hash join.
-    async fn attempt(
+    /// Starts a physical plan on the thread pool for its priority.
+    fn attempt(
         &self,
-        plan: &LogicalPlan,
+        plan: Arc<dyn ExecutionPlan>,
         state: &SessionState,
-    ) -> DfResult<(SendableRecordBatchStream, bool)> {
-        let plan = state.query_planner().create_physical_plan(plan, state).await?;
-        let has_join = plan.exists(|node| Ok(node.name().ends_with("HashJoinExec")))?;
+    ) -> DfResult<SendableRecordBatchStream> {
         let share = self.share();
         let is_low_priority = is_long(&plan) || share.is_busy();
         let plan = if is_low_priority { pausing(plan, &share)? } else { plan };
         let Some(threads) = self.scope.options.threads_for(is_low_priority) else {
-            return Ok((execute_stream(plan, state.task_ctx())?, has_join));
+            return execute_stream(plan, state.task_ctx());
         };
         // Operators spawn their tasks on the current runtime.
         let _runtime = threads.enter();
         let effort = CpuMeter::new(&plan, share);
         let rows = execute_stream(plan, state.task_ctx())?;
-        Ok((spawn_stream(rows, threads, Some(effort)), has_join))
+        Ok(spawn_stream(rows, threads, Some(effort)))
     }
+}
+
+/// Creates the physical plan of an optimized logical plan.
+pub(crate) async fn physical_plan(
+    plan: &LogicalPlan,
+    state: &SessionState,
+) -> DfResult<Arc<dyn ExecutionPlan>> {
+    state.query_planner().create_physical_plan(plan, state).await
 }

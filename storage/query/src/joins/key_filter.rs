@@ -1,8 +1,9 @@
 //! Operators that record the keys of a join's build side and drop probe rows without such a key.
 
 use std::fmt;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::task::{ready, Poll};
+use std::time::Duration;
 
 use arrow::buffer::{BooleanBuffer, ScalarBuffer};
 use arrow::compute::filter_record_batch;
@@ -17,21 +18,27 @@ use datafusion::execution::{SendableRecordBatchStream, TaskContext};
 use datafusion::physical_plan::metrics::{BaselineMetrics, ExecutionPlanMetricsSet, MetricsSet};
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::physical_plan::{DisplayAs, DisplayFormatType, ExecutionPlan, PlanProperties};
-use futures::{stream, StreamExt as _};
+use datafusion_distributed::DistributedTaskContext;
+use futures::{stream, FutureExt as _, StreamExt as _};
+use serde::{Deserialize, Serialize};
+use tokio::sync::SetOnce;
 
 use super::partitions::Batches;
 use super::Plan;
 
 /// Filtering copies the remaining rows, so it must be expected to keep less than this fraction.
 const MAX_KEPT: f64 = 0.35;
+/// How long a filter in a distributed query waits for its keys. Another node can request its rows
+/// just before this node has read the build side, which it may also never do.
+const KEYS_WAIT: Duration = Duration::from_secs(2);
 
 /// The keys of a build side. It is `None` if a filter started before they were complete: a filter
 /// must drop all rows of a key or none, or else an aggregate above it would see part of a group.
-pub(super) type SharedKeys = Arc<OnceLock<Option<KeySet>>>;
+pub(crate) type SharedKeys = Arc<SetOnce<Option<KeySet>>>;
 
 /// A bitmap with false positives. Its length is a power of two.
 #[derive(Debug)]
-pub(super) struct KeySet {
+pub(crate) struct KeySet {
     words: Vec<u64>,
     _memory: MemoryReservation,
 }
@@ -78,8 +85,8 @@ impl KeySet {
 }
 
 /// What a [`JoinKeysExec`] does with its column.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Role {
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) enum Role {
     /// Records the values of a single partition in a bitmap of this many words.
     Collect { words: usize },
     /// Filters a column with about this many distinct values.
@@ -87,10 +94,10 @@ pub(super) enum Role {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct JoinKeysExec {
+pub(crate) struct JoinKeysExec {
     input: Plan,
-    column: usize,
-    role: Role,
+    pub column: usize,
+    pub role: Role,
     keys: SharedKeys,
     metrics: ExecutionPlanMetricsSet,
 }
@@ -99,6 +106,11 @@ impl JoinKeysExec {
     pub fn plan(input: &Plan, column: usize, role: Role, keys: &SharedKeys) -> Plan {
         let (input, keys) = (Arc::clone(input), Arc::clone(keys));
         Arc::new(Self { input, column, role, keys, metrics: ExecutionPlanMetricsSet::new() })
+    }
+
+    /// Identifies the keys among those of one plan.
+    pub fn id(&self) -> usize {
+        Arc::as_ptr(&self.keys).addr()
     }
 
     fn collect(self, mut rows: SendableRecordBatchStream, mut set: Option<KeySet>) -> Batches {
@@ -118,7 +130,8 @@ impl JoinKeysExec {
         let mut is_selective = None;
         Box::pin(rows.map(move |batch| {
             let (mut batch, _timer) = (batch?, metrics.elapsed_compute().timer());
-            if let Some(set) = self.keys.get_or_init(|| None) {
+            _ = self.keys.set(None);
+            if let Some(Some(set)) = self.keys.get() {
                 if *is_selective.get_or_insert_with(|| set.is_selective(distinct)) {
                     batch = filter_record_batch(&batch, &set.contains(batch.column(self.column))?)?;
                 }
@@ -168,8 +181,18 @@ impl ExecutionPlan for JoinKeysExec {
         context: Arc<TaskContext>,
     ) -> DfResult<SendableRecordBatchStream> {
         let rows = self.input.execute(partition, Arc::clone(&context))?;
+        let is_worker =
+            context.session_config().get_extension::<DistributedTaskContext>().is_some();
         let rows = match self.role {
             Role::Collect { words } => self.clone().collect(rows, KeySet::new(words, &context)),
+            Role::Filter { distinct } if is_worker => {
+                let filter = self.clone();
+                let rows = async move {
+                    _ = tokio::time::timeout(KEYS_WAIT, filter.keys.wait()).await;
+                    filter.filter(rows, distinct, partition)
+                };
+                rows.flatten_stream().boxed()
+            }
             Role::Filter { distinct } => self.clone().filter(rows, distinct, partition),
         };
         Ok(Box::pin(RecordBatchStreamAdapter::new(self.schema(), rows)))

@@ -19,7 +19,8 @@ use datafusion::physical_plan::recursive_query::RecursiveQueryExec;
 use datafusion::physical_plan::ExecutionPlan;
 
 use crate::statistics::{Estimate, Estimator};
-use spilling::SpillingJoinExec;
+pub(crate) use key_filter::{JoinKeysExec, Role, SharedKeys};
+pub(crate) use spilling::SpillingJoinExec;
 
 type Plan = Arc<dyn ExecutionPlan>;
 type Rule = Arc<dyn PhysicalOptimizerRule + Send + Sync>;
@@ -45,6 +46,11 @@ pub(crate) fn with_rules(mut rules: Vec<Rule>, memory: usize) -> Vec<Rule> {
     add_after("EnforceDistribution", Arc::new(SpillJoins { memory }));
     rules.push(Arc::new(key_pushdown::PushDownKeys));
     rules
+}
+
+/// Adds key filters to a plan that was optimized without dynamic filters.
+pub(crate) fn push_down_keys(plan: Plan, config: &ConfigOptions) -> DfResult<Plan> {
+    key_pushdown::PushDownKeys.optimize(plan, config)
 }
 
 /// Rewrites a plan from the top. Recursive queries run their joins repeatedly and are left as is.

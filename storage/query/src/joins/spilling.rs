@@ -21,10 +21,10 @@ use super::Plan;
 
 /// Joins each partition of the left input with the same partition of the right input.
 #[derive(Debug)]
-pub(super) struct SpillingJoinExec {
+pub(crate) struct SpillingJoinExec {
     pub join: Arc<HashJoinExec>,
     /// Bytes of memory per partition.
-    limit: usize,
+    pub limit: usize,
     properties: Arc<PlanProperties>,
     spills: ExecutionPlanMetricsSet,
 }

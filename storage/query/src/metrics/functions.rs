@@ -87,14 +87,19 @@ impl ScalarUDFImpl for Plain {
 
 /// Returns `value`, but fails with `message` in a row where `matches` exceeds one.
 pub(super) fn single_match(value: Expr, matches: Expr, message: String) -> Expr {
-    let signature = Signature::any(2, Volatility::Immutable);
-    ScalarUDF::from(SingleMatch { signature, message }).call(vec![value, matches])
+    ScalarUDF::from(SingleMatch::new(message)).call(vec![value, matches])
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct SingleMatch {
+pub(crate) struct SingleMatch {
     signature: Signature,
-    message: String,
+    pub message: String,
+}
+
+impl SingleMatch {
+    pub fn new(message: String) -> Self {
+        Self { signature: Signature::any(2, Volatility::Immutable), message }
+    }
 }
 
 impl ScalarUDFImpl for SingleMatch {

@@ -29,8 +29,9 @@ use lakewright_metrics::Definitions;
 use lakewright_proto::Error;
 
 pub use cell::MetricCell;
-pub(crate) use functions::register;
+pub(crate) use functions::{register, SingleMatch};
 pub(crate) use provider::{model_of, schema, untyped_models};
+pub(crate) use time::calendar::PeriodStart;
 
 use crate::failure::query_error;
 use crate::planned::Planned;

@@ -11,3 +11,4 @@ pub(crate) mod resolve;
 pub(crate) mod row_selection;
 pub(crate) mod scan;
 pub(crate) mod snapshots;
+pub(crate) mod source;

@@ -4,16 +4,33 @@ use datafusion::datasource::physical_plan::parquet::{ParquetAccessPlan, RowGroup
 use parquet::arrow::arrow_reader::{RowSelection, RowSelector};
 use roaring::RoaringTreemap;
 
-/// Builds an access plan that skips deleted rows, given the row count of each row group.
-pub(crate) fn without_deleted(row_groups: &[u64], deleted: &RoaringTreemap) -> ParquetAccessPlan {
+/// Builds an access plan that skips deleted rows, given the row count of each row group. It
+/// also skips the row groups for whose index `is_read` is false.
+pub(crate) fn without_deleted(
+    row_groups: &[u64],
+    deleted: &RoaringTreemap,
+    is_read: impl Fn(usize) -> bool,
+) -> ParquetAccessPlan {
     let mut first = 0u64;
     let mut groups = Vec::with_capacity(row_groups.len());
-    for &rows in row_groups {
+    for (index, rows) in row_groups.iter().enumerate() {
         let end = first + rows;
-        groups.push(group_access(first, end, deleted));
+        groups.push(match is_read(index) {
+            true => group_access(first, end, deleted),
+            false => RowGroupAccess::Skip,
+        });
         first = end;
     }
     ParquetAccessPlan::new(groups)
+}
+
+/// Returns the memory that the row selections of a plan occupy.
+pub(crate) fn selection_bytes(plan: &ParquetAccessPlan) -> usize {
+    let selectors = plan.inner().iter().map(|group| match group {
+        RowGroupAccess::Selection(rows) => rows.iter().count(),
+        _ => 0,
+    });
+    selectors.sum::<usize>() * size_of::<RowSelector>()
 }
 
 fn group_access(first: u64, end: u64, deleted: &RoaringTreemap) -> RowGroupAccess {
@@ -55,7 +72,7 @@ mod tests {
     use super::*;
 
     fn kept(row_groups: &[u64], deleted: &RoaringTreemap) -> Vec<u64> {
-        let plan = without_deleted(row_groups, deleted);
+        let plan = without_deleted(row_groups, deleted, |_| true);
         let mut out = Vec::new();
         let mut first = 0;
         for (i, rows) in row_groups.iter().enumerate() {

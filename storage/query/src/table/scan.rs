@@ -10,14 +10,10 @@ use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::stats::Precision;
 use datafusion::common::{ColumnStatistics, DFSchema, Statistics};
 use datafusion::datasource::listing::PartitionedFile;
-use datafusion::datasource::physical_plan::parquet::metadata::DFParquetMetadata;
-use datafusion::datasource::physical_plan::parquet::CachedParquetFileReaderFactory;
-use datafusion::datasource::physical_plan::{
-    FileGroup, FileScanConfigBuilder, ParquetFileReaderFactory, ParquetSource,
-};
+use datafusion::datasource::physical_plan::{FileGroup, FileScanConfigBuilder, ParquetSource};
 use datafusion::datasource::source::DataSourceExec;
 use datafusion::datasource::table_schema::TableSchema;
-use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::error::Result as DfResult;
 use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_expr::{conjunction, create_physical_exprs};
@@ -28,14 +24,13 @@ use lakewright_proto::{Error, ErrorCode, FileId, Layer, TenantId};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::catalog::{SilverFile, TableSnapshot};
 use lakewright_storage::deletion_vector::DeletedRows;
-use lakewright_storage::error::{Result, StorageError};
+use lakewright_storage::error::Result;
 use lakewright_storage::table::schemas::{added_version, time_of_appended};
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parquet::file::metadata::ParquetMetaData;
 
-use super::disk_cache::CachingReaders;
 use super::prune::Bounds;
-use super::row_selection::without_deleted;
+use super::source::{is_outside, lake_file, read_footer, split_evenly, LakeSource, SplitScans};
 use crate::statistics::{selectivity, TableEstimate};
 
 /// The URL under which sessions register the lake's object store.
@@ -79,13 +74,13 @@ impl SnapshotTable {
         tenant: TenantId,
         deletes: Arc<dyn DeletedRows>,
     ) -> Result<Self> {
-        let tenant_folder = format!("tenant_id={tenant}");
-        let outside = |path: &str| {
-            !path.split('/').any(|part| part == tenant_folder)
-                || path.split('/').any(|part| part == "..")
-        };
         let vectors = snapshot.files.iter().filter_map(|f| f.vector.as_ref().map(|v| &v.path));
-        let stray = snapshot.files.iter().map(|f| &f.file.path).chain(vectors).any(|p| outside(p));
+        let stray = snapshot
+            .files
+            .iter()
+            .map(|f| &f.file.path)
+            .chain(vectors)
+            .any(|p| is_outside(p, tenant));
         if stray || snapshot.table.tenant_id != tenant {
             tracing::error!(table = %snapshot.table.id, %tenant, "snapshot references data outside its tenant");
             let message = format!(
@@ -214,27 +209,8 @@ impl SnapshotTable {
                 || estimate.rows * RARE > 1.0 && fraction().is_ok_and(|f| f < RARE))
     }
 
-    async fn file(&self, state: &dyn Session, f: &SilverFile) -> DfResult<PartitionedFile> {
-        let mut file = partitioned_file(f)?;
-        if let Some(vector) = &f.vector {
-            let deleted = self
-                .deletes
-                .deleted(vector)
-                .await
-                .map_err(|e| DataFusionError::External(Box::new(e)))?;
-            let footer = footer(state, f).await?;
-            let groups: Vec<u64> =
-                footer.row_groups().iter().map(|g| g.num_rows().max(0) as u64).collect();
-            let rows: u64 = groups.iter().sum();
-            if deleted.max().is_some_and(|last| last >= rows) {
-                let e = StorageError::corrupt(
-                    &vector.path,
-                    format!("it deletes rows past the end of its data file, which has {rows} rows"),
-                );
-                return Err(DataFusionError::External(Box::new(e)));
-            }
-            file = file.with_extension(without_deleted(&groups, &deleted));
-        }
+    fn file(&self, f: &SilverFile) -> DfResult<PartitionedFile> {
+        let mut file = lake_file(&f.file.path, f.file.size, f.vector.clone())?;
         if let Some(version) = self.versions.get(&f.file.id) {
             file.partition_values.push((*version as i64).into());
         }
@@ -258,22 +234,8 @@ fn filtered_columns(filters: &[Expr]) -> HashSet<&str> {
     filters.iter().flat_map(Expr::column_refs).map(|column| column.name()).collect()
 }
 
-fn partitioned_file(f: &SilverFile) -> DfResult<PartitionedFile> {
-    let mut file = PartitionedFile::new(f.file.path.clone(), f.file.size);
-    // Catalog paths are already percent-encoded.
-    file.object_meta.location = object_store::path::Path::parse(&f.file.path)
-        .map_err(|e| DataFusionError::External(Box::new(e)))?;
-    Ok(file)
-}
-
-/// Reads a footer through the cache that the scan also uses.
 async fn footer(state: &dyn Session, f: &SilverFile) -> DfResult<Arc<ParquetMetaData>> {
-    let runtime = state.runtime_env();
-    let store = runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?;
-    DFParquetMetadata::new(store.as_ref(), &partitioned_file(f)?.object_meta)
-        .with_file_metadata_cache(Some(runtime.cache_manager.get_file_metadata_cache()))
-        .fetch_metadata()
-        .await
+    read_footer(state.runtime_env(), &lake_file(&f.file.path, f.file.size, None)?).await
 }
 
 #[async_trait]
@@ -307,7 +269,7 @@ impl TableProvider for SnapshotTable {
         }
         let mut files = Vec::with_capacity(wanted.len());
         for f in &wanted {
-            let file = self.file(state, f).await?;
+            let file = self.file(f)?;
             files.push(if files.is_empty() {
                 file.with_extension(self.estimate().clone())
             } else {
@@ -315,21 +277,15 @@ impl TableProvider for SnapshotTable {
             });
         }
         let url = ObjectStoreUrl::parse(STORE_URL)?;
-        let runtime = state.runtime_env();
-        let mut readers: Arc<dyn ParquetFileReaderFactory> =
-            Arc::new(CachedParquetFileReaderFactory::new(
-                runtime.object_store(&url)?,
-                runtime.cache_manager.get_file_metadata_cache(),
-            ));
-        if let Some(cache) = state.config().get_extension() {
-            readers =
-                Arc::new(CachingReaders { inner: readers, cache, tenant: self.table().tenant_id });
-        }
-        let source = ParquetSource::new(self.schema.clone())
+        let parquet = ParquetSource::new(self.schema.clone())
             .with_table_parquet_options(state.default_table_options().parquet)
-            .with_pushdown_filters(self.filters_first(state, projection, filters))
-            .with_parquet_file_reader_factory(readers);
-        let groups = FileGroup::new(files).split_files(state.config().target_partitions());
+            .with_pushdown_filters(self.filters_first(state, projection, filters));
+        let source = LakeSource::new(parquet, state, self.table().tenant_id, &self.deletes)?;
+        let (files, partitions) = (FileGroup::new(files), state.config().target_partitions());
+        let groups = match state.config().get_extension::<SplitScans>() {
+            Some(_) => split_evenly(&[files], partitions),
+            None => files.split_files(partitions),
+        };
         let config = FileScanConfigBuilder::new(url, Arc::new(source))
             .with_file_groups(groups)
             .with_statistics(Self::statistics_of(self.schema.table_schema(), &wanted))

@@ -85,12 +85,8 @@ impl Period {
 
     /// Returns the start of the period that contains a date, or a timestamp as seen in `zone`.
     pub(in crate::metrics) fn of(self, time: Expr, zone: &str) -> Expr {
-        let function = PeriodStart {
-            name: format!("start_of_{}", self.grain.name()),
-            signature: Signature::any(1, Volatility::Immutable),
-            period: self,
-            zone: (zone != "UTC").then(|| zone.into()),
-        };
+        let zone = (zone != "UTC").then(|| zone.into());
+        let function = PeriodStart::new(self.grain, self.fiscal_year_starts, zone);
         ScalarUDF::from(function).call(vec![time])
     }
 
@@ -105,12 +101,28 @@ impl Period {
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct PeriodStart {
+pub(crate) struct PeriodStart {
     name: String,
     signature: Signature,
     period: Period,
     /// `None` is UTC.
     zone: Option<Arc<str>>,
+}
+
+impl PeriodStart {
+    pub fn new(grain: Grain, fiscal_year_starts: u32, zone: Option<Arc<str>>) -> Self {
+        Self {
+            name: format!("start_of_{}", grain.name()),
+            signature: Signature::any(1, Volatility::Immutable),
+            period: Period { grain, fiscal_year_starts },
+            zone,
+        }
+    }
+
+    /// Returns the arguments of [`Self::new`].
+    pub fn parts(&self) -> (Grain, u32, Option<Arc<str>>) {
+        (self.period.grain, self.period.fiscal_year_starts, self.zone.clone())
+    }
 }
 
 impl ScalarUDFImpl for PeriodStart {

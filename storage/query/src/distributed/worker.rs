@@ -1,0 +1,127 @@
+//! The state of one distributed query on one node.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use datafusion::error::Result as DfResult;
+use datafusion::execution::SessionState;
+use datafusion_distributed::{
+    DistributedExt as _, DistributedTaskContext, Worker, WorkerQueryContext, WorkerSessionBuilder,
+};
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_sql::cancel::CancelGuard;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+use uuid::Uuid;
+
+use super::channels::Channels;
+use super::codec::Codec;
+use super::operators::Limits;
+use crate::client::SessionSettings;
+use crate::engine::{QueryEngine, SessionRequest};
+use crate::failure::query_error;
+use crate::opaque::Opaque;
+use crate::session::QuerySession;
+
+/// The header that carries a [`Ticket`] as JSON.
+pub(super) const TICKET_HEADER: &str = "lakewright-query";
+
+/// Describes a query in every call between its nodes.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Ticket {
+    pub id: Uuid,
+    build: String,
+    tenant: TenantId,
+    zone: Option<Arc<str>>,
+    now_us: i64,
+    timeout: Duration,
+    /// The join keys that every node collects in full.
+    keys: Vec<usize>,
+}
+
+impl Ticket {
+    pub fn new(session: &QuerySession, id: Uuid, keys: Vec<usize>) -> Self {
+        let scope = &session.scope;
+        Self {
+            id,
+            build: build(),
+            tenant: scope.tenant,
+            zone: scope.session_settings.zone.clone(),
+            now_us: scope.overlay.now_us,
+            timeout: scope.options.timeout,
+            keys,
+        }
+    }
+
+    fn open(&self, engine: &QueryEngine) -> Result<QuerySession, Error> {
+        if self.build != build() {
+            let message = format!("it runs {}, but the query requires {}", build(), self.build);
+            return Err(Error::new(ErrorCode::Unavailable, message));
+        }
+        let (zone, timeout, now_us) = (self.zone.clone(), Some(self.timeout), Some(self.now_us));
+        let session_settings = SessionSettings { zone, timeout, ..SessionSettings::default() };
+        engine.open(
+            self.tenant,
+            SessionRequest { session_settings, now_us, ..SessionRequest::default() },
+        )
+    }
+}
+
+/// Hashes and aggregate states are compatible only within one build.
+fn build() -> String {
+    let (version, engine) = (env!("CARGO_PKG_VERSION"), datafusion::DATAFUSION_VERSION);
+    format!("version {version} with DataFusion {engine} on {}", std::env::consts::ARCH)
+}
+
+/// A query's tasks on this node. Dropping it cancels them.
+pub(super) struct Running {
+    /// A worker frees finished plans only during later calls, so each query has its own.
+    pub worker: Worker,
+    pub limits: Limits,
+    _alive: watch::Sender<()>,
+    _cancel: CancelGuard,
+}
+
+impl Running {
+    /// Returns the state of a query, which its first call creates.
+    pub fn join(engine: &QueryEngine, ticket: &Ticket) -> Result<Arc<Self>, Error> {
+        let mut queries = engine.cluster.queries.lock();
+        if let Some(running) = queries.get(&ticket.id).and_then(Weak::upgrade) {
+            return Ok(running);
+        }
+        let running = Self::new(&ticket.open(engine)?, ticket).map_err(|e| query_error(&e))?;
+        let running = Arc::new(running);
+        queries.retain(|_, query| query.strong_count() > 0);
+        queries.insert(ticket.id, Arc::downgrade(&running));
+        Ok(running)
+    }
+
+    fn new(session: &QuerySession, ticket: &Ticket) -> DfResult<Self> {
+        let (alive, cancel) = (watch::Sender::new(()), CancelGuard::default());
+        let limits = Limits::new(session, alive.subscribe());
+        let codec = Codec::new(session, cancel.watch()).for_worker(limits.clone(), &ticket.keys);
+        let mut state = SessionState::clone(&session.state);
+        state.config_mut().set_distributed_user_codec(codec);
+        Channels::new(&session.scope.engine, ticket, None)?.install(state.config_mut())?;
+        let worker = Worker::from_session_builder(TaskSessions(Opaque::new(state)));
+        Ok(Self { worker, limits, _alive: alive, _cancel: cancel })
+    }
+}
+
+/// Gives each task the tenant's session, with its functions and memory pool.
+struct TaskSessions(Opaque<SessionState>);
+
+#[async_trait]
+impl WorkerSessionBuilder for TaskSessions {
+    async fn build_session_state(&self, mut context: WorkerQueryContext) -> DfResult<SessionState> {
+        let config = context.builder.config().as_ref();
+        let Some(task) = config.and_then(|c| c.get_extension::<DistributedTaskContext>()) else {
+            return datafusion::common::internal_err!("the task has no index");
+        };
+        ::metrics::counter!("lakewright_query_tasks_total").increment(1);
+        let mut state = SessionState::clone(&self.0);
+        state.config_mut().set_extension(task);
+        Ok(state)
+    }
+}

@@ -1,0 +1,316 @@
+//! A Parquet source that applies a file's deletion vector when it opens the file.
+
+use std::fmt;
+use std::sync::Arc;
+
+use arrow_array::RecordBatch;
+use datafusion::catalog::Session;
+use datafusion::common::config::ConfigOptions;
+use datafusion::common::internal_err;
+use datafusion::datasource::physical_plan::parquet::metadata::DFParquetMetadata;
+use datafusion::datasource::physical_plan::parquet::{
+    CachedParquetFileReaderFactory, ParquetAccessPlan,
+};
+use datafusion::datasource::physical_plan::{ParquetFileReaderFactory, ParquetSource};
+use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::execution::memory_pool::{MemoryConsumer, MemoryReservation};
+use datafusion::execution::object_store::ObjectStoreUrl;
+use datafusion::execution::runtime_env::RuntimeEnv;
+use datafusion::physical_expr::projection::ProjectionExprs;
+use datafusion::physical_expr::{EquivalenceProperties, PhysicalExprRef, PhysicalSortExpr};
+use datafusion::physical_plan::filter_pushdown::FilterPushdownPropagation;
+use datafusion::physical_plan::metrics::ExecutionPlanMetricsSet;
+use datafusion::physical_plan::{DisplayFormatType, ExecutionPlan, SortOrderPushdownResult};
+use datafusion_datasource::file::FileSource;
+use datafusion_datasource::file_groups::{FileGroup, FileGroupPartitioner};
+use datafusion_datasource::file_scan_config::FileScanConfig;
+use datafusion_datasource::file_stream::FileOpener;
+use datafusion_datasource::morsel::{Morsel, MorselPlan, MorselPlanner, Morselizer};
+use datafusion_datasource::source::DataSourceExec;
+use datafusion_datasource::table_schema::TableSchema;
+use datafusion_datasource::PartitionedFile;
+use futures::stream::BoxStream;
+use futures::{StreamExt as _, TryFutureExt as _};
+use lakewright_proto::TenantId;
+use lakewright_storage::deletion_vector::DeletedRows;
+use lakewright_storage::error::StorageError;
+use lakewright_storage::table::DeletionVectorRef;
+use object_store::ObjectStore;
+use parquet::file::metadata::ParquetMetaData;
+
+use super::disk_cache::CachingReaders;
+use super::row_selection::{selection_bytes, without_deleted};
+use super::scan::STORE_URL;
+
+/// A session extension that gives every scan all partitions, however small its table is.
+pub(crate) struct SplitScans;
+
+/// Divides files into `count` groups of equal size. A row group belongs to the byte range in which
+/// it starts.
+pub(crate) fn split_evenly(groups: &[FileGroup], count: usize) -> Vec<FileGroup> {
+    let partitioner =
+        FileGroupPartitioner::new().with_target_partitions(count).with_repartition_file_min_size(0);
+    let mut split = partitioner.repartition_file_groups(groups).unwrap_or_else(|| groups.to_vec());
+    split.resize(count.max(split.len()), FileGroup::new(Vec::new()));
+    split
+}
+
+/// Returns whether a path may lead out of a tenant's folders.
+pub(crate) fn is_outside(path: &str, tenant: TenantId) -> bool {
+    let folder = format!("tenant_id={tenant}");
+    !path.split('/').any(|part| part == folder) || path.split('/').any(|part| part == "..")
+}
+
+/// Describes a data file for a [`LakeSource`]. The vector also covers the file's hidden rows.
+pub(crate) fn lake_file(
+    path: &str,
+    size: u64,
+    vector: Option<DeletionVectorRef>,
+) -> DfResult<PartitionedFile> {
+    let mut file = PartitionedFile::new(path, size);
+    // Catalog paths are already percent-encoded.
+    file.object_meta.location = object_store::path::Path::parse(path)
+        .map_err(|e| DataFusionError::External(Box::new(e)))?;
+    Ok(match vector {
+        Some(vector) => file.with_extension(vector),
+        None => file,
+    })
+}
+
+/// Reads a footer through the cache that the scan also uses.
+pub(super) async fn read_footer(
+    runtime: &RuntimeEnv,
+    file: &PartitionedFile,
+) -> DfResult<Arc<ParquetMetaData>> {
+    let store = runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?;
+    DFParquetMetadata::new(store.as_ref(), &file.object_meta)
+        .with_file_metadata_cache(Some(runtime.cache_manager.get_file_metadata_cache()))
+        .fetch_metadata()
+        .await
+}
+
+/// Returns the files and options of an operator, if it scans a table of the lake.
+pub(crate) fn as_lake_scan(
+    plan: &Arc<dyn ExecutionPlan>,
+) -> Option<(&FileScanConfig, &ParquetSource)> {
+    let scan = plan.downcast_ref::<DataSourceExec>()?;
+    let (config, source) = scan.downcast_to_file_source::<LakeSource>()?;
+    Some((config, source.parquet.downcast_ref()?))
+}
+
+/// Reads the live rows of a tenant's data files.
+#[derive(Clone)]
+pub(crate) struct LakeSource {
+    parquet: Arc<dyn FileSource>,
+    deletes: Arc<dyn DeletedRows>,
+    runtime: Arc<RuntimeEnv>,
+}
+
+impl LakeSource {
+    /// Connects a Parquet source to the node's caches.
+    pub fn new(
+        parquet: ParquetSource,
+        state: &dyn Session,
+        tenant: TenantId,
+        deletes: &Arc<dyn DeletedRows>,
+    ) -> DfResult<Self> {
+        let runtime = Arc::clone(state.runtime_env());
+        let mut readers: Arc<dyn ParquetFileReaderFactory> =
+            Arc::new(CachedParquetFileReaderFactory::new(
+                runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?,
+                runtime.cache_manager.get_file_metadata_cache(),
+            ));
+        if let Some(cache) = state.config().get_extension() {
+            readers = Arc::new(CachingReaders { inner: readers, cache, tenant });
+        }
+        let parquet = Arc::new(parquet.with_parquet_file_reader_factory(readers));
+        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime })
+    }
+
+    fn with(&self, parquet: Arc<dyn FileSource>) -> Arc<dyn FileSource> {
+        Arc::new(Self { parquet, ..self.clone() })
+    }
+
+    /// Expands a vector for the row groups in the file's byte range.
+    async fn live_rows(
+        &self,
+        file: &PartitionedFile,
+        vector: &DeletionVectorRef,
+    ) -> DfResult<ParquetAccessPlan> {
+        let failed = |e: StorageError| DataFusionError::External(Box::new(e));
+        let deleted = self.deletes.deleted(vector).await.map_err(failed)?;
+        let footer = read_footer(&self.runtime, file).await?;
+        let groups: Vec<u64> =
+            footer.row_groups().iter().map(|g| g.num_rows().max(0) as u64).collect();
+        let rows: u64 = groups.iter().sum();
+        if deleted.max().is_some_and(|last| last >= rows) {
+            let why =
+                format!("it deletes rows past the end of its data file, which has {rows} rows");
+            return Err(failed(StorageError::corrupt(&vector.path, why)));
+        }
+        Ok(without_deleted(&groups, &deleted, |group| {
+            let column = footer.row_group(group).column(0);
+            let start = column.dictionary_page_offset().unwrap_or(column.data_page_offset());
+            file.range.as_ref().is_none_or(|range| range.contains(start))
+        }))
+    }
+}
+
+impl fmt::Debug for LakeSource {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("LakeSource")
+    }
+}
+
+impl FileSource for LakeSource {
+    fn create_file_opener(
+        &self,
+        _: Arc<dyn ObjectStore>,
+        _: &FileScanConfig,
+        _: usize,
+    ) -> DfResult<Arc<dyn FileOpener>> {
+        internal_err!("Parquet files are opened as morsels")
+    }
+
+    fn create_morselizer(
+        &self,
+        store: Arc<dyn ObjectStore>,
+        config: &FileScanConfig,
+        partition: usize,
+    ) -> DfResult<Box<dyn Morselizer>> {
+        let parquet = self.parquet.create_morselizer(store, config, partition)?.into();
+        Ok(Box::new(Opener { source: self.clone(), parquet }))
+    }
+
+    fn table_schema(&self) -> &TableSchema {
+        self.parquet.table_schema()
+    }
+
+    fn with_batch_size(&self, rows: usize) -> Arc<dyn FileSource> {
+        self.with(self.parquet.with_batch_size(rows))
+    }
+
+    fn filter(&self) -> Option<PhysicalExprRef> {
+        self.parquet.filter()
+    }
+
+    fn projection(&self) -> Option<&ProjectionExprs> {
+        self.parquet.projection()
+    }
+
+    fn metrics(&self) -> &ExecutionPlanMetricsSet {
+        self.parquet.metrics()
+    }
+
+    fn file_type(&self) -> &str {
+        self.parquet.file_type()
+    }
+
+    fn fmt_extra(&self, format: DisplayFormatType, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.parquet.fmt_extra(format, f)
+    }
+
+    fn try_pushdown_filters(
+        &self,
+        filters: Vec<PhysicalExprRef>,
+        config: &ConfigOptions,
+    ) -> DfResult<FilterPushdownPropagation<Arc<dyn FileSource>>> {
+        let mut pushed = self.parquet.try_pushdown_filters(filters, config)?;
+        pushed.updated_node = pushed.updated_node.map(|parquet| self.with(parquet));
+        Ok(pushed)
+    }
+
+    fn try_pushdown_sort(
+        &self,
+        order: &[PhysicalSortExpr],
+        known: &EquivalenceProperties,
+    ) -> DfResult<SortOrderPushdownResult<Arc<dyn FileSource>>> {
+        Ok(self.parquet.try_pushdown_sort(order, known)?.map(|parquet| self.with(parquet)))
+    }
+
+    fn reorder_files(&self, files: Vec<PartitionedFile>) -> Vec<PartitionedFile> {
+        self.parquet.reorder_files(files)
+    }
+
+    fn try_pushdown_projection(
+        &self,
+        projection: &ProjectionExprs,
+    ) -> DfResult<Option<Arc<dyn FileSource>>> {
+        Ok(self.parquet.try_pushdown_projection(projection)?.map(|parquet| self.with(parquet)))
+    }
+}
+
+/// Opens the files of one partition, one at a time.
+#[derive(Clone, Debug)]
+struct Opener {
+    source: LakeSource,
+    parquet: Arc<dyn Morselizer>,
+}
+
+impl Morselizer for Opener {
+    fn plan_file(&self, file: PartitionedFile) -> DfResult<Box<dyn MorselPlanner>> {
+        match file.extension::<DeletionVectorRef>().cloned() {
+            Some(vector) => Ok(Box::new(Unopened { opener: self.clone(), file, vector })),
+            None => self.parquet.plan_file(file),
+        }
+    }
+}
+
+/// A file whose deletion vector has not been read yet.
+#[derive(Debug)]
+struct Unopened {
+    opener: Opener,
+    file: PartitionedFile,
+    vector: DeletionVectorRef,
+}
+
+impl MorselPlanner for Unopened {
+    fn plan(self: Box<Self>) -> DfResult<Option<MorselPlan>> {
+        let Self { opener: Opener { source, parquet }, file, vector } = *self;
+        Ok(Some(MorselPlan::new().with_pending_planner(async move {
+            let live = source.live_rows(&file, &vector).await?;
+            let memory = MemoryConsumer::new("DeletedRows").register(&source.runtime.memory_pool);
+            // Sorts and aggregates fill the pool, so they must spill instead of failing the scan.
+            memory.grow(selection_bytes(&live));
+            Ok(charged(parquet.plan_file(file.with_extension(live))?, &Arc::new(memory)))
+        })))
+    }
+}
+
+/// A step in reading a file, which holds the reservation for the file's row selection.
+#[derive(Debug)]
+struct Charged<T: ?Sized>(Box<T>, Arc<MemoryReservation>);
+
+fn charged(
+    step: Box<dyn MorselPlanner>,
+    memory: &Arc<MemoryReservation>,
+) -> Box<dyn MorselPlanner> {
+    Box::new(Charged(step, Arc::clone(memory)))
+}
+
+impl MorselPlanner for Charged<dyn MorselPlanner> {
+    fn plan(self: Box<Self>) -> DfResult<Option<MorselPlan>> {
+        let Self(step, memory) = *self;
+        let Some(mut plan) = step.plan()? else { return Ok(None) };
+        let morsel = |rows: Box<dyn Morsel>| -> Box<dyn Morsel> {
+            Box::new(Charged(rows, Arc::clone(&memory)))
+        };
+        let morsels = plan.take_morsels().into_iter().map(morsel).collect();
+        let ready = plan.take_ready_planners().into_iter().map(|p| charged(p, &memory)).collect();
+        if let Some(pending) = plan.take_pending_planner() {
+            plan.set_pending_planner(pending.map_ok(move |step| charged(step, &memory)));
+        }
+        Ok(Some(plan.with_morsels(morsels).with_planners(ready)))
+    }
+}
+
+impl Morsel for Charged<dyn Morsel> {
+    fn into_stream(self: Box<Self>) -> BoxStream<'static, DfResult<RecordBatch>> {
+        let Self(rows, memory) = *self;
+        rows.into_stream()
+            .inspect(move |_| {
+                let _held = &memory;
+            })
+            .boxed()
+    }
+}
