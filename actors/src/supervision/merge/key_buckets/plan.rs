@@ -13,8 +13,9 @@ use crate::services::Services;
 
 /// The limit per table. All rows pass through the owner, and all files go into one command.
 const MAX_KEY_BUCKETS: u64 = 16;
-/// Key buckets compress payloads again, which costs more than fewer of them would gain.
-const MIN_WITH_PAYLOADS: u64 = 4;
+/// Key buckets compress payloads again, and each scans the tables of the lookups. With fewer of
+/// them, that costs more than they gain.
+const MIN_WITH_REPEATED_WORK: u64 = 4;
 /// Compaction would rewrite files with fewer rows.
 const MIN_FILE_ROWS: u64 = 65_536;
 
@@ -36,13 +37,13 @@ fn count(services: &Services, table: &Table, nodes: usize, limit: u64) -> Result
     let options = &services.options;
     let cores = nodes.saturating_mul(options.key_buckets_per_node) as u64;
     let count = doubled(table.rows, options.key_bucket_rows, limit.min(cores));
-    // Each key bucket would scan the tables of the lookups again.
-    if count == 1 || table.lookups.is_some() || !services.catalog.supports_level(INDEX_LEVEL)? {
+    if count == 1 || !services.catalog.supports_level(INDEX_LEVEL)? {
         return Ok(1);
     }
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
     let has_payloads = schema.fields().iter().any(|f| f.metadata().contains_key(PAYLOAD));
-    Ok(if has_payloads && count < MIN_WITH_PAYLOADS { 1 } else { count as usize })
+    let repeats_work = has_payloads || table.lookups.is_some();
+    Ok(if repeats_work && count < MIN_WITH_REPEATED_WORK { 1 } else { count as usize })
 }
 
 /// Doubles the count until no key bucket exceeds `rows_each`, without exceeding `limit`.

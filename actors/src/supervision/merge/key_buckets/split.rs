@@ -50,7 +50,7 @@ impl Sessions {
     ) -> Result<Self, WorkError> {
         // Otherwise a session may have to finish early, which would need a vote on every commit.
         let can_split = first.0 >= context.revised_from && are_complete(first.1);
-        let rows = if can_split && context.lookups.is_none() { rows } else { 0 };
+        let rows = if can_split { rows } else { 0 };
         let Some(Plan { nodes, reservation }) = plan(services, table, rows)? else {
             return Ok(Self::One(Box::new(MergeSession::open(context, state).await?)));
         };

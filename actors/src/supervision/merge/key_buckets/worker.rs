@@ -69,7 +69,8 @@ pub async fn accept(
     Ok(workers.of_tenant(tenant, work).boxed())
 }
 
-/// Reads the state that the owner's other sessions have.
+/// Reads the state that the owner's other sessions have. The tables of lookups may be newer here,
+/// which is safe because the next refresh covers all their changes.
 fn read_state(
     services: &Arc<Services>,
     request: &KeyBucketRequest,
