@@ -23,6 +23,7 @@ use super::membership::incarnation::Incarnation;
 use super::membership::{join, resync, witness};
 use super::peer_status::PeerStatus;
 use super::peers::{Peers, SharedPeers};
+use super::query_workers::WorkerEndpoint;
 use super::server::PeerService;
 use super::startup_retry::wait_for;
 use crate::config::Config;
@@ -48,6 +49,8 @@ pub struct Links {
     pub beats: Arc<HeartbeatTracker>,
     /// Receives batches from peers after startup.
     pub exchange: ExchangeService,
+    /// Runs query stages for peers after startup.
+    pub worker: WorkerEndpoint,
     /// The advertised cluster address.
     pub address: String,
     /// The data directory's unique ID.
@@ -174,6 +177,7 @@ pub async fn open(
     let log = ClusterLog::new(id, here.clone(), Arc::clone(&peers));
     let catalog = Catalog::new(Arc::clone(state), Arc::new(RaftProposer(Arc::new(log.clone()))));
     let (stop, exchange) = (CancellationToken::new(), ExchangeService::default());
+    let worker = WorkerEndpoint::default();
     // A resyncing node is already a member and receives the catalog from the leader.
     let admitted = Arc::new(AtomicBool::new(renews));
     let service = PeerService {
@@ -187,6 +191,7 @@ pub async fn open(
         incarnation: incarnation.clone(),
         beats: Arc::clone(&beats),
         exchange: exchange.clone(),
+        worker: worker.clone(),
     };
     service.serve(listener, tls, stop.clone());
 
@@ -251,6 +256,7 @@ pub async fn open(
             peers,
             beats,
             exchange,
+            worker,
             address,
             instance,
             process,

@@ -5,6 +5,7 @@
 //! - [`heartbeat`] reports liveness and load, and [`peer_status`] caches peer status.
 //! - [`membership`] handles joins, rolled-back disks, cloned machines and diverged catalogs.
 //! - [`leader`] detects failures, selects voters, assigns work and checks consistency.
+//! - [`query_workers`] sends and receives the stages of distributed queries.
 //! - [`links`] connects these at startup, and [`startup_retry`] waits for dependencies.
 
 pub mod catalog_state;
@@ -16,6 +17,7 @@ pub mod log;
 pub mod membership;
 pub mod peer_status;
 pub mod peers;
+pub mod query_workers;
 pub mod server;
 pub mod startup_retry;
 

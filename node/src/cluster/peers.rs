@@ -1,5 +1,5 @@
-//! Peer clients. Raft, batches and other calls use separate connections so that none blocks
-//! another.
+//! Peer clients. Raft, batches, queries and other calls use separate connections so that none
+//! blocks another.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -67,6 +67,8 @@ enum TrafficClass {
     Rest,
     /// Batch transfers, which can saturate a connection.
     HandoverBuffer,
+    /// Query stages, whose streams stall until their operator needs them.
+    Query,
 }
 
 /// Lazily created peer connections.
@@ -106,8 +108,11 @@ impl Peers {
         if let Some(channel) = lines.get(&(line, address.to_owned())) {
             return Ok(channel.clone());
         }
-        let channel =
-            connect(self.routes.get(address).map_or(address, String::as_str), self.tls.clone())?;
+        let channel = connect_for(
+            line,
+            self.routes.get(address).map_or(address, String::as_str),
+            self.tls.clone(),
+        )?;
         lines.insert((line, address.to_owned()), channel.clone());
         Ok(channel)
     }
@@ -123,6 +128,16 @@ impl Peers {
     /// Fails if `address` is not HOST:PORT.
     pub fn to(&self, address: &str) -> Result<Client, Error> {
         self.client(TrafficClass::Rest, address)
+    }
+
+    /// Returns the connection for query stages. Each call needs [`Self::stamp`].
+    pub(super) fn for_queries(&self, address: &str) -> Result<Channel, Error> {
+        self.line(TrafficClass::Query, address)
+    }
+
+    /// Adds the headers that authenticate this node.
+    pub(super) fn stamp(&self, metadata: &mut MetadataMap) {
+        self.proof.stamp(metadata);
     }
 
     /// Proposes a command to the node at `address`.
@@ -216,6 +231,15 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Wire for T {}
 /// # Errors
 /// Fails if `address` is not HOST:PORT.
 pub fn connect(address: &str, tls: Option<PeerTls>) -> Result<Channel, Error> {
+    connect_for(TrafficClass::Rest, address, tls)
+}
+
+fn connect_for(class: TrafficClass, address: &str, tls: Option<PeerTls>) -> Result<Channel, Error> {
+    let (stream_window, connection_window): (u32, u32) = match class {
+        // Stalled streams must not use up the window that the others need.
+        TrafficClass::Query => (1 << 20, u32::MAX >> 1),
+        _ => (8 << 20, 32 << 20),
+    };
     let wrong = |e: tonic::transport::Error| {
         Error::new(
             ErrorCode::InvalidArgument,
@@ -228,8 +252,8 @@ pub fn connect(address: &str, tls: Option<PeerTls>) -> Result<Channel, Error> {
         .http2_keep_alive_interval(KEEP_ALIVE)
         .keep_alive_timeout(KEEP_ALIVE)
         .keep_alive_while_idle(true)
-        .initial_stream_window_size(8 << 20)
-        .initial_connection_window_size(32 << 20);
+        .initial_stream_window_size(stream_window)
+        .initial_connection_window_size(connection_window);
     let address = address.to_owned();
     Ok(endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| {
         let (address, tls) = (address.clone(), tls.clone());
@@ -297,7 +321,7 @@ impl PeerChannels for ExchangeChannels {
     }
 
     fn stamp(&self, metadata: &mut MetadataMap) {
-        self.peers.proof.stamp(metadata);
+        self.peers.stamp(metadata);
     }
 }
 

@@ -23,6 +23,7 @@ use super::heartbeat::HeartbeatTracker;
 use super::membership::duplicates::NodeIdentity;
 use super::membership::incarnation::Incarnation;
 use super::peers::{KEEP_ALIVE, MAX_MESSAGE, PROOF};
+use super::query_workers::WorkerEndpoint;
 use crate::platform::startup_error;
 use crate::raft::{Call, Members, Proposed, RaftMetaLog, RaftNode, RaftPort};
 use crate::secrets::KeyRing;
@@ -30,6 +31,8 @@ use crate::tls::peers::PeerTls;
 
 /// HTTP/2 frame size. With the 16 KiB default, system calls dominate batch transfers.
 const FRAME: u32 = 1 << 20;
+/// A query that ends early resets all its streams at once, which must not close the connection.
+const PENDING_RESETS: usize = 16_384;
 
 /// Handles peer calls.
 #[derive(Clone)]
@@ -54,6 +57,8 @@ pub struct PeerService {
     pub beats: Arc<HeartbeatTracker>,
     /// Receives batches for this node's merges.
     pub exchange: ExchangeService,
+    /// Runs the stages of distributed queries.
+    pub worker: WorkerEndpoint,
 }
 
 /// Rejects callers without the cluster key or from another incarnation.
@@ -90,6 +95,7 @@ impl PeerService {
         let (keys, incarnation) = (Arc::clone(&self.keys), self.incarnation.clone());
         let checked =
             move |request: Request<()>| check(&keys, &incarnation, &request).map(|()| request);
+        let worker = InterceptedService::new(self.worker.clone(), checked.clone());
         let exchange = InterceptedService::new(self.exchange.clone().server(), checked);
         let service = PeerServer::new(self)
             .max_decoding_message_size(MAX_MESSAGE)
@@ -98,11 +104,13 @@ impl PeerService {
             .initial_stream_window_size(8 << 20)
             .initial_connection_window_size(32 << 20)
             .max_frame_size(FRAME)
+            .http2_max_pending_accept_reset_streams(Some(PENDING_RESETS))
             // Detect dead senders quickly, since merges wait for rows in transit.
             .http2_keepalive_interval(Some(KEEP_ALIVE))
             .http2_keepalive_timeout(Some(KEEP_ALIVE))
             .add_service(service)
-            .add_service(exchange);
+            .add_service(exchange)
+            .add_service(worker);
         tokio::spawn(async move {
             let served = match tls {
                 None => {
@@ -357,6 +365,7 @@ mod tests {
                 .await
                 .unwrap();
         let service = PeerService {
+            worker: WorkerEndpoint::default(),
             node: 1,
             admitted: Arc::default(),
             port: raft.port(),

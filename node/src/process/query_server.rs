@@ -40,7 +40,7 @@ fn recreate_dir(dir: &Path) -> std::io::Result<()> {
     std::fs::create_dir_all(dir)
 }
 
-/// Creates the query engine, which runs queries on `threads`.
+/// Creates the query engine, which runs queries on `threads`, and connects it to the cluster.
 pub fn engine(
     parts: &RunningNode,
     flight_address: SocketAddr,
@@ -85,13 +85,16 @@ pub fn engine(
     let services = &parts.services;
     let deletes = Arc::new(StoredDeletes(services.store.clone()));
     let store = Arc::clone(services.store.inner());
-    Ok(QueryEngine::new(
+    let engine = QueryEngine::new(
         services.catalog.clone(),
         store,
         options,
         deletes,
         Arc::clone(&services.manifests),
-    ))
+    );
+    let links = &parts.links;
+    links.worker.open(&engine, Arc::clone(&links.peers), links.here.clone());
+    Ok(engine)
 }
 
 /// Serves Flight SQL until the node stops.
