@@ -27,7 +27,7 @@ demo: ## Ingest from mock Partner Central, Marketplace and CRM servers, then que
 	@cargo build -p lakewright-node --bin lakewright
 	@tests/tools/demo.sh $(DEMO_ARGS)
 
-demo-cluster: ## Run three local nodes, kill one, and verify that no record is lost
+demo-cluster: ## Run three local nodes, kill one, verify that no record is lost, and query on all three
 	@tests/tools/setup.sh
 	@cargo build -p lakewright-node --bin lakewright
 	@python3 tests/tools/demo_cluster.py $(DEMO_ARGS)

@@ -1,10 +1,10 @@
 """`make demo-cluster`: three nodes on this machine, a connector with many shards, one node killed, and the numbers that prove that
-nothing was lost or doubled. Needs Python alone. `--exit` ends it; otherwise it serves on until Ctrl-C."""
+nothing was lost or doubled, then one query on all nodes. Needs Python alone. `--exit` ends it; otherwise it serves on until Ctrl-C."""
 import argparse, pathlib, shutil, sys, tempfile, time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
 from cluster import Cluster  # noqa: E402
-from lake import generate, wait_until  # noqa: E402
+from lake import Node, generate, wait_until  # noqa: E402
 
 SHARDS = 12
 
@@ -24,6 +24,21 @@ def number(node, query):
     return int(list(json.loads(done.stdout)[0].values())[0])
 
 
+def distributed_query(cluster: Cluster, node: Node) -> None:
+    """Shows the stages and the result of a query, and how many tasks each node ran."""
+    forced = ["sql", "--set", "distributed_queries=always"]
+    query = "SELECT lifecycle_stage, count(*) AS opportunities FROM partner_central_opportunity GROUP BY 1 ORDER BY 2 DESC"
+    print(f"  lakewright {' '.join(forced)} '{query}'")
+    plans = {row["plan_type"]: row["plan"] for row in node.json(*forced, f"EXPLAIN {query}")}
+    print("\n".join(line[:110] for line in plans["distributed_plan"].splitlines()))
+    show(node, *forced, query, token=cluster.token)
+    for member in cluster.nodes:
+        tasks = int(sum(cluster.metrics(member, "query_tasks_total").values()))
+        print(f"  tasks on node {member.id}: {tasks}")
+        if not tasks:
+            sys.exit("demo: the query did not run on every node")
+
+
 def main():
     options = argparse.ArgumentParser()
     options.add_argument("--records", type=int, default=24_000)
@@ -32,11 +47,11 @@ def main():
     directory = pathlib.Path(tempfile.mkdtemp(prefix="lakewright-cluster-"))
     cluster = Cluster(directory, settings=["ingest.batch_rows=500"])
     try:
-        say("1/5 Starting three nodes: the first creates the cluster, and the others join with one-time tokens")
+        say("1/6 Starting three nodes: the first creates the cluster, and the others join with one-time tokens")
         cluster.start()
         show(cluster.nodes[1], "cluster", "status", token=cluster.admin())
 
-        say(f"2/5 Ingesting the first half of {options.records:,} records from a directory with {SHARDS} shards")
+        say(f"2/6 Ingesting the first half of {options.records:,} records from a directory with {SHARDS} shards")
         cluster.setup(shards=SHARDS)
         truths, waiting = [], []
         for i in range(SHARDS):
@@ -54,7 +69,7 @@ def main():
         show(cluster.nodes[2], "cluster", "status", token=cluster.admin())
 
         victim = cluster.nodes[max(spread(), key=lambda m: (m["leader"], m["shards"]))["id"] - 1]
-        say(f"3/5 Killing the leader, node {victim.id}, with SIGKILL and adding the remaining records")
+        say(f"3/6 Killing the leader, node {victim.id}, with SIGKILL and adding the remaining records")
         for path in waiting[1::2]:
             path.rename(cluster.source / path.name)
         victim.kill()
@@ -71,7 +86,7 @@ def main():
         print(f"  {time.monotonic() - begun:.1f} s after the kill all {lines:,} records are in Bronze")
         show(node, "cluster", "status", token=cluster.admin())
 
-        say("4/5 Verifying that no record was lost or duplicated")
+        say("4/6 Verifying that no record was lost or duplicated")
         wait_until("Silver has all of them", lambda: number(node, "SELECT COUNT(*) FROM partner_central_opportunity") >= live, 60)
         rows = [("records written to the directory", lines), ("records in Bronze", read()),
                 ("distinct addresses of them", number(node, "SELECT COUNT(DISTINCT _shard * 1000000000 + _offset) FROM bronze.files_opportunity")),
@@ -82,11 +97,14 @@ def main():
         if len({n for _, n in rows[:3]}) != 1 or len({n for _, n in rows[3:]}) != 1:
             sys.exit("demo: the numbers do not meet")
 
-        say("5/5 Restarting the killed node")
+        say("5/6 Restarting the killed node")
         victim.start()
         cluster.ready(3)
         wait_until("it reads again", lambda: any(m["id"] == victim.id for m in spread()), 60)
         show(victim, "cluster", "status", token=cluster.admin())
+
+        say("6/6 Running one query on three nodes (forced, because the table is small)")
+        distributed_query(cluster, node)
         if not options.exit:
             print(f"\nThe cluster is still running. Flight SQL addresses: {', '.join(n.addresses()['flight'] for n in cluster.nodes)}")
             at = victim.addresses()

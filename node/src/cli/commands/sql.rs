@@ -27,6 +27,14 @@ pub(crate) struct SqlArgs {
     /// Maximum number of rows in table output. JSON and CSV output is not limited.
     #[arg(long, default_value_t = 1000)]
     max_rows: usize,
+    /// Set a session option first, such as timezone=Europe/Berlin. Can be repeated.
+    #[arg(long, value_name = "NAME=VALUE", value_parser = set_statement, requires = "query")]
+    set: Vec<String>,
+}
+
+fn set_statement(option: &str) -> Result<String, &'static str> {
+    let (name, value) = option.split_once('=').ok_or("expected NAME=VALUE")?;
+    Ok(format!("SET {name} = '{}'", value.replace('\'', "''")))
 }
 
 pub(crate) type Client = FlightSqlServiceClient<tonic::transport::Channel>;
@@ -39,9 +47,16 @@ pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
         _ => Some(read_stdin()?),
     };
     let mut client = connect_to_tenant(ctx).await?;
+    for statement in &args.set {
+        Box::pin(begin(&mut client, statement.clone())).await?;
+    }
     match query {
         Some(query) => {
-            let info = begin(&mut client, query).await?;
+            let info = match args.set.is_empty() {
+                true => begin(&mut client, query).await?,
+                // A retry could use a new connection, which lacks the options.
+                false => client.execute(query, None).await.map_err(|e| explain_flight(&e))?,
+            };
             show(&mut client, info, ctx.out, args.max_rows).await
         }
         None => Box::pin(super::prompt::run(client, ctx.out, args.max_rows)).await,
