@@ -5,6 +5,7 @@ import pytest
 import yaml
 
 from lake import ROOT
+from scale.index_files import stored_runs, verifies
 
 COMPAT = ROOT / "tests" / "compat"
 sys.path.insert(0, str(COMPAT.parent))
@@ -66,6 +67,8 @@ def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
             assert node.sql(f"SELECT id FROM search('note_text', {asked})", searched) == [("0",)]
 
     node.token = made["tokens"]["globex"]
+    old_runs = stored_runs(node, "deal")
+    assert old_runs
     config = node.json("connector", "show", "deals")["config_json"]
     node.cli("connector", "update", "deals", "--config", json.dumps({**config, "url": str(node.source)}))
     (node.source / "3.csv").write_bytes((COMPAT / "deals" / "3.csv").read_bytes())
@@ -76,7 +79,11 @@ def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
     assert node.sql("SELECT deal_id, amount FROM silver.deal ORDER BY 1") == deals
 
     node.stop()
+    # The commit has converted the small key index, so the release's runs are no longer needed.
+    for old_run in old_runs:
+        old_run.unlink(missing_ok=True)
     node.start()
+    assert verifies(node, "deal")
     assert node.sql("SELECT deal_id, amount FROM silver.deal ORDER BY 1") == deals
     holds(release, {"acme": before["acme"]}, content(node, {"acme": made["tokens"]["acme"]}, made["made"]))
     node.token = made["tokens"]["acme"]

@@ -21,6 +21,8 @@ use crate::raft::RaftStatus;
 
 /// Timeout for a catalog snapshot, which normally takes seconds.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
+/// Timeout for pinning index runs, which needs a quorum.
+const PIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// Delay before the first backup, to avoid competing with startup.
 const FIRST: Duration = Duration::from_secs(60);
 /// Interval between retries and leadership checks.
@@ -72,9 +74,13 @@ impl Backups {
         if !catalog.supports_level(command.level()).unwrap_or(false) {
             return;
         }
-        if let Err(e) = Box::pin(catalog.propose("node", command)).await {
-            tracing::warn!(%backup, error = %e, "failed to pin the index runs of a backup");
-        }
+        let pinned = tokio::time::timeout(PIN_TIMEOUT, Box::pin(catalog.propose("node", command)));
+        let error = match pinned.await {
+            Ok(Ok(_)) => return,
+            Ok(Err(e)) => e.to_string(),
+            Err(e) => e.to_string(),
+        };
+        tracing::warn!(%backup, error, "failed to pin the index runs of a backup");
     }
 
     /// Writes a backup and prunes old ones. Nothing is pruned during a restore's deletion hold,

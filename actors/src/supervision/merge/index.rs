@@ -19,10 +19,14 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use crate::error::WorkError;
 use crate::services::Services;
 
+/// A long series of compactions adds runs without waking the job.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// Consecutive failures that raise an alert.
 const ALERT_AFTER: u32 = 3;
 /// The longest wait between attempts, in seconds.
 const MAX_RETRY_S: u64 = 300;
+/// The wait between attempts during an outage, in seconds.
+const OUTAGE_RETRY_S: u64 = 10;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Status {
@@ -96,7 +100,8 @@ impl Job {
             let outcome = match is_due {
                 Ok(true) => self.merge().boxed().await,
                 Ok(false) => {
-                    self.stop.run_until_cancelled(self.wake.notified()).await;
+                    let woken = tokio::time::timeout(POLL_INTERVAL, self.wake.notified());
+                    self.stop.run_until_cancelled(woken).await;
                     Ok(())
                 }
                 Err(e) => Err(e),
@@ -104,6 +109,8 @@ impl Job {
             match outcome {
                 Ok(()) => failures = 0,
                 Err(_) if self.stop.is_cancelled() || !self.is_owner() => return,
+                // Outages have their own alerts.
+                Err(e) if self.is_outage(&e) => self.sleep(OUTAGE_RETRY_S).await,
                 Err(e) => {
                     failures += 1;
                     self.back_off(failures, &e).boxed().await;
@@ -119,6 +126,11 @@ impl Job {
     fn is_due(&self) -> Result<bool, WorkError> {
         let is_supported = self.services.catalog.supports_level(INDEX_LEVEL)?;
         Ok(is_supported && plan_merge(&self.state()?).is_some())
+    }
+
+    fn is_outage(&self, error: &WorkError) -> bool {
+        matches!(error, WorkError::CatalogUnavailable(_))
+            || self.services.outages.problem(None).is_some()
     }
 
     fn is_owner(&self) -> bool {
@@ -199,8 +211,11 @@ impl Job {
                 tracing::warn!(error = %e, "failed to raise an alert");
             }
         }
-        let wait = Duration::from_secs(2u64.saturating_pow(failures - 1).min(MAX_RETRY_S));
-        self.stop.run_until_cancelled(tokio::time::sleep(wait)).await;
+        self.sleep(2u64.saturating_pow(failures - 1).min(MAX_RETRY_S)).await;
+    }
+
+    async fn sleep(&self, seconds: u64) {
+        self.stop.run_until_cancelled(tokio::time::sleep(Duration::from_secs(seconds))).await;
     }
 
     async fn alert(&self, error: &WorkError) -> Result<(), WorkError> {

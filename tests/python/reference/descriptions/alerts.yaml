@@ -64,6 +64,7 @@ sections:
   Tables, search and sinks:
     rebuild_rejected: A rebuild rejects records that the table previously contained.
     rebuild_failed: A rebuild fails. It is retried every minute.
+    index_merge_failed: The background merge of a table's key index fails three times in a row. It is retried at least every five minutes.
     mart_differs: The [daily verification](../guides/incremental-marts.md#daily-verification) finds that a mart differs from a full build.
     mart_failed: A mart, a search index or its vectors cannot be built.
     embedding_refused: The [embedding service](../guides/search.md#embedding-models) refuses some texts.
