@@ -8,6 +8,7 @@ use lakewright_storage::catalog::command::{Command, CommitCompaction, Reply};
 use lakewright_storage::catalog::keyspace::FileTiers;
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
+use lakewright_storage::keyindex::is_backlogged;
 use lakewright_storage::silver::compact;
 use lakewright_storage::table::BucketState;
 
@@ -37,6 +38,10 @@ pub(super) async fn compact_if_due(
         let Some(plan) = compact::plan(&candidates(services, table, &state)?) else { break };
         let had_turn = steps >= TURN_STEPS || rows >= TURN_ROWS;
         if had_turn && !plan.is_urgent() && services.catalog.view().has_merge_work(&record)? {
+            break;
+        }
+        // Each step adds a layer to the key index.
+        if had_turn && is_backlogged(&state) {
             break;
         }
         services.outages.check().map_err(WorkError::Lake)?;
