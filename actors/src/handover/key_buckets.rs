@@ -17,9 +17,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::WorkError;
 
-/// How long a node gets no key buckets after it failed or refused one.
-const AVOID_FOR: Duration = Duration::from_secs(60);
-
 /// Identifies the state from which another node opens a key bucket's session.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct KeyBucketRequest {
@@ -82,11 +79,11 @@ impl KeyBucketBudget {
         (before + sessions <= limit).then_some(reservation)
     }
 
-    pub(crate) fn avoid(&self, node: NodeId) {
-        self.avoided.lock().insert(node, Instant::now());
+    pub(crate) fn avoid(&self, node: NodeId, time: Duration) {
+        self.avoided.lock().insert(node, Instant::now() + time);
     }
 
     pub(crate) fn avoids(&self, node: NodeId) -> bool {
-        self.avoided.lock().get(&node).is_some_and(|since| since.elapsed() < AVOID_FOR)
+        self.avoided.lock().get(&node).is_some_and(|until| Instant::now() < *until)
     }
 }

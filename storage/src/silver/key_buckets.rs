@@ -2,23 +2,31 @@
 //! open the same state and share no key, so their outputs combine into one delta. Nothing stored
 //! depends on the number of key buckets.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use arrow::compute::{take, take_record_batch};
 use arrow_array::cast::AsArray as _;
-use arrow_array::types::Int64Type;
+use arrow_array::types::{Int64Type, TimestampMicrosecondType};
 use arrow_array::{Array as _, UInt32Array};
 use lakewright_proto::{CommitSeq, FileId};
 use serde::{Deserialize, Serialize};
 
 use super::merge::context::SilverContext;
 use super::merge::finish::{write_vectors, DeadRows, Ending};
-use super::merge::session::{key, MergeBatch, MergeSession};
+use super::merge::session::{column, key, MergeBatch, MergeSession};
 use crate::deletion_vector::{decode_blob, encode_blob};
 use crate::error::Result;
+use crate::paths::Month;
 use crate::table::{BucketState, OutcomeCounts, SilverDelta};
 
 impl MergeBatch {
+    /// Counts the months in a sample of the rows. Each key bucket needs a file for each.
+    pub fn months(&self) -> Result<u64> {
+        let times = column(&self.rows, "_partition_at")?.as_primitive::<TimestampMicrosecondType>();
+        let sample = times.values().iter().step_by(times.len() / 1_000 + 1);
+        Ok(sample.map(|at| Month::of_micros(*at)).collect::<BTreeSet<_>>().len() as u64)
+    }
+
     /// Returns the row numbers of each of `count` key buckets. `count` must not be 0.
     pub fn route(&self, count: usize) -> Result<Vec<UInt32Array>> {
         let mut rows = vec![Vec::<u32>::new(); count];

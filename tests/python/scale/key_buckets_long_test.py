@@ -47,8 +47,8 @@ def test_crash_oracle_holds_through_splits(
         armed: str | None = None
 
         def configured(self) -> list[str]:
-            settings = ["ingest.key_bucket_rows=100", "ingest.key_buckets_per_node=8"]
-            return super().configured() + [f"--set={setting}" for setting in settings]
+            settings = ["key_bucket_rows=15", "key_buckets_per_node=4"]
+            return super().configured() + [f"--set=ingest.{setting}" for setting in settings]
 
         def start(self, crash_at: str | None = None, wait: bool = True) -> bool:
             self.armed = crash_at

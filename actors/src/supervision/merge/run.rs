@@ -10,6 +10,7 @@ use lakewright_storage::catalog::keyspace::Runs;
 use lakewright_storage::catalog::records::{BronzeCommit, Run, RunMode, RunStatus, Table};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::crash;
+use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::table::BucketState;
 use tokio::sync::{watch, OwnedMutexGuard};
 
@@ -293,7 +294,7 @@ impl Merge {
         }
     }
 
-    /// Estimates the rows per month of the merge that starts with `first`.
+    /// Estimates the rows of the merge that starts with `first`.
     fn expected_rows(
         &self,
         first: &BronzeCommit,
@@ -303,8 +304,7 @@ impl Merge {
             return Ok(0);
         }
         let queued: u64 = queue.iter().chain([first]).map(|commit| commit.counts.accepted).sum();
-        let rows = if self.are_over(&self.runs)? { queued } else { queued.max(self.last_rows) };
-        Ok(rows / self.last_months)
+        Ok(if self.are_over(&self.runs)? { queued } else { queued.max(self.last_rows) })
     }
 
     async fn open(&mut self, first: &BronzeCommit, rows: u64) -> Result<OpenSession, WorkError> {
@@ -323,6 +323,8 @@ impl Merge {
         let context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
         let revised_from = context.revised_from;
         let hand_over = self.take(&table, first).await?;
+        let months = hand_over.batches.first().map_or(Ok(1), MergeBatch::months)?;
+        let rows = rows / self.last_months.max(months);
         let start = (first.seq, hand_over.batches.as_slice());
         let session = Sessions::open(&self.services, &table, context, state, rows, start).await?;
         self.held = Some((first.seq, hand_over));

@@ -29,6 +29,10 @@ const QUEUE: usize = 2;
 const OPEN_TIMEOUT: Duration = Duration::from_secs(5);
 /// The time that it has to take a batch or to finish. Keepalives detect a dead node sooner.
 const STEP_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long a node gets no key buckets after it refuses one, which wastes no work.
+const AVOID_BUSY: Duration = Duration::from_secs(15);
+/// The same after a failure or a timeout.
+const AVOID_FAILED: Duration = Duration::from_secs(60);
 
 /// The sessions of one merge.
 pub enum Sessions {
@@ -50,7 +54,7 @@ impl Sessions {
     ) -> Result<Self, WorkError> {
         // Otherwise a session may have to finish early, which would need a vote on every commit.
         let can_split = first.0 >= context.revised_from && are_complete(first.1);
-        let rows = if can_split { rows } else { 0 };
+        let rows = if can_split && context.compact_index { rows } else { 0 };
         let Some(Plan { nodes, reservation }) = plan(services, table, rows)? else {
             return Ok(Self::One(Box::new(MergeSession::open(context, state).await?)));
         };
@@ -213,8 +217,11 @@ impl Shared {
             return step.await;
         }
         let result = tokio::time::timeout(limit, step).await;
+        let is_refusal = limit == OPEN_TIMEOUT && result.is_ok();
         result.unwrap_or_else(|_| Err(restart("it did not respond in time"))).map_err(|e| {
-            self.services.key_buckets.avoid(node);
+            self.services
+                .key_buckets
+                .avoid(node, if is_refusal { AVOID_BUSY } else { AVOID_FAILED });
             metrics::key_bucket(&self.services, &self.table, "failed");
             WorkError::Restart(format!("node {node} did not merge its key bucket: {e}"))
         })
