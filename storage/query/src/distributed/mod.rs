@@ -26,7 +26,7 @@ use uuid::Uuid;
 
 use crate::engine::QueryEngine;
 #[cfg(test)]
-pub(crate) use codec::Codec;
+pub(crate) use codec::{reject_plain_scans, Codec};
 pub use service::WorkerService;
 
 type Plan = Arc<dyn ExecutionPlan>;

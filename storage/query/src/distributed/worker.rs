@@ -7,7 +7,8 @@ use async_trait::async_trait;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion_distributed::{
-    DistributedExt as _, DistributedTaskContext, Worker, WorkerQueryContext, WorkerSessionBuilder,
+    DistributedExt as _, DistributedTaskContext, Worker, WorkerPlanRewriteEvent,
+    WorkerPlanRewriteEventResponse, WorkerQueryContext, WorkerSessionBuilder,
 };
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_sql::cancel::CancelGuard;
@@ -16,7 +17,7 @@ use tokio::sync::watch;
 use uuid::Uuid;
 
 use super::channels::Channels;
-use super::codec::Codec;
+use super::codec::{reject_plain_scans, Codec};
 use super::operators::Limits;
 use crate::client::SessionSettings;
 use crate::engine::{QueryEngine, SessionRequest};
@@ -103,10 +104,16 @@ impl Running {
         let codec = Codec::new(session, cancel.watch()).for_worker(limits.clone(), &ticket.keys);
         let mut state = SessionState::clone(&session.state);
         state.config_mut().set_distributed_user_codec(codec);
+        state.config_mut().set_distributed_worker_plan_rewrite_handler(check_plan);
         Channels::new(&session.scope.engine, ticket, None)?.install(state.config_mut())?;
         let worker = Worker::from_session_builder(TaskSessions(Opaque::new(state)));
         Ok(Self { worker, limits, _alive: alive, _cancel: cancel })
     }
+}
+
+fn check_plan(task: WorkerPlanRewriteEvent<'_>) -> DfResult<WorkerPlanRewriteEventResponse> {
+    reject_plain_scans(&task.plan)?;
+    Ok(WorkerPlanRewriteEventResponse::new(task.plan))
 }
 
 /// Gives each task the tenant's session, with its functions and memory pool.

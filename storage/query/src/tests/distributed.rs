@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arrow::util::display::array_value_to_string;
+use datafusion::datasource::source::DataSourceExec;
+use datafusion::physical_plan::ExecutionPlan;
 use datafusion_distributed::DistributedLeafExec;
 use datafusion_proto::physical_plan::PhysicalExtensionCodec as _;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -16,8 +18,9 @@ use tonic::transport::{Channel, Endpoint, Server};
 
 use super::fixture::{Lake, TenantLake};
 use super::{acme, rows, schema};
-use crate::distributed::Codec;
+use crate::distributed::{reject_plain_scans, Codec};
 use crate::execution::physical_plan;
+use crate::table::source::as_lake_scan;
 use crate::{QueryEngine, QueryOptions, QuerySession, SessionRequest, Workers};
 
 /// Returns far more rows than the network buffers hold.
@@ -256,8 +259,15 @@ async fn a_worker_rejects_another_tenants_file() {
     let mut encoded = Vec::new();
     codec(&owner).try_encode(part, &mut encoded).unwrap();
     let decode = |s: &QuerySession| codec(s).try_decode(&encoded, &[], &s.state.task_ctx());
-    decode(&owner).unwrap();
+    reject_plain_scans(&decode(&owner).unwrap()).unwrap();
     assert!(decode(&other).unwrap_err().to_string().contains("outside its tenant"));
+
+    let (config, parquet) = as_lake_scan(&scan).unwrap();
+    let mut plain = config.clone();
+    plain.file_source = Arc::new(parquet.clone());
+    let plain: Arc<dyn ExecutionPlan> = DataSourceExec::from_data_source(plain);
+    assert!(codec(&owner).seal(&plain, Vec::new()).is_err());
+    assert!(reject_plain_scans(&plain).is_err());
 }
 
 #[tokio::test]

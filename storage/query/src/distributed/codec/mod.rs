@@ -32,6 +32,7 @@ use super::operators::{
 use super::Plan;
 use crate::joins::{JoinKeysExec, Role, SharedKeys, SpillingJoinExec};
 use crate::session::QuerySession;
+pub(crate) use scan::reject_plain_scans;
 
 /// Protocol Buffers decodes 100 nested messages, and each operator takes two.
 const MAX_DEPTH: usize = 44;

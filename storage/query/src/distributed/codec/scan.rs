@@ -25,6 +25,7 @@ use prost::Message as _;
 use serde::{Deserialize, Serialize};
 
 use super::{invalid, Codec, Operator, Plan};
+use crate::distributed::operators::RemoteExec;
 use crate::failure::external;
 use crate::table::scan::STORE_URL;
 use crate::table::source::{as_lake_scan, is_outside, lake_file, split_evenly, LakeSource};
@@ -80,6 +81,17 @@ impl File {
             .with_range(self.range.0 as i64, self.range.1 as i64)
             .with_partition_values(self.constants.into_iter().map(ScalarValue::from).collect()))
     }
+}
+
+/// Rejects file scans in DataFusion's own encoding, which skip the tenant check and return deleted
+/// rows.
+pub(crate) fn reject_plain_scans(plan: &Plan) -> DfResult<()> {
+    let plan = plan.downcast_ref::<RemoteExec>().map_or(plan, |remote| &remote.operator);
+    let source = plan.downcast_ref::<DataSourceExec>().map(DataSourceExec::data_source);
+    if source.is_some_and(|source| source.is::<FileScanConfig>()) && as_lake_scan(plan).is_none() {
+        return internal_err!("the plan reads files without checking their tenant");
+    }
+    plan.children().into_iter().try_for_each(reject_plain_scans)
 }
 
 impl Codec {
