@@ -173,7 +173,7 @@ async fn follow_one(
         }
         bar.set_position(p.bytes);
         bar.set_prefix(p.stream.clone());
-        bar.set_message(printable(progress_message(p, rate.of(p))).into_owned());
+        bar.set_message(printable(&progress_message(p, rate.of(p))).into_owned());
     };
     let ended = watch_run(admin, tenant, id, show).await?;
     bar.finish();
