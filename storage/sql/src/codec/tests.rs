@@ -1,4 +1,5 @@
 //! Sends plans to a second session and compares their results with the original's.
+#![expect(clippy::unwrap_used, clippy::expect_used, reason = "tests")]
 
 use std::sync::Arc;
 
