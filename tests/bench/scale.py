@@ -110,7 +110,11 @@ def growth(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     times, csv_bytes = [], 0
     with fresh_node(work, args.binary) as node:
         for start in range(0, total, args.rows):
-            rows = EVENTS.format(0, f"range({start}, {start + args.rows})")
+            keys = f"range({start}, {start + args.rows})"
+            if args.shuffle:
+                # Multiplying by a prime permutes the keys.
+                keys = f"(SELECT range * 2654435761 % {total} FROM {keys})"
+            rows = EVENTS.format(0, keys)
             duckdb.execute(f"COPY ({rows}) TO '{file}'")
             csv_bytes += file.stat().st_size
             times.append(timed(node, "load", str(file)))
@@ -118,7 +122,8 @@ def growth(work: Path, args: argparse.Namespace) -> Iterator[Target]:
             stored = lake_bytes(node)
             # A full scan here would give background work unmeasured time to catch up.
             check("the row count", node.sql("SELECT count(*) FROM events"), [(start + args.rows,)])
-            say(f"{start + args.rows:,} rows: peak {peak:,.0f} MiB, lake {stored >> 20:,} MiB")
+            sizes = f"peak {peak:,.0f} MiB, lake {stored >> 20:,} MiB"
+            say(f"{start + args.rows:,} rows: {times[-1]:.1f} s, {sizes}")
         stride = total // args.updates
         end = stride * args.updates
         rows = EVENTS.format(100, f"range(0, {end}, {stride})")
@@ -128,7 +133,6 @@ def growth(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         rows = EVENTS.format(f"if(i % {stride} = 0 AND i < {end}, 100, 0)", f"range({total})")
         expected = duckdb.execute(EVENT_TOTALS.format(f"({rows})")).fetchall()
         check("events", node.sql(EVENT_TOTALS.format("events")), expected)
-    say("seconds per load: " + ", ".join(f"{seconds:.1f}" for seconds in times))
     yield at_most(f"node's peak memory up to {total:,} rows, MiB", peak, 1024)
     yield at_most("slowest later load / first load", max(times[1:]) / times[0], 1.3)
     yield at_most(f"{args.updates:,} scattered updates, s", updating, 10)
@@ -262,6 +266,7 @@ def main() -> None:
     ]:
         parser.add_argument(flag, type=int, default=default, help=f"{meaning} (default: {default})")
     parser.add_argument("--scale", type=float, default=1, help="nodes: TPC-H scale (default: 1)")
+    parser.add_argument("--shuffle", action="store_true", help="growth: keys in no order")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()
     if set(args.parts) - set(parts):
