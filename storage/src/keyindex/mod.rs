@@ -29,7 +29,6 @@ pub use ordinals::Ordinals;
 pub use plan::{is_backlogged, plan_merge, MergePlan};
 pub use reader::RunReader;
 pub use scan::{scan_all, Merged};
-pub use v1::writer::RunWriter;
 
 #[cfg(test)]
 mod tests;

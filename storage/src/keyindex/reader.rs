@@ -44,11 +44,6 @@ impl RunReader {
         }
     }
 
-    /// Returns a handle to the run.
-    pub async fn open(store: &Store, run: &IndexRun, cache: &Arc<BlockCache>) -> Result<Self> {
-        Ok(Self::new(store, run, cache))
-    }
-
     /// Describes a stored run that the catalog does not list. Its `level_order` is the time at
     /// which its newest entries were first written, which a background merge preserves.
     pub async fn describe(store: &Store, id: FileId, path: String, size: u64) -> Result<IndexRun> {

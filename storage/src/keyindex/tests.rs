@@ -16,7 +16,7 @@ use object_store::memory::InMemory;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::v1::writer::BLOCK_ENTRIES;
+use super::v1::writer::{RunWriter, BLOCK_ENTRIES};
 use super::*;
 use crate::object::Store;
 use crate::table::{IndexRun, SilverDelta};
