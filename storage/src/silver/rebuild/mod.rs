@@ -216,3 +216,30 @@ impl Scratch {
         deleted.buffer_unordered(DELETES).try_fold(0, |n, one| async move { Ok(n + one) }).await
     }
 }
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use super::*;
+    use crate::silver::tests::{batch, context, live, Op};
+
+    #[tokio::test]
+    async fn a_rebuild_of_many_sessions_compacts_its_files() {
+        let c = context();
+        let (mut many, mut one) = (Rebuild::new(c.clone()), Rebuild::new(c.clone()));
+        for n in 1..=70_u8 {
+            let op = Op { key: n % 50, version: i64::from(n), content: n, delete: false };
+            // These offsets all belong to one month.
+            let (seq, rows) = (CommitSeq(u64::from(n)), batch(&c, u64::from(n) * 21, &[op]));
+            Box::pin(one.apply(seq, vec![rows.clone()])).await.unwrap();
+            Box::pin(many.apply(seq, vec![rows])).await.unwrap();
+            Box::pin(many.end_session()).await.unwrap();
+        }
+        let (many, _) = Box::pin(many.finish()).await.unwrap();
+        let (one, _) = Box::pin(one.finish()).await.unwrap();
+        assert_eq!(many.files.len(), 7);
+        assert_eq!(live(&c, &many).await, live(&c, &one).await);
+        assert_eq!(verify::verify(&c, &c, &many).await.unwrap().faults, Vec::<String>::new());
+    }
+}
