@@ -82,7 +82,11 @@ pub(super) fn cut(
 
 /// Describes an error of [`cut`] in one line.
 pub(super) fn reason(e: &DataFusionError) -> String {
-    e.find_root().message().lines().next().unwrap_or_default().chars().take(200).collect()
+    let message = e.find_root().message();
+    if message.contains("ScalarSubqueryExpr") {
+        return "it depends on a scalar subquery".to_owned();
+    }
+    message.lines().next().unwrap_or_default().chars().take(200).collect()
 }
 
 fn number_stages(plan: Plan, id: Uuid) -> DfResult<Plan> {
@@ -253,6 +257,9 @@ impl Cutter {
     fn on_one_worker(&self, placed: &Placed) -> DfResult<Plan> {
         if let Some(spread) = &placed.spread {
             return self.add(self.gather(&placed.original, spread)?);
+        }
+        if as_lake_scan(&placed.original).is_some() {
+            return not_impl_err!("it depends on a scan that is not distributed");
         }
         let inputs = placed.inputs.iter().map(|input| self.on_one_worker(input));
         self.codec.seal(&placed.original, inputs.collect::<DfResult<_>>()?)
