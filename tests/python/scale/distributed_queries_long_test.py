@@ -146,16 +146,16 @@ def test_a_large_mart_is_distributed(cluster: Cluster, data: Dataset, local: Ses
 
 def test_an_error_on_a_worker_keeps_its_message(local: Session, forced: Session) -> None:
     for session in (local, forced):
-        with pytest.raises(FAILURES, match="INVALID_ARGUMENT.*out of range"):
+        with pytest.raises(FAILURES, match="out of range.*InvalidArgument"):
             session.rows("SELECT max(event_id * 9223372036854775807) FROM event")
 
 
 def test_a_worker_applies_its_tenant_budget(
     cluster: Cluster, forced: Session, worker: Node
 ) -> None:
-    sql = (
-        "SELECT sum(length(repeat(kind, 8000))) FROM (SELECT DISTINCT event_id, kind FROM event) t"
-    )
+    # The shuffle spreads a few rows, each of which exceeds the reduced budget.
+    rows = "SELECT DISTINCT event_id, kind FROM event WHERE event_id < 11"
+    sql = f"SELECT sum(octet_length(repeat(kind, 17000000))) FROM ({rows}) t"
     with on_every_node(cluster):
         want = forced.rows(sql)
     worker.settings.append("flight.query_memory_bytes=16MiB")
