@@ -112,7 +112,7 @@ Flight SQL:
     Idle time of a cookie session: <IDLE|seconds>
   flight/src/session/connection.rs:
     Sessions per connection: <MAX_USERS>; further users get a new session on each call
-  node/src/admin/ingest.rs:
+  node/src/admin/ingest/staging.rs:
     Staged data per bulk ingestion: <MAX_BYTES|bytes>
 Packs and tables:
   node/src/cli/commands/pack.rs:
