@@ -16,13 +16,14 @@ from lake import Node, wait_until
 from scale.index_files import stored_runs, verifies
 
 ROWS = 140_000
+SUBJECT = "ana@example.com"
 SETTINGS = ["catalog.backup_every=0s"]
 TOTALS = "SELECT count(*), sum(units) FROM events"
 
 
 def load_command(node: Node, ids: range, units: int) -> list[str]:
     file = node.dir / "events.csv"
-    lines = (f"{i},user{i}@example.com,{units}\n" for i in ids)
+    lines = (f"{i},{SUBJECT if i == 777 else '-'},{units}\n" for i in ids)
     file.write_text("event_id,email,units\n" + "".join(lines))
     return ["load", str(file), "--key", "event_id"]
 
@@ -85,7 +86,7 @@ def test_an_erasure_deletes_the_output_of_an_unfinished_merge(upgraded: Node) ->
     crash(upgraded, "index.files.written")
     before = stored_runs(upgraded)
     upgraded.start()
-    upgraded.cli("erase", "run", "--subject", "user777@example.com", "--yes", timeout=600)
+    upgraded.cli("erase", "run", "--subject", SUBJECT, "--yes", timeout=600)
     assert not before & stored_runs(upgraded)
     upgraded.cli(*load_command(upgraded, range(0, ROWS, 100), 1))
     assert upgraded.sql(TOTALS) == [(ROWS - 1, ROWS // 100)]
