@@ -43,7 +43,7 @@ Retention:
   storage/src/catalog/apply/quiet.rs:
     Empty runs per stream: The latest <KEPT>, and as many failed ones
   actors/src/maintenance/delete_dropped.rs:
-    Replaced files: <KEEP_US|micros>
+    Replaced data files: <KEEP_US|micros>
   node/src/admin/idempotency.rs:
     Results for retries with the same `request_id`: <RESULT_RETENTION_US|micros>
   node/src/admin/tenancy/new_tokens.rs:
