@@ -300,20 +300,26 @@ def test_what_a_tenant_takes_is_what_lies_on_the_disk(tmp_path):
     try:
         node.start()
         node.setup()
-        for i in range(3):
-            generate(node.source / f"{i}.ndjson", 500, seed=i, start_id=10_000 * i)
+        # Compaction starts at nine files in one month. The same seed gives the same months.
+        for i in range(9):
+            generate(node.source / f"{i}.ndjson", 20, start_id=10_000 * i)
             node.settled(node.run())
         node.cli("table", "compact", "silver.partner_central_opportunity", "--tenant", "acme")
         tenant = node.json("tenant", "show", "acme")["id"]
+        live = {node.lake / path for (path,) in node.sql("SELECT path FROM system.files")}
+        compacted = set(node.lake.glob("silver/*/entity=partner_central_opportunity/year=*/*/*.parquet")) - live
 
         def is_told():
             told = {l["layer"]: l for l in node.json("tenant", "storage", "acme")}
             # Publishing adds files at any time, so the query runs between two equal measurements.
             queried = node.sql("SELECT bytes FROM system.storage WHERE layer = 'silver'")
-            lies = {layer: sum(p.stat().st_size for p in (node.lake / layer / f"tenant_id={tenant}").rglob("*") if p.is_file()) for layer in ("bronze", "silver")}
+            try:
+                lies = {layer: sum(p.stat().st_size for p in (node.lake / layer / f"tenant_id={tenant}").rglob("*") if p.is_file()) for layer in ("bronze", "silver")}
+            except FileNotFoundError:  # A replaced index run was deleted.
+                return None
             return (told, queried) if all(told[layer]["bytes"] == size for layer, size in lies.items()) else None
         told, queried = wait_until("the command tells what lies there", is_told, 20)
-        assert 0 < told["silver"]["replaced_bytes"] < told["silver"]["bytes"], "what was compacted stays for a day"
+        assert 0 < sum(p.stat().st_size for p in compacted) <= told["silver"]["replaced_bytes"] < told["silver"]["bytes"], "what was compacted stays for a day"
         assert queried == [(told["silver"]["bytes"],)]
         with urllib.request.urlopen(f"http://{node.addresses()['metrics']}/metrics", timeout=5) as answer:
             assert f'lakewright_tenant_storage_bytes{{tenant="acme",layer="silver",state="replaced"}} {told["silver"]["replaced_bytes"]}\n' in answer.read().decode()
