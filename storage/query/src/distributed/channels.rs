@@ -58,7 +58,7 @@ pub(super) struct Channels {
     own: NodeId,
     query: Uuid,
     ticket: HeaderValue,
-    /// Tells the coordinator at once of a lost worker. The library reports it after the last row.
+    /// Reports a lost worker immediately. The library reports it only after the last row.
     failures: Option<mpsc::Sender<Failure>>,
 }
 

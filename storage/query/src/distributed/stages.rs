@@ -176,7 +176,7 @@ impl Cutter {
         }
         let mut collected = Vec::new();
         let mut left = self.broadcast(build, &mut collected)?;
-        // To tell whether a build row has a match, one node must see all probe rows with its key.
+        // To detect an unmatched build row, one node must see all probe rows with its key.
         if !matches!(kind, Inner | Right | RightSemi | RightAnti | RightMark) {
             let (left_keys, right_keys): (Vec<_>, Vec<_>) =
                 hash.iter().flat_map(|join| join.on.clone()).unzip();

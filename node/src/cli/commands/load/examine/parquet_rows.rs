@@ -76,7 +76,7 @@ impl Rest {
     }
 
     /// Reads batches until `take` returns false. Returns false if it fails, or if the connector may
-    /// reject some rows, which only its own reader can tell.
+    /// reject some rows, which only its own reader can determine.
     pub fn read(self, mut take: impl FnMut(&RecordBatch) -> Result<bool, ArrowError>) -> bool {
         let limit = FilesConfig::default().max_record_bytes;
         let read = move || -> Result<(), ArrowError> {
