@@ -1,5 +1,5 @@
 """What a process costs: wall time, CPU seconds, peak resident memory, bytes written."""
-import json, math, os, pathlib, statistics, subprocess, sys, time, warnings
+import contextlib, json, math, os, pathlib, statistics, subprocess, sys, time, warnings
 
 # The driver says at each connection that there are no transactions.
 warnings.filterwarnings("ignore", message="Cannot disable autocommit")
@@ -32,7 +32,13 @@ def written_bytes(pid):
 
 
 def directory_bytes(path):
-    return sum(f.stat().st_size for f in pathlib.Path(path).rglob("*") if f.is_file())
+    total = 0
+    for folder, _, names in os.walk(path):
+        for name in names:
+            # A running node deletes replaced index runs at any time.
+            with contextlib.suppress(FileNotFoundError):
+                total += pathlib.Path(folder, name).stat().st_size
+    return total
 
 
 def child(command):

@@ -21,7 +21,7 @@ import tempfile
 import time
 import timeit
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from statistics import geometric_mean, median
@@ -29,7 +29,7 @@ from statistics import geometric_mean, median
 import duckdb
 from lakewright import BINARY, ROOT, lake
 from load import generate
-from measure import hold_to, memory_mib, quiet, say, settle_disk, warm
+from measure import directory_bytes, hold_to, memory_mib, quiet, say, settle_disk, warm
 
 # isort: split
 # Importing `lakewright` adds the directory of these modules to the path.
@@ -95,16 +95,6 @@ def timed(node: lake.Node, *command: str) -> float:
     return time.perf_counter() - start
 
 
-def lake_bytes(node: lake.Node) -> int:
-    """Includes replaced files. Unlike `directory_bytes`, it tolerates concurrent deletion."""
-    total = 0
-    for folder, _, names in os.walk(node.lake):
-        for name in names:
-            with suppress(FileNotFoundError):
-                total += Path(folder, name).stat().st_size
-    return total
-
-
 def growth(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     file, total = work / "events.csv", args.rows * args.loads
     times, csv_bytes = [], 0
@@ -119,7 +109,7 @@ def growth(work: Path, args: argparse.Namespace) -> Iterator[Target]:
             csv_bytes += file.stat().st_size
             times.append(timed(node, "load", str(file)))
             peak = memory_mib(node.process.pid, "VmHWM")
-            stored = lake_bytes(node)
+            stored = directory_bytes(node.lake)
             # A full scan here would give background work unmeasured time to catch up.
             check("the row count", node.sql("SELECT count(*) FROM events"), [(start + args.rows,)])
             sizes = f"peak {peak:,.0f} MiB, lake {stored >> 20:,} MiB"
