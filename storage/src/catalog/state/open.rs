@@ -5,6 +5,7 @@ use std::fs;
 use std::io::Write as _;
 use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use super::checksum::Checksum;
 use super::store::{sled_error, APPLIED_KEY};
@@ -85,7 +86,18 @@ fn catch_panic<T>(work: impl FnOnce() -> Result<T>) -> Result<T> {
     })
 }
 
+/// sled's background threads can hold its file lock briefly after the database is dropped.
+fn wait_for_unlock(state: &Path) {
+    let Ok(file) = fs::File::open(state.join("db")) else { return };
+    let deadline = Instant::now() + Duration::from_secs(10);
+    while matches!(file.try_lock(), Err(fs::TryLockError::WouldBlock)) && Instant::now() < deadline
+    {
+        std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
 fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, sled::Tree)> {
+    wait_for_unlock(path);
     let config = sled::Config::new()
         .path(path)
         .cache_capacity(cache_bytes)
@@ -213,6 +225,19 @@ mod tests {
             drop(store);
             prop_assert!(reopened(dir.path()).1);
         }
+    }
+
+    #[test]
+    fn a_lock_that_is_released_late_does_not_discard_the_state() {
+        let dir = tempfile::tempdir().unwrap();
+        let (store, _) = reopened(dir.path());
+        store.close().unwrap();
+        let holder = std::thread::spawn(move || {
+            std::thread::sleep(Duration::from_millis(300));
+            drop(store);
+        });
+        assert!(reopened(dir.path()).1);
+        holder.join().unwrap();
     }
 
     #[test]
