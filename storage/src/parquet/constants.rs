@@ -4,7 +4,7 @@
 use arrow::compute::{cast, take};
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
-use arrow_array::{Array as _, ArrayRef, UInt32Array};
+use arrow_array::{Array as _, ArrayRef, StringArray, UInt32Array};
 use arrow_schema::{DataType, Field, TimeUnit};
 use parquet::arrow::arrow_writer::{compute_leaves, ArrowColumnWriter};
 use parquet::basic::{Compression, Encoding, PageType, Type};
@@ -65,7 +65,11 @@ impl Value {
             (DataType::Utf8, DataType::Utf8View) => text(column.as_string_view().value(0))?,
             _ => return None,
         };
-        (column.slice(0, rest).to_data() == column.slice(1, rest).to_data()).then_some(first)
+        let is_constant = match column.as_string_opt::<i32>() {
+            Some(texts) => repeats_first(texts),
+            None => column.slice(0, rest).to_data() == column.slice(1, rest).to_data(),
+        };
+        is_constant.then_some(first)
     }
 
     fn is_present(&self) -> bool {
@@ -88,6 +92,14 @@ impl Value {
             Self::Text(text) => text.as_bytes().to_vec(),
         }
     }
+}
+
+/// Returns whether all texts equal the first, with one comparison of their buffer.
+fn repeats_first(texts: &StringArray) -> bool {
+    let (offsets, length) = (texts.value_offsets(), texts.value_length(0));
+    let bytes = &texts.value_data()[offsets[0] as usize..offsets[texts.len()] as usize];
+    bytes.starts_with(&bytes[length as usize..])
+        && offsets.windows(2).all(|pair| pair[1] - pair[0] == length)
 }
 
 struct Run {

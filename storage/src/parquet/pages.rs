@@ -18,6 +18,8 @@ const PAGE_BYTES: usize = 1 << 20;
 const LEVEL: i32 = 1;
 /// Size of each value's length prefix.
 const LENGTH: usize = 4;
+/// The number of the plain encoding in a page header.
+const PLAIN: usize = 0;
 
 fn damaged() -> StorageError {
     StorageError::corrupt("a page of records", "it is truncated or a record index is out of range")
@@ -30,12 +32,27 @@ pub struct Pages {
     rows: u32,
 }
 
-/// Compressed length-prefixed values.
+/// Compressed values. In [`Pages`] they are length-prefixed.
 #[derive(Clone, Debug)]
-struct Page {
-    rows: u32,
-    plain: usize,
-    bytes: Bytes,
+pub(super) struct Page {
+    pub rows: u32,
+    pub plain: usize,
+    pub bytes: Bytes,
+}
+
+impl Page {
+    /// Appends the page with its header.
+    pub(super) fn write(&self, encoding: usize, is_nullable: bool, out: &mut Vec<u8>) {
+        // A nullable column needs definition levels that mark every value as present.
+        let mut levels = Vec::new();
+        if is_nullable {
+            varint(u64::from(self.rows) << 1, &mut levels);
+            levels.push(1);
+        }
+        header(self, encoding, levels.len(), out);
+        out.extend_from_slice(&levels);
+        out.extend_from_slice(&self.bytes);
+    }
 }
 
 /// A page for transfer to another node.
@@ -144,17 +161,8 @@ impl Pages {
         let mut plain = 0;
         for page in &self.pages {
             let at = bytes.len();
-            // A nullable column needs definition levels that mark every value as present.
-            let mut levels = Vec::new();
-            if column.max_def_level() > 0 {
-                varint(u64::from(page.rows) << 1, &mut levels);
-                levels.push(1);
-            }
-            let head = bytes.len();
-            header(page, levels.len(), &mut bytes);
-            plain += bytes.len() - head + levels.len() + page.plain;
-            bytes.extend_from_slice(&levels);
-            bytes.extend_from_slice(&page.bytes);
+            page.write(PLAIN, column.max_def_level() > 0, &mut bytes);
+            plain += bytes.len() - at - page.bytes.len() + page.plain;
             index.append_offset_and_size(at as i64, (bytes.len() - at) as i32);
             index.append_row_count(i64::from(page.rows));
         }
@@ -180,7 +188,7 @@ impl Pages {
 
 /// The header of a data page of version 2, whose levels are not compressed, in Thrift's compact
 /// protocol.
-fn header(page: &Page, levels: usize, out: &mut Vec<u8>) {
+fn header(page: &Page, encoding: usize, levels: usize, out: &mut Vec<u8>) {
     let numbers = |numbers: &[usize], out: &mut Vec<u8>| {
         for n in numbers {
             // The next field, an i32.
@@ -190,11 +198,11 @@ fn header(page: &Page, levels: usize, out: &mut Vec<u8>) {
     };
     // Type DATA_PAGE_V2, sizes.
     numbers(&[3, page.plain + levels, page.bytes.len() + levels], out);
-    // Field 8, a structure: values, nulls, rows, encoding PLAIN, bytes of definition and of
+    // Field 8, a structure: values, nulls, rows, encoding, bytes of definition and of
     // repetition levels.
     out.push(0x5c);
     let rows = page.rows as usize;
-    numbers(&[rows, 0, rows, 0, levels, 0], out);
+    numbers(&[rows, 0, rows, encoding, levels, 0], out);
     // Set `is_compressed` and close both structs.
     out.extend_from_slice(&[0x11, 0, 0]);
 }

@@ -87,6 +87,14 @@ fn runs_span_pages_and_fall_back_when_they_are_too_many() {
     assert_eq!(compare(&many, 0), 2);
 }
 
+#[test]
+fn texts_repeat_only_with_equal_bytes_and_lengths() {
+    let texts = StringArray::from(vec!["ab", "aa", "aa", "a", "aaa", "", ""]);
+    let slices = [(0, 2), (1, 2), (1, 4), (5, 2)];
+    let found = slices.map(|(at, rows)| super::repeats_first(&texts.slice(at, rows)));
+    assert_eq!(found, [false, true, false, true]);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
     #[test]
