@@ -59,6 +59,11 @@ impl KeyIndex {
         Ok(())
     }
 
+    /// Returns false if the index has no key within `ordinals`.
+    pub fn overlaps(&self, ordinals: Ordinals) -> bool {
+        self.runs.iter().any(|reader| ordinals.overlaps(Ordinals::of_run(reader.run())))
+    }
+
     /// The runs, newest first.
     pub fn runs(&self) -> &[RunReader] {
         &self.runs

@@ -98,7 +98,7 @@ async fn write(
     mut writer: LayerWriter,
     written: &mut Vec<String>,
 ) -> Result<Vec<IndexRun>> {
-    if let Err(error) = copy(Merged::over(fresh, older.runs()), &mut writer, written).await {
+    if let Err(error) = copy(fresh, older, &mut writer, written).await {
         writer.abort().await;
         return Err(error);
     }
@@ -108,10 +108,22 @@ async fn write(
 }
 
 async fn copy(
-    mut entries: Merged,
+    fresh: Vec<Entry>,
+    older: &KeyIndex,
     writer: &mut LayerWriter,
     written: &mut Vec<String>,
 ) -> Result<()> {
+    // Large commits usually merge with nothing, and need no heap.
+    if older.runs().is_empty() {
+        for entry in &fresh {
+            writer.add(entry).await?;
+            if let Some(path) = writer.started.take() {
+                written.push(path);
+            }
+        }
+        return Ok(());
+    }
+    let mut entries = Merged::over(fresh, older.runs());
     while let Some(entry) = entries.next().await? {
         writer.add(&entry).await?;
         if let Some(path) = writer.started.take() {

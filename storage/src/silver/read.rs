@@ -7,7 +7,9 @@ use arrow_array::RecordBatch;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryFutureExt, TryStreamExt};
 use object_store::path::Path;
-use parquet::arrow::arrow_reader::{ArrowReaderMetadata, ArrowReaderOptions, RowSelection};
+use parquet::arrow::arrow_reader::{
+    ArrowReaderMetadata, ArrowReaderOptions, RowSelection, RowSelectionPolicy,
+};
 use parquet::arrow::async_reader::{ParquetObjectReader, ParquetRecordBatchStreamBuilder};
 use parquet::arrow::ProjectionMask;
 use parquet::file::metadata::PageIndexPolicy;
@@ -22,6 +24,9 @@ use crate::table::DataFile;
 
 /// Rows per batch. Wide rows take kilobytes each, and a merge reads several files at once.
 const BATCH: usize = 2_048;
+/// Rows are decoded and then filtered only if selected and skipped runs are shorter than this on
+/// average. The default of 32 suits fewer columns: constant ones cost almost nothing to skip.
+const SELECTION: RowSelectionPolicy = RowSelectionPolicy::Auto { threshold: 6 };
 
 /// Row numbers in ascending order.
 pub(crate) type RowNumbers = Box<dyn Iterator<Item = u64> + Send>;
@@ -123,7 +128,7 @@ async fn select(
                 .with_projection(mask.clone())
                 .with_row_groups(vec![group]);
         if selection.skipped_row_count() > 0 {
-            builder = builder.with_row_selection(selection);
+            builder = builder.with_row_selection(selection).with_row_selection_policy(SELECTION);
         }
         Some(builder.build())
     };

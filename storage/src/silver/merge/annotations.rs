@@ -13,7 +13,7 @@ use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::{xxh3_128, xxh3_128_with_seed};
 
 use super::key_state::Place;
-use super::session::{column, key, MergeBatch, MergeSession};
+use super::session::{column, MergeBatch, MergeSession};
 use crate::error::Result;
 use crate::keyindex::Key;
 use crate::silver::read::rows_at;
@@ -42,11 +42,15 @@ impl MergeSession {
         commit >= from && self.outcomes.last().is_some_and(|(last, _)| *last < from)
     }
 
-    /// Adds the annotations to a batch's content hashes. Its keys must be loaded.
-    pub(crate) async fn hash_annotations(&mut self, batch: &mut MergeBatch) -> Result<()> {
+    /// Adds the annotations to a batch's content hashes. `slots` has the slot of each row.
+    pub(crate) async fn hash_annotations(
+        &mut self,
+        batch: &mut MergeBatch,
+        slots: &[usize],
+    ) -> Result<()> {
         // Commits are numbered from 1, so most tables have no older entries.
         if self.context.revised_from > CommitSeq(1) {
-            self.read_unhashed(batch).await?;
+            self.read_unhashed(batch, slots).await?;
         }
         for (hash, annotations) in batch.content_hash.iter_mut().zip(hashes(&batch.rows)?) {
             *hash ^= annotations;
@@ -55,10 +59,10 @@ impl MergeSession {
     }
 
     /// Reads the annotations of older rows that otherwise equal a row of the batch.
-    async fn read_unhashed(&mut self, batch: &MergeBatch) -> Result<()> {
+    async fn read_unhashed(&mut self, batch: &MergeBatch, slots: &[usize]) -> Result<()> {
         let mut by_file: BTreeMap<FileId, BTreeMap<u64, Key>> = BTreeMap::new();
-        for (row, hash) in batch.content_hash.iter().enumerate() {
-            let Some(slot) = self.slots.get(&key(&batch.keys, row)?) else { continue };
+        for (number, hash) in slots.iter().zip(&batch.content_hash) {
+            let slot = &self.slots.states[*number];
             if let (Some(old), Some(Place::Old(file, at))) = (slot.entry, slot.place) {
                 if old.commit < self.context.revised_from && old.hash == *hash {
                     by_file.entry(file).or_default().insert(u64::from(at), old.key);

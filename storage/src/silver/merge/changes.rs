@@ -3,9 +3,9 @@
 //! Rows are read back from the files instead of being buffered.
 
 use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 use std::sync::Arc;
 
-use arrow_array::builder::StringBuilder;
 use arrow_array::{
     new_null_array, ArrayRef, Int64Array, RecordBatch, StringArray, TimestampMicrosecondArray,
 };
@@ -34,6 +34,31 @@ const MIN_ROWS_PER_GROUP: u64 = 256;
 const FEW_FILES: usize = 2;
 /// The `_change` of a row that is not part of the net change.
 const VERSION: &str = "version";
+const SOURCE_KEY: &str = "_source_key";
+/// The longest source key that a session keeps in memory.
+const MAX_KEY_BYTES: usize = 64;
+
+type KeysByRow = HashMap<u32, Box<str>>;
+
+/// The source keys of replaced rows, which equal those of their successors. Scattered updates touch
+/// every page of a table, and this saves decompressing the largest system column.
+#[derive(Default)]
+pub(crate) struct SourceKeys(BTreeMap<FileId, KeysByRow>);
+
+impl SourceKeys {
+    /// Records the key of a row, unless it is long.
+    pub fn insert(&mut self, file: FileId, row: u32, key: &str) {
+        if key.len() <= MAX_KEY_BYTES {
+            self.0.entry(file).or_default().insert(row, key.into());
+        }
+    }
+
+    /// Takes a file's keys, if they cover all these rows.
+    fn take(&mut self, file: FileId, rows: &RoaringTreemap) -> Option<Arc<KeysByRow>> {
+        let keys = self.0.remove(&file)?;
+        rows.iter().all(|row| keys.contains_key(&(row as u32))).then(|| Arc::new(keys))
+    }
+}
 
 /// Changed rows by file.
 #[derive(Default)]
@@ -42,6 +67,7 @@ pub(crate) struct ChangedRows {
     before: BTreeMap<FileId, NetRows>,
     /// Live rows of new files.
     after: BTreeMap<FileId, NetRows>,
+    keys: SourceKeys,
 }
 
 /// The rows of one file that are part of the net change.
@@ -93,8 +119,12 @@ impl ChangedRows {
     }
 
     /// Collects the net changes of all keys.
-    pub fn of<'a>(slots: impl Iterator<Item = &'a KeyState>, file_ids: &[FileId]) -> Self {
-        let mut me = Self::default();
+    pub fn of<'a>(
+        slots: impl Iterator<Item = &'a KeyState>,
+        file_ids: &[FileId],
+        keys: SourceKeys,
+    ) -> Self {
+        let mut me = Self { keys, ..Self::default() };
         for slot in slots.filter(|s| s.dirty) {
             let after = match slot.place {
                 Some(Place::New(file, row)) => Some((file_ids[file as usize], row)),
@@ -112,6 +142,8 @@ struct FileChanges<'a> {
     rows: RoaringTreemap,
     net: NetRows,
     names: [&'static str; 2],
+    /// The source keys of all rows, if they need not be read.
+    keys: Option<Arc<KeysByRow>>,
 }
 
 impl FileChanges<'_> {
@@ -123,13 +155,26 @@ impl FileChanges<'_> {
         }
     }
 
+    fn changes(&self, rows: Range<u64>) -> StringArray {
+        if self.net.single.contains_range(rows.start as u32..rows.end as u32) {
+            return StringArray::new_repeated(self.names[0], (rows.end - rows.start) as usize);
+        }
+        rows.map(|row| Some(self.change(row))).collect()
+    }
+
+    fn source_keys(&self, rows: &[u64]) -> Option<ArrayRef> {
+        let keys = self.keys.as_ref()?;
+        let keys: StringArray = rows.iter().map(|row| keys.get(&(*row as u32))).collect();
+        Some(Arc::new(keys))
+    }
+
     /// Keeps the first `count` rows and returns the others, if there are any.
     fn split_off(&mut self, count: usize) -> Option<Self> {
         let at = self.rows.select(count as u64)?;
         let mut rows = self.rows.clone();
         rows.remove_range(..at);
         self.rows -= &rows;
-        Some(Self { file: self.file, rows, net: self.net.clone(), names: self.names })
+        Some(Self { rows, net: self.net.clone(), keys: self.keys.clone(), ..*self })
     }
 }
 
@@ -192,7 +237,8 @@ pub(crate) async fn write_changes(
                 true => (0..file.rows).collect(),
                 false => RoaringTreemap::from_bitmaps([(0, &net.single | &net.updates)]),
             };
-            let share = FileChanges { file, rows, net, names };
+            let keys = changed.keys.take(file.id, &rows);
+            let share = FileChanges { file, rows, net, names, keys };
             // Hidden rows still take space, so mostly deleted files are copied instead of spliced.
             // Spliced rows come last so that before images precede after images.
             let whole = is_new && share.rows.len() * 2 >= share.file.rows;
@@ -257,7 +303,7 @@ async fn write_part(
         copy(context, share, rows, origin, &mut writer).await?;
     }
     for share in part.spliced {
-        splice(context, share.file, &share.rows, |row| share.change(row), origin, &mut writer)
+        splice(context, share.file, &share.rows, |rows| share.changes(rows), origin, &mut writer)
             .await?;
     }
     writer.finish(&context.footer(context.changes, id, span)).await
@@ -284,9 +330,7 @@ impl Origin {
         Some(match name {
             "_change" => Arc::clone(change),
             "_change_commit" => Arc::new(Int64Array::from_value(self.to.0 as i64, n)),
-            "_change_cause" => {
-                Arc::new(StringArray::from_iter_values(std::iter::repeat_n(self.cause.name(), n)))
-            }
+            "_change_cause" => Arc::new(StringArray::new_repeated(self.cause.name(), n)),
             "_changed_at" => Arc::new(
                 TimestampMicrosecondArray::from_value(context.now_us, n).with_timezone("UTC"),
             ),
@@ -302,13 +346,13 @@ fn read(
 ) -> BoxStream<'static, Result<RecordBatch>> {
     let (store, file, schema) =
         (context.store.clone(), share.file.clone(), Arc::clone(&context.changes_schema));
-    let wanted = share.rows.clone();
+    let (wanted, needs_keys) = (share.rows.clone(), share.keys.is_none());
     prefetch(async move {
         let columns: Vec<&str> = schema
             .fields()
             .iter()
             .map(|f| f.name().as_str())
-            .filter(|n| !is_change_metadata(n))
+            .filter(|n| !is_change_metadata(n) && (needs_keys || *n != SOURCE_KEY))
             .collect();
         rows_at(&store, &file, &wanted, Some(&columns)).await
     })
@@ -324,27 +368,24 @@ async fn copy(
     let mut rows = share.rows.iter();
     while let Some(batch) = batches.try_next().await? {
         let n = batch.num_rows();
-        let mut change = StringBuilder::with_capacity(n, n * 12);
-        for row in rows.by_ref().take(n) {
-            change.append_value(share.change(row));
-        }
-        let change: ArrayRef = Arc::new(change.finish());
+        let places: Vec<u64> = rows.by_ref().take(n).collect();
+        let change: ArrayRef =
+            Arc::new(StringArray::from_iter_values(places.iter().map(|row| share.change(*row))));
         let mut out: Vec<ArrayRef> = Vec::with_capacity(context.changes_schema.fields().len());
         for field in context.changes_schema.fields() {
-            out.push(
-                match (
-                    origin.column(context, field.name(), &change),
-                    batch.column_by_name(field.name()),
-                ) {
-                    (Some(own), _) => own,
-                    (None, Some(column)) if column.data_type() == field.data_type() => {
-                        Arc::clone(column)
-                    }
-                    (None, Some(column)) => arrow::compute::cast(column, field.data_type())?,
-                    // The file predates the column.
-                    (None, None) => new_null_array(field.data_type(), n),
-                },
-            );
+            let own = match field.name().as_str() {
+                SOURCE_KEY => share.source_keys(&places),
+                name => origin.column(context, name, &change),
+            };
+            out.push(match (own, batch.column_by_name(field.name())) {
+                (Some(own), _) => own,
+                (None, Some(column)) if column.data_type() == field.data_type() => {
+                    Arc::clone(column)
+                }
+                (None, Some(column)) => arrow::compute::cast(column, field.data_type())?,
+                // The file predates the column.
+                (None, None) => new_null_array(field.data_type(), n),
+            });
         }
         writer.write(RecordBatch::try_new(Arc::clone(&context.changes_schema), out)?).await?;
     }

@@ -8,9 +8,10 @@ use roaring::RoaringTreemap;
 
 use super::changes::{write_changes, Cause, ChangedRows};
 use super::context::SilverContext;
-use super::key_state::{KeyState, Place};
+use super::key_state::Place;
 use super::open_files::span;
 use super::session::MergeSession;
+use super::slots::States;
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
 use crate::keyindex::{add_partial_run, add_run, Entry, State};
@@ -47,14 +48,15 @@ impl MergeSession {
     pub(crate) async fn end(self, ending: Ending) -> Result<SilverDelta> {
         let Self { context, state, slots, ordinals, files, dead_new, dead_old, outcomes, .. } =
             self;
+        let replaced_keys = self.replaced_keys;
         let to = outcomes.last().map_or(state.watermark, |(c, _)| *c);
         // A session either applies commits or refreshes lookups.
         let cause = if outcomes.is_empty() { Cause::Lookup } else { Cause::Source };
         let mut delta = SilverDelta { outcomes, ..SilverDelta::default() };
         let (file_ids, states, mut dead) = (files.ids(), slots.into_states(), dead_old);
         dead.extend(dead_new.into_iter().map(|(n, rows)| (file_ids[n as usize], rows)));
-        let changed =
-            (ending != Ending::WithoutChanges).then(|| ChangedRows::of(states.iter(), &file_ids));
+        let changed = (ending != Ending::WithoutChanges)
+            .then(|| ChangedRows::of(states.iter(), &file_ids, replaced_keys));
         let rows = async {
             let added = files.finish(&context, span(state.watermark, to)).await?;
             let changes = async {
@@ -113,9 +115,18 @@ async fn write_vector(
 }
 
 /// Returns the changed entries in key order.
-fn index_entries(states: Vec<KeyState>, file_ids: &[FileId]) -> Result<Vec<Entry>> {
-    let mut entries = Vec::with_capacity(states.len());
-    for slot in states.into_iter().filter(|s| s.dirty || s.seen) {
+fn index_entries(states: States, file_ids: &[FileId]) -> Result<Vec<Entry>> {
+    // Sorting the prefixes of the keys moves far fewer bytes than sorting the entries.
+    let mut order: Vec<(u64, usize)> = Vec::new();
+    for (number, slot) in states.iter().enumerate() {
+        if let Some(entry) = slot.entry.as_ref().filter(|_| slot.dirty || slot.seen) {
+            order.push(((u128::from_be_bytes(entry.key) >> 64) as u64, number));
+        }
+    }
+    order.sort_unstable_by_key(|(prefix, _)| *prefix);
+    let mut entries = Vec::with_capacity(order.len());
+    for (_, number) in order {
+        let slot = &states[number];
         let Some(entry) = slot.entry else { continue };
         let state = match slot.place {
             Some(Place::New(file, row)) => State::Live { file: file_ids[file as usize], row },
@@ -127,6 +138,7 @@ fn index_entries(states: Vec<KeyState>, file_ids: &[FileId]) -> Result<Vec<Entry
         };
         entries.push(Entry { state, ..entry });
     }
+    // This takes one pass unless two keys share a prefix.
     entries.sort_unstable_by_key(|e| u128::from_be_bytes(e.key));
     Ok(entries)
 }

@@ -13,6 +13,7 @@ use arrow_array::{
 use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
 use roaring::RoaringTreemap;
 
+use super::changes::SourceKeys;
 use super::context::SilverContext;
 use super::kept_columns::WrittenRows;
 use super::key_state::{Incoming, KeyState, Place};
@@ -63,6 +64,7 @@ pub struct MergeSession {
     pub(crate) dead_new: BTreeMap<u32, RoaringTreemap>,
     /// Rows removed from existing files.
     pub(crate) dead_old: BTreeMap<FileId, RoaringTreemap>,
+    pub(crate) replaced_keys: SourceKeys,
     pub(crate) outcomes: Vec<(CommitSeq, OutcomeCounts)>,
     pub(crate) kept: WrittenRows,
 }
@@ -80,6 +82,7 @@ impl MergeSession {
             files: Files::default(),
             dead_new: BTreeMap::new(),
             dead_old: BTreeMap::new(),
+            replaced_keys: SourceKeys::default(),
             outcomes: Vec::new(),
             kept: WrittenRows::default(),
         })
@@ -112,7 +115,7 @@ impl MergeSession {
             let slots = self.load_key_states(&batch.keys, &batch.rows).await?;
             let mut batch = self.keep_columns(batch).await?;
             if commit >= self.context.revised_from {
-                self.hash_annotations(&mut batch).await?;
+                self.hash_annotations(&mut batch, &slots).await?;
             }
             let (writes, partitions) = self.decide(commit, &batch, &slots, at)?;
             self.note_written(&batch, &writes)?;
@@ -164,17 +167,21 @@ impl MergeSession {
         keys: &FixedSizeBinaryArray,
         rows: &RecordBatch,
     ) -> Result<Vec<usize>> {
-        let (mut numbers, mut unknown) = (Vec::with_capacity(keys.len()), Vec::new());
+        let source_keys = column(rows, "_source_key")?.as_string_opt::<i32>();
+        let ordinals = source_keys.map_or(Ordinals::ANY, Ordinals::of);
+        self.ordinals = self.ordinals.union(ordinals);
+        let may_exist = self.index.overlaps(ordinals);
+        let (mut numbers, mut unknown) = (Vec::with_capacity(keys.len()), Vec::<Key>::new());
+        self.slots.reserve(keys.len());
         for row in 0..keys.len() {
             let key = key(keys, row)?;
             let (number, is_new) = self.slots.add(key);
             numbers.push(number);
-            unknown.extend(is_new.then_some(key));
+            if is_new && may_exist {
+                unknown.push(key);
+            }
         }
         unknown.sort_unstable_by_key(|key| u128::from_be_bytes(*key));
-        let source_keys = column(rows, "_source_key")?.as_string_opt::<i32>();
-        let ordinals = source_keys.map_or(Ordinals::ANY, Ordinals::of);
-        self.ordinals = self.ordinals.union(ordinals);
         let slots = &mut self.slots;
         let found = |entry: Entry| {
             if let Some(slot) = slots.get_mut(&entry.key) {
@@ -198,6 +205,7 @@ impl MergeSession {
         let shards = column("_address_shard")?.as_primitive::<Int64Type>();
         let offsets = column("_address_offset")?.as_primitive::<Int64Type>();
         let partitions = column("_partition_at")?.as_primitive::<TimestampMicrosecondType>();
+        let source_keys = column("_source_key")?.as_string_opt::<i32>();
         let mut writes = vec![false; batch.rows.num_rows()];
         let mut keyed = Vec::with_capacity(writes.len());
         let counts = &mut self.outcomes[at].1;
@@ -236,6 +244,9 @@ impl MergeSession {
             match effect.ends {
                 Some(Place::Old(file, old)) => {
                     self.dead_old.entry(file).or_default().insert(u64::from(old));
+                    if let Some(keys) = source_keys.filter(|_| effect.writes) {
+                        self.replaced_keys.insert(file, old, keys.value(row));
+                    }
                 }
                 Some(Place::New(file, old)) => {
                     self.dead_new.entry(file).or_default().insert(u64::from(old));
@@ -324,6 +335,7 @@ fn by_month(rows: &[u32], partitions: &[i64]) -> BTreeMap<Month, (i64, Vec<u32>)
     months
 }
 
+#[inline]
 pub(crate) fn key(keys: &FixedSizeBinaryArray, row: usize) -> Result<Key> {
     keys.value(row)
         .try_into()

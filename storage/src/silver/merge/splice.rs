@@ -1,16 +1,17 @@
 //! Copies the encoded columns of a new Silver file into a change file. Rows replaced within the
-//! merge are hidden. Only the change metadata and columns with different nullability are encoded.
+//! merge are hidden. Normally only the change metadata is encoded.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use arrow_array::{new_null_array, Array as _, ArrayRef, StringArray};
-use arrow_schema::Field;
+use arrow_schema::{Field, Fields};
 use roaring::RoaringTreemap;
 
 use super::changes::{is_change_metadata, Origin};
 use super::context::SilverContext;
-use crate::error::{Result, StorageError};
-use crate::parquet::{FileReader, FileWriter, GroupColumn};
+use crate::error::Result;
+use crate::parquet::{Chunk, FileReader, FileWriter, GroupColumn};
 use crate::table::schemas::FIELD_ID;
 use crate::table::DataFile;
 
@@ -19,37 +20,32 @@ pub(crate) async fn splice(
     context: &SilverContext,
     file: &DataFile,
     rows: &RoaringTreemap,
-    change_of: impl Fn(u64) -> &'static str,
+    changes_of: impl Fn(Range<u64>) -> StringArray,
     origin: Origin,
     writer: &mut FileWriter,
 ) -> Result<()> {
     let reader = FileReader::open(&context.store, &file.path, file.size).await?;
     let ours = context.changes_schema.fields();
-    let place = |field: &Field| reader.schema().fields().iter().position(|f| is_same(f, field));
-    let chunks: Vec<usize> = ours.iter().filter_map(|f| place(f)).collect();
-    let read: Vec<&str> = ours
-        .iter()
-        .filter(|f| !is_change_metadata(f.name()) && place(f).is_none())
-        .map(|f| f.name().as_str())
-        .collect();
     let mut first = 0;
     for (group, count) in reader.groups().into_iter().enumerate() {
-        let change: StringArray = (first..first + count).map(|row| Some(change_of(row))).collect();
-        let change: ArrayRef = Arc::new(change);
-        let batch = reader.group(group, &read).await?;
-        let mut chunks = reader.chunks(group, &chunks).await?.into_iter();
+        let change: ArrayRef = Arc::new(changes_of(first..first + count));
+        let chunks = reusable_chunks(&reader, group, ours).await?;
+        let read: Vec<&str> = ours
+            .iter()
+            .zip(&chunks)
+            .filter(|(field, chunk)| chunk.is_none() && !is_change_metadata(field.name()))
+            .map(|(field, _)| field.name().as_str())
+            .collect();
+        let batch = if read.is_empty() { None } else { Some(reader.group(group, &read).await?) };
         let mut columns = Vec::with_capacity(ours.len());
-        for field in ours {
-            if place(field).is_some() {
-                let chunk = chunks
-                    .next()
-                    .ok_or_else(|| StorageError::corrupt(&file.path, "a column is missing"))?;
+        for (field, chunk) in ours.iter().zip(chunks) {
+            if let Some(chunk) = chunk {
                 columns.push(GroupColumn::Chunk(Box::new(chunk)));
                 continue;
             }
             let values = origin
                 .column(context, field.name(), &change)
-                .or_else(|| batch.column_by_name(field.name()).cloned());
+                .or_else(|| batch.as_ref()?.column_by_name(field.name()).cloned());
             columns.push(GroupColumn::Values(match values {
                 Some(values) if values.data_type() == field.data_type() => values,
                 Some(values) => arrow::compute::cast(&values, field.data_type())?,
@@ -66,11 +62,29 @@ pub(crate) async fn splice(
     Ok(())
 }
 
-/// Returns whether two fields have the same encoding.
+/// Returns, for each field, the row group's encoded column if it needs no decoding.
+async fn reusable_chunks(
+    reader: &FileReader,
+    group: usize,
+    ours: &Fields,
+) -> Result<Vec<Option<Chunk>>> {
+    let theirs = reader.schema().fields();
+    let places: Vec<Option<usize>> =
+        ours.iter().map(|field| theirs.iter().position(|f| is_same(f, field))).collect();
+    let present: Vec<usize> = places.iter().flatten().copied().collect();
+    let mut chunks = reader.chunks(group, &present).await?.into_iter();
+    let reused = ours.iter().zip(places).map(|(field, place)| {
+        let (at, chunk) = (place?, chunks.next()?);
+        if theirs[at].is_nullable() == field.is_nullable() {
+            return Some(chunk);
+        }
+        chunk.to_nullable(field)
+    });
+    Ok(reused.collect())
+}
+
+/// Returns whether two fields encode their values in the same way.
 fn is_same(theirs: &Field, ours: &Field) -> bool {
     let id = |f: &Field| f.metadata().get(FIELD_ID).cloned();
-    theirs.name() == ours.name()
-        && theirs.data_type() == ours.data_type()
-        && theirs.is_nullable() == ours.is_nullable()
-        && id(theirs) == id(ours)
+    theirs.name() == ours.name() && theirs.data_type() == ours.data_type() && id(theirs) == id(ours)
 }
