@@ -11,13 +11,17 @@ pub mod write;
 use std::collections::BTreeMap;
 
 use crate::catalog::keyspace::Files;
-use crate::catalog::records::{FileEntry, Table};
+use crate::catalog::records::{FileEntry, FileRange, Table};
 use crate::catalog::{Read as _, View};
 use crate::error::Result;
-use crate::table::tiers::{stretches, MANY};
+use crate::table::tiers::{stretches, LARGE, MANY};
 
 /// Hidden column of repacked files that holds the catalog version that added the row.
 const ADDED: &str = "_added_version";
+/// Rows from which the file of one commit is not repacked, so that a bulk load is written once.
+const BULK_ROWS: u64 = 1 << 16;
+/// Rows from which a repacked file is not repacked again.
+const FULL_ROWS: u64 = 1 << 20;
 
 /// A group of files to repack into one.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,6 +53,18 @@ pub fn due(view: &View<'_>, table: &Table) -> Result<Vec<RepackGroup>> {
     Ok(groups)
 }
 
+/// Returns a file's size, or `LARGE` if it has many rows. Narrow rows compress to a few bytes, but
+/// a repack must decode and encode each of them.
+fn weight(entry: &FileEntry) -> u64 {
+    let is_repacked = matches!(entry.range, FileRange::Versions { .. });
+    let limit = if is_repacked { FULL_ROWS } else { BULK_ROWS };
+    if entry.file.rows < limit {
+        entry.file.size
+    } else {
+        LARGE
+    }
+}
+
 fn select_groups(entries: impl Iterator<Item = FileEntry>) -> Vec<Vec<FileEntry>> {
     let mut partitions: BTreeMap<String, Vec<FileEntry>> = BTreeMap::new();
     for entry in entries {
@@ -57,7 +73,7 @@ fn select_groups(entries: impl Iterator<Item = FileEntry>) -> Vec<Vec<FileEntry>
     let mut out = Vec::new();
     for mut files in partitions.into_values() {
         files.sort_by_key(FileEntry::place);
-        let sizes: Vec<u64> = files.iter().map(|e| e.file.size).collect();
+        let sizes: Vec<u64> = files.iter().map(weight).collect();
         out.extend(
             stretches(&sizes).into_iter().filter_map(|s| files.get(s).map(<[FileEntry]>::to_vec)),
         );

@@ -160,3 +160,16 @@ async fn repacking_converts_old_files_to_the_current_schema() {
         assert_eq!(got.iter().map(RecordBatch::num_rows).sum::<usize>(), expected, "{versions:?}");
     }
 }
+
+#[tokio::test]
+async fn files_of_a_bulk_load_are_not_repacked() {
+    let store = Store::over(Arc::new(InMemory::new()), "memory");
+    let time = TimestampMicrosecondArray::from_value(1, 1).with_timezone("UTC");
+    let row: Vec<ArrayRef> = vec![Arc::new(time), Arc::new(Int64Array::from_value(1, 1))];
+    let schema = columns(DataType::Int64, false);
+    let mut entry = file(&store, TenantId::generate(), schema, row, 5).await;
+    for (rows, groups) in [(BULK_ROWS - 1, 1), (BULK_ROWS, 0)] {
+        entry.file.rows = rows;
+        assert_eq!(select_groups(std::iter::repeat_n(entry.clone(), 20)).len(), groups);
+    }
+}
