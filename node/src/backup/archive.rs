@@ -168,15 +168,14 @@ pub async fn list(store: &Store) -> Result<Listing, Error> {
     Ok(listing)
 }
 
-/// Deletes abandoned parts and all but the newest `keep` backups. Returns the number of backups
-/// deleted.
-pub async fn prune(store: &Store, keep: usize, now_us: i64) -> Result<usize, Error> {
+/// Deletes abandoned parts and all but the newest `keep` backups. Returns the deleted backups.
+pub async fn prune(store: &Store, keep: usize, now_us: i64) -> Result<Vec<FileId>, Error> {
     let listing = list(store).await?;
     let old = listing.backups.iter().skip(keep.max(1));
-    let mut deleted = 0;
+    let mut deleted = Vec::new();
     for backup in old {
         delete(store, backup.id).await?;
-        deleted += 1;
+        deleted.push(backup.id);
     }
     for id in listing.unfinished {
         let key = Key::Backup { backup: id, part: None };
@@ -310,7 +309,7 @@ mod tests {
             .await
             .unwrap();
 
-        assert_eq!(prune(&store, 2, NOW).await.unwrap(), 2);
+        assert_eq!(prune(&store, 2, NOW).await.unwrap().len(), 2);
         let left = list(&store).await.unwrap();
         assert_eq!(orders(&left), [(2, 8), (2, 5)]);
         assert_eq!(left.unreadable.iter().map(|(id, _)| *id).collect::<Vec<_>>(), [unreadable]);

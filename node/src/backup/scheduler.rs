@@ -8,7 +8,7 @@ use std::time::Duration;
 use lakewright_actors::services::Services;
 use lakewright_proto::{Error, FileId};
 use lakewright_storage::catalog::command::{Command, IndexCommand};
-use lakewright_storage::catalog::keyspace::{Conditions, Tenants};
+use lakewright_storage::catalog::keyspace::{BackupPins, Conditions, Tenants};
 use lakewright_storage::catalog::records::{Alert, BACKUP_NEW, BACKUP_OLD};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::now_us;
@@ -25,8 +25,12 @@ const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
 const PIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// Delay before the first backup, to avoid competing with startup.
 const FIRST: Duration = Duration::from_secs(60);
+/// The cluster age up to which a backup can count as early.
+const MAX_EARLY: Duration = Duration::from_secs(3_600);
 /// Interval between retries and leadership checks.
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+/// A catalog version that precedes all index runs, so that a pin on it keeps none.
+const NO_RUNS: u64 = 0;
 
 /// Writes backups of the catalog to the object store.
 pub struct Backups {
@@ -38,6 +42,8 @@ pub struct Backups {
     written_at: AtomicI64,
     /// The last backup that `create_extra` wrote.
     extra: Mutex<Option<FileId>>,
+    /// The last scheduled backup, if the next one is due in less than a full interval.
+    early: Mutex<Option<FileId>>,
     /// Start time in microseconds since the Unix epoch.
     begun_at: i64,
 }
@@ -51,6 +57,7 @@ impl Backups {
             kept: usize::try_from(kept).unwrap_or(usize::MAX),
             writing: Mutex::default(),
             extra: Mutex::default(),
+            early: Mutex::default(),
             written_at: AtomicI64::new(0),
             begun_at: now_us(),
         }
@@ -80,7 +87,17 @@ impl Backups {
             Ok(Err(e)) => e.to_string(),
             Err(e) => e.to_string(),
         };
-        tracing::warn!(%backup, error, "failed to pin the index runs of a backup");
+        tracing::warn!(%backup, error, "failed to update the index pin of a backup");
+    }
+
+    /// Lets the replaced index runs of backups be deleted.
+    async fn unpin_index(&self, backups: &[FileId]) {
+        for backup in backups {
+            let pin = self.services.catalog.view().get::<BackupPins>(backup).ok().flatten();
+            if pin.is_some_and(|pin| pin.version != NO_RUNS) {
+                self.pin_index(*backup, Some(NO_RUNS)).await;
+            }
+        }
     }
 
     /// Writes a backup and prunes old ones. Nothing is pruned during a restore's deletion hold,
@@ -98,8 +115,11 @@ impl Backups {
             view.holds_objects(view.store().clock().map_err(Error::from)?.0).map_err(Error::from)?
         };
         if !held {
-            if let Err(e) = archive::prune(&self.services.store, self.kept, now_us()).await {
-                tracing::warn!(error = %e, "failed to delete old catalog backups; will retry after the next backup");
+            match archive::prune(&self.services.store, self.kept, now_us()).await {
+                Ok(deleted) => self.unpin_index(&deleted).await,
+                Err(e) => {
+                    tracing::warn!(error = %e, "failed to delete old catalog backups; will retry after the next backup");
+                }
             }
         }
         tracing::info!(backup = %backup.id, version = backup.version, bytes = backup.size, "the catalog was backed up");
@@ -116,6 +136,7 @@ impl Backups {
             let is_close = every.is_zero() || !due_in(older.created_at, now_us(), every).is_zero();
             if previous == Some(last.id) && is_close {
                 archive::delete(&self.services.store, last.id).await?;
+                self.unpin_index(&[last.id]).await;
             }
         }
         Ok(())
@@ -181,7 +202,13 @@ impl Backups {
         }
         let made = self.create().await?;
         self.raise(BACKUP_NEW, "catalog backups have resumed".to_owned()).await;
-        self.interval(made.created_at, every)
+        let next = self.interval(made.created_at, every)?;
+        // During initial loads, each early backup would keep much of the index for a day. No Bronze
+        // record has expired yet, so a restore of a superseded one can rebuild its tables.
+        let early = (next < every.min(MAX_EARLY)).then_some(made.id);
+        let superseded = std::mem::replace(&mut *self.early.lock().await, early);
+        self.unpin_index(superseded.as_slice()).await;
+        Ok(next)
     }
 
     /// Returns the backup interval. A new cluster changes quickly, so the interval starts short and

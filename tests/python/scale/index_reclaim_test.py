@@ -15,7 +15,7 @@ from scale.index_files import stored_runs
 
 @pytest.fixture
 def lost(tmp_path: Path) -> Iterator[Lost]:
-    node = Lost(tmp_path, "catalog.backup_every=0s")
+    node = Lost(tmp_path, "catalog.backup_every=0s", "catalog.backups_kept=1")
     node.start()
     node.token = node.tenant("acme")
     yield node
@@ -43,6 +43,18 @@ def test_only_the_runs_of_a_backup_are_kept(lost: Lost, kind: str) -> None:
     assert not report["rebuilt"] and not report["lost"], report
     lost.start()
     table.load(range(0, 1000, 7))
+    table.check()
+
+
+def test_a_deleted_backup_releases_its_runs(lost: Lost) -> None:
+    table = GrowingTable(lost)
+    table.load(range(100))
+    lost.cli("backup", "create", token=lost.admin())
+    pinned = stored_runs(lost)
+    table.load(range(90, 300))
+    assert pinned and pinned <= stored_runs(lost)
+    lost.cli("backup", "create", token=lost.admin())
+    wait_until("the runs are deleted", lambda: not pinned & stored_runs(lost))
     table.check()
 
 
