@@ -7,6 +7,7 @@ pub mod outages;
 pub mod rebuilds;
 pub mod tenant_cache;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -92,6 +93,8 @@ pub struct IngestOptions {
     pub key_bucket_rows: u64,
     /// The key buckets that this node merges at a time.
     pub key_buckets_per_node: usize,
+    /// The directory in which large listings are sorted.
+    pub spill_dir: PathBuf,
     /// The restart policy.
     pub restart: RestartPolicy,
 }
@@ -108,6 +111,7 @@ impl Default for IngestOptions {
             merge_idle: Duration::from_secs(20),
             key_bucket_rows: 1_000_000,
             key_buckets_per_node: std::thread::available_parallelism().map_or(1, usize::from),
+            spill_dir: std::env::temp_dir(),
             restart: RestartPolicy::default(),
         }
     }

@@ -15,14 +15,13 @@ def test_a_crash_among_deletes_loses_none_and_leaves_no_spill_file(
     meters = Metering(node)
     meters.export(ROWS)
     node.stop()
-    temporary = tmp_path / "temporary"
-    temporary.mkdir()
-    node.env["TMPDIR"] = str(temporary)
+    # TMPDIR is often in memory, so the sort must not need it.
+    node.env["TMPDIR"] = str(tmp_path / "missing")
     node.start(crash_at="bronze.commit.after:3")
     meters.write(ROWS, where="i % 1000 = 0", units="i % 7000")
     run = node.run(connector="meters")
     wait_until("the node crashes", lambda: not node.alive(), 600)
-    assert not list(temporary.iterdir())
+    assert not [path for path in (node.data / "spill").iterdir() if path.is_file()]
     node.start()
     meters.finish(run)
     meters.check()

@@ -4,6 +4,7 @@
 mod absent;
 mod sorter;
 
+use std::path::Path;
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
@@ -16,6 +17,7 @@ use lakewright_storage::catalog::Read as _;
 use parking_lot::Mutex;
 
 use self::absent::{Absent, Listing};
+use self::sorter::Sorter;
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
 use crate::runs::live_keys::LiveKeys;
@@ -107,14 +109,14 @@ pub(super) async fn wait_until_merged(
 #[derive(Clone)]
 pub(super) struct Export {
     listing: Arc<Mutex<Listing>>,
-    by_file: bool,
     /// The reader's latest position, from which an unfinished export is read again.
     position: Option<SourcePosition>,
 }
 
 impl Export {
-    pub fn new(by_file: bool, position: Option<SourcePosition>) -> Self {
-        Self { listing: Arc::new(Mutex::new(Listing::new(by_file))), by_file, position }
+    pub fn new(spill_dir: &Path, by_file: bool, position: Option<SourcePosition>) -> Self {
+        let listing = Listing::new(Sorter::new(spill_dir), by_file);
+        Self { listing: Arc::new(Mutex::new(listing)), position }
     }
 
     /// Records a position that was passed to the committer.
@@ -123,7 +125,7 @@ impl Export {
     }
 
     fn take(&self) -> Listing {
-        std::mem::replace(&mut *self.listing.lock(), Listing::new(self.by_file))
+        self.listing.lock().take()
     }
 
     /// Adds the keys of accepted and rejected records. Call this on the blocking pool.

@@ -118,7 +118,8 @@ async fn read_with_pack(
         Committer { services: Arc::clone(services), run: run.id, epoch, pack, origin, durable };
     let commits = commit_loop(committer, shard.clone(), batches);
     let commits = tokio::spawn(services.work.clone().of_tenant(shard.tenant_id, commits));
-    let export = Export::new(reader.has_positional_keys(), shard.position.clone());
+    let spill_dir = &services.options.spill_dir;
+    let export = Export::new(spill_dir, reader.has_positional_keys(), shard.position.clone());
     let mut reading = ReadLoop {
         services: Arc::clone(services),
         source: Arc::clone(source),

@@ -17,7 +17,6 @@ use crate::runs::live_keys::LiveKeys;
 const CHUNK: usize = 1 << 15;
 
 /// The keys of a listing.
-#[derive(Default)]
 pub(super) struct Listing {
     hashes: Sorter,
     /// With positional keys, the files that were read. The listing covers only those.
@@ -39,8 +38,14 @@ pub(super) fn entry(key: &str, number: u64) -> u128 {
 }
 
 impl Listing {
-    pub fn new(by_file: bool) -> Self {
-        Self { files: by_file.then(HashSet::new), ..Self::default() }
+    pub fn new(hashes: Sorter, by_file: bool) -> Self {
+        Self { hashes, files: by_file.then(HashSet::new), listed: 0, unknown: 0, failure: None }
+    }
+
+    /// Returns the listing and leaves an empty one.
+    pub fn take(&mut self) -> Self {
+        let empty = Self::new(self.hashes.empty(), self.files.is_some());
+        std::mem::replace(self, empty)
     }
 
     /// Adds a key, which can block. A failure is reported by [`Self::compare`].
@@ -76,11 +81,11 @@ impl Listing {
                 };
                 has_more = keys.read(&mut visit).await?;
             }
-            let mut hashes = std::mem::take(&mut self.hashes);
+            let mut hashes = self.hashes;
             let add = move || entries.into_iter().try_for_each(|e| hashes.push(e)).map(|()| hashes);
             self.hashes = blocking(add).await?;
         }
-        let hashes = if keys.has_other_stream() { Sorter::default() } else { self.hashes };
+        let hashes = if keys.has_other_stream() { self.hashes.empty() } else { self.hashes };
         let (numbers, missing, live) = blocking(move || unmatched(hashes)).await?;
         keys.rewind();
         Ok(Absent { missing, live, keys, numbers, upcoming: VecDeque::new(), scanned: 0 })
@@ -90,7 +95,7 @@ impl Listing {
 /// Returns the numbers of the unlisted keys, their count and the count of live keys. A key that
 /// feeds several tables counts once.
 pub(super) fn unmatched(hashes: Sorter) -> io::Result<(Sorted, usize, usize)> {
-    let (mut entries, mut numbers) = (hashes.sorted()?, Sorter::default());
+    let (mut numbers, mut entries) = (hashes.empty(), hashes.sorted()?);
     let (mut last_listed, mut last_live, mut missing, mut live) = (None, None, 0, 0);
     while let Some(entry) = entries.pop()? {
         let (hash, number) = (Some(entry >> 64), entry as u64);
@@ -153,8 +158,7 @@ impl Absent {
 
 fn spill_error(e: &io::Error) -> WorkError {
     WorkError::Restart(format!(
-        "cannot sort the keys of a snapshot in {} ({e}); free disk space or set TMPDIR",
-        std::env::temp_dir().display()
+        "cannot sort the keys of a snapshot ({e}); free disk space in the node's data directory"
     ))
 }
 

@@ -7,6 +7,7 @@ use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
 use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
+use std::path::{Path, PathBuf};
 
 /// Values held in memory, which take 8 MiB.
 const CAPACITY: usize = 1 << 19;
@@ -16,6 +17,7 @@ const WIDTH: usize = size_of::<u128>();
 
 /// Collects values in any order.
 pub(super) struct Sorter {
+    dir: PathBuf,
     capacity: usize,
     values: Vec<u128>,
     file: Option<File>,
@@ -23,15 +25,19 @@ pub(super) struct Sorter {
     runs: Vec<Range<u64>>,
 }
 
-impl Default for Sorter {
-    fn default() -> Self {
-        Self::with_capacity(CAPACITY)
-    }
-}
-
 impl Sorter {
-    pub fn with_capacity(capacity: usize) -> Self {
-        Self { capacity, values: Vec::new(), file: None, runs: Vec::new() }
+    /// Creates a sorter that spills to `dir`.
+    pub fn new(dir: &Path) -> Self {
+        Self::with_capacity(dir, CAPACITY)
+    }
+
+    pub fn with_capacity(dir: &Path, capacity: usize) -> Self {
+        Self { dir: dir.to_owned(), capacity, values: Vec::new(), file: None, runs: Vec::new() }
+    }
+
+    /// Returns an empty sorter with the same directory and capacity.
+    pub fn empty(&self) -> Self {
+        Self::with_capacity(&self.dir, self.capacity)
     }
 
     /// Adds a value. After an error, the sorter must be discarded.
@@ -44,7 +50,9 @@ impl Sorter {
     }
 
     fn spill(&mut self) -> io::Result<()> {
-        let file = self.file.take().map_or_else(tempfile::tempfile, Ok)?;
+        // Shards start before the query engine creates the directory.
+        std::fs::create_dir_all(&self.dir)?;
+        let file = self.file.take().map_or_else(|| tempfile::tempfile_in(&self.dir), Ok)?;
         let mut out = BufWriter::with_capacity(1 << 16, self.file.insert(file));
         let start = self.runs.last().map_or(0, |run| run.end);
         self.runs.push(start..start + (self.values.len() * WIDTH) as u64);

@@ -6,11 +6,11 @@ use std::collections::HashSet;
 use proptest::prelude::*;
 
 use super::absent::{entry, unmatched};
-use super::sorter::Sorter;
 use super::*;
 
 fn compare(listed: &[u16], live: &[u16], capacity: usize) -> (Vec<u16>, usize, usize) {
-    let mut hashes = Sorter::with_capacity(capacity);
+    let dir = tempfile::tempdir().unwrap();
+    let mut hashes = Sorter::with_capacity(&dir.path().join("spill"), capacity);
     for (number, key) in std::iter::repeat(0).zip(listed).chain((1..).zip(live)) {
         hashes.push(entry(&key.to_string(), number)).unwrap();
     }
@@ -37,11 +37,12 @@ proptest! {
 
 #[test]
 fn positional_keys_cover_only_the_files_that_were_read() {
-    let mut listing = Listing::new(true);
+    let sorter = Sorter::new(Path::new("unused"));
+    let mut listing = Listing::new(sorter.empty(), true);
     ["b.csv#1", "a#1.csv#1", "b.csv#2"].into_iter().for_each(|key| listing.add(key));
     assert!(listing.covers("b.csv#3") && listing.covers("a#1.csv#2"));
     assert!(!listing.covers("c.csv#1"));
-    assert!(Listing::new(false).covers("c.csv#1"));
+    assert!(Listing::new(sorter, false).covers("c.csv#1"));
 }
 
 #[test]
