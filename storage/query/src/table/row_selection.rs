@@ -1,8 +1,11 @@
-//! Converts a deletion vector to a Parquet row selection.
+//! Converts a deletion vector and a part of a file to a Parquet row selection.
 
 use datafusion::datasource::physical_plan::parquet::{ParquetAccessPlan, RowGroupAccess};
 use parquet::arrow::arrow_reader::{RowSelection, RowSelector};
 use roaring::RoaringTreemap;
+
+/// The usual rows per page. Dividing a page would decode it twice.
+const PAGE_ROWS: u64 = 8_192;
 
 /// Builds an access plan that skips deleted rows, given the row count of each row group. It
 /// also skips the row groups for whose index `is_read` is false.
@@ -22,6 +25,33 @@ pub(crate) fn without_deleted(
         first = end;
     }
     ParquetAccessPlan::new(groups)
+}
+
+/// Builds an access plan for the live rows in the fraction `start / size..end / size` of a file.
+/// Adjacent fractions meet at the same row, which can be inside a row group.
+pub(crate) fn part_of_file(
+    row_groups: &[u64],
+    deleted: &RoaringTreemap,
+    (start, end): (u64, u64),
+    size: u64,
+) -> ParquetAccessPlan {
+    let total = u128::from(row_groups.iter().sum::<u64>());
+    let bounds = [start, end].map(|at| (total * u128::from(at) / u128::from(size.max(1))) as u64);
+    let (mut first, mut parts) = (0, Vec::new());
+    for rows in row_groups {
+        let cut = |row: u64| row.saturating_sub(first).next_multiple_of(PAGE_ROWS).min(*rows);
+        parts.push(cut(bounds[0]) as usize..cut(bounds[1]) as usize);
+        first += *rows;
+    }
+    let mut plan = without_deleted(row_groups, deleted, |group| !parts[group].is_empty());
+    for (group, part) in parts.into_iter().enumerate() {
+        let rows = row_groups[group] as usize;
+        if !part.is_empty() && part.len() < rows {
+            let selection = RowSelection::from_consecutive_ranges(std::iter::once(part), rows);
+            plan.scan_selection(group, selection);
+        }
+    }
+    plan
 }
 
 /// Returns the memory that the row selections of a plan occupy.
@@ -71,8 +101,7 @@ fn group_access(first: u64, end: u64, deleted: &RoaringTreemap) -> RowGroupAcces
 mod tests {
     use super::*;
 
-    fn kept(row_groups: &[u64], deleted: &RoaringTreemap) -> Vec<u64> {
-        let plan = without_deleted(row_groups, deleted, |_| true);
+    fn kept(row_groups: &[u64], plan: &ParquetAccessPlan) -> Vec<u64> {
         let mut out = Vec::new();
         let mut first = 0;
         for (i, rows) in row_groups.iter().enumerate() {
@@ -104,7 +133,28 @@ mod tests {
             let total: u64 = groups.iter().sum();
             let deleted: RoaringTreemap = gone.iter().copied().filter(|r| *r < total).collect();
             let expected: Vec<u64> = (0..total).filter(|r| !deleted.contains(*r)).collect();
-            proptest::prop_assert_eq!(kept(&groups, &deleted), expected);
+            let plan = without_deleted(&groups, &deleted, |_| true);
+            proptest::prop_assert_eq!(kept(&groups, &plan), expected);
+        }
+
+        #[test]
+        fn the_parts_of_a_file_are_even_and_have_each_live_row_once(
+            groups in proptest::collection::vec(1u64..30_000, 1..4),
+            gone in proptest::collection::btree_set(0u64..60_000, 0..20),
+            count in 1u64..7,
+        ) {
+            let total: u64 = groups.iter().sum();
+            let deleted: RoaringTreemap = gone.iter().copied().filter(|r| *r < total).collect();
+            let mut read = Vec::new();
+            for part in 0..count {
+                let rows = kept(&groups, &part_of_file(&groups, &deleted, (part, part + 1), count));
+                proptest::prop_assert!(rows.len() as u64 <= total / count + PAGE_ROWS);
+                read.extend(rows);
+            }
+            for row in &deleted {
+                read.insert(row as usize, row);
+            }
+            proptest::prop_assert!(read.into_iter().eq(0..total));
         }
     }
 }

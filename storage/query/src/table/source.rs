@@ -39,14 +39,17 @@ use object_store::ObjectStore;
 use parquet::file::metadata::ParquetMetaData;
 
 use super::disk_cache::CachingReaders;
-use super::row_selection::{selection_bytes, without_deleted};
+use super::row_selection::{part_of_file, selection_bytes, without_deleted};
 use super::scan::STORE_URL;
 
 /// A session extension that gives every scan all partitions, however small its table is.
 pub(crate) struct SplitScans;
 
-/// Divides files into `count` groups of equal size. A row group belongs to the byte range in which
-/// it starts.
+/// A file extension that makes a byte range select the same fraction of the rows. Otherwise a row
+/// group belongs to the range in which it starts. All ranges of a file must agree on this.
+pub(crate) struct SplitRows;
+
+/// Divides files into `count` groups of byte ranges with equal total size.
 pub(crate) fn split_evenly(groups: &[FileGroup], count: usize) -> Vec<FileGroup> {
     let partitioner =
         FileGroupPartitioner::new().with_target_partitions(count).with_repartition_file_min_size(0);
@@ -131,22 +134,25 @@ impl LakeSource {
         Arc::new(Self { parquet, ..self.clone() })
     }
 
-    /// Expands a vector for the row groups in the file's byte range.
-    async fn live_rows(
-        &self,
-        file: &PartitionedFile,
-        vector: &DeletionVectorRef,
-    ) -> DfResult<ParquetAccessPlan> {
+    /// Selects the rows in the file's byte range that its vector does not delete.
+    async fn live_rows(&self, file: &PartitionedFile) -> DfResult<ParquetAccessPlan> {
         let failed = |e: StorageError| DataFusionError::External(Box::new(e));
-        let deleted = self.deletes.deleted(vector).await.map_err(failed)?;
+        let vector = file.extension::<DeletionVectorRef>();
+        let deleted = match vector {
+            Some(vector) => self.deletes.deleted(vector).await.map_err(failed)?,
+            None => Arc::default(),
+        };
         let footer = read_footer(&self.runtime, file).await?;
         let groups: Vec<u64> =
             footer.row_groups().iter().map(|g| g.num_rows().max(0) as u64).collect();
         let rows: u64 = groups.iter().sum();
-        if deleted.max().is_some_and(|last| last >= rows) {
+        if let Some(vector) = vector.filter(|_| deleted.max().is_some_and(|last| last >= rows)) {
             let why =
                 format!("it deletes rows past the end of its data file, which has {rows} rows");
             return Err(failed(StorageError::corrupt(&vector.path, why)));
+        }
+        if file.extension::<SplitRows>().is_some() {
+            return Ok(part_of_file(&groups, &deleted, file.range(), file.object_meta.size));
         }
         Ok(without_deleted(&groups, &deleted, |group| {
             let column = footer.row_group(group).column(0);
@@ -249,26 +255,29 @@ struct Opener {
 
 impl Morselizer for Opener {
     fn plan_file(&self, file: PartitionedFile) -> DfResult<Box<dyn MorselPlanner>> {
-        match file.extension::<DeletionVectorRef>().cloned() {
-            Some(vector) => Ok(Box::new(Unopened { opener: self.clone(), file, vector })),
-            None => self.parquet.plan_file(file),
+        if file.extension::<DeletionVectorRef>().is_none()
+            && file.extension::<SplitRows>().is_none()
+        {
+            return self.parquet.plan_file(file);
         }
+        Ok(Box::new(Unopened { opener: self.clone(), file }))
     }
 }
 
-/// A file whose deletion vector has not been read yet.
+/// A file whose rows have not been selected yet.
 #[derive(Debug)]
 struct Unopened {
     opener: Opener,
     file: PartitionedFile,
-    vector: DeletionVectorRef,
 }
 
 impl MorselPlanner for Unopened {
     fn plan(self: Box<Self>) -> DfResult<Option<MorselPlan>> {
-        let Self { opener: Opener { source, parquet }, file, vector } = *self;
+        let Self { opener: Opener { source, parquet }, mut file } = *self;
         Ok(Some(MorselPlan::new().with_pending_planner(async move {
-            let live = source.live_rows(&file, &vector).await?;
+            let live = source.live_rows(&file).await?;
+            // The selection replaces the range.
+            file.range = None;
             let memory = MemoryConsumer::new("DeletedRows").register(&source.runtime.memory_pool);
             // Sorts and aggregates fill the pool, so they must spill instead of failing the scan.
             memory.grow(selection_bytes(&live));

@@ -28,7 +28,9 @@ use super::{invalid, Codec, Operator, Plan};
 use crate::distributed::operators::RemoteExec;
 use crate::failure::external;
 use crate::table::scan::STORE_URL;
-use crate::table::source::{as_lake_scan, is_outside, lake_file, split_evenly, LakeSource};
+use crate::table::source::{
+    as_lake_scan, is_outside, lake_file, split_evenly, LakeSource, SplitRows,
+};
 
 /// One task's part of a scan.
 #[derive(Clone, Serialize, Deserialize)]
@@ -77,9 +79,12 @@ impl File {
             let message = "the plan references a file outside its tenant";
             return Err(external(Error::new(ErrorCode::Internal, message)));
         }
-        Ok(lake_file(&self.path, self.size, self.vector)?
-            .with_range(self.range.0 as i64, self.range.1 as i64)
-            .with_partition_values(self.constants.into_iter().map(ScalarValue::from).collect()))
+        let file = lake_file(&self.path, self.size, self.vector)?
+            .with_partition_values(self.constants.into_iter().map(ScalarValue::from).collect());
+        if self.range == (0, self.size) {
+            return Ok(file);
+        }
+        Ok(file.with_range(self.range.0 as i64, self.range.1 as i64).with_extension(SplitRows))
     }
 }
 
