@@ -48,11 +48,16 @@ impl PhysicalOptimizerRule for PushDownKeys {
         }
         let mut estimator = Estimator::default();
         rewrite(plan, |node| {
-            let join = node.downcast_ref::<HashJoinExec>().filter(|j| ignores_unmatched_probes(j));
+            let join = as_hash_join(node).filter(|j| ignores_unmatched_probes(j));
             let Some(join) = join else { return Ok(None) };
             let (mut build, mut probe) = (Arc::clone(&join.left), Arc::clone(&join.right));
             let build_rows = estimator.estimate(&build).rows;
             let words = (build_rows as usize).clamp(WORDS.0, WORDS.1).next_power_of_two();
+            // A bitmap cannot spill, so it must be small next to the join's own memory.
+            let spilling = node.downcast_ref::<SpillingJoinExec>();
+            if spilling.is_some_and(|join| words * size_of::<u64>() > join.limit / 16) {
+                return Ok(None);
+            }
             for [left, right] in key_columns(join) {
                 let keys = SharedKeys::default();
                 let filtered = push(&probe, right, &mut |input, column| {
@@ -70,6 +75,11 @@ impl PhysicalOptimizerRule for PushDownKeys {
             with_new_children_if_necessary(Arc::clone(node), vec![build, probe]).map(Some)
         })
     }
+}
+
+fn as_hash_join(plan: &Plan) -> Option<&HashJoinExec> {
+    let spilling = plan.downcast_ref::<SpillingJoinExec>().map(|spilling| spilling.join.as_ref());
+    plan.downcast_ref::<HashJoinExec>().or(spilling)
 }
 
 /// Returns whether a join reads one build partition, and no unmatched probe row affects its result.
@@ -120,8 +130,7 @@ fn origins(plan: &Plan, column: usize) -> Option<Vec<(usize, usize)>> {
     if plan.fetch().is_some() {
         return None;
     }
-    let spilling = plan.downcast_ref::<SpillingJoinExec>().map(|spilling| spilling.join.as_ref());
-    let column = if let Some(join) = plan.downcast_ref::<HashJoinExec>().or(spilling) {
+    let column = if let Some(join) = as_hash_join(plan) {
         return join_origins(join, join.projection.as_ref().map_or(column, |p| p[column]));
     } else if let Some(projection) = plan.downcast_ref::<ProjectionExec>() {
         index(&projection.expr()[column].expr)?
