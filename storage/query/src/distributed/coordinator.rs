@@ -19,6 +19,7 @@ use super::channels::{Channels, Routes};
 use super::codec::Codec;
 use super::errors::Failure;
 use super::operators::StageExec;
+use super::size::{scanned_rows, ROWS_PER_NODE};
 use super::stages::{self, Staged};
 use super::worker::{Running, Ticket};
 use super::{explain, Plan};
@@ -28,25 +29,10 @@ use crate::joins::push_down_keys;
 use crate::opaque::Opaque;
 use crate::pausing::pausing;
 use crate::session::QuerySession;
-use crate::table::source::{as_lake_scan, SplitScans};
+use crate::table::source::SplitScans;
 
-/// The scanned rows that justify the cost of involving a node.
-const ROWS_PER_NODE: usize = 500_000;
 /// A shuffle opens streams between all pairs of nodes.
 const MAX_NODES: usize = 32;
-
-/// Estimates the rows in the files that a plan reads.
-fn scanned_rows(plan: &Plan) -> usize {
-    let Some((scan, _)) = as_lake_scan(plan) else {
-        return plan.children().into_iter().map(scanned_rows).sum();
-    };
-    scan.statistics()
-        .num_rows
-        .get_value()
-        .copied()
-        .unwrap_or(0)
-        .min(scan.limit.unwrap_or(usize::MAX))
-}
 
 fn count(outcome: &'static str) {
     ::metrics::counter!("lakewright_distributed_queries_total", "outcome" => outcome).increment(1);

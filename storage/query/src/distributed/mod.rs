@@ -11,6 +11,7 @@ mod errors;
 mod explain;
 mod operators;
 mod service;
+mod size;
 mod stages;
 mod worker;
 
@@ -28,6 +29,8 @@ use crate::engine::QueryEngine;
 #[cfg(test)]
 pub(crate) use codec::{reject_plain_scans, Codec};
 pub use service::WorkerService;
+#[cfg(test)]
+pub(crate) use size::scanned_rows;
 
 type Plan = Arc<dyn ExecutionPlan>;
 

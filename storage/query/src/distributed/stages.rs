@@ -38,6 +38,7 @@ use uuid::Uuid;
 
 use super::codec::Codec;
 use super::operators::{partitions, properties, ReceiveExec, ShareExec, StageExec};
+use super::size::{scanned_rows, ROWS_PER_NODE};
 use super::Plan;
 use crate::joins::{JoinKeysExec, Role};
 use crate::table::source::as_lake_scan;
@@ -55,8 +56,8 @@ pub(super) struct Staged {
     pub notes: BTreeSet<String>,
 }
 
-/// Cuts a plan into stages, or fails if no part of it can be spread. Unless `is_forced`, rows that
-/// other nodes would only pass on are read by the coordinator.
+/// Cuts a plan into stages, or fails if no part of it can be spread. Unless `is_forced`, the
+/// coordinator reads its small inputs itself, and also rows that other nodes would only pass on.
 pub(super) fn cut(
     mut plan: Plan,
     codec: Codec,
@@ -283,7 +284,9 @@ impl Cutter {
         };
         Ok(!node.is::<RepartitionExec>()
             && node.exists(|below| Ok(as_lake_scan(below).is_some()))?
-            && (self.is_forced || node.exists(|below| Ok(computes(below.name())))?))
+            && (self.is_forced
+                || scanned_rows(node) >= ROWS_PER_NODE
+                    && node.exists(|below| Ok(computes(below.name())))?))
     }
 
     fn stage(&self, rows: Plan) -> DfResult<Plan> {

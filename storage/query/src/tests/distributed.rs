@@ -18,7 +18,7 @@ use tonic::transport::{Channel, Endpoint, Server};
 
 use super::fixture::{Lake, TenantLake};
 use super::{acme, rows, schema};
-use crate::distributed::{reject_plain_scans, Codec};
+use crate::distributed::{reject_plain_scans, scanned_rows, Codec};
 use crate::execution::physical_plan;
 use crate::table::source::as_lake_scan;
 use crate::{QueryEngine, QueryOptions, QuerySession, SessionRequest, Workers};
@@ -176,6 +176,40 @@ async fn three_nodes_return_the_rows_of_one() {
 }
 
 #[tokio::test]
+async fn nodes_divide_one_row_group() {
+    let mut cluster = Cluster::new().await;
+    let ids = 7_000..47_000_i64;
+    let batch = rows(7_000, 40_000);
+    let file = cluster.lake.add(&mut cluster.tenant, &batch, 40_000, (7_000, 46_999)).await;
+    let whole = cluster.session("always");
+    cluster.lake.delete(&mut cluster.tenant, &file, (0..40_000).step_by(7), 1).await;
+    let live: i64 = ids.clone().filter(|id| id % 7 != 0).sum();
+    for (session, sum) in [(whole, ids.sum::<i64>()), (cluster.session("always"), live)] {
+        let sql = "SELECT sum(id) FROM opportunity WHERE id >= 7000";
+        let plan = answer(&session, &format!("EXPLAIN ANALYZE {sql}")).await.unwrap();
+        assert!(plan.contains("runs on 3 nodes"), "{plan}");
+        assert_eq!(answer(&session, sql).await.unwrap(), sum.to_string());
+    }
+}
+
+#[tokio::test]
+async fn a_scan_that_one_node_can_skip_does_not_count() {
+    let cluster = Cluster::new().await;
+    let session = cluster.session("auto");
+    for (sql, counts) in [
+        ("SELECT id, title FROM opportunity ORDER BY id DESC LIMIT 5", false),
+        ("SELECT id, title FROM opportunity ORDER BY id DESC", true),
+        ("SELECT title, sum(id) FROM opportunity GROUP BY 1 ORDER BY 1 LIMIT 5", true),
+        ("SELECT title FROM (VALUES (8)) v (id) JOIN opportunity USING (id)", false),
+        ("SELECT a.title FROM opportunity a JOIN opportunity b USING (id)", true),
+    ] {
+        let planned = session.plan(sql).await.unwrap();
+        let plan = physical_plan(planned.optimized(&session.state).unwrap(), &session.state).await;
+        assert_eq!(scanned_rows(&plan.unwrap()) > 0, counts, "{sql}");
+    }
+}
+
+#[tokio::test]
 async fn a_retry_reads_the_same_snapshot() {
     let mut cluster = Cluster::new().await;
     let before = cluster.session("always");
@@ -268,6 +302,18 @@ async fn a_worker_rejects_another_tenants_file() {
     let plain: Arc<dyn ExecutionPlan> = DataSourceExec::from_data_source(plain);
     assert!(codec(&owner).seal(&plain, Vec::new()).is_err());
     assert!(reject_plain_scans(&plain).is_err());
+}
+
+#[tokio::test]
+async fn join_keys_filter_a_scan_on_one_core() {
+    let lake = Lake::with(QueryOptions { partitions: 1, ..QueryOptions::default() }).await;
+    let mut tenant = lake.tenant("acme", schema()).await;
+    lake.add(&mut tenant, &rows(0, 6_000), 500, (0, 5_999)).await;
+    let session = lake.engine.session(tenant.id, None).unwrap();
+    let sql = "SELECT title FROM (VALUES (8), (9)) v (id) JOIN opportunity USING (id)";
+    let plan = answer(&session, &format!("EXPLAIN {sql}")).await.unwrap();
+    assert!(plan.contains("KeyFilterExec"), "{plan}");
+    assert_eq!(answer(&session, sql).await.unwrap(), "t8\nt9");
 }
 
 #[tokio::test]
