@@ -112,7 +112,7 @@ impl Unnest {
                 let before = input.schema().columns();
                 let mut input = Arc::unwrap_or_clone(input);
                 let window_expr =
-                    self.embed_all(window_expr, &mut input, &schema.columns()[before.len()..])?;
+                    self.embed_calls(window_expr, &mut input, &schema.columns()[before.len()..])?;
                 let window = LogicalPlan::Window(Window::try_new(window_expr, Arc::new(input))?);
                 select_columns(window, &schema.columns())
             }
@@ -193,6 +193,32 @@ impl Unnest {
                 false => expr,
             };
             embedded.push(expr);
+        }
+        Ok(embedded)
+    }
+
+    /// Like [`Self::embed_all`], but equal subqueries share a column, because the calls of one
+    /// window must keep equal sort keys.
+    fn embed_calls(
+        &mut self,
+        calls: Vec<Expr>,
+        input: &mut LogicalPlan,
+        columns: &[Column],
+    ) -> DfResult<Vec<Expr>> {
+        let (mut known, mut embedded) = (Vec::<(Expr, Expr)>::new(), Vec::new());
+        for (call, column) in calls.into_iter().zip(columns) {
+            let call = call.transform_down(|part| {
+                if !plans::is_subquery(&part) {
+                    return Ok(Transformed::no(part));
+                }
+                let value = match known.iter().find(|(subquery, _)| *subquery == part) {
+                    Some((_, value)) => value.clone(),
+                    None => self.embed(part.clone(), input)?,
+                };
+                known.push((part, value.clone()));
+                Ok(Transformed::new(value, true, TreeNodeRecursion::Jump))
+            })?;
+            embedded.push(if call.transformed { named(call.data, column) } else { call.data });
         }
         Ok(embedded)
     }

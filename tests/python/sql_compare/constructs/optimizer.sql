@@ -76,3 +76,9 @@ SELECT sale_id FROM sale ORDER BY CASE WHEN qty IN (SELECT minutes FROM visit) T
 SELECT sale_id, rank() OVER (ORDER BY CASE WHEN qty + 1 > $n THEN status END) FROM sale;
 SELECT name, (SELECT visit_id FROM visit ORDER BY abs(minutes - c.customer_id) $direction, 1 LIMIT 1) FROM customer c;
 SELECT count(power(CASE WHEN random() > 2 THEN 1 END, 0)), count(log(qty + 2, qty + 2)) FROM sale;
+-- Conditions that are tested with a null join key.
+SELECT count(*) FROM sale a LEFT JOIN sale b ON a.due = b.due AND a.due + interval '10 hours' IS NOT NULL;
+SELECT count(*) FROM sale a $join sale b ON a.due = b.due WHERE date_trunc('month', b.due) IS NOT NULL;
+-- Calls that share a sort key.
+SELECT sale_id, rank() OVER w, count(*) OVER w FROM sale
+  WINDOW w AS (PARTITION BY status ORDER BY (SELECT max(c.customer_id) FROM customer c WHERE c.vip = paid));

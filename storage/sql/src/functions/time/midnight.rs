@@ -60,6 +60,8 @@ impl ScalarUDFImpl for Midnight {
             return exec_err!("function `midnight` requires a date");
         };
         let times = |days: &ArrayRef| -> Result<ArrayRef, ArrowError> {
+            // The optimizer tests conditions with an untyped NULL.
+            let days = cast(days, &DataType::Date32)?;
             let days: &PrimitiveArray<Date32Type> = days.as_primitive();
             let time = |day: i32| {
                 let overflow = || {
