@@ -40,12 +40,6 @@ def cluster(tmp_path_factory: pytest.TempPathFactory, data: Dataset) -> Iterator
 
 
 @pytest.fixture
-def forced(cluster: Cluster) -> Iterator[Session]:
-    with Session(cluster.nodes[0], cluster.token, "always") as session:
-        yield session
-
-
-@pytest.fixture
 def local(cluster: Cluster) -> Iterator[Session]:
     with Session(cluster.nodes[0], cluster.token, "never") as session:
         yield session

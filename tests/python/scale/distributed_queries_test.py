@@ -28,12 +28,6 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
         yield cluster
 
 
-@pytest.fixture
-def forced(cluster: Cluster) -> Iterator[Session]:
-    with Session(cluster.nodes[0], cluster.token, "always") as session:
-        yield session
-
-
 def test_workers_skip_deleted_rows(cluster: Cluster, forced: Session) -> None:
     assert forced.rows("SELECT sum(deleted_rows) FROM system.files")[0][0] > 0
     with on_every_node(cluster):
