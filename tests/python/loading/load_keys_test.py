@@ -14,6 +14,13 @@ def test_a_reference_is_not_a_key(loader: Loader) -> None:
     assert loader.values("rides") == [1, 3, 5]
 
 
+def test_a_tab_separated_line_with_an_open_quote_is_examined(loader: Loader) -> None:
+    lines = ["id\tnote\tn", *(f'K{n}\t"a ""b"" c"\t{n}' for n in range(20))]
+    lines += ['K3\t"open\t20', "K21\tx\t21", "K22\tx\t22"]
+    assert loader.load("quoted.tsv", " / ".join(lines))["key"] == []
+    assert loader.values("quoted") == list(range(23))
+
+
 def test_a_guessed_key_must_hold_in_later_files(loader: Loader) -> None:
     assert loader.load("tickets.csv", "ticket_id,n / T1,1 / T2,2")["key"] == ["ticket_id"]
     later = "ticket_id,n / T1,3 / T1,4"

@@ -51,13 +51,13 @@ impl Inference {
     /// Examines a batch.
     pub fn take(&mut self, batch: &RawBatch) {
         let sample = &mut self.sample;
-        self.columns.take(batch, |_, column, text| sample.take(column, text));
+        self.columns.take(batch, &mut |_, column, text| sample.take(column, text));
     }
 
     /// Examines a batch for types only. `each` receives the record number, column and text of every
     /// value, so that the caller can verify a key.
-    pub fn take_with(&mut self, batch: &RawBatch, each: impl FnMut(u64, usize, &str)) {
-        self.columns.take(batch, each);
+    pub fn take_with(&mut self, batch: &RawBatch, mut each: impl FnMut(u64, usize, &str)) {
+        self.columns.take(batch, &mut each);
     }
 
     /// Examines rows whose schema [`is_flat`], and passes the values of the `wanted` columns to
@@ -69,9 +69,9 @@ impl Inference {
         &mut self,
         rows: &RecordBatch,
         wanted: impl Fn(usize) -> bool,
-        each: impl FnMut(u64, usize, &str),
+        mut each: impl FnMut(u64, usize, &str),
     ) -> Result<(), ArrowError> {
-        self.columns.take_rows(rows, wanted, each)
+        self.columns.take_rows(rows, &wanted, &mut each)
     }
 
     /// Returns the number of records examined.

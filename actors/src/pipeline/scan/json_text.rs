@@ -135,6 +135,23 @@ fn write_record(
     write_csv(text, dialect, header, out)
 }
 
+/// Splits a line of a table that has this many `columns`. Inference must see the same cells.
+pub(crate) fn split_line<'a>(
+    line: &'a str,
+    dialect: Dialect,
+    columns: usize,
+    cells: &mut Vec<csv::Cell<'a>>,
+) -> Result<(), &'static str> {
+    let line = line.trim_end_matches(['\r', '\n']);
+    let Err(why) = csv::cells(line, dialect, cells) else { return Ok(()) };
+    // Tab-separated files often contain literal quotes.
+    let plain = Dialect { quotes: csv::Quotes::Text, ..dialect };
+    let is_plain = dialect.delimiter == b'\t'
+        && csv::cells(line, plain, cells).is_ok()
+        && cells.len() == columns;
+    is_plain.then_some(()).ok_or(why)
+}
+
 /// Splits a CSV line into at most as many cells as there are `names`.
 pub(super) fn csv_cells<'a>(
     line: &'a str,
@@ -142,18 +159,8 @@ pub(super) fn csv_cells<'a>(
     names: &[String],
     cells: &mut Vec<csv::Cell<'a>>,
 ) -> Result<(), Reject> {
-    let line = line.trim_end_matches(['\r', '\n']);
-    if let Err(why) = csv::cells(line, dialect, cells) {
-        // Tab-separated files often contain literal quotes.
-        let plain = Dialect { quotes: csv::Quotes::Text, ..dialect };
-        let is_plain = dialect.delimiter == b'\t'
-            && csv::cells(line, plain, cells).is_ok()
-            && cells.len() == names.len();
-        if !is_plain {
-            return Err(Reject::new(Reason::Parse, why));
-        }
-    }
     let columns = names.len();
+    split_line(line, dialect, columns, cells).map_err(|why| Reject::new(Reason::Parse, why))?;
     while cells.len() > columns && cells.last().is_some_and(csv::Cell::is_empty) {
         cells.pop();
     }
@@ -171,7 +178,8 @@ pub(super) fn csv_cells<'a>(
 }
 
 /// Returns a cell's text, or `None` if it stands for null.
-pub(super) fn csv_value<'a>(cell: &'a csv::Cell<'_>) -> Option<&'a str> {
+#[inline]
+pub(crate) fn csv_value<'a>(cell: &'a csv::Cell<'_>) -> Option<&'a str> {
     (!cell.is_empty() && (cell.quoted || !csv::is_null_word(&cell.text))).then_some(&*cell.text)
 }
 

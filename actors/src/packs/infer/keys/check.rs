@@ -4,6 +4,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write as _};
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 
+use lakewright_connector::csv::trim;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// The number of records that are sorted in memory.
@@ -32,8 +33,8 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    fn count(&mut self, entries: &mut [Entry]) {
-        entries.sort_unstable();
+    /// Counts the repeats among sorted entries.
+    fn count(&mut self, entries: &[Entry]) {
         for pair in entries.windows(2).filter(|pair| pair[0] >> 64 == pair[1] >> 64) {
             if pair[0] >> 32 == pair[1] >> 32 {
                 self.repeated += 1;
@@ -57,7 +58,9 @@ struct Record {
 /// Collects the keys of records.
 #[derive(Default)]
 pub struct KeyCheck {
-    columns: Vec<usize>,
+    /// Whether each column, up to the last one of the key, belongs to the key.
+    in_key: Vec<bool>,
+    parts: usize,
     compares_content: bool,
     pub(super) run_records: usize,
     file: u32,
@@ -73,8 +76,10 @@ pub struct KeyCheck {
 impl KeyCheck {
     /// Creates a check of these columns over a number of files.
     pub fn new(columns: &[usize], files: usize) -> Self {
+        let end = columns.iter().max().map_or(0, |last| last + 1);
         Self {
-            columns: columns.to_vec(),
+            in_key: (0..end).map(|at| columns.contains(&at)).collect(),
+            parts: columns.len(),
             compares_content: files > 1 && !columns.is_empty(),
             run_records: RUN_RECORDS,
             evidence: Evidence { is_row_number: columns.len() == 1, ..Evidence::default() },
@@ -85,12 +90,12 @@ impl KeyCheck {
     /// Returns whether the check needs the values of a column.
     #[inline]
     pub fn reads(&self, column: usize) -> bool {
-        self.compares_content || self.columns.contains(&column)
+        self.compares_content || self.in_key.get(column) == Some(&true)
     }
 
     /// Examines a value.
     pub fn take(&mut self, record: u64, column: usize, text: &str) {
-        let is_key = self.columns.contains(&column);
+        let is_key = self.in_key.get(column) == Some(&true);
         if !is_key && !self.compares_content {
             return;
         }
@@ -99,7 +104,7 @@ impl KeyCheck {
             self.record.number = record;
         }
         // The merge ignores spaces around a key. Sums do not depend on the order of the columns.
-        let text = text.trim();
+        let text = trim(text);
         let hash = xxh3_64_with_seed(text.as_bytes(), column as u64);
         self.record.content = self.record.content.wrapping_add(hash);
         if is_key && !text.is_empty() {
@@ -113,7 +118,7 @@ impl KeyCheck {
 
     fn end_record(&mut self) {
         let Record { key, parts, content, .. } = std::mem::take(&mut self.record);
-        if parts > 0 && parts == self.columns.len() {
+        if parts > 0 && parts == self.parts {
             self.evidence.complete += 1;
             let rest = (u64::from(self.file) << 32) | (content >> 32);
             self.entries.push((Entry::from(key) << 64) | Entry::from(rest));
@@ -140,7 +145,7 @@ impl KeyCheck {
 
     fn write_run(&mut self) -> io::Result<()> {
         let file = self.spill.take().map_or_else(temporary_file, Ok)?;
-        let mut out = BufWriter::new(self.spill.insert(file));
+        let mut out = BufWriter::with_capacity(1 << 18, self.spill.insert(file));
         self.entries.sort_unstable();
         self.entries.iter().try_for_each(|entry| out.write_all(&entry.to_le_bytes()))?;
         out.flush()?;
@@ -163,7 +168,8 @@ impl KeyCheck {
             self.write_run()?;
         }
         let Some(file) = &self.spill else {
-            self.evidence.count(&mut self.entries);
+            self.entries.sort_unstable();
+            self.evidence.count(&self.entries);
             return Ok(self.evidence);
         };
         for range in 0..RANGES {
@@ -179,7 +185,9 @@ impl KeyCheck {
                     }
                 }
             }
-            self.evidence.count(&mut self.entries);
+            // The stable sort only has to merge the runs.
+            self.entries.sort();
+            self.evidence.count(&self.entries);
         }
         Ok(self.evidence)
     }

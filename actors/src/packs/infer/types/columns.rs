@@ -6,7 +6,6 @@ use std::sync::Arc;
 use arrow::json::writer::EncoderOptions;
 use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;
-use lakewright_connector::csv::{cells, is_null_word};
 use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{python, DeclaredColumn, PayloadFormat, RawBatch, METADATA_MEMBER};
 use serde_json::value::RawValue;
@@ -18,6 +17,7 @@ use super::guess::{guess, Guess};
 use super::kind::Kind;
 use super::rows::{with_all_digits, Values};
 use crate::packs::infer::names::{column_name, distinct};
+use crate::pipeline::scan::json_text::{csv_value, split_line};
 
 /// The maximum number of columns. Further ones are stored in `_extra`.
 pub const COLUMNS: usize = 2_000;
@@ -49,33 +49,33 @@ impl Columns {
     }
 
     /// Examines a batch, and passes the record number, column and text of each value to `each`.
-    pub fn take(&mut self, batch: &RawBatch, mut each: impl FnMut(u64, usize, &str)) {
+    /// A generic loop would be compiled in the command line's crate, which is optimised for size.
+    pub fn take(&mut self, batch: &RawBatch, each: &mut dyn FnMut(u64, usize, &str)) {
         let before: Vec<u64> = self.columns.iter().map(|column| column.values).collect();
         if let (PayloadFormat::Csv(dialect), Some(header)) = (batch.format, &batch.csv_header) {
             let places: Vec<_> = header.iter().map(|name| self.place(name)).collect();
             let mut found = Vec::with_capacity(places.len());
             for line in batch.payload.iter().flatten() {
                 let Ok(line) = simdutf8::basic::from_utf8(line) else { continue };
-                if cells(line, dialect, &mut found).is_err() {
+                if split_line(line, dialect, places.len(), &mut found).is_err() {
                     continue;
                 }
                 // The pipeline rejects such a line, so its shifted cells must not affect the types.
                 let is_malformed = found.iter().skip(places.len()).any(|cell| !cell.is_empty())
                     || found.len() == 1 && places.len() > 1;
                 for (place, cell) in places.iter().zip(&found) {
-                    let is_null = cell.is_empty() || !cell.quoted && is_null_word(&cell.text);
-                    let Some(at) = place.filter(|_| !is_null) else { continue };
+                    let Some((at, text)) = place.zip(csv_value(cell)) else { continue };
                     if !is_malformed {
-                        self.columns[at].take_cell(&cell.text);
+                        self.columns[at].take_cell(text);
                     }
-                    each(self.records, at, &cell.text);
+                    each(self.records, at, text);
                 }
                 self.records += 1;
             }
         } else {
             let is_sheet = batch.format == PayloadFormat::SheetJson;
             for record in batch.payload.iter().flatten() {
-                Members::of(record, |members| self.take_members(&members, is_sheet, &mut each));
+                Members::of(record, |members| self.take_members(&members, is_sheet, each));
             }
         }
         let declared = self.add_declared(&batch.columns);
@@ -89,8 +89,8 @@ impl Columns {
     pub fn take_rows(
         &mut self,
         rows: &RecordBatch,
-        wanted: impl Fn(usize) -> bool,
-        mut each: impl FnMut(u64, usize, &str),
+        wanted: &dyn Fn(usize) -> bool,
+        each: &mut dyn FnMut(u64, usize, &str),
     ) -> Result<(), ArrowError> {
         let options = EncoderOptions::default();
         let columns: Vec<_> = rows.columns().iter().map(with_all_digits).collect();
@@ -119,7 +119,7 @@ impl Columns {
         &mut self,
         members: &Members<'_>,
         is_sheet: bool,
-        each: &mut impl FnMut(u64, usize, &str),
+        each: &mut dyn FnMut(u64, usize, &str),
     ) {
         for (name, value) in members.0.iter().filter(|(name, _)| name != METADATA_MEMBER) {
             let Some(at) = self.place(name) else { continue };
