@@ -16,6 +16,7 @@ use lakewright_proto::RecordOperation;
 use lakewright_storage::parquet::view_schema;
 use lakewright_storage::table::schemas;
 
+use super::values::repeated::repeated;
 use super::Context;
 
 /// The payload format of an erased record's stub.
@@ -98,7 +99,7 @@ pub fn from_source(batch: &RawBatch, shard: u64, first_offset: u64, ingested_at:
         offsets: Int64Array::from_iter_values((0..total as i64).map(|i| first_offset as i64 + i)),
         ingested_at: TimestampMicrosecondArray::from_value(ingested_at, total).with_timezone("UTC"),
         payload: batch.payload.clone(),
-        format: StringArray::new_repeated(&plain, total),
+        format: repeated(&plain, total),
         location: batch.location.clone(),
         keys: batch.key.clone(),
         versions: batch.version.clone(),
@@ -232,7 +233,7 @@ pub fn from_rows(batch: &RecordBatch) -> Result<Input, ArrowError> {
 /// Converts pipeline input to Bronze rows.
 pub fn to_rows(input: &Input, context: &Context) -> Result<RecordBatch, ArrowError> {
     let n = input.payload.len();
-    let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
+    let same = |text: &str| -> ArrayRef { Arc::new(repeated(text, n)) };
     let optional = |a: Option<&StringArray>| -> ArrayRef {
         Arc::new(a.cloned().unwrap_or_else(|| StringArray::new_null(n)))
     };

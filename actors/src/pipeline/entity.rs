@@ -24,6 +24,7 @@ use super::bronze::csv_of;
 use super::scan::json_columns;
 use super::scan::layout::Layout;
 use super::scan::{Capture, Mismatch};
+use super::values::repeated::repeated;
 use super::values::unnamed_fields::Extra;
 use super::values::{content_hash, extract, money, parse, typed};
 use super::verdict::reject::{Reason, Reject};
@@ -233,10 +234,10 @@ pub fn check(
     let n = picks.len();
     let scope_column = match &scopes {
         Some(_) => StringArray::from_iter_values(picks.values().iter().map(|p| scope(*p as usize))),
-        None => StringArray::new_repeated(&context.key_scope, n),
+        None => repeated(&context.key_scope, n),
     };
     let extras = extras(&mut extra.lock(), r, picks.values());
-    let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
+    let same = |text: &str| -> ArrayRef { Arc::new(repeated(text, n)) };
     let flags_field = schema.field_with_name("_flags")?;
     let DataType::List(item) = flags_field.data_type() else {
         return Err(ArrowError::SchemaError("_flags is not a list".into()));
@@ -400,7 +401,7 @@ fn columns(
             }
             FieldSource::Tenant => {
                 let tenant = context.tenant.to_string();
-                Arc::new(StringArray::new_repeated(tenant.as_str(), len))
+                Arc::new(repeated(tenant.as_str(), len))
             }
             FieldSource::Payload => Arc::new(r.json.clone()),
             FieldSource::Path(path, _) if def.kind == FieldType::Json => {

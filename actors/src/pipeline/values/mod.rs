@@ -6,5 +6,6 @@ pub mod floats;
 pub mod lenient;
 pub mod money;
 pub mod parse;
+pub mod repeated;
 pub mod typed;
 pub mod unnamed_fields;

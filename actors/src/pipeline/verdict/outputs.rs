@@ -6,13 +6,14 @@ use arrow::compute::filter_record_batch;
 use arrow_array::builder::{
     BinaryBuilder, Int64Builder, StringBuilder, TimestampMicrosecondBuilder,
 };
-use arrow_array::{ArrayRef, BooleanArray, Int64Array, RecordBatch, StringArray};
+use arrow_array::{ArrayRef, BooleanArray, Int64Array, RecordBatch};
 use arrow_buffer::BooleanBuffer;
 use arrow_schema::{ArrowError, DataType};
 use lakewright_storage::table::schemas;
 
 use super::reject::Reject;
 use crate::pipeline::entity::ValidatedBatch;
+use crate::pipeline::values::repeated::repeated;
 use crate::pipeline::Context;
 
 /// The addresses and validation context of a batch.
@@ -41,7 +42,7 @@ pub fn quality(
         Ok(DataType::List(item)) => Ok(item),
         _ => Err(ArrowError::SchemaError(format!("{name} is not a list"))),
     };
-    let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
+    let same = |text: &str| -> ArrayRef { Arc::new(repeated(text, n)) };
     let valid = BooleanBuffer::collect_bool(n, |row| !checked.state.failed.has(row));
     let columns: Vec<ArrayRef> = vec![
         same(&place.context.tenant.to_string()),
@@ -123,7 +124,7 @@ impl DeadLetters {
     pub fn finish(mut self, place: &BatchOrigin<'_>) -> Result<RecordBatch, ArrowError> {
         let offsets = self.offset.finish();
         let n = offsets.len();
-        let same = |text: &str| -> ArrayRef { Arc::new(StringArray::new_repeated(text, n)) };
+        let same = |text: &str| -> ArrayRef { Arc::new(repeated(text, n)) };
         let columns: Vec<ArrayRef> = vec![
             same(&place.context.tenant.to_string()),
             same(&place.context.connector.to_string()),
