@@ -67,7 +67,7 @@ pub fn cells<'a>(
             out.push(Cell { text: cell, quoted: true });
             end
         } else {
-            let end = memchr(dialect.delimiter, &bytes[at..]).map_or(bytes.len(), |n| at + n);
+            let end = find(dialect.delimiter, &bytes[at..]).map_or(bytes.len(), |n| at + n);
             out.push(Cell { text: trim(&record[at..end]).into(), quoted: false });
             end
         };
@@ -78,11 +78,25 @@ pub fn cells<'a>(
     }
 }
 
+/// Equals [`memchr()`], whose call costs more than searching a short cell.
+fn find(byte: u8, bytes: &[u8]) -> Option<usize> {
+    const ONES: u128 = u128::from_le_bytes([1; 16]);
+    let Some((head, rest)) = bytes.split_first_chunk::<16>() else {
+        return bytes.iter().position(|other| *other == byte);
+    };
+    let word = u128::from_le_bytes(*head) ^ u128::from_le_bytes([byte; 16]);
+    // The lowest bit that remains is in the first zero byte.
+    match word.wrapping_sub(ONES) & !word & (ONES << 7) {
+        0 => memchr(byte, rest).map(|at| head.len() + at),
+        zeros => Some(zeros.trailing_zeros() as usize / 8),
+    }
+}
+
 /// Equals [`str::trim`], but decodes no characters if both ends are visible ASCII.
 #[inline]
 pub fn trim(text: &str) -> &str {
     match text.as_bytes() {
-        [b'!'..=b'~', .., b'!'..=b'~'] => text,
+        [] | [b'!'..=b'~'] | [b'!'..=b'~', .., b'!'..=b'~'] => text,
         _ => text.trim(),
     }
 }
@@ -177,6 +191,18 @@ mod tests {
         assert_eq!(comma("\" a \",b"), [" a ", "b"], "text within quotes keeps its spaces");
         assert_eq!(comma("\"a\nb\",c"), ["a\nb", "c"]);
         assert_eq!(comma("\"C:\\\",b"), [r"C:\", "b"]);
+    }
+
+    #[test]
+    fn the_first_delimiter_is_found_among_any_bytes() {
+        for other in 0..=u8::MAX {
+            for at in 0..20 {
+                let bytes = [vec![other; at], vec![b','; 2], vec![other; 16]].concat();
+                for part in [&bytes[..at], &bytes[..=at], &bytes[..]] {
+                    assert_eq!(find(b',', part), memchr(b',', part), "{part:?}");
+                }
+            }
+        }
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! Builds record batches as zero-copy views into the fetched buffers.
 
+use std::fmt::Write as _;
+
 use arrow_array::builder::{BinaryViewBuilder, StringBuilder};
 use arrow_buffer::Buffer;
 use lakewright_connector::{OversizeRecord, PayloadFormat, RawBatch, SourceError, SourceNotice};
@@ -85,20 +87,16 @@ impl BatchBuilder {
         let internal =
             |e: String| SourceError::Fatal(format!("cannot build a batch from {label}: {e}"));
         let id = self.payload.append_block(Buffer::from_vec(block));
-        let (mut location, mut key) = (label.to_owned(), format!("{}#", self.next.0));
+        let mut location = Numbered::new(label.to_owned());
+        let mut key = Numbered::new(format!("{}#", self.next.0));
         for s in spans {
             let u32s = u32::try_from(s.at).ok().zip(u32::try_from(s.len).ok());
             let (at, len) = u32s.ok_or_else(|| internal("block exceeds 4 GiB".to_owned()))?;
             self.payload.try_append_view(id, at, len).map_err(|e| internal(e.to_string()))?;
-            location.truncate(label.len());
-            push_number(&mut location, s.place);
-            location.push_str(suffix);
-            self.location.append_value(&location);
+            self.location.append_value(location.with(s.place, suffix));
             self.next.1 += 1;
             if let Some(keys) = &mut self.keys {
-                key.truncate(self.next.0.len() + 1);
-                push_number(&mut key, self.next.1);
-                keys.append_value(&key);
+                keys.append_value(key.with(self.next.1, ""));
             }
             self.bytes += s.len;
         }
@@ -128,12 +126,37 @@ impl BatchBuilder {
     }
 }
 
-/// Appends a number in decimal, without the overhead of `write!`.
-fn push_number(out: &mut String, number: u64) {
-    if number >= 10 {
-        push_number(out, number / 10);
+/// Writes numbers after a prefix. Successive ones usually differ only in their last four digits.
+struct Numbered {
+    text: String,
+    /// Where the previous number starts and ends in `text`.
+    start: usize,
+    end: usize,
+    /// The previous number without its last four digits.
+    high: u64,
+}
+
+impl Numbered {
+    fn new(prefix: String) -> Self {
+        Self { start: prefix.len(), end: prefix.len(), high: 0, text: prefix }
     }
-    out.push(char::from(b'0' + (number % 10) as u8));
+
+    fn with(&mut self, number: u64, suffix: &str) -> &str {
+        let (high, low) = (number / 10_000, (number % 10_000) as u16);
+        if high > 0 && high == self.high {
+            self.text.truncate(self.end - 4);
+            for digit in [low / 1_000, low / 100 % 10, low / 10 % 10, low % 10] {
+                self.text.push(char::from(b'0' + digit as u8));
+            }
+        } else {
+            self.text.truncate(self.start);
+            // Writing to a string cannot fail.
+            let _ = write!(self.text, "{number}");
+            (self.high, self.end) = (high, self.text.len());
+        }
+        self.text.push_str(suffix);
+        &self.text
+    }
 }
 
 /// Computes the length, hash and prefix of an oversize record incrementally.
@@ -202,5 +225,18 @@ impl Oversize {
     /// Bytes so far.
     pub fn length(&self) -> u64 {
         self.length
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Numbered;
+
+    #[test]
+    fn numbers_do_not_depend_on_earlier_ones() {
+        let mut text = Numbered::new("é@".to_owned());
+        for number in (0..120_000).step_by(97).chain([u64::MAX, u64::MAX - 1, 7, 10_001, 10_000]) {
+            assert_eq!(text.with(number, "#v"), format!("é@{number}#v"));
+        }
     }
 }

@@ -51,6 +51,30 @@ impl CellsBuilder {
         }
     }
 
+    /// Appends a value that is already decoded. `encoded` is its length as JSON.
+    fn push_decoded(&mut self, column: usize, cell: &[u8], encoded: usize) {
+        let Some((_, cells)) = self.columns.get_mut(column) else { return };
+        self.bytes += encoded + size_of::<i32>();
+        match self.bytes > MAX_BYTES {
+            true => self.abandon(),
+            false => cells.append_value(cell),
+        }
+    }
+
+    /// Writes a text that [`is_plain`] as JSON, and appends it to a column.
+    pub fn write_plain(&mut self, column: usize, text: &str, out: &mut Vec<u8>) {
+        out.push(b'"');
+        out.extend_from_slice(text.as_bytes());
+        out.push(b'"');
+        self.push_decoded(column, text.as_bytes(), text.len() + 2);
+    }
+
+    /// Writes a text that [`is_number`] as JSON, and appends it to a column.
+    pub fn write_number(&mut self, column: usize, text: &str, out: &mut Vec<u8>) {
+        out.extend_from_slice(text.as_bytes());
+        self.push_decoded(column, text.as_bytes(), text.len());
+    }
+
     /// Collects the cells of `rows` and returns the rows as JSON lines with explicit nulls.
     pub fn render(
         &mut self,
@@ -65,17 +89,22 @@ impl CellsBuilder {
         for (field, column) in fields.iter().zip(&columns) {
             let comma = if members.is_empty() { "" } else { "," };
             let key = format!("{comma}{}:", serde_json::Value::from(field.name().as_str()));
-            members.push((key, make_encoder(field, column.as_ref(), &options)?));
+            let plain = column.as_string_opt::<i32>().filter(|all| is_plain(all.value_data()));
+            members.push((key, plain, make_encoder(field, column.as_ref(), &options)?));
         }
         let mut out = Vec::new();
         for row in 0..rows.num_rows() {
             out.push(b'{');
-            for (column, (key, encoder)) in members.iter_mut().enumerate() {
+            for (column, (key, plain, encoder)) in members.iter_mut().enumerate() {
                 out.extend_from_slice(key.as_bytes());
                 let start = out.len();
-                match encoder.is_null(row) {
-                    true => out.extend_from_slice(b"null"),
-                    false => encoder.encode(row, &mut out),
+                match plain {
+                    _ if encoder.is_null(row) => out.extend_from_slice(b"null"),
+                    Some(texts) => {
+                        self.write_plain(column, texts.value(row), &mut out);
+                        continue;
+                    }
+                    None => encoder.encode(row, &mut out),
                 }
                 self.push(column, &out[start..]);
             }
@@ -111,18 +140,43 @@ fn widen(column: &ArrayRef) -> ArrayRef {
     }
 }
 
+/// Returns whether JSON needs no escapes for a text.
+pub fn is_plain(text: &[u8]) -> bool {
+    // Without an early exit, the loop is vectorised.
+    !text.iter().fold(false, |found, b| found | (*b < b' ') | (*b == b'"') | (*b == b'\\'))
+}
+
 /// Returns whether the bytes are a JSON number without surrounding whitespace.
-fn is_number(json: &[u8]) -> bool {
+pub fn is_number(json: &[u8]) -> bool {
     let whole = json.iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let is_plain = match &json[whole..] {
+    let is_simple = match &json[whole..] {
         [b'.', places @ ..] => !places.is_empty() && places.iter().all(u8::is_ascii_digit),
         rest => rest.is_empty(),
     };
     match json {
-        [b'1'..=b'9', ..] | [b'0'] | [b'0', b'.', ..] if is_plain => true,
+        [b'1'..=b'9', ..] | [b'0'] | [b'0', b'.', ..] if is_simple => true,
         [b'-' | b'0'..=b'9', .., b'0'..=b'9'] => {
             serde_json::from_slice::<serde::de::IgnoredAny>(json).is_ok()
         }
         _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn texts_are_escaped_like_any_json_string() -> Result<(), ArrowError> {
+        for letter in ('\0'..='é').chain(['\u{2028}']) {
+            let text = format!("a{letter}");
+            let column: ArrayRef = Arc::new(StringArray::from(vec![Some(text.as_str()), None]));
+            let rows = RecordBatch::try_from_iter([("v", column)])?;
+            let mut cells = CellsBuilder::default();
+            let expected = format!("{}\n{{\"v\":null}}\n", serde_json::json!({ "v": text }));
+            assert_eq!(cells.render(&rows, EncoderOptions::default())?, expected.as_bytes());
+            assert_eq!(cells.finish(2), Some(rows));
+        }
+        Ok(())
     }
 }

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use arrow_array::builder::StringBuilder;
 use arrow_array::Int64Array;
+use lakewright_connector::csv::trim;
 use lakewright_connector::{RawBatch, SourceError};
 use lakewright_proto::{RecordOperation, SourcePosition};
 use serde::de::IgnoredAny;
@@ -11,6 +12,7 @@ use tokio_postgres::types::Type;
 
 use super::table::Column;
 use crate::common::batch::{BatchBuilder, Oversize, Span};
+use crate::common::cells::{is_number, is_plain, CellsBuilder};
 
 /// Types whose text output is valid JSON, except for `NaN` and `Infinity`.
 const AS_JSON: [Type; 9] = [
@@ -29,8 +31,8 @@ const AS_JSON: [Type; 9] = [
 pub struct Records {
     batch: BatchBuilder,
     label: String,
-    /// The JSON key of each column, if all records have the same columns.
-    members: Vec<String>,
+    /// The JSON key and form of each column, if all records have the same columns.
+    members: Vec<(String, Form)>,
     block: Vec<u8>,
     spans: Vec<Span>,
     keys: StringBuilder,
@@ -45,18 +47,42 @@ fn write_text(out: &mut Vec<u8>, text: &str) {
     let _ = serde_json::to_writer(out, text);
 }
 
-fn write_value(out: &mut Vec<u8>, column: &Column, value: Option<&str>) {
-    let encoding = column.encoding();
-    let is_json = |text| {
-        AS_JSON.iter().any(|of| of.oid() == encoding)
-            && serde_json::from_str::<IgnoredAny>(text).is_ok()
-    };
-    match value {
-        None => out.extend(b"null"),
-        Some("t") if encoding == Type::BOOL.oid() => out.extend(b"true"),
-        Some("f") if encoding == Type::BOOL.oid() => out.extend(b"false"),
-        Some(text) if is_json(text) => out.extend(text.as_bytes()),
-        Some(text) => write_text(out, text),
+/// How a column's values appear in a record.
+#[derive(Clone, Copy)]
+enum Form {
+    Boolean,
+    Json,
+    Text,
+}
+
+impl Form {
+    fn of(column: &Column) -> Self {
+        match column.encoding() {
+            oid if oid == Type::BOOL.oid() => Self::Boolean,
+            oid if AS_JSON.iter().any(|of| of.oid() == oid) => Self::Json,
+            _ => Self::Text,
+        }
+    }
+
+    /// Writes a value, and appends it to column `at` of the cells.
+    fn write(self, value: Option<&str>, out: &mut Vec<u8>, cells: &mut CellsBuilder, at: usize) {
+        let start = out.len();
+        match (self, value) {
+            (Self::Text, Some(text)) if is_plain(text.as_bytes()) => {
+                return cells.write_plain(at, text, out);
+            }
+            (Self::Json, Some(text)) if is_number(text.as_bytes()) => {
+                return cells.write_number(at, text, out);
+            }
+            (Self::Json, Some(text)) if serde_json::from_str::<IgnoredAny>(text).is_ok() => {
+                out.extend(text.as_bytes());
+            }
+            (Self::Boolean, Some("t")) => out.extend(b"true"),
+            (Self::Boolean, Some("f")) => out.extend(b"false"),
+            (_, Some(text)) => write_text(out, text),
+            (_, None) => out.extend(b"null"),
+        }
+        cells.push(at, &out[start..]);
     }
 }
 
@@ -78,7 +104,8 @@ impl Records {
     /// Declares that every record has exactly these columns, so that the batch can carry cells.
     pub fn with_columns(mut self, columns: &[Column]) -> Self {
         self.batch.cells.begin(columns.iter().map(|column| column.name.as_str()));
-        self.members = columns.iter().map(|c| serde_json::json!(c.name).to_string()).collect();
+        self.members =
+            columns.iter().map(|c| (serde_json::json!(c.name).to_string(), Form::of(c))).collect();
         self
     }
 
@@ -96,21 +123,25 @@ impl Records {
         let (out, at) = (&mut self.block, self.spans.last().map_or(0, |last| last.at + last.len));
         for (index, (column, value)) in values.enumerate() {
             out.push(if out.len() == at { b'{' } else { b',' });
-            match self.members.get(index) {
-                Some(member) => out.extend_from_slice(member.as_bytes()),
-                None => write_text(out, &column.name),
-            }
+            let form = match self.members.get(index) {
+                Some((member, form)) => {
+                    out.extend_from_slice(member.as_bytes());
+                    *form
+                }
+                None => {
+                    write_text(out, &column.name);
+                    Form::of(column)
+                }
+            };
             out.push(b':');
-            let start = out.len();
-            write_value(out, column, value);
-            self.batch.cells.push(index, &out[start..]);
+            form.write(value, out, &mut self.batch.cells, index);
         }
         out.push(b'}');
         let len = out.len() - at;
         let key = match key {
             // The pipeline trims keys, but spaces are significant in a database, so encode such
             // keys.
-            [one] if !one.is_empty() && one.trim() == one && !one.starts_with('[') => {
+            [one] if !one.is_empty() && trim(one).len() == one.len() && !one.starts_with('[') => {
                 Cow::from(one)
             }
             parts => Cow::from(serde_json::json!(parts).to_string()),

@@ -285,7 +285,7 @@ impl Framer {
     /// Returns the end of the first record in `rest`, or as `Err` the offset at which to resume
     /// scanning. A malformed or oversize record ends at the next line that starts a record.
     fn record_end(&mut self, rest: &[u8], scanned: usize) -> Result<usize, usize> {
-        if let Some(next) = self.scanner.cut(rest).filter(|_| self.by_line) {
+        if let Some(next) = self.by_line.then(|| self.scanner.cut(rest)).flatten() {
             let found = self.scanner.scan(&rest[..next]);
             self.scanner.begin();
             return Ok(if let ScanResult::End(n) = found { n } else { next });
@@ -297,7 +297,7 @@ impl Framer {
         };
         let is_broken = match (found, self.scanner.framing()) {
             (ScanResult::End(_), Framing::Csv(dialect)) => {
-                hides_records(&rest[..n], dialect, self.columns)
+                self.scanner.was_multiline && hides_records(&rest[..n], dialect, self.columns)
             }
             _ => matches!(found, ScanResult::Broken(_)),
         };

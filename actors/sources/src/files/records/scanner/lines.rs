@@ -30,11 +30,19 @@ pub(super) struct CsvLine {
     has_lines: bool,
     /// The quoted cell contains unescaped quotes.
     has_quotes: bool,
+    /// Some cell of the record has newlines.
+    pub(super) is_multiline: bool,
 }
 
 impl Default for CsvLine {
     fn default() -> Self {
-        Self { state: State::Outside, begins: true, has_lines: false, has_quotes: false }
+        Self {
+            state: State::Outside,
+            begins: true,
+            has_lines: false,
+            has_quotes: false,
+            is_multiline: false,
+        }
     }
 }
 
@@ -73,7 +81,7 @@ impl CsvLine {
                         b'"' => self.state = State::Closing,
                         b'\\' => self.state = State::Escaped,
                         _ if self.has_quotes => return ScanResult::Broken(at),
-                        _ => self.has_lines = true,
+                        _ => (self.has_lines, self.is_multiline) = (true, true),
                     }
                 }
                 State::Escaped => {

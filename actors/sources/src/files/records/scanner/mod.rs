@@ -43,6 +43,8 @@ pub struct Scanner {
     framing: Framing,
     /// Within a top-level JSON array: kept in the position.
     pub in_array: bool,
+    /// Whether the CSV record that ended last has a newline within quotes.
+    pub was_multiline: bool,
     /// Whether the record array has ended.
     is_over: bool,
     line: CsvLine,
@@ -57,6 +59,7 @@ impl Scanner {
         Self {
             framing,
             in_array,
+            was_multiline: false,
             // A reader that resumes after the array must not find more records.
             is_over: framing == Framing::Elements && !in_array,
             line: CsvLine::default(),
@@ -113,6 +116,7 @@ impl Scanner {
             Framing::Json | Framing::Elements => self.value.scan(bytes),
         };
         if found != ScanResult::More {
+            self.was_multiline = self.line.is_multiline;
             self.begin();
         }
         found
