@@ -19,21 +19,6 @@ ROWS = """
 COLUMNS = "id, units, amount, paid, due, note"
 
 
-@pytest.fixture(scope="module")
-def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    settings = [
-        "ingest.silver_commit_interval=100ms",
-        "log.filter=warn,lakewright_actors::pipeline=debug",
-    ]
-    started = Node(tmp_path_factory.mktemp("columnar"), settings=settings)
-    started.start()
-    try:
-        started.token = started.tenant("acme")
-        yield started
-    finally:
-        started.kill()
-
-
 @contextlib.contextmanager
 def decoded_as_columns(node: Node, records: int) -> Iterator[None]:
     def logged() -> int:

@@ -11,7 +11,12 @@ from .loader import Loader
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    settings = ["ingest.commit_interval=100ms", "ingest.silver_commit_interval=100ms"]
+    settings = [
+        "ingest.commit_interval=100ms",
+        "ingest.silver_commit_interval=100ms",
+        # The log shows which batches skip JSON parsing.
+        "log.filter=info,lakewright_actors::pipeline=debug",
+    ]
     started = Node(tmp_path_factory.mktemp("loading"), settings=settings)
     started.start()
     try:
