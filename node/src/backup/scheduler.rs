@@ -25,8 +25,6 @@ const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
 const PIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// Delay before the first backup, to avoid competing with startup.
 const FIRST: Duration = Duration::from_secs(60);
-/// The cluster age up to which a backup can count as early.
-const MAX_EARLY: Duration = Duration::from_secs(3_600);
 /// Interval between retries and leadership checks.
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 /// A catalog version that precedes all index runs, so that a pin on it keeps none.
@@ -42,8 +40,6 @@ pub struct Backups {
     written_at: AtomicI64,
     /// The last backup that `create_extra` wrote.
     extra: Mutex<Option<FileId>>,
-    /// The last scheduled backup, if the next one is due in less than a full interval.
-    early: Mutex<Option<FileId>>,
     /// Start time in microseconds since the Unix epoch.
     begun_at: i64,
 }
@@ -57,7 +53,6 @@ impl Backups {
             kept: usize::try_from(kept).unwrap_or(usize::MAX),
             writing: Mutex::default(),
             extra: Mutex::default(),
-            early: Mutex::default(),
             written_at: AtomicI64::new(0),
             begun_at: now_us(),
         }
@@ -90,7 +85,7 @@ impl Backups {
         tracing::warn!(%backup, error, "failed to update the index pin of a backup");
     }
 
-    /// Lets the replaced index runs of backups be deleted.
+    /// Lets the replaced index runs of deleted backups be reclaimed.
     async fn unpin_index(&self, backups: &[FileId]) {
         for backup in backups {
             let pin = self.services.catalog.view().get::<BackupPins>(backup).ok().flatten();
@@ -202,13 +197,7 @@ impl Backups {
         }
         let made = self.create().await?;
         self.raise(BACKUP_NEW, "catalog backups have resumed".to_owned()).await;
-        let next = self.interval(made.created_at, every)?;
-        // During initial loads, each early backup would keep much of the index for a day. No Bronze
-        // record has expired yet, so a restore of a superseded one can rebuild its tables.
-        let early = (next < every.min(MAX_EARLY)).then_some(made.id);
-        let superseded = std::mem::replace(&mut *self.early.lock().await, early);
-        self.unpin_index(superseded.as_slice()).await;
-        Ok(next)
+        self.interval(made.created_at, every)
     }
 
     /// Returns the backup interval. A new cluster changes quickly, so the interval starts short and
