@@ -79,7 +79,8 @@ impl ExchangeService {
             .get()
             .ok_or_else(|| Status::unavailable("this node is still starting"))?;
         // The merge waits for these rows until the guard is dropped.
-        let coming = services.exchange.announce(header.table, header.shard, header.first_offset);
+        let coming =
+            services.exchange.announce_remote(header.table, header.shard, header.first_offset);
         let mut budget = Budget::new(&services.remote_credit, &header, permit);
         let rows = unpack(
             stream::once(std::future::ready(Ok(first))).chain(messages),

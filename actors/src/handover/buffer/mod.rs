@@ -14,12 +14,18 @@ use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::Result;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 use super::credit::Permit;
 
 /// How long a merge waits for a committed batch before reading Bronze. The sender may be stalled or
 /// unreachable.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a merge waits for an active remote shard to announce its next batch. The transfer may
+/// need the credit that the merge has only just released.
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long a remote shard counts as active after a transfer starts.
+const ACTIVE: Duration = Duration::from_secs(5);
 
 /// A committed batch on its way to a merge, with the credit it holds.
 pub struct CommittedBatch {
@@ -49,6 +55,8 @@ struct Inner {
     pending: HashMap<PendingKey, usize>,
     /// Each merge's position. Late batches up to this commit are dropped.
     past: HashMap<TableId, CommitSeq>,
+    /// The first offset and start time of each active remote shard's latest transfer.
+    senders: HashMap<(TableId, ShardId), (u64, Instant)>,
 }
 
 /// Identifies a batch by table, shard and first offset before its commit number is known.
@@ -91,6 +99,18 @@ impl HandoverBuffer {
         PendingHandover { exchange: self, batch }
     }
 
+    /// Announces a batch from another node, whose shard is then expected to send the next one too.
+    pub fn announce_remote(
+        &self,
+        table: TableId,
+        shard: ShardId,
+        first_offset: u64,
+    ) -> PendingHandover<'_> {
+        let pending = self.announce(table, shard, first_offset);
+        self.inner.lock().senders.insert((table, shard), (first_offset, Instant::now()));
+        pending
+    }
+
     /// Returns whether a commit's batch is neither buffered nor already passed by its merge.
     pub fn lacks(&self, table: TableId, seq: CommitSeq) -> bool {
         let inner = self.inner.lock();
@@ -129,18 +149,27 @@ impl HandoverBuffer {
             BronzeSource::Read { first_offset, .. } => Some((table, commit.shard, *first_offset)),
             BronzeSource::Replay { .. } => None,
         };
+        let deadline = Instant::now() + ANNOUNCE_TIMEOUT;
         loop {
             let moved = self.moved.notified();
-            {
+            let (is_announced, is_expected) = {
                 let mut inner = self.inner.lock();
                 if let Some(found) = inner.held.remove(&(table, commit.seq)) {
                     return Some(found);
                 }
-                if !batch.is_some_and(|batch| inner.pending.contains_key(&batch)) {
-                    return None;
-                }
+                let batch = batch?;
+                (inner.pending.contains_key(&batch), inner.expects(batch))
+            };
+            if is_announced {
+                moved.await;
+            } else if is_expected && Instant::now() < deadline {
+                // The next round checks again, whichever comes first.
+                let _ = tokio::time::timeout_at(deadline, moved).await;
+            } else {
+                // A sender that has failed delays only one commit.
+                self.inner.lock().senders.remove(&(table, commit.shard));
+                return None;
             }
-            moved.await;
         }
     }
 
@@ -158,6 +187,7 @@ impl HandoverBuffer {
     /// # Errors
     /// Fails if the catalog cannot be read.
     pub fn sweep(&self, view: &View<'_>, node: NodeId) -> Result<()> {
+        self.inner.lock().senders.retain(|_, (_, at)| at.elapsed() < ACTIVE);
         let mine = view.assignments(node)?;
         self.keep(|table| {
             Ok(view
@@ -188,6 +218,11 @@ impl HandoverBuffer {
 }
 
 impl Inner {
+    fn expects(&self, (table, shard, first_offset): PendingKey) -> bool {
+        let latest = self.senders.get(&(table, shard));
+        latest.is_some_and(|(offset, at)| *offset < first_offset && at.elapsed() < ACTIVE)
+    }
+
     fn is_past(&self, table: TableId, seq: CommitSeq) -> bool {
         self.past.get(&table).is_some_and(|past| *past >= seq)
     }

@@ -54,6 +54,20 @@ async fn does_not_wait_for_unannounced_batches() {
 }
 
 #[tokio::test]
+async fn waits_for_the_next_batch_of_a_remote_shard_until_one_is_lost() {
+    use futures::FutureExt as _;
+    let (exchange, table) = (HandoverBuffer::default(), TableId::generate());
+    drop(exchange.announce_remote(table, ShardId(7), 0));
+    let next = commit(2, 7, 100);
+    let mut taken = Box::pin(exchange.take(table, &next));
+    assert!(taken.as_mut().now_or_never().is_none(), "the merge must wait");
+    exchange.offer(table, CommitSeq(2), batch());
+    assert!(taken.await.is_some());
+    assert!(exchange.take(table, &commit(3, 7, 200)).await.is_none());
+    assert!(matches!(exchange.take(table, &commit(4, 7, 300)).now_or_never(), Some(None)));
+}
+
+#[tokio::test]
 async fn waits_for_an_announced_batch() {
     let exchange = Arc::new(HandoverBuffer::default());
     let table = TableId::generate();
