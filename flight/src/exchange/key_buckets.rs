@@ -28,6 +28,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status, Streaming};
 
+use super::budget::row_bytes;
 use super::columns;
 use super::send::PeerChannels;
 
@@ -109,7 +110,9 @@ fn encode_rows(
     // A limit of 0 keeps the payloads in the rows.
     let (rows, _) = columns::join(batch, 0)?;
     let options = IpcWriteOptions::default().try_with_compression(compression)?;
-    let mut writer = StreamWriter::try_new_with_options(Vec::new(), rows.schema_ref(), options)?;
+    // Leave room for the schema and validity bitmaps, because growing would copy the rows again.
+    let body: Vec<u8> = Vec::with_capacity(row_bytes(&rows) / 8 * 9);
+    let mut writer = StreamWriter::try_new_with_options(body, rows.schema_ref(), options)?;
     writer.write(&rows)?;
     writer.into_inner()
 }

@@ -325,7 +325,7 @@ impl Merge {
         let hand_over = self.take(&table, first).await?;
         let months = hand_over.batches.first().map_or(Ok(1), MergeBatch::months)?;
         let rows = rows / self.last_months.max(months);
-        let start = (first.seq, hand_over.batches.as_slice());
+        let start = (first, hand_over.batches.as_slice());
         let session = Sessions::open(&self.services, &table, context, state, rows, start).await?;
         self.held = Some((first.seq, hand_over));
         if session.count() > 1 {

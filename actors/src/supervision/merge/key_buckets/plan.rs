@@ -1,8 +1,10 @@
 //! Chooses the number of key buckets and their nodes.
 
-use lakewright_proto::NodeId;
+use lakewright_proto::{NodeId, ShardId};
 use lakewright_storage::catalog::command::INDEX_LEVEL;
+use lakewright_storage::catalog::keyspace::Shards;
 use lakewright_storage::catalog::records::Table;
+use lakewright_storage::catalog::Read as _;
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;
@@ -56,7 +58,13 @@ fn doubled(rows: u64, rows_each: u64, limit: u64) -> u64 {
 }
 
 /// Plans a merge of about `rows` rows per month. Returns `None` if it should use one session.
-pub(super) fn plan(services: &Services, table: &Table, rows: u64) -> Result<Option<Plan>> {
+/// `shard` read the first of them.
+pub(super) fn plan(
+    services: &Services,
+    table: &Table,
+    rows: u64,
+    shard: ShardId,
+) -> Result<Option<Plan>> {
     let (me, options, budget) = (services.node, &services.options, &services.key_buckets);
     let least = (options.key_bucket_rows / 8).clamp(1, MIN_FILE_ROWS);
     let mut limit = (rows / least).min(MAX_KEY_BUCKETS);
@@ -65,6 +73,11 @@ pub(super) fn plan(services: &Services, table: &Table, rows: u64) -> Result<Opti
     }
     let mut all = merging_nodes(&services.catalog.view().members()?);
     all.retain(|node| *node != me && !budget.avoids(*node));
+    if options.key_buckets_per_node == 1 {
+        // Reading takes that node's only core, so a key bucket there would slow the whole load.
+        let reader = services.catalog.view().get::<Shards>(&shard)?.and_then(|s| s.assigned);
+        all.retain(|node| Some(*node) != reader);
+    }
     all.push(me);
     // Starting at the owner spreads tables with few key buckets over the cluster.
     all.sort_by_key(|node| (*node < me, *node));

@@ -8,7 +8,7 @@ use arrow_array::UInt32Array;
 use futures::future::try_join_all;
 use futures::{stream, FutureExt as _, StreamExt as _};
 use lakewright_proto::{CommitSeq, NodeId};
-use lakewright_storage::catalog::records::Table;
+use lakewright_storage::catalog::records::{BronzeCommit, Table};
 use lakewright_storage::silver::key_buckets::{combine, KeyBucketOutput};
 use lakewright_storage::silver::{MergeBatch, MergeSession, SilverContext};
 use lakewright_storage::table::{BucketState, SilverDelta};
@@ -50,12 +50,12 @@ impl Sessions {
         context: SilverContext,
         state: BucketState,
         rows: u64,
-        first: (CommitSeq, &[MergeBatch]),
+        first: (&BronzeCommit, &[MergeBatch]),
     ) -> Result<Self, WorkError> {
         // Otherwise a session may have to finish early, which would need a vote on every commit.
-        let can_split = first.0 >= context.revised_from && are_complete(first.1);
+        let can_split = first.0.seq >= context.revised_from && are_complete(first.1);
         let rows = if can_split && context.compact_index { rows } else { 0 };
-        let Some(Plan { nodes, reservation }) = plan(services, table, rows)? else {
+        let Some(Plan { nodes, reservation }) = plan(services, table, rows, first.0.shard)? else {
             return Ok(Self::One(Box::new(MergeSession::open(context, state).await?)));
         };
         let (services, table) = (Arc::clone(services), table.clone());
