@@ -25,6 +25,8 @@ use crate::failure::query_error;
 use crate::opaque::Opaque;
 use crate::session::QuerySession;
 
+/// Increase this when an encoded plan changes its meaning. Builds can share a version number.
+const PLAN_FORMAT: u32 = 2;
 /// The header that carries a [`Ticket`] as JSON.
 pub(super) const TICKET_HEADER: &str = "lakewright-query";
 
@@ -72,7 +74,8 @@ impl Ticket {
 /// Hashes and aggregate states are compatible only within one build.
 fn build() -> String {
     let (version, engine) = (env!("CARGO_PKG_VERSION"), datafusion::DATAFUSION_VERSION);
-    format!("version {version} with DataFusion {engine} on {}", std::env::consts::ARCH)
+    let arch = std::env::consts::ARCH;
+    format!("version {version} with DataFusion {engine} and plan format {PLAN_FORMAT} on {arch}")
 }
 
 /// A query's tasks on this node. Dropping it cancels them.
