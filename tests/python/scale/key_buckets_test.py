@@ -81,3 +81,16 @@ def test_three_nodes_merge_updates_and_deletes(tmp_path: Path) -> None:
         assert not any(count["failed"] for count in counts), cluster.tails()
     finally:
         cluster.close()
+
+
+def test_a_node_with_one_key_bucket_gets_none_while_it_reads(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 2, settings=[*SETTINGS, "ingest.key_buckets_per_node=1"])
+    try:
+        table = start_cluster(cluster)
+        table.load(range(500, 1500))
+        table.check()
+        ((reader,),) = table.node.sql("SELECT owner FROM system.shards")
+        assert table.state()["key_buckets"] == 2
+        assert (merged_key_buckets(table.node)["remote"] > 0) == (reader == table.node.id)
+    finally:
+        cluster.close()
