@@ -322,9 +322,17 @@ impl Lake {
         groups_of: usize,
         range: (i64, i64),
     ) -> DataFile {
-        let file = self
+        let mut file = self
             .put(&format!("silver/tenant_id={}/opportunity/", t.id), batch, groups_of, range)
             .await;
+        // Without statistics, the planner cannot know that a join on the key finds one row.
+        file.statistics.push(statistics::ColumnSummary {
+            column: "id".into(),
+            distinct: file.rows,
+            nulls: 0,
+            width: 8,
+            bounds: None,
+        });
         let outcomes =
             OutcomeCounts { inserted: batch.num_rows() as u64, ..OutcomeCounts::default() };
         self.silver(
