@@ -112,7 +112,7 @@ fn ingest_options(config: &Config) -> IngestOptions {
             0 => defaults.key_buckets_per_node,
             limit => limit as usize,
         },
-        spill_dir: config.node.data_dir.join("spill"),
+        spill_dir: config.spill_dir(),
         restart: RestartPolicy {
             max_restarts: restart.max_restarts,
             window: restart.window,

@@ -41,6 +41,11 @@ impl Config {
         })
     }
 
+    /// Returns the directory for temporary files, which is emptied at startup.
+    pub fn spill_dir(&self) -> PathBuf {
+        self.node.data_dir.join("spill")
+    }
+
     /// Returns the cluster key file, used unless a variable or command supplies the key.
     pub fn cluster_key_file(&self) -> PathBuf {
         self.keys.cluster_key_file.clone().unwrap_or_else(|| self.node.data_dir.join("cluster.key"))

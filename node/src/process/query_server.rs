@@ -47,7 +47,7 @@ pub fn engine(
     threads: &Threads,
 ) -> Result<QueryEngine, Error> {
     let flight = &parts.config.flight;
-    let temp_dir = parts.config.node.data_dir.join("spill");
+    let temp_dir = parts.config.spill_dir();
     recreate_dir(&temp_dir)
         .map_err(|e| startup_error(&format!("emptying {}", temp_dir.display()), e))?;
     let (spill, caches) = (flight.spill_bytes.0, parts.config.caches());
