@@ -28,6 +28,8 @@ use crate::services::Services;
 const ROUND: usize = 16;
 /// Row groups of at least this average size are copied. Smaller ones are combined and re-encoded.
 const LARGE_GROUP: u64 = 1 << 20;
+/// The least size that a row counts as. Narrow rows compress to less, but are slow to re-encode.
+const ROW_WEIGHT: u64 = 32;
 /// The ingestion time column.
 const TIME: &str = "_ingested_at";
 
@@ -99,7 +101,8 @@ async fn write(
     for entry in &plan.inputs {
         let reader = FileReader::open(&services.store, &entry.file.path, entry.file.size).await?;
         footers.push(reader.footer()?);
-        if entry.file.size / large_group.max(1) >= reader.groups().len() as u64
+        let weight = entry.file.size.max(entry.file.rows * ROW_WEIGHT);
+        if weight / large_group.max(1) >= reader.groups().len() as u64
             && has_current_schema(&reader)
         {
             next = copy_row_groups(&reader, shard, next, &entry.file.path, &mut writer).await?;

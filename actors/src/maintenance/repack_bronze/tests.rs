@@ -111,6 +111,22 @@ async fn copied_and_reencoded_row_groups_are_equal() {
 }
 
 #[tokio::test]
+async fn a_small_row_group_of_many_rows_is_copied() {
+    let many = LARGE_GROUP / ROW_WEIGHT;
+    let mut sizes = [3; 16];
+    sizes[5] = many;
+    let (lake, s) = lake_of(&sizes, 16).await;
+    assert!(lake.bronze_in_catalog(&s).iter().all(|file| file.size < LARGE_GROUP));
+    let (before, record) = (contents(&lake, &s, None).await, by_address(&lake, &s, many).await.1);
+    assert_eq!(repack_once(&lake.services, now_us() + 2 * HOUR).await.unwrap(), 16);
+    let [file] = &lake.bronze_in_catalog(&s)[..] else { panic!("one file") };
+    let reader = FileReader::open(&lake.services.store, &file.path, file.size).await.unwrap();
+    assert_eq!(reader.groups(), [15, many, 30]);
+    assert_eq!(contents(&lake, &s, None).await, before);
+    assert_eq!(by_address(&lake, &s, many).await, (file.id, record));
+}
+
+#[tokio::test]
 async fn recovery_lineage_and_footers_follow_the_records() {
     let (lake, s) = lake_of(&[3; 20], 20).await;
     lake.settle(&s).await;
