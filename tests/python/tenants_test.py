@@ -178,6 +178,11 @@ def test_nothing_is_left_of_a_deleted_tenant(node):
     def told():
         return " ".join(node.json("tenant", "delete", "globex", token=admin(node))["notes"])
     wait_until("the command says so", lambda: "table objects" in told())
+    # A write that was in progress at the deletion finishes after the first pass.
+    late = node.lake / next(name for name in stored if "/_iceberg/" in name)
+    late.parent.mkdir(parents=True, exist_ok=True)
+    late.write_bytes(b"late")
+    wait_until("the late object is gone", lambda: not late.exists(), 60)
     # Another one may have the name, and the others are as they were.
     node.cli("tenant", "create", "globex", token=admin(node))
     assert node.sql("SELECT count(*) > 0 FROM partner_central_opportunity") == [(True,)]

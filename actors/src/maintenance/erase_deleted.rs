@@ -8,7 +8,7 @@ use futures::stream::{StreamExt, TryStreamExt};
 use lakewright_proto::TenantId;
 use lakewright_storage::catalog::command::Command;
 use lakewright_storage::catalog::keyspace::{DroppedTables, Erasures};
-use lakewright_storage::catalog::records::{Table, ICEBERG_DIRECTORY};
+use lakewright_storage::catalog::records::{Erasure, Table, ICEBERG_DIRECTORY};
 use lakewright_storage::catalog::{Read as _, LATE_US, ORPHAN_AGE_US};
 use lakewright_storage::paths::{manifest_root, tenant_roots};
 
@@ -20,6 +20,8 @@ use crate::services::Services;
 const INTERVAL: Duration = Duration::from_secs(5);
 /// The number of concurrent deletions.
 const CONCURRENCY: usize = 8;
+/// How long after a tenant's deletion its objects are listed more often than hourly.
+const EARLY_PASSES_US: i64 = 5 * 60 * 1_000_000;
 
 /// Erases deleted data until shutdown.
 pub async fn erase(services: Arc<Services>) {
@@ -48,7 +50,7 @@ async fn erase_all(services: &Arc<Services>) -> Result<(), WorkError> {
         }
         view.all::<Erasures>()?
             .into_iter()
-            .filter(|(_, erasure)| erasure.is_due(now))
+            .filter(|(_, erasure)| erasure.is_due(now) || is_early_pass_due(erasure, now))
             .map(|(id, _)| id)
             .collect()
     };
@@ -62,6 +64,15 @@ async fn erase_all(services: &Arc<Services>) -> Result<(), WorkError> {
         erase_table(services, table, now).await?;
     }
     Ok(())
+}
+
+/// Work that was running at the deletion can write objects after the first pass, so further passes
+/// follow at doubling intervals.
+fn is_early_pass_due(erasure: &Erasure, now: i64) -> bool {
+    erasure.looked_at.is_some_and(|at| {
+        let age = at - erasure.deleted_at;
+        age < EARLY_PASSES_US && now - at >= age
+    })
 }
 
 /// Deletes a table's records at once, and its files when no query can read them any more.
