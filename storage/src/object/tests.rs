@@ -90,6 +90,10 @@ async fn stale_staging_files_are_removed() {
     std::fs::write(&fresh, "x").unwrap();
     let f = std::fs::File::create(&staged).unwrap();
     f.set_modified(std::time::SystemTime::now() - std::time::Duration::from_secs(7200)).unwrap();
+    f.lock().unwrap();
+    drop(DurableLocal::open(dir.path()).unwrap());
+    assert!(staged.exists(), "its writer is alive");
+    f.unlock().unwrap();
     drop(DurableLocal::open(dir.path()).unwrap());
     assert!(!staged.exists() && fresh.exists());
 }

@@ -47,9 +47,14 @@ impl DurableLocal {
         let old = SystemTime::now() - STAGING_AGE;
         for entry in fs::read_dir(&staging).map_err(|e| io_error("listing", &staging, e))?.flatten()
         {
-            if entry.metadata().and_then(|m| m.modified()).is_ok_and(|t| t < old) {
-                fs::remove_file(entry.path())
-                    .map_err(|e| io_error("removing", &entry.path(), e))?;
+            let path = entry.path();
+            let is_old = entry.metadata().and_then(|m| m.modified()).is_ok_and(|t| t < old);
+            // Another node's write also looks old if this clock is ahead of the file system's.
+            if is_old && matches!(is_locked(&path), Ok(false)) {
+                match fs::remove_file(&path) {
+                    Err(e) if e.kind() == io::ErrorKind::NotFound => {}
+                    result => result.map_err(|e| io_error("removing", &path, e))?,
+                }
             }
         }
         let mounted =
@@ -90,6 +95,10 @@ impl fmt::Display for DurableLocal {
     }
 }
 
+fn is_locked(path: &FsPath) -> io::Result<bool> {
+    Ok(matches!(File::open(path)?.try_lock_shared(), Err(fs::TryLockError::WouldBlock)))
+}
+
 fn io_error(what: &str, path: &FsPath, source: io::Error) -> Error {
     let kind = source.kind();
     let named = io::Error::new(kind, format!("{what} {}: {source}", path.display()));
@@ -109,10 +118,8 @@ fn io_error(what: &str, path: &FsPath, source: io::Error) -> Error {
 
 /// Without working locks this also removes a write in progress, which then returns an error.
 fn remove_if_abandoned(staged: &FsPath) -> io::Result<()> {
-    let file = File::open(staged)?;
     // The writer of an empty file may not have locked it yet.
-    let is_empty = file.metadata()?.len() == 0;
-    if is_empty || matches!(file.try_lock_shared(), Err(fs::TryLockError::WouldBlock)) {
+    if fs::metadata(staged)?.len() == 0 || is_locked(staged)? {
         return Ok(());
     }
     fs::remove_file(staged)
