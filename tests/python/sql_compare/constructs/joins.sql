@@ -55,6 +55,14 @@ SELECT name, visit_id FROM customer $join visit ON false;
 SELECT sale_id FROM sale s JOIN customer c ON 1 = s.customer_id AND c.customer_id = 2
   WHERE s.customer_id = 1;
 -- Set operations.
+SELECT qty FROM sale WHERE false $setop SELECT DISTINCT qty FROM sale;
+SELECT qty a, qty b FROM sale WHERE false $setop SELECT DISTINCT qty b, -qty a FROM sale;
+SELECT a FROM (SELECT qty a, qty b FROM sale WHERE false
+  UNION ALL (SELECT qty b, -qty a FROM sale LIMIT 100000) UNION ALL SELECT qty, qty FROM sale) u;
+SELECT a FROM (SELECT qty a, qty b FROM sale UNION ALL SELECT DISTINCT qty b, -qty a FROM sale) u
+  WHERE b < 0 UNION ALL SELECT qty FROM sale;
+SELECT qty a, qty b FROM sale WHERE false
+  UNION ALL (SELECT qty b, -qty a FROM sale $setop SELECT DISTINCT qty a, -qty b FROM sale WHERE paid);
 SELECT * FROM (SELECT qty, customer_id FROM sale WHERE false UNION ALL SELECT customer_id, qty FROM sale) u;
 SELECT * FROM (SELECT sale_id FROM sale $setop SELECT qty FROM sale) u ORDER BY 1 LIMIT $n;
 SELECT qty FROM sale $setop SELECT score FROM visit $setop SELECT parent_id FROM customer;

@@ -9,6 +9,7 @@ pub(crate) mod maps;
 pub(crate) mod opaque;
 mod recursive_columns;
 mod simplify;
+mod union_columns;
 
 use std::sync::Arc;
 
@@ -36,6 +37,7 @@ pub(crate) fn analyzer_rules() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
     // Must run before any rule rewrites and aliases an expression.
     rules.insert(0, Arc::new(grouping_keys::GroupingKeys));
     rules.push(Arc::new(recursive_columns::RecursiveColumns));
+    rules.push(Arc::new(union_columns::UnionColumns));
     rules.push(Arc::new(evaluation::SafeEvaluation));
     rules
 }
