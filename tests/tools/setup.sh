@@ -127,8 +127,9 @@ conda_install() {
 # in a directory that every user can read.
 vector_stores() { conda_install /opt/lakewright-tests postgresql=18 pgvector=0.8.1 opensearch=3.5.0; }
 
-# Iceberg readers. Spark uses the Java 17 that comes with Trino.
+# Iceberg readers. Spark uses the Java 17 that comes with Trino, and OpenSearch's HTTP client.
 engines() {
+  vector_stores
   conda_install /opt/lakewright-trino trino-server=434
   tool_venvs spark
 }
