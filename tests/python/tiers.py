@@ -48,6 +48,7 @@ LONG = [
     *(f"compat::nothing_that_was_offered*[{release}" for release in INTERIM_BUILDS),
     "lookups::all_streams_of_the_connector",
     "lookups::an_invitation_before_after",
+    "partner_central::a_wrong_clock",
     "partner_central_reconcile::changes_on_the_side_of_aws",
     "partner_central_quota::a_plan_says_what_the_runs",
     "s3::three_nodes_share_a_lake",
@@ -87,6 +88,7 @@ SAMPLED: list[tuple[int, list[str]]] = [
     (
         2,
         [
+            "backup::a_node_that_still_runs",
             "backup::nodes_of_before_a_restore",
             "cluster::a_node_that_moved",
             "mishaps::a_node_waits_for_a_lake",
@@ -94,6 +96,7 @@ SAMPLED: list[tuple[int, list[str]]] = [
             "mishaps::a_cloned_machine",
             "mishaps::a_member_without_its_disk",
             "mishaps::a_run_says_why",
+            "mishaps::most_nodes_gone",
         ],
     ),
     # Faults of the Partner Central API.
@@ -103,7 +106,6 @@ SAMPLED: list[tuple[int, list[str]]] = [
             "partner_central::a_bad_day",
             "partner_central::a_record_that_always_fails",
             "partner_central::a_run_says_why",
-            "partner_central::a_wrong_clock",
             "partner_central::records_that_change_while",
             "partner_central::refused_records",
         ],

@@ -115,12 +115,12 @@ def test_the_nodes_credentials_and_network_are_its_own(tmp_path):
         node.kill()
 
 
-@pytest.mark.parametrize("link", [" + 1", " OR 1 = 2", "::int", " UNION ALL SELECT 1"])
-def test_a_long_statement_is_refused_and_the_node_lives(node, link):
+def test_a_long_statement_is_refused_and_the_node_lives(node):
     node.token = node.tenant("acme")
-    for many in (1_500, 40_000):
-        with pytest.raises(Exception, match="operators; the limit is 1000"):
-            node.sql("SELECT 1 " + link * many)
+    for link in (" + 1", " OR 1 = 2", "::int", " UNION ALL SELECT 1"):
+        for many in (1_500, 40_000):
+            with pytest.raises(Exception, match="operators; the limit is 1000"):
+                node.sql("SELECT 1 " + link * many)
     assert node.sql("SELECT 1" + " + 1" * 900) == [(901,)]
     assert node.alive()
 
