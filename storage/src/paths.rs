@@ -37,6 +37,9 @@ const MODEL_ROOT: &str = "models";
 /// Root of pushed records that await ingestion.
 const INBOX_ROOT: &str = "inbox";
 
+/// Root of the ledgers of the files that connectors have read.
+const LEDGER_ROOT: &str = "ledgers";
+
 /// Root of temporary comparison tables, by node.
 const SCRATCH_ROOT: &str = "_lakewright/scratch";
 
@@ -176,7 +179,7 @@ pub enum Key {
 
 /// Returns the prefixes of all of a tenant's objects.
 pub fn tenant_roots(tenant: TenantId) -> Vec<String> {
-    let roots = TABLE_ROOTS.iter().chain([&UPLOAD_ROOT, &MODEL_ROOT, &INBOX_ROOT]);
+    let roots = TABLE_ROOTS.iter().chain([&UPLOAD_ROOT, &MODEL_ROOT, &INBOX_ROOT, &LEDGER_ROOT]);
     roots.map(|root| format!("{root}/tenant_id={tenant}")).collect()
 }
 
@@ -188,6 +191,11 @@ pub fn uploads(tenant: TenantId, name: &str) -> String {
 /// Returns the prefix of a connector's pending push requests.
 pub fn inbox(tenant: TenantId, connector: ConnectorId) -> String {
     format!("{INBOX_ROOT}/tenant_id={tenant}/connector={connector}")
+}
+
+/// Returns the prefix of a tenant's file ledgers.
+pub fn ledgers(tenant: TenantId) -> String {
+    format!("{LEDGER_ROOT}/tenant_id={tenant}")
 }
 
 /// Returns the prefix of a tenant's models.

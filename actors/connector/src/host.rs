@@ -86,6 +86,18 @@ pub trait SourceHost: Send + Sync + 'static {
     fn stored_shards(&self, _stream: &str) -> Result<Vec<Shard>, SourceError> {
         Ok(Vec::new())
     }
+    /// Returns the store of the tenant's file ledgers, or `None` if some node cannot read them.
+    fn ledgers(&self) -> Result<Option<Store>, SourceError> {
+        Ok(None)
+    }
+    /// Returns a shard's position before it was reset, or before its connector was created again.
+    fn former_position(
+        &self,
+        _stream: &str,
+        _shard: &str,
+    ) -> Result<Option<SourcePosition>, SourceError> {
+        Ok(None)
+    }
     /// Returns the inbox of requests pushed to the connector.
     fn inbox(&self) -> Result<Inbox, SourceError> {
         Err(SourceError::Fatal("this connector does not accept pushed records".to_owned()))

@@ -7,7 +7,7 @@ use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::Inbox;
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
-use lakewright_proto::{ConnectorId, TenantId};
+use lakewright_proto::{ConnectorId, SourcePosition, TenantId};
 use lakewright_storage::catalog::command::{Command, Reply};
 use lakewright_storage::catalog::keyspace::Quotas;
 use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, Shard};
@@ -18,6 +18,9 @@ use lakewright_storage::shares::TenantShare;
 use lakewright_storage::StorageError;
 
 use super::live_keys::LiveKeys;
+
+/// The catalog level from which all nodes can read a position that has a file ledger.
+const LEDGER_LEVEL: u32 = 13;
 
 /// Gives a source access to the catalog and object store.
 pub struct NodeHost {
@@ -97,6 +100,25 @@ impl SourceHost for NodeHost {
 
     fn stored_shards(&self, stream: &str) -> Result<Vec<Shard>, SourceError> {
         self.catalog.view().shards(self.tenant, self.connector, stream).map_err(read_error)
+    }
+
+    fn ledgers(&self) -> Result<Option<Store>, SourceError> {
+        let is_supported = self.catalog.view().supports_level(LEDGER_LEVEL).map_err(read_error)?;
+        let place = lakewright_storage::paths::ledgers(self.tenant);
+        is_supported.then(|| self.store.below(&place)).transpose().map_err(read_error)
+    }
+
+    fn former_position(
+        &self,
+        stream: &str,
+        shard: &str,
+    ) -> Result<Option<SourcePosition>, SourceError> {
+        let own = self.stored_shards(stream)?.into_iter().find(|own| own.key == shard);
+        let Some(own) = own else { return Ok(None) };
+        let mut shards = self.catalog.view().replaced_shards(own.id).map_err(read_error)?;
+        shards.sort_unstable_by_key(|shard| shard.id.0);
+        shards.push(own);
+        Ok(shards.into_iter().rev().find_map(|shard| shard.position.or(shard.former_position)))
     }
 
     fn inbox(&self) -> Result<Inbox, SourceError> {

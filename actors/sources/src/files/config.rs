@@ -1,5 +1,6 @@
 //! Settings of the `files` connector and their validation.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use encoding_rs::Encoding;
@@ -84,6 +85,8 @@ pub struct CsvConfig {
     pub header: Option<bool>,
     /// The number of lines to skip before the header, such as a title.
     pub skip: u16,
+    /// With `false`, quotes are ordinary characters.
+    pub quotes: Option<bool>,
 }
 
 /// The settings of a `files` connector.
@@ -137,6 +140,8 @@ pub struct FilesConfig {
     pub header: HeaderRows,
     /// The worksheet to read, by its name or stream name. Defaults to the first with a table.
     pub sheet: Option<String>,
+    /// Reads workbook numbers with a format such as `00000` as text, which can change keys.
+    pub leading_zeros: bool,
     /// The paths to read within ZIP archives. Defaults to all.
     pub members: Option<Vec<String>>,
     /// A last line without a newline is delivered once its file has not changed for this long.
@@ -147,6 +152,12 @@ pub struct FilesConfig {
     pub upload_hours: u32,
     /// Whether new objects sort after old ones by name. If so, old objects are listed only daily.
     pub ascending_names: bool,
+    /// Whether a file is read even if another one with the same content was.
+    pub read_copies: bool,
+    /// Whether a rewritten file without a key adds rows instead of replacing its earlier ones.
+    pub keep_rewritten: bool,
+    /// The partition folders of files that are no longer in them, such as uploads, by file name.
+    pub folders: BTreeMap<String, String>,
 }
 
 impl Default for FilesConfig {
@@ -174,11 +185,15 @@ impl Default for FilesConfig {
             csv: CsvConfig::default(),
             header: HeaderRows::default(),
             sheet: None,
+            leading_zeros: false,
             members: None,
             settle_ms: 1000,
             poll_ms: 2000,
             upload_hours: 168,
             ascending_names: false,
+            read_copies: false,
+            keep_rewritten: false,
+            folders: BTreeMap::new(),
         }
     }
 }
@@ -196,7 +211,7 @@ impl fmt::Debug for FilesConfig {
 const UPLOAD: &str = "upload:";
 
 /// All valid configuration keys.
-const KEYS: [&str; 27] = [
+const KEYS: &[&str] = &[
     "url",
     "endpoint",
     "region",
@@ -219,11 +234,15 @@ const KEYS: [&str; 27] = [
     "csv",
     "header",
     "sheet",
+    "leading_zeros",
     "members",
     "settle_ms",
     "poll_ms",
     "upload_hours",
     "ascending_names",
+    "read_copies",
+    "keep_rewritten",
+    "folders",
 ];
 
 impl FilesConfig {

@@ -14,12 +14,14 @@ use lakewright_proto::{Error, SourcePosition, TenantId};
 use lakewright_storage::catalog::records::RunScope;
 use serde_json::Value;
 
-use super::config::FilesConfig;
+use super::config::{FilesConfig, Mode};
 use super::engine::Engine;
+use super::ledger::{LedgerStore, Tracker, BUDGET};
 use super::listing::{Extent, Listing};
 use super::open::inspect::sheet_streams;
 use super::position::Position;
 use super::reader::FilesReader;
+use super::snapshot::mirrors;
 use super::source::SourceFile;
 
 /// Builds `files` connectors.
@@ -91,6 +93,35 @@ impl FilesConnector {
     fn listing(&self) -> Result<Listing, SourceError> {
         let uploads = self.config.upload().map(|name| self.host.uploads(name)).transpose()?;
         Ok(Listing::open(&self.config, self.host.reach(), uploads)?.sharing(self.host.share()))
+    }
+
+    /// Gives an engine its ledger, unless it reads its files only once or mirrors their names.
+    fn attach_ledger(&self, engine: &mut Engine, open: &OpenShard) -> Result<(), SourceError> {
+        let config = self.config.as_ref();
+        if open.is_sample() || config.upload().is_some() || mirrors(config) {
+            engine.state.ledger = None;
+            return Ok(());
+        }
+        let Some(store) = self.host.ledgers()? else { return Ok(()) };
+        match config.mode {
+            Mode::Changes => {}
+            // Each file replaces its own rows, which is how the ledger treats changes.
+            Mode::Snapshot if config.row_keys => {
+                engine.config = Arc::new(FilesConfig { mode: Mode::Changes, ..config.clone() });
+            }
+            Mode::Snapshot => engine.may_repeat_exports = true,
+            // `load --replace` starts a full run, and keeps the rows of all its files.
+            Mode::Replacement => engine.may_repeat_exports = open.scope != RunScope::Full,
+        }
+        let former = match open.position {
+            Some(_) => None,
+            None => self.host.former_position(&open.stream, &open.shard.key)?,
+        };
+        // A reset is also the remedy for an invalid position.
+        let former = former.and_then(|position| Position::decode(Some(&position)).ok());
+        let store = LedgerStore::new(store, BUDGET / config.shards as usize);
+        engine.tracker = Some(Tracker::new(engine, store, former));
+        Ok(())
     }
 
     /// Returns the file count and total size of each stream.
@@ -203,9 +234,9 @@ impl Connector for FilesConnector {
             // The shard count changed. This shard resumes if the old count is restored.
             return Ok(Box::new(IdleReader(Duration::from_millis(self.config.poll_ms))));
         }
-        let listing = self.listing()?;
-        let engine =
-            Engine::new(listing, self.config.clone(), stream, place, Position::decode(position)?);
+        let (listing, state) = (self.listing()?, Position::decode(position)?);
+        let mut engine = Engine::new(listing, self.config.clone(), stream, place, state);
+        self.attach_ledger(&mut engine, &open)?;
         Ok(Box::new(FilesReader::new(engine, Duration::from_millis(self.config.poll_ms))))
     }
 

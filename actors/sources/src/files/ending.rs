@@ -25,6 +25,7 @@ impl Engine {
             let settled =
                 if c.is_archive() { Ok(()) } else { self.check_settled(&c.now, is_short) };
             if let Err(wait) = settled {
+                self.report_doubt(&mut c);
                 let e = c.entry(0).map_err(|e| self.undo(&e))?;
                 self.remember(&c.now.name, e);
                 self.state.advance_past(&c.listed);
@@ -42,9 +43,10 @@ impl Engine {
                         return self.handle_error(&c.listed, &c.now, Some(entry), fault);
                     }
                 }
+                let before = batch.numbered();
                 delivered = f.deliver_open(batch, &c.label)?;
-                if self.config.row_keys {
-                    c.records = batch.numbered();
+                if self.counts_records() {
+                    c.records += batch.numbered() - before;
                 }
                 if std::mem::take(&mut f.completed) {
                     let text = format!("{}: the last line has grown but still has no newline; it was ingested again", c.now.name);
@@ -52,6 +54,7 @@ impl Engine {
                 }
             }
         }
+        self.report_doubt(&mut c);
         if let Body::Rows(rows) = &c.body {
             if !rows.non_finite.is_empty() {
                 let (name, columns) = (c.label.trim_end_matches('@'), &rows.non_finite);
@@ -79,10 +82,21 @@ impl Engine {
             Err(fault) => return self.handle_error(&c.listed, &c.now, None, fault),
         }
         self.seen_open.remove(&c.now.name);
+        if let Some(Err(e)) = self.tracker.as_mut().map(|t| t.finish(&c.now.name, &c.file)) {
+            return Err(self.undo(&e));
+        }
         let e = c.finished(delivered).map_err(|e| self.undo(&e))?;
         self.remember(&c.now.name, e);
         self.state.advance_past(&c.listed);
         Ok(())
+    }
+
+    fn report_doubt(&mut self, c: &mut OpenFile) {
+        if let Body::Frames(f) = &mut c.body {
+            let notices = Vec::from_iter(f.take_doubt());
+            named(c.label.trim_end_matches('@'), notices)
+                .for_each(|n| self.note(n.kind, n.message));
+        }
     }
 
     /// Returns `Ok` if an unterminated last line can be delivered, or else the time to wait. A line

@@ -5,6 +5,7 @@ use lakewright_proto::SourcePosition;
 
 use super::config::Mode;
 use super::engine::Engine;
+use super::ledger::Tracker;
 use super::listing::FileInfo;
 use super::position::Inventory;
 use super::snapshot::{mirrors, Census, Scope, Snapshot};
@@ -22,6 +23,7 @@ impl Engine {
     /// Returns whether the current batches belong to an export.
     pub fn follows_exports(&self) -> bool {
         self.has_snapshots() && self.export.is_some()
+            || self.tracker.as_ref().is_some_and(Tracker::is_replacing)
     }
 
     /// Returns whether each snapshot replaces the whole table.
@@ -81,6 +83,9 @@ impl Engine {
             self.note(kind, message);
             if kind.starts_with("bad_") || [LIMIT_EXCEEDED, "no_records"].contains(&kind) {
                 self.mark_unread(name);
+                if let Some(tracker) = &mut self.tracker {
+                    tracker.cancel_replacement(name);
+                }
             }
         }
     }
@@ -105,6 +110,9 @@ impl Engine {
 
     /// Finishes a snapshot and returns the position after it, or `None` if none is complete.
     pub fn end_export(&mut self) -> Option<SourcePosition> {
+        if self.tracker.as_mut().is_some_and(|t| std::mem::take(&mut t.awaits_deletes)) {
+            return self.state.encode().ok();
+        }
         let is_complete = self.export.take() == Some(true);
         self.state.encode().ok().filter(|_| is_complete && self.has_snapshots())
     }

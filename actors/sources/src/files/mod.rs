@@ -14,14 +14,12 @@
 //! the position marks it as open. If only a newline is appended, nothing is redelivered. If the
 //! line grows, it is redelivered with a `line_completed` notice.
 //!
-//! **Change detection.** For each file, the position stores the offset and fingerprints of the
-//! first and last 4 KiB before it. A fully read file also has a fingerprint of its first 16 MiB (4
-//! MiB on S3). A longer file with matching fingerprints is an append. A file is read again from the
-//! start if its content differs (`file_replaced`), it is shorter (`file_truncated`), or it has the
-//! same size and a new modification time. In a large growing file, a same-length edit outside the
-//! fingerprinted ranges goes undetected.
+//! **Change detection.** The [`position`], which is limited to about 35 KiB, finds the files that
+//! may have changed. The ledger compares their whole content with what was read.
 //!
-//! **The position** is limited to about 25 KiB; see [`position`].
+//! Uploads, samples, mirrors of documents and clusters below catalog level 13 have no ledger. They
+//! treat a longer file as an append if its first 16 MiB (4 MiB on S3) and the last 4 KiB before the
+//! offset are unchanged, and read any other changed file again.
 
 pub mod config;
 mod connector;
@@ -29,9 +27,11 @@ mod ending;
 mod engine;
 mod exports;
 mod layout;
+mod ledger;
 pub(crate) mod listing;
 mod local;
 mod open;
+mod partitions;
 pub mod position;
 mod reader;
 pub mod records;
@@ -43,5 +43,8 @@ mod tests;
 
 pub use config::FilesConfig;
 pub use connector::FilesKind;
+pub use listing::delta_refusal;
+pub use listing::names::{is_month, natural_order};
 pub use open::inspect::{archive_members, describe_place};
 pub use open::kinds::{has_data_extension, is_workbook};
+pub use partitions::partition_prefix;

@@ -9,8 +9,8 @@
 //! An S3 object can appear with a time far below the watermark. [`Recent`] therefore tracks evicted
 //! objects for the maximum upload duration, and any listed object that it lacks is read.
 //!
-//! If a file changes after its entry is evicted, it is read again from the start. The repeated
-//! records have the same keys, so they do not change Silver.
+//! The ledger, if there is one, still knows a file whose entry was evicted. Otherwise such a file is
+//! read again from the start when it changes.
 
 use std::collections::BTreeMap;
 
@@ -18,6 +18,8 @@ use lakewright_connector::SourceError;
 use lakewright_proto::SourcePosition;
 use serde::{Deserialize, Serialize};
 
+use super::ledger::Head;
+use super::listing::names::natural_order;
 use super::listing::recent::Recent;
 use super::listing::skip::Skip;
 use super::listing::{Extent, FileInfo};
@@ -71,7 +73,7 @@ pub struct Entry {
     /// The encoding, if not UTF-8. `offset` then counts decoded bytes.
     #[serde(rename = "g", default, skip_serializing_if = "String::is_empty")]
     pub encoding: String,
-    /// The number of records delivered, if positional keys are enabled.
+    /// The number of records delivered, if there are positional keys or a ledger.
     #[serde(rename = "n", default, skip_serializing_if = "is_zero")]
     pub records: u64,
     /// Within a top-level JSON array.
@@ -92,7 +94,7 @@ fn is_zero(n: &u64) -> bool {
     *n == 0
 }
 
-fn is_false(b: &bool) -> bool {
+pub(super) fn is_false(b: &bool) -> bool {
     !b
 }
 
@@ -120,6 +122,12 @@ pub struct Position {
     /// The pass is done up to this name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     n: String,
+    /// Whether passes run in the natural order of the names instead of their byte order.
+    #[serde(rename = "o", default, skip_serializing_if = "is_false")]
+    is_natural: bool,
+    /// The files that were read.
+    #[serde(rename = "l", default, skip_serializing_if = "Option::is_none")]
+    pub(super) ledger: Option<Head>,
     /// The range of names that listings skip.
     #[serde(rename = "s", default, skip_serializing_if = "Option::is_none")]
     skip: Option<Skip>,
@@ -141,6 +149,8 @@ impl Default for Position {
             w: i64::MIN,
             p: i64::MIN,
             n: String::new(),
+            is_natural: false,
+            ledger: None,
             skip: None,
             entries: BTreeMap::new(),
             recent: None,
@@ -187,15 +197,38 @@ impl Position {
 
     /// Marks every file from `time` on as unread.
     pub fn rewind(&mut self, time: i64) {
-        *self = Self { w: time.saturating_sub(1), inventory: self.inventory, ..Self::default() };
+        let Self { inventory, ledger, is_natural, .. } = std::mem::take(self);
+        *self =
+            Self { w: time.saturating_sub(1), inventory, ledger, is_natural, ..Self::default() };
+    }
+
+    /// Switches to the natural order, unless a pass in byte order must finish first.
+    pub fn use_natural_order(&mut self) {
+        self.is_natural |= !self.is_in_pass();
+    }
+
+    /// Returns the key by which a pass orders a name.
+    pub fn sort_key(&self, name: &str) -> Vec<u8> {
+        match self.is_natural {
+            true => natural_order(name),
+            false => name.as_bytes().to_vec(),
+        }
+    }
+
+    /// Returns whether a pass reads `name` no later than `last`.
+    pub fn is_up_to(&self, name: &str, last: &str) -> bool {
+        match self.is_natural && !last.is_empty() {
+            true => natural_order(name) <= natural_order(last),
+            false => name <= last,
+        }
     }
 
     /// Returns whether the watermarks cover a file that has no entry.
     pub fn done(&self, time: i64, name: &str) -> bool {
-        let is_passed = time <= self.p && name <= self.n.as_str();
+        let is_passed = || time <= self.p && self.is_up_to(name, &self.n);
         match self.skip.as_ref().filter(|skip| name <= skip.name.as_str()) {
-            Some(skip) => time <= skip.time || (skip.is_listed && is_passed),
-            None => time <= self.w || is_passed,
+            Some(skip) => time <= skip.time || (skip.is_listed && is_passed()),
+            None => time <= self.w || is_passed(),
         }
     }
 
@@ -291,12 +324,20 @@ impl Position {
 
     /// Advances the pass beyond a file.
     pub fn advance_past(&mut self, f: &FileInfo) {
-        if f.time <= self.p && f.name > self.n {
+        if f.time <= self.p && !self.is_up_to(&f.name, &self.n) {
             self.n.clone_from(&f.name);
         }
         // A file that failed to open has no entry. Track it so that it does not look late every
         // time.
         if let (Some(recent), false) = (&mut self.recent, self.entries.contains_key(&f.name)) {
+            recent.add(f);
+        }
+    }
+
+    /// Leaves a file that need not be read to the watermarks.
+    pub fn pass_over(&mut self, f: &FileInfo) {
+        self.entries.remove(&f.name);
+        if let Some(recent) = &mut self.recent {
             recent.add(f);
         }
     }

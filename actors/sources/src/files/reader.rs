@@ -7,6 +7,7 @@ use lakewright_connector::{Fetch, ShardReader, SourceError};
 use lakewright_proto::SourcePosition;
 
 use super::engine::{Engine, Step};
+use super::ledger::Tracker;
 use crate::common::clock;
 
 /// Reads the files of one shard.
@@ -51,6 +52,10 @@ impl FilesReader {
         }
     }
 
+    fn tracker(&mut self) -> Option<&mut Tracker> {
+        self.engine.as_mut()?.tracker.as_mut()
+    }
+
     /// Converts a step to a fetch result, or returns the time to wait.
     fn fetch_of(&self, step: Step) -> Result<Fetch, Duration> {
         match step {
@@ -90,6 +95,25 @@ impl ShardReader for FilesReader {
         self.engine.as_ref().is_some_and(|engine| engine.has_positional_keys())
     }
 
+    fn use_location_keys(&mut self) {
+        if let Some(tracker) = self.tracker() {
+            tracker.is_keyless = true;
+        }
+    }
+
+    fn rewritten_files(&self) -> Option<Vec<String>> {
+        let engine = self.engine.as_ref()?;
+        engine.tracker.as_ref()?.rewritten.clone()
+    }
+
+    fn may_repeat_exports(&self) -> bool {
+        self.engine.as_ref().is_some_and(|engine| engine.may_repeat_exports)
+    }
+
+    fn revises_export(&self) -> bool {
+        self.engine.as_ref().is_some_and(|engine| engine.snapshot.revised.is_some())
+    }
+
     fn confirms_snapshot(&self) -> bool {
         self.engine.as_ref().is_some_and(|engine| engine.snapshot.is_confirmed)
     }
@@ -110,7 +134,10 @@ impl ShardReader for FilesReader {
         self.engine.as_mut()?.end_export()
     }
 
-    async fn acknowledge(&mut self, _position: &SourcePosition) -> Result<(), SourceError> {
+    async fn acknowledge(&mut self, position: &SourcePosition) -> Result<(), SourceError> {
+        if let Some(tracker) = self.tracker() {
+            tracker.committed = Some(position.clone());
+        }
         Ok(())
     }
 }

@@ -40,11 +40,16 @@ impl Census {
         Self { inventory: Inventory { names: 0, files: 0, since }, current: 0 }
     }
 
-    /// Counts a listed file.
-    pub fn observe(&mut self, file: &FileInfo) {
+    /// Takes back files that turned out to be older than the last export.
+    pub fn discount(&mut self, files: usize) {
+        self.current = self.current.saturating_sub(files);
+    }
+
+    /// Counts a listed file, whose content arrived at the given time.
+    pub fn observe(&mut self, file: &FileInfo, arrived: i64) {
         self.inventory.names ^= xxh3_64(file.name.as_bytes());
         self.inventory.files += 1;
-        self.current += usize::from(file.time >= self.inventory.since);
+        self.current += usize::from(arrived >= self.inventory.since);
     }
 
     /// Chooses the scope of a pass that found these changed files.

@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::os::unix::fs::FileExt;
 use std::sync::Arc;
+use std::time::UNIX_EPOCH;
 
 use bytes::Bytes;
 use lakewright_storage::object::Store;
@@ -14,8 +15,9 @@ use parking_lot::Mutex;
 use parquet::errors::{ParquetError, Result as ParquetResult};
 use parquet::file::reader::{ChunkReader, Length};
 use tokio::runtime::Handle;
-use xxhash_rust::xxh3::{xxh3_64, Xxh3};
+use xxhash_rust::xxh3::xxh3_64;
 
+use super::ledger::content::{digest, RunningHash};
 use super::listing::{found, FileInfo, Root};
 use super::local::CheckedPath;
 use super::position::FINGERPRINT_BYTES;
@@ -44,6 +46,15 @@ const MAX_RATIO: u64 = 500;
 /// Returns the maximum decompressed size of `packed` bytes.
 pub fn expansion_limit(packed: u64) -> u64 {
     packed.saturating_mul(MAX_RATIO).max(FREE_EXPANSION)
+}
+
+/// Returns the most bytes that [`SourceFile::whole`] covers.
+pub fn whole_limit(is_remote: bool) -> u64 {
+    if is_remote {
+        FETCH as u64
+    } else {
+        WHOLE
+    }
 }
 
 /// Describes data that exceeds [`expansion_limit`].
@@ -98,6 +109,12 @@ fn classify_io_error(e: &io::Error) -> FileError {
             FileError::Bad(FILE_UNREADABLE, format!("access denied: {e}"))
         }
         _ => FileError::Transient(e.to_string()),
+    }
+}
+
+impl From<io::Error> for FileError {
+    fn from(e: io::Error) -> Self {
+        Self::of(&e)
     }
 }
 
@@ -197,6 +214,8 @@ pub struct SourceFile {
     pub size: u64,
     /// The offset within the enclosing archive.
     base: u64,
+    /// The hash of the bytes fetched so far, if the ledger needs it.
+    pub(super) hash: Option<RunningHash>,
 }
 
 impl SourceFile {
@@ -211,7 +230,15 @@ impl SourceFile {
                     Ok((file, now))
                 };
                 let (file, now) = open().map_err(|e: io::Error| classify_io_error(&e))?;
-                Ok((Self { inner: Inner::Local(Arc::new(file)), size: now.size, base: 0 }, now))
+                Ok((
+                    Self {
+                        inner: Inner::Local(Arc::new(file)),
+                        size: now.size,
+                        base: 0,
+                        hash: None,
+                    },
+                    now,
+                ))
             }
             Root::Remote(store, handle) => {
                 let path = Path::parse(&listed.name)
@@ -222,6 +249,7 @@ impl SourceFile {
                         inner: Inner::Remote(store.clone(), handle.clone(), path, tag),
                         size: listed.size,
                         base: 0,
+                        hash: None,
                     },
                     listed.clone(),
                 ))
@@ -229,9 +257,32 @@ impl SourceFile {
         }
     }
 
+    /// Opens a file whose digest will be needed.
+    pub fn open_hashed(root: &Root, listed: &FileInfo) -> Result<(Self, FileInfo), FileError> {
+        let (file, now) = Self::open(root, listed)?;
+        Ok((Self { hash: Some(RunningHash::default()), ..file }, now))
+    }
+
+    /// Returns whether this is an object, which cannot change while it is read.
+    pub fn is_remote(&self) -> bool {
+        matches!(self.inner, Inner::Remote(..))
+    }
+
+    /// Returns the creation time of a local file in Unix microseconds, or 0 if it is unknown.
+    pub fn created(&self) -> i64 {
+        let Inner::Local(file) = &self.inner else { return 0 };
+        let created = file.metadata().and_then(|m| m.created()).unwrap_or(UNIX_EPOCH);
+        created.duration_since(UNIX_EPOCH).map_or(0, |age| age.as_micros() as i64)
+    }
+
+    /// Returns whether a local file is now longer than this version.
+    pub fn has_grown(&self) -> bool {
+        matches!(&self.inner, Inner::Local(f) if f.metadata().is_ok_and(|m| m.len() > self.size))
+    }
+
     /// Creates an in-memory file.
     pub fn from_bytes(bytes: Bytes) -> Self {
-        Self { size: bytes.len() as u64, inner: Inner::Memory(bytes), base: 0 }
+        Self { size: bytes.len() as u64, inner: Inner::Memory(bytes), base: 0, hash: None }
     }
 
     /// Opens a file of the CLI's user, to whom no access policy applies.
@@ -241,6 +292,7 @@ impl SourceFile {
             size: file.metadata().ok()?.len(),
             inner: Inner::Local(Arc::new(file)),
             base: 0,
+            hash: None,
         })
     }
 
@@ -255,7 +307,12 @@ impl SourceFile {
             order: VecDeque::new(),
             failure: None,
         };
-        Self { inner: Inner::Cached(Arc::new(Mutex::new(blocks))), size: self.size, base: 0 }
+        Self {
+            inner: Inner::Cached(Arc::new(Mutex::new(blocks))),
+            size: self.size,
+            base: 0,
+            hash: None,
+        }
     }
 
     /// Returns the last I/O error of a cached view. Decoders report those as corruption.
@@ -267,7 +324,7 @@ impl SourceFile {
     /// Returns a byte range as a file.
     pub fn part(&self, at: u64, size: u64) -> Self {
         let size = size.min(self.size.saturating_sub(at));
-        Self { inner: self.inner.clone(), size, base: self.base + at }
+        Self { size, base: self.base + at, ..self.clone() }
     }
 
     /// Returns whether a local file differs from `then`. Objects check their ETag on every read.
@@ -317,6 +374,9 @@ impl SourceFile {
                 };
                 let got = handle
                     .block_on(async { store.inner().get_opts(path, options).await?.bytes().await });
+                if let (Ok(bytes), Some(hash)) = (&got, &self.hash) {
+                    hash.feed(at, bytes);
+                }
                 got.map_err(|e| {
                     let detail = e.to_string();
                     raw(match &e {
@@ -350,20 +410,7 @@ impl SourceFile {
 
     /// Returns a fingerprint of the bytes before `end`, up to a size limit.
     pub fn whole(&self, end: u64) -> io::Result<u64> {
-        let (step, size_limit) = (
-            self.fetch_bytes(),
-            if matches!(self.inner, Inner::Remote(..)) { FETCH as u64 } else { WHOLE },
-        );
-        let (mut print, mut at, end) = (Xxh3::new(), 0, end.min(size_limit));
-        while at < end {
-            let bytes = self.read_at(at, step.min(usize::try_from(end - at).unwrap_or(step)))?;
-            if bytes.is_empty() {
-                break;
-            }
-            print.update(&bytes);
-            at += bytes.len() as u64;
-        }
-        Ok(print.digest())
+        digest(self, end.min(whole_limit(self.is_remote())))
     }
 
     /// Returns a reader from `at` to the end of this version.
@@ -371,7 +418,7 @@ impl SourceFile {
         SourceReader { file: self.clone(), at, ready: Bytes::new() }
     }
 
-    fn fetch_bytes(&self) -> usize {
+    pub(super) fn fetch_bytes(&self) -> usize {
         match self.inner {
             Inner::Local(_) | Inner::Memory(_) => 256 << 10,
             Inner::Remote(..) => FETCH,

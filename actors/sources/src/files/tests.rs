@@ -5,6 +5,7 @@ mod appends;
 mod bad;
 mod formats;
 mod layouts;
+mod ledger;
 mod links;
 mod remote;
 mod skips;

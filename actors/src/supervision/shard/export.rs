@@ -2,12 +2,14 @@
 //! the comparison and its safeguards are here.
 
 mod absent;
-mod sorter;
+mod series;
+pub(super) mod sorter;
 
 use std::path::Path;
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
 use arrow_array::{BinaryViewArray, Int64Array, StringArray};
 use lakewright_connector::{PayloadFormat, RawBatch, Rows, ShardReader, SourceNotice};
 use lakewright_proto::{CommitSeq, Layer, RecordOperation, SourcePosition, TableId};
@@ -39,7 +41,10 @@ const ABSENT_PAYLOAD: &[u8] =
 pub(super) struct Claim {
     by_file: bool,
     replaces: bool,
-    pub is_vouched: bool,
+    is_vouched: bool,
+    is_revision: bool,
+    /// The files whose rows are replaced, if the export covers only those.
+    rewritten: Option<Vec<String>>,
     /// Keys that were listed but could not be read.
     unread: Vec<String>,
 }
@@ -47,10 +52,13 @@ pub(super) struct Claim {
 impl Claim {
     pub fn of(reader: &dyn ShardReader) -> Self {
         let (by_file, replaces) = (reader.has_positional_keys(), reader.replaces());
+        let rewritten = reader.rewritten_files();
         Self {
             by_file,
             replaces,
-            is_vouched: reader.confirms_snapshot(),
+            is_vouched: reader.confirms_snapshot() || rewritten.is_some(),
+            is_revision: reader.revises_export(),
+            rewritten,
             unread: reader.unread_keys(),
         }
     }
@@ -105,18 +113,56 @@ pub(super) async fn wait_until_merged(
     Ok(())
 }
 
+/// The files and offsets of the records that a batch's quality results describe.
+struct Origins<'a> {
+    locations: &'a StringArray,
+    offsets: &'a Int64Array,
+    first: i64,
+}
+
+impl<'a> Origins<'a> {
+    fn of(output: &'a PipelineOutput) -> Option<Self> {
+        let all = output.bronze.column_by_name("_offset")?.as_primitive::<Int64Type>();
+        Some(Self {
+            locations: output.bronze.column_by_name("_location")?.as_string(),
+            offsets: output.quality.column_by_name("address_offset")?.as_primitive(),
+            first: *all.values().first()?,
+        })
+    }
+
+    fn at(&self, row: usize) -> (&'a str, i64) {
+        let offset = self.offsets.value(row);
+        let location = self.locations.value((offset - self.first) as usize);
+        (location.rsplit_once('@').map_or(location, |(file, _)| file), offset)
+    }
+}
+
 /// The keys of an export, collected during validation.
 #[derive(Clone)]
 pub(super) struct Export {
     listing: Arc<Mutex<Listing>>,
+    may_repeat: bool,
     /// The reader's latest position, from which an unfinished export is read again.
     position: Option<SourcePosition>,
 }
 
 impl Export {
-    pub fn new(spill_dir: &Path, by_file: bool, position: Option<SourcePosition>) -> Self {
-        let listing = Listing::new(Sorter::new(spill_dir), by_file);
-        Self { listing: Arc::new(Mutex::new(listing)), position }
+    pub fn new(
+        spill_dir: &Path,
+        reader: &dyn ShardReader,
+        position: Option<SourcePosition>,
+    ) -> Self {
+        let listing = Listing::new(Sorter::new(spill_dir), reader.has_positional_keys());
+        Self {
+            listing: Arc::new(Mutex::new(listing)),
+            may_repeat: reader.may_repeat_exports(),
+            position,
+        }
+    }
+
+    /// Returns whether the comparison must wait until the records read so far are in Silver.
+    pub fn needs_merged_rows(&self, claim: &Claim) -> bool {
+        claim.is_vouched || self.listing.lock().is_series()
     }
 
     /// Records a position that was passed to the committer.
@@ -133,10 +179,12 @@ impl Export {
         let Some(keys) = output.quality.column_by_name("source_key") else { return };
         let keys = keys.as_string::<i32>();
         let mut own = self.listing.lock();
-        for key in keys {
-            match key {
-                Some(key) => own.add(key),
-                None => own.unknown += 1,
+        let origins = Origins::of(output).filter(|_| self.may_repeat);
+        for (row, key) in keys.iter().enumerate() {
+            match (key, origins.as_ref().map(|origins| origins.at(row))) {
+                (Some(key), Some((file, offset))) => own.add_from(key, file, offset),
+                (Some(key), None) => own.add(key),
+                (None, _) => own.unknown += 1,
             }
         }
     }
@@ -145,7 +193,10 @@ impl Export {
     pub fn refuse(&self, shard: &Shard, position: SourcePosition, why: &str) -> Ending {
         self.take();
         let message = format!("{}: no rows were deleted because {why}", shard.stream);
-        Ending { refusal: Some(message), ..Ending::at(position) }
+        Ending {
+            notice: Some(SourceNotice { kind: "absence_refused", message }),
+            ..Ending::at(position)
+        }
     }
 
     /// Ends the export without deletes, or fails if it was meant to replace the table.
@@ -175,10 +226,12 @@ impl Export {
         let mut keys = self.take();
         claim.unread.iter().for_each(|key| keys.add(key));
         let (listed, unknown) = (keys.listed, keys.unknown);
-        if listed == 0 && by_file {
+        if claim.rewritten.as_ref().map_or(listed == 0 && by_file, Vec::is_empty) {
             return Ok(Ending::at(position));
         }
-        if unknown > 0 {
+        if let Some(files) = &claim.rewritten {
+            keys.limit_to(files);
+        } else if unknown > 0 {
             let why = format!("{unknown} records in the export have no readable key");
             return self.refuse_or_fail((shard, position), replaces, &why);
         }
@@ -186,6 +239,7 @@ impl Export {
             let why = "no pack maps the stream; pin a pack, then start a run with --full";
             return Ok(self.refuse(shard, position, why));
         }
+        let superseded = keys.keep_latest_export(claim.is_revision).await?;
         let scope = crate::pipeline::pack_cache::key_scope(&services.catalog, shard)?;
         let (alike, only) = (None, Some(shard.id));
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
@@ -200,8 +254,16 @@ impl Export {
             return Ok(self.refuse(shard, position, why));
         }
         tracing::info!(run = %run.id, stream = shard.stream, rows = absent.missing, "deleting rows that are missing from the full export");
+        let notice = (superseded > 0 && absent.missing > 0).then(|| SourceNotice {
+            kind: "export_superseded",
+            message: format!(
+                "{}: the first {superseded} file(s) were taken for an earlier export because later \
+                 files repeat their keys; deleted {} row(s) that the later files lack",
+                shard.stream, absent.missing
+            ),
+        });
         let (absent, before) = (Some(Box::new(absent)), self.position.clone());
-        Ok(Ending { absent, before, is_vouched, ..Ending::at(position) })
+        Ok(Ending { absent, before, notice, is_vouched, ..Ending::at(position) })
     }
 }
 
@@ -211,13 +273,13 @@ pub(super) struct Ending {
     absent: Option<Box<Absent>>,
     before: Option<SourcePosition>,
     after: Option<SourcePosition>,
-    refusal: Option<String>,
+    notice: Option<SourceNotice>,
     is_vouched: bool,
 }
 
 impl Ending {
     fn at(position: SourcePosition) -> Self {
-        Self { absent: None, before: None, after: Some(position), refusal: None, is_vouched: false }
+        Self { absent: None, before: None, after: Some(position), notice: None, is_vouched: false }
     }
 
     /// Returns the next batch. There is at least one, which may be empty.
@@ -236,14 +298,13 @@ impl Ending {
 
     fn batch(&self, mut keys: Vec<String>, position: SourcePosition) -> RawBatch {
         keys.sort_unstable();
-        let notice = |message| SourceNotice { kind: "absence_refused", message };
         let payload = BinaryViewArray::from_iter_values(keys.iter().map(|_| ABSENT_PAYLOAD));
         RawBatch {
             operation: Some(vec![RecordOperation::Absent; keys.len()]),
             // This source may supply versions that are higher than the scan number.
             version: self.is_vouched.then(|| Int64Array::from_value(i64::MAX, keys.len())),
             key: Some(StringArray::from(keys)),
-            notices: self.refusal.iter().cloned().map(notice).collect(),
+            notices: self.notice.iter().cloned().collect(),
             ..RawBatch::new(PayloadFormat::Json, payload, position)
         }
     }

@@ -110,7 +110,9 @@ impl<'a> ListingFilter<'a> {
                 done.next.add(&f);
             }
         } else if f.time <= self.bound {
-            listed.new.push(f);
+            if listed.cut.as_ref().is_none_or(|cut| self.position.is_up_to(&f.name, cut)) {
+                listed.new.push(f);
+            }
             if listed.new.len() >= 2 * self.limit {
                 self.cut();
             }
@@ -124,9 +126,9 @@ impl<'a> ListingFilter<'a> {
     fn cut(&mut self) {
         let new = &mut self.listed.new;
         if new.len() > self.limit {
-            new.select_nth_unstable_by(self.limit, |a, b| a.name.cmp(&b.name));
+            new.sort_by_cached_key(|f| self.position.sort_key(&f.name));
             new.truncate(self.limit);
-            self.listed.cut = new.iter().map(|f| &f.name).max().cloned();
+            self.listed.cut = new.last().map(|f| f.name.clone());
         }
     }
 
@@ -135,7 +137,7 @@ impl<'a> ListingFilter<'a> {
         self.cut();
         let Listed { files, late, new, cut, .. } = &mut self.listed;
         for found in [&mut *files, late] {
-            found.retain(|f| cut.as_ref().is_none_or(|cut| f.name <= *cut));
+            found.retain(|f| cut.as_ref().is_none_or(|cut| self.position.is_up_to(&f.name, cut)));
         }
         files.append(new);
         self.listed

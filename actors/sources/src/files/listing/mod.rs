@@ -2,6 +2,8 @@
 
 pub(crate) mod filter;
 pub(crate) mod glob;
+pub(crate) mod names;
+mod pass;
 pub(crate) mod recent;
 pub(crate) mod sketch;
 pub(crate) mod skip;
@@ -29,7 +31,7 @@ use super::local::{is_policy_denial, CheckedPath};
 use crate::common::clock;
 
 /// A listed file.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileInfo {
     /// Path relative to the root, with `/`.
     pub name: String,
@@ -70,13 +72,26 @@ type SkippedFiles = BTreeMap<String, (u64, FileInfo)>;
 const MAX_SKIPPED_EXTENSIONS: usize = 20;
 /// The number of files listed between CPU share checks.
 const STEP: usize = 512;
+/// The directory that marks a Delta Lake table.
+const DELTA_LOG: &str = "_delta_log";
+
+/// Explains why the files of a Delta Lake table are not read.
+pub fn delta_refusal(folder: &str) -> String {
+    format!(
+        "{folder} is a Delta Lake table (it has a {DELTA_LOG} folder), and its files include \
+         deleted and outdated rows; export the table to plain Parquet files first"
+    )
+}
 
 /// Lists the matching files under a root.
 #[derive(Clone)]
 pub struct Listing {
     /// The directory or prefix.
     pub root: Root,
-    pattern: Regex,
+    /// Without a pattern, every file is listed.
+    pattern: Option<Regex>,
+    /// Whether subdirectories are left out.
+    is_flat: bool,
     /// Whether all supported files are included.
     takes_all: bool,
     /// The unsupported files found so far.
@@ -165,7 +180,8 @@ impl Listing {
             RegexBuilder::new(pattern.as_str()).case_insensitive(config.pattern.is_none()).build();
         Ok(Self {
             root,
-            pattern: any_case.unwrap_or(pattern),
+            pattern: Some(any_case.unwrap_or(pattern)),
+            is_flat: false,
             takes_all: config.takes_all(),
             passed: Arc::default(),
             settings: None,
@@ -197,11 +213,25 @@ impl Listing {
         matches!(self.root, Root::Remote(..))
     }
 
+    /// Returns whether the root is a single local file.
+    pub fn is_one_file(&self) -> bool {
+        matches!(&self.root, Root::Local(path, _) if path.is_file())
+    }
+
+    /// Returns a listing of all files under the root, or beside it if it is a single file.
+    pub fn surroundings(&self) -> Self {
+        let mut all = Self { pattern: None, is_flat: self.is_one_file(), ..self.clone() };
+        if let (Root::Local(path, _), true) = (&mut all.root, all.is_flat) {
+            path.pop();
+        }
+        all
+    }
+
     /// Returns whether a file is included. Files without an extension are included by default,
     /// except markers such as `_SUCCESS`.
-    fn is_included(&self, path: &str) -> bool {
+    pub fn is_included(&self, path: &str) -> bool {
         let name = path.rsplit('/').next().unwrap_or(path);
-        self.pattern.is_match(path)
+        self.pattern.as_ref().is_none_or(|pattern| pattern.is_match(path))
             || self.takes_all && !name.contains('.') && !name.starts_with('_')
     }
 
@@ -299,8 +329,8 @@ impl Listing {
             }
             return Ok(());
         }
-        let mut dirs = vec![(root.to_owned(), String::new())];
-        while let Some((dir, prefix)) = dirs.pop() {
+        let mut dirs = vec![(root.to_owned(), String::new(), None::<PathBuf>)];
+        while let Some((dir, prefix, delta)) = dirs.pop() {
             // Keep the handle open, because the entries are resolved through it.
             let (entries, _place) = match CheckedPath::find(&dir, reach)
                 .and_then(|place| Ok((place.entries()?, place)))
@@ -315,6 +345,9 @@ impl Listing {
                 }
                 Err(e) => return Err(retry(&dir, &e)),
             };
+            let has_log = self.pattern.is_some()
+                && fs::symlink_metadata(dir.join(DELTA_LOG)).is_ok_and(|m| !m.is_file());
+            let delta = delta.or_else(|| has_log.then(|| full(&dir)));
             for entry in entries {
                 let entry = entry.map_err(|e| retry(&dir, &e))?;
                 let file_name = entry.file_name();
@@ -328,8 +361,16 @@ impl Listing {
                 }
                 let path = format!("{prefix}{name}");
                 match entry.file_type() {
-                    Ok(t) if t.is_dir() => dirs.push((dir.join(name), format!("{path}/"))),
+                    Ok(t) if t.is_dir() && self.is_flat => {}
+                    Ok(t) if t.is_dir() => {
+                        dirs.push((dir.join(name), format!("{path}/"), delta.clone()))
+                    }
                     Ok(_) if self.is_included(&path) => {
+                        if let Some(table) = &delta {
+                            return Err(SourceError::Fatal(delta_refusal(
+                                &table.to_string_lossy(),
+                            )));
+                        }
                         if let Some(m) = entry_metadata(&entry, &dir.join(name), reach) {
                             visit(found(path, &m));
                         }
@@ -362,19 +403,33 @@ impl Listing {
             Extent::After(name) => store.list_after(name),
             Extent::First => store.list("").take(1).boxed(),
         };
+        // Objects are listed in name order, so those of a table surround its log.
+        let (mut table, mut included, mut refused) = (None::<String>, None::<String>, None);
         let listed = handle.block_on(objects.try_for_each(|m| {
             let (path, time) = (m.location.as_ref().to_owned(), m.last_modified.timestamp_micros());
             // Without an ETag, rely on the timestamp.
             let id = m.e_tag.unwrap_or_default();
             let found =
                 FileInfo { name: m.location.into(), size: m.size, time, modified: time, id };
+            if let Some((folder, rest)) = path.split_once(DELTA_LOG) {
+                if rest.starts_with('/') && (folder.is_empty() || folder.ends_with('/')) {
+                    table = Some(folder.to_owned());
+                }
+            }
             if self.is_included(&path) {
                 visit(found);
+                included = Some(path);
             } else {
                 self.record_skipped(|| Some(found), &path);
             }
+            if table.as_ref().zip(included.as_ref()).is_some_and(|(t, name)| name.starts_with(t)) {
+                refused = table.take();
+            }
             futures::future::ok(())
         }));
+        if let Some(table) = refused.filter(|_| self.pattern.is_some()) {
+            return Err(SourceError::Fatal(delta_refusal(&format!("{store}/{table}"))));
+        }
         listed.map_err(|e| {
             let detail = e.to_string();
             if clock::is_skew_error(&detail) {

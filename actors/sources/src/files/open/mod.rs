@@ -11,7 +11,8 @@ use encoding_rs::Encoding;
 use lakewright_connector::{PayloadFormat, SourceNotice};
 
 use super::config::{FilesConfig, Format};
-use super::listing::{FileInfo, Root};
+use super::listing::FileInfo;
+use super::partitions::Partitions;
 use super::position::Entry;
 use super::source::{FileError, SourceFile};
 use archive::Member;
@@ -43,12 +44,18 @@ pub struct OpenFile {
     pub body: Body,
     /// The payload format and CSV header.
     pub kind: (PayloadFormat, Option<Vec<String>>),
-    /// The file's name and `@`.
+    /// Stands for the file in keys and locations.
+    pub alias: String,
+    /// Whether reading continues after earlier records.
+    pub is_resumed: bool,
+    /// The alias, any archive member, and `@`.
     pub label: String,
     /// The file's fingerprint for locations (Parquet).
     pub suffix: String,
     /// The number of records delivered from the file.
     pub records: u64,
+    /// The fingerprints of a local file that may be read on while it grows.
+    ends: Option<(u64, u64)>,
     coding: Coding,
     members: Option<(usize, Vec<Member>)>,
 }
@@ -83,7 +90,21 @@ impl OpenFile {
     /// Returns the entry for a fully read file.
     pub fn finished(&self, open: u64) -> io::Result<Entry> {
         let entry = self.entry(open)?;
-        Ok(Entry { finished: true, whole: self.file.whole(entry.covered)?, ..entry })
+        let whole = if self.file.hash.is_some() { 0 } else { self.file.whole(entry.covered)? };
+        Ok(Entry { finished: true, whole, ..entry })
+    }
+
+    /// Returns whether the file must be opened again. With a ledger, that hashes all of it, so a
+    /// file that seems only to have grown is verified after this version is read.
+    pub fn is_outdated(&self) -> bool {
+        let is_intact = |ends| self.file.fingerprints(self.file.size).is_ok_and(|now| now == ends);
+        self.file.changed(&self.now) && !(self.file.has_grown() && self.ends.is_some_and(is_intact))
+    }
+
+    /// Returns the columns that the path of the file or current member defines.
+    pub fn partitions(&self, config: &FilesConfig) -> Partitions {
+        let member = self.members.as_ref().map_or("", |(at, all)| all[*at].name.as_str());
+        Partitions::of(config, &self.now.name, member)
     }
 
     /// Returns whether the file is an archive, whose members are never appended to.
@@ -101,7 +122,7 @@ impl OpenFile {
         let Some((number, members)) = self.members.take() else { return Ok(false) };
         let from = Start::default();
         let next =
-            open_member(&self.now.name, &self.file, members, number + 1, from, (config, stream));
+            open_member(&self.alias, &self.file, members, number + 1, from, (config, stream));
         let (found, reported) = next?;
         notices.extend(reported);
         let Some(found) = found else { return Ok(false) };
@@ -217,20 +238,20 @@ fn resume_point<'a>(
 }
 
 /// Returns whether the fingerprints of the bytes already read still match.
-fn is_same(file: &SourceFile, e: &Entry) -> io::Result<bool> {
+pub fn is_same(file: &SourceFile, e: &Entry) -> io::Result<bool> {
     Ok(file.fingerprints(e.covered)? == (e.head, e.tail)
         && (e.whole == 0 || file.whole(e.covered)? == e.whole))
 }
 
-/// Opens a listed file and resumes from its entry.
+/// Starts to read a listed file, resuming from its entry.
 pub fn open(
-    root: &Root,
+    (file, now): (SourceFile, FileInfo),
+    alias: String,
     config: &FilesConfig,
     stream: &str,
     listed: &FileInfo,
     entry: Option<&Entry>,
 ) -> Result<(OpenFile, Vec<SourceNotice>), FileError> {
-    let (file, now) = SourceFile::open(root, listed)?;
     let fault = |e: io::Error| FileError::of(&e);
     let members = archive::data_members(&file)?;
     let content = match &members {
@@ -253,7 +274,7 @@ pub fn open(
                 false => content.coding.encoding,
             };
             let coding = Coding { encoding, ..content.coding };
-            resume_point(e, &now, matches!(root, Root::Local(..)), is_whole, coding, same)
+            resume_point(e, &now, !file.is_remote(), is_whole, coding, same)
         }
     };
     let mut reported: Vec<SourceNotice> = notices.take().into_iter().collect();
@@ -263,8 +284,12 @@ pub fn open(
         open: e.open,
         in_array: e.in_array,
     });
+    let may_grow = file.hash.is_some() && !file.is_remote();
     let mut current = OpenFile {
-        label: format!("{}@", now.name),
+        label: format!("{alias}@"),
+        alias,
+        is_resumed: start.at > 0 || start.open > 0,
+        ends: may_grow.then(|| file.fingerprints(file.size)).transpose()?,
         listed: listed.clone(),
         body: Body::Nothing,
         kind: (PayloadFormat::Json, None),
@@ -279,7 +304,7 @@ pub fn open(
         let (number, at) = (start.at >> IN_MEMBER, start.at & ((1 << IN_MEMBER) - 1));
         let from = Start { at, ..start };
         let number = usize::try_from(number).unwrap_or(usize::MAX);
-        let name = current.now.name.clone();
+        let name = current.alias.clone();
         let (found, notices) =
             open_member(&name, &current.file, members, number, from, (config, stream))?;
         reported.extend(notices);

@@ -4,11 +4,12 @@
 //! scan. A second scan of the same snapshot turns the unmatched numbers back into keys. A collision
 //! between two keys keeps a row and never deletes one.
 
-use std::collections::{HashSet, VecDeque};
+use std::collections::{HashMap, HashSet, VecDeque};
 use std::io;
 
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::series::latest_export;
 use super::sorter::{Sorted, Sorter};
 use crate::error::WorkError;
 use crate::runs::live_keys::LiveKeys;
@@ -21,6 +22,8 @@ pub(super) struct Listing {
     hashes: Sorter,
     /// With positional keys, the files that were read. The listing covers only those.
     files: Option<HashSet<u64>>,
+    /// The number and latest offset of each file, if they may be successive exports.
+    series: HashMap<u64, (u64, i64)>,
     /// The number of listed keys.
     pub listed: usize,
     /// The number of records without a readable key.
@@ -28,8 +31,10 @@ pub(super) struct Listing {
     failure: Option<io::Error>,
 }
 
-fn file_of(key: &str) -> Option<u64> {
-    key.rsplit_once('#').map(|(file, _)| xxh3_64(file.as_bytes()))
+/// Returns the path in a key of the form `PATH#NUMBER` or `PATH@PLACE:HASH`.
+fn path_of(key: &str) -> Option<&str> {
+    let numbered = key.rsplit_once('#').filter(|(_, n)| n.bytes().all(|b| b.is_ascii_digit()));
+    numbered.or_else(|| key.rsplit_once('@')).map(|(path, _)| path)
 }
 
 /// Live keys are numbered from 1, so a listed key sorts before its rows.
@@ -39,7 +44,14 @@ pub(super) fn entry(key: &str, number: u64) -> u128 {
 
 impl Listing {
     pub fn new(hashes: Sorter, by_file: bool) -> Self {
-        Self { hashes, files: by_file.then(HashSet::new), listed: 0, unknown: 0, failure: None }
+        Self {
+            hashes,
+            files: by_file.then(HashSet::new),
+            series: HashMap::new(),
+            listed: 0,
+            unknown: 0,
+            failure: None,
+        }
     }
 
     /// Returns the listing and leaves an empty one.
@@ -50,18 +62,65 @@ impl Listing {
 
     /// Adds a key, which can block. A failure is reported by [`Self::compare`].
     pub fn add(&mut self, key: &str) {
+        self.push(key, 0);
+    }
+
+    /// Adds the key of a record at an offset of the shard, for [`Self::keep_latest_export`].
+    pub fn add_from(&mut self, key: &str, file: &str, offset: i64) {
+        let next = self.series.len() as u64;
+        let file = self.series.entry(xxh3_64(file.as_bytes())).or_insert((next, offset));
+        file.1 = file.1.max(offset);
+        let number = file.0;
+        self.push(key, number);
+    }
+
+    /// Returns whether the listing may consist of several exports.
+    pub fn is_series(&self) -> bool {
+        self.series.len() > 1
+    }
+
+    /// Removes the keys that only earlier exports have. Returns the number of their files.
+    pub async fn keep_latest_export(&mut self, is_revision: bool) -> Result<usize, WorkError> {
+        if !self.is_series() {
+            return Ok(0);
+        }
+        let mut files: Vec<(u64, i64)> = std::mem::take(&mut self.series).into_values().collect();
+        files.sort_unstable_by_key(|(_, offset)| *offset);
+        let mut ranks = vec![0; files.len()];
+        for (rank, (number, _)) in files.into_iter().enumerate() {
+            ranks[number as usize] = rank;
+        }
+        let empty = self.hashes.empty();
+        let listed = std::mem::replace(&mut self.hashes, empty);
+        let (kept, earlier) = blocking(move || latest_export(listed, &ranks, is_revision)).await?;
+        self.hashes = kept;
+        Ok(earlier)
+    }
+
+    /// Makes the listing cover exactly these files, even if they are empty.
+    pub fn limit_to(&mut self, files: &[String]) {
+        // Keys are trimmed.
+        self.files = Some(files.iter().map(|file| xxh3_64(file.trim_start().as_bytes())).collect());
+    }
+
+    fn push(&mut self, key: &str, file: u64) {
         self.listed += 1;
         if let Some(files) = &mut self.files {
-            files.extend(file_of(key));
+            files.extend(path_of(key).map(|path| xxh3_64(path.as_bytes())));
         }
         if self.failure.is_none() {
-            self.failure = self.hashes.push(entry(key, 0)).err();
+            self.failure = self.hashes.push(entry(key, file)).err();
         }
     }
 
     /// Returns whether the listing would have the key if it existed.
     pub fn covers(&self, key: &str) -> bool {
-        self.files.as_ref().is_none_or(|all| file_of(key).is_some_and(|file| all.contains(&file)))
+        let Some(files) = &self.files else { return true };
+        // The path of an archive's member continues that of the archive.
+        path_of(key).is_some_and(|path| {
+            let mut ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
+            ends.any(|end| files.contains(&xxh3_64(&path.as_bytes()[..end])))
+        })
     }
 
     /// Compares the listing with the live keys.

@@ -1,0 +1,256 @@
+//! Decides from an open file's content whether it is new, known, extended or rewritten.
+
+use std::time::{Duration, Instant};
+
+use super::content::{digest, tag, Content};
+use super::{Record, State, Term, Tracker};
+use crate::files::config::Mode;
+use crate::files::listing::names::{is_log, is_numbered};
+use crate::files::listing::FileInfo;
+use crate::files::open::entry_of;
+use crate::files::position::Entry;
+use crate::files::source::{FileError, SourceFile};
+
+/// A growing file that takes this long to verify rests for [`REST_FACTOR`] times as long.
+const SLOW_HASH: Duration = Duration::from_millis(200);
+const REST_FACTOR: u32 = 10;
+
+/// What to do with a file.
+pub struct Verdict {
+    /// Where reading starts. If the entry is finished, there is nothing to read.
+    pub entry: Entry,
+    /// Stands for the file in keys and locations.
+    pub label: String,
+    /// Whether reading from the start replaces earlier rows.
+    pub replaces: bool,
+}
+
+/// Returns an entry's progress with the metadata of another version.
+pub(super) fn refreshed(entry: Entry, now: &FileInfo) -> Entry {
+    Entry { size: now.size, time: now.time, modified: now.modified, id: now.id.clone(), ..entry }
+}
+
+impl Record {
+    /// The next rotation overwrites such a file, possibly with lines that were never seen.
+    fn was_rotated(&self) -> bool {
+        is_numbered(&self.name) && !self.label.starts_with(&self.name)
+    }
+}
+
+impl Tracker {
+    /// Examines a file and records its current version.
+    pub fn identify(&mut self, file: &SourceFile, now: &FileInfo) -> Result<Verdict, FileError> {
+        let own = self.ledger.named(&now.name).cloned();
+        if self.config.mode != Mode::Changes {
+            let content = Content::of(file, now, None)?;
+            let record = own.unwrap_or_else(|| self.create(&now.name));
+            return Ok(self.start(Record { content, ..record }, now, false));
+        }
+        let Some(own) = own else { return self.add(None, file, now) };
+        let began = Instant::now();
+        let continues = own.content.size > 0 && own.is_start_of(file, now)?;
+        let has_grown = now.size > own.content.size;
+        match own.state {
+            State::CopyOf(_) if continues && !has_grown => {
+                let content = Content::of(file, now, own.content.digest)?;
+                Ok(self.skip(Record { content, ..own }, now))
+            }
+            State::CopyOf(original) => {
+                self.ledger.remove(own.id);
+                // A copy that outlives its original owns the rows.
+                if self.ledger.get(original).is_some_and(|r| r.state == State::Gone) {
+                    self.rename(original, &now.name);
+                }
+                self.identify(file, now)
+            }
+            _ if continues => {
+                if has_grown && began.elapsed() > SLOW_HASH {
+                    self.resting.insert(now.name.clone(), began + began.elapsed() * REST_FACTOR);
+                }
+                self.resume(own, file, now)
+            }
+            // With `row_keys`, the name alone identifies a file.
+            State::Gone if !self.config.row_keys => {
+                self.detach(own.id);
+                self.add(None, file, now)
+            }
+            _ if !own.may_have_rows() || !own.is_displaced_by(file, now)? => {
+                self.add(Some(own), file, now)
+            }
+            _ if !self.pass.traced.contains(&own.id) => {
+                self.follow_moves(vec![(own, true)], &[])?;
+                self.identify(file, now)
+            }
+            _ if self.has_file_rows() && (is_log(&now.name) || own.was_rotated()) => {
+                self.detach(own.id);
+                self.add(None, file, now)
+            }
+            _ => self.add(Some(own), file, now),
+        }
+    }
+
+    /// Handles a file with a new name, or one that has overwritten the content `own`.
+    fn add(
+        &mut self,
+        own: Option<Record>,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Verdict, FileError> {
+        let mut twin = self.find_twin(file, now)?;
+        // A file that returns to one of its earlier versions is an update.
+        let is_keyed_rewrite = own.is_some() && !self.is_keyless;
+        let earlier =
+            twin.take_if(|r| is_keyed_rewrite && r.name.is_empty() && r.label == now.name);
+        let content = Content::of(file, now, twin.as_ref().and_then(|r| r.content.digest))?;
+        if let Some(twin) = twin {
+            let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
+            if let Some(own) = &own {
+                self.release(own);
+            }
+            if !twin.is_stale && (is_copy || !twin.content.is_untouched(now)) {
+                self.note_repeated(&now.name, &twin);
+            }
+            if !is_copy {
+                return self.resume(twin, file, now);
+            }
+            let (state, arrived) = (State::CopyOf(twin.id), now.time);
+            let copy = Record { state, arrived, content, ..self.create(&now.name) };
+            return Ok(self.skip(copy, now));
+        }
+        if let Some(earlier) = earlier {
+            self.ledger.remove(earlier.id);
+        }
+        let Some(own) = own else {
+            // A release without the ledger may have read another version.
+            let is_adopted = self.ledger.head.is_adopting;
+            let record = Record { content, is_adopted, ..self.create(&now.name) };
+            let may_differ = self.former.is_none() && !is_log(&now.name) || record.scope != 0;
+            let replaces = is_adopted && may_differ && !self.config.keep_rewritten;
+            return Ok(self.start(record, now, replaces));
+        };
+        if own.content.size == 0 {
+            return Ok(self.start(Record { content, ..own }, now, false));
+        }
+        self.note_rewritten(&own, now);
+        if self.keeps_rows() {
+            self.detach(own.id);
+            let record = Record { content, ..self.create(&now.name) };
+            return Ok(self.start(record, now, false));
+        }
+        self.release_copies(own.id);
+        Ok(self.start(Record { content, is_adopted: false, ..own }, now, true))
+    }
+
+    /// Finds a record of another name with exactly the file's content.
+    pub(super) fn find_twin(
+        &self,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Option<Record>, FileError> {
+        let scope = self.scope(&now.name);
+        let is_alike = |r: &&Record| {
+            (r.content.size, r.scope) == (now.size, scope)
+                && r.name != now.name
+                && r.may_have_rows()
+        };
+        let mut alike = self.ledger.find(Term::Size, now.size ^ scope).filter(is_alike);
+        if self.config.read_copies || alike.next().is_none() {
+            return Ok(None);
+        }
+        for value in [digest(file, now.size)?, tag(now)] {
+            for record in self.ledger.find(Term::Content, value ^ scope).filter(is_alike) {
+                if record.is_start_of(file, now)? {
+                    return Ok(Some(record.clone()));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Continues a record whose content is the start of the file.
+    fn resume(
+        &mut self,
+        old: Record,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Verdict, FileError> {
+        let has_grown = now.size > old.content.size;
+        // The row of an unterminated line would remain beside that of the completed line.
+        let extends_line = self.has_file_rows()
+            && old.entry.open > 0
+            && !matches!(file.read_at(old.content.size, 1)?.first(), None | Some(b'\r' | b'\n'));
+        // Rows under an adopted label may come from rotated files, so they go only if keys change.
+        let replaces = match old.is_adopted {
+            true => old.scope != 0 || extends_line || has_grown && old.entry.covered == 0,
+            false => old.entry.records > 0,
+        };
+        let content = Content::of(file, now, old.content.digest.filter(|_| !has_grown))?;
+        let mut record = Record { name: now.name.clone(), state: State::Present, content, ..old };
+        let is_interrupted = record.is_pending && !self.pass.replacing.contains_key(&record.id);
+        if record.is_stale || is_interrupted || extends_line {
+            return Ok(self.start(record, now, replaces));
+        }
+        if record.is_read() && !has_grown {
+            return Ok(self.skip(record, now));
+        }
+        record.entry = Entry { finished: false, failed: false, whole: 0, ..record.entry };
+        // The old metadata makes a format that cannot be appended to start again.
+        match has_grown {
+            true => record.arrived = now.time,
+            false => record.entry = refreshed(record.entry, now),
+        }
+        let replaces = replaces || has_grown && record.is_adopted && record.entry.offset > 0;
+        Ok(self.decide(record, replaces))
+    }
+
+    fn start(&mut self, record: Record, now: &FileInfo, replaces: bool) -> Verdict {
+        let is_pending = self.has_file_rows() && (replaces || record.is_pending);
+        let entry = Entry { denied: record.entry.denied, ..entry_of(now) };
+        let (state, arrived) = (State::Present, now.time);
+        self.decide(Record { state, arrived, entry, is_pending, is_stale: false, ..record }, false)
+    }
+
+    fn skip(&mut self, record: Record, now: &FileInfo) -> Verdict {
+        let entry =
+            Entry { finished: true, failed: false, denied: false, ..refreshed(record.entry, now) };
+        self.decide(Record { entry, ..record }, false)
+    }
+
+    fn decide(&mut self, record: Record, replaces: bool) -> Verdict {
+        let verdict = Verdict {
+            entry: record.entry.clone(),
+            label: if self.has_file_rows() { &record.label } else { &record.name }.clone(),
+            replaces: self.has_file_rows() && (replaces || record.is_pending),
+        };
+        self.ledger.put(record);
+        verdict
+    }
+
+    pub(super) fn note_repeated(&mut self, name: &str, twin: &Record) {
+        let other = if twin.name.is_empty() { &twin.label } else { &twin.name };
+        let text = format!(
+            "skipped {name}: the same content was already read from {other}; set `read_copies` if \
+             equal files are separate deliveries"
+        );
+        self.note("file_repeated", text);
+    }
+
+    fn note_rewritten(&mut self, old: &Record, now: &FileInfo) {
+        if old.is_stale || !old.is_adopted && old.entry.records == 0 {
+            return;
+        }
+        let (kind, what) = match (now.size < old.content.size, old.entry.id == now.id) {
+            (true, true) => (
+                "file_truncated",
+                format!("was truncated to {} bytes (previously {})", now.size, old.content.size),
+            ),
+            (true, false) => ("file_replaced", "was replaced by a shorter file".to_owned()),
+            (false, _) => ("file_replaced", "was replaced with different content".to_owned()),
+        };
+        let rows = match self.keeps_rows() {
+            true => "",
+            false => " and replacing its rows; `keep_rewritten` would keep them",
+        };
+        self.note(kind, format!("{} {what}; reading it again from the start{rows}", now.name));
+    }
+}

@@ -1,0 +1,203 @@
+//! The ledger of the files that a shard has read, by content and in order of arrival.
+//!
+//! The position's watermarks find the files that may have changed. The ledger decides what a change
+//! means: nothing, an append, a rewrite, a move or a copy. A record follows its content from name to
+//! name, and keeps the label that the keys of its rows start with.
+
+pub mod content;
+mod identify;
+mod moves;
+mod parts;
+mod store;
+mod survey;
+mod tracker;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use self::content::Content;
+pub use self::identify::Verdict;
+pub use self::store::{Head, LedgerStore};
+pub use self::survey::Survey;
+pub use self::tracker::Tracker;
+use super::listing::FileInfo;
+use super::position::{is_false, Entry};
+
+/// The memory for the ledgers of one stream.
+pub const BUDGET: usize = 48 << 20;
+/// The approximate memory of a record and its index entries, without the names.
+const RECORD_BYTES: usize = 480;
+
+/// Where a record's content is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum State {
+    /// In the named file.
+    #[default]
+    Present,
+    /// In the named file, which was skipped because it equals this other record.
+    CopyOf(u64),
+    /// In no listed file. Its rows stay.
+    Gone,
+    /// Overwritten by a file that was read before. Its rows have yet to be deleted.
+    Retired,
+}
+
+/// One file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+struct Record {
+    /// Increases in the order in which files are first read.
+    id: u64,
+    /// The latest name, or empty if another file has taken it.
+    name: String,
+    /// Stands for the file in the keys of a keyless table.
+    label: String,
+    state: State,
+    content: Content,
+    /// The hash of the values that the path adds to the records, or 0.
+    scope: u64,
+    /// The time of the version that was read.
+    arrived: i64,
+    entry: Entry,
+    /// Rows of an earlier version may remain.
+    #[serde(skip_serializing_if = "is_false")]
+    is_pending: bool,
+    /// The file must be read again although it is unchanged.
+    #[serde(skip_serializing_if = "is_false")]
+    is_stale: bool,
+    /// The file was read before the ledger existed, so earlier files may share its label.
+    #[serde(skip_serializing_if = "is_false")]
+    is_adopted: bool,
+}
+
+/// What records are found by.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Term {
+    Name,
+    Label,
+    Size,
+    /// The digest, or the tag if there is none.
+    Content,
+    Original,
+}
+
+fn hash(text: &str) -> u64 {
+    xxh3_64(text.as_bytes())
+}
+
+impl Record {
+    /// Returns whether a listing shows the version that was last examined.
+    fn is_current(&self, f: &FileInfo) -> bool {
+        let e = &self.entry;
+        match e.failed {
+            true => (e.size, e.time, e.modified, &e.id) == (f.size, f.time, f.modified, &f.id),
+            false => self.content.is_untouched(f) && self.content.time == f.time,
+        }
+    }
+
+    /// Files without records are equal by chance, so they are never matched with each other.
+    fn may_have_rows(&self) -> bool {
+        self.content.size > 0 && (self.entry.records > 0 || !self.entry.finished || self.is_adopted)
+    }
+
+    fn is_read(&self) -> bool {
+        self.entry.finished && !self.entry.failed && !self.is_stale
+    }
+
+    fn terms(&self) -> Vec<(Term, u64, u64)> {
+        let Content { size, digest, tag, .. } = self.content;
+        let mut terms = vec![(Term::Name, hash(&self.name), self.id)];
+        match self.state {
+            State::CopyOf(original) => terms.push((Term::Original, original, self.id)),
+            _ => terms.extend([
+                (Term::Label, hash(&self.label), self.id),
+                (Term::Size, size ^ self.scope, self.id),
+                (Term::Content, digest.unwrap_or(tag) ^ self.scope, self.id),
+            ]),
+        }
+        terms
+    }
+
+    fn bytes(&self) -> usize {
+        RECORD_BYTES + self.name.len() + self.label.len()
+    }
+}
+
+/// The records in memory.
+#[derive(Default)]
+struct Ledger {
+    head: Head,
+    /// Boxed, because ascending keys leave the nodes of the tree half empty.
+    records: BTreeMap<u64, Box<Record>>,
+    index: BTreeSet<(Term, u64, u64)>,
+    /// The records that differ from the stored segments.
+    changed: BTreeSet<u64>,
+    bytes: usize,
+}
+
+impl Ledger {
+    fn get(&self, id: u64) -> Option<&Record> {
+        self.records.get(&id).map(|record| &**record)
+    }
+
+    fn all(&self) -> impl Iterator<Item = &Record> {
+        self.records.values().map(|record| &**record)
+    }
+
+    fn find(&self, term: Term, value: u64) -> impl Iterator<Item = &Record> {
+        let found = self.index.range((term, value, 0)..=(term, value, u64::MAX));
+        found.filter_map(|(.., id)| self.get(*id))
+    }
+
+    fn named(&self, name: &str) -> Option<&Record> {
+        self.find(Term::Name, hash(name)).find(|record| record.name == name)
+    }
+
+    fn put(&mut self, record: Record) {
+        if self.get(record.id) != Some(&record) {
+            self.remove(record.id);
+            self.index.extend(record.terms());
+            self.bytes += record.bytes();
+            self.records.insert(record.id, Box::new(record));
+        }
+    }
+
+    fn remove(&mut self, id: u64) {
+        self.changed.insert(id);
+        if let Some(old) = self.records.remove(&id) {
+            self.bytes -= old.bytes();
+            for term in old.terms() {
+                self.index.remove(&term);
+            }
+        }
+    }
+
+    fn update(&mut self, id: u64, change: impl FnOnce(&mut Record)) {
+        if let Some(mut record) = self.get(id).cloned() {
+            change(&mut record);
+            self.put(record);
+        }
+    }
+
+    /// Forgets the oldest files, starting with those that are gone, until the rest fit the budget.
+    fn evict(&mut self, budget: usize) {
+        if self.bytes <= budget {
+            return;
+        }
+        let may_go = |r: &&Record| r.state == State::Gone || r.entry.finished && !r.is_pending;
+        let mut old: Vec<_> =
+            self.all().filter(may_go).map(|r| (r.state != State::Gone, r.arrived, r.id)).collect();
+        old.sort_unstable();
+        for (is_listed, _, id) in old {
+            // Leave headroom so that eviction does not run for every file.
+            if self.bytes <= budget / 10 * 9 {
+                break;
+            }
+            self.head.is_partial |= is_listed;
+            self.remove(id);
+        }
+    }
+}

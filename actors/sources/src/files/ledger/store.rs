@@ -1,0 +1,169 @@
+//! Stores a ledger. The position holds its latest changes and names the immutable segments that
+//! hold the rest, so the ledger commits with the records and is restored with them.
+
+use std::collections::BTreeMap;
+use std::io::{self, BufReader, BufWriter, Write as _};
+
+use futures::TryStreamExt as _;
+use lakewright_connector::SourceError;
+use lakewright_proto::ErrorCode;
+use lakewright_storage::object::Store;
+use serde::{Deserialize, Serialize};
+use tokio::runtime::Handle;
+use uuid::Uuid;
+
+use super::{Ledger, Record};
+use crate::files::listing::now_micros;
+use crate::files::position::is_false;
+
+/// The maximum size of the changes in a position.
+const INLINE_BYTES: usize = 8 << 10;
+/// More segments than this are combined.
+const MAX_SEGMENTS: usize = 32;
+/// How long replaced segments are kept, because a restore can return to an earlier position.
+const KEEP_MICROS: i64 = 7 * 24 * 3_600_000_000;
+/// Ends the name of a segment that has every record.
+const BASE: &str = ".base";
+
+/// The part of a ledger that is in the position.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Head {
+    /// The directory of the segments.
+    id: Uuid,
+    /// The hash of the connector's `url`.
+    pub(super) url: u64,
+    /// The ID of the latest record.
+    pub(super) last: u64,
+    /// A base segment and the changes to it.
+    segments: Vec<String>,
+    /// Later changes. `None` removes a record.
+    changes: BTreeMap<u64, Option<Record>>,
+    /// Files that were read before the ledger existed are still being added.
+    #[serde(skip_serializing_if = "is_false")]
+    pub(super) is_adopting: bool,
+    /// Some listed files were read but have no record.
+    #[serde(skip_serializing_if = "is_false")]
+    pub(super) is_partial: bool,
+}
+
+impl Head {
+    pub(super) fn new(url: u64, is_adopting: bool) -> Self {
+        Self { id: Uuid::now_v7(), url, is_adopting, ..Self::default() }
+    }
+}
+
+/// The segments of a tenant's ledgers. Its methods block.
+pub struct LedgerStore {
+    store: Store,
+    handle: Handle,
+    budget: usize,
+}
+
+fn retry(e: impl std::fmt::Display) -> SourceError {
+    let message = format!("cannot access the ledger of the files that were read: {e}");
+    SourceError::Retry { message, after: None }
+}
+
+/// Names sort by time. The number also increases if the clock is set back.
+fn segment_time(name: &str) -> i64 {
+    name.split('-').next().and_then(|time| time.parse().ok()).unwrap_or(i64::MAX)
+}
+
+impl Ledger {
+    fn apply(&mut self, (id, record): (u64, Option<Record>)) {
+        match record {
+            Some(record) => self.put(record),
+            None => self.remove(id),
+        }
+    }
+
+    fn decode(&mut self, bytes: &[u8]) -> io::Result<()> {
+        let text = BufReader::new(zstd::stream::read::Decoder::new(bytes)?);
+        for change in serde_json::Deserializer::from_reader(text).into_iter() {
+            self.apply(change?);
+        }
+        self.changed.clear();
+        Ok(())
+    }
+
+    fn encode<'a>(&self, ids: impl Iterator<Item = &'a u64>) -> io::Result<Vec<u8>> {
+        let mut packed = zstd::stream::write::Encoder::new(Vec::new(), 1)?;
+        packed.include_checksum(true)?;
+        let mut text = BufWriter::new(packed);
+        for id in ids {
+            serde_json::to_writer(&mut text, &(id, self.get(*id)))?;
+            text.write_all(b"\n")?;
+        }
+        text.into_inner().map_err(io::IntoInnerError::into_error)?.finish()
+    }
+}
+
+impl LedgerStore {
+    /// Creates a store for ledgers of at most `budget` bytes. Call it within a runtime.
+    pub fn new(store: Store, budget: usize) -> Self {
+        Self { store, handle: Handle::current(), budget }
+    }
+
+    /// Reads a ledger. Returns `None` if a segment is missing or damaged.
+    pub(super) fn load(&self, head: &Head) -> Result<Option<Ledger>, SourceError> {
+        let mut ledger = Ledger { head: head.clone(), ..Ledger::default() };
+        for name in &head.segments {
+            let bytes = match self.handle.block_on(self.store.get(&format!("{}/{name}", head.id))) {
+                Err(e) if e.code() == ErrorCode::NotFound => return Ok(None),
+                read => read.map_err(retry)?,
+            };
+            if ledger.decode(&bytes).is_err() {
+                return Ok(None);
+            }
+        }
+        head.changes.clone().into_iter().for_each(|change| ledger.apply(change));
+        ledger.changed.extend(head.changes.keys());
+        Ok(Some(ledger))
+    }
+
+    /// Brings the ledger's head up to date. Returns whether earlier segments were replaced.
+    pub(super) fn save(&self, ledger: &mut Ledger) -> Result<bool, SourceError> {
+        ledger.evict(self.budget);
+        let size = |id: &u64| ledger.get(*id).map_or(size_of::<u128>(), Record::bytes);
+        if ledger.changed.iter().map(size).sum::<usize>() <= INLINE_BYTES {
+            let changes = ledger.changed.iter().map(|id| (*id, ledger.get(*id).cloned())).collect();
+            ledger.head.changes = changes;
+            return Ok(false);
+        }
+        let is_base = !(1..MAX_SEGMENTS).contains(&ledger.head.segments.len())
+            || ledger.changed.len() * 2 > ledger.records.len();
+        let bytes = match is_base {
+            true => ledger.encode(ledger.records.keys()),
+            false => ledger.encode(ledger.changed.iter()),
+        };
+        let head = &mut ledger.head;
+        let after = head.segments.last().map_or(0, |name| segment_time(name).saturating_add(1));
+        let (time, kind) = (now_micros().max(after), if is_base { BASE } else { "" });
+        let name = format!("{time}-{:08x}{kind}", rand::random::<u32>());
+        let key = format!("{}/{name}", head.id);
+        self.handle.block_on(self.store.put(&key, bytes.map_err(retry)?.into())).map_err(retry)?;
+        let replaces = is_base && !std::mem::take(&mut head.segments).is_empty();
+        head.segments.push(name);
+        head.changes.clear();
+        ledger.changed.clear();
+        Ok(replaces)
+    }
+
+    /// Deletes the segments that precede a committed head and were replaced long before `now`.
+    pub fn prune(&self, committed: &Head, now: i64) -> Result<(), SourceError> {
+        let Some(base) = committed.segments.first() else { return Ok(()) };
+        let latest = segment_time(base).min(now - KEEP_MICROS);
+        let listing = self.store.list(&committed.id.to_string()).map_ok(|object| {
+            let time = object.location.filename().map_or(i64::MAX, segment_time);
+            (time, object.location.to_string())
+        });
+        let all: Vec<(i64, String)> = self.handle.block_on(listing.try_collect()).map_err(retry)?;
+        let bases = all.iter().filter(|(time, key)| *time <= latest && key.ends_with(BASE));
+        let oldest_kept = bases.map(|(time, _)| *time).max().unwrap_or(i64::MIN);
+        for (_, key) in all.iter().filter(|(time, _)| *time < oldest_kept) {
+            self.handle.block_on(self.store.delete(key)).map_err(retry)?;
+        }
+        Ok(())
+    }
+}

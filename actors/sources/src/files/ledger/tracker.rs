@@ -1,0 +1,257 @@
+//! A reader's use of its ledger: loading, saving, and the replacement of a rewritten file's rows.
+//!
+//! A rewritten keyless file is marked as pending and read from its start. When the pass ends, the
+//! shard deletes the file's other rows and commits a position without the mark. A reader that finds
+//! the mark reads the file again, so an interruption leaves no old row behind.
+
+use std::collections::{HashMap, HashSet};
+use std::io;
+use std::sync::Arc;
+use std::time::Instant;
+
+use lakewright_connector::{SourceError, SourceNotice};
+use lakewright_proto::SourcePosition;
+
+use super::content::digest;
+use super::{hash, Head, Ledger, LedgerStore, Record, State, Term};
+use crate::files::config::{FilesConfig, Format, Mode};
+use crate::files::engine::Engine;
+use crate::files::listing::{now_micros, Listing};
+use crate::files::partitions::Partitions;
+use crate::files::position::{Entry, Position};
+use crate::files::source::SourceFile;
+
+/// The records that the current pass has dealt with.
+#[derive(Default)]
+pub(super) struct Pass {
+    /// Their content was already looked for under other names.
+    pub traced: HashSet<u64>,
+    /// Some of their records were delivered.
+    pub delivered: HashSet<u64>,
+    /// They are read from the start to replace their rows. The value is false if the pass has also
+    /// delivered another version.
+    pub replacing: HashMap<u64, bool>,
+}
+
+/// Keeps a shard's ledger.
+pub struct Tracker {
+    pub(super) ledger: Ledger,
+    pub(super) listing: Listing,
+    pub(super) config: Arc<FilesConfig>,
+    pub(super) stream: String,
+    pub(super) shard: (u32, u32),
+    pub(super) pass: Pass,
+    /// Large growing files, and when they may be hashed again.
+    pub(super) resting: HashMap<String, Instant>,
+    /// The bytes of adopted files that were hashed.
+    pub(super) hashed: u64,
+    /// The position before a reset.
+    pub(super) former: Option<Position>,
+    /// Whether rows are identified by their place in a file.
+    pub is_keyless: bool,
+    /// Notices for the engine to report.
+    pub notices: Vec<SourceNotice>,
+    /// The latest position that is known to be durable.
+    pub committed: Option<SourcePosition>,
+    /// The labels whose rows the latest replacement covers.
+    pub rewritten: Option<Vec<String>>,
+    /// Whether that replacement waits for the shard to delete the old rows.
+    pub awaits_deletes: bool,
+    store: LedgerStore,
+    is_loaded: bool,
+}
+
+impl Tracker {
+    /// Creates the tracker of an engine. `former` is the shard's position before a reset.
+    pub fn new(engine: &Engine, store: LedgerStore, former: Option<Position>) -> Self {
+        Self {
+            ledger: Ledger::default(),
+            listing: engine.listing.clone(),
+            config: Arc::clone(&engine.config),
+            stream: engine.stream.clone(),
+            shard: engine.shard,
+            pass: Pass::default(),
+            resting: HashMap::new(),
+            hashed: 0,
+            former,
+            is_keyless: engine.config.row_keys,
+            notices: Vec::new(),
+            committed: engine.state.encode().ok(),
+            rewritten: None,
+            awaits_deletes: false,
+            store,
+            is_loaded: false,
+        }
+    }
+
+    /// Reads the ledger of a position, unless it is in memory.
+    pub fn load(&mut self, position: &Position) -> Result<(), SourceError> {
+        if self.is_loaded {
+            return Ok(());
+        }
+        let former = self.former.clone().filter(|_| position.ledger.is_none());
+        let (from, url) = (former.as_ref().unwrap_or(position), hash(&self.config.url));
+        match from.ledger.as_ref().map(|head| self.store.load(head)).transpose()? {
+            Some(Some(ledger)) => self.ledger = ledger,
+            stored => {
+                if stored.is_some() {
+                    let text = "the ledger of the files that were read is missing or damaged in \
+                                the object store, and is rebuilt from the current files; rows of \
+                                files that were renamed or removed may be added again";
+                    self.note("file_ledger_lost", text.to_owned());
+                }
+                let head = Head::new(url, *from != Position::default());
+                self.ledger = Ledger { head, ..Ledger::default() };
+                from.entries.iter().for_each(|(name, entry)| self.adopt_entry(name, entry));
+            }
+        }
+        let has_moved = std::mem::replace(&mut self.ledger.head.url, url) != url;
+        let affected = self.ledger.all().filter(|_| has_moved || former.is_some());
+        for (id, state) in affected.map(|r| (r.id, r.state)).collect::<Vec<_>>() {
+            if let State::CopyOf(original) = state {
+                let is_present =
+                    self.ledger.get(original).is_some_and(|r| r.state == State::Present);
+                if !is_present || self.config.read_copies {
+                    self.ledger.remove(id);
+                }
+                continue;
+            }
+            self.ledger.update(id, |record| {
+                record.is_stale |= former.is_some();
+                // A file with the same name in another folder is not a new version.
+                if has_moved && state == State::Present {
+                    record.state = State::Gone;
+                }
+            });
+        }
+        self.is_loaded = true;
+        Ok(())
+    }
+
+    /// Stores the ledger in a position. Returns whether that changed the position.
+    pub fn save(&mut self, position: &mut Position) -> Result<bool, SourceError> {
+        if self.store.save(&mut self.ledger)? {
+            let committed = Position::decode(self.committed.as_ref())?.ledger;
+            if let Some(Err(e)) = committed.map(|head| self.store.prune(&head, now_micros())) {
+                tracing::warn!(error = %e, "failed to delete old segments of a file ledger");
+            }
+        }
+        let head = Some(self.ledger.head.clone());
+        Ok(std::mem::replace(&mut position.ledger, head) != position.ledger)
+    }
+
+    /// Discards the changes that were not saved.
+    pub fn roll_back(&mut self) {
+        self.is_loaded = false;
+        self.notices.clear();
+        self.pass.replacing.values_mut().for_each(|is_exact| *is_exact = false);
+    }
+
+    pub(super) fn note(&mut self, kind: &'static str, message: String) {
+        self.notices.push(SourceNotice { kind, message });
+    }
+
+    /// Returns whether each file owns its rows.
+    pub(super) fn has_file_rows(&self) -> bool {
+        self.is_keyless && self.config.mode == Mode::Changes
+    }
+
+    /// Equal bytes give equal records only within one scope.
+    pub(super) fn scope(&self, name: &str) -> u64 {
+        match self.config.format {
+            Format::Document => hash(name),
+            _ => Partitions::of(&self.config, name, "").hash(),
+        }
+    }
+
+    /// Returns the record of a file that has not been read.
+    pub(super) fn create(&mut self, name: &str) -> Record {
+        self.ledger.head.last += 1;
+        let id = self.ledger.head.last;
+        let is_taken = self.ledger.find(Term::Label, hash(name)).next().is_some();
+        let label =
+            if is_taken && self.has_file_rows() { format!("{name}~{id}") } else { name.into() };
+        Record { id, name: name.to_owned(), label, scope: self.scope(name), ..Record::default() }
+    }
+
+    /// Records how far a file was read.
+    pub fn remember(&mut self, name: &str, entry: &Entry) {
+        let mut record = self.ledger.named(name).cloned().unwrap_or_else(|| self.create(name));
+        if entry.failed && entry.covered == 0 {
+            // The file did not open, so the earlier progress still applies.
+            let Entry { size, time, modified, id, finished, failed, denied, .. } = entry.clone();
+            record.entry =
+                Entry { size, time, modified, id, finished, failed, denied, ..record.entry };
+        } else {
+            if entry.records > record.entry.records {
+                self.pass.delivered.insert(record.id);
+            }
+            record.entry = entry.clone();
+        }
+        self.ledger.put(record);
+    }
+
+    /// Records the digest of an object that was read to its end.
+    pub fn finish(&mut self, name: &str, file: &SourceFile) -> io::Result<()> {
+        if let Some(id) =
+            self.ledger.named(name).filter(|r| r.content.digest.is_none()).map(|r| r.id)
+        {
+            let digest = digest(file, file.size)?;
+            self.ledger.update(id, |record| record.content.digest = Some(digest));
+        }
+        Ok(())
+    }
+
+    /// Notes that a file changed while it was read.
+    pub fn interrupt(&mut self, name: &str) {
+        self.pass.delivered.extend(self.ledger.named(name).map(|record| record.id));
+    }
+
+    /// Starts to replace the rows of a file that is read from its start.
+    pub fn begin_replacement(&mut self, name: &str) {
+        let Some(id) = self.ledger.named(name).map(|record| record.id) else { return };
+        self.ledger.update(id, |record| record.is_pending = true);
+        *self.pass.replacing.entry(id).or_insert(true) &= !self.pass.delivered.contains(&id);
+    }
+
+    /// Keeps the old rows of an archive that has an unreadable member.
+    pub fn cancel_replacement(&mut self, name: &str) {
+        if let Some(id) = self.ledger.named(name).filter(|r| r.is_pending).map(|r| r.id) {
+            self.ledger.update(id, |record| record.is_pending = false);
+            self.pass.replacing.insert(id, false);
+            let text = format!("no rows were deleted because {name} was not read completely");
+            self.note("absence_refused", text);
+        }
+    }
+
+    /// Returns whether the shard must collect the keys of the current batches.
+    pub fn is_replacing(&self) -> bool {
+        !self.pass.replacing.is_empty()
+    }
+
+    /// Ends a pass. Returns whether the shard must delete old rows before reading continues.
+    pub fn end_pass(&mut self) -> bool {
+        self.rewritten.take_if(|_| !self.awaits_deletes);
+        let Pass { replacing, .. } = std::mem::take(&mut self.pass);
+        let is_due = |r: &&Record| {
+            r.state == State::Retired || r.is_read() && replacing.get(&r.id) == Some(&true)
+        };
+        let due: Vec<Record> = self.ledger.all().filter(is_due).cloned().collect();
+        if !due.is_empty() || !replacing.is_empty() {
+            self.rewritten = Some(due.iter().map(|record| record.label.clone()).collect());
+            self.awaits_deletes = true;
+        }
+        for record in due {
+            match record.state {
+                State::Retired => self.ledger.remove(record.id),
+                _ => self.ledger.put(Record { is_pending: false, ..record }),
+            }
+        }
+        self.awaits_deletes
+    }
+
+    /// Notes that a complete listing has found nothing to read.
+    pub fn caught_up(&mut self) {
+        self.ledger.head.is_adopting = false;
+    }
+}

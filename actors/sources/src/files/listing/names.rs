@@ -1,0 +1,81 @@
+//! The order of file names, and the series that they form.
+
+use crate::files::open::kinds;
+
+const MONTHS: [&str; 12] = [
+    "january",
+    "february",
+    "march",
+    "april",
+    "may",
+    "june",
+    "july",
+    "august",
+    "september",
+    "october",
+    "november",
+    "december",
+];
+
+fn month(word: &str) -> Option<usize> {
+    MONTHS.iter().position(|month| word.len() >= 3 && month.starts_with(word))
+}
+
+/// Returns whether a lower-case word is the name of a month or its abbreviation.
+pub fn is_month(word: &str) -> bool {
+    month(word).is_some()
+}
+
+/// Returns a sort key that puts `part2` before `part10`, and `jan` before `feb`. Different names
+/// have different keys. Stored positions depend on this order.
+pub fn natural_order(name: &str) -> Vec<u8> {
+    const END: u8 = 0;
+    const NUMBER: u8 = 1;
+    const WORD: u8 = 2;
+    let class = |c: char| (c.is_ascii_digit(), c.is_alphabetic());
+    let lower = name.to_lowercase();
+    let (mut key, mut last_month, mut rest) = (Vec::new(), 0, lower.as_str());
+    while let Some(first) = rest.chars().next() {
+        let run;
+        (run, rest) = rest.split_at(rest.find(|c| class(c) != class(first)).unwrap_or(rest.len()));
+        if first.is_ascii_digit() {
+            let digits = run.trim_start_matches('0');
+            key.extend([NUMBER, u8::try_from(digits.len()).unwrap_or(u8::MAX)]);
+            key.extend_from_slice(digits.as_bytes());
+        } else if let Some(month) = month(run) {
+            last_month = month as u8 + 1;
+        } else {
+            key.push(WORD);
+            key.extend_from_slice(run.as_bytes());
+            key.push(END);
+        }
+    }
+    key.extend([END, last_month]);
+    key.extend_from_slice(name.as_bytes());
+    key
+}
+
+fn file_name(path: &str) -> &str {
+    kinds::compression(path.rsplit('/').next().unwrap_or(path)).0
+}
+
+/// Returns the words that `app.csv`, `app.1.csv` and `app.csv-2026-03-01T10.gz` have in common.
+pub fn family(path: &str) -> String {
+    let name = file_name(path).to_lowercase();
+    name.split(|c: char| !c.is_alphabetic()).filter(|w| w.len() > 1 && !is_month(w)).collect()
+}
+
+/// Returns the numbers in a file's name.
+pub fn numbers(path: &str) -> Vec<u128> {
+    file_name(path).split(|c: char| !c.is_ascii_digit()).filter_map(|n| n.parse().ok()).collect()
+}
+
+/// Returns whether one of a file's extensions is `log`.
+pub fn is_log(path: &str) -> bool {
+    file_name(path).split('.').skip(1).any(|part| part.eq_ignore_ascii_case("log"))
+}
+
+/// Returns whether one of a file's extensions is a number, as in `events.1.json`.
+pub fn is_numbered(path: &str) -> bool {
+    file_name(path).split('.').skip(1).any(|part| part.parse::<u8>().is_ok())
+}

@@ -1,0 +1,159 @@
+//! The ledger's storage, budget and order, and its use with an object store.
+
+use std::fs;
+
+use bytes::Bytes;
+use futures::TryStreamExt as _;
+use lakewright_storage::object::FaultStore;
+use object_store::memory::InMemory;
+use tokio::runtime::Handle;
+
+use super::*;
+use crate::files::engine::Engine;
+use crate::files::ledger::{LedgerStore, Tracker, BUDGET};
+use crate::files::listing::{now_micros, Listing, Root};
+use crate::files::position::Position;
+use crate::files::reader::FilesReader;
+use crate::files::{natural_order, FilesConfig};
+
+fn memory() -> Store {
+    Store::over(Arc::new(InMemory::new()), "memory")
+}
+
+struct Shard {
+    dir: tempfile::TempDir,
+    root: Root,
+    lake: Store,
+    budget: usize,
+    position: Option<SourcePosition>,
+}
+
+impl Shard {
+    fn new() -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let root = Root::Local(dir.path().to_owned(), Arc::new(SourceReach::everything()));
+        Self { dir, root, lake: memory(), budget: BUDGET, position: None }
+    }
+
+    fn write(&self, numbers: std::ops::Range<usize>) -> Vec<String> {
+        let write = |n| {
+            let record = json!({ "n": n }).to_string();
+            fs::write(self.dir.path().join(format!("{n}.ndjson")), format!("{record}\n")).unwrap();
+            record
+        };
+        numbers.map(write).collect()
+    }
+
+    fn reader(&self) -> Box<dyn ShardReader> {
+        let config = FilesConfig::parse(&config(self.dir.path(), json!({}))).unwrap();
+        let listing = Listing::over(self.root.clone(), &config).unwrap();
+        let state = Position::decode(self.position.as_ref()).unwrap();
+        let mut engine = Engine::new(listing, Arc::new(config), "records", (0, 1), state);
+        let store = LedgerStore::new(self.lake.clone(), self.budget);
+        engine.tracker = Some(Tracker::new(&engine, store, None));
+        Box::new(FilesReader::new(engine, std::time::Duration::ZERO))
+    }
+
+    async fn run(&mut self) -> Output {
+        let got = drain(&mut self.reader(), 1 << 20).await;
+        assert!(got.positions.iter().all(|position| position.0.len() < 40 << 10));
+        self.position = got.position.clone().or(self.position.take());
+        got
+    }
+
+    async fn segments(&self) -> Vec<String> {
+        self.lake.list("").map_ok(|o| o.location.to_string()).try_collect().await.unwrap()
+    }
+}
+
+#[test]
+fn names_are_in_natural_order() {
+    let names = ["2", "010", "10", "a_jan_2026", "a_Feb_2026", "a_jan_2027", "B1", "b1.1", "ba"];
+    assert!(names.windows(2).all(|pair| natural_order(pair[0]) < natural_order(pair[1])));
+}
+
+#[tokio::test]
+async fn restarts_and_lake_failures_keep_each_file_once_and_in_order() {
+    let fault = FaultStore::new(Arc::new(InMemory::new()), 3, 0.0);
+    let mut shard = Shard { lake: Store::over(fault.clone(), "fault"), ..Shard::new() };
+    let records = shard.write(0..400);
+    let (mut reader, mut got) = (shard.reader(), Output::default());
+    for turn in 0.. {
+        fault.set_unavailable(turn % 4 == 1);
+        if fetch(&mut reader, 200).await.is_ok_and(|fetched| !got.add(fetched)) {
+            break;
+        }
+        shard.position.clone_from(&got.position);
+        if turn % 3 == 2 {
+            reader = shard.reader();
+        }
+    }
+    assert!(fault.failures() > 3);
+    assert_eq!(got.texts(), records);
+    fault.set_unavailable(false);
+    shard.write(0..400);
+    assert!(shard.run().await.payloads.is_empty());
+}
+
+#[tokio::test]
+async fn a_released_position_finishes_its_pass_in_byte_order() {
+    let mut shard = Shard::new();
+    let (mut records, mut got) = (shard.write(0..400), Output::default());
+    let mut released = open(&config(shard.dir.path(), json!({})), None).await;
+    got.add(fetch(&mut released, 2_500).await.unwrap());
+    assert!((200..400).contains(&got.payloads.len()));
+    shard.position.clone_from(&got.position);
+    let mut texts = [got.texts(), shard.run().await.texts()].concat();
+    texts.sort();
+    records.sort();
+    assert_eq!(texts, records);
+    shard.write(0..400);
+    assert!(shard.run().await.payloads.is_empty());
+}
+
+#[tokio::test]
+async fn only_the_oldest_files_are_forgotten_beyond_the_budget() {
+    let mut shard = Shard { budget: 50_000, ..Shard::new() };
+    assert_eq!(shard.write(0..400), shard.run().await.texts());
+    shard.write(350..400);
+    assert_eq!(shard.write(0..1), shard.run().await.texts());
+}
+
+#[tokio::test]
+async fn replaced_segments_expire_and_lost_ones_are_reported() {
+    let mut shard = Shard::new();
+    for _ in 0..3 {
+        shard.write(0..40);
+        shard.run().await;
+    }
+    assert_eq!(shard.segments().await.len(), 3);
+    let head = Position::decode(shard.position.as_ref()).unwrap().ledger.unwrap();
+    let store = LedgerStore::new(shard.lake.clone(), BUDGET);
+    let later = now_micros() + 8 * 24 * 3_600_000_000;
+    tokio::task::spawn_blocking(move || store.prune(&head, later)).await.unwrap().unwrap();
+    let [kept] = <[String; 1]>::try_from(shard.segments().await).unwrap();
+    assert!(shard.run().await.notices.is_empty());
+    shard.lake.delete(&kept).await.unwrap();
+    let got = shard.run().await;
+    assert_eq!((got.payloads.len(), got.kinds()), (0, vec!["file_ledger_lost"]));
+}
+
+#[tokio::test]
+async fn objects_are_compared_by_their_whole_content() {
+    let bucket = memory();
+    let mut shard = Shard { root: Root::Remote(bucket.clone(), Handle::current()), ..Shard::new() };
+    let lines = |count: usize, marked: usize| {
+        let line =
+            |n| format!("{{\"a\":{},\"b\":\"{}\"}}\n", u8::from(n == marked), "x".repeat(9_999));
+        Bytes::from((0..count).map(line).collect::<String>())
+    };
+    for (name, count, marked, read) in
+        [("a", 500, 490, 500), ("a", 501, 490, 1), ("b", 501, 490, 0), ("a", 502, 480, 502)]
+    {
+        bucket.put(&format!("{name}.ndjson"), lines(count, marked)).await.unwrap();
+        assert_eq!(shard.run().await.payloads.len(), read);
+    }
+    bucket.put("_delta_log/0.crc", Bytes::new()).await.unwrap();
+    let refused = fetch(&mut shard.reader(), 1).await;
+    assert!(matches!(refused, Err(SourceError::Fatal(why)) if why.contains("Delta Lake")));
+}

@@ -1,0 +1,69 @@
+//! Finds the latest export among the files of one snapshot.
+//!
+//! Names cannot tell the parts of one export from successive exports, but keys can: parts have
+//! different keys, whereas a later export repeats most of those before it.
+
+use std::io;
+
+use super::sorter::Sorter;
+
+/// Counts of the distinct keys of one file.
+#[derive(Clone, Copy, Default)]
+struct Keys {
+    all: u64,
+    /// In no earlier file.
+    first: u64,
+    /// In no later file.
+    last: u64,
+}
+
+/// Returns the number of leading files that belong to earlier exports.
+fn superseded(files: &[Keys], is_revision: bool) -> usize {
+    let mut unseen: u64 = files.iter().map(|file| file.first).sum();
+    // The keys since the last boundary, and how many of them a later file repeats.
+    let (mut count, mut open, mut repeated) = (0, 0, 0);
+    for (at, file) in files.iter().enumerate() {
+        unseen -= file.first;
+        open += file.first;
+        repeated = repeated + file.first - file.last;
+        // A rewritten part with keys of its own may have taken over rows of another part.
+        let margin = u64::from(is_revision && unseen > 0);
+        let is_most = |part: u64, whole: u64| part > 0 && 2 * part >= whole + margin;
+        if is_most(file.all - file.last, file.all) && is_most(repeated, open) {
+            (count, open) = (at + 1, repeated);
+        }
+    }
+    count
+}
+
+/// Takes key hashes with the numbers of their files, and `ranks`, the order in which those were
+/// read. Returns the hashes of the latest export and the number of files before it.
+pub(super) fn latest_export(
+    listed: Sorter,
+    ranks: &[usize],
+    is_revision: bool,
+) -> io::Result<(Sorter, usize)> {
+    let (mut latest, mut kept) = (listed.empty(), listed.empty());
+    let (mut entries, mut files) = (listed.sorted()?, vec![Keys::default(); ranks.len()]);
+    let mut next = entries.pop()?;
+    while let Some(hash) = next.map(|entry| entry >> 64) {
+        let (mut first, mut last) = (usize::MAX, 0);
+        while let Some(entry) = next.filter(|entry| entry >> 64 == hash) {
+            let rank = ranks[entry as u64 as usize];
+            (first, last) = (first.min(rank), last.max(rank));
+            next = entries.pop()?;
+            files[rank].all += u64::from(next != Some(entry));
+        }
+        files[first].first += 1;
+        files[last].last += 1;
+        latest.push((hash << 64) | last as u128)?;
+    }
+    drop(entries);
+    let (count, mut entries) = (superseded(&files, is_revision), latest.sorted()?);
+    while let Some(entry) = entries.pop()? {
+        if entry as u64 >= count as u64 {
+            kept.push((entry >> 64) << 64)?;
+        }
+    }
+    Ok((kept, count))
+}
