@@ -136,6 +136,21 @@ def test_a_spilled_join_is_sorted_afterwards_and_leaves_no_files(engines: Engine
     wait_until("the files are deleted", lambda: not any(p.is_file() for p in spill.rglob("*")))
 
 
+@pytest.mark.parametrize("kind", ["INNER", "LEFT", "RIGHT", "FULL"])
+def test_a_range_join_that_exceeds_the_memory_spills(engines: Engines, kind: str) -> None:
+    query = f"""WITH wide AS (SELECT id, repeat(label, 1500) AS body FROM orders
+            UNION ALL SELECT id + 1500, repeat(label, 1500) FROM parts)
+        SELECT count(*), sum(a.id), sum(b.id), sum(length(a.body)), sum(length(b.body))
+        FROM wide a {kind} JOIN wide b ON a.id BETWEEN b.id + 1600 AND b.id + 1601"""
+    engines.compare(query)
+    assert re.search(r"NestedLoopJoinExec.*spill_count=[1-9]", engines.plan(f"ANALYZE {query}"))
+
+
+def test_a_recursive_query_repeats_its_range_join(engines: Engines) -> None:
+    engines.compare("""WITH RECURSIVE walk(n) AS (SELECT 0::bigint
+        UNION ALL SELECT r.id FROM walk JOIN regions r ON r.id > n) SELECT count(*) FROM walk""")
+
+
 def test_a_mart_can_spill_its_join(engines: Engines) -> None:
     query = f"SELECT count(*) AS pairs FROM {MANY} a JOIN {MANY} b ON a.n = b.n * 3"
     engines.node.cli("sql", f"CREATE MATERIALIZED VIEW pairs AS {query}")

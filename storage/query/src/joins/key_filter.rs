@@ -23,7 +23,7 @@ use futures::{stream, FutureExt as _, StreamExt as _};
 use serde::{Deserialize, Serialize};
 use tokio::sync::SetOnce;
 
-use super::partitions::Batches;
+use super::blocks::Batches;
 use super::Plan;
 
 /// Filtering copies the remaining rows, so it must be expected to keep less than this fraction.

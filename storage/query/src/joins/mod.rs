@@ -1,7 +1,9 @@
 //! Physical join planning: the order of joins, their build sides, key filters and spilling.
 
+mod blocks;
 mod key_filter;
 mod key_pushdown;
+mod nested_loop;
 mod order;
 mod partitions;
 mod spilling;
@@ -20,6 +22,7 @@ use datafusion::physical_plan::ExecutionPlan;
 
 use crate::statistics::{Estimate, Estimator};
 pub(crate) use key_filter::{JoinKeysExec, Role, SharedKeys};
+pub(crate) use nested_loop::with_blocks;
 pub(crate) use spilling::SpillingJoinExec;
 
 type Plan = Arc<dyn ExecutionPlan>;
@@ -45,6 +48,8 @@ pub(crate) fn with_rules(mut rules: Vec<Rule>, memory: usize) -> Vec<Rule> {
     // that spills does not preserve row order.
     add_after("EnforceDistribution", Arc::new(SpillJoins { memory }));
     rules.push(Arc::new(key_pushdown::PushDownKeys));
+    // Must be last, because other rules would rebuild the join that it wraps.
+    rules.push(Arc::new(nested_loop::SpillLoops));
     rules
 }
 

@@ -30,7 +30,7 @@ use super::operators::{
     only, partitions, properties, Limits, ReceiveExec, RemoteExec, ShareExec, StageExec,
 };
 use super::Plan;
-use crate::joins::{JoinKeysExec, Role, SharedKeys, SpillingJoinExec};
+use crate::joins::{with_blocks, JoinKeysExec, Role, SharedKeys, SpillingJoinExec};
 use crate::session::QuerySession;
 pub(crate) use scan::reject_plain_scans;
 
@@ -160,7 +160,9 @@ impl Codec {
 
     fn build(&self, operator: Operator, inputs: &[Plan]) -> DfResult<Plan> {
         match operator {
-            Operator::Sql(encoded) => self.sql.try_decode(&encoded, inputs, &self.context),
+            Operator::Sql(encoded) => {
+                Ok(with_blocks(self.sql.try_decode(&encoded, inputs, &self.context)?)?.data)
+            }
             Operator::Scan(scan) => self.build_scan(scan),
             Operator::SpillingJoin { join, limit } => {
                 match self
