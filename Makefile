@@ -13,7 +13,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -70,7 +70,7 @@ reference: ## Regenerate the reference pages of the manual
 	@cargo build -p lakewright-node --bin lakewright
 	@$(VENV)/bin/python tests/python/reference/generate.py
 
-sql-compare: ## Compare 2,000 generated queries with PostgreSQL (SQL_ARGS="--seed 2 --count 500" or "--only 17")
+sql-compare: ## Compare 2,000 generated queries with PostgreSQL (SQL_ARGS="--seed 2 --count 500", "--only 17" or "--low-memory")
 	@tests/tools/setup.sh test
 	@cargo build -p lakewright-node --bin lakewright
 	@cd tests/python && $(VENV)/bin/python -m sql_compare $(SQL_ARGS)
@@ -119,6 +119,12 @@ soak-crash: ## Kill a node over 60 times while it ingests 100,000 records, then 
 	@tests/tools/setup.sh python
 	@cargo build -p lakewright-node --bin lakewright
 	@LAKEWRIGHT_CRASH_RECORDS=100000 LAKEWRIGHT_CRASH_KILLS=80 $(VENV)/bin/python -m pytest -q -s tests/python/crash_test.py
+
+soak-tables: ## Compare tables with a model through random loads, undos, kills and restores (SEEDS=1-200 STEPS=25)
+	@tests/tools/setup.sh test
+	@cargo build -p lakewright-node --bin lakewright
+	@LAKEWRIGHT_MODEL_SEEDS=$(or $(SEEDS),1-200) LAKEWRIGHT_MODEL_STEPS=$(or $(STEPS),25) \
+		$(VENV)/bin/python -m pytest -q -n $(TEST_JOBS) tests/python/transactions/model_test.py
 
 bench-tenants: ## Measure the memory and CPU usage of 10,000 idle tenants
 	@tests/tools/setup.sh python

@@ -14,13 +14,15 @@ from collections.abc import Callable, Iterable
 
 from lake import Node
 
+from .constructs import SPILLING
 from .constructs.events import with_events
-from .generator import generated
+from .generator import Generator, Scope, columns_of, generated
 from .postgres import postgres
 from .sides import Sides, Verdict, reason
 from .tree import Piece
 
 WORKERS = 3
+LEAST_MEMORY = "flight.query_memory_bytes=16MiB"
 
 
 @dataclasses.dataclass
@@ -43,10 +45,20 @@ def told(seed: int, number: int, query: Piece, verdict: Verdict, small: Piece, l
     return "\n".join([*lines, f"  node:       {str(least.got)[:600]}", f"  PostgreSQL: {str(least.want)[:600]}"])
 
 
+def spilling(seed: int, number: int) -> tuple[Piece, bool]:
+    """Like `generated`, but every other query holds more rows than fit in the least memory."""
+    if number % 2:
+        return generated(seed, number)
+    table, is_ordered, form = SPILLING[number // 2 % len(SPILLING)]
+    columns = columns_of(table)
+    return Generator(seed, number).template(form, "", Scope(columns, (columns[0][0],)), 1), is_ordered
+
+
 class Comparison:
     """Asks many queries, some at once, and counts what came of them."""
 
-    def __init__(self, connect: Callable[[], Sides], seed: int, seconds_to_shrink: float):
+    def __init__(self, connect: Callable[[], Sides], seed: int, seconds_to_shrink: float, low_memory: bool = False):
+        self.low_memory = low_memory
         self.connect, self.seed, self.seconds = connect, seed, seconds_to_shrink
         self.counts: collections.Counter[str] = collections.Counter()
         self.faults: list[Fault] = []
@@ -61,15 +73,18 @@ class Comparison:
         return self.local.sides
 
     def one(self, number: int) -> tuple[str, Fault | None]:
-        query, is_ordered = generated(self.seed, number)
+        query, is_ordered = (spilling if self.low_memory else generated)(self.seed, number)
         verdict = self.sides().compare(str(query), is_ordered)
+        if self.low_memory and verdict.kind == "refused" and "needs more memory" in str(verdict.got):
+            return "out of memory", None
         if not verdict.is_fault:
             return verdict.kind, None
         small, least = self.sides().shrink(query, is_ordered, verdict, self.seconds)
         return verdict.kind, Fault(number, verdict.kind, reason(verdict), told(self.seed, number, query, verdict, small, least))
 
     def run(self, numbers: Iterable[int], say: Callable[[str], None] = lambda text: None) -> Comparison:
-        with concurrent.futures.ThreadPoolExecutor(WORKERS) as pool:
+        # Concurrent queries would take each other's memory.
+        with concurrent.futures.ThreadPoolExecutor(1 if self.low_memory else WORKERS) as pool:
             for kind, fault in pool.map(self.one, numbers):
                 self.counts[kind] += 1
                 if fault:
@@ -86,18 +101,19 @@ def main():
     parser.add_argument("--count", type=int, default=2000)
     parser.add_argument("--only", type=int, nargs="*", help="numbers of single queries")
     parser.add_argument("--shrink", type=float, default=20, help="seconds to look for a smaller query")
+    parser.add_argument("--low-memory", action="store_true", help="make queries spill; a memory error is counted, but is not a fault")
     arguments = parser.parse_args()
     data = with_events()
     begun = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="lakewright-sql-") as directory, postgres() as connect:
         with connect() as connection:
             data.load_postgres(connection)
-        node = Node(pathlib.Path(directory))
+        node = Node(pathlib.Path(directory), [LEAST_MEMORY] if arguments.low_memory else [])
         node.start()
         try:
             data.load_node(node)
             numbers = range(arguments.count) if arguments.only is None else arguments.only
-            comparison = Comparison(lambda: Sides(node, connect, data, both_ways=True), arguments.seed, arguments.shrink)
+            comparison = Comparison(lambda: Sides(node, connect, data, both_ways=True), arguments.seed, arguments.shrink, arguments.low_memory)
             done = comparison.run(numbers, lambda text: print(text, flush=True))
         finally:
             node.kill()

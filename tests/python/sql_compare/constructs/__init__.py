@@ -27,3 +27,4 @@ def read(name: str) -> list[Form]:
 CONSTRUCTS = {name: read(name) for name in ("joins", "subqueries", "optimizer", "dialect")}
 # These read `event`, which only the large data set has.
 STORAGE = read("storage")
+SPILLING = read("spilling")
