@@ -39,27 +39,49 @@ fn amounts(row: &Row) -> impl Iterator<Item = (usize, [f64; 2])> + '_ {
     cells.filter_map(|(column, cell)| Some((column, numbers(cell)?)))
 }
 
-/// Column sums, under both readings of the decimal mark.
+/// The sums of a column, under both readings of the decimal mark. The cells of a line with the
+/// wrong number of them can be counted from either end.
+#[derive(Clone, Copy, Default)]
+struct Column {
+    from_left: [f64; 2],
+    from_right: [f64; 2],
+    /// Without the lines that have too many cells.
+    accepted: [f64; 2],
+}
+
+/// The sums of some rows.
 #[derive(Default)]
 struct Sums {
-    columns: Vec<[f64; 2]>,
+    columns: Vec<Column>,
     rows: u64,
+    /// Whether a line has too many cells, so that the true sums are unknown.
+    is_incomplete: bool,
 }
 
 impl Sums {
-    fn add(&mut self, row: &Row) {
-        self.columns.resize(self.columns.len().max(row.cells.len()), [0.0; 2]);
+    fn add(&mut self, row: &Row, width: usize) {
+        let is_long = row.extent() > width;
+        let length = if is_long { row.cells.len() } else { row.cells.len().min(width) };
+        self.columns.resize(self.columns.len().max(length).max(width), Column::default());
         for (column, [point, comma]) in amounts(row) {
-            self.columns[column][0] += point;
-            self.columns[column][1] += comma;
+            let add = |sum: &mut [f64; 2]| *sum = [sum[0] + point, sum[1] + comma];
+            add(&mut self.columns[column].from_left);
+            if let Some(shifted) = (column + width).checked_sub(length) {
+                add(&mut self.columns[shifted].from_right);
+            }
+            if !is_long {
+                add(&mut self.columns[column].accepted);
+            }
         }
         self.rows += 1;
+        self.is_incomplete |= is_long;
     }
 
     /// Returns whether one of the row's numbers is as large as its column's sum.
     fn is_reached_by(&self, row: &Row) -> bool {
-        amounts(row)
-            .any(|(column, own)| self.columns.get(column).is_some_and(|sums| own[0] >= sums[0]))
+        amounts(row).any(|(column, own)| {
+            self.columns.get(column).is_some_and(|sums| own[0] >= sums.accepted[0])
+        })
     }
 
     /// Returns whether at least `least`, and half, of the row's non-zero numbers equal these sums.
@@ -69,7 +91,11 @@ impl Sums {
         for (column, own) in amounts(row).filter(|(_, own)| own[0] != 0.0) {
             let sums = self.columns.get(column).copied().unwrap_or_default();
             all += 1;
-            equal += usize::from((0..2).any(|i| (own[i] - sums[i]).abs() <= own[i].abs() * error));
+            let is_equal =
+                |sum: [f64; 2]| (0..2).any(|i| (own[i] - sum[i]).abs() <= own[i].abs() * error);
+            equal += usize::from(
+                [sums.from_left, sums.from_right, sums.accepted].into_iter().any(is_equal),
+            );
         }
         equal >= least && equal * 2 >= all
     }
@@ -78,6 +104,8 @@ impl Sums {
 /// The running totals of a table.
 #[derive(Default)]
 pub struct Totals {
+    /// The number of columns, if rows can have more or fewer cells.
+    width: Option<usize>,
     table: Sums,
     /// The rows since the last subtotal.
     group: Sums,
@@ -88,6 +116,11 @@ pub struct Totals {
 }
 
 impl Totals {
+    /// Starts the totals of a text file, whose lines may be malformed.
+    pub fn of_width(width: usize) -> Self {
+        Self { width: Some(width), ..Self::default() }
+    }
+
     /// Adds a record and returns `true`, or returns `false` for a total of the rows above it.
     pub fn add(&mut self, row: &Row) -> bool {
         let is_total = label(row).is_some_and(|(_, text)| {
@@ -107,8 +140,9 @@ impl Totals {
             if self.group.rows == 0 {
                 self.first.clone_from(row);
             }
-            self.table.add(row);
-            self.group.add(row);
+            let width = self.width.unwrap_or(row.cells.len());
+            self.table.add(row, width);
+            self.group.add(row, width);
         }
         !is_total
     }
@@ -154,7 +188,8 @@ fn is_remark(row: &Row, shapes: &[Shape], sums: &Sums, follows_footer: bool) -> 
     if filled > 1 {
         // Totals leave text columns empty, and rarely are smaller than the rows above them.
         let is_partial = filled < shapes.iter().filter(|shape| **shape != Shape::Empty).count();
-        let is_apart = row.follows_gap || is_partial && sums.is_reached_by(row);
+        let is_apart =
+            row.follows_gap || (is_partial || sums.is_incomplete) && sums.is_reached_by(row);
         return label(row).is_some() && (is_misplaced || is_label(text) && is_apart);
     }
     let lower = text.to_lowercase();

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use lakewright_connector::csv::{cells, Cell, Dialect, Quotes};
 
-use super::quotes::{hides_records, other_escaping};
+use super::quotes::{hides_records, other_escaping, resembles_records, valid_width};
 use super::scanner::{Framing, ScanResult, Scanner};
 use crate::files::layout::head;
 use crate::files::layout::shape::Row;
@@ -94,7 +94,7 @@ pub struct ParsedSample {
 
 impl ParsedSample {
     /// Parses a sample. `whole` indicates that it is the entire file.
-    fn new(sample: &str, whole: bool, dialect: Dialect) -> Self {
+    pub fn new(sample: &str, whole: bool, dialect: Dialect) -> Self {
         let bytes = sample.as_bytes();
         let mut scanner = Scanner::new(Framing::Csv(dialect), false);
         let (mut lines, mut at) = (Vec::<Line>::new(), 0);
@@ -160,6 +160,12 @@ impl ParsedSample {
         self.lines.iter().filter(|l| l.cells.is_none()).count()
     }
 
+    /// Returns whether no record needs a repair of its quotes.
+    fn is_valid(&self, sample: &str) -> bool {
+        let mut records = self.lines.iter().map(|line| &sample.as_bytes()[line.at.clone()]);
+        records.all(|record| !record.contains(&b'"') || valid_width(record, self.dialect).is_some())
+    }
+
     /// Counts the cells enclosed in quotes.
     fn wrapped(&self) -> usize {
         let wrapped = |c: &&String| c.len() > 1 && c.starts_with('"') && c.ends_with('"');
@@ -190,8 +196,14 @@ impl ParsedSample {
         let rows = self.rows(sample, 1);
         let header = head::detect(&rows);
         let is_words = rows.iter().skip(header.end).all(|row| row.values().next().is_none());
+        let below = &rows[header.end..];
+        // In a single column, only some values contain the delimiter.
+        let is_table = below.iter().filter(|row| row.cells.len() > 1).count() * 2 >= below.len();
+        let is_name = |row: &Row| row.cell(0).chars().all(|c| c.is_lowercase() || c == '_');
+        let is_list =
+            is_words && (self.columns <= 2 || !is_table || rows.first().is_some_and(is_name));
         rows.get(header.start).is_some_and(|row| header.start > 0 && row.follows_gap)
-            || header.start > 0 && !header.is_empty() && (self.columns > 2 || !is_words)
+            || header.start > 0 && !header.is_empty() && !is_list
     }
 }
 
@@ -215,14 +227,26 @@ pub fn read(sample: &str, whole: bool, declared: Option<u8>) -> ParsedSample {
             let rank = |r: &ParsedSample| {
                 let (at, spaced) = r.first(sample);
                 let is_usual = r.dialect.delimiter == b',' && !has_decimals(sample);
-                (Reverse(r.fits()), at, spaced, !is_usual, Reverse(r.columns))
+                (
+                    Reverse(r.fits()),
+                    at,
+                    r.columns > 1 && !r.is_valid(sample),
+                    spaced,
+                    !is_usual,
+                    Reverse(r.columns),
+                )
             };
-            all.sort_by_key(rank);
+            all.sort_by_cached_key(rank);
             let best = all.swap_remove(0);
+            let is_enclosed = |single: &ParsedSample| {
+                single.columns == 1 && single.is_valid(sample) && !best.is_valid(sample)
+            };
             // A single-cell header means that the apparent delimiters are part of the values.
             match best.lines.first() {
                 Some(first)
-                    if best.columns > 1 && first.count() == 1 && !best.has_title(sample) =>
+                    if best.columns > 1
+                        && first.count() == 1
+                        && (!best.has_title(sample) || is_enclosed(&doubled(b','))) =>
                 {
                     ParsedSample { columns: 1, ..doubled(b',') }
                 }
@@ -230,7 +254,16 @@ pub fn read(sample: &str, whole: bool, declared: Option<u8>) -> ParsedSample {
             }
         }
     };
-    let (broken, delimiter) = (best.broken(), best.dialect.delimiter);
+    if best.is_valid(sample) {
+        return best;
+    }
+    let delimiter = best.dialect.delimiter;
+    // If a tab-separated file has literal quotes, two of them can match by chance.
+    let is_chance = |line: &&Line| {
+        let record = &sample.as_bytes()[line.at.clone()];
+        delimiter == b'\t' && resembles_records(record, best.dialect, best.columns)
+    };
+    let broken = best.broken() + best.lines.iter().filter(is_chance).count();
     if broken == 0 && !sample.contains("\\\"") {
         return best;
     }
@@ -239,7 +272,7 @@ pub fn read(sample: &str, whole: bool, declared: Option<u8>) -> ParsedSample {
             ParsedSample::new(sample, whole, Dialect { delimiter, quotes: Quotes::Escaped });
         let rank = |r: &ParsedSample| {
             let complete = &sample.as_bytes()[..r.lines.last().map_or(0, |line| line.at.end)];
-            (r.broken(), Reverse(r.fits()), other_escaping(complete, r.dialect).is_some())
+            (r.broken(), Reverse(r.fits()), other_escaping(complete, r.dialect, 0).is_some())
         };
         if rank(&escaped) < rank(&best) {
             return escaped;

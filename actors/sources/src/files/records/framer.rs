@@ -9,7 +9,7 @@ use lakewright_connector::csv::{cells, Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, SourceError, SourceNotice};
 
 use super::lists::Lists;
-use super::quotes::{hides_records, other_escaping};
+use super::quotes::{hides_records, other_escaping, resembles_records};
 use super::scanner::{Framing, ScanResult, Scanner};
 use super::totals::{is_blank, CsvTable};
 use crate::common::batch::{BatchBuilder, Oversize, Span};
@@ -60,6 +60,8 @@ pub struct Framer {
     subtotals: Vec<u64>,
     tail: Tail,
     lists: Option<Lists>,
+    /// The offset of the first unreported record whose quoted lines resemble records.
+    doubtful: Option<u64>,
 }
 
 /// What is known about the lines in `carry`.
@@ -98,6 +100,7 @@ impl Framer {
             subtotals: Vec::new(),
             tail: Tail::Records,
             lists: None,
+            doubtful: None,
         }
     }
 
@@ -224,6 +227,9 @@ impl Framer {
                 && !self.blank(&record[..len])
                 && self.subtotals.binary_search(&place).is_err()
             {
+                if self.scanner.was_multiline {
+                    self.check_lines(record, place);
+                }
                 if len > self.limit {
                     batch.push_oversize(
                         Oversize::whole(&record[..len]),
@@ -261,6 +267,22 @@ impl Framer {
         })
     }
 
+    fn check_lines(&mut self, record: &[u8], place: u64) {
+        if let (None, Framing::Csv(dialect)) = (self.doubtful, self.scanner.framing()) {
+            self.doubtful = resembles_records(record, dialect, self.columns).then_some(place);
+        }
+    }
+
+    /// Reports a valid record that two stray quotes could also explain.
+    pub fn take_doubt(&mut self) -> Option<SourceNotice> {
+        let message = format!(
+            "read the record at byte {} as one row, although the lines of its quoted cell resemble \
+             records; if they are, remove the quotes or set the connector's `csv.quotes` to false",
+            self.doubtful.take()?
+        );
+        Some(SourceNotice { kind: "quoted_lines", message })
+    }
+
     fn push(
         &self,
         batch: &mut BatchBuilder,
@@ -279,7 +301,7 @@ impl Framer {
             return None;
         }
         let complete = if is_last { block.len() } else { memchr::memrchr(b'\n', block)? };
-        other_escaping(&block[..complete], dialect)
+        other_escaping(&block[..complete], dialect, if is_last { 0 } else { self.limit / 2 })
     }
 
     /// Returns the end of the first record in `rest`, or as `Err` the offset at which to resume
@@ -317,12 +339,27 @@ impl Framer {
 
     /// Decides at end of file which of the held lines are a footer, and reports them.
     pub fn find_footer(&mut self) -> Result<Vec<SourceNotice>, FileError> {
-        let Some(table) = self.table.as_ref().filter(|_| self.tail == Tail::Held) else {
-            return Ok(Vec::new());
+        let is_hidden = self.table.is_some() && self.tail == Tail::Records && self.start_recovery();
+        let Some(table) = &self.table else { return Ok(Vec::new()) };
+        let from = match is_hidden {
+            true => table.tail_start(&self.carry, true),
+            false => (self.tail == Tail::Held).then_some(0),
         };
-        let (start, notices) = table.footer(&self.carry, self.at)?;
+        let Some(from) = from else { return Ok(Vec::new()) };
+        let (records, notices) = table.footer(&self.carry[from..], self.at + from as u64)?;
+        let start = from + records;
         self.tail = Tail::Decided((start < self.carry.len()).then_some(start));
         Ok(notices)
+    }
+
+    /// Switches to line-by-line scanning if a missing quote or brace hides later records.
+    fn start_recovery(&mut self) -> bool {
+        let is_needed = self.scanner.cut(&self.carry).is_some_and(|n| self.has_record_at(n));
+        if is_needed {
+            (self.by_line, self.scanned) = (true, 0);
+            self.scanner.begin();
+        }
+        is_needed
     }
 
     /// Returns whether a complete record starts at `at` in `carry`, unlike in a partial write.
@@ -395,7 +432,7 @@ impl Framer {
         match self.scanner.framing() {
             Framing::Json | Framing::Elements => false,
             // Spreadsheets write cleared rows as bare delimiters.
-            Framing::Csv(dialect) => is_blank(record, dialect.delimiter),
+            Framing::Csv(dialect) => is_blank(record, dialect),
             Framing::Line => record.trim_ascii().is_empty(),
         }
     }
@@ -421,10 +458,7 @@ impl Framer {
             }
         }
         self.tail = Tail::Decided(None);
-        if self.scanner.cut(&self.carry).is_some_and(|n| self.has_record_at(n)) {
-            // A missing quote or brace hides later records, so switch to line-by-line scanning.
-            (self.by_line, self.scanned) = (true, 0);
-            self.scanner.begin();
+        if self.start_recovery() {
             self.pull(batch, 0, label)?;
         }
         let open = self.open_bytes();
@@ -436,6 +470,7 @@ impl Framer {
             batch.push_oversize(o, batch.rows, label, self.at);
         } else {
             let record = std::mem::take(&mut self.carry);
+            self.check_lines(&record, self.at);
             let span = Span { at: 0, len: record.len(), place: self.at };
             self.push(batch, record, &mut [span], label)?;
         }

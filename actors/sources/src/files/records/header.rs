@@ -79,7 +79,11 @@ pub fn header(read: Box<dyn Read + Send>, config: &FilesConfig) -> Result<Header
         let table = &text[above.map(str::len).sum::<usize>()..];
         declared = Some(csv::read(table, sample.whole, None).dialect.delimiter);
     }
-    let reading = csv::read(text, sample.whole, declared);
+    let mut reading = csv::read(text, sample.whole, declared);
+    if config.csv.quotes == Some(false) {
+        let literal = Dialect { quotes: Quotes::Text, ..reading.dialect };
+        reading = csv::ParsedSample::new(text, sample.whole, literal);
+    }
     check_columns(reading.columns)?;
     let rows = reading.rows(text, line_at(start));
     let is_list = reading.columns == 1 && rows.iter().any(|row| row.cells.len() > 1);
@@ -110,7 +114,7 @@ pub fn header(read: Box<dyn Read + Send>, config: &FilesConfig) -> Result<Header
     check_columns(names.len())?;
     shapes.resize(names.len(), Shape::Empty);
     let end = start + reading.lines[..header.end].last().map_or(0, |line| line.at.end);
-    let mut totals = Totals::default();
+    let mut totals = Totals::of_width(names.len());
     let has_subtotals = records.iter().any(|row| footer::needs_totals(row, &shapes))
         && records.iter().any(|row| !totals.add(row));
     let (names, dialect, line) = (csv::distinct(names), reading.dialect, line_at(end));

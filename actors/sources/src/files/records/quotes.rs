@@ -1,15 +1,31 @@
-//! Detects CSV quotes that do not mean what the dialect assumes.
+//! Detects CSV quotes that do not mean what the dialect assumes. A valid record is never repaired.
 
 use lakewright_connector::csv::{cells, Dialect, Quotes};
 use memchr::{memchr, memmem, memrchr};
 
+use super::scanner::{Framing, ScanResult, Scanner};
 use crate::files::layout::shape::Shape;
 
-/// This many full-width lines in one cell are taken for records, whatever they contain.
+/// This many full-width lines in one cell resemble records, whatever they contain.
 const MANY_LINES: usize = 10;
 
-/// Returns whether a multi-line record is really several records between two stray quotes.
+/// Returns the number of cells of a record whose quotes all enclose cells or are escaped.
+pub fn valid_width(record: &[u8], dialect: Dialect) -> Option<usize> {
+    let text = String::from_utf8_lossy(record);
+    let (text, mut found) = (text.trim_end_matches(['\r', '\n']), Vec::new());
+    cells(text, dialect, &mut found).ok()?;
+    let is_valid = is_well_formed(text.as_bytes(), dialect)
+        && found.iter().all(|cell| cell.quoted || !cell.text.contains('"'));
+    is_valid.then_some(found.len())
+}
+
+/// Returns whether an invalid multi-line record is really several between two stray quotes.
 pub fn hides_records(record: &[u8], dialect: Dialect, columns: usize) -> bool {
+    resembles_records(record, dialect, columns) && valid_width(record, dialect) != Some(columns)
+}
+
+/// Returns whether the lines of a multi-line record look like records themselves.
+pub fn resembles_records(record: &[u8], dialect: Dialect, columns: usize) -> bool {
     if columns < 2 || memchr(b'\n', record.trim_ascii_end()).is_none() {
         return false;
     }
@@ -37,8 +53,9 @@ pub fn hides_records(record: &[u8], dialect: Dialect, columns: usize) -> bool {
 }
 
 /// Finds the first line with `\"` that is well formed only in the other escaping style. Returns
-/// its offset and that dialect. `bytes` must end with a complete line.
-pub fn other_escaping(bytes: &[u8], dialect: Dialect) -> Option<(usize, Dialect)> {
+/// its offset and that dialect. `bytes` must end with a complete line. The search stops at an
+/// unfinished record that is shorter than `awaited`, because later lines may make it valid.
+pub fn other_escaping(bytes: &[u8], dialect: Dialect, awaited: usize) -> Option<(usize, Dialect)> {
     let other = match dialect.quotes {
         Quotes::Doubled => Dialect { quotes: Quotes::Escaped, ..dialect },
         Quotes::Escaped => Dialect { quotes: Quotes::Doubled, ..dialect },
@@ -51,7 +68,16 @@ pub fn other_escaping(bytes: &[u8], dialect: Dialect) -> Option<(usize, Dialect)
         end = memchr(b'\n', &bytes[found..]).map_or(bytes.len(), |at| found + at);
         let line = &bytes[start..end];
         if !is_well_formed(line, dialect) && is_well_formed(line, other) {
-            return Some((start, other));
+            let rest = &bytes[start..];
+            match Scanner::new(Framing::Csv(dialect), false).scan(rest) {
+                ScanResult::End(n) if valid_width(&rest[..n], dialect).is_some() => end = start + n,
+                ScanResult::More
+                    if rest.len() < awaited || valid_width(rest, dialect).is_some() =>
+                {
+                    return None
+                }
+                _ => return Some((start, other)),
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ use std::io::{BufRead as _, BufReader, Read};
 use lakewright_connector::csv::{cells, Dialect};
 use lakewright_connector::SourceNotice;
 
+use super::quotes::hides_records;
 use super::scanner::{Framing, ScanResult, Scanner};
 use crate::files::layout::footer::{self, Totals};
 use crate::files::layout::shape::{Row, Shape};
@@ -34,8 +35,14 @@ pub struct CsvTable {
 }
 
 /// Returns whether all cells of a row are empty.
-pub fn is_blank(row: &[u8], delimiter: u8) -> bool {
-    row.iter().all(|b| *b == delimiter || *b == b'"' || b.is_ascii_whitespace())
+pub fn is_blank(row: &[u8], dialect: Dialect) -> bool {
+    if !row.iter().all(|b| *b == dialect.delimiter || *b == b'"' || b.is_ascii_whitespace()) {
+        return false;
+    }
+    // A quoted delimiter or quote is a value.
+    let (text, mut found) = (String::from_utf8_lossy(row.trim_ascii_end()), Vec::new());
+    let is_readable = cells(&text, dialect, &mut found).is_ok();
+    !is_readable || found.iter().all(|cell| !cell.quoted || cell.text.trim().is_empty())
 }
 
 impl CsvTable {
@@ -46,6 +53,18 @@ impl CsvTable {
         Some(Row { cells, ..Row::default() })
     }
 
+    /// Returns the rows of a record with their lengths. After a stray quote, each line is a row.
+    fn rows<'a>(&'a self, record: &'a [u8]) -> impl Iterator<Item = (usize, Row)> + 'a {
+        let whole =
+            self.row(record).filter(|_| !hides_records(record, self.dialect, self.shapes.len()));
+        let rest = &record[..if whole.is_some() { 0 } else { record.len() }];
+        let lines = rest.split_inclusive(|b| *b == b'\n').map(move |line| {
+            let bare = || line.iter().copied().filter(|b| *b != b'"').collect::<Vec<u8>>();
+            (line.len(), self.row(line).or_else(|| self.row(&bare())).unwrap_or_default())
+        });
+        whole.map(|row| (record.len(), row)).into_iter().chain(lines)
+    }
+
     /// Returns where the lines at the end of a block start, if they could be a footer.
     pub fn tail_start(&self, block: &[u8], is_last: bool) -> Option<usize> {
         let mut start = if is_last { block.len() } else { memchr::memrchr(b'\n', block)? + 1 };
@@ -54,7 +73,7 @@ impl CsvTable {
             if block.len() - start + line.len() > FOOTER.min(self.limit) {
                 break;
             }
-            if !is_blank(line, self.dialect.delimiter) {
+            if !is_blank(line, self.dialect) {
                 if !self.row(line).is_some_and(|row| footer::is_candidate(&row, &self.shapes)) {
                     break;
                 }
@@ -74,7 +93,7 @@ impl CsvTable {
         let (mut rows, mut ends, mut end, mut follows_gap) = (Vec::new(), vec![0], 0, false);
         for line in tail.split_inclusive(|b| *b == b'\n') {
             end += line.len();
-            let is_gap = is_blank(line, self.dialect.delimiter);
+            let is_gap = is_blank(line, self.dialect);
             if !is_gap {
                 rows.push(Row { follows_gap, ..self.row(line).unwrap_or_default() });
                 ends.push(end);
@@ -94,7 +113,8 @@ impl CsvTable {
         let (mut at, mut number) = self.start;
         let mut read = BufReader::new((self.reopen)(at)?.take(end.saturating_sub(at)));
         let mut scanner = Scanner::new(Framing::Csv(self.dialect), false);
-        let (mut totals, mut subtotals, mut record) = (Totals::default(), Vec::new(), Vec::new());
+        let (mut totals, mut subtotals, mut record) =
+            (Totals::of_width(self.shapes.len()), Vec::new(), Vec::new());
         let mut before_footer = 0;
         loop {
             let (old, mut line) = (record.len(), (&mut read).take(self.limit as u64));
@@ -102,9 +122,14 @@ impl CsvTable {
             if n > 0 && scanner.scan(&record[old..]) == ScanResult::More && old + n < self.limit {
                 continue;
             }
-            if let Some(row) = self.row(&record).filter(|row| row.extent() > 0) {
+            for (number, (length, row)) in (number..).zip(self.rows(&record)) {
+                let start = at;
+                at += length as u64;
+                if row.extent() == 0 {
+                    continue;
+                }
                 if !totals.add(&row) {
-                    subtotals.push((at, Row { number, ..row }));
+                    subtotals.push((start, Row { number, ..row }));
                 } else if !footer::is_candidate(&row, &self.shapes) {
                     before_footer = subtotals.len();
                 }
@@ -117,7 +142,6 @@ impl CsvTable {
                 subtotals.truncate(if totals.is_confirmed { before_footer } else { 0 });
                 return Ok((totals, subtotals));
             }
-            at += record.len() as u64;
             number += memchr::memchr_iter(b'\n', &record).count() as u64;
             record.clear();
             scanner.begin();

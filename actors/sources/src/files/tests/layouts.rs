@@ -47,6 +47,9 @@ async fn headers_are_detected() {
         ("city,land\nOslo,NO\nBern,CH", "city|land 2"),
         (",n\nx,1\ny,2", "column_1|n 2"),
         ("name\nDoe, J\nRoe, R", "name 2"),
+        ("tags\na|b|c\nd|e|f", "tags 2"),
+        ("Note\nhello\na;b;c\nbye", "Note 3"),
+        ("id;\"a,b\"\n1;\"x,y\"", "id|a,b 1"),
         ("id,name,,\n1,x,2,3", "id|name|column_3|column_4 1"),
         ("Stock\nsku,n\nx,1\ny,2", "sku|n 2 title_passed"),
         ("Stock;;\n;;\nsku;n;m\nx;1;5", "sku|n|m 1 title_passed"),
@@ -78,6 +81,10 @@ async fn totals_and_notes_are_skipped_but_similar_records_are_not() {
         ("firm,n\nx,1\nTotal,9\ny,4", "firm|n 3"),
         ("firm,n\nx,1\nTotal,1\ny,4", "firm|n 3"),
         ("firm,n\nx,1\nTotal,1", "firm|n 1 footer_passed"),
+        ("firm,n\nx,1\ny, Ltd,-4\nz,9\nTotal,6", "firm|n 3 footer_passed"),
+        ("firm,n\nx,1\ny,4,000\nz,2\nTotal,4003", "firm|n 3 footer_passed"),
+        ("firm,n\nx,1\n\"y,4\nz,2\nTotal,7", "firm|n 3 footer_passed"),
+        ("firm,n\nx,5\ny, Ltd,4\nz,2\nTotal,3", "firm|n 4 total_kept"),
         ("dish,n\nx,1\nDim Sum,1", "dish|n 2"),
         ("dish,n\nx,1\ny,2\nDim Sum,3\nz,4", "dish|n 4"),
         ("land,n\nCH,1\nCH total,1\nFR,2\nFR total,2", "land|n 2 footer_passed footer_passed"),
@@ -121,16 +128,26 @@ async fn the_header_setting_overrides_detection() {
 }
 
 #[tokio::test]
-async fn stray_quotes_hide_no_records() {
+async fn quotes_join_lines_only_into_a_valid_record() {
     for (delimiter, before) in [("\t", 1), ("\t", 2_000), (",", 1), (",", 2_000)] {
         let (first, between) = (numbered(0..before, ",pipe,1"), numbered(0..30_000, ",pipe,1"));
-        let text = format!("id,part,n\n{first}7,\"big,1\n{between}8,5\",1\n9,last,1\n");
-        let got = read_file("a.csv", text.replace(',', delimiter), json!({})).await;
-        assert_eq!(got.payloads.len(), before as usize + 30_003);
+        let all = before as usize + 30_003;
+        for (closing, settings, expected) in [
+            ("8,5,1\"", json!({}), all.to_string()),
+            ("8,5\",1", json!({}), format!("{} quoted_lines", before + 2)),
+            ("8,5\",1", json!({"csv": {"quotes": false}}), all.to_string()),
+        ] {
+            let text = format!("id,part,n\n{first}7,\"big,1\n{between}{closing}\n9,last,1\n");
+            let got = read_file("a.csv", text.replace(',', delimiter), settings).await;
+            assert_eq!(summary(&got), format!("id|part|n {expected}"), "{delimiter} {closing}");
+        }
     }
     check(&[
         ("id,address\n1,\"Main St\nSpringfield, IL\nUSA, 62701\"", "id|address 1"),
         ("id\tnote\tn\n1\t\"one\ntwo\"\t5", "id|note|n 1"),
+        ("id,note\n1,\"a\n2,b\n3,c\"", "id|note 1 quoted_lines"),
+        ("id\tpart\n1\t\"a\n2\tb\n3\t5\"\n4\t7\" pin", "id|part 4"),
+        ("a,b\nx,y\n\",\",\"\"\"\"", "a|b 2"),
     ])
     .await;
 }
@@ -140,6 +157,7 @@ async fn backslash_escapes_are_recognized_anywhere() {
     for (cell, quotes) in [
         (r#""a \"b\" c""#, Quotes::Escaped),
         (r#""27\"""#, Quotes::Escaped),
+        ("\"a\\\"\"\nb\"", Quotes::Doubled),
         (r#""C:\""#, Quotes::Doubled),
         (r#""{""a"":""\""b""}""#, Quotes::Doubled),
     ] {
