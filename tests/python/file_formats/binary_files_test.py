@@ -150,9 +150,26 @@ def test_infinite_numbers_are_reported(node: Node) -> None:
 
 
 def test_binary_columns_that_are_partly_text_are_reported(node: Node) -> None:
-    table = pyarrow.table({"body": [b"a"] * 1_024 + [b"\xff"], "hash": [None] * 1_024 + [b"\xff"]})
+    table = pyarrow.table({"body": [b"a"] * 1_030 + [b"\xff"], "hash": [None] * 1_030 + [b"\xff"]})
     output = load(node, "blobs.parquet", parquet(table))
     assert re.findall(r'binary column "(\w+)"', output) == ["body"]
+    assert node.sql("SELECT DISTINCT body FROM blobs ORDER BY 1") == [("a",), ("ff",)]
+
+
+def test_number_formats_keep_their_leading_zeros(node: Node) -> None:
+    book = openpyxl.Workbook()
+    sheet = book.worksheets[0]
+    sheet.append(("id", "n"))
+    for count, code in enumerate([420, 73_105], 2):
+        sheet.append((code, 7))
+        sheet.cell(count, 1).number_format = "00000"
+        sheet.cell(count, 2).number_format = "#,##0"
+        book.save(out := io.BytesIO())
+        load(node, "bins.xlsx", out.getvalue())
+    assert node.sql("SELECT id, n FROM bins ORDER BY 1") == [("00420", 7), ("73105", 7)]
+    padded = ods_cell("007", 'office:value="7"').replace("string", "float")
+    load(node, "racks.ods", ods(ods_cell("rack") + ods_cell("part"), padded + ods_cell("nut")))
+    assert node.sql("SELECT rack FROM racks") == [("007",)]
 
 
 def test_files_beyond_a_limit_are_refused(node: Node) -> None:

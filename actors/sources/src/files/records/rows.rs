@@ -1,13 +1,14 @@
 //! Converts Parquet and Avro rows to canonical JSON, in column order and with explicit nulls.
 
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::io::BufReader;
 use std::sync::Arc;
 
-use arrow::compute::{cast, cast_with_options, CastOptions};
+use arrow::compute::cast;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Float64Type;
-use arrow_array::{ArrayRef, RecordBatch, StringArray};
+use arrow_array::{ArrayRef, LargeStringArray, RecordBatch, StringArray};
 use arrow_json::writer::EncoderOptions;
 use arrow_schema::{ArrowError, DataType, FieldRef, Schema};
 use lakewright_connector::bulk::{is_staged, WholeFloats};
@@ -42,7 +43,7 @@ pub struct Rows {
     pub columns: Vec<DeclaredColumn>,
     /// The columns in which NaN or an infinity was replaced by null.
     pub non_finite: BTreeSet<String>,
-    /// The columns that some batch delivered as text, and those that some batch delivered as hex.
+    /// The binary columns with a value delivered as text, and those with one in hexadecimal.
     forms: [BTreeSet<String>; 2],
     /// Whether the file holds the rows of an ADBC ingestion, which count as JSON records.
     is_staged: bool,
@@ -151,7 +152,7 @@ impl Rows {
         }
     }
 
-    /// Returns the binary columns that were text in only some batches.
+    /// Returns the binary columns that were text in only some rows.
     pub fn mixed_binary(&self) -> Vec<&String> {
         self.forms[0].intersection(&self.forms[1]).collect()
     }
@@ -164,19 +165,12 @@ impl Rows {
         suffix: &str,
     ) -> Result<Pull, SourceError> {
         let Some(rows) = self.reader.next() else { return Ok(Pull::End(0)) };
-        let rows = match rows.and_then(|rows| stringify_columns(rows, &self.uuids)) {
+        let rows = match rows.and_then(|rows| stringify_columns(rows, &self.uuids, &mut self.forms))
+        {
             Ok(rows) => rows,
             Err(e) => return Ok(Pull::Fault(read_error(self.file.as_ref(), self.kind, &e))),
         };
         let columns = rows.schema_ref().fields().iter().zip(rows.columns());
-        for (field, column) in columns.clone() {
-            let form = match field.data_type() {
-                DataType::LargeUtf8 if column.null_count() < column.len() => 0,
-                DataType::Binary | DataType::LargeBinary | DataType::BinaryView => 1,
-                _ => continue,
-            };
-            self.forms[form].insert(field.name().clone());
-        }
         let affected = columns.filter(|(_, column)| !self.is_staged && has_non_finite(column));
         self.non_finite.extend(affected.map(|(field, _)| field.name().clone()));
         let mut options = EncoderOptions::default();
@@ -210,11 +204,11 @@ impl Rows {
     }
 }
 
-/// Converts UUIDs, map keys and textual binary columns to strings. Older Parquet writers do not
-/// annotate string columns.
+/// Converts UUIDs, map keys and binary columns to strings.
 fn stringify_columns(
     rows: RecordBatch,
     uuids: &HashSet<String>,
+    forms: &mut [BTreeSet<String>; 2],
 ) -> Result<RecordBatch, ArrowError> {
     let changes = |f: &FieldRef| match f.data_type() {
         DataType::Binary | DataType::LargeBinary | DataType::BinaryView | DataType::Map(..) => true,
@@ -232,7 +226,7 @@ fn stringify_columns(
             DataType::Map(entries, is_sorted) => {
                 Some(cast(column, &text_keys(entries, *is_sorted))?)
             }
-            _ => as_text(column),
+            _ => Some(as_text(field.name(), column, forms)?),
         };
         let column = text.unwrap_or_else(|| Arc::clone(column));
         fields.push(field.as_ref().clone().with_data_type(column.data_type().clone()));
@@ -266,12 +260,26 @@ fn text_keys(entries: &FieldRef, is_sorted: bool) -> DataType {
     DataType::Map(Arc::new(entries.as_ref().clone().with_data_type(fields)), is_sorted)
 }
 
-fn as_text(column: &ArrayRef) -> Option<ArrayRef> {
-    let strict = CastOptions { safe: false, ..CastOptions::default() };
-    let text = cast_with_options(column, &DataType::LargeUtf8, &strict).ok()?;
+/// Converts each value that is printable UTF-8 to text, and any other to hexadecimal. Older Parquet
+/// writers do not annotate string columns.
+fn as_text(
+    name: &str,
+    column: &ArrayRef,
+    forms: &mut [BTreeSet<String>; 2],
+) -> Result<ArrayRef, ArrowError> {
     let is_control = |c: u8| c < b' ' && !matches!(c, b'\t' | b'\n' | b'\r');
-    let plain = text.as_string::<i64>().iter().flatten().all(|t| !t.bytes().any(is_control));
-    plain.then_some(text)
+    let (binary, mut used) = (cast(column, &DataType::LargeBinary)?, [false; 2]);
+    let texts = binary.as_binary::<i64>().iter().map(|bytes| {
+        let bytes = bytes?;
+        let text = std::str::from_utf8(bytes).ok().filter(|text| !text.bytes().any(is_control));
+        used[usize::from(text.is_none())] |= !bytes.is_empty();
+        Some(text.map_or_else(|| Cow::<str>::Owned(hex::encode(bytes)), Cow::Borrowed))
+    });
+    let texts: LargeStringArray = texts.collect();
+    for (names, is_used) in forms.iter_mut().zip(used) {
+        names.extend(is_used.then(|| name.to_owned()));
+    }
+    Ok(Arc::new(texts))
 }
 
 fn read_error(file: Option<&SourceFile>, kind: &'static str, e: &ArrowError) -> FileError {

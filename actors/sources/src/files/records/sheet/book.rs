@@ -6,14 +6,15 @@ use std::io::{self, BufReader, Cursor, Read as _};
 
 use bytes::Bytes;
 use calamine::{
-    open_workbook_auto_from_rs, Cell, DataRef, Dimensions, Reader as _, SheetType, Sheets, Xls,
-    XlsError, XlsOptions, Xlsx, XlsxError,
+    open_workbook_auto_from_rs, DataRef, Reader as _, SheetType, Sheets, Xls, XlsError, XlsOptions,
+    Xlsx, XlsxError,
 };
 use lakewright_connector::names::stream_name;
 use zip::ZipArchive;
 
 use super::grid::{too_large, Grid, MAX_CELLS};
 use super::ods;
+use super::padded::Padded;
 use crate::files::source::{expansion_limit, FileError, SourceFile};
 
 /// Maximum workbook size in bytes.
@@ -32,8 +33,8 @@ pub struct Tab {
 /// An open workbook.
 pub struct Book {
     sheets: Sheets<Cursor<Bytes>>,
-    /// The merged ranges of each OpenDocument sheet.
-    merged: Vec<Vec<Dimensions>>,
+    /// The survey of each OpenDocument sheet.
+    surveys: Vec<ods::Survey>,
 }
 
 fn bad(e: impl Display) -> FileError {
@@ -56,15 +57,15 @@ impl Book {
         }
         let bytes = Cursor::new(file.read_at(0, usize::MAX).map_err(|e| FileError::of(&e))?);
         if !bytes.get_ref().starts_with(b"PK") {
-            return Ok(Self { sheets: open_xls(bytes)?, merged: Vec::new() });
+            return Ok(Self { sheets: open_xls(bytes)?, surveys: Vec::new() });
         }
         let mut parts = ZipArchive::new(bytes.clone()).map_err(bad)?;
         check_expansion(&mut parts, expansion_limit(file.size).min(MAX_UNPACKED))?;
-        let merged = match parts.by_name("content.xml") {
+        let surveys = match parts.by_name("content.xml") {
             Ok(content) => ods::survey(BufReader::new(content))?,
             Err(_) => Vec::new(),
         };
-        Ok(Self { sheets: open_workbook_auto_from_rs(bytes).map_err(bad)?, merged })
+        Ok(Self { sheets: open_workbook_auto_from_rs(bytes).map_err(bad)?, surveys })
     }
 
     /// Lists the non-empty worksheets.
@@ -96,7 +97,13 @@ impl Book {
             Sheets::Xlsb(book) => book.merge_cells_by_sheet_name(name).map_err(bad)?,
             Sheets::Ods(book) => {
                 let index = book.sheets_metadata().iter().position(|sheet| sheet.name == name);
-                index.and_then(|index| self.merged.get(index).cloned()).unwrap_or_default()
+                let Some(survey) = index.and_then(|index| self.surveys.get(index)) else {
+                    return Ok(grid);
+                };
+                for (at, text) in &survey.codes {
+                    grid.put_code(*at, text.clone())?;
+                }
+                survey.merged.clone()
             }
         };
         Ok(grid)
@@ -104,18 +111,35 @@ impl Book {
 
     /// Loads a worksheet's cells, stopping at the first cell of non-empty row number `rows`.
     pub fn cells(&mut self, name: &str, rows: usize) -> Result<Grid, FileError> {
+        let mut grid = Grid::default();
         match &mut self.sheets {
             Sheets::Xlsx(book) => {
                 let mut reader = book.worksheet_cells_reader(name).map_err(bad)?;
-                collect(|| reader.next_cell().map_err(bad), rows)
+                let formats = reader.styles().iter().map(|style| style.number_format.as_ref());
+                let formats: Vec<_> = formats.map(|f| Padded::parse(&f?.format_code)).collect();
+                while grid.rows.len() < rows {
+                    let next = reader.next_cell_with_style_id().map_err(bad)?;
+                    let Some((cell, style)) = next else { break };
+                    let code = match (cell.get_value(), formats.get(style)) {
+                        (DataRef::Float(n), Some(Some(format))) => format.show(*n),
+                        (DataRef::Int(n), Some(Some(format))) => format.show(*n as f64),
+                        _ => None,
+                    };
+                    if let Some(code) = code {
+                        grid.put_code(cell.get_position(), code)?;
+                    }
+                    grid.put(cell.get_position(), cell.get_value().clone().into())?;
+                }
             }
             Sheets::Xlsb(book) => {
                 let mut reader = book.worksheet_cells_reader(name).map_err(bad)?;
-                collect(|| reader.next_cell().map_err(bad), rows)
+                while grid.rows.len() < rows {
+                    let Some(cell) = reader.next_cell().map_err(bad)? else { break };
+                    grid.put(cell.get_position(), cell.get_value().clone().into())?;
+                }
             }
             dense => {
-                let (range, mut grid) =
-                    (dense.worksheet_range(name).map_err(bad)?, Grid::default());
+                let range = dense.worksheet_range(name).map_err(bad)?;
                 let (top, left) = range.start().unwrap_or_default();
                 for (row, column, value) in range.used_cells() {
                     grid.put((top + row as u32, left + column as u32), value.clone())?;
@@ -123,22 +147,10 @@ impl Book {
                         break;
                     }
                 }
-                Ok(grid)
             }
         }
+        Ok(grid)
     }
-}
-
-fn collect<'a>(
-    mut next: impl FnMut() -> Result<Option<Cell<DataRef<'a>>>, FileError>,
-    rows: usize,
-) -> Result<Grid, FileError> {
-    let mut grid = Grid::default();
-    while grid.rows.len() < rows {
-        let Some(cell) = next()? else { break };
-        grid.put(cell.get_position(), cell.get_value().clone().into())?;
-    }
-    Ok(grid)
 }
 
 fn open_xls(bytes: Cursor<Bytes>) -> Result<Sheets<Cursor<Bytes>>, FileError> {

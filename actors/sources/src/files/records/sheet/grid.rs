@@ -14,6 +14,9 @@ pub const MAX_TEXT: usize = 512 << 20;
 /// The cells of a row, ordered by column.
 pub type Cells = Vec<(u32, Data)>;
 
+/// The position and displayed text of a number whose format has leading zeros.
+pub type Code = ((u32, u32), String);
+
 /// A worksheet.
 #[derive(Default)]
 pub struct Grid {
@@ -23,6 +26,7 @@ pub struct Grid {
     pub merged: Vec<Dimensions>,
     /// The first row with any cell, even a blank one. Stored positions count from it.
     pub origin: Option<u32>,
+    codes: Vec<Code>,
     cells: usize,
     text: usize,
 }
@@ -63,6 +67,28 @@ impl Grid {
             cells.insert(at, (column, value));
         }
         Ok(())
+    }
+
+    /// Records the text that a format with leading zeros displays for a number.
+    pub fn put_code(&mut self, at: (u32, u32), text: String) -> Result<(), FileError> {
+        self.text += text.len() + size_of::<Code>();
+        self.codes.push((at, text));
+        (self.text <= MAX_TEXT).then_some(()).ok_or_else(too_large)
+    }
+
+    /// Returns the row number of the first such number.
+    pub fn first_code(&self) -> Option<u64> {
+        self.codes.first().map(|((row, _), _)| u64::from(*row) + 1)
+    }
+
+    /// Replaces such numbers with their displayed texts.
+    pub fn show_codes(&mut self) {
+        for ((row, column), text) in std::mem::take(&mut self.codes) {
+            let Some(cells) = self.rows.get_mut(&row) else { continue };
+            if let Ok(at) = cells.binary_search_by_key(&column, |(own, _)| *own) {
+                cells[at].1 = Data::String(text);
+            }
+        }
     }
 
     /// Returns the columns that have any cell.

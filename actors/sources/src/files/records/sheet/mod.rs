@@ -3,6 +3,7 @@
 pub(crate) mod book;
 mod grid;
 mod ods;
+mod padded;
 mod values;
 
 use std::collections::{BTreeMap, HashSet};
@@ -55,6 +56,15 @@ impl Sheet {
         }
         let Head { names, shapes, mut notices, .. } = remove_head(&mut grid, &used, config)?;
         notices.extend(remove_totals(&mut grid, &used, &shapes));
+        if config.leading_zeros {
+            grid.show_codes();
+        } else if let Some(row) = grid.first_code() {
+            let message = format!(
+                "read numbers without the leading zeros that their format shows, first in row \
+                 {row}; to keep them, set the connector's `leading_zeros` or load a new table"
+            );
+            notices.push(SourceNotice { kind: "zeros_dropped", message });
+        }
         if let ranges @ 1.. = grid.fill_merged()? {
             let message = format!(
                 "repeated {ranges} merged cell(s) in each row that they span; a sum counts a \

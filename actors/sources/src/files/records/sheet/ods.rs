@@ -1,23 +1,39 @@
 //! Surveys an OpenDocument workbook before calamine loads it. Calamine allocates every cell of a
-//! sheet's bounding rectangle and does not expose merged ranges.
+//! sheet's bounding rectangle and exposes neither merged ranges nor the displayed text of numbers.
 
 use std::io::BufRead;
 
 use calamine::Dimensions;
 use quick_xml::events::{BytesStart, Event};
 
-use super::grid::{too_large, MAX_CELLS, MAX_TEXT};
+use super::grid::{too_large, Code, MAX_CELLS, MAX_TEXT};
+use super::padded::is_code;
 use crate::files::source::FileError;
 
-fn count(element: &BytesStart<'_>, name: &str) -> u32 {
-    let found = element.try_get_attribute(name).ok().flatten();
-    found.and_then(|a| std::str::from_utf8(&a.value).ok()?.parse().ok()).unwrap_or(1).max(1)
+/// What calamine omits from a sheet.
+#[derive(Default)]
+pub struct Survey {
+    /// The merged ranges.
+    pub merged: Vec<Dimensions>,
+    /// The numbers that are displayed as codes.
+    pub codes: Vec<Code>,
 }
 
-/// Checks the size of `content.xml` and returns the merged ranges of each sheet.
-pub fn survey(content: impl BufRead) -> Result<Vec<Vec<Dimensions>>, FileError> {
+fn attribute<T: std::str::FromStr>(element: &BytesStart<'_>, name: &str) -> Option<T> {
+    let found = element.try_get_attribute(name).ok().flatten();
+    found.and_then(|a| std::str::from_utf8(&a.value).ok()?.parse().ok())
+}
+
+fn count(element: &BytesStart<'_>, name: &str) -> u32 {
+    attribute::<u32>(element, name).unwrap_or(1).max(1)
+}
+
+/// Checks the size of `content.xml` and surveys each sheet.
+pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
     let (mut xml, mut buffer) = (quick_xml::Reader::from_reader(content), Vec::new());
-    let mut merged: Vec<Vec<Dimensions>> = Vec::new();
+    let mut sheets: Vec<Survey> = Vec::new();
+    // The value of the current cell.
+    let mut number: Option<f64> = None;
     // The rows and columns that the current element covers.
     let (mut rows, mut columns) = (0..0u32, 0..0u32);
     let (mut earlier, mut area, mut width, mut text) = (0usize, 0usize, 0, 0usize);
@@ -26,17 +42,25 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Vec<Dimensions>>, FileError> 
         let element = match xml.read_event_into(&mut buffer) {
             Ok(Event::Start(element) | Event::Empty(element)) => element,
             Ok(Event::Text(own)) if !own.trim_ascii().is_empty() => {
-                text = text.saturating_add(own.len().saturating_mul(rows.len() * columns.len()));
+                let shown = std::str::from_utf8(&own).unwrap_or_default();
+                let is_kept = number.is_some_and(|number| is_code(shown, number));
+                let size = own.len() + if is_kept { size_of::<Code>() } else { 0 };
+                text = text.saturating_add(size.saturating_mul(rows.len() * columns.len()));
+                if let Some(sheet) = sheets.last_mut().filter(|_| is_kept && text <= MAX_TEXT) {
+                    for at in columns.clone() {
+                        sheet.codes.extend(rows.clone().map(|row| ((row, at), shown.to_owned())));
+                    }
+                }
                 continue;
             }
-            Ok(Event::Eof) => return Ok(merged),
+            Ok(Event::Eof) => return Ok(sheets),
             Ok(_) => continue,
             Err(e) => return Err(FileError::Bad("bad_workbook", format!("invalid XML: {e}"))),
         };
         let after = |at: u32, name: &str| at.saturating_add(count(&element, name));
         match element.name().as_ref() {
             b"table:table" => {
-                merged.push(Vec::new());
+                sheets.push(Survey::default());
                 (earlier, area, width, rows) = (earlier + area, 0, 0, 0..0);
             }
             b"table:table-row" => {
@@ -44,6 +68,7 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Vec<Dimensions>>, FileError> 
             }
             b"table:table-cell" | b"table:covered-table-cell" => {
                 columns = columns.end..after(columns.end, "table:number-columns-repeated");
+                number = attribute(&element, "office:value");
                 let is_content =
                     |key: &[u8]| key.starts_with(b"office:") || key == b"table:formula";
                 if !element.attributes().flatten().any(|a| is_content(a.key.as_ref())) {
@@ -52,9 +77,11 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Vec<Dimensions>>, FileError> 
                 width = columns.end.max(width);
                 area = rows.end as usize * width as usize;
                 let bottom = after(rows.start, "table:number-rows-spanned") - 1;
-                if let Some(sheet) = merged.last_mut().filter(|_| bottom > rows.start) {
+                if let Some(sheet) = sheets.last_mut().filter(|_| bottom > rows.start) {
                     let column = columns.start;
-                    sheet.push(Dimensions { start: (rows.start, column), end: (bottom, column) });
+                    sheet
+                        .merged
+                        .push(Dimensions { start: (rows.start, column), end: (bottom, column) });
                 }
             }
             _ => {}
