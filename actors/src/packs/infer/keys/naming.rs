@@ -20,6 +20,12 @@ const FILLERS: [&str; 12] = [
     "export", "exports", "data", "list", "report", "final", "copy", "full", "all", "new",
     "updates", "records",
 ];
+/// The words of a modification time that is not about one attribute or another record.
+const OWN_TIME: &str = "updated modified changed change modstamp geaendert updatedat lastupdated \
+    lastmodified lastmodifieddate systemmodstamp last latest zuletzt at on am when date datum time \
+    datetime timestamp stamp ts dt dtm dttm tz utc gmt local iso unix epoch ms record row entry \
+    object item data meta metadata properties audit source src sys system server db etl dw dbt cdc \
+    ab crm erp hs sf c";
 /// Columns that identify the rows of tables about certain things.
 const NATURAL_KEYS: [(&str, &[&str]); 5] = [
     ("sku", &["product", "article", "catalog"]),
@@ -140,9 +146,24 @@ pub(super) fn is_modification_time(name: &str) -> bool {
     has_word(name, &words) || has_word(name, &joined)
 }
 
-/// Finds the last-modified timestamp column.
-pub fn version(fields: &[Field]) -> Option<usize> {
-    fields
-        .iter()
-        .position(|f| f.kind == Kind::Timestamp && f.nulls == 0 && is_modification_time(&f.name))
+/// Finds the time at which the whole record was last modified, unlike `password_changed_at`.
+pub fn version(table: &str, fields: &[Field]) -> Option<usize> {
+    let is_own = |word: &str| {
+        OWN_TIME.split(' ').any(|own| own == word)
+            || is_about(table, word)
+            || table.split('_').any(|own| own == word)
+            || fields[0].name.strip_suffix("_id") == Some(word)
+    };
+    let candidates = fields.iter().enumerate().filter(|(_, f)| {
+        f.kind == Kind::Timestamp
+            && f.nulls == 0
+            && is_modification_time(&f.name)
+            && f.name.split('_').all(is_own)
+    });
+    // `source_changed_at` is about the record only if there is no `updated_at`.
+    let is_qualified = |name: &str| {
+        let first = name.split('_').find(|word| !matches!(*word, "last" | "date"));
+        !first.is_some_and(is_modification_time)
+    };
+    candidates.min_by_key(|(_, field)| is_qualified(&field.name)).map(|(at, _)| at)
 }
