@@ -7,7 +7,7 @@ use std::process::Command;
 use super::{assert_none, root};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 23] = [
+const LAYERS: [&str; 24] = [
     "packaging/workspace-hack",
     "proto",
     "proto/api",
@@ -29,6 +29,7 @@ const LAYERS: [&str; 23] = [
     "flight",
     "flight/postgres",
     "node/console",
+    "node/load",
     "node",
     "tests",
 ];

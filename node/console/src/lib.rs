@@ -11,7 +11,6 @@ mod server;
 mod web;
 
 pub use analysis::{as_text, to_csv};
-pub use ingestion::loader::{LoadOptions, LoadRequest, Loader};
 pub use lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME};
 pub use server::serve;
 pub use web::backend::{Backend, Connect, Grpc, Transport};

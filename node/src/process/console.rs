@@ -3,16 +3,14 @@
 use std::sync::Arc;
 
 use lakewright_api::admin::admin_server::AdminServer;
-use lakewright_console::{Backend, Grpc, Loader};
+use lakewright_console::{Backend, Grpc};
 use lakewright_flight::SqlService;
 use lakewright_proto::Error;
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
-use tonic::codegen::http::Extensions;
 
 use crate::admin::AdminService;
 use crate::auth::{AuthInterceptor, Authenticator};
-use crate::cli::commands::load::console::ConsoleLoader;
 use crate::cluster::fresh::Fresh;
 use crate::startup::RunningNode;
 use crate::tls::{handshakes, ClientTls};
@@ -31,13 +29,12 @@ pub(super) fn start(
     let admin = Grpc::new(Fresh::new(admin, parts.links.log.clone()));
     let flight = move || Grpc::new(sql.in_process());
     let staging = parts.config.node.data_dir.join("console-uploads");
-    let loader = ConsoleLoader::new(admin.channel(), flight().channel(), staging);
-    let mut extensions = Extensions::new();
-    extensions.insert::<Arc<dyn Loader>>(Arc::new(loader));
+    // An earlier process may have left files. The directory exists only after the first upload.
+    let _ = std::fs::remove_dir_all(&staging);
     let backend = Backend {
         admin,
         flight: Arc::new(flight),
-        extensions,
+        staging,
         tls: tls.is_some(),
         hosts: parts.config.console.hosts.clone(),
     };

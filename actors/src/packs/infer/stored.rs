@@ -1,5 +1,7 @@
 //! Adapts a table's stored pack to new records: columns, spellings and the key.
 
+mod revise;
+
 use std::collections::HashSet;
 
 use lakewright_proto::{Error, ErrorCode};
@@ -120,6 +122,19 @@ fn sources(path: &Path) -> impl Iterator<Item = &str> {
     })
 }
 
+/// Returns the spellings of the fields that the user chose not to read.
+pub(super) fn dropped_names(entity: &Entity) -> HashSet<String> {
+    let read: HashSet<&str> =
+        entity.fields().iter().filter_map(path_of).flat_map(sources).collect();
+    entity
+        .known()
+        .iter()
+        .flat_map(sources)
+        .filter(|name| !read.contains(name))
+        .map(spelling)
+        .collect()
+}
+
 /// Formats a path as inference writes it.
 fn written(path: &Path) -> String {
     let ways = path.alternatives().map(|way| match way.0.as_slice() {
@@ -205,9 +220,19 @@ impl Stored {
 
     /// Counts the field names that some column reads, in any spelling.
     pub fn known_names(&self, names: &[String]) -> usize {
-        let paths = self.entity.fields().iter().filter_map(path_of);
+        let paths = self.entity.fields().iter().filter_map(path_of).chain(self.entity.known());
         let read: HashSet<String> = paths.flat_map(sources).map(spelling).collect();
         names.iter().filter(|name| read.contains(&spelling(name))).count()
+    }
+
+    /// Returns the columns that a file with these field names lacks.
+    pub fn lacking(&self, names: &[String]) -> Vec<String> {
+        let present: HashSet<String> = names.iter().map(|name| spelling(name)).collect();
+        let is_lacking = |path: &Path| {
+            path.0.len() == 1 && !sources(path).any(|name| present.contains(&spelling(name)))
+        };
+        let defs = self.entity.fields().iter().filter(|def| path_of(def).is_some_and(is_lacking));
+        defs.map(|def| def.name.clone()).collect()
     }
 
     /// Returns the names of the key columns.
@@ -242,6 +267,8 @@ impl Stored {
         let read: HashSet<_> = paths().flat_map(|(_, path)| sources(path)).map(fold_name).collect();
         let present: HashSet<_> = names.iter().map(|name| fold_name(name)).collect();
         let mut unread: Vec<_> = names.iter().filter(|n| !read.contains(&fold_name(n))).collect();
+        let dropped = dropped_names(&self.entity);
+        unread.retain(|name| !dropped.contains(&spelling(name)));
         // JSON columns do not support fallback paths.
         for (def, path) in paths().filter(|(def, _)| def.kind != FieldType::Json) {
             let old = yaml::quoted(&written(path));
@@ -296,7 +323,9 @@ impl Stored {
         }
         let mut text = String::new();
         for line in before.split_inclusive('\n') {
-            let is_obsolete = [yaml::DECLARED, yaml::POSITIONAL].iter().any(|c| line.contains(c));
+            let is_obsolete = [yaml::DECLARED, yaml::POSITIONAL, revise::NO_CARRY]
+                .iter()
+                .any(|c| line.contains(c));
             if is_key(line) {
                 text.push_str(&yaml::key_line(if is_changed { &paths } else { &old }, is_changed));
                 text.extend(["    ", yaml::DECLARED, "\n"]);

@@ -6,13 +6,16 @@ use std::fmt::Write as _;
 use lakewright_storage::pack::Entity;
 
 use super::names::{distinct, yaml_name};
+use super::stored::{dropped_names, spelling};
 use super::types::field_of;
 use super::{Field, Kind, Table};
 
 /// Marks a key that was not guessed, so that `load` does not question it.
-pub(super) const DECLARED: &str = "# The key is declared.";
+pub(super) const DECLARED: &str = lakewright_storage::pack::DECLARED_KEY;
 /// Starts the comment on a key that is a placeholder for the connector's `row_keys`.
 pub(super) const POSITIONAL: &str = "# No unique key was found";
+/// Keeps one invalid value from rejecting the whole record.
+pub(super) const LENIENT: &str = ", on_error: null_and_flag";
 
 /// Formats field names as a path.
 pub(super) fn path(names: &[impl AsRef<str>]) -> String {
@@ -26,23 +29,34 @@ fn step(name: &str) -> String {
         return format!(".{name}");
     }
     // An unescaped ` | ` would separate fallback paths.
-    format!("[{}]", serde_json::json!(name)).replace(" | ", " \\u007c ")
+    let text = format!("[{}]", serde_json::json!(name)).replace(" | ", " \\u007c ");
+    // JSON allows these characters, but YAML refuses them or reads them as line breaks.
+    let escape = |c: char| match c {
+        '\u{7f}'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}' => {
+            format!("\\u{:04x}", u32::from(c))
+        }
+        _ => c.to_string(),
+    };
+    text.chars().map(escape).collect()
 }
 
 pub(super) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', "''"))
 }
 
-fn field(f: &Field) -> String {
+/// Returns the settings that accompany a field's type.
+pub(super) fn type_settings(f: &Field, with_unit: bool) -> String {
     let format = f.format.as_ref().map(|f| format!(", format: {}", quoted(f))).unwrap_or_default();
-    // One invalid value must not reject the whole record.
-    let lenient =
-        if f.kind == Kind::Text || f.kind == Kind::Json { "" } else { ", on_error: null_and_flag" };
+    let lenient = if f.kind == Kind::Text || f.kind == Kind::Json { "" } else { LENIENT };
+    let unit = f.description().filter(|_| with_unit);
+    let unit = unit.map(|d| format!(", description: {}", quoted(&d))).unwrap_or_default();
+    format!("{format}{lenient}{unit}")
+}
+
+fn field(f: &Field) -> String {
     let (name, kind, from) =
         (yaml_name(&f.name), quoted(&f.kind.to_string()), quoted(&path(&[&f.from])));
-    let unit =
-        f.description().map(|d| format!(", description: {}", quoted(&d))).unwrap_or_default();
-    format!("      - {{name: {name}, type: {kind}, from: {from}{format}{lenient}{unit}}}\n")
+    format!("      - {{name: {name}, type: {kind}, from: {from}{}}}\n", type_settings(f, true))
 }
 
 /// Returns the `key` line for these paths. Without any, each record is a row.
@@ -81,7 +95,9 @@ impl Table {
     /// Returns the pack of a table whose connector sets `row_keys` if it has no key. It avoids
     /// `per_record`, which nodes of earlier releases cannot read.
     pub(super) fn upload_pack(&self) -> String {
-        let first = path(&[self.fields.first().map_or("id", |field| field.from.as_str())]);
+        // A list or an object at the key's path would flag its record.
+        let scalar = self.fields.iter().find(|field| field.kind != Kind::Json);
+        let first = path(&[scalar.map_or("_row", |field| field.from.as_str())]);
         let key = key_line(&[first], false);
         let key = format!("{key}    {POSITIONAL}: the connector must set `row_keys`.\n");
         Self::pack(&self.name, std::slice::from_ref(self)).replacen(&key_line(&[], false), &key, 1)
@@ -116,6 +132,8 @@ impl Table {
         let mut taken = entity.fields().iter().map(|def| def.name.clone()).collect();
         let mut added: Vec<Field> =
             self.fields.iter().filter(|f| !known.contains(f.from.as_str())).cloned().collect();
+        let dropped = dropped_names(entity);
+        added.retain(|field| !dropped.contains(&spelling(&field.from)));
         for field in &mut added {
             field.name = distinct(field.name.clone(), &mut taken);
         }

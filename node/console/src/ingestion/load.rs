@@ -9,7 +9,7 @@ use axum::http::HeaderMap;
 use axum::Extension;
 use lakewright_api::admin as pb;
 
-use super::loader::{LoadOptions, Loader};
+use super::loader::LoadOptions;
 use super::multipart::Multipart;
 use super::uploads::{State, Step, Upload, Uploads, MAX_UPLOAD_BYTES};
 use super::view;
@@ -94,7 +94,7 @@ async fn store(
         let limit = fmt::bytes(MAX_UPLOAD_BYTES);
         return Err(Error::invalid(format!("the files exceed {limit}; use `lakewright load`")));
     }
-    let upload = uploads.create(cx, cx.extension::<Arc<dyn Loader>>()?.staging(), length)?;
+    let upload = uploads.create(cx, &cx.session.backend.staging, length)?;
     upload.receive(form).await?;
     Ok(upload)
 }
@@ -105,7 +105,7 @@ async fn proceed(
     step: Step,
     options: LoadOptions,
 ) -> Result<Response> {
-    upload.start(cx, step, options)?;
+    upload.start(cx, step, options);
     let mut changes = upload.state.subscribe();
     let done = async { changes.wait_for(|state| !state.is_busy()).await.is_ok() };
     let _ = tokio::time::timeout(PATIENCE, done).await;
@@ -122,15 +122,22 @@ pub(super) async fn show(cx: Context, uploads: Extension<Uploads>) -> Result<Res
 
 pub(super) async fn act(cx: Context, uploads: Extension<Uploads>, form: Form) -> Result<Response> {
     let upload = uploads.get(&cx)?;
+    let mode = form.get("mode");
+    if !["", "append", "replace", "reload"].contains(&mode) {
+        return Err(Error::invalid(format!(
+            "unknown mode {mode:?}; use append, replace or reload"
+        )));
+    }
     let options = LoadOptions {
-        name: form.get("name").to_owned(),
+        name: form.get(if form.get("into").is_empty() { "name" } else { "into" }).to_owned(),
         key: form.get("key").to_owned(),
-        mode: form.get("mode").to_owned(),
+        mode: mode.to_owned(),
         header: form.get("header").to_owned(),
         dates: form.get("dates").to_owned(),
         decimals: form.get("decimals").to_owned(),
         encoding: form.get("encoding").to_owned(),
         search: form.get("search").to_owned(),
+        rejects_invalid: form.get("invalid") == "reject" || form.get("do") == "reject",
     };
     // A load must do what its preview showed.
     let is_previewed = upload.state.borrow().options == options;

@@ -5,11 +5,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use serde::Deserialize;
 use tokio::sync::watch;
 
-use super::loader::{LoadOptions, LoadRequest, Loader};
+use super::loader::{self, LoadOptions, Report};
 use super::multipart::{write_error, Multipart};
+use crate::web::backend::Admin;
 use crate::web::{Context, Error, Result};
 
 pub(super) const MAX_UPLOAD_BYTES: u64 = 1 << 30;
@@ -22,52 +22,8 @@ const MAX_FILES: usize = 1_000;
 const MAX_NAME_BYTES: usize = 200;
 /// How long an upload is kept after its last preview or its load.
 const UPLOAD_LIFETIME: Duration = Duration::from_secs(1_800);
-
-/// The result of a preview or a load.
-#[derive(Clone, Default, Deserialize)]
-pub(super) struct Report {
-    pub tables: Vec<Table>,
-    pub skipped: Vec<String>,
-}
-
-#[derive(Clone, Default, Deserialize)]
-#[serde(default)]
-pub(super) struct Table {
-    pub table: String,
-    pub is_new: bool,
-    pub identity: String,
-    pub columns: Vec<Column>,
-    pub notices: Vec<String>,
-    pub documents: u64,
-    pub run: String,
-    pub read: u64,
-    pub inserted: u64,
-    pub updated: u64,
-    pub unchanged: u64,
-    pub deleted: u64,
-    pub stale: u64,
-    pub flagged: u64,
-    pub rejected: u64,
-    pub reasons: Vec<Rejection>,
-    pub skipped_documents: Vec<Rejection>,
-}
-
-#[derive(Clone, Deserialize)]
-pub(super) struct Column {
-    pub column: String,
-    #[serde(rename = "type")]
-    pub kind: String,
-    #[serde(rename = "from")]
-    pub source: String,
-    pub example: String,
-    pub role: String,
-}
-
-#[derive(Clone, Deserialize)]
-pub(super) struct Rejection {
-    pub location: String,
-    pub detail: String,
-}
+/// Releases the tables of a load whose run waits indefinitely.
+const LOAD_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Step {
@@ -113,7 +69,6 @@ impl Drop for Upload {
 }
 
 impl Upload {
-    /// Table names can depend on the directory's name, so it is always the same.
     fn directory(&self) -> PathBuf {
         self.root.join("data")
     }
@@ -172,30 +127,19 @@ impl Upload {
     }
 
     /// Starts a preview or a load, which continues if the browser disconnects.
-    pub fn start(self: &Arc<Self>, cx: &Context, step: Step, options: LoadOptions) -> Result<()> {
-        let loader = cx.extension::<Arc<dyn Loader>>()?;
-        let request = LoadRequest {
-            token: cx.token().to_owned(),
-            tenant: self.tenant.parse()?,
-            files: self.state.borrow().files.iter().map(|f| self.directory().join(f)).collect(),
-            options,
-            is_preview: step == Step::Previewing,
-        };
+    pub fn start(self: &Arc<Self>, cx: &Context, step: Step, options: LoadOptions) {
         if self.advance(step) {
-            tokio::spawn(Arc::clone(self).run(loader, request));
+            tokio::spawn(Arc::clone(self).run(cx.admin(), options, step == Step::Previewing));
         }
-        Ok(())
     }
 
-    async fn run(self: Arc<Self>, loader: Arc<dyn Loader>, request: LoadRequest) {
-        let (options, is_preview) = (request.options.clone(), request.is_preview);
-        // Messages name the user's files, not the node's copies.
-        let prefix = format!("{}/", self.directory().display());
-        let result: Result<Report, String> = match loader.load(request).await {
-            Ok(report) => serde_json::from_str(&report.to_string().replace(&prefix, ""))
-                .map_err(|e| format!("cannot read the summary: {e}")),
-            Err(e) => Err(e.message.replace(&prefix, "")),
-        };
+    async fn run(self: Arc<Self>, admin: Admin, options: LoadOptions, is_preview: bool) {
+        let (message, directory) = (options.message(&self.tenant, is_preview), self.directory());
+        let names = self.state.borrow().files.clone();
+        let loading = Box::pin(loader::load(admin, message, &directory, names));
+        let result = tokio::time::timeout(LOAD_TIMEOUT, loading).await.unwrap_or_else(|_| {
+            Err("the load was cancelled after an hour; check the table's runs".to_owned())
+        });
         let step = if result.is_ok() && !is_preview { Step::Loaded } else { Step::Ready };
         if step == Step::Loaded {
             // Dropping the upload tries again.

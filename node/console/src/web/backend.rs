@@ -1,6 +1,7 @@
 //! In-process gRPC clients. The services are type-erased, so that this crate compiles without them.
 
 use std::convert::Infallible;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
@@ -8,19 +9,15 @@ use arrow_flight::flight_service_client::FlightServiceClient;
 use arrow_flight::sql::client::FlightSqlServiceClient;
 use axum::body::HttpBody;
 use axum::http::header::AUTHORIZATION;
-use axum::http::{Extensions, HeaderValue, Request, Response, Uri};
+use axum::http::{HeaderValue, Request, Response};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use hyper::body::Incoming;
-use hyper_util::rt::{TokioExecutor, TokioIo};
 use lakewright_api::admin::admin_client::AdminClient;
 use tonic::body::Body;
-use tonic::transport::{Channel, Endpoint};
 use tower::util::BoxCloneSyncService;
 use tower::{BoxError, Service, ServiceExt as _};
 
 const MAX_MESSAGE_BYTES: usize = 64 << 20;
-const PIPE_BYTES: usize = 256 << 10;
 
 pub(crate) type Admin = AdminClient<Transport>;
 pub(crate) type Flight = FlightSqlServiceClient<Transport>;
@@ -34,8 +31,8 @@ pub struct Backend {
     pub admin: Grpc,
     /// Flight SQL.
     pub flight: Connect,
-    /// Services that individual screens look up by type.
-    pub extensions: Extensions,
+    /// The directory for uploaded files that await loading.
+    pub staging: PathBuf,
     /// Whether the listener uses TLS.
     pub tls: bool,
     /// Host names accepted without TLS, in addition to `localhost` and IP addresses.
@@ -57,22 +54,6 @@ impl Grpc {
         B::Error: Into<BoxError>,
     {
         Self(BoxCloneSyncService::new(service.map_response(|r: Response<B>| r.map(Body::new))))
-    }
-
-    /// Returns a channel over an in-memory pipe, for code that is written for a remote node.
-    pub fn channel(&self) -> Channel {
-        let service = self.clone();
-        let connect = tower::service_fn(move |_: Uri| {
-            let (client, server) = tokio::io::duplex(PIPE_BYTES);
-            let service = service.clone();
-            let respond = hyper::service::service_fn(move |request: Request<Incoming>| {
-                service.0.clone().oneshot(request.map(Body::new))
-            });
-            let http = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
-            tokio::spawn(http.serve_connection(TokioIo::new(server), respond));
-            std::future::ready(Ok::<_, Infallible>(TokioIo::new(client)))
-        });
-        Endpoint::from_static("http://localhost").connect_with_connector_lazy(connect)
     }
 
     /// Returns a transport that authenticates with `token`.

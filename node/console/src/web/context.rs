@@ -93,11 +93,6 @@ impl Context {
         Ok(rows)
     }
 
-    pub fn extension<T: Clone + Send + Sync + 'static>(&self) -> Result<T> {
-        let found = self.session.backend.extensions.get::<T>().cloned();
-        found.ok_or_else(|| Error::internal("the node does not provide this service"))
-    }
-
     pub fn token(&self) -> &str {
         &self.session.secret
     }

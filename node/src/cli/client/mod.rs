@@ -20,10 +20,9 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity
 use tonic::{Code, Request, Status};
 use zeroize::Zeroizing;
 
-use super::output::{Format, Output};
 use super::Context;
 use crate::config::admin_token_file;
-use args::{Channels, Globals, SERVER};
+use args::{Globals, SERVER};
 
 /// Default Flight SQL address of a local node.
 const FLIGHT: &str = "http://127.0.0.1:7402";
@@ -43,29 +42,6 @@ impl Interceptor for Bearer {
 }
 
 impl Context {
-    /// Creates the context of a command that runs inside a node with a user's token.
-    pub(crate) fn embedded(channels: Channels, token: String, tenant: String) -> Self {
-        let globals = Globals {
-            server: String::new(),
-            flight: None,
-            token: Some(token),
-            data_dir: None,
-            ca: None,
-            client_cert: None,
-            client_key: None,
-            tenant,
-            // This format has no prompts, remarks or progress bars.
-            output: Format::Json,
-            channels: Some(channels),
-        };
-        Self { out: Output::new(globals.output), globals }
-    }
-
-    /// Returns whether the command runs inside a node.
-    pub(crate) fn is_embedded(&self) -> bool {
-        self.globals.channels.is_some()
-    }
-
     /// Connects to the admin API.
     pub(crate) async fn admin(&self) -> Result<Admin, Error> {
         let token = find_token(&self.globals)?;
@@ -74,13 +50,8 @@ impl Context {
                 invalid("the token contains invalid characters; check that it was copied correctly")
             })?;
         value.set_sensitive(true);
-        let channel = match &self.globals.channels {
-            Some(channels) => channels.admin.clone(),
-            None => {
-                connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER")
-                    .await?
-            }
-        };
+        let channel =
+            connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER").await?;
         Ok(AdminClient::with_interceptor(channel, Bearer(value))
             .max_decoding_message_size(64 << 20))
     }
@@ -88,9 +59,6 @@ impl Context {
     /// Connects to Flight SQL and returns the channel and token.
     pub(crate) async fn flight(&self) -> Result<(Channel, Zeroizing<String>), Error> {
         let token = find_token(&self.globals)?;
-        if let Some(channels) = &self.globals.channels {
-            return Ok((channels.flight.clone(), token));
-        }
         let address = match &self.globals.flight {
             Some(address) => address.clone(),
             None => self.discover_flight_address().await?,

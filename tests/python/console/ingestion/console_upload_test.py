@@ -59,6 +59,18 @@ def test_rows_without_a_key_belong_to_their_file_name(site: Site, client: Client
     assert "Inserted 2 Updated 0" in words(submit(client, page, "load", mode="append"))
 
 
+def test_the_preview_offers_a_table_and_to_reject_stray_values(client: Client) -> None:
+    submit(client, upload(client, {"fares may.csv": "id,fare\na,1.50\n"}), "load")
+    page = upload(client, {"fares june.csv": "id,fare\na,2.50\nb,open\n"})
+    assert "Use silver.fares_may" in words(page)
+    page = submit(client, page, "", into="fares_may")
+    assert 'to string because of "open"' in words(page)
+    outcome = "Inserted 0 Updated 1 Unchanged 0 Rejected 1 fares june.csv, line 3"
+    assert outcome in words(submit(client, page, "reject", name="fares_may"))
+    loaded = words(submit(client, page, "load", name="fares_may", invalid="reject"))
+    assert outcome in loaded and "lakewright undo fares_may" in loaded
+
+
 def test_archives_encodings_and_unreadable_files_are_previewed(client: Client) -> None:
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w") as members:

@@ -94,6 +94,9 @@ impl Load<'_> {
         };
         match (self.choice, self.stored) {
             (Choice::Key(names), _) => names.iter().map(find).collect(),
+            (Choice::Append, Some(stored)) if stored.identity == Identity::Declared => {
+                Ok(stored.key_in(table))
+            }
             (Choice::Append, _) => Ok(Vec::new()),
             (Choice::Automatic, Some(stored)) => Ok(stored.key_in(table)),
             (Choice::Automatic, None) => {
@@ -118,7 +121,7 @@ impl Load<'_> {
             table.source_key = fields.iter().map(|field| vec![field.from.clone()]).collect();
         }
         table.key = if identity.is_keyed() { key } else { Vec::new() };
-        table.version = naming::version(&table.fields).filter(|_| identity.is_keyed());
+        table.version = naming::version(&table.name, &table.fields).filter(|_| identity.is_keyed());
         Ok((identity, notice))
     }
 
@@ -134,7 +137,6 @@ impl Load<'_> {
             format!("{count} records repeat the key {key} within a file; the latest is kept")
         });
         let undo = format!("`lakewright load --name {name} --key none`");
-        let is_rekeyed = self.stored.is_some_and(|stored| stored.entity.is_rekeyed());
         match (self.choice, self.stored.map(|stored| stored.identity)) {
             (Choice::Key(names), _) if !names.is_empty() => Ok((Identity::Declared, merged)),
             (Choice::Key(_) | Choice::Append, None) | (_, Some(Identity::Record)) => {
@@ -146,10 +148,8 @@ impl Load<'_> {
                 "table {name} already exists; run {undo} without files to restore every record \
                  loaded so far, or add --replace to keep only these files"
             )),
-            (Choice::Append, _) if is_rekeyed => refuse(format!(
-                "cannot append to {name} because its key was changed with --key; omit --append, \
-                 or remove the key with {undo}"
-            )),
+            // The caller verifies that no record would update a row.
+            (Choice::Append, Some(Identity::Declared)) => Ok((Identity::Declared, merged)),
             (Choice::Append, before) => {
                 let notice = format!("{name} no longer merges on its guessed key");
                 Ok((Identity::Appended, (before == Some(Identity::Guessed)).then_some(notice)))

@@ -36,7 +36,7 @@ impl Sample {
     /// Returns the table's own key, if it is unique or a version explains why it repeats.
     pub(crate) fn key(&self, table: &str, fields: &[Field]) -> Option<usize> {
         let at = naming::own_key(table, fields)?;
-        let holds = self.columns.get(at)?.is_some() || naming::version(fields).is_some();
+        let holds = self.columns.get(at)?.is_some() || naming::version(table, fields).is_some();
         (holds && fields[at].nulls == 0).then_some(at)
     }
 }

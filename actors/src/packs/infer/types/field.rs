@@ -9,7 +9,7 @@ use super::numeric_size::Size;
 use super::times::DayPosition;
 
 /// Starts the description that records the currency or percent sign of a column's values.
-pub(super) const UNIT_PREFIX: &str = "Unit: ";
+pub const UNIT_PREFIX: &str = "Unit: ";
 
 /// User settings that resolve ambiguous formats.
 #[derive(Clone, Copy, Debug, Default)]

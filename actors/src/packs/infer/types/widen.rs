@@ -2,6 +2,7 @@
 //! rebuilds the table from Bronze, which restores the original text of the earlier values.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use chrono::NaiveDate;
 use lakewright_connector::DeclaredType;
@@ -9,9 +10,9 @@ use lakewright_storage::pack::{
     Entity, FieldDef, FieldSource, FieldType, Format, OnError, Segment,
 };
 
-use super::column::Origin;
+use super::column::{Column, Origin};
 use super::field::{Field, UNIT_PREFIX};
-use super::guess::numeric_loss;
+use super::guess::{guess, numeric_loss};
 use super::kind::Kind;
 use super::numeric_size::Size;
 use crate::packs::infer::names::yaml_name;
@@ -23,6 +24,9 @@ use crate::pipeline::values::typed::canonicalize;
 
 /// A day in microseconds: more than any time zone offset, less than a swapped day and month.
 const DAY: u64 = 86_400_000_000;
+
+/// A new column with more distinct words than this is ordinary text.
+const MAX_PLACEHOLDERS: usize = 3;
 
 /// The type that a column needs, if it has to change, or else a value that it would misread.
 type Widening = Result<Option<Kind>, String>;
@@ -119,8 +123,53 @@ pub fn widen_columns(
     Ok((lines.join("\n") + "\n", notices))
 }
 
+impl Field {
+    /// Returns whether the records reveal a type, which an empty column does not.
+    pub fn has_type(&self) -> bool {
+        self.column.values > self.column.markers || !self.column.declared.is_empty()
+    }
+
+    /// Infers the field again from the sampled values that `keeps` accepts.
+    pub fn restricted(&self, keeps: impl Fn(&String) -> bool) -> Self {
+        let mut column = Column::new(&self.column.name);
+        column.is_from_sheet = self.column.is_from_sheet;
+        for (origin, text) in self.column.samples.iter().filter(|(_, text)| keeps(text)) {
+            column.take(*origin, text);
+        }
+        let found = guess(&column, self.hints);
+        let (kind, format) = (found.kind, found.format.map(str::to_owned));
+        let example = column.example.clone();
+        Self { kind, format, example, column: Arc::new(column), remark: None, ..self.clone() }
+    }
+
+    /// Returns the sampled values that do not fit a column, each with the type that it needs.
+    pub fn misfits(&self, def: &FieldDef) -> Vec<(String, Kind)> {
+        let FieldSource::Path(_, transform) = &def.source else { return Vec::new() };
+        let needs = |field: &Self| wider(def, transform.format.as_ref(), field).ok().flatten();
+        let texts = self.column.samples.iter().map(|(_, text)| text);
+        let of = |text: &String| Some((text.clone(), needs(&self.restricted(|own| own == text))?));
+        needs(self).map(|_| texts.filter_map(of).collect()).unwrap_or_default()
+    }
+
+    /// Returns the few words, such as `TBD`, that alone keep numbers or dates from having a type.
+    pub fn placeholders(&self) -> Vec<String> {
+        let is_word = |text: &String| !text.contains(|c: char| c.is_ascii_digit());
+        let texts = self.column.samples.iter().map(|(_, text)| text);
+        let words: Vec<String> = texts.filter(|text| is_word(text)).cloned().collect();
+        let is_spoiled = self.kind == Kind::Text
+            && (self.column.declared.is_empty() || self.column.is_from_sheet)
+            && (1..=MAX_PLACEHOLDERS).contains(&words.len())
+            && self.restricted(|text| !is_word(text)).kind != Kind::Text;
+        if is_spoiled {
+            words
+        } else {
+            Vec::new()
+        }
+    }
+}
+
 /// Sets the type in a field's line, and removes the settings that no longer apply.
-fn retype(line: &mut String, def: &FieldDef, kind: Kind) {
+pub fn retype(line: &mut String, def: &FieldDef, kind: Kind) {
     if let Some(range) = setting(line, "type") {
         line.replace_range(range, &format!(", type: '{kind}'"));
     }
@@ -135,7 +184,7 @@ fn retype(line: &mut String, def: &FieldDef, kind: Kind) {
 }
 
 /// Finds `, key: value` in a one-line YAML mapping.
-fn setting(line: &str, key: &str) -> Option<Range<usize>> {
+pub fn setting(line: &str, key: &str) -> Option<Range<usize>> {
     let (mut quote, mut start) = (None, None);
     for (at, c) in line.char_indices() {
         match (quote, c, start) {

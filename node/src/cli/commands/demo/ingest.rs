@@ -42,22 +42,6 @@ fn parse(files: &PackFiles) -> Result<Pack, Error> {
     Pack::parse(files).map_err(|e| Error::new(ErrorCode::Internal, format!("invalid pack: {e}")))
 }
 
-/// Fails if a new table of `lakewright load`, which reads the stream with its name, would receive
-/// sample records.
-pub(crate) async fn check_new_table(admin: &Admin, tenant: &str, table: &str) -> Result<(), Error> {
-    let destination = Destination { admin, tenant };
-    for (connector, stream) in STREAMS {
-        if stream == table && destination.connector(connector).await?.is_some() {
-            let message = format!(
-                "table {table} would include the sample records of `lakewright demo`; choose \
-                 another table with --name"
-            );
-            return Err(Error::new(ErrorCode::InvalidArgument, message));
-        }
-    }
-    Ok(())
-}
-
 impl Destination<'_> {
     /// Returns the finished run of each stream.
     pub async fn ingest(&self, ctx: &Context) -> Result<Vec<IngestionRun>, Error> {

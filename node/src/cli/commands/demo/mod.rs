@@ -14,7 +14,6 @@ use super::{console, sql};
 use crate::cli::client::{explain, Admin};
 use crate::cli::output::Format;
 use crate::cli::{local, Context};
-pub(super) use ingest::check_new_table;
 use ingest::Destination;
 
 const MARTS: [&str; 4] = ["pipeline_mart", "revenue_mart", "marketing_mart", "compliance_mart"];

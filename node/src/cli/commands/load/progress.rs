@@ -8,13 +8,9 @@ use std::time::{Duration, Instant};
 use indicatif::{
     HumanCount, HumanDuration, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle,
 };
-use lakewright_api::admin::{IngestionRun, RunProgress};
-use lakewright_proto::Error;
+use lakewright_api::admin::load_files_response::Event;
 
-use crate::cli::client::Admin;
-use crate::cli::output::progress::{finished_run, watch_run};
 use crate::cli::output::Output;
-use crate::cli::Context;
 use crate::platform::terminal::printable;
 
 /// Interval between redraws.
@@ -62,16 +58,12 @@ impl Estimate {
 }
 
 /// Draws a line that is erased on drop. `{left}` in the template is the remaining time, if known.
-fn draw(
-    out: Output,
-    bar: ProgressBar,
-    template: &str,
-    estimate: Arc<Mutex<Estimate>>,
-) -> ProgressBar {
+fn draw(out: Output, bar: ProgressBar, template: &str) -> ProgressBar {
     if !out.draws_progress() {
         bar.set_draw_target(ProgressDrawTarget::hidden());
         return bar;
     }
+    let estimate = Arc::<Mutex<Estimate>>::default();
     let left = move |state: &ProgressState, line: &mut dyn Write| {
         let Ok(mut estimate) = estimate.lock() else { return };
         let now = Instant::now();
@@ -89,74 +81,65 @@ fn draw(
     bar
 }
 
-/// Shows the number of records examined. The total is not known yet.
-pub(super) fn examining(out: Output, table: &str) -> ProgressBar {
-    let bar = ProgressBar::no_length().with_prefix(printable(table).into_owned());
-    draw(out, bar, "examining {prefix} {spinner} {human_pos} records", Arc::default())
+const EXAMINING: &str = "examining {prefix} {spinner} {human_pos} records";
+const UPLOADING: &str = "uploading {bar:12} {bytes} of {total_bytes}, {bytes_per_sec}{left}";
+const LOADING: &str = "loading {prefix} {bar:12} {human_pos} of {human_len} records{left}{msg}";
+
+/// The line that shows the current stage.
+pub(super) struct Progress {
+    out: Output,
+    /// The stage and its table.
+    shown: [String; 2],
+    bar: ProgressBar,
 }
 
-/// Shows the progress of an upload on its hidden bar.
-pub(super) fn uploading(out: Output, bar: &ProgressBar, bytes: u64) {
-    let template = "uploading {bar:12} {bytes} of {total_bytes}, {bytes_per_sec}{left}";
-    bar.set_length(bytes);
-    bar.set_draw_target(ProgressDrawTarget::stderr());
-    draw(out, bar.clone(), template, Arc::default());
-}
-
-/// The progress of a table's load, across all of its runs.
-pub(super) struct Loading {
-    table: String,
-    /// Records in the files. The node's estimate covers only one run.
-    total: u64,
-    /// Records read by earlier runs.
-    earlier: u64,
-    estimate: Arc<Mutex<Estimate>>,
-}
-
-impl Loading {
-    pub fn new(table: &str, total: u64) -> Self {
-        Self { table: printable(table).into_owned(), total, earlier: 0, estimate: Arc::default() }
+impl Progress {
+    pub fn new(out: Output) -> Self {
+        Self { out, shown: Default::default(), bar: ProgressBar::hidden() }
     }
 
-    /// Waits for a run, and passes its alerts to `report`. Fails unless it succeeded.
-    pub async fn wait(
-        &mut self,
-        ctx: &Context,
-        admin: &Admin,
-        tenant: &str,
-        id: &str,
-        mut report: impl FnMut(&str),
-    ) -> Result<IngestionRun, Error> {
-        let template = "loading {prefix} {bar:12} {human_pos} of {human_len} records{left}{msg}";
-        let bar = ProgressBar::new(self.total)
-            .with_prefix(self.table.clone())
-            .with_position(self.earlier);
-        let bar = draw(ctx.out, bar, template, Arc::clone(&self.estimate));
-        let ended = watch_run(admin, tenant, id, |run| self.show(run, &bar)).await?;
-        self.earlier += ended.records;
-        finished_run(admin, tenant, &ended, |alert| bar.suspend(|| report(alert))).await
+    /// Returns the bar for sending the files to the node.
+    pub fn sending(&mut self, bytes: u64) -> ProgressBar {
+        if bytes > 0 {
+            self.bar = draw(self.out, ProgressBar::new(bytes), UPLOADING);
+        }
+        self.bar.clone()
     }
 
-    fn show(&self, run: &RunProgress, bar: &ProgressBar) {
-        // If several tables map the stream, `settling` counts a record once for each of them.
-        let done = bar.position().max(self.earlier + run.records.saturating_sub(run.settling));
-        bar.set_position(done);
-        // The files may have grown since they were examined.
-        bar.set_length(self.total.max(done));
-        bar.set_message(if !run.waits_for.is_empty() {
-            format!("; waiting: {}", printable(&run.waits_for))
-        } else if run.rejected > 0 {
-            format!("; {} rejected", HumanCount(run.rejected))
+    /// Shows a progress event, or erases the line before any other is printed.
+    pub fn follow(&mut self, event: &Event) {
+        let Event::Progress(now) = event else {
+            self.bar.finish_and_clear();
+            return;
+        };
+        let stage = [now.stage.clone(), now.table.clone()];
+        if self.shown != stage || self.bar.is_finished() {
+            self.bar.finish_and_clear();
+            let template = match now.stage.as_str() {
+                "examining" => EXAMINING,
+                "uploading" => UPLOADING,
+                _ => LOADING,
+            };
+            let bar = ProgressBar::new(now.total).with_prefix(printable(&now.table).into_owned());
+            (self.shown, self.bar) = (stage, draw(self.out, bar.with_position(now.done), template));
+        }
+        self.bar.set_position(now.done);
+        // The markers of deleted rows count as records too.
+        self.bar.set_length(now.total.max(now.done));
+        self.bar.set_message(if !now.waits_for.is_empty() {
+            format!("; waiting: {}", printable(&now.waits_for))
+        } else if now.rejected > 0 {
+            format!("; {} rejected", HumanCount(now.rejected))
         } else {
             String::new()
         });
-        bar.force_draw();
+        self.bar.force_draw();
     }
 }
 
 #[cfg(test)]
 mod tests {
-    //! Tests for the estimate and the counts that it uses.
+    //! Tests for the estimate.
 
     use super::*;
 
@@ -202,13 +185,5 @@ mod tests {
     fn the_estimate_is_never_zero() {
         let steady = [(0, 100), (2, 200), (4, 300)];
         assert_eq!([301, 300, 299].map(|total| left(&steady, total)), [Some(1), None, None]);
-    }
-
-    #[test]
-    fn records_count_only_once_they_are_merged() {
-        let run = RunProgress { records: 500, settling: 300, ..RunProgress::default() };
-        let bar = ProgressBar::hidden();
-        Loading { earlier: 50, ..Loading::new("events", 1000) }.show(&run, &bar);
-        assert_eq!((bar.position(), bar.length()), (250, Some(1000)));
     }
 }

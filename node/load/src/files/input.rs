@@ -1,12 +1,12 @@
-//! Reads the user's files before they are uploaded, with the same reader as a connector.
+//! Reads the user's files with the same reader as a connector.
 
 use std::io::Read as _;
-use std::os::unix::fs::OpenOptionsExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use lakewright_actors::runs::source::build_source;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::{
     Connector, ConnectorKind as _, Fetch, Known, OpenShard, RawBatch, Rows, SourceError,
@@ -18,8 +18,11 @@ use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_storage::object::Store;
 use serde_json::{json, Value};
 use tokio::sync::mpsc;
+use tokio_util::task::AbortOnDropHandle;
 
-use super::invalid;
+use super::{file_name, LocalFile};
+use crate::host::Lake;
+use crate::{internal, invalid};
 
 /// Bytes per batch during inference.
 const BATCH: usize = 2 << 20;
@@ -30,40 +33,52 @@ const SAMPLE_BYTES: u64 = 4 << 20;
 
 /// A file, worksheet, archive member or URL.
 #[derive(Clone, Default)]
-pub(super) struct Input {
-    /// The path as the user wrote it.
-    pub shown: String,
-    /// The absolute path, or `None` if the node reads the URL in `shown`.
-    pub path: Option<PathBuf>,
-    /// Whether `path` is a temporary copy of a file from a browser, which is known only by name.
-    pub is_from_browser: bool,
+pub(crate) struct Input {
+    pub file: Arc<LocalFile>,
+    /// The lake whose source policy applies to a URL. `None` on the user's own machine.
+    pub lake: Option<Lake>,
+    /// The file's name in an upload, once the load is planned.
+    pub name: String,
+    /// Whether the table has rows that the file replaces by position.
+    pub is_rewritten: bool,
     /// The path within the archive.
     pub member: Option<String>,
     /// The reader's settings.
     pub config: Value,
-    /// The copy of standard input that `path` refers to.
-    pub spooled: Option<Arc<Spooled>>,
     /// The field names of the first records.
     pub columns: Vec<String>,
 }
 
 impl Input {
-    /// Returns the path that identifies a local file from one load to the next.
-    pub fn origin(&self) -> Option<&Path> {
-        self.path
-            .as_deref()
-            .map(|path| if self.is_from_browser { Path::new(&self.shown) } else { path })
+    /// Returns the path or URL as the user wrote it.
+    pub fn shown(&self) -> &str {
+        &self.file.origin.name
+    }
+
+    /// Returns the name in an upload as the store lists it, with some characters percent-encoded.
+    pub fn listed_name(&self) -> String {
+        object_store::path::Path::from(self.name.as_str()).to_string()
     }
 
     /// Creates a connector that reads only this input.
-    pub fn connector(&self) -> Result<Box<dyn Connector>, Error> {
-        let mut config = self.config.clone();
-        let path = self.path.as_ref().map(|path| path.display().to_string());
-        config["url"] = Value::from(path.unwrap_or_else(|| self.shown.clone()));
+    pub fn connector(&self) -> Result<Arc<dyn Connector>, Error> {
+        let (mut config, partitions) = (self.config.clone(), &self.file.origin.partitions);
         if let Some(member) = &self.member {
             config["members"] = json!([member]);
         }
-        FilesKind.build(&config, Arc::new(LocalHost(Arc::new(SourceReach::everything()))))
+        if let Some(path) = &self.file.path {
+            config["url"] = Value::from(path.display().to_string());
+            if !partitions.is_empty() {
+                config["folders"][file_name(path)] = Value::from(partitions.as_str());
+            }
+        } else {
+            config["url"] = Value::from(self.shown());
+            if let Some(lake) = &self.lake {
+                return build_source(&lake.services, &lake.unsaved_connector(&config));
+            }
+        }
+        let host = Arc::new(LocalHost(Arc::new(SourceReach::everything())));
+        FilesKind.build(&config, host).map(Arc::from)
     }
 
     /// Reads batches until `take` returns false, and returns the source's notices.
@@ -71,19 +86,42 @@ impl Input {
         &self,
         mut take: impl FnMut(RawBatch) -> Result<bool, Error>,
     ) -> Result<Vec<SourceNotice>, Error> {
-        let to_error = |e: SourceError| invalid(e.to_string());
+        let mut batches = Batches::open(&*self.connector()?, "records").await?;
+        while let Some(batch) = batches.next().await? {
+            if !take(batch)? {
+                break;
+            }
+        }
+        Ok(batches.notices)
+    }
+}
+
+fn to_error(e: SourceError) -> Error {
+    invalid(e.to_string())
+}
+
+/// The records of a source.
+pub(crate) struct Batches {
+    waiting: mpsc::Receiver<Result<Fetch, SourceError>>,
+    /// The source's notices so far.
+    pub notices: Vec<SourceNotice>,
+    _reader: AbortOnDropHandle<()>,
+}
+
+impl Batches {
+    pub async fn open(source: &dyn Connector, stream: &str) -> Result<Self, Error> {
         let open = OpenShard {
-            stream: "records".to_owned(),
+            stream: stream.to_owned(),
             shard: SourceShard { key: "0".to_owned(), parents: Vec::new() },
             position: None,
             scope: RunScope::Full,
             scan: 0,
             offset: 0,
         };
-        let mut reader = self.connector()?.open(open).await.map_err(to_error)?;
+        let mut reader = source.open(open).await.map_err(to_error)?;
         // Prefetch while the current batch is analysed.
-        let (fetched, mut waiting) = mpsc::channel(PREFETCH_BATCHES);
-        tokio::spawn(async move {
+        let (fetched, waiting) = mpsc::channel(PREFETCH_BATCHES);
+        let task = tokio::spawn(async move {
             loop {
                 let fetch = match reader.ready().await {
                     Ok(None) => reader.next(BATCH).await,
@@ -97,26 +135,27 @@ impl Input {
                 }
             }
         });
-        let mut notices = Vec::new();
-        while let Some(fetch) = waiting.recv().await {
+        Ok(Self { waiting, notices: Vec::new(), _reader: AbortOnDropHandle::new(task) })
+    }
+
+    pub async fn next(&mut self) -> Result<Option<RawBatch>, Error> {
+        while let Some(fetch) = self.waiting.recv().await {
             match fetch.map_err(to_error)? {
                 Fetch::Batch(mut batch) => {
-                    notices.append(&mut batch.notices);
-                    if !take(batch)? {
-                        return Ok(notices);
-                    }
+                    self.notices.append(&mut batch.notices);
+                    return Ok(Some(batch));
                 }
-                Fetch::Progress(_, batch_notices) => notices.extend(batch_notices),
+                Fetch::Progress(_, notices) => self.notices.extend(notices),
                 Fetch::Again => {}
-                Fetch::Idle(_) | Fetch::End => return Ok(notices),
+                Fetch::Idle(_) | Fetch::End => return Ok(None),
                 Fetch::Wait(_, why) => return Err(Error::new(ErrorCode::Unavailable, why)),
             }
         }
-        Ok(notices)
+        Err(internal("the reader stopped"))
     }
 }
 
-/// A source host for reading files in the CLI process.
+/// A source host without an access policy, for a node's own copies and for a client's files.
 struct LocalHost(Arc<SourceReach>);
 
 #[async_trait]
@@ -150,10 +189,6 @@ impl SourceHost for LocalHost {
     }
 }
 
-pub(super) fn read_error(path: &Path, e: &std::io::Error) -> Error {
-    invalid(format!("cannot read {}: {e}", path.display()))
-}
-
 /// Guesses the encoding of a file that is neither UTF-8 nor UTF-16.
 pub(super) fn legacy_encoding(file: &Path) -> Option<&'static str> {
     let mut head = Vec::new();
@@ -165,23 +200,4 @@ pub(super) fn legacy_encoding(file: &Path) -> Option<&'static str> {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(&head, true);
     Some(detector.guess(None, Utf8Detection::Deny).name())
-}
-
-/// A temporary file, deleted on drop.
-pub(crate) struct Spooled(pub PathBuf);
-
-impl Drop for Spooled {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_file(&self.0);
-    }
-}
-
-impl Spooled {
-    /// Creates an empty file that only the current user can read.
-    pub fn create() -> Result<(Self, std::fs::File), Error> {
-        let path = std::env::temp_dir().join(format!("lakewright-{}", uuid::Uuid::new_v4()));
-        let file = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path);
-        let file = file.map_err(|e| invalid(format!("cannot create {}: {e}", path.display())))?;
-        Ok((Self(path), file))
-    }
 }

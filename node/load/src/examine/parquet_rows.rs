@@ -14,7 +14,7 @@ use lakewright_sources::files::FilesConfig;
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use parquet::arrow::ProjectionMask;
 
-use crate::cli::commands::load::input::Input;
+use crate::files::input::Input;
 
 const BATCH_ROWS: usize = 1_024;
 /// JSON needs at most this many bytes for a byte of text.
@@ -49,7 +49,8 @@ pub(super) async fn read_records(
 
 impl Rest {
     fn open(input: &Input, offset: u64) -> Option<Self> {
-        let path = input.path.as_ref().filter(|_| input.member.is_none())?;
+        let is_plain = input.member.is_none() && input.file.origin.partitions.is_empty();
+        let path = input.file.path.as_ref().filter(|_| is_plain)?;
         let mut file = File::open(path).ok()?;
         // Avro has the same payload format, and the reader has checked only a Parquet file's footer.
         let mut magic = [0_u8; 4];

@@ -10,13 +10,14 @@ use lakewright_actors::packs::infer::Field;
 use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, FieldType};
 
-use super::examine::any_value;
-use super::groups::Group;
-use super::input::Input;
-use super::plan::Examined;
-use super::{invalid, upload};
-use crate::cli::commands::sql::text_rows;
-use crate::cli::Context;
+use super::Examined;
+use crate::destination::Destination;
+use crate::examine::any_value;
+use crate::files::groups::Group;
+use crate::files::input::Input;
+use crate::host::Lake;
+use crate::invalid;
+use crate::upload::ledger::rows_of;
 
 /// The minimum number of records for consecutive IDs to be taken as row numbers.
 const MIN_NUMBERED_RECORDS: u64 = 3;
@@ -24,30 +25,11 @@ const MIN_NUMBERED_RECORDS: u64 = 3;
 const SAMPLE_ROWS: usize = 1_000;
 /// The number of stored values that are compared with the records of the same key.
 const SAMPLE_VALUES: usize = 200_000;
-/// The maximum number of key ranges in a query.
-const MAX_RANGES: usize = 16;
-
-/// Returns the SQL condition for the rows that came from the paths of the group's files.
-fn rows_of_files(group: &Group) -> Option<String> {
-    let files = group.inputs.iter().filter_map(Input::origin);
-    let mut tags: Vec<String> = files.map(upload::path_tag).collect();
-    if tags.is_empty() {
-        return None;
-    }
-    tags.sort();
-    // The ranges are redundant, but statistics let the scan skip the rows outside them.
-    let range = |tags: &[String]| {
-        format!("_source_key BETWEEN '{}' AND '{}z'", tags[0], tags[tags.len() - 1])
-    };
-    let ranges: Vec<String> = tags.chunks(tags.len().div_ceil(MAX_RANGES)).map(range).collect();
-    let (ranges, tags) = (ranges.join(" OR "), tags.join("', '"));
-    Some(format!("({ranges}) AND split_part(_source_key, '-', 1) IN ('{tags}')"))
-}
 
 /// Fails if the files do not resemble the rows that they would overwrite. Returns any notice.
 pub(super) async fn check(
-    ctx: &Context,
-    tenant: &str,
+    lake: &Lake,
+    to: &Destination,
     group: &Group,
     found: &Examined,
     stored: &Stored,
@@ -56,35 +38,51 @@ pub(super) async fn check(
         stored.entity.fields().iter().filter_map(|def| {
             stored.field_of(def, &found.table).map(|(at, field)| (def, at, field))
         });
-    let table = format!("\"{tenant}\".silver.\"{}\"", group.name);
-    let comparison = Comparison { ctx, group, table, columns: columns.collect() };
+    let table = format!("silver.\"{}\"", group.name);
+    let comparison = Comparison { lake, to, group, table, columns: columns.collect() };
     let key: Vec<&Field> = found.table.key.iter().map(|at| &found.table.fields[*at]).collect();
     let is_doubtful = found.identity == Identity::Guessed && !is_plausible(&group.name, &key);
-    let outcome = Box::pin(comparison.difference(found, is_doubtful)).await;
-    let difference = match outcome {
-        Ok(Some(difference)) => difference,
-        Ok(None) => {
-            let notice = Box::pin(comparison.duplicates(found)).await;
-            return Ok(notice.unwrap_or_default());
-        }
-        Err(e) if is_doubtful => format!("the guessed key cannot be verified: {}", e.message),
-        // Loading does not require access to SQL, and the summary reports replaced rows.
-        Err(e) => {
-            return Ok(Some(format!(
-                "cannot compare the files with {}: {}",
-                group.name, e.message
-            )));
-        }
+    let Some(difference) = Box::pin(comparison.difference(found, is_doubtful)).await? else {
+        return Box::pin(comparison.duplicates(found)).await;
     };
     Err(invalid(format!(
         "{} would replace rows of {}, but {difference}; pass --append to keep both, --key COLUMNS \
          to merge on a key, or --replace to keep only the new rows",
-        group.inputs[0].shown, group.name
+        group.inputs[0].shown(),
+        group.name
     )))
 }
 
+/// Returns whether a record would inherit a value from the unrelated row that had its position.
+pub(super) async fn moves_values(
+    lake: &Lake,
+    to: &Destination,
+    target: &Stored,
+    inputs: &[Input],
+) -> Result<bool, Error> {
+    let Some(stored) = to.stored.as_ref().filter(|old| !old.entity.missing_is_null()) else {
+        return Ok(false);
+    };
+    for input in inputs.iter().filter(|input| input.is_rewritten) {
+        let lacking = target.lacking(&input.columns);
+        let columns = stored.entity.fields().iter().filter(|def| lacking.contains(&def.name));
+        let tests: Vec<_> = columns.map(|def| format!("\"{}\" IS NOT NULL", def.name)).collect();
+        if tests.is_empty() {
+            continue;
+        }
+        let rows = rows_of([&input.name].into_iter()).unwrap_or_else(|| "true".to_owned());
+        let (table, tests) = (&to.name, tests.join(" OR "));
+        let query = format!("SELECT 1 FROM silver.\"{table}\" WHERE {rows} AND ({tests}) LIMIT 1");
+        if !to.check(lake, &query).await?.is_empty() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 struct Comparison<'a> {
-    ctx: &'a Context,
+    lake: &'a Lake,
+    to: &'a Destination,
     group: &'a Group,
     /// The table's qualified name.
     table: String,
@@ -99,7 +97,7 @@ impl Comparison<'_> {
         let records = found.table.records;
         let is_numbered = found.evidence.is_row_number && records >= MIN_NUMBERED_RECORDS;
         match found.identity {
-            Identity::Position => rows_of_files(self.group),
+            Identity::Position => rows_of(self.group.inputs.iter().map(|input| &input.name)),
             Identity::Guessed if is_numbered => {
                 Some(format!("{} <= {records}", self.number(found)))
             }
@@ -160,7 +158,7 @@ impl Comparison<'_> {
             FirstRows::LAST
         );
         let mut stored = FirstRows::default();
-        for row in text_rows(self.ctx, query).await? {
+        for row in self.to.check(self.lake, &query).await? {
             let Some(number) = row.last().and_then(|key| key.parse::<u64>().ok()) else { continue };
             for (column, value) in self.columns.iter().zip(&row) {
                 stored.take(number, column.1, value);
@@ -204,7 +202,7 @@ impl Comparison<'_> {
         let names: Vec<String> = columns.iter().map(|c| format!("\"{}\"", c.1.name)).collect();
         let limit = SAMPLE_VALUES / columns.len();
         let query = format!("SELECT {} FROM {rows} LIMIT {limit}", names.join(", "));
-        let values = text_rows(self.ctx, query).await?;
+        let values = self.to.check(self.lake, &query).await?;
         let Some(mut overlap) = Overlap::new(&columns, &values).filter(|_| !values.is_empty())
         else {
             return Ok((0, 0));
@@ -225,11 +223,14 @@ impl Comparison<'_> {
             let column = &def.name;
             let day = |of: &str| format!("left(CAST({of}(\"{column}\") AS text), 10) AS {of}_day");
             let query = format!("SELECT {}, {} FROM {rows}", day("min"), day("max"));
-            let range = text_rows(self.ctx, query).await?.concat();
+            let range = self.to.check(self.lake, &query).await?.concat();
             let [first, last] = range.as_slice() else { continue };
             if let Some(period) = Period::new(field, first, last) {
                 periods.insert(at, period);
-                difference = format!("has no {column} in their period, {first} to {last}");
+                difference = format!("has no {column} in their period");
+                if self.lake.host.may_query() {
+                    difference += &format!(", {first} to {last}");
+                }
             }
         }
         let is_within =
@@ -246,7 +247,7 @@ impl Comparison<'_> {
         };
         let column = &def.name;
         let query = format!("SELECT \"{column}\" FROM {rows} LIMIT {SAMPLE_ROWS}");
-        let values = text_rows(self.ctx, query).await?.concat();
+        let values = self.to.check(self.lake, &query).await?.concat();
         let mut missing: HashSet<&str> = values.iter().map(|value| value.trim()).collect();
         if values.len() < 2 || missing.len() < values.len() {
             return Ok(None);

@@ -2,33 +2,23 @@
 
 use std::time::{Duration, Instant};
 
-use clap::Args;
+use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::catalog::records::OperationKind;
 use lakewright_storage::pack::{FieldType, Pack, PLATINUM};
 use serde_json::{json, Value};
 
-use super::{invalid, pin_files, stored_pack};
-use crate::cli::client::Admin;
-use crate::cli::commands::model;
-use crate::cli::commands::sql::text_rows;
-use crate::cli::Context;
+use crate::client::Client;
+use crate::destination::Destination;
+use crate::host::Lake;
+use crate::invalid;
+use crate::options::given;
 
 const POLL: Duration = Duration::from_millis(300);
 /// The interval between progress messages.
 const REPORT: Duration = Duration::from_secs(5);
 /// How long to wait for an index that shows no progress.
 const STALLED: Duration = Duration::from_secs(120);
-
-#[derive(Debug, Args)]
-pub(crate) struct SearchArgs {
-    /// Text columns to make searchable, as the index TABLE_text. Documents are indexed by default.
-    #[arg(long = "search", value_name = "COLUMN", value_delimiter = ',')]
-    pub search_columns: Vec<String>,
-    /// Embedding model for semantic search: a model in the lake or the embedding service, or a
-    /// path or OWNER/NAME to add, such as sentence-transformers/all-MiniLM-L6-v2.
-    #[arg(long, value_name = "NAME")]
-    pub model: Option<String>,
-}
 
 /// A loaded table and its pack.
 struct Target {
@@ -41,8 +31,9 @@ struct Target {
 }
 
 impl Target {
-    async fn fetch(admin: &Admin, tenant: &str, table: &str) -> Result<Self, Error> {
-        let (files, index) = (stored_pack(admin, tenant, table).await?, format!("{table}_text"));
+    fn fetch(lake: &Lake, table: &str) -> Result<Self, Error> {
+        let stored = Destination::find(lake, table, false)?.stored;
+        let (files, index) = (stored.map(|s| s.files).unwrap_or_default(), format!("{table}_text"));
         let pack = Pack::parse(&files).map_err(|e| invalid(e.to_string()))?;
         let fields = pack.entities().iter().filter(|e| e.table() == table).flat_map(|e| e.fields());
         let texts = fields.filter(|f| matches!(f.kind, FieldType::Text | FieldType::TextList));
@@ -100,30 +91,32 @@ struct Progress {
     alert: Vec<String>,
 }
 
-async fn progress(ctx: &Context, tenant: &str, index: &str) -> Result<Progress, Error> {
+async fn progress(lake: &Lake, index: &str) -> Result<Progress, Error> {
     let state = format!(
         "SELECT built_at, stale OR coalesce(vectors_stale, false) AS is_stale, vectors, chunks \
-         FROM \"{tenant}\".system.indexes WHERE name = '{index}'"
+         FROM system.indexes WHERE name = '{index}'"
     );
     let mut progress = Progress::default();
-    if let [built_at, is_stale, vectors, chunks] = text_rows(ctx, state).await?.concat().as_slice()
+    if let [built_at, is_stale, vectors, chunks] =
+        lake.host.query(&state).await?.concat().as_slice()
     {
         progress.built_at.clone_from(built_at);
         progress.is_current = is_stale == "false";
         progress.embedded = format!(": {chunks} passages, {vectors} vectors");
     }
     let alert = format!(
-        "SELECT \"at\", kind, message FROM \"{tenant}\".system.alerts \
+        "SELECT \"at\", kind, message FROM system.alerts \
          WHERE subject IN ('{index}', '{index}__vectors') ORDER BY 1 DESC LIMIT 1"
     );
-    progress.alert = text_rows(ctx, alert).await?.concat();
+    progress.alert = lake.host.query(&alert).await?.concat();
     Ok(progress)
 }
 
 /// Waits until the index is current and, if it was redefined, has been rebuilt since `before`.
 async fn wait(
-    ctx: &Context,
-    (tenant, index): (&str, &str),
+    lake: &Lake,
+    client: &Client,
+    index: &str,
     before: &Progress,
     is_redefined: bool,
 ) -> Result<(), Error> {
@@ -137,20 +130,20 @@ async fn wait(
     };
     let patience = if failure.is_some() { REPORT } else { STALLED };
     while changed.elapsed() < patience {
-        let now = progress(ctx, tenant, index).await?;
+        let now = progress(lake, index).await?;
         if let ([_, kind, message], true) = (now.alert.as_slice(), now.alert != last.alert) {
             if kind == "mart_failed" {
                 let why = format!("the rows were loaded, but {message}");
                 return Err(Error::new(ErrorCode::Unmet, why));
             }
-            ctx.out.remark(message);
+            client.notice(message).await;
         }
         if now.is_current && !(is_redefined && now.built_at == before.built_at) {
-            ctx.out.remark(&format!("search index {index} is ready"));
+            client.notice(format!("search index {index} is ready")).await;
             return Ok(());
         }
         if reported.elapsed() > REPORT {
-            ctx.out.remark(&format!("building search index {index}{}", now.embedded));
+            client.notice(format!("building search index {index}{}", now.embedded)).await;
             reported = Instant::now();
         }
         if now != last {
@@ -159,31 +152,30 @@ async fn wait(
         tokio::time::sleep(POLL).await;
     }
     let detail = failure.map_or("see system.indexes and system.alerts", String::as_str);
-    ctx.out.remark(&format!("search index {index} is not ready yet; {detail}"));
+    client.notice(format!("search index {index} is not ready yet; {detail}")).await;
     Ok(())
 }
 
 /// Indexes the loaded tables as requested, and tables of documents by default. Adds each index to
-/// its table's summary, and returns an example query.
-pub(super) async fn enable(
-    ctx: &Context,
-    admin: &Admin,
-    tenant: &str,
-    args: &SearchArgs,
-    loaded: &mut [Value],
-) -> Result<Option<String>, Error> {
-    let is_requested = !args.search_columns.is_empty() || args.model.is_some();
+/// its table's summary.
+pub(crate) async fn enable(
+    lake: &Lake,
+    client: &Client,
+    options: &LoadOptions,
+    loaded: &mut [LoadedTable],
+) -> Result<(), Error> {
+    let model = given(&options.model);
+    let is_requested = !options.search.is_empty() || model.is_some();
     let (mut targets, mut available) = (Vec::new(), Vec::new());
     for summary in loaded {
-        let has_documents = summary.get("documents").is_some();
+        let has_documents = summary.documents > 0;
         if !is_requested && !has_documents {
             continue;
         }
-        let target =
-            Target::fetch(admin, tenant, summary["table"].as_str().unwrap_or_default()).await?;
+        let target = Target::fetch(lake, &summary.table)?;
         available.extend(target.text_columns.iter().cloned());
         let mut columns: Vec<String> =
-            args.search_columns.iter().filter_map(|name| target.column(name)).collect();
+            options.search.iter().filter_map(|name| target.column(name)).collect();
         if columns.is_empty() {
             columns.clone_from(&target.indexed);
         }
@@ -191,14 +183,12 @@ pub(super) async fn enable(
             columns = vec!["title".to_owned(), "text".to_owned()];
         }
         if !columns.is_empty() {
-            summary["index"] = Value::from(target.index.as_str());
+            summary.index.clone_from(&target.index);
             targets.push((target, columns));
         }
     }
-    let unknown = args
-        .search_columns
-        .iter()
-        .find(|name| targets.iter().all(|(t, _)| t.column(name).is_none()));
+    let unknown =
+        options.search.iter().find(|name| targets.iter().all(|(t, _)| t.column(name).is_none()));
     if unknown.is_some() || is_requested && targets.is_empty() {
         let why = unknown.map_or_else(
             || "--model needs --search COLUMN".to_owned(),
@@ -209,28 +199,18 @@ pub(super) async fn enable(
             available.join(", ")
         )));
     }
-    let model = match &args.model {
-        Some(model) => Some(Box::pin(model::ensure(ctx, model)).await?),
-        None => None,
-    };
-    let mut example = None;
-    for (mut target, columns) in targets {
-        let is_redefined = target.define(&columns, model.as_deref())?;
-        let Target { table, index, files, .. } = target;
-        let before = progress(ctx, tenant, &index).await;
+    for (Target { table, index, .. }, columns) in targets {
+        // Another load may have changed the pack since it was read.
+        let lock =
+            lake.begin(&table, OperationKind::Alter, format!("define index {index}")).await?;
+        let mut target = Target::fetch(lake, &table)?;
+        let is_redefined = target.define(&columns, model)?;
+        let before = progress(lake, &index).await?;
         if is_redefined {
-            pin_files(admin, tenant, &table, files).await?;
+            lake.host.pin_pack(target.files).await?;
         }
-        match before {
-            Ok(before) => wait(ctx, (tenant, &index), &before, is_redefined).await?,
-            // A token may be allowed to load but not to query.
-            Err(e) => ctx.out.remark(&format!(
-                "search index {index} is built in the background; cannot follow its progress: {e}"
-            )),
-        }
-        example.get_or_insert(format!(
-            "SELECT _source_key, passage FROM search('{index}', 'your question', 5)"
-        ));
+        lock.finish().await?;
+        wait(lake, client, &index, &before, is_redefined).await?;
     }
-    Ok(example)
+    Ok(())
 }

@@ -1,24 +1,23 @@
 //! Passes the values of a group's files to inference and to the key check, reading as little as
 //! gives the same table.
 
-mod early_upload;
 mod parquet_rows;
 
 use std::collections::{BTreeSet, HashMap};
+use std::time::Instant;
 
-use indicatif::ProgressBar;
 use lakewright_actors::packs::infer::keys::naming::version;
 use lakewright_actors::packs::infer::keys::{Evidence, FirstRows, KeyCheck, Load};
 use lakewright_actors::packs::infer::stored::spelling;
 use lakewright_actors::packs::infer::{FormatHints, Inference, Relevant, Table};
+use lakewright_api::admin::LoadProgress;
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::{Error, ErrorCode};
-use tokio::runtime::Handle;
+use lakewright_proto::Error;
 
-use super::groups::Group;
-use super::input::Input;
-use super::invalid;
-pub(super) use early_upload::EarlyUpload;
+use crate::client::{stage, Client, PROGRESS};
+use crate::files::groups::Group;
+use crate::files::input::Input;
+use crate::invalid;
 use parquet_rows::{read_records, Rest};
 
 /// The first spelling of each CSV column, so that all files contribute to one inferred column.
@@ -48,6 +47,8 @@ pub(super) struct Scan {
     pub evidence: Evidence,
     /// The first rows of the first two files, which show whether row numbers identify rows.
     pub beginnings: [FirstRows; 2],
+    /// The number of records in each input, including malformed ones.
+    pub records: Vec<u64>,
 }
 
 /// How Parquet files are read after their first records.
@@ -61,38 +62,31 @@ enum Depth {
     Records,
 }
 
-/// Examines a group on its own thread, so that reading and uploading continue meanwhile.
+/// Examines a group. This blocks the thread, while other tasks read and upload.
 pub(super) async fn scan(
     group: &Group,
     hints: FormatHints,
     load: Load<'_>,
-    bar: &ProgressBar,
+    client: &Client,
 ) -> Result<Scan, Error> {
-    let (name, inputs, bar) = (group.name.clone(), group.inputs.clone(), bar.clone());
-    let (choice, stored, replaces) = (load.choice.clone(), load.stored.cloned(), load.replaces);
-    let work = move || -> Result<Scan, Error> {
-        let load = Load { choice: &choice, stored: stored.as_ref(), replaces };
-        let mut depth = Depth::Keys;
-        loop {
-            bar.set_position(0);
-            let mut pass = Pass {
-                name: &name,
-                inputs: &inputs,
-                hints,
-                load,
-                bar: &bar,
-                found: Scan::default(),
-                check: KeyCheck::new(&[], 1),
-                spellings: Spellings::default(),
-            };
-            let retry = Handle::current().block_on(Box::pin(pass.run(depth)))?;
-            let Some(deeper) = retry else { return Ok(pass.found) };
-            depth = deeper;
-        }
-    };
-    let outcome = tokio::task::spawn_blocking(work).await;
-    outcome
-        .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot examine the files: {e}")))?
+    let mut depth = Depth::Keys;
+    loop {
+        client.progress(stage("examining", &group.name, 0));
+        let mut pass = Pass {
+            name: &group.name,
+            inputs: &group.inputs,
+            hints,
+            load,
+            client,
+            records: 0,
+            reported: Instant::now(),
+            found: Scan::default(),
+            check: KeyCheck::new(&[], 1),
+            spellings: Spellings::default(),
+        };
+        let Some(deeper) = Box::pin(pass.run(depth)).await? else { return Ok(pass.found) };
+        depth = deeper;
+    }
 }
 
 fn spill_error(e: std::io::Error) -> Error {
@@ -105,7 +99,9 @@ struct Pass<'a> {
     inputs: &'a [Input],
     hints: FormatHints,
     load: Load<'a>,
-    bar: &'a ProgressBar,
+    client: &'a Client,
+    records: u64,
+    reported: Instant,
     found: Scan,
     check: KeyCheck,
     spellings: Spellings,
@@ -116,8 +112,12 @@ impl Pass<'_> {
     async fn run(&mut self, depth: Depth) -> Result<Option<Depth>, Error> {
         let (mut has_columns, mut projection) = (false, None);
         for (file, input) in self.inputs.iter().enumerate() {
-            let mut start = None;
-            let take = |batch: RawBatch| self.take(file, &mut start, batch).map(|()| true);
+            let (mut start, before) = (None, self.records);
+            let take = |batch: RawBatch| {
+                let (begun, records) = (Instant::now(), batch.records());
+                self.take(file, &mut start, batch)?;
+                self.advance(records, begun).map(|()| true)
+            };
             let (notices, rest) = read_records(input, depth != Depth::Records, take).await?;
             if self.load.replaces {
                 require_all_records(&notices)?;
@@ -133,6 +133,7 @@ impl Pass<'_> {
                 }
             }
             self.check.end_file();
+            self.found.records.push(self.records - before);
         }
         self.found.evidence = std::mem::take(&mut self.check).finish().map_err(spill_error)?;
         if has_columns && self.relevant_values() == Relevant::All {
@@ -143,9 +144,19 @@ impl Pass<'_> {
         Ok(projection.filter(|columns| !self.holds(columns)).map(|_| Depth::Columns))
     }
 
+    /// Counts examined records. Fails if the load was cancelled.
+    fn advance(&mut self, records: u64, begun: Instant) -> Result<(), Error> {
+        self.records += records;
+        if self.reported.elapsed() >= PROGRESS {
+            self.reported = Instant::now();
+            let start = stage("examining", self.name, 0);
+            self.client.progress(LoadProgress { done: self.records, ..start });
+        }
+        self.client.charge(begun)
+    }
+
     /// Examines records. `start` is the number of the first record of their file.
     fn take(&mut self, file: usize, start: &mut Option<u64>, batch: RawBatch) -> Result<(), Error> {
-        self.bar.inc(batch.records());
         let batch = self.spellings.unify(batch);
         let Scan { inference, key, beginnings, .. } = &mut self.found;
         if inference.is_empty() {
@@ -154,8 +165,10 @@ impl Pass<'_> {
             if first.is_empty() {
                 return Ok(());
             }
-            *key = self.load.candidate(&first.finish(self.name, self.hints))?;
-            self.check = KeyCheck::new(key, self.inputs.len());
+            let first = first.finish(self.name, self.hints);
+            *key = self.load.candidate(&first)?;
+            let entity = self.load.stored.map(|stored| &stored.entity);
+            self.check = KeyCheck::new(key, self.inputs.len()).with_types(&first, entity);
         }
         let is_beginning = start.is_none_or(|at| inference.records() - at < FirstRows::LAST);
         let mut beginning = beginnings.get_mut(file).filter(|_| is_beginning);
@@ -174,10 +187,11 @@ impl Pass<'_> {
         let wanted: Vec<bool> =
             (0..self.table().fields.len()).map(|at| self.check.reads(at)).collect();
         rest.read(|rows| {
-            self.bar.inc(rows.num_rows() as u64);
+            let begun = Instant::now();
             let each = |record: u64, at: usize, text: &str| self.check.take(record, at, text);
             self.found.inference.take_rows(rows, |at| wanted.get(at) == Some(&true), each)?;
             self.check.end_batch()?;
+            self.advance(rows.num_rows() as u64, begun).map_err(std::io::Error::other)?;
             Ok(true)
         })
     }
@@ -199,7 +213,7 @@ impl Pass<'_> {
         let (fields, key) = (self.table().fields, &self.found.key);
         let is_settled = self.relevant_values() == Relevant::None
             && fields.iter().all(|field| !field.example.is_empty());
-        let version = version(&fields).filter(|_| !key.is_empty());
+        let version = version(self.name, &fields).filter(|_| !key.is_empty());
         is_settled.then(|| key.iter().copied().chain(version).collect())
     }
 

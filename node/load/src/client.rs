@@ -1,0 +1,126 @@
+//! The exchange of messages with the client of a load.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use lakewright_api::admin::load_files_response::Event;
+use lakewright_api::admin::{LoadFilesRequest, LoadFilesResponse, LoadProgress, LoadQuestion};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::shares::TenantShare;
+use tokio::sync::{mpsc, Mutex};
+use tokio_util::sync::CancellationToken;
+use tonic::{Status, Streaming};
+
+use crate::invalid;
+
+/// Events that await a slow client.
+const QUEUE: usize = 64;
+/// How long a client may keep its load, and those queued behind it, waiting.
+const PATIENCE: Duration = Duration::from_secs(600);
+/// The interval between progress events.
+pub(crate) const PROGRESS: Duration = Duration::from_millis(250);
+
+/// The events of a load.
+pub type Events = mpsc::Receiver<Result<LoadFilesResponse, Status>>;
+
+/// The receiver of a load's events.
+#[derive(Clone)]
+pub struct Client {
+    events: mpsc::Sender<Result<LoadFilesResponse, Status>>,
+    requests: Option<Arc<Mutex<Streaming<LoadFilesRequest>>>>,
+    share: Option<TenantShare>,
+    stop: CancellationToken,
+}
+
+fn cancelled() -> Error {
+    Error::new(ErrorCode::Cancelled, "the load was interrupted; unfinished tables are rolled back")
+}
+
+/// Returns the start of a stage.
+pub(crate) fn stage(stage: &str, table: &str, total: u64) -> LoadProgress {
+    LoadProgress { stage: stage.to_owned(), table: table.to_owned(), total, ..Default::default() }
+}
+
+impl Client {
+    /// Creates a client in this process.
+    pub fn local() -> (Self, Events) {
+        let (events, receiver) = mpsc::channel(QUEUE);
+        (Self { events, requests: None, share: None, stop: CancellationToken::new() }, receiver)
+    }
+
+    pub(crate) fn remote(
+        requests: Streaming<LoadFilesRequest>,
+        share: TenantShare,
+        stop: CancellationToken,
+    ) -> (Self, Events) {
+        let (events, receiver) = mpsc::channel(QUEUE);
+        let requests = Some(Arc::new(Mutex::new(requests)));
+        (Self { events, requests, share: Some(share), stop }, receiver)
+    }
+
+    /// Waits until the client has left or the node stops.
+    pub(crate) async fn gone(&self) -> Error {
+        self.stop.run_until_cancelled(self.events.closed()).await;
+        cancelled()
+    }
+
+    pub(crate) async fn receive(&self) -> Result<LoadFilesRequest, Error> {
+        let mut requests = self.requests.as_ref().ok_or_else(cancelled)?.lock().await;
+        match tokio::time::timeout(PATIENCE, requests.message()).await {
+            Ok(Ok(Some(request))) => Ok(request),
+            Ok(Ok(None)) => Err(invalid("nothing was loaded, because the request is incomplete")),
+            Ok(Err(e)) => Err(invalid(format!("the upload was interrupted: {}", e.message()))),
+            Err(_) => Err(invalid("nothing was loaded, because the client was idle for too long")),
+        }
+    }
+
+    pub(crate) async fn send(&self, event: Event) {
+        self.respond(Ok(event)).await;
+    }
+
+    pub(crate) async fn respond(&self, event: Result<Event, Error>) {
+        let message = event.map(|e| LoadFilesResponse { event: Some(e) }).map_err(Status::from);
+        let patience = if self.stop.is_cancelled() { PROGRESS } else { PATIENCE };
+        if self.events.send_timeout(message, patience).await.is_err() {
+            self.stop.cancel();
+        }
+    }
+
+    pub(crate) async fn notice(&self, message: impl Into<String>) {
+        self.send(Event::Notice(message.into())).await;
+    }
+
+    /// Reports progress unless the client is behind. The next report supersedes this one.
+    pub(crate) fn progress(&self, progress: LoadProgress) {
+        if self.events.capacity() > QUEUE / 2 {
+            let event = Some(Event::Progress(progress));
+            let _ = self.events.try_send(Ok(LoadFilesResponse { event }));
+        }
+    }
+
+    /// Asks a question, and returns whether the user gave the first answer.
+    pub(crate) async fn ask(&self, text: String, answers: [&str; 2]) -> Result<bool, Error> {
+        let question = LoadQuestion { text, answers: answers.map(str::to_owned).into() };
+        self.send(Event::Question(question)).await;
+        let answer = self.receive().await?.answer;
+        match answers.iter().position(|own| *own == answer) {
+            Some(at) => Ok(at == 0),
+            None => Err(invalid(format!("the answer must be {}", answers.join(" or ")))),
+        }
+    }
+
+    /// Charges the tenant for blocking work that has `begun`, and yields to other tenants. Fails if
+    /// the load is no longer wanted.
+    pub(crate) fn charge(&self, begun: Instant) -> Result<(), Error> {
+        if let Some(share) = &self.share {
+            share.add(begun.elapsed());
+            while let Some(pause) = share.pause() {
+                std::thread::sleep(pause);
+            }
+        }
+        if self.stop.is_cancelled() || self.events.is_closed() {
+            return Err(cancelled());
+        }
+        Ok(())
+    }
+}

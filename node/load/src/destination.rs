@@ -1,0 +1,193 @@
+//! Reads what the catalog knows about the table that a load changes.
+
+use lakewright_actors::packs::infer::stored::{Files, Stored};
+use lakewright_actors::packs::naming::bind;
+use lakewright_actors::packs::tables::shards;
+use lakewright_actors::transaction;
+use lakewright_connector::names::is_stream_of;
+use lakewright_proto::{Error, Layer};
+use lakewright_storage::catalog::keyspace::{Connectors, Packs};
+use lakewright_storage::catalog::records::{Connector, ConnectorStatus, Operation, Table};
+use lakewright_storage::catalog::Read as _;
+use lakewright_storage::pack::{Entity, Pack};
+use serde_json::Value;
+
+use crate::host::Lake;
+use crate::invalid;
+
+/// A table, which need not exist. Its connector has the same name.
+#[derive(Clone, Default)]
+pub(crate) struct Destination {
+    pub name: String,
+    pub table: Option<Table>,
+    /// The pack, in the version that the table uses.
+    pub stored: Option<Stored>,
+    /// The pack's name, unless it is named after the table. `load` never changes such a pack.
+    pub other_pack: Option<String>,
+    /// The connector, or else the last deleted one that loaded the table.
+    pub connector: Option<Connector>,
+    /// The loads that are in effect, oldest first.
+    pub loads: Vec<Operation>,
+    /// Whether all of its records were withdrawn.
+    pub is_blank: bool,
+}
+
+fn deleted_at(connector: &Connector) -> Option<i64> {
+    let ConnectorStatus::Deleted { at } = connector.status else { return None };
+    Some(at)
+}
+
+/// A pack has a number after its table's name if another pack had that name.
+fn is_named_after(pack: &Pack, table: &str) -> bool {
+    let numbered = pack.name().rsplit_once('_').filter(|_| pack.entities().len() == 1);
+    pack.name() == table || numbered.is_some_and(|(own, n)| own == table && n.parse::<u8>().is_ok())
+}
+
+/// Returns the stream that receives an entity's files.
+pub(crate) fn stream<'a>(entity: &'a Entity, sheet: Option<&str>) -> &'a str {
+    // Earlier releases named the stream of a worksheet after the sheet.
+    let is_own = |stream: &&String| {
+        *stream == entity.table() || sheet.is_some_and(|sheet| is_stream_of(sheet, stream))
+    };
+    let streams = entity.streams();
+    streams.iter().find(is_own).or(streams.first()).map_or(entity.table(), String::as_str)
+}
+
+pub(crate) fn parse(files: &Files) -> Result<Pack, Error> {
+    Pack::parse(files).map_err(|e| invalid(format!("the pack has {e}")))
+}
+
+impl Destination {
+    /// Looks up a table. That of another pack accepts files only if it `is_chosen` by name.
+    pub fn find(lake: &Lake, name: &str, is_chosen: bool) -> Result<Self, Error> {
+        let mut to = Self { name: name.to_owned(), ..Self::default() };
+        let record = {
+            let view = lake.services.catalog.view();
+            to.connector =
+                view.connector_by_name(lake.tenant, name)?.filter(|c| deleted_at(c).is_none());
+            let Some(table) = view.table_by_name(lake.tenant, Layer::Silver, name)? else {
+                return Ok(to);
+            };
+            if to.connector.is_none() {
+                let all = view.scan::<Connectors>(&lake.tenant)?.into_iter().map(|(_, c)| c);
+                let own = all.filter(|c| c.name == name && deleted_at(c) > Some(table.created_at));
+                to.connector = own.filter(|c| c.kind == "files").max_by_key(deleted_at);
+            }
+            to.loads = transaction::loads(&view, lake.tenant, name)?;
+            to.is_blank = transaction::is_blank(&view, &table)?;
+            let record = table.pack.as_ref().map(|hash| view.get::<Packs>(hash)).transpose()?;
+            to.table = Some(table);
+            record.flatten().ok_or_else(|| invalid(format!("table {name} cannot receive files")))?
+        };
+        let pack = lake.pack(&record.hash)?;
+        if !is_named_after(&pack, name) {
+            let accepts_files = pack.entities_for(name).map(Entity::table).eq([name]);
+            if !(accepts_files && is_chosen) {
+                let remedy =
+                    accepts_files.then(|| format!(", or pass --name {name} to load into it"));
+                return Err(invalid(format!(
+                    "table {name} belongs to pack {}; choose another table with --name{}",
+                    pack.name(),
+                    remedy.unwrap_or_default()
+                )));
+            }
+            to.other_pack = Some(record.name);
+        }
+        let files = record.files.into_iter().map(|file| (file.path, file.content)).collect();
+        to.stored = Some(Stored::new(files, name, to.row_keys())?);
+        Ok(to)
+    }
+
+    /// Returns the settings with which the connector was created.
+    pub fn settings(&self) -> Value {
+        let parsed =
+            self.connector.as_ref().and_then(|c| serde_json::from_str(&c.config_json).ok());
+        parsed.unwrap_or_default()
+    }
+
+    /// Returns whether the last load identified rows by position. Loads that preceded the ledger
+    /// recorded this in the connector.
+    pub fn row_keys(&self) -> Option<bool> {
+        let last = self.loads.iter().rev().find_map(|load| load.row_keys);
+        last.or_else(|| self.connector.as_ref().map(|_| self.settings()["row_keys"] == true))
+    }
+
+    pub fn rows(&self) -> u64 {
+        self.table.as_ref().map_or(0, |table| table.rows)
+    }
+
+    /// Fails if the connector reads another source than this URL, or than uploads.
+    pub fn check_source(&self, url: Option<&str>) -> Result<(), Error> {
+        let Some(connector) = self.connector.as_ref().filter(|c| deleted_at(c).is_none()) else {
+            return Ok(());
+        };
+        let settings = self.settings();
+        let own = settings["url"].as_str().unwrap_or("another source");
+        if connector.kind == "files" && url.map_or(own.starts_with("upload:"), |url| url == own) {
+            return Ok(());
+        }
+        Err(invalid(format!(
+            "connector {} already reads {own}; choose another table name with --name",
+            self.name
+        )))
+    }
+
+    /// Returns the connector. A new one continues the keys of a deleted one.
+    pub async fn connect(&self, lake: &Lake, config: &Value) -> Result<Connector, Error> {
+        let mut config = config.clone();
+        if let Some(settings) = config.as_object_mut() {
+            settings.remove("folders");
+            settings.extend(
+                self.connector.as_ref().map(|c| ("key_scope".into(), c.key_scope().into())),
+            );
+        }
+        lake.host.connector(&self.name, &config).await
+    }
+
+    /// Gives the pack of a new table names that no other table has used.
+    pub fn bind(&self, lake: &Lake, files: Files) -> Result<Stored, Error> {
+        let (view, name) = (lake.services.catalog.view(), &self.name);
+        for shard in shards(&view, lake.tenant, std::slice::from_ref(name))? {
+            let reader = view.get::<Connectors>(&(lake.tenant, shard.connector_id))?;
+            if reader.is_some_and(|c| c.name.starts_with("demo-") && deleted_at(&c).is_none()) {
+                return Err(invalid(format!(
+                    "stream {name} would include the sample records of `lakewright demo`; choose \
+                     another table with --name"
+                )));
+            }
+        }
+        Stored::new(bind(&view, lake.tenant, name, files)?, name, None)
+    }
+
+    /// Runs the query of a check. A check that cannot run refuses the load.
+    pub async fn check(&self, lake: &Lake, sql: &str) -> Result<Vec<Vec<String>>, Error> {
+        lake.host.query(sql).await.map_err(|e| {
+            let why = format!("the files cannot be compared with {}: {e}", self.name);
+            Error::new(e.code, format!("nothing was loaded, because {why}"))
+        })
+    }
+
+    /// Returns the columns whose types changed between loads, and therefore by hand.
+    pub fn retyped_columns(&self, lake: &Lake) -> Result<Vec<String>, Error> {
+        let Some(table) = &self.table else { return Ok(Vec::new()) };
+        let fields = |hash: &String| -> Result<Vec<_>, Error> {
+            // A version that is no longer in use may have been deleted.
+            if lake.services.catalog.view().get::<Packs>(hash)?.is_none() {
+                return Ok(Vec::new());
+            }
+            let pack = lake.pack(hash)?;
+            let own = pack.entities().iter().filter(|entity| entity.name() == table.subject);
+            Ok(own.flat_map(Entity::fields).map(|def| (def.name.clone(), def.kind)).collect())
+        };
+        let next = self.loads.iter().skip(1).map(|load| &load.pack_before).chain([&table.pack]);
+        let current = table.pack.as_ref().map(fields).transpose()?.unwrap_or_default();
+        let mut columns = Vec::new();
+        for (load, next) in self.loads.iter().zip(next).filter(|(a, b)| a.pack_after != **b) {
+            let (Some(old), Some(new)) = (&load.pack_after, next) else { continue };
+            let (old, mut new) = (fields(old)?, fields(new)?);
+            new.retain(|now| old.iter().any(|was| was.0 == now.0 && was.1 != now.1));
+            columns.extend(new.into_iter().filter(|now| current.contains(now)).map(|now| now.0));
+        }
+        Ok(columns)
+    }
+}

@@ -1,0 +1,201 @@
+//! Explains type changes, and avoids those that a few stray values would cause.
+
+use std::sync::Arc;
+
+use lakewright_actors::packs::infer::stored::{Files, Stored};
+use lakewright_actors::packs::infer::{Field, Kind, Table};
+use lakewright_actors::transaction::losses;
+use lakewright_api::admin::LoadTypeChange;
+use lakewright_proto::Error;
+use lakewright_storage::pack::{FieldDef, FieldType, OnError};
+
+use super::{Examined, Job};
+use crate::destination::{parse, Destination};
+use crate::invalid;
+
+/// The number of values that explain a change.
+const EXAMPLES: usize = 5;
+
+/// The fields that would have a type without some values, by their indexes.
+#[derive(Default)]
+pub(super) struct Strays {
+    /// Those whose records are rejected instead.
+    rejected: Vec<usize>,
+    /// The others, with that type and the values.
+    kept: Vec<(usize, String, Vec<String>)>,
+}
+
+fn examples(values: &[String]) -> String {
+    values.iter().take(EXAMPLES).map(|value| format!("{value:?}")).collect::<Vec<_>>().join(", ")
+}
+
+/// Returns the column that reads each field.
+fn readers(stored: Option<&Stored>, table: &Table) -> Vec<Option<FieldDef>> {
+    let mut readers = vec![None; table.fields.len()];
+    let Some(stored) = stored else { return readers };
+    for def in stored.entity.fields() {
+        if let Some((at, _)) = stored.field_of(def, table) {
+            readers[at].get_or_insert_with(|| def.clone());
+        }
+    }
+    readers
+}
+
+fn stray_values(field: &Field, def: Option<&FieldDef>, replaces: bool) -> Vec<String> {
+    match def {
+        None => field.placeholders(),
+        Some(def) if def.kind == FieldType::Text && replaces => field.placeholders(),
+        Some(def) if def.on_error == OnError::Reject || replaces && field.kind != Kind::Text => {
+            Vec::new()
+        }
+        Some(def) => {
+            field.misfits(def).into_iter().filter(|m| m.1 == Kind::Text).map(|m| m.0).collect()
+        }
+    }
+}
+
+impl Strays {
+    /// Records the rejections in the pack, so that every rebuild repeats them.
+    pub fn reject_in(&self, target: &mut Stored, table: &Table) -> Result<(), Error> {
+        if self.rejected.is_empty() {
+            return Ok(());
+        }
+        let readers = readers(Some(target), table);
+        let mut columns = self.rejected.iter().filter_map(|at| readers[*at].as_ref());
+        columns.try_for_each(|def| target.reject_invalid(&def.name))
+    }
+
+    /// Describes each column whose type changes, or that is text only because of stray values.
+    pub fn changes(
+        &self,
+        old: Option<&Stored>,
+        new: &Stored,
+        table: &Table,
+    ) -> Vec<LoadTypeChange> {
+        let change = |def: &FieldDef| {
+            let (at, field) = new.field_of(def, table)?;
+            let was = old.and_then(|old| old.entity.fields().iter().find(|f| f.name == def.name));
+            if was.is_some_and(|was| was.kind == def.kind) {
+                return None;
+            }
+            let stray = self.kept.iter().find(|kept| kept.0 == at && def.kind == FieldType::Text);
+            let (old_type, mut values) = match stray {
+                Some((_, kind, values)) => (kind.clone(), values.clone()),
+                None => {
+                    (was?.kind.to_string(), field.misfits(was?).into_iter().map(|m| m.0).collect())
+                }
+            };
+            values.truncate(EXAMPLES);
+            let (column, new_type) = (def.name.clone(), def.kind.to_string());
+            let mut message = match was {
+                Some(_) => format!("column {column} changes from {old_type} to {new_type}"),
+                None => format!("column {column} is {new_type} instead of {old_type}"),
+            };
+            if !values.is_empty() {
+                message += &format!(" because of {}", examples(&values));
+            }
+            Some(LoadTypeChange {
+                column,
+                old_type,
+                new_type,
+                values,
+                is_avoidable: stray.is_some(),
+                message,
+            })
+        };
+        new.entity.fields().iter().filter_map(change).collect()
+    }
+}
+
+impl Job<'_> {
+    /// Finds stray values. If the user rejects them, their fields are inferred without them.
+    pub(super) async fn strays(
+        self,
+        to: &Destination,
+        mut stored: Option<&mut Stored>,
+        found: &mut Examined,
+        replaces: bool,
+    ) -> Result<Strays, Error> {
+        let (readers, mut strays) = (readers(stored.as_deref(), &found.table), Strays::default());
+        for (at, (field, def)) in found.table.fields.iter_mut().zip(readers).enumerate() {
+            let values = stray_values(field, def.as_ref(), replaces);
+            if values.is_empty() {
+                continue;
+            }
+            let def = def.filter(|def| def.kind != FieldType::Text);
+            let rest = field.restricted(|text| !values.contains(text));
+            let kind =
+                def.as_ref().map_or_else(|| rest.kind.to_string(), |def| def.kind.to_string());
+            let question = format!(
+                "Column {} would be text instead of {kind} because of {}. Reject those records (r) \
+                 or store the column as text (t)?",
+                field.name,
+                examples(&values)
+            );
+            let rejects = self.options.reject_invalid
+                || self.options.interactive && self.client.ask(question, ["r", "t"]).await?;
+            if !rejects {
+                strays.kept.push((at, kind, values));
+                continue;
+            }
+            if let Some((stored, def)) = stored.as_deref_mut().zip(def) {
+                if !replaces {
+                    self.require_readable(to, &def.name).await?;
+                }
+                stored.reject_invalid(&def.name)?;
+            }
+            found.notices.push(format!("column {} rejects invalid values from now on", field.name));
+            *field = rest;
+            strays.rejected.push(at);
+        }
+        Ok(strays)
+    }
+
+    /// Fails if rejecting a column's invalid values would also remove stored rows.
+    async fn require_readable(self, to: &Destination, column: &str) -> Result<(), Error> {
+        let (table, flag) = (&to.name, format!("unreadable:{column}"));
+        let query =
+            format!("SELECT 1 FROM silver.\"{table}\" WHERE array_has(_flags, '{flag}') LIMIT 1");
+        if to.check(self.lake, &query).await?.is_empty() {
+            return Ok(());
+        }
+        Err(invalid(format!(
+            "rejecting invalid values would also remove the rows of {table} that are flagged \
+             {flag}; correct those first"
+        )))
+    }
+
+    /// Gives text columns that never had a value the types of the files. Returns the table's pack
+    /// with only this change, if there are any.
+    pub(super) async fn type_empty_columns(
+        self,
+        to: &Destination,
+        target: &mut Stored,
+        found: &Table,
+    ) -> Result<Option<Files>, Error> {
+        let (Some(table), Some(stored)) = (&to.table, &to.stored) else { return Ok(None) };
+        // The types of a table without rows were not inferred from its records.
+        let typed = if table.rows > 0 { stored.typed_texts(found) } else { Vec::new() };
+        let mut empty = Vec::new();
+        for column in typed {
+            let query =
+                format!("SELECT 1 FROM silver.\"{}\" WHERE \"{column}\" <> '' LIMIT 1", to.name);
+            if to.check(self.lake, &query).await?.is_empty()
+                && !to.retyped_columns(self.lake)?.contains(&column)
+            {
+                empty.push(column);
+            }
+        }
+        let (mut retyped, selected) = (stored.clone(), |column: &String| empty.contains(column));
+        // A rule or an index may need text.
+        if empty.is_empty() || retyped.infer_types(found, selected).is_err() {
+            return Ok(None);
+        }
+        let (old, new) = (Arc::new(parse(&stored.files)?), Arc::new(parse(&retyped.files)?));
+        if !Box::pin(losses(&self.lake.services, table, &old, &new)).await?.is_empty() {
+            return Ok(None);
+        }
+        target.infer_types(found, selected)?;
+        Ok(Some(retyped.files))
+    }
+}

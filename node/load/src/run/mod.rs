@@ -1,0 +1,214 @@
+//! Carries out a plan in its transaction, with runs of the table's `files` connector.
+
+pub(crate) mod bulk;
+mod summary;
+mod trial;
+
+use std::time::Instant;
+
+use lakewright_actors::packs::infer::keys::Identity;
+use lakewright_actors::packs::infer::stored::Files;
+use lakewright_actors::transaction::Transaction;
+use lakewright_api::admin::{LoadProgress, LoadedTable};
+use lakewright_proto::{Error, ErrorCode, RunId};
+use lakewright_storage::catalog::records::{Run, RunStatus};
+use lakewright_storage::catalog::Read as _;
+use serde_json::Value;
+
+use crate::client::{stage, PROGRESS};
+use crate::files::input::Input;
+use crate::host::Lake;
+use crate::internal;
+use crate::plan::{Job, Plan};
+use crate::upload::ledger;
+use summary::{Summary, REASONS};
+
+/// The inputs of one run, and its configuration.
+type Step<'a> = (&'a [Input], Value);
+
+/// Waits for a run, and passes its state to `show` now and then. Fails unless it succeeded.
+async fn wait(lake: &Lake, id: RunId, mut show: impl FnMut(&Run)) -> Result<Run, Error> {
+    let catalog = &lake.services.catalog;
+    let (mut changed, mut shown) = (catalog.store().subscribe(), Instant::now());
+    loop {
+        let run = catalog.view().run(lake.tenant, id)?;
+        let run = run.ok_or_else(|| internal(format!("run {id} was deleted")))?;
+        if run.ended_at.is_some() || shown.elapsed() >= PROGRESS {
+            shown = Instant::now();
+            show(&run);
+        }
+        match run.ended_at {
+            Some(_) if run.status == RunStatus::Succeeded => return Ok(run),
+            Some(_) => {
+                let why = run.error.as_deref().unwrap_or("it was cancelled");
+                return Err(Error::new(
+                    ErrorCode::Unavailable,
+                    format!("run {id} did not succeed: {why}"),
+                ));
+            }
+            None => {}
+        }
+        if let Ok(Err(e)) = tokio::time::timeout(PROGRESS, changed.changed()).await {
+            return Err(internal(e));
+        }
+    }
+}
+
+/// Rolls back a transaction that has failed because of `cause`.
+async fn abandon(transaction: Transaction, cause: Error) -> Error {
+    if let Err(e) = Box::pin(transaction.rollback()).await {
+        tracing::warn!(error = %e, "the rollback of a load continues in the background");
+    }
+    cause
+}
+
+/// Rebuilds a table with another pack.
+pub(crate) async fn alter(
+    lake: &Lake,
+    transaction: Transaction,
+    table: &str,
+    files: Files,
+) -> Result<(), Error> {
+    let hash = lake.host.store_pack(files, Some(table), false).await?;
+    Box::pin(transaction.alter(&hash, Vec::new())).await?;
+    lake.host.after_pin(&*lake.pack(&hash)?).await;
+    Ok(())
+}
+
+impl Job<'_> {
+    /// Loads a table. A failure leaves it as it was.
+    pub async fn load(
+        self,
+        plan: &Plan,
+        mut transaction: Transaction,
+    ) -> Result<LoadedTable, Error> {
+        let mut summary = Summary::new(plan);
+        if plan.inputs.is_empty() && !plan.is_pack_changed() {
+            transaction.finish().await?;
+            return Ok(summary.finish());
+        }
+        let hash = match Box::pin(self.write(plan, &mut transaction, &mut summary)).await {
+            Ok(hash) => hash,
+            Err(e) => return Err(abandon(transaction, e).await),
+        };
+        if summary.is_failure() {
+            Box::pin(transaction.rollback()).await?;
+            return Ok(summary.finish());
+        }
+        if let Some(effect) = Box::pin(transaction.commit(ledger::entries(&plan.inputs))).await? {
+            summary.set_effect(effect);
+        }
+        if plan.is_pack_changed() {
+            self.lake.host.after_pin(&*self.lake.pack(&hash)?).await;
+        }
+        summary.offer_undo();
+        Ok(summary.finish())
+    }
+
+    /// Applies the pack and runs the connector. Returns the pack's hash.
+    async fn write(
+        self,
+        plan: &Plan,
+        transaction: &mut Transaction,
+        summary: &mut Summary<'_>,
+    ) -> Result<String, Error> {
+        let Self { lake, client, .. } = self;
+        let steps = self.stage(plan).await?;
+        let hash = plan.store_pack(lake, false).await?;
+        let first = steps.first().map_or_else(|| plan.to.settings(), |step| step.1.clone());
+        let connector = plan.to.connect(lake, &first).await?;
+        let start = stage("loading", &plan.to.name, plan.records);
+        if plan.replaces {
+            Box::pin(transaction.replace(&hash, &connector)).await?;
+        } else if plan.is_pack_changed() {
+            let waits_for = "the table's columns are being updated".to_owned();
+            client.progress(LoadProgress { waits_for, ..start.clone() });
+            Box::pin(transaction.pin(&hash, &connector)).await?;
+        }
+        client.progress(start.clone());
+        let mut earlier = 0;
+        for (inputs, config) in &steps {
+            let id = Box::pin(transaction.start_run(&connector, &plan.stream, config)).await?;
+            let show = |run: &Run| {
+                // A record counts once it is merged.
+                let settling: i64 = run.ledger.values().map(|own| own.residue().max(0)).sum();
+                let done = earlier + run.counts.read.saturating_sub(settling as u64);
+                let waits = lake.services.catalog.view().wait_reason(run).ok().flatten();
+                let waits_for = waits.map(|reason| reason.why).unwrap_or_default();
+                client.progress(LoadProgress {
+                    done,
+                    rejected: run.counts.rejected,
+                    waits_for,
+                    ..start.clone()
+                });
+            };
+            let run = wait(lake, id, show).await?;
+            earlier += run.counts.read;
+            summary.add_run(&run);
+            lake.host.alerts(&run)?.iter().for_each(|alert| summary.notice(alert, inputs));
+            if run.counts.rejected > 0 {
+                let query = format!(
+                    "SELECT location, detail FROM system.dead_letters WHERE ingestion_run_id = \
+                     '{id}' ORDER BY address_offset LIMIT {REASONS}"
+                );
+                for row in lake.host.query(&query).await? {
+                    summary.add_reason(&row[0], &row[1], inputs);
+                }
+            }
+        }
+        summary.require_all_records()?;
+        Ok(hash)
+    }
+
+    /// Uploads the inputs, for as few runs as their settings and order allow.
+    async fn stage(self, plan: &Plan) -> Result<Vec<Step<'_>>, Error> {
+        // A run reads its files in any order, so files that share keys need successive runs.
+        let share_run = |a: &Input, b: &Input| {
+            let has_same_archive =
+                a.file.path == b.file.path || a.member.is_none() && b.member.is_none();
+            !plan.is_ordered && a.config == b.config && has_same_archive
+        };
+        let mut steps = Vec::new();
+        for inputs in plan.inputs.chunk_by(share_run) {
+            let mut config = settings(plan, inputs);
+            if inputs[0].file.path.is_some() {
+                let upload =
+                    self.uploads.store(self.lake, self.client, &plan.to.name, inputs).await?;
+                config["url"] = Value::from(format!("upload:{upload}"));
+                // The files are already selected, so accept any name.
+                config["pattern"] = Value::from("**");
+                // The upload is complete, so the files cannot change.
+                config["settle_ms"] = Value::from(0);
+            } else if self.lake.is_upgraded()? {
+                // The run must read the objects that were examined, and delete only by position.
+                config["read_copies"] = Value::from(true);
+                config["keep_rewritten"] = Value::from(!rewrites_files(plan));
+            }
+            steps.push((inputs, config));
+        }
+        Ok(steps)
+    }
+}
+
+/// Returns whether each file replaces its own earlier rows.
+fn rewrites_files(plan: &Plan) -> bool {
+    plan.target.identity == Identity::Position && !plan.replaces
+}
+
+fn settings(plan: &Plan, inputs: &[Input]) -> Value {
+    let mut config = inputs[0].config.clone();
+    config["stream"] = Value::from(plan.stream.as_str());
+    config["url"] = Value::from(inputs[0].shown());
+    if inputs[0].member.is_some() {
+        config["members"] = inputs.iter().filter_map(|input| input.member.as_deref()).collect();
+    }
+    for input in inputs.iter().filter(|input| !input.file.origin.partitions.is_empty()) {
+        config["folders"][&input.name] = Value::from(input.file.origin.partitions.as_str());
+    }
+    config["row_keys"] =
+        Value::from(matches!(plan.target.identity, Identity::Position | Identity::Appended));
+    if rewrites_files(plan) {
+        config["mode"] = Value::from("snapshot");
+    }
+    config
+}

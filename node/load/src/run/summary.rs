@@ -1,0 +1,126 @@
+//! Adds up the outcome of a load in terms of the user's files.
+
+use lakewright_api::admin::{LoadRejection, LoadedTable};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_sources::files::describe_place;
+use lakewright_storage::catalog::records::{Effect, Run};
+use lakewright_storage::table::OutcomeCounts;
+
+use crate::files::input::Input;
+use crate::plan::Plan;
+use crate::upload::ledger::tag;
+
+/// Maximum number of rejection reasons to report.
+pub(super) const REASONS: usize = 5;
+
+/// The totals of a table's runs.
+pub(super) struct Summary<'a> {
+    plan: &'a Plan,
+    pub table: LoadedTable,
+    /// The number of records in Bronze, including the markers of deleted rows.
+    ingested: u64,
+}
+
+/// Replaces the names of uploaded files in a message with the user's paths.
+fn with_paths(message: &str, inputs: &[Input]) -> String {
+    let named = inputs.iter().filter(|i| !i.name.is_empty() && message.contains(tag(&i.name)));
+    named.fold(message.to_owned(), |text, input| {
+        text.replace(&input.listed_name(), input.shown()).replace(&input.name, input.shown())
+    })
+}
+
+/// Converts `NAME[/MEMBER]@PLACE` to the user's path and a line or row number.
+fn locate(location: &str, inputs: &[Input]) -> Option<String> {
+    let (name, place) = location.rsplit_once('@')?;
+    let input = inputs.iter().find(|input| tag(&input.name) == tag(name))?;
+    let member = name.split_once('/').map(|(_, member)| member);
+    let place = place.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()?;
+    let place = describe_place(&input.config, input.file.path.as_deref()?, member, place)?;
+    Some(format!("{}, {place}", with_paths(name, inputs)))
+}
+
+impl<'a> Summary<'a> {
+    pub fn new(plan: &'a Plan) -> Self {
+        Self { plan, table: plan.summary.clone(), ingested: 0 }
+    }
+
+    pub fn add_run(&mut self, run: &Run) {
+        // Another table may map the same stream.
+        let own = run.ledger.get(&self.plan.to.name).or(run.ledger.values().next());
+        let outcomes = own.map(|own| own.outcomes).unwrap_or_default();
+        self.ingested += run.counts.read;
+        self.table.run = run.id.to_string();
+        self.table.read += run.counts.read.saturating_sub(outcomes.deleted);
+        self.table.rejected += run.counts.rejected;
+        self.table.flagged += own.map_or(run.counts.flagged, |own| own.checked.flagged);
+        self.add_outcomes(outcomes);
+    }
+
+    pub fn add_outcomes(&mut self, outcomes: OutcomeCounts) {
+        self.table.inserted += outcomes.inserted;
+        self.table.updated += outcomes.updated;
+        self.table.unchanged += outcomes.unchanged;
+        self.table.deleted += outcomes.deleted;
+        self.table.stale += outcomes.stale;
+    }
+
+    /// Reports how a replacement changed the rows, instead of what its runs did.
+    pub fn set_effect(&mut self, Effect { inserted, updated, deleted, unchanged }: Effect) {
+        let table = &mut self.table;
+        (table.inserted, table.updated, table.deleted, table.stale) =
+            (inserted, updated, deleted, 0);
+        table.unchanged = unchanged + self.plan.summary.unchanged;
+    }
+
+    pub fn add_reason(&mut self, location: &str, detail: &str, inputs: &[Input]) {
+        if self.table.reasons.len() < REASONS {
+            let location = locate(location, inputs).unwrap_or_else(|| with_paths(location, inputs));
+            self.table.reasons.push(LoadRejection { location, detail: detail.to_owned() });
+        }
+    }
+
+    pub fn notice(&mut self, message: &str, inputs: &[Input]) {
+        let message = with_paths(message, inputs);
+        if !self.table.notices.contains(&message) {
+            self.table.notices.push(message);
+        }
+    }
+
+    /// Fails if a replacement has read fewer records than its files had when they were examined.
+    pub fn require_all_records(&self) -> Result<(), Error> {
+        let (read, total) = (self.ingested, self.plan.records);
+        if !self.plan.replaces || read >= total {
+            return Ok(());
+        }
+        let causes = self.table.notices[self.plan.summary.notices.len()..].join("; ");
+        let why = format!("nothing was replaced, because only {read} of {total} records were read");
+        Err(Error::new(ErrorCode::Unavailable, format!("{why}: {causes}")))
+    }
+
+    /// Returns whether every record that was read was rejected.
+    pub fn is_failure(&self) -> bool {
+        self.table.rejected > 0 && self.table.rejected + self.plan.summary.read >= self.table.read
+    }
+
+    /// Explains how to get back rows that the user may not have meant to replace.
+    pub fn offer_undo(&mut self) {
+        let (name, replaced) = (&self.plan.to.name, self.table.updated + self.table.deleted);
+        if let Some(cause) = self.plan.risk.filter(|_| replaced > 0) {
+            self.table.notices.push(format!(
+                "replaced {replaced} rows {cause}; to undo this load: lakewright undo {name}; to \
+                 restore every record: lakewright load --name {name} --key none"
+            ));
+        }
+    }
+
+    pub fn finish(mut self) -> LoadedTable {
+        if self.is_failure() {
+            self.set_effect(Effect::default());
+            self.table.error = format!(
+                "all {} records for {} were rejected, so the table is unchanged",
+                self.table.rejected, self.table.table
+            );
+        }
+        self.table
+    }
+}

@@ -1,0 +1,339 @@
+//! Serves one load: admits it, receives its files, and locks, plans and loads its tables.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::{Arc, Weak};
+
+use lakewright_actors::packs::infer::distinct;
+use lakewright_actors::packs::infer::keys::Choice;
+use lakewright_actors::transaction::Transaction;
+use lakewright_api::admin::load_files_response::Event;
+use lakewright_api::admin::{LoadFilesRequest, LoadResult, LoadedTable};
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_storage::catalog::records::OperationKind;
+use parking_lot::Mutex;
+use tokio::runtime::Handle;
+use tokio::sync::Semaphore;
+use tonic::Streaming;
+
+use crate::client::{Client, Events};
+use crate::destination::{stream, Destination};
+use crate::files::documents::{self, Collection};
+use crate::files::groups::{self, Group};
+use crate::files::no_records;
+use crate::files::spool::Spool;
+use crate::host::Lake;
+use crate::plan::{Job, Plan};
+use crate::upload::Uploads;
+use crate::{internal, invalid, options, run, search};
+
+/// The loads that a node works on at a time. Each occupies a blocking thread.
+const NODE_LOADS: usize = 16;
+/// The part of them that one tenant may use.
+const TENANT_LOADS: usize = 4;
+/// How often tables are locked again because another load changed which ones the files belong to.
+const MAX_ROUNDS: usize = 5;
+
+/// The open transactions by table. A dry run has none.
+type Locks = BTreeMap<String, Transaction>;
+
+/// The loads of a node.
+pub struct Loads {
+    node: Semaphore,
+    tenants: Mutex<HashMap<TenantId, Weak<Semaphore>>>,
+}
+
+impl Default for Loads {
+    fn default() -> Self {
+        Self { node: Semaphore::new(NODE_LOADS), tenants: Mutex::default() }
+    }
+}
+
+impl Loads {
+    /// Starts an authorized load. Dropping its events cancels it.
+    pub fn start(
+        self: &Arc<Self>,
+        lake: Lake,
+        first: LoadFilesRequest,
+        rest: Streaming<LoadFilesRequest>,
+    ) -> Events {
+        let (loads, services) = (Arc::clone(self), Arc::clone(&lake.services));
+        let share = services.work.shares().of(lake.tenant);
+        let (client, events) = Client::remote(rest, share, services.stop_fetching.child_token());
+        services.work.spawn(async move {
+            let result = loads.run(lake, client.clone(), first).await;
+            client.respond(result.map(Event::Result)).await;
+        });
+        events
+    }
+
+    fn turns_of(&self, tenant: TenantId) -> Arc<Semaphore> {
+        let mut tenants = self.tenants.lock();
+        tenants.retain(|_, turns| turns.strong_count() > 0);
+        let turns = tenants.get(&tenant).and_then(Weak::upgrade);
+        let turns = turns.unwrap_or_else(|| Arc::new(Semaphore::new(TENANT_LOADS)));
+        tenants.insert(tenant, Arc::downgrade(&turns));
+        turns
+    }
+
+    async fn run(
+        &self,
+        lake: Lake,
+        client: Client,
+        first: LoadFilesRequest,
+    ) -> Result<LoadResult, Error> {
+        let turns = self.turns_of(lake.tenant);
+        let _turn = tokio::select! {
+            turn = async { (turns.acquire().await, self.node.acquire().await) } => turn,
+            e = client.gone() => return Err(e),
+        };
+        let work = move || Handle::current().block_on(Box::pin(serve(&lake, &client, first)));
+        tokio::task::spawn_blocking(work).await.map_err(internal)?
+    }
+}
+
+/// Runs a load until it ends or is cancelled, and deletes its files.
+async fn serve(
+    lake: &Lake,
+    client: &Client,
+    mut first: LoadFilesRequest,
+) -> Result<LoadResult, Error> {
+    let options = &first.options.take().unwrap_or_default();
+    options::validate(options)?;
+    let (spool, uploads) = (Spool::new(&lake.services.options.spill_dir)?, Uploads::default());
+    let job = Job { lake, client, options, uploads: &uploads };
+    let result = tokio::select! {
+        result = Box::pin(job.run(&spool, first)) => result,
+        e = client.gone() => Err(e),
+    };
+    uploads.clear(lake).await;
+    result
+}
+
+async fn release(locks: &mut Locks) -> Result<(), Error> {
+    for transaction in std::mem::take(locks).into_values() {
+        transaction.finish().await?;
+    }
+    Ok(())
+}
+
+/// The files of a load, by table.
+#[derive(Clone)]
+struct Tables {
+    groups: Vec<Group>,
+    collections: Vec<Collection>,
+}
+
+impl Tables {
+    /// Describes the load of each table, in the order in which they must be locked.
+    fn summaries(&self) -> BTreeMap<String, String> {
+        let data = self.groups.iter().map(|group| {
+            let summary = match (group.inputs[0].shown(), group.inputs.len() - 1) {
+                (only, 0) => only.to_owned(),
+                (first, more) => format!("{first} and {more} more"),
+            };
+            (group.name.clone(), summary)
+        });
+        let documents = self
+            .collections
+            .iter()
+            .map(|c| (c.name.clone(), format!("{} documents", c.files.len())));
+        data.chain(documents).collect()
+    }
+}
+
+impl Job<'_> {
+    async fn run(self, spool: &Spool, first: LoadFilesRequest) -> Result<LoadResult, Error> {
+        let Self { lake, client, options, .. } = self;
+        let (files, mut result) = (spool.receive(client, first).await?, LoadResult::default());
+        if files.iter().any(|file| !file.origin.partitions.is_empty()) && !lake.is_upgraded()? {
+            return Err(invalid("partition columns cannot be loaded until all nodes are upgraded"));
+        }
+        if files.is_empty() {
+            result.tables.push(Box::pin(self.change_key()).await?);
+        } else {
+            let (collections, rest) = documents::separate(files, options)?;
+            let (groups, skipped) = groups::find(Some(lake), client, &rest, options).await?;
+            if groups.is_empty() && collections.is_empty() {
+                return Err(no_records(&rest, &skipped));
+            }
+            for why in &skipped {
+                client.notice(why).await;
+            }
+            let (tables, mut locks) = (Tables { groups, collections }, Locks::new());
+            let loaded = Box::pin(self.load_all(&tables, spool, &mut locks)).await;
+            if let Err(e) = release(&mut locks).await {
+                tracing::warn!(error = %e, "a load's locks are released in the background");
+            }
+            result = LoadResult { tables: loaded?, skipped };
+        }
+        if !options.dry_run {
+            Box::pin(search::enable(lake, client, options, &mut result.tables)).await?;
+        }
+        Ok(result)
+    }
+
+    async fn load_all(
+        self,
+        tables: &Tables,
+        spool: &Spool,
+        locks: &mut Locks,
+    ) -> Result<Vec<LoadedTable>, Error> {
+        let mut plans = Box::pin(self.plan_all(tables, spool, locks, true)).await?;
+        let retyped =
+            plans.iter().filter_map(|plan| Some((plan.summary.clone(), plan.retyped.clone()?)));
+        let retyped: Vec<_> = retyped.filter(|_| !self.options.dry_run).collect();
+        if !retyped.is_empty() {
+            let mut changes = HashMap::new();
+            for (LoadedTable { table, type_changes, .. }, files) in retyped {
+                let Some(transaction) = locks.remove(&table) else { continue };
+                match run::alter(self.lake, transaction, &table, files).await {
+                    Ok(()) => drop(changes.insert(table, type_changes)),
+                    Err(e) => self.client.notice(format!("empty columns remain text: {e}")).await,
+                }
+            }
+            // Altering a table ends its transaction, so the checks no longer hold.
+            plans = Box::pin(self.plan_all(tables, spool, locks, false)).await?;
+            for plan in &mut plans {
+                if let Some(all) = changes.remove(&plan.to.name) {
+                    plan.summary.type_changes = all;
+                }
+            }
+        }
+        let mut loaded = Vec::new();
+        for plan in &plans {
+            let read = plan.summary.read + plan.records;
+            self.client.send(Event::Plan(LoadedTable { read, ..plan.summary.clone() })).await;
+            let outcome = match locks.remove(&plan.to.name) {
+                Some(transaction) => Box::pin(self.load(plan, transaction)).await?,
+                None if self.options.dry_run => Box::pin(self.rehearse(plan)).await?,
+                None => return Err(internal(format!("table {} is not locked", plan.to.name))),
+            };
+            self.client.send(Event::Outcome(outcome.clone())).await;
+            loaded.push(outcome);
+        }
+        Ok(loaded)
+    }
+
+    /// Plans every table first, so that a refusal changes none of them.
+    async fn plan_all(
+        self,
+        tables: &Tables,
+        spool: &Spool,
+        locks: &mut Locks,
+        may_retype: bool,
+    ) -> Result<Vec<Plan>, Error> {
+        let (Tables { groups, collections }, mut plans) =
+            (self.lock(tables, locks).await?, Vec::new());
+        let has_data = !groups.is_empty();
+        for group in groups {
+            let to = Destination::find(self.lake, &group.name, self.options.name == group.name)?;
+            let may_revise = may_retype || to.is_blank;
+            let plan = Box::pin(self.plan(group, to, may_revise)).await?;
+            self.check_append(&plan).await?;
+            plans.push(plan);
+        }
+        for collection in &collections {
+            let plan = Box::pin(self.plan_documents(collection, spool)).await?;
+            if plan.is_none() && !has_data {
+                let table = &collection.name;
+                return Err(invalid(format!(
+                    "none of the documents for table {table} could be read"
+                )));
+            }
+            plans.extend(plan);
+        }
+        Ok(plans)
+    }
+
+    /// Names and locks the tables. Locking them in the order of their names prevents deadlocks.
+    async fn lock(self, tables: &Tables, locks: &mut Locks) -> Result<Tables, Error> {
+        for _ in 0..MAX_ROUNDS {
+            let named = self.resolve(tables.clone()).await?;
+            let summaries = named.summaries();
+            if self.options.dry_run || summaries.keys().eq(locks.keys()) {
+                return Ok(named);
+            }
+            release(locks).await?;
+            for (table, summary) in summaries {
+                let transaction = self.lake.begin(&table, OperationKind::Load, summary).await?;
+                locks.insert(table, transaction);
+            }
+        }
+        Err(Error::new(ErrorCode::Conflict, "other loads keep changing these tables; pass --name"))
+    }
+
+    /// Settles the names that depend on the existing tables.
+    async fn resolve(self, mut tables: Tables) -> Result<Tables, Error> {
+        let lake = self.lake;
+        let stems: Vec<String> = tables
+            .groups
+            .iter()
+            .map(|g| g.short_name().unwrap_or_else(|| g.name.clone()))
+            .collect();
+        let mut taken: HashSet<String> = tables.groups.iter().map(|g| g.name.clone()).collect();
+        for group in tables.groups.iter_mut().filter(|_| self.options.name.is_empty()) {
+            // As in earlier releases, `a.b.csv` loads into `a`, unless other files use that name.
+            let Some(short) = group.short_name().filter(|short| !taken.contains(short)) else {
+                continue;
+            };
+            let to = Destination::find(lake, &short, false);
+            let is_own = match to.and_then(|to| to.check_source(None).map(|()| to.stored)) {
+                Ok(None) => stems.iter().filter(|stem| **stem == short).count() == 1,
+                Ok(Some(old)) => group.continues(lake, &short, stream(&old.entity, None)).await?,
+                Err(e) if e.code == ErrorCode::InvalidArgument => false,
+                Err(e) => return Err(e),
+            };
+            if is_own && Destination::find(lake, &group.name, false)?.table.is_none() {
+                taken.insert(short.clone());
+                group.name = short;
+            }
+        }
+        for collection in &mut tables.collections {
+            if !taken.insert(collection.name.clone()) {
+                collection.name = distinct(format!("{}_documents", collection.name), &mut taken);
+            }
+        }
+        Ok(tables)
+    }
+
+    /// Changes a table's key and rebuilds it from Bronze.
+    async fn change_key(self) -> Result<LoadedTable, Error> {
+        let (lake, table) = (self.lake, &self.options.name);
+        let has_flags = self.options.dry_run || self.options.replace;
+        let (Choice::Key(columns), false) =
+            (options::choice(self.options), table.is_empty() || has_flags)
+        else {
+            return Err(invalid("specify the files to load"));
+        };
+        let summary = format!("change the key to {}", self.options.key.join(","));
+        let transaction = lake.begin(table, OperationKind::Alter, summary).await?;
+        let to = Destination::find(lake, table, false)?;
+        let Some(stored) = &to.stored else {
+            return Err(invalid(format!(
+                "table {table} does not exist; specify the files to load"
+            )));
+        };
+        if to.connector.as_ref().is_some_and(|connector| connector.kind != "files") {
+            to.check_source(None)?;
+        }
+        let mut target = stored.clone();
+        target.declare_key(&columns)?;
+        let key = target.key_columns();
+        if target.files == stored.files {
+            transaction.finish().await?;
+        } else {
+            run::alter(lake, transaction, table, target.files).await?;
+        }
+        let (previous_rows, rows) =
+            (Some(to.rows()), Destination::find(lake, table, false)?.rows());
+        let outcome = LoadedTable {
+            table: table.clone(),
+            key,
+            previous_rows,
+            rows,
+            ..LoadedTable::default()
+        };
+        self.client.send(Event::Outcome(outcome.clone())).await;
+        Ok(outcome)
+    }
+}
