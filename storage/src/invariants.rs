@@ -204,7 +204,9 @@ pub fn lineage_is_closed(view: &View<'_>) -> Result<()> {
         view.all::<Queue>()?.into_iter().map(|(k, ())| k).collect();
     for ((table, bucket, to), commit) in view.all::<SilverCommits>()? {
         let inputs = view.all_edges(&view.silver_node(table, bucket, &commit), Direction::Up)?;
-        if inputs.is_empty() && view.retained_offsets(&view.table(table)?)?.is_none() {
+        if inputs.is_empty()
+            && view.retained_without(&view.table(table)?, &Default::default())?.is_none()
+        {
             return Err(broken("8", format!("Silver commit {to} of table {table} has no input")));
         }
     }

@@ -137,6 +137,8 @@ spaces! {
     RunProfiles = 0x34 "run_profiles": (TenantId, RunId, String) => EntityProfile;
     /// Statistics of a connector's recent runs by entity.
     Histories = 0x35 "histories": (TenantId, ConnectorId, String) => History;
+    /// Source schemas and pending repairs by stream.
+    StreamStates = 0x3e "stream_states": (TenantId, ConnectorId, String) => StreamState;
     /// Tables by layer and name.
     Tables = 0x40 "tables": (TenantId, Layer, String) => Table;
     /// Table ID to qualified name.
@@ -194,6 +196,16 @@ spaces! {
     TableEvents = 0x5f "table_events": (TableId, u64) => TableEvent;
     /// Files that await a rebuild's swap, by stage number, with their attempt.
     RebuildStages = 0x60 "rebuild_stages": (TableId, u32) => (uuid::Uuid, SilverDelta);
+    /// The log of each Silver table, by operation number.
+    Operations = 0xb0 "operations": (TableId, u64) => Operation;
+    /// Transactions in progress, by Silver table name.
+    OpenOperations = 0xb1 "open_operations": (TenantId, String) => OpenOperation;
+    /// The runs of loads.
+    OperationRuns = 0xb2 "operation_runs": (TenantId, RunId) => OperationRun;
+    /// The Bronze records that no table includes: replaced, undone, rolled back or uncommitted.
+    Withdrawals = 0xb3 "withdrawals": ShardId => OffsetSet;
+    /// Dismissed dead letters, by catalog version and number within the command.
+    Dismissals = 0x6e "dismissals": (TenantId, ShardId, u64, u32) => Dismissal;
     /// Original responses by command ID.
     Answers = 0x70 "answers": CommandId => Answer;
     /// Responses by expiry time.
@@ -224,6 +236,8 @@ spaces! {
     ErasureCounters = 0x9b "erasure_counters": TenantId => ErasureCounter;
     /// Uncommitted files that an erasure has deleted, with the time.
     BannedFiles = 0x9c "banned_files": (TenantId, FileId) => i64;
+    /// Names that changed after an erasure, by catalog version.
+    Renamings = 0x9d "renamings": (TenantId, u64) => Renaming;
     /// Retention and tiering policies.
     LifecyclePolicies = 0x90 "lifecycle_policies": TenantId => LifecyclePolicy;
     /// Legal holds by name.

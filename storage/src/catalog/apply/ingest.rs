@@ -117,6 +117,7 @@ pub(super) fn commit_bronze(tx: &mut Tx<'_>, c: &CommitBronze) -> Done {
     }
     open_run(tx, &shard, c.run)?;
     let previous = shard.position.replace(c.position.clone());
+    shard.former_position = None;
     shard.position_no += 1;
     let seq = if c.count == 0 {
         CommitSeq(0)
@@ -231,6 +232,7 @@ fn record(
         cluster.revised_from = Some(seq.0);
     }
     tx.put_cluster(&cluster)?;
+    let is_staged = super::operations::add_records(tx, shard, run_id, &source)?;
     let mut feeds = Vec::with_capacity(entities.len());
     for (table, checked) in entities {
         let silver = table_by_id(tx, *table)?;
@@ -267,7 +269,9 @@ fn record(
             BronzeSource::Replay { .. } => standing.record_replay(run.replay_of, checked),
         }
         tx.put::<TableQuality>(&key, &standing)?;
-        super::rebuilds::request_if_late(tx, &silver, pack)?;
+        if !is_staged {
+            super::rebuilds::request_if_late(tx, &silver, pack)?;
+        }
         feeds.push(*table);
         if !run.feeds.contains(table) {
             run.feeds.push(*table);

@@ -6,6 +6,7 @@
 //! `catalog::wording` instead.
 
 mod alerts;
+mod alter;
 mod anomalies;
 mod appended;
 pub(super) mod audit;
@@ -13,6 +14,7 @@ mod closings;
 mod control;
 mod deleted;
 mod deletions;
+mod dismissals;
 mod erasures;
 mod fold;
 mod gold;
@@ -24,17 +26,20 @@ pub(super) mod limits;
 pub(super) mod lineage;
 mod lookups;
 mod nodes;
+mod operations;
 mod publish;
 pub(super) mod quiet;
 mod quotas;
 mod rebuilds;
 mod repack;
 mod restore;
+mod revisions;
 mod rewrite;
 mod runs;
 mod schedules;
 mod search;
 mod silver;
+mod streams;
 mod subject;
 mod table_events;
 mod tables;
@@ -193,7 +198,8 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
                 nodes::may_claim(assigned, *node, || format!("shard {shard}"))?;
             }
             runs::finish(tx, *tenant, *run, *status, error.as_deref())?;
-            if *breaks {
+            // A load's failure belongs to its files, so it must not block the next load.
+            if *breaks && !tx.has::<super::keyspace::OperationRuns>(&(*tenant, *run))? {
                 control::break_connector(tx, *tenant, *run, error.as_deref().unwrap_or_default())?;
             }
             Ok(Reply::Done)
@@ -221,6 +227,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::DeleteSink(tenant, name) => search::delete_sink(tx, *tenant, name),
         Command::SettleSink(settled) => search::settle_sink(tx, settled),
         Command::NoteProbe(table, probe) => search::note_probe(tx, *table, probe),
+        Command::Dismiss(tenant, all) => dismissals::dismiss(tx, *tenant, all),
         Command::NoteResolved(table, count) => ingest::note_resolved(tx, *table, *count),
         Command::NoteDenial { why, .. } => refuse(ErrorCode::PermissionDenied, why.clone()),
         Command::CreateWebhook(webhook) => webhooks::create(tx, webhook),
@@ -238,6 +245,9 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         }
         Command::CommitRebuild(c) => rebuilds::commit(tx, c),
         Command::Rebuild(c) => rebuilds::staged(tx, c),
+        Command::Operation(c) => operations::apply(tx, c),
+        Command::AlterTable(c) => alter::apply(tx, c),
+        Command::NoteStream(key, change) => streams::note(tx, key, change),
         Command::TakeQuota(ask) => quotas::take(tx, ask),
         Command::PutNode(node) => nodes::put(tx, node),
         Command::SetNodeState { node, state } => nodes::set_state(tx, *node, *state),

@@ -115,7 +115,7 @@ fn stage_of(tx: &Tx<'_>, key: (TableId, u32), attempt: Uuid) -> Result<SilverDel
 }
 
 /// Forgets a table's stages. Objects that no swap has committed become orphans.
-fn discard_stages(tx: &mut Tx<'_>, table: TableId) -> Result<(), ApplyError> {
+pub(super) fn discard_stages(tx: &mut Tx<'_>, table: TableId) -> Result<(), ApplyError> {
     let mut number = 0;
     while tx.has::<RebuildStages>(&(table, number))? {
         tx.remove::<RebuildStages>(&(table, number));
@@ -143,6 +143,10 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyE
             format!("{} is not to be made again by pack {} any more", table.name, c.pack),
         );
     };
+    let open = tx.get::<OpenOperations>(&(table.tenant_id, table.name.clone()))?;
+    if open.is_some_and(|open| open.revision.is_some()) {
+        return refuse(ErrorCode::Conflict, format!("{} is being revised", table.name));
+    }
     if c.made.watermark != c.watermark {
         return refuse(
             ErrorCode::InvalidArgument,

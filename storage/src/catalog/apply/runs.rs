@@ -46,6 +46,7 @@ pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyEr
         ConnectorStatus::Deleted { .. } if replay_of.is_some() => {}
         ConnectorStatus::Deleted { .. } => return refuse(ErrorCode::NotFound, format!("connector {:?} was deleted", c.name)),
     }
+    super::operations::admit_run(tx, *tenant, *run)?;
     let open_key = (*tenant, *connector, scope.open_name(stream));
     if let (Some(open), None) = (tx.get::<OpenRuns>(&open_key)?, replay_of) {
         return refuse(
@@ -154,6 +155,7 @@ pub(super) fn new_shard(
         owner: None,
         epoch: ShardEpoch(0),
         position: None,
+        former_position: None,
         position_no: 0,
         next_offset: 0,
         status: ShardStatus::Open,
@@ -293,7 +295,10 @@ pub(super) fn reset_stream(
     }
     for (_, id) in tx.scan::<SourceShards>(&(tenant, connector, stream.to_owned()))? {
         let mut shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
-        shard.position = None;
+        let cleared = shard.position.take();
+        if cleared.is_some() && crate::catalog::levels::all_support_level(tx, 13)? {
+            shard.former_position = cleared;
+        }
         shard.position_no += 1;
         shard.status = ShardStatus::Open;
         // Fence existing readers so that they cannot restore the old position.

@@ -9,6 +9,7 @@ use super::tables::{
 };
 use crate::catalog::command::{CommitCompaction, CommitSilver, Reply};
 use crate::catalog::keyspace::*;
+use crate::catalog::reads::lake::operations::is_withdrawn;
 use crate::catalog::records::*;
 use crate::catalog::state::transaction::{refuse, ApplyError, Tx};
 use crate::catalog::state::view::Read;
@@ -244,7 +245,12 @@ fn record_outcomes(
     let commit = tx.need::<BronzeCommits>(&seq, || format!("Bronze commit {seq}"))?;
     let key = (commit.tenant_id, commit.run);
     let mut run = tx.need::<Runs>(&key, || format!("run {}", commit.run))?;
-    run.ledger.entry(table.subject.clone()).or_default().outcomes.add(outcomes);
+    let ledger = run.ledger.entry(table.subject.clone()).or_default();
+    ledger.outcomes.add(outcomes);
+    if is_withdrawn(tx, &commit)? {
+        // The merge skips these records. If they are a replacement, its swap counts them again.
+        ledger.outcomes.stale += ledger.residue().max(0) as u64;
+    }
     tx.put::<Runs>(&key, &run)?;
     Ok(())
 }

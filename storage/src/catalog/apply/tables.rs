@@ -96,6 +96,7 @@ pub(super) fn ensure_table(
     }
     super::control::require_unused_id(tx.get::<TableIds>(&spec.id)?.is_none(), "table", &spec.id)?;
     super::limits::admit_table(tx, tenant)?;
+    super::alter::check_new(tx, tenant, spec)?;
     let changes = match &spec.changes {
         Some(name) => Some(
             tx.need::<Tables>(&(tenant, spec.layer, name.clone()), || {
@@ -128,6 +129,7 @@ pub(super) fn ensure_table(
         lookups: spec.lookups.clone(),
         pending_rebuild: None,
         last_rebuild: None,
+        key_types: spec.key_types.clone(),
     };
     super::rebuilds::request_if_needed(&mut table, spec, tx.now);
     tx.put::<TableIds>(
@@ -147,7 +149,7 @@ pub(super) fn ensure_table(
     Ok(id)
 }
 
-fn columns(table: &str, schema_ipc: &[u8]) -> Result<SchemaRef, ApplyError> {
+pub(super) fn columns(table: &str, schema_ipc: &[u8]) -> Result<SchemaRef, ApplyError> {
     match decode_schema(table, schema_ipc) {
         Ok(schema) => Ok(schema),
         Err(e) => refuse(

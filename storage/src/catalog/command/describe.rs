@@ -41,6 +41,8 @@ impl fmt::Display for Command {
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
             Self::PinViews(c) => f.write_str(&c.action),
+            Self::AlterTable(c) => write!(f, "{c}"),
+            Self::Operation(c) => write!(f, "{c}"),
             Self::Index(c) => write!(f, "{c}"),
             Self::Lifecycle(c) => write!(f, "{c}"),
             Self::Publish(c) => write!(f, "{c}"),
@@ -95,6 +97,9 @@ impl fmt::Display for Command {
             Self::NoteClosingCheck(c) => write!(f, "check month {}", c.month),
             Self::SettleSink(s) => write!(f, "settle sink {}", s.name),
             Self::NoteProbe(table, _) => write!(f, "note a probe of index {table}"),
+            Self::Dismiss(_, all) => {
+                f.write_str(&crate::catalog::records::Dismissal::describe(all))
+            }
             Self::NoteResolved(table, _) => write!(f, "note resolved dead letters of {table}"),
             Self::NoteDenial { call, .. } => write!(f, "call {call}"),
             Self::CommitGold(c) => {
@@ -111,6 +116,7 @@ impl fmt::Display for Command {
             Self::Rebuild(RebuildCommand::Swap { attempt, .. }) => {
                 write!(f, "commit staged rebuild {attempt}")
             }
+            Self::NoteStream((_, id, stream), _) => write!(f, "note stream {id}/{stream}"),
             Self::TakeQuota(a) => write!(f, "take {} calls of quota {}", a.calls, a.name),
             Self::PutNode(n) => write!(f, "register node {} {}", n.id, n.name),
             Self::SetNodeState { node, state } => write!(f, "set node {node} to {state:?}"),
@@ -170,6 +176,7 @@ impl Command {
     pub fn is_audited(&self) -> bool {
         match self {
             Self::Lifecycle(c) => c.is_audited(),
+            Self::Operation(c) => c.is_audited(),
             Self::Publish(_) => false,
             Self::Rewrite(c) => c.is_audited(),
             Self::Subject(c) => c.is_audited(),
@@ -200,6 +207,7 @@ impl Command {
                 | Self::Rebuild(_)
                 | Self::NoteClosingCheck(_)
                 | Self::NoteProbe(..)
+                | Self::NoteStream(..)
                 | Self::NoteResolved(..)
                 | Self::TakeQuota(_)
                 | Self::SwapSecret(_)
@@ -237,12 +245,15 @@ impl Command {
             | Self::CloseMonth(crate::catalog::records::Closing { tenant, .. })
             | Self::ReopenMonth(tenant, _)
             | Self::DeleteSink(tenant, _)
+            | Self::Dismiss(tenant, _)
             | Self::Delete { tenant, .. }
             | Self::ClearSchedule { tenant, .. }
             | Self::RequestRebuild { tenant, .. }
             | Self::NoteDenial { tenant, .. }
             | Self::FinishRun { tenant, .. } => Some(*tenant),
+            Self::Operation(c) => Some(c.tenant),
             Self::PinViews(c) => Some(c.tenant),
+            Self::AlterTable(c) => Some(c.tenant),
             Self::Lifecycle(c) => c.tenant(),
             Self::Publish(c) => c.tenant(),
             Self::Rewrite(c) => c.tenant(),

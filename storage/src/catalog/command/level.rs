@@ -11,6 +11,9 @@ impl Command {
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::Dismiss(..) => 13,
+            Self::AlterTable(_) | Self::Operation(_) => 13,
+            Self::NoteStream(..) => 13,
             Self::Index(_) | Self::Rebuild(_) => 12,
             _ if self.added_runs().iter().any(|run| run.keys.is_some()) => 12,
             Self::Publish(_) | Self::Lifecycle(_) | Self::Subject(_) | Self::Rewrite(_) => 11,

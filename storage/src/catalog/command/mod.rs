@@ -15,8 +15,8 @@ mod table_spec;
 mod views;
 
 use lakewright_proto::{
-    ClusterId, CommandId, ConnectorId, FileId, NodeId, RunId, ShardEpoch, ShardId, TableId,
-    TenantId, TokenId, UserId,
+    ClusterId, ConnectorId, FileId, NodeId, RunId, ShardEpoch, ShardId, TableId, TenantId, TokenId,
+    UserId,
 };
 use serde::{Deserialize, Serialize};
 
@@ -32,33 +32,6 @@ pub use table_spec::TableSpec;
 pub use views::PinViews;
 
 use super::records::*;
-
-/// A command with its identity.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Envelope {
-    /// Idempotency key. A retry with the same ID and content returns the original response.
-    pub id: CommandId,
-    /// The caller's email address, or `node`.
-    pub principal: String,
-    /// Fingerprint of the client request. It identifies retries, whose commands differ in generated
-    /// IDs and ciphertext.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub request: Option<[u8; 32]>,
-    /// The command.
-    pub command: Command,
-}
-
-impl Envelope {
-    /// Wraps a command with a new ID.
-    pub fn new(principal: impl Into<String>, command: Command) -> Self {
-        Self { id: CommandId::generate(), principal: principal.into(), request: None, command }
-    }
-
-    /// The level that every node must have before this may be proposed.
-    pub fn level(&self) -> u32 {
-        self.command.level().max(if self.request.is_some() { REQUEST_LEVEL } else { 0 })
-    }
-}
 
 /// A change to the catalog.
 ///
@@ -467,6 +440,8 @@ pub enum Command {
     NoteProbe(TableId, IndexProbe),
     /// Records how many dead letters of a Silver table were resolved without a replay.
     NoteResolved(TableId, u64),
+    /// Closes dead letters without replaying them.
+    Dismiss(TenantId, Vec<Dismissal>),
     /// Audits a call that the caller's roles did not permit. It is always refused.
     NoteDenial {
         /// The tenant.
@@ -494,4 +469,10 @@ pub enum Command {
     Index(IndexCommand),
     /// Commits a rebuild in stages.
     Rebuild(RebuildCommand),
+    /// Records a stream's source schema or a request to copy its rows again.
+    NoteStream(StreamKey, StreamChange),
+    /// Advances a transaction on a Silver table.
+    Operation(OperationCommand),
+    /// Drops or renames a table of a pinned pack.
+    AlterTable(AlterTable),
 }

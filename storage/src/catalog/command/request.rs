@@ -1,6 +1,7 @@
 //! Idempotent client requests. A retry returns the original response.
 
 use lakewright_proto::CommandId;
+use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
@@ -8,6 +9,33 @@ use super::Command;
 
 /// The first level that deduplicates commands by request fingerprint.
 pub(in crate::catalog) const REQUEST_LEVEL: u32 = 5;
+
+/// A command with its identity.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Envelope {
+    /// Idempotency key. A retry with the same ID and content returns the original response.
+    pub id: CommandId,
+    /// The caller's email address, or `node`.
+    pub principal: String,
+    /// Fingerprint of the client request. It identifies retries, whose commands differ in generated
+    /// IDs and ciphertext.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub request: Option<[u8; 32]>,
+    /// The command.
+    pub command: Command,
+}
+
+impl Envelope {
+    /// Wraps a command with a new ID.
+    pub fn new(principal: impl Into<String>, command: Command) -> Self {
+        Self { id: CommandId::generate(), principal: principal.into(), request: None, command }
+    }
+
+    /// The level that every node must have before this may be proposed.
+    pub fn level(&self) -> u32 {
+        self.command.level().max(if self.request.is_some() { REQUEST_LEVEL } else { 0 })
+    }
+}
 
 /// Identifies a caller and its request.
 #[derive(Clone, Debug)]

@@ -66,9 +66,18 @@ pub(crate) fn remaining_keys(
         PastRuns,
         RunProfiles
     );
-    all!(Histories, TableFreshness, TableQuality, Alerts, AlertCounts, Conditions, Counts);
-    all!(ViewVersions, AuditDays, AuditTallies);
-    all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles);
+    all!(
+        StreamStates,
+        Histories,
+        TableFreshness,
+        TableQuality,
+        Alerts,
+        AlertCounts,
+        Conditions,
+        Counts
+    );
+    all!(Dismissals, ViewVersions, AuditDays, AuditTallies, OpenOperations, OperationRuns);
+    all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);
     Ok(found.keys)
 }
 
@@ -123,6 +132,7 @@ impl<R: Read> KeyCollector<'_, R> {
             self.keys.extend([BronzeCommits::key(&key.1), Replays::key(&key)]);
         }
         self.all::<ExpiredRanges>(&shard)?;
+        self.all::<Withdrawals>(&shard)?;
         self.all::<Packed>(&shard)
     }
 
@@ -144,6 +154,7 @@ impl<R: Read> KeyCollector<'_, R> {
             GoldBuilds,
             IndexProbes,
             TableEvents,
+            Operations,
             Expiries,
             FileTiers,
             LookupCommits

@@ -135,6 +135,13 @@ impl View<'_> {
         let events = self.events(table)?;
         let mut unknown = BTreeMap::new();
         for (added, event) in &events.0 {
+            if let TableEvent::Altered { unknown: columns, since, .. } = event {
+                if (*since..=*added).contains(&at) {
+                    let why = "the column was added or changed its type later";
+                    let why = Unknown { why, first: Some(added + 1) };
+                    unknown.extend(columns.iter().map(|column| (column.clone(), why)));
+                }
+            }
             let TableEvent::Added { columns, by_rebuild } = event else { continue };
             let first = match by_rebuild {
                 true => events.next_rebuild(*added).map(|(time, _)| time),

@@ -212,7 +212,7 @@ impl View<'_> {
             .map(|(_, m)| m)
             .filter(|m| m.is_seen_at(version))
             .collect();
-        Ok(TableSnapshot { table: table.clone(), version, files, manifests })
+        Ok(TableSnapshot { table: self.table_at(table, version)?, version, files, manifests })
     }
 
     /// Returns the files visible at a version with their buckets, excluding folded files.

@@ -18,6 +18,18 @@ pub enum TableEvent {
         /// Whether a rebuild fills them. Otherwise a lookup refresh does.
         by_rebuild: bool,
     },
+    /// A revision replaced the columns. Change tables have this event too.
+    Altered {
+        /// The resulting catalog version.
+        version: u64,
+        /// The schema of earlier versions, as an IPC message.
+        #[serde(with = "crate::catalog::records::bytes")]
+        schema_ipc: Vec<u8>,
+        /// The columns whose earlier values the history may not reproduce.
+        unknown: Vec<String>,
+        /// The start of the period in which they are unknown.
+        since: i64,
+    },
     /// A rebuild was committed.
     Rebuilt {
         /// The resulting catalog version.

@@ -46,6 +46,9 @@ pub struct Shard {
     pub epoch: ShardEpoch,
     /// The source checkpoint. All earlier records are in Bronze.
     pub position: Option<SourcePosition>,
+    /// The position that a reset cleared, until the next one is committed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_position: Option<SourcePosition>,
     /// Incremented with each new position.
     pub position_no: u64,
     /// The offset that the next record gets.

@@ -10,13 +10,16 @@ mod ingest;
 mod lifecycle;
 mod lineage;
 mod nodes;
+mod operation;
 mod profile;
 mod publish;
 mod quality;
 mod quota;
+mod record_set;
 mod schedule;
 pub mod sealed;
 mod search;
+mod streams;
 mod subject;
 mod tables;
 mod webhook;
@@ -41,15 +44,18 @@ pub use ingest::{
 pub use lifecycle::*;
 pub use lineage::*;
 pub use nodes::{JoinToken, NodeRecord, NodeState};
+pub use operation::*;
 pub use profile::{
     Distinct, EntityProfile, History, KnownValues, MAX_COLUMNS, MAX_ENUMS, MAX_VALUES,
     MAX_VALUE_BYTES,
 };
 pub use publish::*;
-pub use quality::{valid_counts, QualitySummary};
+pub use quality::{valid_counts, Dismissal, QualitySummary};
 pub use quota::{Quota, QuotaClass, QuotaGrant, QuotaLimit, QuotaRequest, QuotaSlot};
+pub use record_set::{OffsetSet, RecordSet};
 pub use schedule::{Fired, Schedule};
 pub use search::{IndexProbe, Sink, SinkKind};
+pub use streams::*;
 pub use subject::*;
 pub use tables::{
     Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,

@@ -59,9 +59,17 @@ pub struct Table {
     /// The last completed rebuild, if any.
     #[serde(default, rename = "rebuilt")]
     pub last_rebuild: Option<Rebuilt>,
+    /// The key's types when the table was created. Without them, keys are compared as text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key_types: Option<Vec<crate::table::KeyType>>,
 }
 
 impl Table {
+    /// Returns the name in the table's object keys, which renaming does not change.
+    pub fn directory(&self) -> &str {
+        self.root.rsplit_once("/entity=").map_or(self.name.as_str(), |(_, name)| name)
+    }
+
     /// Returns true for all tables except Silver entity tables, Gold and Platinum.
     pub fn is_append_only(&self) -> bool {
         self.buckets == 0 && !matches!(self.layer, Layer::Gold | Layer::Platinum)

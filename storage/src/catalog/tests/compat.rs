@@ -33,6 +33,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v008", 10),
     ("v009", 11),
     ("v010", 12),
+    ("v011", 13),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -346,6 +347,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(super::compat_samples::of_level_10());
     out.extend(super::compat_samples::of_level_11());
     out.extend(super::compat_samples::of_level_12());
+    out.extend(super::compat_samples::of_level_13());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
@@ -426,6 +428,7 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
             ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
             LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers,
             ReplacedRuns, ReaderPins, BackupPins, RebuildStages,
+            Operations, OpenOperations, OperationRuns, Withdrawals, Dismissals, Renamings, StreamStates,
             SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
         _ => panic!("{name} is not known"),
     }

@@ -1,6 +1,6 @@
-//! Samples of the records and commands of levels 10 to 12, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 to 13, for the tests in `compat`.
 
-use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, ShardEpoch};
+use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, RunId, ShardEpoch, ShardId};
 
 use super::world::*;
 use crate::catalog::command::*;
@@ -180,5 +180,112 @@ pub(super) fn of_level_12() -> Vec<(String, Vec<u8>)> {
         command("Index-backup", Command::Index(IndexCommand::PinBackup(file, Some(5)))),
         command("Rebuild-stage", Command::Rebuild(RebuildCommand::Stage(stage))),
         command("Rebuild-swap", Command::Rebuild(swap)),
+    ]
+}
+
+pub(super) fn of_level_13() -> Vec<(String, Vec<u8>)> {
+    let (run, connector) = (RunId(id(2)), a_connector().id);
+    let mut records = RecordSet::default();
+    records.insert(ShardId(1), &(2..5).into());
+    let files = vec![LoadedFile { path: "p".into(), name: "n".into(), digest: "d".into() }];
+    let operation = Operation {
+        files: files.clone(),
+        records: records.clone(),
+        ..Operation::new(run, OperationKind::Replace, "u", "s".into())
+    };
+    let revision = Revision {
+        operation: operation.clone(),
+        from_pack: "p1".into(),
+        pack: "p2".into(),
+        tables: vec![],
+        withdraw: RecordSet::default(),
+        release: records.clone(),
+        upto: CommitSeq(3),
+    };
+    let open = OpenOperation {
+        id: run,
+        number: 4,
+        node: NodeId(1),
+        operation: operation.clone(),
+        config: Some("{}".into()),
+        revision: Some(revision.clone()),
+        failure: Some("f".into()),
+        effect: Some(Effect::default()),
+    };
+    let altered = TableEvent::Altered {
+        version: 2,
+        schema_ipc: vec![1],
+        unknown: vec!["a".into()],
+        since: 1,
+    };
+    let dismissal = Dismissal { shard: ShardId(1), run, entity: "e".into(), ranges: vec![(1, 2)] };
+    let column = StreamColumn {
+        name: "b".into(),
+        declared: "text".into(),
+        id: Some(1),
+        former: vec!["a".into()],
+    };
+    let schema = StreamSchema { columns: vec![column], regular: None };
+    let recopy = Some(Recopy { id: 1, ranges: vec![2] });
+    let swap = PackSwap {
+        old: "p1".into(),
+        new: Some("p2".into()),
+        tables: vec![],
+        indexes: vec!["i".into()],
+        connector: None,
+    };
+    let alter = |change| {
+        Command::AlterTable(AlterTable {
+            tenant: tenant(),
+            table: silver(),
+            name: "t".into(),
+            change,
+        })
+    };
+    let step = |step| {
+        Command::Operation(OperationCommand { tenant: tenant(), table: "t".into(), id: run, step })
+    };
+    let stage =
+        RebuildStage { table: silver(), attempt: id(3), number: 0, delta: SilverDelta::default() };
+    vec![
+        ("space-table_events-altered".to_owned(), TableEvents::encode(&altered).unwrap()),
+        space::<Operations>(&operation),
+        space::<OpenOperations>(&open),
+        space::<OperationRuns>(&OperationRun { table: "t".into(), operation: run, row_keys: true }),
+        space::<Withdrawals>(&(2..5).into()),
+        space::<Dismissals>(&dismissal),
+        space::<Renamings>(&Renaming {
+            last_request: 1,
+            table: "t".into(),
+            column: Some("a".into()),
+            to: "b".into(),
+        }),
+        space::<StreamStates>(&StreamState { schema: schema.clone(), mismatch: None, recopy }),
+        command("Dismiss", Command::Dismiss(tenant(), vec![dismissal])),
+        command(
+            "NoteStream",
+            Command::NoteStream((tenant(), connector, "s".into()), StreamChange::Schema(schema)),
+        ),
+        command("AlterTable-drop", alter(TableChange::Drop(swap.clone()))),
+        command("AlterTable-rename", alter(TableChange::Rename("u".into(), swap))),
+        command(
+            "AlterTable-erasures",
+            alter(TableChange::ExtendErasures { column: "a".into(), to: "b".into() }),
+        ),
+        command("Operation-begin", step(OperationStep::Begin(NodeId(1), operation.clone().into()))),
+        command("Operation-pin", step(OperationStep::Pin("p2".into(), vec![], connector))),
+        command("Operation-stage", step(OperationStep::Stage("p2".into(), connector))),
+        command("Operation-run", step(OperationStep::Run(run, "{}".into()))),
+        command("Operation-commit", step(OperationStep::Commit(files))),
+        command("Operation-revise", step(OperationStep::Revise(revision.into()))),
+        command(
+            "Operation-swap",
+            step(OperationStep::Swap(RebuildCommand::Stage(stage), Effect::default())),
+        ),
+        command("Operation-fail", step(OperationStep::Fail("f".into()))),
+        command("Operation-settle", step(OperationStep::Settle(OperationState::Failed))),
+        command("Operation-release", step(OperationStep::Release)),
+        command("Operation-follow", step(OperationStep::Follow("p1".into(), "p2".into(), vec![]))),
+        command("Operation-reinstate", step(OperationStep::Reinstate(operation.into(), records))),
     ]
 }

@@ -1,14 +1,18 @@
 //! Commands that index, rebuild, publish, expire and erase stored data.
 
+mod alter;
 mod index;
 mod lifecycle;
+mod operation;
 mod publish;
 mod rebuild;
 mod rewrite;
 mod subject;
 
+pub use alter::*;
 pub use index::*;
 pub use lifecycle::*;
+pub use operation::*;
 pub use publish::*;
 pub use rebuild::*;
 pub use rewrite::*;

@@ -10,7 +10,7 @@ use crate::catalog::state::view::{Read, View};
 use crate::error::Result;
 
 /// Returns the shards that feed a Silver table.
-fn shards_of(catalog: &impl Read, table: &Table) -> Result<Vec<Shard>> {
+pub(crate) fn shards_of(catalog: &impl Read, table: &Table) -> Result<Vec<Shard>> {
     let mut shards = Vec::new();
     for ((_, _, stream, _), id) in catalog.scan::<SourceShards>(&table.tenant_id)? {
         if table.streams.contains(&stream) {
@@ -49,7 +49,8 @@ pub fn first_needed(catalog: &impl Read, shard: &Shard) -> Result<CommitSeq> {
     let (zero, mut first) = (CommitSeq(0), CommitSeq(u64::MAX));
     for (_, table) in catalog.scan::<Tables>(&(shard.tenant_id, Layer::Silver))? {
         let is_fed = table.streams.contains(&shard.stream);
-        if is_fed && table.pending_rebuild.is_some() {
+        let is_held = catalog.get::<OpenOperations>(&(table.tenant_id, table.name))?.is_some();
+        if is_fed && (is_held || table.pending_rebuild.is_some()) {
             return Ok(zero);
         }
         let queued = catalog.between::<Queue>(&(table.id, zero), &(table.id, first), 1)?;
@@ -102,11 +103,22 @@ impl View<'_> {
     /// Returns the first retained offset of each shard of a Silver table, or `None` if nothing has
     /// expired, so that Bronze alone reproduces the table.
     pub fn retained_offsets(&self, table: &Table) -> Result<Option<HashMap<ShardId, u64>>> {
+        self.retained_without(table, &self.withdrawn_from(table)?)
+    }
+
+    /// Like [`Self::retained_offsets`], for a table that does not need the `withdrawn` records.
+    pub fn retained_without(
+        &self,
+        table: &Table,
+        withdrawn: &RecordSet,
+    ) -> Result<Option<HashMap<ShardId, u64>>> {
         let mut offsets = HashMap::new();
         for shard in shards_of(self, table)? {
             offsets.insert(shard.id, self.first_retained(shard.id)?);
         }
-        offsets.retain(|_, first| *first > 0);
+        offsets.retain(|shard, first| {
+            *first > 0 && !withdrawn.exclude(*shard, &[(0, *first)]).is_empty()
+        });
         Ok((!offsets.is_empty() || self.get::<Expiries>(&table.id)?.is_some()).then_some(offsets))
     }
 

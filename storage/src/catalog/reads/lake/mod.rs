@@ -2,5 +2,6 @@
 
 mod index;
 pub mod lifecycle;
+pub(crate) mod operations;
 pub mod publish;
 pub mod subject;
