@@ -15,7 +15,8 @@ use crate::error::{Result, StorageError};
 use crate::object::Store;
 use crate::parquet::{FileReader, FileWriter, Footer, Profile};
 use crate::paths::Key;
-use crate::silver::{conform, live_rows};
+use crate::silver::live_rows;
+use crate::table::adapt::adapt;
 use crate::table::stored_schema::decode_schema;
 use crate::table::{schemas, DataFile};
 
@@ -75,7 +76,7 @@ pub async fn write_rows(
                 Some(versions) => Arc::clone(versions),
                 None => Arc::new(Int64Array::from_value(entry.added as i64, batch.num_rows())),
             };
-            let mut out = conform(&batch, &columns)?.columns().to_vec();
+            let mut out = adapt(&batch, &columns)?.columns().to_vec();
             out.push(added);
             let batch = of_versions(
                 RecordBatch::try_new(Arc::clone(&schema), out)?,

@@ -121,6 +121,7 @@ mod tests {
             assigned: None,
             epoch: ShardEpoch(1),
             position: None,
+            former_position: None,
             position_no: 0,
             next_offset: 0,
             status: ShardStatus::Open,

@@ -2,8 +2,10 @@
 
 use std::future::Future;
 use std::ops::Range;
+use std::sync::Arc;
 
 use arrow_array::RecordBatch;
+use arrow_schema::Schema;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryFutureExt, TryStreamExt};
 use object_store::path::Path;
@@ -20,6 +22,7 @@ use tokio::task::JoinHandle;
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
 use crate::object::Store;
+use crate::table::adapt::align;
 use crate::table::DataFile;
 
 /// Rows per batch. Wide rows take kilobytes each, and a merge reads several files at once.
@@ -38,7 +41,7 @@ pub async fn live_rows(
     deleted: &RoaringTreemap,
     columns: Option<&[&str]>,
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
-    select(store, file, except(0..file.rows, deleted.clone()), columns).await
+    select(store, file, except(0..file.rows, deleted.clone()), columns, None).await
 }
 
 /// Returns the row numbers of a range without `deleted`.
@@ -58,7 +61,7 @@ pub async fn rows_between(
         Some(vector) => deletion_vector::read(store, &vector).await?,
         None => RoaringTreemap::new(),
     };
-    select(store, file, except(rows, hidden), Some(columns)).await
+    select(store, file, except(rows, hidden), Some(columns), None).await
 }
 
 /// Streams the given rows in file order, reading only the pages that contain them.
@@ -68,7 +71,7 @@ pub async fn rows_at(
     rows: &RoaringTreemap,
     columns: Option<&[&str]>,
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
-    select(store, file, Box::new(rows.clone().into_iter()), columns).await
+    select(store, file, Box::new(rows.clone().into_iter()), columns, None).await
 }
 
 /// Opens a stream in a background task that prefetches the next batch.
@@ -97,20 +100,35 @@ where
 }
 
 /// Expands the selection for one row group at a time, because it can take 32 bytes per row.
-async fn select(
+/// With `table`, columns are selected and returned under their current names.
+pub(crate) async fn select(
     store: &Store,
     file: &DataFile,
     rows: RowNumbers,
     columns: Option<&[&str]>,
+    table: Option<&Schema>,
 ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
     let location = Path::parse(&file.path).map_err(|e| StorageError::ObjectStore(e.into()))?;
     let mut reader =
         ParquetObjectReader::new(store.inner().clone(), location).with_file_size(file.size);
     let options = ArrowReaderOptions::new().with_page_index_policy(PageIndexPolicy::Optional);
     let metadata = ArrowReaderMetadata::load_async(&mut reader, options).await?;
-    let mask = columns.map_or_else(ProjectionMask::all, |columns| {
-        ProjectionMask::columns(metadata.parquet_schema(), columns.iter().copied())
-    });
+    let current = table.map(|table| align(metadata.schema(), table));
+    let (mask, renamed) =
+        match (current.filter(|current| current != metadata.schema().as_ref()), columns) {
+            (Some(current), _) => {
+                let is_wanted = |at: &usize| {
+                    columns.is_none_or(|all| all.contains(&current.field(*at).name().as_str()))
+                };
+                let roots: Vec<usize> = (0..current.fields().len()).filter(is_wanted).collect();
+                let renamed = Arc::new(current.project(&roots)?);
+                (ProjectionMask::roots(metadata.parquet_schema(), roots), Some(renamed))
+            }
+            (None, Some(names)) => {
+                (ProjectionMask::columns(metadata.parquet_schema(), names.iter().copied()), None)
+            }
+            (None, None) => (ProjectionMask::all(), None),
+        };
     let (groups, mut end) = (metadata.metadata().num_row_groups(), 0_u64);
     let mut rows = rows.peekable();
     let open = move |group: usize| {
@@ -133,5 +151,11 @@ async fn select(
         Some(builder.build())
     };
     let streams = futures::stream::iter((0..groups).filter_map(open));
-    Ok(streams.try_flatten().map_err(StorageError::from).boxed())
+    let rename = move |batch: Result<RecordBatch>| match &renamed {
+        Some(schema) if !schema.fields().is_empty() => {
+            Ok(RecordBatch::try_new(Arc::clone(schema), batch?.columns().to_vec())?)
+        }
+        _ => batch,
+    };
+    Ok(streams.try_flatten().map_err(StorageError::from).map(rename).boxed())
 }

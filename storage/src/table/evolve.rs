@@ -105,7 +105,20 @@ pub fn follow(old: Option<&Schema>, wanted: &Schema, table: &Schema) -> Schema {
         .flat_map(|o| o.fields())
         .filter(|f| wanted.field_with_name(f.name()).is_err());
     fields.extend(left.map(|f| f.as_ref().clone()));
-    Schema::new(fields)
+    Schema::new_with_metadata(fields, old.map(|old| old.metadata().clone()).unwrap_or_default())
+}
+
+/// Returns exactly the `wanted` columns, with the IDs that they or their earlier names have in `old`.
+pub fn revise(old: &Schema, last_id: i32, wanted: &Schema, renames: &[(String, String)]) -> Schema {
+    let mut last_id = last_id.max(largest_id(old));
+    let fields = wanted.fields().iter().map(|field| {
+        let renamed = renames.iter().find(|(_, new)| new == field.name());
+        let was = old.field_with_name(renamed.map_or(field.name(), |(was, _)| was));
+        let id = id_of(field).filter(|id| *id < FIRST_FIELD_ID).or_else(|| id_of(was.ok()?));
+        last_id += i32::from(id.is_none());
+        with_id(field, id.unwrap_or(last_id))
+    });
+    Schema::new(fields.collect::<Vec<_>>())
 }
 
 /// Validates a schema change and returns the last allocated ID. `apply` stores the error text in
@@ -190,7 +203,7 @@ pub fn largest_id(schema: &Schema) -> i32 {
     schema.fields().iter().filter_map(|f| id_of(f)).max().unwrap_or(0).max(FIRST_FIELD_ID - 1)
 }
 
-fn id_of(field: &Field) -> Option<i32> {
+pub(super) fn id_of(field: &Field) -> Option<i32> {
     field.metadata().get(FIELD_ID)?.parse().ok()
 }
 

@@ -1,7 +1,9 @@
 //! Table metadata: files and, for Silver, buckets with their deletion vectors, key index runs and
 //! watermark. This module does no I/O.
 
+pub mod adapt;
 pub mod evolve;
+mod key_type;
 mod outcome;
 mod pin;
 pub mod schemas;
@@ -10,6 +12,7 @@ pub mod statistics;
 pub mod stored_schema;
 pub mod tiers;
 
+pub use key_type::{KeyKind, KeyType};
 pub use outcome::{OutcomeCounts, StreamCounts};
 pub use pin::{IndexPin, IndexPins, IndexVersion};
 pub use silver::{BucketState, DeletionVectorRef, IndexRun, RunKeys, SilverDelta};

@@ -13,7 +13,8 @@ use lakewright_storage::catalog::records::{FileEntry, Table};
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{Owner, Profile, Span};
-use lakewright_storage::silver::{conform, live_rows, Copies};
+use lakewright_storage::silver::{live_rows, Copies};
+use lakewright_storage::table::adapt::adapt;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{schemas, DataFile};
 
@@ -92,7 +93,7 @@ async fn write(
     let omitted = files::deleted(store, entry.file.hidden_vector().as_ref()).await? | &hits.rows;
     let mut batches = live_rows(store, &entry.file, &omitted, None).await?;
     while let Some(batch) = batches.try_next().await? {
-        let mut rows = conform(&batch, &columns)?;
+        let mut rows = adapt(&batch, &columns)?;
         if let Some(copies) = copies {
             rows = copies.replace(&rows).await?;
         }

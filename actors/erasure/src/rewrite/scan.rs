@@ -11,6 +11,7 @@ use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 use lakewright_storage::keyindex::{record_id, Key};
 use lakewright_storage::silver::{conform, Copies};
+use lakewright_storage::table::adapt::rename;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{DataFile, DeletionVectorRef};
 use roaring::RoaringTreemap;
@@ -80,6 +81,7 @@ pub(super) async fn entity_file(
     let (mut first, mut seen) = (0, Addresses::default());
     let mut batches = files::open(&search.services.store, file).await?.stream(None)?;
     while let Some(batch) = batches.try_next().await? {
+        let batch = rename(&batch, &schema)?;
         let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
         let own = project(&batch, |column| target.is_own(column))?;
         let mut hits = blocking(move || Ok(subject.rows(&name, &own)?)).await?;

@@ -1,5 +1,7 @@
 //! Scans the Parquet files of a table snapshot, skipping deleted rows.
 
+mod altered;
+
 use std::collections::{HashMap, HashSet};
 use std::fmt;
 use std::sync::{Arc, OnceLock};
@@ -17,6 +19,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_expr::{conjunction, create_physical_exprs};
+use datafusion::physical_expr_adapter::PhysicalExprAdapterFactory;
 use datafusion::physical_plan::empty::EmptyExec;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -50,6 +53,7 @@ const RARE: f64 = 0.001;
 pub(crate) struct SnapshotTable {
     snapshot: TableSnapshot,
     schema: TableSchema,
+    adapter: Option<Arc<dyn PhysicalExprAdapterFactory>>,
     deletes: Arc<dyn DeletedRows>,
     /// The values of [`FILE_VERSION`], if the table has that column.
     versions: HashMap<FileId, u64>,
@@ -89,11 +93,11 @@ impl SnapshotTable {
             );
             return Err(Error::new(ErrorCode::Internal, message).into());
         }
-        let schema =
-            query_schema(decode_schema(&snapshot.table.name, &snapshot.table.schema_ipc)?.as_ref());
+        let stored = decode_schema(&snapshot.table.name, &snapshot.table.schema_ipc)?;
         Ok(Self {
             snapshot,
-            schema: schema.into(),
+            schema: query_schema(&stored).into(),
+            adapter: altered::adapter(stored),
             deletes,
             versions: HashMap::new(),
             estimate: OnceLock::new(),
@@ -151,7 +155,8 @@ impl SnapshotTable {
         let times = Bounds::of(self.time_column(), filters);
         let is_in_time = |f: &&SilverFile| f.file.rows > 0 && times.meets(f.file.time_range);
         let mut files: Vec<&SilverFile> = self.snapshot.files.iter().filter(is_in_time).collect();
-        if state.config_options().execution.parquet.pruning {
+        // File statistics are stored by column name.
+        if state.config_options().execution.parquet.pruning && self.adapter.is_none() {
             for name in filtered_columns(filters) {
                 let Ok(field) = self.schema.file_schema().field_with_name(name) else { continue };
                 let wanted = Bounds::of(name, filters);
@@ -288,6 +293,7 @@ impl TableProvider for SnapshotTable {
         };
         let config = FileScanConfigBuilder::new(url, Arc::new(source))
             .with_file_groups(groups)
+            .with_expr_adapter(self.adapter.clone())
             .with_statistics(Self::statistics_of(self.schema.table_schema(), &wanted))
             .with_projection_indices(projection.cloned())?
             .with_limit(if filters.is_empty() { limit } else { None })

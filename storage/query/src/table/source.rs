@@ -98,7 +98,8 @@ pub(crate) fn as_lake_scan(
 ) -> Option<(&FileScanConfig, &ParquetSource)> {
     let scan = plan.downcast_ref::<DataSourceExec>()?;
     let (config, source) = scan.downcast_to_file_source::<LakeSource>()?;
-    Some((config, source.parquet.downcast_ref()?))
+    // A copy of the scan would lose its adapter.
+    config.expr_adapter_factory.is_none().then_some((config, source.parquet.downcast_ref()?))
 }
 
 /// Reads the live rows of a tenant's data files.

@@ -21,7 +21,8 @@ use super::splice::splice;
 use crate::error::{Result, StorageError};
 use crate::parquet::{FileWriter, Profile, Span};
 use crate::paths::{Month, SilverPart};
-use crate::silver::read::{prefetch, rows_at};
+use crate::silver::read::{prefetch, select};
+use crate::table::adapt::convert;
 use crate::table::{BucketState, DataFile};
 
 /// Number of re-encoded rows above which change files are written in parallel.
@@ -354,7 +355,7 @@ fn read(
             .map(|f| f.name().as_str())
             .filter(|n| !is_change_metadata(n) && (needs_keys || *n != SOURCE_KEY))
             .collect();
-        rows_at(&store, &file, &wanted, Some(&columns)).await
+        select(&store, &file, Box::new(wanted.into_iter()), Some(&columns), Some(&schema)).await
     })
 }
 
@@ -382,7 +383,7 @@ async fn copy(
                 (None, Some(column)) if column.data_type() == field.data_type() => {
                     Arc::clone(column)
                 }
-                (None, Some(column)) => arrow::compute::cast(column, field.data_type())?,
+                (None, Some(column)) => convert(column, field.data_type())?,
                 // The file predates the column.
                 (None, None) => new_null_array(field.data_type(), n),
             });

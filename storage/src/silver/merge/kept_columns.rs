@@ -13,7 +13,7 @@ use super::key_state::Place;
 use super::session::{key, MergeBatch, MergeSession, COLUMN_NAME_SEPARATOR};
 use crate::error::{Result, StorageError};
 use crate::keyindex::Key;
-use crate::silver::read::rows_at;
+use crate::silver::read::select;
 
 /// Rows written by the current commit. Later rows may need their values, and new files are
 /// unreadable until the merge finishes.
@@ -113,11 +113,16 @@ impl MergeSession {
             })?;
             places.sort_unstable();
             let wanted: RoaringTreemap = places.iter().map(|(old, _)| u64::from(*old)).collect();
-            let batches: Vec<RecordBatch> =
-                rows_at(&self.context.store, file, &wanted, Some(columns))
-                    .await?
-                    .try_collect()
-                    .await?;
+            let batches: Vec<RecordBatch> = select(
+                &self.context.store,
+                file,
+                Box::new(wanted.clone().into_iter()),
+                Some(columns),
+                Some(&self.context.schema),
+            )
+            .await?
+            .try_collect()
+            .await?;
             let Some(first) = batches.first() else { continue };
             let read = concat_batches(&first.schema(), &batches)?;
             for (old, row) in places {

@@ -12,10 +12,12 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{RecordBatch, StringArray};
 use futures::TryStreamExt as _;
-use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
+use lakewright_proto::{
+    CommitSeq, Error, ErrorCode, FileId, RecordAddress, RecordOperation, ShardId,
+};
 use roaring::RoaringTreemap;
 
-use super::verify::conform;
+use crate::catalog::records::RecordSet;
 use crate::error::{Result, StorageError};
 use crate::keyindex::{
     add_run, record_id, Entry, Key, KeyIndex, LayerWriter, Merged, Ordinals, State,
@@ -24,6 +26,7 @@ use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::open_files::{span, Files, Rows};
 use crate::silver::merge::session::{column, key, MergeBatch};
 use crate::silver::read::{rows_at, rows_between};
+use crate::table::adapt::{adapt, source_of};
 use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
 
 const COLUMNS: [&str; 6] =
@@ -41,6 +44,8 @@ pub struct Carry<'a> {
     pub live: &'a BucketState,
     /// The extent of Bronze.
     pub retained: &'a Retained,
+    /// The records whose rows and tombstones are left out.
+    pub withdrawn: &'a RecordSet,
     /// Whether the rebuild is a verification, in which records keep their order.
     pub verifies: bool,
 }
@@ -61,6 +66,7 @@ impl Carry<'_> {
     pub(super) async fn seed(&self, c: &SilverContext, state: &mut BucketState) -> Result<()> {
         let is_carried = |e: &Entry| {
             e.state == State::Tombstone
+                && !self.withdrawn.contains(e.address)
                 && (self.verifies || e.is_expired() || has_expired(self.retained, e.address))
         };
         state.index = filter_index(c, &self.live.index, &is_carried).await?;
@@ -93,7 +99,7 @@ impl Carry<'_> {
     /// Returns the rows to copy, by number, and the placeholders of the others.
     fn classify(&self, rows: Vec<Row>) -> (Vec<(u64, Entry)>, Vec<Entry>) {
         let (mut copied, mut placeholders) = (Vec::new(), Vec::new());
-        for row in rows {
+        for row in rows.into_iter().filter(|row| !self.withdrawn.contains(row.record.2)) {
             if has_expired(self.retained, row.record.2) {
                 copied.push((row.number, row.entry));
             } else if row.record.1 > self.live.watermark {
@@ -129,7 +135,8 @@ impl Carry<'_> {
         let (mut files, mut rows) = (Files::compacted(), rows.iter_mut());
         let mut batches = rows_at(&c.store, file, &wanted, None).await?;
         while let Some(stored) = batches.try_next().await? {
-            let (mut batch, count) = (conform(&stored, &c.schema)?, stored.num_rows());
+            let (mut batch, count) = (adapt(&stored, &c.schema)?, stored.num_rows());
+            require_all_values(&stored, &batch)?;
             if let Some(lookups) = &c.lookups {
                 batch = lookups.fill_record_columns(stored.schema_ref(), batch)?;
             }
@@ -149,6 +156,23 @@ impl Carry<'_> {
         }
         files.finish(c, span).await
     }
+}
+
+/// Fails if a type change loses values whose records Bronze no longer has.
+fn require_all_values(stored: &RecordBatch, converted: &RecordBatch) -> Result<()> {
+    let schema = converted.schema_ref();
+    for (field, values) in schema.fields().iter().zip(converted.columns()) {
+        let source = source_of(stored.schema_ref(), schema, field);
+        if source.is_some_and(|at| stored.column(at).null_count() < values.null_count()) {
+            let message = format!(
+                "column {} has values that do not fit its new type, in rows whose source records \
+                 have expired",
+                field.name()
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, message).into());
+        }
+    }
+    Ok(())
 }
 
 /// The live table's key index and watermark, which show how each key's records were decided.

@@ -4,6 +4,7 @@ use lakewright_proto::FileId;
 
 use super::compare::{Pairs, Side};
 use super::digest::Digests;
+use crate::catalog::records::Effect;
 use crate::error::Result;
 use crate::keyindex::State;
 use crate::silver::merge::changes::{write_changes, Cause, ChangedRows};
@@ -19,6 +20,14 @@ pub struct Differences {
     pub updated: u64,
     /// Rows only in the old table.
     pub deleted: u64,
+}
+
+impl Differences {
+    /// Adds the unchanged rows of a new table that has `rows` rows.
+    pub fn effect(self, rows: u64) -> Effect {
+        let Self { inserted, updated, deleted } = self;
+        Effect { inserted, updated, deleted, unchanged: rows.saturating_sub(inserted + updated) }
+    }
 }
 
 /// The location of a live row.

@@ -19,7 +19,7 @@ use crate::keyindex::{
 };
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::session::column;
-use crate::silver::read::live_rows;
+use crate::silver::read::{except, select};
 use crate::table::{BucketState, DataFile, IndexRun};
 
 /// Rows sorted in memory at a time, 48 bytes each.
@@ -67,7 +67,14 @@ impl Digests {
         for (number, file) in (0u32..).zip(&state.files) {
             let deleted = deleted(context, state, file).await?;
             let mut places = (0..file.rows).filter(|r| !deleted.contains(*r));
-            let mut batches = live_rows(&context.store, file, &deleted, Some(&names)).await?;
+            let mut batches = select(
+                &context.store,
+                file,
+                except(0..file.rows, deleted.clone()),
+                Some(&names),
+                Some(&context.schema),
+            )
+            .await?;
             while let Some(batch) = batches.try_next().await? {
                 let batch = conform(&batch, &hasher.read)?;
                 add(context, &hasher, &batch, number, &mut places, &mut piece)

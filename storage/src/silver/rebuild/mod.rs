@@ -67,6 +67,20 @@ impl Rebuild {
         }
     }
 
+    /// Continues from a live bucket. The context's store must be an overlay, which deletes nothing.
+    pub fn resume(context: SilverContext, state: BucketState) -> Self {
+        let borrowed = state.files.iter().map(|file| file.id).collect();
+        Self { state, borrowed, ..Self::new(context) }
+    }
+
+    /// Returns the bucket so far, and the outcomes since the last call.
+    pub async fn checkpoint(&mut self) -> Result<(&BucketState, OutcomeCounts)> {
+        self.end_session().await?;
+        let mut total = OutcomeCounts::default();
+        self.outcomes.drain(..).for_each(|(_, counts)| total.add(&counts));
+        Ok((&self.state, total))
+    }
+
     /// Starts a rebuild that also writes change rows, for tables whose history is read.
     pub fn with_changes(context: SilverContext) -> Self {
         Self { changes: Some(Vec::new()), ..Self::new(context) }

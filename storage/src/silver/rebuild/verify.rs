@@ -120,7 +120,7 @@ pub fn conform(batch: &RecordBatch, schema: &SchemaRef) -> Result<RecordBatch> {
     for field in schema.fields() {
         columns.push(match batch.column_by_name(field.name()) {
             Some(c) if c.data_type() == field.data_type() => Arc::clone(c),
-            Some(c) => arrow::compute::cast(c, field.data_type())?,
+            Some(c) => crate::table::adapt::convert(c, field.data_type())?,
             None => new_null_array(field.data_type(), batch.num_rows()),
         });
     }

@@ -1,0 +1,147 @@
+//! Reads files that were written before a revision renamed, retyped or dropped columns. A revision
+//! rewrites the current rows, but not the change files.
+
+use std::sync::Arc;
+
+use arrow::compute::kernels::cmp::distinct;
+use arrow::compute::{can_cast_types, cast, nullif};
+use arrow_array::{new_null_array, Array as _, ArrayRef, RecordBatch};
+use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
+
+use super::evolve::{id_of, widens};
+use super::schemas::FIRST_FIELD_ID;
+use crate::error::Result;
+
+/// The schema metadata key that marks a change table whose files may need adapting.
+pub const ALTERED: &str = "lakewright:altered";
+
+fn user_id(field: &Field) -> Option<i32> {
+    id_of(field).filter(|id| *id >= FIRST_FIELD_ID)
+}
+
+/// Returns the column of `stored` that holds a field of `table`: the one with its ID, or else the
+/// one with its name, unless that has since been renamed.
+pub fn source_of(stored: &Schema, table: &Schema, field: &Field) -> Option<usize> {
+    let with_id =
+        |schema: &Schema, id: i32| schema.fields().iter().position(|f| user_id(f) == Some(id));
+    let named = stored.fields().find(field.name());
+    if let Some((at, _)) = named.filter(|(_, f)| user_id(f) == user_id(field)) {
+        return Some(at);
+    }
+    let is_free = |f: &Field| user_id(f).and_then(|id| with_id(table, id)).is_none();
+    let by_name = || named.filter(|(_, f)| is_free(f)).map(|(at, _)| at);
+    user_id(field).and_then(|id| with_id(stored, id)).or_else(by_name)
+}
+
+/// Returns `stored` with the current names of its columns.
+pub fn align(stored: &Schema, table: &Schema) -> Schema {
+    let mut fields = stored.fields().to_vec();
+    let sources: Vec<_> = table.fields().iter().map(|f| source_of(stored, table, f)).collect();
+    for (at, field) in fields.iter_mut().enumerate() {
+        let name = match sources.iter().position(|source| *source == Some(at)) {
+            Some(own) => table.field(own).name().clone(),
+            None if table.fields().find(field.name()).is_some() => {
+                format!("{} (dropped)", field.name())
+            }
+            None => continue,
+        };
+        if name != *field.name() {
+            *field = Arc::new(field.as_ref().clone().with_name(name));
+        }
+    }
+    Schema::new_with_metadata(fields, stored.metadata().clone())
+}
+
+/// Gives a stored batch the current names of its columns.
+pub fn rename(batch: &RecordBatch, table: &Schema) -> Result<RecordBatch> {
+    Ok(RecordBatch::try_new(Arc::new(align(batch.schema_ref(), table)), batch.columns().to_vec())?)
+}
+
+/// Converts a stored batch to the table's columns.
+pub fn adapt(batch: &RecordBatch, table: &SchemaRef) -> Result<RecordBatch> {
+    let mut columns = Vec::with_capacity(table.fields().len());
+    for field in table.fields() {
+        columns.push(match source_of(batch.schema_ref(), table, field) {
+            Some(at) => convert(batch.column(at), field.data_type())?,
+            None => new_null_array(field.data_type(), batch.num_rows()),
+        });
+    }
+    Ok(RecordBatch::try_new(Arc::clone(table), columns)?)
+}
+
+/// Returns whether a type holds every value of another.
+pub fn is_lossless(from: &DataType, to: &DataType) -> bool {
+    use DataType::{Binary, BinaryView, LargeUtf8, List, Utf8, Utf8View};
+    let is_bytes = |of: &DataType| matches!(of, Utf8 | Utf8View | LargeUtf8 | Binary | BinaryView);
+    from == to
+        || widens(from, to)
+        || is_bytes(from) && is_bytes(to)
+        || matches!((from, to), (List(_), List(_)))
+}
+
+/// Returns whether `new` can read every column of `old` by name.
+pub fn preserves(old: &Schema, new: &Schema) -> bool {
+    old.fields().iter().all(|was| {
+        new.field_with_name(was.name())
+            .is_ok_and(|is| id_of(is) == id_of(was) && is_lossless(was.data_type(), is.data_type()))
+    })
+}
+
+/// Casts a column. A value that the type cannot hold exactly becomes null.
+pub fn convert(column: &ArrayRef, to: &DataType) -> Result<ArrayRef, ArrowError> {
+    let from = column.data_type();
+    if is_lossless(from, to) {
+        return cast(column, to);
+    }
+    let is_text = matches!(from, DataType::Utf8 | DataType::Utf8View);
+    let is_related = is_text || from.is_temporal() == to.is_temporal();
+    if !is_related
+        || from.is_nested()
+        || to.is_nested()
+        || !can_cast_types(from, to)
+        || !can_cast_types(to, from)
+    {
+        return Ok(new_null_array(to, column.len()));
+    }
+    let converted = cast(column, to)?;
+    let (before, after) = match (is_text, to) {
+        // Parsing a decimal rounds its excess digits.
+        (true, DataType::Decimal128(..)) => {
+            (cast(column, &DataType::Float64)?, cast(&cast(&converted, from)?, &DataType::Float64)?)
+        }
+        (true, _) => return Ok(converted),
+        (false, _) => (Arc::clone(column), cast(&converted, from)?),
+    };
+    nullif(&converted, &distinct(&before, &after)?)
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use arrow_array::{Float64Array, Int64Array, StringArray};
+
+    use super::*;
+    use crate::table::schemas::column;
+
+    #[test]
+    fn columns_follow_their_ids_and_inexact_values_become_null() {
+        let stored = vec![
+            column(1_000, "a", DataType::Utf8, true),
+            column(1_001, "b", DataType::Float64, true),
+        ];
+        let values: Vec<ArrayRef> = vec![
+            Arc::new(StringArray::from(vec!["7", "TBD"])),
+            Arc::new(Float64Array::from(vec![2.5, 3.0])),
+        ];
+        let batch = RecordBatch::try_new(Arc::new(Schema::new(stored)), values).unwrap();
+        let table = [(1_000, "c"), (1_002, "a"), (1_003, "b")]
+            .map(|(id, name)| column(id, name, DataType::Int64, true));
+        let found = adapt(&batch, &Arc::new(Schema::new(table.to_vec()))).unwrap();
+        let expected = [[Some(7), None], [None, None], [None, Some(3)]];
+        assert_eq!(
+            found.columns(),
+            expected.map(|c| Arc::new(Int64Array::from(c.to_vec())) as ArrayRef)
+        );
+    }
+}
