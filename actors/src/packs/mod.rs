@@ -1,4 +1,6 @@
 //! Pack inference, and planning of the tables that a pack defines.
 
+pub mod alter;
 pub mod infer;
+pub mod naming;
 pub mod tables;

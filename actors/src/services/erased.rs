@@ -4,8 +4,10 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::keyspace::{ErasedKeys, PackPins, Secrets, SubjectErasures};
-use lakewright_storage::catalog::records::{SubjectErasure, SubjectTerm};
+use lakewright_storage::catalog::keyspace::{
+    ErasedKeys, PackPins, Renamings, Secrets, SubjectErasures,
+};
+use lakewright_storage::catalog::records::{Renaming, SubjectErasure, SubjectTerm};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::Pack;
 
@@ -42,6 +44,12 @@ impl ErasureKey {
     }
 }
 
+/// Returns the names that have changed since a tenant's first erasure, oldest first.
+pub fn renamings(services: &Services, tenant: TenantId) -> Result<Vec<Renaming>, Error> {
+    let found = services.catalog.view().scan::<Renamings>(&tenant)?;
+    Ok(found.into_iter().map(|(_, renaming)| renaming).collect())
+}
+
 /// Returns the tenant's erased people, or `None` if it has never erased anyone.
 pub fn people(services: &Services, tenant: TenantId) -> Result<Option<Arc<Subject>>, Error> {
     let generation = services.catalog.view().erasure_generation(&tenant)?;
@@ -54,17 +62,20 @@ pub fn people(services: &Services, tenant: TenantId) -> Result<Option<Arc<Subjec
     if let Some((_, known)) = services.packs.erased.get(&tenant).filter(|(of, _)| *of == version) {
         return Ok(Some(known));
     }
+    let renamings = renamings(services, tenant)?;
     let (mut terms, mut keys, mut active) = (Vec::new(), Vec::new(), HashSet::new());
     services.catalog.each::<SubjectErasures>(&tenant, |_, request| {
         if !request.is_lifted {
             active.insert(request.number);
-            terms.extend(request.terms);
+            terms.extend(request.terms_after(&renamings));
         }
     })?;
     services.catalog.each::<ErasedKeys>(&tenant, |(_, number, key), ()| {
         keys.extend(active.contains(&number).then_some(key));
     })?;
-    let subject = Arc::new(Subject::new(services, tenant, &terms)?.with_keys(keys));
+    let subject = Arc::new(
+        Subject::new(services, tenant, &terms)?.with_keys(keys).with_renamings(&renamings),
+    );
     services.packs.erased.force_put(tenant, (version, Arc::clone(&subject)), subject.bytes());
     Ok(Some(subject))
 }

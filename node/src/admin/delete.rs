@@ -57,7 +57,13 @@ impl AdminService {
             What::User(name) => self.plan_user_deletion(&caller, &name),
             What::Runs(runs) => self.plan_run_deletion(&caller, &runs),
             What::Pack(name) => self.plan_pack_deletion(&caller, &name).await,
-            What::Table(name) => self.plan_table_deletion(&caller, &name),
+            What::Table(name) => {
+                let table = self.table(caller.tenant.id, &name)?;
+                if self.defining_pack(&table)?.is_some() {
+                    return Box::pin(self.drop_table(&caller, &by, &table, r.plan)).await;
+                }
+                self.plan_table_deletion(&caller, &table)
+            }
             What::WholeTenant(_) => self.plan_tenant_deletion(&caller.tenant),
         }?;
         // The last step uses the request's ID, so its completion implies that all steps completed.

@@ -14,6 +14,7 @@ use iceberg::spec::{DataContentType, DataFile as Entry, DataFileFormat, Schema};
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::FileReader;
+use lakewright_storage::table::adapt::{adapt, ALTERED};
 use lakewright_storage::table::DataFile;
 use tokio::sync::{Mutex, OnceCell};
 
@@ -71,7 +72,10 @@ impl Writer<'_> {
         let schema = Arc::new(schema_to_arrow_schema(&self.schema).map_err(invalid)?);
         let mut output = Output::start(self.store, &key, &schema, properties())?;
         let mut batches = reader.stream(None)?;
-        while let Some(batch) = batches.try_next().await? {
+        while let Some(mut batch) = batches.try_next().await? {
+            if self.stored_schema.metadata().contains_key(ALTERED) {
+                batch = adapt(&batch, &self.stored_schema)?;
+            }
             let columns: Vec<ArrayRef> =
                 schema.fields().iter().map(|f| self.convert(&batch, f)).collect::<Result<_>>()?;
             let converted = RecordBatch::try_new(Arc::clone(&schema), columns)?;

@@ -114,7 +114,11 @@ pub(crate) fn evolves(old: &Schema, new: &Schema) -> bool {
 /// Returns whether Iceberg readers get the right values from a file with these columns.
 pub(crate) fn is_readable(file: &ArrowSchema, schema: &Schema) -> bool {
     let mut columns = schema.as_struct().fields().iter();
-    columns.all(|column| file.field_with_name(&column.name).ok().is_none_or(|f| fits(f, column)))
+    columns.all(|column| {
+        // A column that has been renamed since is read by its ID.
+        let is_source = |f: &Field| *f.name() == column.name || id_of(f) == Some(column.id);
+        file.fields().iter().all(|f| !is_source(f) || fits(f, column))
+    })
 }
 
 fn fits(stored: &Field, column: &NestedField) -> bool {

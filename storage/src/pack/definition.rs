@@ -3,13 +3,13 @@
 use serde_json::Value;
 
 /// Returns a column's definition in `entities.yaml` as JSON.
-pub fn definition(entities_yaml: &[u8], table: &str, column: &str) -> Option<String> {
+pub fn definition(entities_yaml: &[u8], entity: &str, column: &str) -> Option<String> {
     let whole: Value = serde_yaml_ng::from_slice(entities_yaml).ok()?;
     let entity = whole
         .get("entities")?
         .as_array()?
         .iter()
-        .find(|e| e.get("table").and_then(Value::as_str) == Some(table))?;
+        .find(|e| e.get("name").and_then(Value::as_str) == Some(entity))?;
     let field = entity
         .get("fields")?
         .as_array()?

@@ -229,7 +229,7 @@ impl Validator<'_> {
 }
 
 /// Parses a pack type name.
-pub(super) fn field_type(text: &str) -> Option<FieldType> {
+pub fn field_type(text: &str) -> Option<FieldType> {
     Some(match text {
         "string" | "enum" | "uuid" => FieldType::Text,
         "jsonb" => FieldType::Json,
@@ -248,4 +248,21 @@ pub(super) fn field_type(text: &str) -> Option<FieldType> {
             FieldType::Decimal { precision, scale }
         }
     })
+}
+
+/// Formats a type as packs spell it.
+impl std::fmt::Display for FieldType {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::Decimal { precision, scale } => return write!(f, "decimal({precision},{scale})"),
+            Self::Text => "string",
+            Self::Json => "jsonb",
+            Self::Int => "int64",
+            Self::Bool => "bool",
+            Self::Date => "date",
+            Self::Timestamp => "timestamp",
+            Self::Float => "float64",
+            Self::TextList => "list<string>",
+        })
+    }
 }

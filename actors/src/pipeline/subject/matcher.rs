@@ -6,7 +6,7 @@ use arrow::compute::cast;
 use arrow_array::cast::AsArray;
 use arrow_array::RecordBatch;
 use arrow_schema::{ArrowError, DataType};
-use lakewright_storage::catalog::records::{SubjectTerm, TermScope, TermShape};
+use lakewright_storage::catalog::records::{Renaming, SubjectTerm, TermScope, TermShape};
 use lakewright_storage::pack::{Pack, OF_RECORD};
 
 use super::key::ErasureKey;
@@ -26,6 +26,8 @@ pub struct Subject {
     terms: HashMap<[u8; 32], Vec<SubjectTerm>>,
     scopes: BTreeSet<TermScope>,
     keys: HashSet<[u8; 32]>,
+    /// The earlier names of renamed tables, with which keys may have been hashed.
+    former_names: HashMap<String, BTreeSet<String>>,
     /// The `personal` columns of the tables that have any.
     personal: HashMap<String, Vec<String>>,
 }
@@ -43,6 +45,7 @@ impl Subject {
             terms: HashMap::new(),
             scopes: terms.iter().map(|term| term.scope.clone()).collect(),
             keys: HashSet::new(),
+            former_names: HashMap::new(),
             personal: HashMap::new(),
         };
         for term in terms {
@@ -62,6 +65,17 @@ impl Subject {
     #[must_use]
     pub fn with_keys(mut self, keys: impl IntoIterator<Item = [u8; 32]>) -> Self {
         self.keys.extend(keys);
+        self
+    }
+
+    /// Also matches the keys that were hashed before their tables were renamed.
+    #[must_use]
+    pub fn with_renamings(mut self, renamings: &[Renaming]) -> Self {
+        for renaming in renamings.iter().filter(|renaming| renaming.column.is_none()) {
+            let mut names = self.former_names.remove(&renaming.table).unwrap_or_default();
+            names.insert(renaming.table.clone());
+            self.former_names.insert(renaming.to.clone(), names);
+        }
         self
     }
 
@@ -124,7 +138,8 @@ impl Subject {
     }
 
     pub(super) fn has_key(&self, table: &str, scope: &str, key: &str) -> bool {
-        self.keys.contains(&self.key.row(table, scope, key))
+        let former = self.former_names.get(table).into_iter().flatten().map(String::as_str);
+        former.chain([table]).any(|table| self.keys.contains(&self.key.row(table, scope, key)))
     }
 
     /// Returns whether any term can match in a column.

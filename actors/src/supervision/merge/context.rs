@@ -44,7 +44,7 @@ pub fn silver_context(
         tenant: table.tenant_id,
         entity: table.subject.clone(),
         table: table.id,
-        name: table.name.clone(),
+        name: table.directory().to_owned(),
         changes: changes.id,
         bucket,
         epoch,

@@ -5,6 +5,7 @@ use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::views::Views;
 use lakewright_search::index_of;
 use lakewright_storage::catalog::command::Deletion;
+use lakewright_storage::catalog::records::Table;
 
 use crate::admin::access::Caller;
 use crate::admin::delete::DeletionPlan;
@@ -14,9 +15,8 @@ impl AdminService {
     pub(crate) fn plan_table_deletion(
         &self,
         caller: &Caller,
-        name: &str,
+        table: &Table,
     ) -> Result<DeletionPlan, Error> {
-        let table = self.table(caller.tenant.id, name)?;
         let shown = format!("{}.{}", table.layer, table.name);
         let views = self.views(caller.tenant.id)?;
         if table.layer == Layer::Gold && views.all.contains_key(&table.name) {
@@ -54,7 +54,7 @@ impl AdminService {
              defines the table recreates it.",
             table.rows
         )];
-        if self.services().catalog.view().retained_offsets(&table)?.is_some() {
+        if self.services().catalog.view().retained_offsets(table)?.is_some() {
             notes.push("Rows whose source records have expired cannot be recreated.".to_owned());
         }
         let response = pb::DeleteResponse {

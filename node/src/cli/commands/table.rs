@@ -3,12 +3,12 @@
 use clap::{Subcommand, ValueEnum};
 use lakewright_api::admin::delete_request::What as DeleteTarget;
 use lakewright_api::admin::{
-    self as api, CompactTableRequest, DescribeTableRequest, ListTablesRequest, VerifyTableRequest,
+    self as api, CompactTableRequest, DescribeTableRequest, ListTablesRequest,
 };
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::Error;
 use serde_json::json;
 
-use super::{rebuild, verify};
+use super::{rebuild, table_alter, verify};
 use crate::cli::client::args::LimitArgs;
 use crate::cli::client::pages;
 use crate::cli::client::suggestions::{explain_with_suggestions, What};
@@ -31,13 +31,17 @@ pub(crate) enum Cmd {
         /// Qualified table name, such as silver.opportunity.
         table: String,
     },
-    /// Check that a table's files, key index and catalog entries are consistent.
+    /// Check that a table's files, key index and catalog entries are consistent, and that its
+    /// keys are unique.
     Verify {
         /// Qualified table name, such as silver.opportunity.
         table: String,
         /// Build a temporary copy of the table from Bronze and compare every row.
         #[arg(long)]
         from_bronze: bool,
+        /// First merge rows that have equal keys, keeping the newest. `undo` reverts this.
+        #[arg(long, conflicts_with = "from_bronze")]
+        repair: bool,
     },
     /// Compact a table now.
     Compact {
@@ -52,7 +56,8 @@ pub(crate) enum Cmd {
         #[arg(long)]
         status: bool,
     },
-    /// Delete a Silver table or mart that no pinned pack defines.
+    /// Delete a Silver table, or a mart that no pinned pack defines.
+    #[command(visible_alias = "drop")]
     Delete {
         /// Qualified table name, such as silver.opportunity.
         table: String,
@@ -60,6 +65,8 @@ pub(crate) enum Cmd {
         #[arg(long)]
         yes: bool,
     },
+    #[command(flatten)]
+    Alter(table_alter::Cmd),
     /// Rebuild a Silver table from Bronze with the pinned pack version.
     Rebuild {
         /// Qualified table name, such as silver.opportunity.
@@ -121,6 +128,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 }
             };
         }
+        Cmd::Alter(cmd) => return table_alter::run(ctx, &admin, cmd).await,
         Cmd::Delete { table, yes } => {
             return super::delete::run(ctx, DeleteTarget::Table(table), yes).await
         }
@@ -148,40 +156,18 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 Err(status) => (table, status),
             }
         }
-        Cmd::Verify { table, from_bronze: true } => {
+        Cmd::Verify { table, from_bronze: true, .. } => {
             match verify::from_bronze(ctx, &mut admin, &tenant, &table).await {
                 Ok(done) => return done,
                 Err(status) => (table, status),
             }
         }
-        Cmd::Verify { table, .. } => match admin
-            .verify_table(VerifyTableRequest { tenant: tenant.clone(), table: table.clone() })
-            .await
-        {
-            Ok(done) => {
-                let v = done.into_inner();
-                let shown = json!({ "table": table, "files": v.files_checked, "rows": v.rows_checked, "keys": v.keys_checked, "faults": v.faults });
-                ctx.out.summary(
-                    &format!(
-                        "{table}: {} files, {} rows, {} keys checked",
-                        v.files_checked, v.rows_checked, v.keys_checked
-                    ),
-                    &shown,
-                )?;
-                if v.faults.is_empty() {
-                    return Ok(());
-                }
-                return Err(Error::new(
-                    ErrorCode::DataLoss,
-                    format!(
-                        "{table} has {} inconsistencies:\n  {}",
-                        v.faults.len(),
-                        v.faults.join("\n  ")
-                    ),
-                ));
+        Cmd::Verify { table, repair, .. } => {
+            match verify::run(ctx, &mut admin, &tenant, &table, repair).await {
+                Ok(done) => return done,
+                Err(status) => (table, status),
             }
-            Err(status) => (table, status),
-        },
+        }
         Cmd::Rebuild { table, no_wait } => {
             match rebuild::run(ctx, &mut admin, &tenant, &table, no_wait).await {
                 Ok(done) => return done,

@@ -156,11 +156,13 @@ fn summary(
 /// only validates the result.
 fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) -> Result<Vec<u8>> {
     let Publishable { name, table, .. } = request.target;
+    // Readers reject a table whose UUID changes, so it must survive a rename.
+    let identity = if name.name == table.name { table.directory() } else { name.name.as_str() };
     let logged =
         |s: &Snapshot| json!({ "snapshot-id": s.snapshot_id, "timestamp-ms": s.timestamp_ms });
     let metadata = json!({
         "format-version": 2,
-        "table-uuid": Uuid::new_v5(&table.id.0, name.name.as_bytes()),
+        "table-uuid": Uuid::new_v5(&table.id.0, identity.as_bytes()),
         "location": request.store.location(&table.root),
         "last-sequence-number": request.read.version,
         "last-updated-ms": request.now / 1_000,

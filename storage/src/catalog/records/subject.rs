@@ -1,6 +1,6 @@
 //! Requests to erase a person. They identify the person only by HMACs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_proto::{ConnectorId, TenantId};
 use serde::{Deserialize, Serialize};
@@ -119,6 +119,40 @@ impl SubjectErasure {
     /// Returns where `Secrets` holds a tenant's erasure key, so that key rotation includes it.
     pub fn secret_key(tenant: TenantId) -> (TenantId, ConnectorId, String) {
         (tenant, ConnectorId(uuid::Uuid::nil()), "erasure".to_owned())
+    }
+}
+
+/// A table or column that was renamed after erasures had recorded its name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Renaming {
+    /// The number of the last request before the change.
+    pub last_request: u32,
+    /// The table's name before the change.
+    pub table: String,
+    /// The renamed column, or `None` if the table was renamed.
+    pub column: Option<String>,
+    /// The new name.
+    pub to: String,
+}
+
+impl SubjectErasure {
+    /// Returns the terms under their original and all later names. `renamings` is in time order.
+    pub fn terms_after(&self, renamings: &[Renaming]) -> Vec<SubjectTerm> {
+        let mut terms: BTreeSet<SubjectTerm> = self.terms.iter().cloned().collect();
+        for renaming in renamings.iter().filter(|r| self.number <= r.last_request) {
+            for term in terms.clone() {
+                let TermScope::Column { table, column } = &term.scope else { continue };
+                let (table, column) = match &renaming.column {
+                    _ if table.as_ref().is_some_and(|table| *table != renaming.table) => continue,
+                    None if table.is_some() => (renaming.to.clone(), column.clone()),
+                    Some(old) if old == column => (renaming.table.clone(), renaming.to.clone()),
+                    _ => continue,
+                };
+                let scope = TermScope::Column { table: Some(table), column };
+                terms.insert(SubjectTerm { scope, ..term });
+            }
+        }
+        terms.into_iter().collect()
     }
 }
 

@@ -308,7 +308,7 @@ impl AdminService {
             .find(|f| f.path == "entities.yaml")
             .map(|f| f.content.as_slice())
             .unwrap_or_default();
-        Ok(definition(text, &table.name, column).unwrap_or_default())
+        Ok(definition(text, &table.subject, column).unwrap_or_default())
     }
 }
 

@@ -1,0 +1,201 @@
+//! Drops, renames and retypes a column in a pack's YAML.
+
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::pack::edit::Value;
+use lakewright_storage::pack::{
+    Entity, FieldDef, FieldSource, FieldType, OnError, Path, OF_RECORD,
+};
+
+use super::references::Rename;
+use super::{
+    entities_text, invalid, items, keep_inferred, remove_items, rewrite, with_entities_text, File,
+    Files, NewType, ENTITIES,
+};
+use crate::packs::infer::follow::marker::is_inferred;
+use crate::pipeline::scan::names::fold_name;
+
+/// Marks a type that `load --replace` does not infer again.
+const DECLARED_TYPE: &str = "# The type is declared.";
+
+/// A column of a pack's entity.
+#[derive(Clone, Copy)]
+pub struct Column<'a> {
+    files: &'a [File],
+    entity: &'a Entity,
+    /// Its definition.
+    pub def: &'a FieldDef,
+}
+
+fn path_of(def: &FieldDef) -> Option<&Path> {
+    let FieldSource::Path(path, _) = &def.source else { return None };
+    Some(path)
+}
+
+impl<'a> Column<'a> {
+    /// Finds a column of an entity that `files` define.
+    pub fn find(files: &'a [File], entity: &'a Entity, name: &str) -> Result<Self, Error> {
+        let all = || entity.fields().iter().filter(|def| !def.name.starts_with(OF_RECORD));
+        let def = all().find(|def| def.name == name).ok_or_else(|| {
+            let names: Vec<&str> = all().map(|def| def.name.as_str()).collect();
+            let (table, names) = (entity.table(), names.join(", "));
+            let message = format!("table {table} has no column {name:?}; its columns are {names}");
+            Error::new(ErrorCode::NotFound, message)
+        })?;
+        Ok(Self { files, entity, def })
+    }
+
+    /// Returns the source field that the column reads, if any.
+    pub fn path(&self) -> Option<&'a Path> {
+        path_of(self.entity.of_record(&self.def.name).unwrap_or(self.def))
+    }
+
+    /// Returns whether the entity's version or partition is parsed with this column's format.
+    pub fn lends_format(&self) -> bool {
+        let e = self.entity;
+        let times = [e.version().map(|(path, _)| path), e.older(), e.then(), e.partition()];
+        matches!(&self.def.source, FieldSource::Path(path, transform)
+            if transform.format.is_some() && times.contains(&Some(path)))
+    }
+
+    fn edit_entity(&self, files: Files, change: impl FnOnce(&mut Value)) -> Result<Files, Error> {
+        rewrite(files, ENTITIES, |document| {
+            if let Some(entity) =
+                items(document, "entities").find(|e| e["table"] == self.entity.table())
+            {
+                change(entity);
+            }
+        })
+    }
+
+    fn field<'v>(&self, entity: &'v mut Value) -> Option<&'v mut Value> {
+        items(entity, "fields").find(|field| field["name"] == self.def.name)
+    }
+
+    fn finish(&self, edited: Files) -> Files {
+        keep_inferred(self.files, self.entity.table(), edited, self.entity.table())
+    }
+
+    /// Lists the source field under `known`, which inference leaves alone.
+    fn mark_known(&self, entity: &mut Value) {
+        let mut known = entity["known"].as_sequence().cloned().unwrap_or_default();
+        let paths = self.path().into_iter().flat_map(Path::alternatives);
+        let added = paths.filter(|path| self.entity.known().iter().all(|other| other.0 != path.0));
+        known.extend(added.map(|path| Value::from(path.primary_text())));
+        if !known.is_empty() {
+            entity["known"] = Value::Sequence(known);
+        }
+    }
+
+    /// Returns the pack without the column.
+    pub fn dropped(&self) -> Result<Files, Error> {
+        let edited = self.edit_entity(self.files.to_vec(), |entity| {
+            remove_items(entity, "fields", |field| field["name"] == self.def.name);
+            self.mark_known(entity);
+        })?;
+        Ok(self.finish(edited))
+    }
+
+    /// Returns the pack in which the column and the references to it have another name.
+    pub fn renamed(&self, to: &str) -> Result<Files, Error> {
+        let rename = Rename { table: self.entity.table(), column: Some(&self.def.name), to };
+        let edited = self.edit_entity(rename.apply(self.files.to_vec())?.0, |entity| {
+            if let Some(field) = self.field(entity) {
+                field["name"] = to.into();
+            }
+        })?;
+        Ok(self.finish(edited))
+    }
+
+    /// Returns the pack in which the column also reads the top-level field `name`, unless that field
+    /// has another use or the column cannot have a fallback.
+    pub fn with_fallback(&self, name: &str) -> Result<Option<Files>, Error> {
+        let used = self.entity.fields().iter().filter_map(path_of).chain(self.entity.known());
+        let mut used = used.flat_map(Path::alternatives).filter_map(|p| p.field_names().next());
+        let is_free = used.all(|other| fold_name(other) != fold_name(name));
+        let fits = |path: &&Path| is_free && path.0.len() == 1 && self.def.kind != FieldType::Json;
+        let Some(path) = self.path().filter(fits) else { return Ok(None) };
+        let edited =
+            self.edit_entity(self.files.to_vec(), |entity| add_fallback(entity, path, name))?;
+        Ok(Some(self.finish(edited)))
+    }
+
+    /// Returns the pack in which the column has another type. With `nulls`, a value that does not
+    /// fit never rejects its record.
+    pub fn retyped(&self, new: &NewType, nulls: bool) -> Result<Files, Error> {
+        let (table, name) = (self.entity.table(), &self.def.name);
+        if self.lends_format() && new.kind != self.def.kind {
+            return Err(invalid(format!(
+                "the format of column {name} is needed to order the records of {table}; change \
+                 the entity's `version` or `partition` first"
+            )));
+        }
+        let edited = self.edit_entity(self.files.to_vec(), |entity| {
+            if is_inferred(&entities_text(self.files), table) {
+                self.mark_known(entity);
+            }
+            if let Some(field) = self.field(entity) {
+                self.set_type(field, new, nulls);
+            }
+        })?;
+        let (mut text, mut is_inside) = (String::new(), false);
+        for line in entities_text(&edited).split_inclusive('\n') {
+            let bare = line.trim().replace('\'', "");
+            is_inside = bare.strip_prefix("table: ").map_or(is_inside, |found| found == table);
+            match is_inside
+                && bare.starts_with(&format!("- {{name: {name},"))
+                && bare.ends_with('}')
+            {
+                true => text.extend([line.trim_end(), " ", DECLARED_TYPE, "\n"]),
+                false => text.push_str(line),
+            }
+        }
+        Ok(self.finish(with_entities_text(edited, text)))
+    }
+
+    fn set_type(&self, field: &mut Value, new: &NewType, nulls: bool) {
+        let (old, is_parsed) = (self.def.kind, !NewType::is_text(new.kind));
+        field["type"] = new.name.as_str().into();
+        let obsolete = [
+            ("format", !new.shares_format(old)),
+            ("zone", new.kind != FieldType::Timestamp),
+            ("on_error", !is_parsed && !NewType::is_text(old)),
+        ];
+        for (key, _) in obsolete.into_iter().filter(|(_, is_obsolete)| *is_obsolete) {
+            if let Some(settings) = field.as_mapping_mut() {
+                settings.shift_remove(key);
+            }
+        }
+        if let Some(format) = &new.format {
+            field["format"] = format.as_str().into();
+        }
+        // Text rejected no record, so neither does the new type unless the pack asks for it.
+        let is_unset = field["on_error"].is_null();
+        let rejects = is_unset || self.def.on_error == OnError::Reject;
+        if nulls && rejects || is_parsed && is_unset && NewType::is_text(old) {
+            field["on_error"] = "null_and_flag".into();
+        }
+        let Some(from) = field["from"].as_str().map(str::to_owned) else { return };
+        match (old == FieldType::TextList, new.kind == FieldType::TextList) {
+            (false, true) => field["from"] = format!("{from}[*]").into(),
+            (true, false) => field["from"] = from.trim_end_matches("[*]").into(),
+            _ => {}
+        }
+    }
+}
+
+/// Extends every use of a path, so that the key, the version and the rules read the same field.
+fn add_fallback(value: &mut Value, path: &Path, name: &str) {
+    match value {
+        Value::String(text) if Path::parse(text).is_ok_and(|found| found == *path) => {
+            text.extend([" | $.", name]);
+        }
+        Value::Sequence(items) => items.iter_mut().for_each(|item| add_fallback(item, path, name)),
+        Value::Mapping(settings) => {
+            // Any change to the scope's path counts as a change of the key.
+            for (_, value) in settings.iter_mut().filter(|(key, _)| key.as_str() != Some("scope")) {
+                add_fallback(value, path, name);
+            }
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,119 @@
+//! Edits a pack to drop or rename a table, or to drop, rename or retype a column.
+
+mod columns;
+mod references;
+#[cfg(test)]
+mod tests;
+mod types;
+
+pub use columns::Column;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::pack::edit::{edit, Value};
+use lakewright_storage::pack::{Pack, KEY_REPAIRS, PLATINUM, RATES};
+use references::Rename;
+pub use types::NewType;
+
+use super::infer::follow::marker::carry_over;
+use super::infer::stored::Files;
+
+/// The file that defines the tables.
+pub(super) const ENTITIES: &str = "entities.yaml";
+
+type File = (String, Vec<u8>);
+
+fn invalid(message: String) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Parses an edited pack.
+pub fn parse(files: &[File]) -> Result<Pack, Error> {
+    Pack::parse(files).map_err(|faults| {
+        let causes: Vec<String> = faults.0.into_iter().map(|fault| fault.message).collect();
+        invalid(format!("the pack would be invalid: {}", causes.join("; ")))
+    })
+}
+
+/// Returns the items of the list under a key, if there is one.
+pub(super) fn items<'a>(parent: &'a mut Value, key: &str) -> std::slice::IterMut<'a, Value> {
+    let list = parent.get_mut(key).and_then(Value::as_sequence_mut);
+    list.map(|list| list.iter_mut()).unwrap_or_default()
+}
+
+fn remove_items(parent: &mut Value, key: &str, is_removed: impl Fn(&Value) -> bool) {
+    if let Some(list) = parent.get_mut(key).and_then(Value::as_sequence_mut) {
+        list.retain(|item| !is_removed(item));
+    }
+}
+
+/// Edits a YAML file, if the pack has it.
+pub(super) fn rewrite(
+    mut files: Files,
+    path: &str,
+    change: impl FnOnce(&mut Value),
+) -> Result<Files, Error> {
+    if let Some((_, content)) = files.iter_mut().find(|(name, _)| name == path) {
+        let text = edit(&String::from_utf8_lossy(content), change);
+        *content = text.map_err(|e| invalid(format!("{path}: {e}")))?.into_bytes();
+    }
+    Ok(files)
+}
+
+fn entities_text(files: &[File]) -> String {
+    let found = files.iter().find(|(path, _)| path == ENTITIES);
+    found.map(|(_, text)| String::from_utf8_lossy(text).into_owned()).unwrap_or_default()
+}
+
+fn with_entities_text(mut files: Files, text: String) -> Files {
+    files.retain(|(path, _)| path != ENTITIES);
+    files.insert(0, (ENTITIES.to_owned(), text.into_bytes()));
+    files
+}
+
+/// Lets an inferred table keep following its source, which an edit by hand would end.
+fn keep_inferred(old: &[File], old_table: &str, new: Files, new_table: &str) -> Files {
+    let text = carry_over(&entities_text(old), old_table, &entities_text(&new), new_table);
+    with_entities_text(new, text)
+}
+
+/// Lists the rules, lookups, columns and indexes of a pack that refer to a table or its column.
+pub fn users(files: &[File], table: &str, column: Option<&str>) -> Result<Vec<String>, Error> {
+    Ok(Rename { table, column, to: column.unwrap_or(table) }.apply(files.to_vec())?.1)
+}
+
+/// Removes a table and its search indexes. Returns `None` if the pack defines nothing else.
+pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
+    let old = parse(files)?;
+    let is_own = |item: &Value| item["table"] == table;
+    let files = rewrite(files.to_vec(), ENTITIES, |all| remove_items(all, "entities", is_own))?;
+    let files = rewrite(files, PLATINUM, |all| remove_items(all, "search", is_own))?;
+    let is_empty = old.entities().len() == 1
+        && old.marts().is_empty()
+        && files
+            .iter()
+            .all(|(path, _)| [ENTITIES, KEY_REPAIRS, PLATINUM, RATES].contains(&path.as_str()));
+    Ok((!is_empty).then_some(files))
+}
+
+/// Renames the table of an entity. The pack and the default search index follow if they are named
+/// after the table. The entity keeps its name, from which row IDs are derived.
+pub fn rename_table(files: &[File], entity: &str, new: &str) -> Result<Files, Error> {
+    let pack = parse(files)?;
+    let old = pack.entities().iter().find(|e| e.name() == entity).map(|e| e.table());
+    let Some(old) = old.filter(|old| *old != new) else { return Ok(files.to_vec()) };
+    let (edited, _) = Rename { table: old, column: None, to: new }.apply(files.to_vec())?;
+    let edited = rewrite(edited, ENTITIES, |document| {
+        if document["pack"] == old {
+            document["pack"] = new.into();
+        }
+        for found in items(document, "entities").filter(|found| found["name"] == entity) {
+            found["table"] = new.into();
+        }
+    })?;
+    let edited = rewrite(edited, PLATINUM, |document| {
+        let default = format!("{old}_text");
+        for index in items(document, "search").filter(|index| index["name"] == default) {
+            index["name"] = format!("{new}_text").into();
+        }
+    })?;
+    Ok(keep_inferred(files, old, edited, new))
+}

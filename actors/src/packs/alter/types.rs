@@ -1,0 +1,127 @@
+//! Resolves the type that a user names, and infers the format of a column's text.
+
+use arrow_array::BinaryViewArray;
+use lakewright_connector::csv::{Dialect, Quotes};
+use lakewright_connector::{PayloadFormat, RawBatch};
+use lakewright_proto::{Error, SourcePosition};
+use lakewright_storage::pack::{field_type, FieldType};
+
+use super::invalid;
+use crate::packs::infer::{Ambiguity, FormatHints, Inference, Kind, Table};
+
+/// A column's new type.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NewType {
+    /// Its name in a pack.
+    pub name: String,
+    /// The type.
+    pub kind: FieldType,
+    /// The format of the source's values, if it has to be set.
+    pub format: Option<String>,
+}
+
+fn is_number(kind: FieldType) -> bool {
+    matches!(kind, FieldType::Int | FieldType::Float | FieldType::Decimal { .. })
+}
+
+fn is_time(kind: FieldType) -> bool {
+    matches!(kind, FieldType::Date | FieldType::Timestamp)
+}
+
+fn infer(values: &[&String]) -> Table {
+    let lines = values.iter().map(|value| format!("\"{}\"", value.replace('"', "\"\"")));
+    let format = PayloadFormat::Csv(Dialect { delimiter: b';', quotes: Quotes::Doubled });
+    let batch = RawBatch::new(
+        format,
+        BinaryViewArray::from_iter_values(lines),
+        SourcePosition(String::new()),
+    );
+    let mut inference = Inference::default();
+    // Inference keeps the numbers of some column names as text, but not those of an amount.
+    inference.take(&RawBatch { csv_header: Some(vec!["amount".to_owned()]), ..batch });
+    inference.finish("sample", FormatHints::default())
+}
+
+impl NewType {
+    /// Resolves a pack or SQL type name for a column of type `old` with these sample values.
+    ///
+    /// # Errors
+    /// Fails if the name is unknown, or if there is no `format` and the values are ambiguous.
+    pub fn resolve(
+        name: &str,
+        format: Option<&str>,
+        old: FieldType,
+        values: &[String],
+    ) -> Result<Self, Error> {
+        let plain = name.to_lowercase().replace(' ', "").replace("numeric", "decimal");
+        let is_unsized = matches!(plain.as_str(), "decimal" | "number");
+        let known = match plain.as_str() {
+            "text" | "varchar" => "string",
+            "int" | "integer" | "bigint" => "int64",
+            "float" | "double" | "doubleprecision" => "float64",
+            "boolean" => "bool",
+            "timestamptz" => "timestamp",
+            "json" => "jsonb",
+            _ if is_unsized => "decimal(38,2)",
+            other => other,
+        };
+        let kind = field_type(known).ok_or_else(|| {
+            invalid(format!(
+                "unknown type {name:?}; use one of: string, int64, decimal, decimal(p,s), float64, \
+                 bool, date, timestamp, jsonb, list<string>"
+            ))
+        })?;
+        let mut new = Self { name: known.to_owned(), kind, format: format.map(str::to_owned) };
+        let Some(sample) = new.examine(values) else { return Ok(new) };
+        let field = sample.fields.first();
+        let scale = match field.map(|field| field.kind) {
+            Some(Kind::Decimal(scale, _)) => scale,
+            // Only numbers with three places are ambiguous.
+            _ if !sample.ambiguities.is_empty() => 3,
+            _ => 2,
+        };
+        if is_unsized {
+            new.name = format!("decimal(38,{scale})");
+            new.kind = FieldType::Decimal { precision: 38, scale: scale as i8 };
+        }
+        if format.is_some() || !Self::is_text(old) {
+            return Ok(new);
+        }
+        let (value, examples) = match sample.ambiguities.first() {
+            None => return Ok(Self { format: field.and_then(|f| f.format.clone()), ..new }),
+            Some(Ambiguity::DayPosition(_, value)) => (value, "%d/%m/%Y or %m/%d/%Y"),
+            Some(Ambiguity::DecimalSeparator(_, value)) => (value, "1,234.56 or 1.234,56"),
+        };
+        Err(invalid(format!("{value:?} is ambiguous; specify --source-format, such as {examples}")))
+    }
+
+    /// Infers a column from the values that could have this type, if the type has formats.
+    fn examine(&self, values: &[String]) -> Option<Table> {
+        let fits = |sample: &Table| match (sample.ambiguities.first(), sample.fields.first()) {
+            (Some(Ambiguity::DayPosition(..)), _) => is_time(self.kind),
+            (Some(Ambiguity::DecimalSeparator(..)), _) => is_number(self.kind),
+            (None, field) => field
+                .and_then(|field| field_type(&field.kind.to_string()))
+                .is_some_and(|kind| self.shares_format(kind)),
+        };
+        if !is_number(self.kind) && !is_time(self.kind) {
+            return None;
+        }
+        let mut values: Vec<&String> = values.iter().collect();
+        values.retain(|value| value.contains(|c: char| c.is_ascii_digit()));
+        if !fits(&infer(&values)) {
+            values.retain(|value| fits(&infer(&[*value])));
+        }
+        Some(infer(&values)).filter(fits)
+    }
+
+    /// Returns whether a type stores values without parsing them.
+    pub(super) fn is_text(kind: FieldType) -> bool {
+        matches!(kind, FieldType::Text | FieldType::Json | FieldType::TextList)
+    }
+
+    /// Returns whether the formats of another type also apply to this one.
+    pub(super) fn shares_format(&self, other: FieldType) -> bool {
+        is_number(self.kind) && is_number(other) || is_time(self.kind) && is_time(other)
+    }
+}

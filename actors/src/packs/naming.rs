@@ -1,0 +1,94 @@
+//! Chooses the entity, stream and directory of a table whose name another table has had.
+
+use std::collections::HashSet;
+
+use lakewright_proto::{Error, Layer, RecordAddress, TenantId};
+use lakewright_storage::catalog::keyspace::{PackPins, Tables};
+use lakewright_storage::catalog::records::OffsetSet;
+use lakewright_storage::catalog::{Read as _, View};
+use lakewright_storage::pack::edit::Value;
+
+use super::alter::{items, rewrite, ENTITIES};
+use super::infer::distinct;
+use super::infer::stored::Files;
+use super::tables::shards;
+
+/// Returns the directory of a table, which need not exist. A renamed table keeps its directory.
+pub fn directory(view: &View<'_>, tenant: TenantId, table: &str) -> Result<String, Error> {
+    if let Some(found) = view.table_by_name(tenant, Layer::Silver, table)? {
+        return Ok(found.directory().to_owned());
+    }
+    let tables = view.scan::<Tables>(&(tenant, Layer::Silver))?;
+    if tables.iter().all(|(_, other)| other.directory() != table) {
+        return Ok(table.to_owned());
+    }
+    // A numbered name could be that of another table in the same pack.
+    let stem = table[..table.floor_char_boundary(54)].trim_end_matches('_');
+    Ok(format!("{stem}_{:08x}", uuid::Uuid::now_v7().as_u64_pair().1 as u32))
+}
+
+/// Returns the name for the entity and stream of a new table: its own, unless that would give it
+/// the records of a renamed or dropped table.
+pub fn unused(view: &View<'_>, tenant: TenantId, table: &str) -> Result<String, Error> {
+    let mut taken = HashSet::new();
+    for (_, other) in view.scan::<Tables>(&(tenant, Layer::Silver))? {
+        taken.extend(other.streams.into_iter().chain([other.subject]));
+    }
+    loop {
+        let name = distinct(table.to_owned(), &mut taken);
+        if !has_foreign_records(view, tenant, &name, name == table)? {
+            return Ok(name);
+        }
+    }
+}
+
+/// Records that never had a table belong to the table that is named after their stream.
+fn has_foreign_records(
+    view: &View<'_>,
+    tenant: TenantId,
+    stream: &str,
+    is_own: bool,
+) -> Result<bool, Error> {
+    for shard in shards(view, tenant, &[stream.to_owned()])? {
+        let (first, withdrawn) = (view.first_retained(shard.id)?, view.withdrawn(shard.id)?);
+        if OffsetSet::from(first..shard.next_offset).without(&withdrawn).is_empty() {
+            continue;
+        }
+        for offset in [first, shard.next_offset - 1] {
+            if !is_own
+                || !view.commit_of(RecordAddress { shard: shard.id, offset })?.feeds.is_empty()
+            {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// Gives a newly inferred pack the entity name and streams of its table, or unused ones if the
+/// table does not exist.
+pub fn bind(view: &View<'_>, tenant: TenantId, table: &str, files: Files) -> Result<Files, Error> {
+    let pins = view.scan::<PackPins>(&tenant)?;
+    let (entity, streams, hash) = match view.table_by_name(tenant, Layer::Silver, table)? {
+        Some(found) => (found.subject, Some(found.streams), found.pack),
+        None => {
+            let name = unused(view, tenant, table)?;
+            (name.clone(), (name != table).then(|| vec![name]), None)
+        }
+    };
+    let pack = match pins.iter().find(|(_, pinned)| Some(pinned) == hash.as_ref()) {
+        Some(((_, name), _)) => name.clone(),
+        None => {
+            distinct(table.to_owned(), &mut pins.iter().map(|(key, _)| key.1.clone()).collect())
+        }
+    };
+    rewrite(files, ENTITIES, |document| {
+        document["pack"] = pack.into();
+        if let Some(found) = items(document, "entities").find(|found| found["table"] == table) {
+            found["name"] = entity.into();
+            if let Some(streams) = streams {
+                found["streams"] = Value::from(streams);
+            }
+        }
+    })
+}
