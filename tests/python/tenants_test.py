@@ -146,7 +146,7 @@ def test_a_token_and_a_table_that_no_pack_makes_are_deleted(node):
         node.cli("pack", "load", str(pack), *flags, token=token)
 
     pin("deal", "old_deal")
-    assert node.cli("table", "delete", "silver.old_deal", "--yes", token=token, check=False).returncode
+    assert node.cli("table", "delete", "silver.old_deal__changes", "--yes", token=token, check=False).returncode
     pin("deal")
     node.cli("table", "delete", "silver.old_deal", "--yes", token=token)
     silver = "SELECT table_name FROM information_schema.tables WHERE table_schema = 'silver' ORDER BY 1"
