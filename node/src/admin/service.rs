@@ -71,6 +71,7 @@ pub struct AdminService {
     new_tokens: Arc<NewTokens>,
     denials: Arc<DenialLog>,
     run_indexes: RunIndexes,
+    loads: Arc<lakewright_load::Loads>,
 }
 
 impl AdminService {
@@ -106,6 +107,7 @@ impl AdminService {
             verifying: Arc::new(Turns::new(MAX_VERIFICATIONS)),
             new_tokens: Arc::default(),
             run_indexes: RunIndexes::default(),
+            loads: Arc::default(),
         })
     }
 
@@ -139,6 +141,10 @@ impl AdminService {
 
     pub(crate) fn run_indexes(&self) -> &RunIndexes {
         &self.run_indexes
+    }
+
+    pub(crate) fn loads(&self) -> &Arc<lakewright_load::Loads> {
+        &self.loads
     }
 
     pub(crate) fn denials(&self) -> &Arc<DenialLog> {
@@ -216,6 +222,15 @@ macro_rules! calls {
                 let by = request.extensions().get::<Principal>().cloned();
                 self.respond(by.as_ref(), stringify!($take), self.$take(request).await)
             })*
+            type LoadFilesStream = ReceiverStream<Result<pb::LoadFilesResponse, Status>>;
+
+            async fn load_files(
+                &self,
+                request: Request<Streaming<pb::LoadFilesRequest>>,
+            ) -> Result<Response<Self::LoadFilesStream>, Status> {
+                let by = request.extensions().get::<Principal>().cloned();
+                self.respond(by.as_ref(), "load_files", self.load_files(request).await)
+            }
             $(type $stream = ReceiverStream<Result<pb::$part, Status>>;
 
             async fn $follow(&self, request: Request<pb::$of>) -> Result<Response<Self::$stream>, Status> {
@@ -285,6 +300,7 @@ calls! {
         describe_table(DescribeTableRequest) -> DescribeTableResponse;
         verify_table(VerifyTableRequest) -> VerifyTableResponse;
         rebuild_table(RebuildTableRequest) -> TableRebuild;
+        list_operations(ListOperationsRequest) -> ListOperationsResponse;
         compact_table(CompactTableRequest) -> CompactTableResponse;
         list_quality_scores(ListQualityScoresRequest) -> ListQualityScoresResponse;
         list_quality_results(ListQualityResultsRequest) -> ListQualityResultsResponse;
@@ -306,6 +322,7 @@ calls! {
         group_dead_letters(GroupDeadLettersRequest) -> GroupDeadLettersResponse;
         get_dead_letter(GetDeadLetterRequest) -> DeadLetter;
         replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse;
+        dismiss_dead_letters(DismissDeadLettersRequest) -> DismissDeadLettersResponse;
         walk_lineage(WalkLineageRequest) -> WalkLineageResponse;
         list_audit(ListAuditRequest) -> ListAuditResponse;
         create_backup(CreateBackupRequest) -> Backup;
@@ -329,9 +346,13 @@ calls! {
         release_backup(ReleaseBackupRequest) -> ReleaseBackupResponse;
     }
     streams {
+        alter_table(AlterTableRequest) -> AlterTableStream of AlterTableResponse;
         diff_pack(DiffPackRequest) -> DiffPackStream of DiffPackProgress;
         verify_table_from_bronze(VerifyTableFromBronzeRequest) -> VerifyTableFromBronzeStream of VerifyTableProgress;
+        repair_table(RepairTableRequest) -> RepairTableStream of RepairTableResponse;
+        verify_connector(VerifyConnectorRequest) -> VerifyConnectorStream of SourceComparison;
         export_backup(ExportBackupRequest) -> ExportBackupStream of BackupChunk;
+        undo_operation(UndoOperationRequest) -> UndoOperationStream of UndoOperationResponse;
         follow_run(FollowRunRequest) -> FollowRunStream of RunProgress;
     }
     uploads {

@@ -93,6 +93,7 @@ async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
     match command {
         Command::Node(_) | Command::CheckConfig(_) | Command::Completions(_) => Ok(()),
         Command::Load(args) => commands::load::run(ctx, args).await,
+        Command::Undo(args) => Box::pin(commands::undo::run(ctx, args)).await,
         Command::Demo => Box::pin(commands::demo::run(ctx)).await,
         Command::Console(args) => Box::pin(commands::console::run(ctx, args)).await,
         Command::Monitoring(c) => commands::monitoring::run(ctx, c),

@@ -110,6 +110,8 @@ pub async fn start(
         lakewright_actors::reprocess::replay::end_interrupted(&services, services.node)
     })
     .await?;
+    wait_for(&raft, "its cluster", || lakewright_actors::transaction::fail_interrupted(&services))
+        .await?;
     let root = RootHandle::start(Arc::clone(&services))
         .await
         .map_err(|e| startup_error("starting the actors", e))?;
@@ -130,6 +132,7 @@ pub async fn start(
     services
         .work
         .spawn(lakewright_actors::alerts::freshness::watch(Arc::clone(&services), cluster_us));
+    services.work.spawn(lakewright_actors::transaction::watch(Arc::clone(&services)));
     services.work.spawn(lakewright_actors::reprocess::rebuild::watch(Arc::clone(&services)));
     services
         .work

@@ -1,5 +1,6 @@
 //! Packs, tables, marts, metrics, lineage and explanations.
 
+pub(crate) mod alter;
 pub(crate) mod delete_table;
 pub(crate) mod explain;
 pub(crate) mod lineage;
@@ -11,4 +12,7 @@ pub(crate) mod rebuild;
 pub(crate) mod sinks;
 pub(crate) mod sql;
 pub(crate) mod tables;
+mod undo;
+pub(crate) mod unique_keys;
 pub(crate) mod verify;
+pub(crate) mod verify_source;

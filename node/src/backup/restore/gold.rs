@@ -185,6 +185,7 @@ fn spec(table: &Table) -> TableSpec {
         changes: None,
         lookups: None,
         rebuild: None,
+        key_types: None,
     }
 }
 

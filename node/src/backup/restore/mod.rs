@@ -199,6 +199,7 @@ impl Restore {
             self.backup.catalog_time,
         )
         .await?;
+        let version = catalog.view().version()?;
         let restored = restored(&self.backup, incarnation, &inventory, now_us());
         catalog.propose("restore", Command::Restored(restored)).await.map_err(Error::from)?;
         let cluster = catalog.view().cluster().map_err(Error::from)?;
@@ -221,6 +222,7 @@ impl Restore {
         report.repaired = Box::pin(repair::repair(&services, &inventory, &erased)).await?;
         (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
         adopt(&services, &inventory, plan, &mut report, progress).await?;
+        Box::pin(lakewright_actors::transaction::journal::reinstate(&services, version)).await?;
         report.runs = end_runs(&services).await?;
         report.held_until =
             services.catalog.view().cluster().map_err(Error::from)?.and_then(|c| c.held_until);

@@ -2,7 +2,9 @@
 
 pub(crate) mod delete;
 pub(crate) mod diff;
+mod follow;
 pub(crate) mod infer;
+mod store;
 mod view_pack;
 pub(crate) mod views;
 
@@ -17,7 +19,7 @@ use lakewright_storage::catalog::command::{Command, Requester, TableSpec};
 use lakewright_storage::catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_storage::catalog::records::{Pack as Record, PackFile};
 use lakewright_storage::catalog::Read as _;
-use lakewright_storage::pack::{Pack, PackFault, PackFaults, RATES};
+use lakewright_storage::pack::{Pack, PackFault, PackFaults, KEY_REPAIRS, RATES};
 use tonic::Request;
 
 use crate::admin::access::{not_found, principal};
@@ -88,7 +90,7 @@ impl AdminService {
         let requested = request.get_ref().clone();
         let caller = self.caller(&request, &requested.tenant, Action::ReadPacks)?;
         let record = self.pack(caller.tenant.id, &requested.pack)?;
-        let files = record.files.iter();
+        let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS);
         let files = files
             .map(|f| pb::PackFile { path: f.path.clone(), content: f.content.clone() })
             .collect();
@@ -138,7 +140,12 @@ impl AdminService {
     pub(crate) fn pack(&self, tenant: TenantId, name: &str) -> Result<Record, Error> {
         let mut found = self.packs_of(tenant)?;
         found.retain(|p| p.name == name || (name.len() >= 8 && p.hash.starts_with(name)));
-        found.sort_by_key(|p| p.created_at);
+        // An operation can pin an older version again, or store one that it never pins.
+        let current = self.pinned_by_operation(tenant, name)?;
+        found.sort_by_key(|p| match &current {
+            Some((hash, at)) if *hash == p.hash => p.created_at.max(*at),
+            _ => p.created_at,
+        });
         found.pop().ok_or_else(|| not_found(format_args!("pack {name:?}")))
     }
 
@@ -266,24 +273,11 @@ impl AdminService {
             return Ok(pb::PlanPackResponse::default());
         }
         let (tables, planned) = self.plan(tenant, pack).await?;
-        let refused: Vec<_> = planned
-            .plan
-            .iter()
-            .filter(|p| p.action() == pb::PackPlanAction::Refused)
-            .map(|p| format!("{}: {}", p.entity, p.reason))
-            .collect();
-        if !refused.is_empty() {
-            return Err(Error::new(
-                ErrorCode::InvalidArgument,
-                format!("the pack cannot be used:\n- {}", refused.join("\n- ")),
-            ));
-        }
+        store::require_allowed(&planned.plan)?;
         self.services().catalog.require_level(pack.pack.level())?;
         let command = Command::PinPack { tenant, hash: pack.pack.hash().to_owned(), tables };
         self.make(by, command).await?;
-        if let Err(e) = Box::pin(self.update_view_types(tenant, &pack.pack)).await {
-            tracing::warn!(error = %e, "cannot update the column types of views");
-        }
+        self.after_pin(tenant, pack).await;
         Ok(planned)
     }
 
@@ -335,8 +329,8 @@ impl AdminService {
         })
     }
 
-    /// Parses pack files, adding the tenant's current exchange rates unless the files include
-    /// rates.
+    /// Parses pack files, adding the tenant's current exchange rates and key repairs unless the
+    /// files include them.
     fn read_files(
         &self,
         tenant: Option<TenantId>,
@@ -351,10 +345,8 @@ impl AdminService {
             Ok(pack) => pack,
             faults => return Ok(faults),
         };
-        let Some(tenant) = tenant.filter(|_| !files.iter().any(|f| f.path == RATES)) else {
-            return Ok(Ok(pack));
-        };
-        let given = {
+        let Some(tenant) = tenant else { return Ok(Ok(pack)) };
+        let mut given = {
             let view = self.services().catalog.view();
             let pinned =
                 view.get::<PackPins>(&(tenant, pack.name().to_owned())).map_err(Error::from)?;
@@ -363,10 +355,14 @@ impl AdminService {
                 .transpose()
                 .map_err(Error::from)?
                 .flatten();
-            record.and_then(|p| p.files.into_iter().find(|f| f.path == RATES))
+            record.map(|p| p.files).unwrap_or_default()
         };
-        let Some(given) = given else { return Ok(Ok(pack)) };
-        files.push(pb::PackFile { path: given.path, content: given.content });
+        given.retain(|f| [RATES, KEY_REPAIRS].contains(&f.path.as_str()));
+        given.retain(|f| files.iter().all(|own| own.path != f.path));
+        if given.is_empty() {
+            return Ok(Ok(pack));
+        }
+        files.extend(given.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }));
         Ok(parse(files))
     }
 }
