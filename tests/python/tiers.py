@@ -160,6 +160,9 @@ class Scheduler(LoadFileScheduling):
 
     def _split_scope(self, nodeid: str) -> str:
         suite = nodeid.partition("_test.py::")[0]
+        # Each seed has its own node.
+        if suite == "transactions/model":
+            return nodeid
         # These suites share one node and one browser.
         if suite.startswith("console/"):
             return "console"

@@ -1,0 +1,230 @@
+"""A table that `load` fills, and a plain model of it. Each `step_` method changes both."""
+
+import itertools
+import json
+import random
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from typing import Any
+
+from .server import Server
+
+# A row's key, note and amount.
+Row = tuple[int, str, str]
+
+
+@dataclass(eq=False)
+class Load:
+    file: str
+    rows: list[Row]
+    replaces: bool = False
+    id: str = ""
+    is_undone: bool = False
+    # The number of column changes before it.
+    changes: int = 0
+
+
+class Loaded:
+    def __init__(self, node: Server, rng: random.Random, is_keyed: bool) -> None:
+        self.node, self.rng, self.is_keyed = node, rng, is_keyed
+        self.name, self.numbers, self.backup = "sales", itertools.count(100), ""
+        self.create()
+
+    def create(self) -> None:
+        self.log: list[Load] = []
+        self.amount, self.is_text, self.has_note, self.changes = "amount", False, True, 0
+        self.load(self.draw(), *(["--key", "slot"] if self.is_keyed else []))
+        self.backup = ""
+
+    def in_effect(self) -> list[Load]:
+        loads = [load for load in self.log if not load.is_undone]
+        return loads[max((at for at, load in enumerate(loads) if load.replaces), default=0) :]
+
+    def model(self) -> dict[object, Row]:
+        if self.is_keyed:
+            return {row[0]: row for load in self.in_effect() for row in load.rows}
+        files = {load.file: load.rows for load in self.in_effect()}
+        return {(file, at): row for file, rows in files.items() for at, row in enumerate(rows)}
+
+    def found(self) -> list[dict[str, Any]]:
+        rows = self.node.json("sql", f"SELECT * FROM {self.name}")
+        return [{name: value for name, value in row.items() if name[0] != "_"} for row in rows]
+
+    def check(self) -> None:
+        expected = [
+            {"slot": slot, self.amount: amount if self.is_text else int(amount)}
+            | ({"note": note} if self.has_note else {})
+            for slot, note, amount in self.model().values()
+        ]
+        assert sorted(sorted(row.items()) for row in self.found()) == sorted(
+            sorted(row.items()) for row in expected
+        )
+
+    def draw(self, file: str = "", replaces: bool = False) -> Load:
+        slots = self.rng.sample(range(11, 23), self.rng.randint(2, 6))
+        rows = [(slot, self.rng.choice(["red", "blue"]), str(next(self.numbers))) for slot in slots]
+        return Load(file or self.rng.choice("abc"), rows, replaces, changes=self.changes)
+
+    def command(self, load: Load, extra: str = "") -> list[str]:
+        # The first file fixes the key's type. Later ones spell its values in other ways too.
+        spell = self.rng.choice(["{}", " {} "] if self.log and self.is_keyed else ["{}"]).format
+        lines = "".join(f"{spell(slot)},{note},{amount}\n" for slot, note, amount in load.rows)
+        path = self.node.source / f"{load.file}.csv"
+        path.write_text("slot,note,amount\n" + lines + extra)
+        return ["load", str(path), "--name", self.name, *(["--replace"] if load.replaces else [])]
+
+    def load(self, load: Load, *flags: str, extra: str = "") -> dict[str, Any]:
+        (summary,) = self.node.json(*self.command(load, extra), *flags)
+        load.id = summary["run"]
+        self.log.append(load)
+        return summary
+
+    def check_counts(self, counts: dict[str, Any], before: dict[object, Row]) -> None:
+        after = self.model()
+        updated = sum(after[key] != before[key] for key in after.keys() & before.keys())
+        expected = [len(after.keys() - before.keys()), updated, len(before.keys() - after.keys())]
+        assert [counts[name] for name in ("inserted", "updated", "deleted")] == expected
+
+    def alter(self, command: str, *arguments: str) -> None:
+        self.node.cli("table", command, self.name, *arguments, "--yes")
+        self.changes += 1
+
+    def undo(self, *flags: str) -> None:
+        self.node.cli("undo", self.name, "--yes", *flags)
+
+    def step_load(self, replaces: bool = False) -> None:
+        before = self.model()
+        self.check_counts(self.load(self.draw(replaces=replaces)), before)
+
+    def step_replace(self) -> None:
+        self.step_load(replaces=True)
+
+    def step_dry_run(self) -> None:
+        before, load = self.model(), self.draw(replaces=self.rng.random() < 0.3)
+        summary = self.load(load, "--dry-run")
+        self.check_counts(summary, before)
+        self.log.remove(load)
+
+    def step_concurrent_loads(self) -> None:
+        loads = [self.draw(file, replaces=self.rng.random() < 0.2) for file in "abc"]
+        with ThreadPoolExecutor() as pool:
+            results = pool.map(
+                lambda command: self.node.json(*command), [self.command(load) for load in loads]
+            )
+        for load, (summary,) in zip(loads, results, strict=True):
+            load.id = summary["run"]
+        # Run IDs ascend with time.
+        self.log += sorted(loads, key=lambda load: load.id)
+
+    def step_copied_file(self) -> None:
+        self.load(load := self.draw())
+        copy = self.node.source / "copy.csv"
+        copy.write_bytes((self.node.source / f"{load.file}.csv").read_bytes())
+        self.node.cli("load", str(copy), "--name", self.name)
+
+    def step_failed_replace(self) -> None:
+        (broken := self.node.source / "broken.parquet").write_bytes(b"PAR1 and nothing else")
+        assert self.node.cli(
+            *self.command(self.draw(replaces=True)), str(broken), check=False
+        ).returncode
+
+    def step_undo_or_redo(self) -> None:
+        if len(self.log) == 1:
+            self.step_load()
+        # Without its first load, a table may be inferred again.
+        load, before = self.rng.choice(self.log[1:][-4:]), self.model()
+        flags = ["--run", load.id, *(["--redo"] if load.is_undone else [])]
+        done = self.node.cli("undo", self.name, "--yes", *flags, check=False)
+        later = self.log[self.log.index(load) + 1 :]
+        if any(other.replaces and not other.is_undone for other in later):
+            assert "has replaced the rows" in done.stderr
+        elif done.returncode:
+            assert load.changes < self.changes and "undo the later operations" in done.stderr, (
+                done.stderr
+            )
+        else:
+            load.is_undone = not load.is_undone
+            self.check_counts(json.loads(done.stdout), before)
+
+    def step_undo_placeholder(self) -> None:
+        load, was_text = self.draw(), self.is_text
+        load.rows[0] = (*load.rows[0][:2], "TBD")
+        self.load(load)
+        self.is_text = True
+        self.check()
+        self.undo()
+        self.log.remove(load)
+        self.is_text = was_text
+
+    def step_dismiss_rejected(self) -> None:
+        load = self.draw(f"new{next(self.numbers)}")
+        line = "99,red,1,surplus\n" if self.is_text else "99,red,unknown\n"
+        assert self.load(load, "--reject-invalid", extra=line)["rejected"] == 1
+        self.node.cli("deadletter", "dismiss", "--all")
+        assert self.node.json("deadletter", "list") == []
+        self.check()
+        # A later change to text could accept the record.
+        self.undo()
+        self.log.remove(load)
+
+    def step_rename_column(self) -> None:
+        old, self.amount = self.amount, f"net{next(self.numbers)}"
+        self.alter("rename-column", old, self.amount)
+
+    def step_retype_column(self) -> None:
+        self.is_text = not self.is_text
+        self.alter("retype-column", self.amount, "text" if self.is_text else "bigint")
+
+    def step_drop_column(self) -> None:
+        if self.has_note:
+            self.alter("drop-column", "note")
+            self.has_note = self.rng.random() < 0.5
+            if self.has_note:
+                self.undo()
+
+    def step_rename_table(self) -> None:
+        name = f"sales{next(self.numbers)}"
+        self.alter("rename", name)
+        self.name, self.backup = name, ""
+
+    def step_drop_table(self) -> None:
+        self.alter("delete")
+        self.create()
+
+    def step_delete_connector(self) -> None:
+        self.node.cli("connector", "delete", self.name, "--yes")
+        self.backup = ""
+        self.step_load()
+
+    def step_rebuild(self) -> None:
+        self.node.cli("table", "rebuild", self.name)
+
+    def step_verify(self) -> None:
+        self.node.cli("table", "verify", self.name, "--repair")
+        self.node.cli("table", "verify", self.name, "--from-bronze")
+
+    def step_kill(self) -> None:
+        load = self.draw(replaces=self.rng.random() < 0.5)
+        points = [
+            "bronze.commit.after",
+            "silver.commit.after",
+            "load.commit.before",
+            "load.commit.after",
+        ]
+        point = self.rng.choice(
+            points + ["rebuild.swap.before", "rebuild.swap.after"] * load.replaces
+        )
+        self.node.crash(point, *self.command(load))
+        if point in ("load.commit.after", "rebuild.swap.after"):
+            load.id = self.node.json("undo", self.name, "--list")[0]["id"]
+            self.log.append(load)
+        if load.replaces:
+            self.check()
+        self.node.settle(self.name)
+
+    def step_restore(self) -> None:
+        # A backup must know the table's name and connector. The lake has everything else.
+        self.backup = self.backup or self.node.back_up()
+        self.rng.choice([self.step_load, self.step_replace, self.step_undo_or_redo])()
+        self.backup = self.node.restore(self.backup)
+        self.node.settle(self.name)
