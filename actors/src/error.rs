@@ -44,6 +44,17 @@ impl From<Error> for WorkError {
     }
 }
 
+impl From<WorkError> for Error {
+    fn from(e: WorkError) -> Self {
+        let code = match e {
+            WorkError::Broken(_) => ErrorCode::InvalidArgument,
+            WorkError::Superseded(_) => ErrorCode::Conflict,
+            _ => ErrorCode::Unavailable,
+        };
+        Self::new(code, e.to_string())
+    }
+}
+
 impl From<ProposeError> for WorkError {
     fn from(e: ProposeError) -> Self {
         match e {

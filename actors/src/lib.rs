@@ -24,6 +24,7 @@ pub mod runs;
 pub mod runtime;
 pub mod services;
 pub mod supervision;
+pub mod transaction;
 
 #[cfg(test)]
 mod testing;

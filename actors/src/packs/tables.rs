@@ -1,20 +1,25 @@
 //! Plans the creation and migration of a pack's tables.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use arrow_schema::Schema;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
-use lakewright_storage::catalog::command::TableSpec;
+use lakewright_storage::catalog::command::{OperationStep, TableSpec};
 use lakewright_storage::catalog::keyspace::{Shards, SourceShards};
-use lakewright_storage::catalog::records::{Shard, Table, TableLookups};
+use lakewright_storage::catalog::records::{OffsetSet, Run, Shard, Table, TableLookups};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Entity, EntityChange, FieldSource, Pack};
 use lakewright_storage::paths;
-use lakewright_storage::table::evolve::{evolve, follow, Evolution};
+use lakewright_storage::table::adapt::{preserves, ALTERED};
+use lakewright_storage::table::evolve::{evolve, follow, revise, Evolution};
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
 
 use crate::services::Services;
+
+/// The changes of an entity that alter how its records are identified or ordered.
+pub(crate) const ORDERING: [&str; 4] =
+    ["key", "version", "version of those without one", "order within a version"];
 
 /// The planned changes to one entity's tables.
 pub struct EntityPlan {
@@ -141,11 +146,19 @@ pub fn plan(
         };
         let history = history(view, tenant, entity)?;
         let rebuild = reason.filter(|_| history.records > 0);
+        let directory = super::naming::directory(view, tenant, entity.table())?;
         // The change table comes first, so that its owner finds it.
-        specs.push(spec(tenant, entity, changes_name(entity), &changed, None)?);
-        let rows =
-            spec(tenant, entity, entity.table().to_owned(), &rows, Some(changes_name(entity)))?;
-        specs.push(TableSpec { rebuild: rebuild.clone(), ..rows });
+        specs.push(spec(tenant, &directory, entity, changes_name(entity), &changed, None)?);
+        let rows = spec(
+            tenant,
+            &directory,
+            entity,
+            entity.table().to_owned(),
+            &rows,
+            Some(changes_name(entity)),
+        )?;
+        let key_types = view.supports_level(13)?.then(|| entity.key_types().to_vec());
+        specs.push(TableSpec { rebuild: rebuild.clone(), key_types, ..rows });
         plans.push(EntityPlan {
             entity: entity.name().to_owned(),
             evolution,
@@ -159,6 +172,99 @@ pub fn plan(
     Ok((specs, plans))
 }
 
+/// Like [`plan_for`], but `table` gets exactly the pack's columns, whatever it has now. A column
+/// that reads the same source field under a new name counts as renamed, as do those in `renames`.
+pub fn plan_revision(
+    services: &Services,
+    table: &Table,
+    pack: &Pack,
+    renames: &[(String, String)],
+) -> Result<Vec<TableSpec>, Error> {
+    let entity = entity_of(pack, table)?;
+    let (mut specs, mut plans) = plan_for(services, table.tenant_id, pack)?;
+    plans.retain(|plan| plan.entity != table.subject);
+    require_allowed(&plans)?;
+    let old = services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?;
+    let renames = [renames, &renamed_columns(entity_of(&old, table)?, entity)].concat();
+    let rows = revise(&schema(table)?, table.last_field_id, &entity.silver_schema(), &renames);
+    let before = schema(&services.catalog.view().table(table.changes.unwrap_or(table.id))?)?;
+    let mut changes = follow(None, &entity.changes_schema(), &rows);
+    if before.metadata().contains_key(ALTERED) || !preserves(&before, &changes) {
+        changes.metadata.insert(ALTERED.to_owned(), true.to_string());
+    }
+    for spec in specs.iter_mut().filter(|spec| spec.subject == table.subject) {
+        spec.schema_ipc = encode_schema(if spec.changes.is_some() { &rows } else { &changes })?;
+        spec.rebuild = None;
+    }
+    Ok(specs)
+}
+
+/// Returns the entity of a pack that defines a table.
+pub(crate) fn entity_of<'a>(pack: &'a Pack, table: &Table) -> Result<&'a Entity, Error> {
+    pack.entities().iter().find(|entity| entity.name() == table.subject).ok_or_else(|| {
+        let message = format!(
+            "pack {} has no entity {} for table {}",
+            pack.name(),
+            table.subject,
+            table.name
+        );
+        Error::new(ErrorCode::InvalidArgument, message)
+    })
+}
+
+/// Returns the old and new names of the columns that differ in name but not in their source.
+pub(crate) fn renamed_columns(old: &Entity, new: &Entity) -> Vec<(String, String)> {
+    let only_in = |own: &Entity, other: &Entity| -> BTreeMap<String, String> {
+        let fields =
+            own.fields().iter().filter(|f| other.fields().iter().all(|o| o.name != f.name));
+        let source = |source: &FieldSource| match source {
+            FieldSource::Path(path, _) => path.primary_text(),
+            other => format!("{other:?}"),
+        };
+        fields.map(|field| (source(&field.source), field.name.clone())).collect()
+    };
+    let mut added = only_in(new, old);
+    only_in(old, new)
+        .into_iter()
+        .filter_map(|(source, was)| Some((was, added.remove(&source)?)))
+        .collect()
+}
+
+/// Returns the tables of a stored pack version, if it can be pinned.
+pub(crate) fn pinned_tables(
+    services: &Services,
+    tenant: TenantId,
+    hash: &str,
+) -> Result<Vec<TableSpec>, Error> {
+    let pack = services.packs.pack(&services.catalog, hash)?;
+    services.catalog.require_level(pack.level())?;
+    let (specs, plans) = plan_for(services, tenant, &pack)?;
+    require_allowed(&plans).map(|()| specs)
+}
+
+fn require_allowed(plans: &[EntityPlan]) -> Result<(), Error> {
+    let refused: Vec<String> = plans.iter().flat_map(EntityPlan::refused).collect();
+    match refused.is_empty() {
+        true => Ok(()),
+        false => Err(Error::new(ErrorCode::InvalidArgument, refused.join("; "))),
+    }
+}
+
+/// Pins the pack version `new` in place of `old` as part of a run, so that undoing the run reverts it.
+pub async fn pin_for_run(
+    services: &Services,
+    run: &Run,
+    old: &str,
+    new: &str,
+) -> Result<(), Error> {
+    let tables = pinned_tables(services, run.tenant_id, new)?;
+    let fed =
+        tables.iter().find(|spec| spec.changes.is_some() && spec.streams.contains(&run.entity));
+    let name = fed.map(|spec| spec.name.clone()).unwrap_or_default();
+    let step = OperationStep::Follow(old.to_owned(), new.to_owned(), tables);
+    Ok(services.propose_step("node", (run.tenant_id, &name, run.id), step).await?)
+}
+
 /// Returns why a change is refused, if applying or reverting it needs records that have expired.
 fn needs_expired_records(
     view: &View<'_>,
@@ -166,15 +272,15 @@ fn needs_expired_records(
     entity: &Entity,
     change: &EntityChange,
 ) -> Result<Option<String>, Error> {
-    let order = ["key", "version", "version of those without one", "order within a version"];
-    let reordered = change.other.iter().find(|what| order.contains(&what.as_str()));
+    let reordered = change.other.iter().find(|what| ORDERING.contains(&what.as_str()));
     for shard in shards(view, table.tenant_id, &table.streams)? {
         let action = match reordered {
             Some(what) => format!("change the {what}"),
             None if entity.streams().contains(&shard.stream) => continue,
             None => format!("remove stream {}", shard.stream),
         };
-        if view.first_retained(shard.id)? > 0 {
+        let expired = OffsetSet::from(0..view.first_retained(shard.id)?);
+        if !expired.without(&view.withdrawn(shard.id)?).is_empty() {
             return Ok(Some(format!(
                 "cannot {action}, because source records of the table have expired from Bronze; \
                  give the entity another name and table"
@@ -242,15 +348,16 @@ fn schema(table: &Table) -> Result<Schema, Error> {
 
 fn spec(
     tenant: TenantId,
+    directory: &str,
     entity: &Entity,
     name: String,
     schema: &Schema,
     changes: Option<String>,
 ) -> Result<TableSpec, Error> {
     let root = if changes.is_some() {
-        paths::silver_root(tenant, entity.table())
+        paths::silver_root(tenant, directory)
     } else {
-        paths::changes_root(tenant, entity.table())
+        paths::changes_root(tenant, directory)
     };
     Ok(TableSpec {
         id: TableId::generate(),
@@ -261,6 +368,7 @@ fn spec(
         schema_ipc: encode_schema(schema)?,
         streams: entity.streams().to_vec(),
         rebuild: None,
+        key_types: None,
         lookups: if changes.is_some() { lookups(entity) } else { None },
         changes,
     })

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::catalog::keyspace::{Connectors, Packs};
-use lakewright_storage::catalog::records::{Run, Shard};
+use lakewright_storage::catalog::records::{OperationKind, Run, Shard};
 use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::pack::Pack;
 
@@ -68,6 +68,13 @@ impl PackCache {
         shard: &Shard,
         run: &Run,
     ) -> Result<Pipeline, WorkError> {
+        let load = catalog.view().transaction_of(run)?.map(|open| open.operation);
+        if let Some(hash) =
+            load.filter(|of| of.kind == OperationKind::Replace).and_then(|of| of.pack_after)
+        {
+            // The pack of a replacement is pinned only when it commits.
+            return pipeline(catalog, shard, run, self.pack(catalog, &hash)?.as_ref());
+        }
         let hashes: Vec<String> =
             catalog.view().pinned_packs(shard.tenant_id)?.into_iter().map(|p| p.hash).collect();
         let mut chosen: Option<Arc<Pack>> = None;
@@ -134,6 +141,8 @@ pub fn pipeline(
     };
     let mut pipeline = Pipeline::new(pack, &shard.stream, context)
         .map_err(|e| WorkError::Broken(e.to_string()))?;
-    pipeline.has_positional_keys = config["row_keys"] == true;
+    let load = catalog.view().operation_run(shard.tenant_id, run.replay_of.unwrap_or(run.id))?;
+    pipeline.set_key_rules(|entity| super::keys::KeyRule::of(catalog, &connector, run, entity))?;
+    pipeline.has_positional_keys = load.map_or(config["row_keys"] == true, |load| load.row_keys);
     Ok(pipeline)
 }

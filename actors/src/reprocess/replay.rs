@@ -48,12 +48,13 @@ pub async fn replay(
     }
     for (shard, offsets) in &mut by_shard {
         let first = services.catalog.view().first_retained(*shard)?;
-        offsets.retain(|offset| *offset >= first);
+        let withdrawn = services.catalog.view().withdrawn(*shard)?;
+        offsets.retain(|offset| *offset >= first && !withdrawn.contains(*offset));
     }
     by_shard.retain(|_, offsets| !offsets.is_empty());
     if by_shard.is_empty() {
-        let message = "the source records of these dead letters have expired from Bronze; \
-                       ingest them again";
+        let message = "the source records of these dead letters have expired from Bronze or were \
+                       withdrawn; ingest them again";
         return Err(Error::new(ErrorCode::NotFound, message));
     }
     let (first_run, connector) = {

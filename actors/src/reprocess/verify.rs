@@ -22,6 +22,7 @@ use lakewright_storage::table::{BucketState, OutcomeCounts};
 use tokio::sync::watch;
 
 use super::rebuild::{is_of, read};
+use super::selection::Selection;
 use crate::error::WorkError;
 use crate::services::Services;
 use crate::supervision::merge::context::silver_context;
@@ -158,15 +159,26 @@ async fn rebuild_and_compare(
     let watermark = pinned.state.watermark;
     let mut report = Report { watermark, ..Report::default() };
     let mut rebuild = Rebuild::new(rebuilt.clone());
+    let pack =
+        services.packs.pack(&services.catalog, pinned.table.pack.as_deref().unwrap_or_default())?;
+    let selection = Selection::of(services, &pinned.table, &pack, None).await?;
     if let Some(retained) = &retained {
-        rebuild.carry(Carry { live: &pinned.state, retained, verifies: true }).await?;
+        rebuild
+            .carry(Carry {
+                live: &pinned.state,
+                retained,
+                withdrawn: &selection.withdrawn,
+                verifies: true,
+            })
+            .await?;
     }
     let mut from = CommitSeq(0);
     loop {
         let (page, next) = commits(services, &pinned.table, from, watermark)?;
         for commit in page {
             report.commits += 1;
-            report.records += merge_commit(services, &pinned.table, &commit, &mut rebuild).await?;
+            report.records +=
+                merge_commit(services, &pinned.table, &commit, &selection, &mut rebuild).await?;
             progress.send_replace(Progress {
                 commit: commit.seq,
                 watermark,
@@ -198,6 +210,13 @@ async fn rebuild_and_compare(
     // Outcomes depend on all earlier records.
     if retained.is_none() {
         compare_outcomes(services, &pinned, &outcomes, &mut report.comparison)?;
+    }
+    if report.comparison.fault_count > 0
+        && services.catalog.view().table(table)?.last_rebuild != pinned.table.last_rebuild
+    {
+        return Err(WorkError::Superseded(
+            "the table was rebuilt during the verification; retry".into(),
+        ));
     }
     if services.catalog.view().retained_offsets(&pinned.table)? != retained {
         return Err(WorkError::Superseded("records expired during the verification; retry".into()));
@@ -242,14 +261,16 @@ async fn merge_commit(
     services: &Services,
     table: &Table,
     commit: &BronzeCommit,
+    selection: &Selection,
     rebuild: &mut Rebuild,
 ) -> Result<u64, WorkError> {
     let pack = rebuild_pack(commit, table).unwrap_or(&commit.pack);
-    let batches: Vec<MergeBatch> = from_bronze_by(services, commit, table.id, pack)
+    let mut batches: Vec<MergeBatch> = from_bronze_by(services, commit, table.id, pack)
         .await?
         .into_iter()
         .map(MergeBatch::from)
         .collect();
+    selection.supersede(commit.shard, &mut batches);
     let records = batches.iter().map(|b| b.rows.num_rows() as u64).sum();
     rebuild.apply(commit.seq, batches).await?;
     Ok(records)

@@ -255,6 +255,7 @@ pub fn bronze_table(
         changes: None,
         lookups: None,
         rebuild: None,
+        key_types: None,
     })
 }
 
@@ -291,6 +292,7 @@ pub fn system_tables(tenant: TenantId) -> Result<Vec<TableSpec>, Error> {
             changes: None,
             lookups: None,
             rebuild: None,
+            key_types: None,
         })
     };
     Ok(vec![

@@ -4,6 +4,7 @@ pub mod erased;
 pub mod jobs;
 pub mod metrics;
 pub mod outages;
+pub mod pack_updates;
 pub mod rebuilds;
 pub mod tenant_cache;
 
@@ -14,11 +15,12 @@ use std::time::Duration;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::ConnectorKind;
 use lakewright_proto::{
-    ConnectorId, Error, ErrorCode, FileId, NodeId, ShardEpoch, TableId, TenantId,
+    ConnectorId, Error, ErrorCode, FileId, NodeId, RunId, ShardEpoch, TableId, TenantId,
 };
+use lakewright_storage::catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_storage::catalog::keyspace::Tenants;
 use lakewright_storage::catalog::records::{ClusterRecord, NodeState, SealedSecret};
-use lakewright_storage::catalog::{Catalog, ManifestCache, Read as _};
+use lakewright_storage::catalog::{Catalog, ManifestCache, ProposeError, Read as _, View};
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::{ClusterMarker, Store};
 use lakewright_storage::parquet::{Footer, Owner, Span};
@@ -154,6 +156,8 @@ pub struct Services {
     pub refusals: Refusals,
     /// Compiled packs.
     pub packs: PackCache,
+    /// The pack versions that readers need pinned.
+    pub pack_updates: pack_updates::PackUpdates,
     /// Blocks of the key index, shared by all merges.
     pub blocks: Arc<BlockCache>,
     /// Lists of older files, shared by queries, recovery and sweeps.
@@ -198,6 +202,7 @@ impl Services {
             outages: Outages::default(),
             refusals: Refusals::default(),
             packs: PackCache::default(),
+            pack_updates: Default::default(),
             blocks: Arc::new(BlockCache::new(SMALL as usize)),
             manifests: Arc::new(ManifestCache::new(1_000)),
             rebuilds: Rebuilds::default(),
@@ -234,6 +239,37 @@ impl Services {
         let record = self.catalog.view().get::<Tenants>(&tenant).map_err(Error::from)?;
         let unknown = || Error::new(ErrorCode::NotFound, format!("tenant {tenant} does not exist"));
         Ok(self.reach.of_tenant(&record.ok_or_else(unknown)?.slug))
+    }
+
+    /// Proposes a step of the transaction `id` on a Silver table.
+    pub(crate) async fn propose_step(
+        &self,
+        principal: &str,
+        (tenant, table, id): (TenantId, &str, RunId),
+        step: OperationStep,
+    ) -> Result<(), ProposeError> {
+        let command = OperationCommand { tenant, table: table.to_owned(), id, step };
+        Box::pin(self.catalog.propose(principal, Command::Operation(command))).await.map(drop)
+    }
+
+    /// Waits until the catalog satisfies `check`, and returns its result.
+    pub(crate) async fn wait_for<T>(
+        &self,
+        mut check: impl FnMut(&View<'_>) -> Result<Option<T>, Error>,
+    ) -> Result<T, Error> {
+        let mut changed = self.catalog.store().subscribe();
+        loop {
+            let found = check(&self.catalog.view())?;
+            if let Some(found) = found {
+                return Ok(found);
+            }
+            tokio::select! {
+                Ok(()) = changed.changed() => {}
+                () = self.stop_fetching.cancelled() => {
+                    return Err(Error::new(ErrorCode::Unavailable, "the node is shutting down"));
+                }
+            }
+        }
     }
 
     /// Runs a large catalog read on a blocking thread.

@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use lakewright_proto::{CommitSeq, TableId};
+use lakewright_proto::{CommitSeq, TableId, TenantId};
 use parking_lot::Mutex;
-use tokio::sync::OwnedMutexGuard;
+use tokio::sync::{Notify, OwnedMutexGuard};
 
 use crate::runtime::locks::Locks;
 
@@ -23,6 +23,10 @@ pub struct Progress {
 #[derive(Default)]
 pub struct Rebuilds {
     locks: Locks<TableId>,
+    /// Queues this node's transactions by table name. One that does not hold its lock is abandoned.
+    pub(crate) transactions: Locks<(TenantId, String)>,
+    /// Signals that a transaction was dropped before it ended.
+    pub(crate) abandoned: Notify,
     progress: Mutex<HashMap<TableId, Progress>>,
 }
 

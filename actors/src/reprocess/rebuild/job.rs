@@ -4,29 +4,29 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{CommitSeq, TableId};
-use lakewright_storage::catalog::command::{Command, CommitRebuild};
-use lakewright_storage::catalog::keyspace::BronzeCommits;
-use lakewright_storage::catalog::records::{BronzeCommit, RebuildRequest, Table};
+use lakewright_proto::{CommitSeq, Error, TableId};
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::keyspace::{BronzeCommits, Queue};
+use lakewright_storage::catalog::records::{BronzeCommit, OpenOperation, Revision, Table};
 use lakewright_storage::catalog::{Read as _, View};
-use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::silver::rebuild::carry::Carry;
-use lakewright_storage::silver::rebuild::compare::Side;
-use lakewright_storage::silver::rebuild::differences::write_differences;
 use lakewright_storage::silver::rebuild::salvage::salvage;
 use lakewright_storage::silver::rebuild::{Rebuild, Scratch};
 use lakewright_storage::silver::{MergeBatch, SilverContext};
-use lakewright_storage::table::{BucketState, DataFile};
+use lakewright_storage::table::stored_schema::decode_schema;
+use lakewright_storage::table::BucketState;
 use lakewright_storage::StorageError;
 use roaring::RoaringTreemap;
 
 use super::rejected::{rejected_in, RejectedRecords};
+use super::swap::Swap;
 use super::Progress;
 use crate::error::WorkError;
+use crate::reprocess::selection::Selection;
 use crate::services::Services;
 use crate::supervision::merge::context::silver_context;
-use crate::supervision::merge::from_bronze::{offsets_of, revalidate};
+use crate::supervision::merge::from_bronze::revalidate_all;
 
 /// Commits read from the catalog at a time.
 const PAGE: usize = 64;
@@ -36,7 +36,8 @@ const MAX_LOCKED_COMMITS: usize = 16;
 struct Job<'a> {
     services: &'a Arc<Services>,
     table: Table,
-    wanted: RebuildRequest,
+    pack: String,
+    selection: Selection,
     rebuild: Rebuild,
     rejected: RejectedRecords,
     progress: Progress,
@@ -44,7 +45,12 @@ struct Job<'a> {
 
 /// Rebuilds a table and swaps it in.
 pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<(), WorkError> {
-    let (record, state) = read(services, table)?;
+    let (record, state, open) = services.wait_for(|view| when_merged(view, table)).await?;
+    let revision = open.as_ref().and_then(|open| open.revision.as_ref());
+    if revision.is_some_and(|revision| record.pack.as_ref() != Some(&revision.from_pack)) {
+        let why = format!("the pack of table {} changed during the operation; retry", record.name);
+        return Err(WorkError::Broken(why));
+    }
     let Some(wanted) = record.pending_rebuild.clone() else { return Ok(()) };
     tracing::info!(
         table = record.name,
@@ -52,26 +58,20 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         pack = wanted.pack,
         "rebuilding table from Bronze"
     );
-    let context = rebuild_context(services, &record, &state)?;
-    let mut rebuild = Rebuild::new(context.clone());
+    let context = rebuild_context(services, &record, &state, revision)?;
+    let pack = revision.map_or(&wanted.pack, |revision| &revision.pack);
+    let mut job = Job::new(services, record, pack, &context, revision).await?;
     // Nothing expires while a rebuild is pending.
-    let retained = services.catalog.view().retained_offsets(&record)?;
+    let withdrawn = &job.selection.withdrawn;
+    let retained = services.catalog.view().retained_without(&job.table, withdrawn)?;
     if let Some(retained) = &retained {
-        rebuild.carry(Carry { live: &state, retained, verifies: false }).await?;
+        job.rebuild.carry(Carry { live: &state, retained, withdrawn, verifies: false }).await?;
     }
     // Holding the state would keep replaced index runs from being deleted.
     drop(state);
-    let mut job = Job {
-        services,
-        table: record,
-        wanted,
-        rebuild,
-        rejected: RejectedRecords::default(),
-        progress: Progress::default(),
-    };
     let watermark = || read(services, table).map(|(_, state)| state.watermark);
     while job.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
-    job.rejected.write(services, &job.table, &job.wanted.pack).await?;
+    job.rejected.write(services, &job.table, &job.pack).await?;
     while job.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
     // Block merges until the swap is complete.
     let held = services.rebuilds.hold(table).await;
@@ -86,8 +86,7 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         }
         read_from(&view, table)?
     };
-    if record.pending_rebuild.as_ref() != Some(&job.wanted)
-        || record.schema_ipc != job.table.schema_ipc
+    if record.pending_rebuild.as_ref() != Some(&wanted) || record.schema_ipc != job.table.schema_ipc
     {
         return Err(WorkError::Superseded(format!(
             "the pack that defines {} changed during the rebuild",
@@ -98,13 +97,14 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         return Err(WorkError::Superseded("the cluster was upgraded during the rebuild".into()));
     }
     job.follow(state.watermark).await?;
-    let (records, wanted, rejected) = (job.progress.records, job.wanted, job.rejected);
+    let (records, rejected) = (job.progress.records, job.rejected);
     let (mut made, _) = job.rebuild.finish().await?;
     made.watermark = state.watermark;
     let refused = rejected.records;
     let scratch = Scratch::new(&services.store, services.node);
-    let outcome =
-        swap(services, &record, &wanted, &context, (&state, &made), rejected, &scratch).await;
+    let transaction = revision.and(open.as_ref()).map(|open| open.id);
+    let swap = Swap { services, table: &record, pack: &job.pack, context: &context, transaction };
+    let outcome = Box::pin(swap.run((&state, &made), rejected, &scratch)).await;
     if let Err(e) = scratch.clear().await {
         tracing::warn!(error = %e, "failed to delete temporary sort files; will retry at the next startup");
     }
@@ -115,6 +115,21 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         super::raise_rebuild_rejected(services, &record, refused).await;
     }
     Ok(())
+}
+
+/// A table, its bucket and its transaction.
+type Start = (Table, BucketState, Option<OpenOperation>);
+
+/// Reads a table once its watermark has passed the records of its revision, if it has one.
+fn when_merged(view: &View<'_>, table: TableId) -> Result<Option<Start>, Error> {
+    let record = view.table(table)?;
+    let open = view.transaction_on(record.tenant_id, &record.name)?;
+    let upto =
+        open.as_ref().and_then(|open| Some(open.revision.as_ref()?.upto)).unwrap_or_default();
+    if view.previous::<Queue>(&table, &(table, upto))?.is_some() {
+        return Ok(None);
+    }
+    Ok(Some((record, read_from(view, table)?.1, open)))
 }
 
 /// Rebuilds a table whose files are lost, without reading it or writing change rows. Call this only
@@ -133,12 +148,12 @@ pub async fn rebuild_lost_table(
     let (table, state) = read(services, table.id)?;
     let Some(wanted) = table.pending_rebuild.clone() else { return Ok(()) };
     // Lookup tables may be lost too. The first merge fills the lookup columns.
-    let context = rebuild_context(services, &table, &state)?;
+    let context = rebuild_context(services, &table, &state, None)?;
     let context = SilverContext {
         lookups: context.lookups.as_ref().map(|l| Arc::new(l.without_tables())),
         ..context
     };
-    let mut rebuild = Rebuild::new(context.clone());
+    let mut job = Job::new(services, table.clone(), &wanted.pack, &context, None).await?;
     let retained = services.catalog.view().retained_offsets(&table)?;
     if let Some(retained) = &retained {
         // Damage to one table must not stop the restore of the others.
@@ -149,38 +164,48 @@ pub async fn rebuild_lost_table(
         let live = Box::pin(salvage(&context, table.created_at, state.watermark, retained))
             .await
             .map_err(classify)?;
-        rebuild.carry(Carry { live: &live, retained, verifies: false }).await.map_err(classify)?;
+        let withdrawn = &job.selection.withdrawn;
+        job.rebuild
+            .carry(Carry { live: &live, retained, withdrawn, verifies: false })
+            .await
+            .map_err(classify)?;
     }
-    let mut job = Job {
-        services,
-        table,
-        wanted,
-        rebuild,
-        rejected: RejectedRecords::default(),
-        progress: Progress::default(),
-    };
     job.follow(state.watermark).await?;
     services.rebuilds.set_progress(job.table.id, None);
     let (mut made, _) = job.rebuild.finish().await?;
     made.watermark = state.watermark;
-    commit(services, &job.table, &job.wanted, &context, (&state, made), Vec::new(), job.rejected)
-        .await
+    let swap =
+        Swap { services, table: &table, pack: &wanted.pack, context: &context, transaction: None };
+    swap.commit((&state, made), Default::default(), job.rejected).await
 }
 
 /// Returns a context that applies the current merge rules to all commits, once every node can.
-fn rebuild_context(
+pub(crate) fn rebuild_context(
     services: &Arc<Services>,
     table: &Table,
     state: &BucketState,
+    revision: Option<&Revision>,
 ) -> Result<SilverContext, WorkError> {
-    let mut context = silver_context(services, table, state.bucket, state.epoch)?;
+    let specs = revision.map_or(&[][..], |revision| &revision.tables);
+    let mut table = table.clone();
+    if let Some((revision, spec)) = revision.zip(specs.iter().find(|spec| spec.name == table.name))
+    {
+        (table.pack, table.lookups) = (Some(revision.pack.clone()), spec.lookups.clone());
+        table.schema_ipc.clone_from(&spec.schema_ipc);
+    }
+    let mut context = silver_context(services, &table, state.bucket, state.epoch)?;
+    if let Some(spec) =
+        specs.iter().find(|spec| spec.subject == table.subject && spec.changes.is_none())
+    {
+        context.changes_schema = decode_schema(&spec.name, &spec.schema_ipc)?;
+    }
     if services.catalog.view().supports_level(9)? {
         context.revised_from = CommitSeq(0);
     }
     Ok(context)
 }
 
-fn is_revised(context: &SilverContext) -> bool {
+pub(super) fn is_revised(context: &SilverContext) -> bool {
     context.revised_from == CommitSeq(0)
 }
 
@@ -202,7 +227,27 @@ fn read_from(view: &View<'_>, table: TableId) -> Result<(Table, BucketState), Wo
     Ok((table, state))
 }
 
-impl Job<'_> {
+impl<'a> Job<'a> {
+    async fn new(
+        services: &'a Arc<Services>,
+        table: Table,
+        pack: &str,
+        context: &SilverContext,
+        revision: Option<&Revision>,
+    ) -> Result<Self, WorkError> {
+        let parsed = services.packs.pack(&services.catalog, pack)?;
+        let selection = Selection::of(services, &table, &parsed, revision).await?;
+        Ok(Self {
+            services,
+            table,
+            pack: pack.to_owned(),
+            selection,
+            rebuild: Rebuild::new(context.clone()),
+            rejected: RejectedRecords::default(),
+            progress: Progress::default(),
+        })
+    }
+
     /// Merges all commits up to the watermark and returns their count.
     async fn follow(&mut self, watermark: CommitSeq) -> Result<usize, WorkError> {
         let mut taken = 0;
@@ -231,10 +276,22 @@ impl Job<'_> {
     }
 
     async fn take(&mut self, commit: &BronzeCommit) -> Result<(), WorkError> {
-        let pack = &self.wanted.pack;
+        if self.services.catalog.view().table(self.table.id)?.pending_rebuild
+            != self.table.pending_rebuild
+        {
+            return Err(WorkError::Superseded(
+                "the rebuild was cancelled or requested again".into(),
+            ));
+        }
+        let mut offsets = self.selection.offsets(commit);
+        // A replacement may have begun since the selection was read.
+        if self.services.catalog.view().is_withdrawn(commit)? && commit.seq > self.selection.upto {
+            offsets.clear();
+        }
+        let pack = &self.pack;
         let by = [self.services.packs.pack(&self.services.catalog, pack)?];
         let (mut batches, mut rejected, mut taken) = (Vec::new(), RoaringTreemap::new(), Ok(()));
-        revalidate(self.services, commit, &offsets_of(commit), &by, |outputs| {
+        revalidate_all(self.services, commit, &offsets, &by, |outputs| {
             for output in outputs {
                 taken = std::mem::replace(&mut taken, Ok(()))
                     .and_then(|()| rejected_in(&output, &self.table.subject, &mut rejected));
@@ -242,13 +299,14 @@ impl Job<'_> {
                     output
                         .entities
                         .into_iter()
-                        .filter(|e| e.table == self.table.name)
+                        .filter(|e| e.entity == self.table.subject)
                         .map(MergeBatch::from),
                 );
             }
         })
         .await?;
         taken?;
+        self.selection.supersede(commit.shard, &mut batches);
         self.rejected.add(self.services, &self.table, pack, commit, rejected).await?;
         self.progress.records += batches.iter().map(|b| b.rows.num_rows() as u64).sum::<u64>();
         Ok(self.rebuild.apply(commit.seq, batches).await?)
@@ -258,67 +316,4 @@ impl Job<'_> {
 /// Returns whether a commit belongs to one of the table's streams, regardless of pack version.
 pub(crate) fn is_of(commit: &BronzeCommit, table: &Table) -> bool {
     commit.tenant_id == table.tenant_id && table.streams.contains(&commit.stream)
-}
-
-async fn swap(
-    services: &Arc<Services>,
-    table: &Table,
-    wanted: &RebuildRequest,
-    context: &SilverContext,
-    (live, made): (&BucketState, &BucketState),
-    rejected: RejectedRecords,
-    scratch: &Scratch,
-) -> Result<(), WorkError> {
-    let sorting = SilverContext { store: scratch.store()?, ..context.clone() };
-    // The differences must sort after the changes that were merged during the rebuild. Without
-    // `lookups`, lookup columns are compared even if their refresh is pending.
-    let context = &SilverContext { now_us: now_us(), lookups: None, ..context.clone() };
-    let sides = (Side { context, state: live }, Side { context, state: made });
-    let (differences, changes) =
-        write_differences(sides.0, sides.1, &sorting, &mut |_, _| ()).await?;
-    crash::point("rebuild.swap.before");
-    commit(services, table, wanted, context, (live, made.clone()), changes, rejected).await?;
-    crash::point("rebuild.swap.after");
-    tracing::info!(
-        table = table.name,
-        inserted = differences.inserted,
-        updated = differences.updated,
-        deleted = differences.deleted,
-        "rebuilt table swapped in"
-    );
-    Ok(())
-}
-
-async fn commit(
-    services: &Services,
-    table: &Table,
-    wanted: &RebuildRequest,
-    context: &SilverContext,
-    (live, made): (&BucketState, BucketState),
-    changes: Vec<DataFile>,
-    rejected: RejectedRecords,
-) -> Result<(), WorkError> {
-    let [quality, dead_letters] = rejected.finish(services, table, &wanted.pack, live).await?;
-    let command = CommitRebuild {
-        table: table.id,
-        bucket: live.bucket,
-        epoch: live.epoch,
-        watermark: live.watermark,
-        version: table.version,
-        pack: wanted.pack.clone(),
-        made,
-        changes,
-        quality,
-        dead_letters,
-        revised: is_revised(context),
-    };
-    if !services.catalog.view().supports_level(12)? {
-        services.catalog.propose("node", Command::CommitRebuild(command)).await?;
-        return Ok(());
-    }
-    for step in command.into_stages()? {
-        crash::point("rebuild.stage.before");
-        services.catalog.propose("node", Command::Rebuild(step)).await?;
-    }
-    Ok(())
 }

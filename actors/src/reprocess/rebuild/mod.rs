@@ -15,19 +15,23 @@
 
 mod job;
 mod rejected;
+mod swap;
 
 pub use job::rebuild_lost_table;
-pub(crate) use job::{is_of, read};
+pub(crate) use job::{is_of, read, rebuild_context};
 
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{Error, Layer, TableId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::Tables;
-use lakewright_storage::catalog::records::{Alert, Table};
+use futures::stream::{FuturesUnordered, StreamExt as _};
+use lakewright_proto::{Error, Layer, TableId, TenantId};
+use lakewright_storage::catalog::command::{Command, OperationStep};
+use lakewright_storage::catalog::keyspace::{OpenOperations, Tables};
+use lakewright_storage::catalog::records::{Alert, OpenOperation, Table};
 use lakewright_storage::catalog::Read as _;
+use tokio::sync::watch::Receiver;
+use tokio::time::Instant;
 
 use crate::error::WorkError;
 use crate::services::rebuilds::Progress;
@@ -39,58 +43,91 @@ const RETRY_DELAY: Duration = Duration::from_secs(60);
 /// The minimum interval between checks.
 const INTERVAL: Duration = Duration::from_secs(1);
 
-/// Runs pending rebuilds one at a time until shutdown.
+/// The interval while a client waits for a transaction.
+const TRANSACTION_INTERVAL: Duration = Duration::from_millis(20);
+/// The rebuilds for transactions that run beside the one in the background.
+const MAX_AWAITED: usize = 2;
+
+/// Runs pending rebuilds until shutdown.
 pub async fn watch(services: Arc<Services>) {
     let mut changed = services.catalog.store().subscribe();
-    let mut failed: HashMap<TableId, (tokio::time::Instant, i64)> = HashMap::new();
-    let mut known = ByTenant::default();
+    // The time of the next attempt, and the request that failed.
+    let mut failed: HashMap<TableId, (Instant, i64)> = HashMap::new();
+    // Whether a transaction waits for each running rebuild, and its tenant.
+    let mut running: HashMap<TableId, (bool, TenantId)> = HashMap::new();
+    let (mut known, mut jobs) = (ByTenant::default(), FuturesUnordered::new());
     loop {
         changed.borrow_and_update();
-        let wanted = match wanted(&services, &mut known) {
-            Ok(wanted) => wanted,
-            Err(e) => {
-                tracing::warn!(error = %e, "failed to list pending rebuilds");
-                Vec::new()
+        let wanted = wanted(&services, &mut known).unwrap_or_else(|e| {
+            tracing::warn!(error = %e, "failed to list pending rebuilds");
+            Vec::new()
+        });
+        failed.retain(|id, (_, of)| wanted.iter().any(|t| t.id == *id && requested_at(t) == *of));
+        for table in wanted {
+            let open = services.catalog.view().transaction_on(table.tenant_id, &table.name);
+            let lane = (open.is_ok_and(|open| open.is_some()), table.tenant_id);
+            let busy = running.values().filter(|other| other.0 == lane.0).count();
+            let has_room = busy < if lane.0 { MAX_AWAITED } else { 1 }
+                && !running.values().any(|other| *other == lane);
+            let is_due = failed.get(&table.id).is_none_or(|(at, _)| *at <= Instant::now());
+            if has_room && is_due && !running.contains_key(&table.id) {
+                running.insert(table.id, lane);
+                let is_reported = failed.contains_key(&table.id);
+                jobs.push(Box::pin(attempt(&services, table, is_reported)));
             }
-        };
-        failed.retain(|id, _| wanted.iter().any(|t| t.id == *id));
-        let now = tokio::time::Instant::now();
-        for table in &wanted {
-            if failed.get(&table.id).is_some_and(|(until, _)| *until > now) {
-                continue;
-            }
-            let requested = table.pending_rebuild.as_ref().map_or(0, |r| r.requested_at);
-            let outcome = tokio::select! {
-                () = services.stop_merging.cancelled() => return,
-                outcome = Box::pin(job::rebuild(&services, table.id)) => outcome,
-            };
-            services.rebuilds.set_progress(table.id, None);
-            match outcome {
-                Ok(()) => {}
-                Err(WorkError::Superseded(why)) => {
-                    tracing::info!(table = table.name, why, "restarting rebuild")
-                }
-                Err(e) => {
-                    tracing::warn!(table = table.name, error = %e, "rebuild failed; will retry");
-                    let previous = failed
-                        .insert(table.id, (tokio::time::Instant::now() + RETRY_DELAY, requested));
-                    if previous.is_none_or(|(_, of)| of != requested) {
-                        raise_rebuild_failed(&services, table, &e).await;
-                    }
-                }
-            }
-        }
-        let wait = if failed.is_empty() { Duration::from_secs(3_600) } else { RETRY_DELAY };
-        tokio::select! {
-            () = services.stop_merging.cancelled() => return,
-            () = tokio::time::sleep(wait) => {}
-            _ = changed.changed() => {}
         }
         tokio::select! {
             () = services.stop_merging.cancelled() => return,
-            () = tokio::time::sleep(INTERVAL) => {}
+            () = tokio::time::sleep(RETRY_DELAY), if !failed.is_empty() => {}
+            () = next_check(&services, &mut changed) => {}
+            Some((table, has_failed)) = jobs.next() => {
+                running.remove(&table.id);
+                if has_failed {
+                    failed.insert(table.id, (Instant::now() + RETRY_DELAY, requested_at(&table)));
+                }
+            }
         }
     }
+}
+
+fn requested_at(table: &Table) -> i64 {
+    table.pending_rebuild.as_ref().map_or(0, |request| request.requested_at)
+}
+
+/// Waits for a catalog change, and then for further ones unless a transaction is open.
+async fn next_check(services: &Services, changed: &mut Receiver<u64>) {
+    // The catalog outlives the services.
+    let _ = changed.changed().await;
+    let transaction = services.wait_for(|view| Ok(view.all::<OpenOperations>()?.pop().map(drop)));
+    let _ = tokio::time::timeout(INTERVAL, transaction).await;
+    tokio::time::sleep(TRANSACTION_INTERVAL).await;
+}
+
+/// Rebuilds a table and returns whether that failed. A failed revision ends its transaction.
+async fn attempt(services: &Arc<Services>, table: Table, is_reported: bool) -> (Table, bool) {
+    let outcome = Box::pin(job::rebuild(services, table.id)).await;
+    services.rebuilds.set_progress(table.id, None);
+    let Err(e) = outcome else { return (table, false) };
+    let now = services.catalog.view().table(table.id);
+    let is_current = now.is_ok_and(|now| now.pending_rebuild == table.pending_rebuild);
+    if !is_current || matches!(e, WorkError::Superseded(_)) || services.stop_fetching.is_cancelled()
+    {
+        tracing::info!(table = table.name, why = %e, "restarting rebuild");
+        tokio::time::sleep(if is_current { INTERVAL } else { TRANSACTION_INTERVAL }).await;
+        return (table, false);
+    }
+    tracing::warn!(table = table.name, error = %e, "rebuild failed");
+    let open = services.catalog.view().transaction_on(table.tenant_id, &table.name);
+    if let Ok(Some(OpenOperation { id, revision: Some(_), failure: None, .. })) = open {
+        let (of, step) =
+            ((table.tenant_id, table.name.as_str(), id), OperationStep::Fail(e.to_string()));
+        if let Err(e) = services.propose_step("node", of, step).await {
+            tracing::warn!(error = %e, "failed to end a transaction; will retry its rebuild");
+        }
+    } else if !is_reported {
+        raise_rebuild_failed(services, &table, &e).await;
+    }
+    (table, true)
 }
 
 /// Returns the pending rebuilds of tables that this node merges, since the table lock is local.

@@ -57,8 +57,12 @@ impl RejectedRecords {
         table: &Table,
         pack: &str,
         commit: &BronzeCommit,
-        offsets: RoaringTreemap,
+        mut offsets: RoaringTreemap,
     ) -> Result<(), WorkError> {
+        // Records that a revision releases were not in the table before.
+        for range in services.catalog.view().withdrawn(commit.shard)?.ranges() {
+            offsets.remove_range(range);
+        }
         let before = rebuild_pack(commit, table).unwrap_or(&commit.pack);
         if offsets.is_empty() || before == pack {
             return Ok(());

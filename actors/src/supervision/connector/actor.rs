@@ -15,6 +15,7 @@ use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 use super::message::ConnectorMsg;
 use super::state::{OpenRun, RunWork};
 use crate::error::WorkError;
+use crate::runs::source::build_source;
 use crate::runtime::background::{spawn_background, Work};
 use crate::runtime::children::Children;
 use crate::runtime::restart::{Verdict, CATALOG_RETRY_DELAY};
@@ -260,14 +261,29 @@ impl ConnectorState {
         Ok(())
     }
 
+    /// Returns the source that a run reads. The run of a load has its own configuration.
+    fn source_of(&self, run: &Run) -> Result<Arc<dyn Connector>, WorkError> {
+        let load = self.services.catalog.view().transaction_of(run)?;
+        Ok(match load.and_then(|open| open.config) {
+            Some(config_json) => {
+                build_source(&self.services, &Record { config_json, ..self.record.clone() })?
+            }
+            None => Arc::clone(&self.source),
+        })
+    }
+
     async fn start(&mut self, myself: &ActorRef<ConnectorMsg>, run: Run, shard: ShardId) {
         let key = (run.id, shard);
         if self.shards.contains(&key) || self.services.stop_fetching.is_cancelled() {
             return;
         }
+        let source = match self.source_of(&run) {
+            Ok(source) => source,
+            Err(e) => return self.apply_restart_policy(myself, key, &e.to_string(), false),
+        };
         let args = ShardArgs {
             services: Arc::clone(&self.services),
-            source: Arc::clone(&self.source),
+            source,
             run,
             shard,
             parent: myself.clone(),

@@ -57,6 +57,7 @@ fn shard(id: u64, key: &str, parents: &[&str]) -> Shard {
         owner: None,
         epoch: ShardEpoch(0),
         position: None,
+        former_position: None,
         position_no: 0,
         next_offset: 0,
         status: ShardStatus::Open,

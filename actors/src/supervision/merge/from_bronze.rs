@@ -5,7 +5,9 @@ use std::sync::Arc;
 use futures::TryStreamExt as _;
 use lakewright_proto::{TableId, TenantId};
 use lakewright_storage::catalog::keyspace::Shards;
-use lakewright_storage::catalog::records::{BronzeCommit, BronzeSource, FileRange, Run, Shard};
+use lakewright_storage::catalog::records::{
+    BronzeCommit, BronzeSource, FileRange, RecordSet, Run, Shard,
+};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
@@ -32,24 +34,41 @@ pub async fn from_bronze_by(
     table: TableId,
     pack: &str,
 ) -> Result<Vec<EntityBatch>, WorkError> {
-    let name = services.catalog.view().table(table)?.name;
+    let entity = services.catalog.view().table(table)?.subject;
     let pack = services.packs.pack(&services.catalog, pack)?;
     let mut out = Vec::new();
     let take = |outputs: Vec<PipelineOutput>| {
-        out.extend(outputs.into_iter().flat_map(|o| o.entities).filter(|e| e.table == name));
+        out.extend(outputs.into_iter().flat_map(|o| o.entities).filter(|e| e.entity == entity));
     };
     revalidate(services, commit, &offsets_of(commit), &[pack], take).await?;
     Ok(out)
 }
 
 /// Revalidates a commit's records. For each batch, `take` receives one output per pack, in order.
+/// Withdrawn records are skipped.
 pub async fn revalidate(
+    services: &Services,
+    commit: &BronzeCommit,
+    offsets: &[(u64, u64)],
+    packs: &[Arc<Pack>],
+    take: impl FnMut(Vec<PipelineOutput>),
+) -> Result<(), WorkError> {
+    let mut withdrawn = RecordSet::default();
+    withdrawn.insert(commit.shard, &services.catalog.view().withdrawn(commit.shard)?);
+    revalidate_all(services, commit, &withdrawn.exclude(commit.shard, offsets), packs, take).await
+}
+
+/// Like [`revalidate`], but includes withdrawn records.
+pub async fn revalidate_all(
     services: &Services,
     commit: &BronzeCommit,
     offsets: &[(u64, u64)],
     packs: &[Arc<Pack>],
     mut take: impl FnMut(Vec<PipelineOutput>),
 ) -> Result<(), WorkError> {
+    if offsets.is_empty() {
+        return Ok(());
+    }
     let (shard, run) = {
         let view = services.catalog.view();
         (shard_of(&view, commit)?, run_of(&view, commit.tenant_id, commit)?)

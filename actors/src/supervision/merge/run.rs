@@ -16,7 +16,7 @@ use tokio::sync::{watch, OwnedMutexGuard};
 
 use super::compact::compact_if_due;
 use super::context::silver_context;
-use super::from_bronze::from_bronze;
+use super::from_bronze::from_bronze_by;
 use super::index::IndexMerger;
 use super::key_buckets::Sessions;
 use super::lookups::look_up_if_due;
@@ -358,20 +358,39 @@ impl Merge {
         Ok(true)
     }
 
+    /// Returns the table's pack version if a revision has outdated a commit's rows: they are
+    /// withdrawn, or may have columns that the table no longer has.
+    fn revised_pack<'t>(
+        &self,
+        table: &'t Table,
+        commit: &BronzeCommit,
+    ) -> Result<Option<&'t str>, WorkError> {
+        let view = self.services.catalog.view();
+        let is_late = table.pending_rebuild.is_some()
+            && table.pack.as_ref() != Some(&commit.pack)
+            && view.was_altered(table.id)?
+            && view.table(table.id)?.pack == table.pack;
+        let is_revised = is_late || view.is_withdrawn(commit)?;
+        Ok(table.pack.as_deref().filter(|_| is_revised))
+    }
+
     /// Returns a commit's rows from the handover buffer, or else from Bronze.
     async fn take(
         &mut self,
         table: &Table,
         commit: &BronzeCommit,
     ) -> Result<CommittedBatch, WorkError> {
-        if let Some((_, held)) = self.held.take().filter(|(seq, _)| *seq == commit.seq) {
-            return Ok(held);
-        }
-        Ok(match self.services.exchange.take(self.table, commit).await {
+        let rows = match self.held.take().filter(|(seq, _)| *seq == commit.seq) {
+            Some((_, held)) => Some(held),
+            None => self.services.exchange.take(self.table, commit).await,
+        };
+        let revised = self.revised_pack(table, commit)?;
+        Ok(match rows.filter(|_| revised.is_none()) {
             Some(hand_over) => hand_over,
             None => {
                 crate::services::metrics::read_again(&self.services, table);
-                let read = from_bronze(&self.services, commit, self.table).await?;
+                let pack = revised.unwrap_or(&commit.pack);
+                let read = from_bronze_by(&self.services, commit, self.table, pack).await?;
                 CommittedBatch {
                     batches: read.into_iter().map(Into::into).collect(),
                     permits: Vec::new(),

@@ -1,0 +1,93 @@
+//! Replaces a live table with its rebuild, and writes the differences as change rows.
+
+use lakewright_proto::RunId;
+use lakewright_storage::catalog::command::{Command, CommitRebuild, OperationStep, RebuildCommand};
+use lakewright_storage::catalog::records::Table;
+use lakewright_storage::clock::now_us;
+use lakewright_storage::crash;
+use lakewright_storage::silver::rebuild::compare::Side;
+use lakewright_storage::silver::rebuild::differences::{write_differences, Differences};
+use lakewright_storage::silver::rebuild::Scratch;
+use lakewright_storage::silver::SilverContext;
+use lakewright_storage::table::{BucketState, DataFile};
+
+use super::job::is_revised;
+use super::rejected::RejectedRecords;
+use crate::error::WorkError;
+use crate::services::Services;
+
+pub(super) struct Swap<'a> {
+    pub services: &'a Services,
+    pub table: &'a Table,
+    pub pack: &'a str,
+    pub context: &'a SilverContext,
+    /// The transaction whose revision the rebuild carries out.
+    pub transaction: Option<RunId>,
+}
+
+impl Swap<'_> {
+    pub async fn run(
+        &self,
+        (live, made): (&BucketState, &BucketState),
+        rejected: RejectedRecords,
+        scratch: &Scratch,
+    ) -> Result<(), WorkError> {
+        let sorting = SilverContext { store: scratch.store()?, ..self.context.clone() };
+        // The differences must sort after the changes that were merged during the rebuild. Without
+        // `lookups`, lookup columns are compared even if their refresh is pending.
+        let context = &SilverContext { now_us: now_us(), lookups: None, ..self.context.clone() };
+        let sides = (Side { context, state: live }, Side { context, state: made });
+        let changes = write_differences(sides.0, sides.1, &sorting, &mut |_, _| ()).await?;
+        let Differences { inserted, updated, deleted } = changes.0;
+        crash::point("rebuild.swap.before");
+        self.commit((live, made.clone()), changes, rejected).await?;
+        crash::point("rebuild.swap.after");
+        tracing::info!(
+            table = self.table.name,
+            inserted,
+            updated,
+            deleted,
+            "rebuilt table swapped in"
+        );
+        Ok(())
+    }
+
+    pub async fn commit(
+        &self,
+        (live, made): (&BucketState, BucketState),
+        (differences, changes): (Differences, Vec<DataFile>),
+        rejected: RejectedRecords,
+    ) -> Result<(), WorkError> {
+        let Self { services, table, pack, .. } = *self;
+        let [quality, dead_letters] = rejected.finish(services, table, pack, live).await?;
+        let effect = differences.effect(made.live_rows);
+        let command = CommitRebuild {
+            table: table.id,
+            bucket: live.bucket,
+            epoch: live.epoch,
+            watermark: live.watermark,
+            version: table.version,
+            pack: pack.to_owned(),
+            made,
+            changes,
+            quality,
+            dead_letters,
+            revised: is_revised(self.context),
+        };
+        if !services.catalog.view().supports_level(12)? {
+            services.catalog.propose("node", Command::CommitRebuild(command)).await?;
+            return Ok(());
+        }
+        for step in command.into_stages()? {
+            crash::point("rebuild.stage.before");
+            match self.transaction.filter(|_| matches!(step, RebuildCommand::Swap { .. })) {
+                Some(id) => {
+                    let of = (table.tenant_id, table.name.as_str(), id);
+                    services.propose_step("node", of, OperationStep::Swap(step, effect)).await?;
+                }
+                None => drop(services.catalog.propose("node", Command::Rebuild(step)).await?),
+            }
+        }
+        Ok(())
+    }
+}

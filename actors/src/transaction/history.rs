@@ -1,0 +1,159 @@
+//! Lists what has happened to a table: its logged operations and the runs of its connectors.
+
+use lakewright_proto::{CommitSeq, Error, Layer, RecordAddress, RunId, TenantId};
+use lakewright_storage::catalog::keyspace::{BronzeCommits, Connectors};
+use lakewright_storage::catalog::records::{
+    BronzeCommit, Operation, OperationKind, OperationState, Run, Shard, Table,
+};
+use lakewright_storage::catalog::{Read as _, View};
+
+use crate::packs::tables::shards;
+use crate::reprocess::rebuild::is_of;
+use crate::services::Services;
+
+/// Commits read from the catalog at a time.
+const PAGE: usize = 256;
+
+/// Returns the loads into a table that are in effect, oldest first.
+pub fn loads(view: &View<'_>, tenant: TenantId, table: &str) -> Result<Vec<Operation>, Error> {
+    let mut loads = Vec::new();
+    let Some(table) = view.table_by_name(tenant, Layer::Silver, table)? else { return Ok(loads) };
+    for operation in view.operations(table.id) {
+        let operation = operation?;
+        if operation.is_boundary() {
+            loads.push(operation);
+            break;
+        }
+        if (operation.kind, operation.state) == (OperationKind::Load, OperationState::Committed) {
+            loads.push(operation);
+        }
+    }
+    loads.reverse();
+    Ok(loads)
+}
+
+/// Returns whether a table only remains from loads that failed or were undone.
+pub fn is_blank(view: &View<'_>, table: &Table) -> Result<bool, Error> {
+    if table.rows > 0 || !view.all_records(table)?.without(&view.withdrawn_from(table)?).is_empty()
+    {
+        return Ok(false);
+    }
+    let log: Vec<Operation> = view.operations(table.id).collect::<Result<_, _>>()?;
+    let is_inferred = log.last().is_some_and(|first| first.pack_before.is_none())
+        && log.iter().any(|of| of.pack_after == table.pack);
+    Ok(is_inferred && log.iter().all(|of| of.state != OperationState::Committed))
+}
+
+/// Returns a table's last `limit` operations and runs, newest first.
+pub fn history(services: &Services, table: &Table, limit: usize) -> Result<Vec<Operation>, Error> {
+    let mut found: Vec<Operation> =
+        services.catalog.view().operations(table.id).take(limit).collect::<Result<_, _>>()?;
+    let shards = shards(&services.catalog.view(), table.tenant_id, &table.streams)?;
+    for shard in shards {
+        let mut end = shard.next_offset;
+        for _ in 0..limit {
+            let view = services.catalog.view();
+            if end <= view.first_retained(shard.id)? {
+                break;
+            }
+            let Some(run) = run_at(&view, &shard, end - 1)? else { break };
+            let is_withdrawn = view.withdrawn(shard.id)?.contains(end - 1);
+            end = first_of_scan(&view, &shard, run.scan)?;
+            let logged =
+                found.iter().position(|of| of.id == run.id).map(|at| found.swap_remove(at));
+            if logged.is_some()
+                || !is_withdrawn && view.operation_run(table.tenant_id, run.id)?.is_none()
+            {
+                found.push(of_run(&view, &run, logged)?);
+            }
+        }
+    }
+    found.sort_by_key(|operation| std::cmp::Reverse((operation.number, operation.started_at)));
+    found.truncate(limit);
+    Ok(found)
+}
+
+/// Finds an operation by its ID or by that of one of its runs.
+pub(super) fn find(view: &View<'_>, table: &Table, id: RunId) -> Result<Option<Operation>, Error> {
+    let id = view.operation_run(table.tenant_id, id)?.map_or(id, |of| of.operation);
+    let logged =
+        view.operations(table.id).find(|of| !matches!(of, Ok(of) if of.id != id)).transpose()?;
+    let run = view.run(table.tenant_id, id)?;
+    match run.filter(|run| table.streams.contains(&run.entity) && run.replay_of.is_none()) {
+        Some(run) => of_run(view, &run, logged).map(Some),
+        None => Ok(logged),
+    }
+}
+
+/// Describes a connector's run as an operation.
+fn of_run(view: &View<'_>, run: &Run, logged: Option<Operation>) -> Result<Operation, Error> {
+    let last = view.get::<BronzeCommits>(&run.last_commit)?;
+    let mut operation = logged.unwrap_or_else(|| Operation {
+        // Commits before level 10 have no version. Their numbers are lower than any later version.
+        number: last.and_then(|commit| commit.version).unwrap_or(run.last_commit.0),
+        state: OperationState::Committed,
+        started_at: run.started_at,
+        runs: vec![run.id],
+        ..Operation::new(run.id, OperationKind::Run, "", String::new())
+    });
+    let connector = view.get::<Connectors>(&(run.tenant_id, run.connector_id))?;
+    operation.summary = format!("{}/{}", connector.map(|c| c.name).unwrap_or_default(), run.entity);
+    if operation.records.is_empty() {
+        for shard in view.shards(run.tenant_id, run.connector_id, &run.entity)? {
+            let offsets =
+                first_of_scan(view, &shard, run.scan)?..first_of_scan(view, &shard, run.scan + 1)?;
+            operation.records.insert(shard.id, &offsets.into());
+        }
+    }
+    Ok(operation)
+}
+
+fn run_at(view: &View<'_>, shard: &Shard, offset: u64) -> Result<Option<Run>, Error> {
+    Ok(view.run(shard.tenant_id, view.commit_of(RecordAddress { shard: shard.id, offset })?.run)?)
+}
+
+/// Returns the first retained offset of a scan or of a later one. Runs read a shard one at a time.
+fn first_of_scan(view: &View<'_>, shard: &Shard, scan: u64) -> Result<u64, Error> {
+    let (mut low, mut high) = (view.first_retained(shard.id)?, shard.next_offset);
+    while low < high {
+        let middle = u64::midpoint(low, high);
+        match run_at(view, shard, middle)?.is_none_or(|run| run.scan < scan) {
+            true => low = middle + 1,
+            false => high = middle,
+        }
+    }
+    Ok(low)
+}
+
+/// The commits of a table's streams, in order.
+pub(super) struct Commits<'a> {
+    services: &'a Services,
+    table: &'a Table,
+    from: CommitSeq,
+    upto: CommitSeq,
+    page: std::vec::IntoIter<(CommitSeq, BronzeCommit)>,
+}
+
+impl<'a> Commits<'a> {
+    pub fn of(services: &'a Services, table: &'a Table) -> Result<Self, Error> {
+        let upto = services.catalog.view().last_commit()?;
+        Ok(Self { services, table, from: CommitSeq(0), upto, page: Vec::new().into_iter() })
+    }
+
+    pub async fn next(&mut self) -> Result<Option<BronzeCommit>, Error> {
+        loop {
+            let found = self.page.find(|(_, commit)| is_of(commit, self.table));
+            if found.is_some() || self.from > self.upto {
+                return Ok(found.map(|(_, commit)| commit));
+            }
+            tokio::task::yield_now().await;
+            let page = self
+                .services
+                .catalog
+                .view()
+                .between::<BronzeCommits>(&self.from, &self.upto, PAGE)?;
+            self.from = CommitSeq(page.last().map_or(self.upto, |(seq, _)| *seq).0 + 1);
+            self.page = page.into_iter();
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! A copy of each transaction in the object store. Bronze alone does not show which records were
+//! replaced or undone, so a restore reads the entries that are newer than its backup.
+
+use std::collections::BTreeMap;
+
+use futures::TryStreamExt as _;
+use lakewright_proto::{Error, ErrorCode, RunId, TableId, TenantId};
+use lakewright_storage::catalog::command::{Command, OperationStep as Step};
+use lakewright_storage::catalog::keyspace::{OpenOperations, Operations, Packs, TableIds};
+use lakewright_storage::catalog::records::{
+    Alert, OpenOperation, Operation, OperationKind, OperationState, Pack, RecordSet, Table,
+};
+use lakewright_storage::catalog::Read as _;
+use serde::{Deserialize, Serialize};
+
+use super::history::Commits;
+use super::revision;
+use super::undo::store_for;
+use crate::services::Services;
+use crate::supervision::merge::from_bronze::offsets_of;
+
+const FOLDER: &str = "_operations";
+
+/// An operation, and the state in which it left its table.
+#[derive(Serialize, Deserialize)]
+struct Entry {
+    table: TableId,
+    operation: Operation,
+    withdrawn: RecordSet,
+    pack: Option<Pack>,
+}
+
+/// Writes or replaces a transaction's entry.
+pub(super) async fn write(
+    services: &Services,
+    table: &Table,
+    open: &OpenOperation,
+) -> Result<(), Error> {
+    let entry = {
+        let (view, operation) = (services.catalog.view(), open.operation.clone());
+        let hash = if operation.state == OperationState::Open {
+            &operation.pack_before
+        } else {
+            &table.pack
+        };
+        let pack = hash.as_ref().map(|hash| view.get::<Packs>(hash)).transpose()?.flatten();
+        let pack = pack.map(|pack| Pack { tenants: [table.tenant_id].into(), ..pack });
+        Entry { table: table.id, operation, withdrawn: view.withdrawn_from(table)?, pack }
+    };
+    let path = format!("system/tenant_id={}/{FOLDER}/{:020}.json", table.tenant_id, open.number);
+    let bytes = serde_json::to_vec(&entry)
+        .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot encode {path}: {e}")))?;
+    Ok(services.store.put(&path, bytes.into()).await?)
+}
+
+/// Returns the tenant and the number of an entry's path.
+fn parse(path: &str) -> Option<(TenantId, u64)> {
+    let (tenant, rest) = path.strip_prefix("system/tenant_id=")?.split_once('/')?;
+    let number = rest.strip_prefix(FOLDER)?.strip_prefix('/')?.strip_suffix(".json")?;
+    Some((tenant.parse().ok()?, number.parse().ok()?))
+}
+
+/// Adds the operations after the catalog version of a backup. Call this once Bronze is adopted. The
+/// node rebuilds the affected tables when it starts.
+pub async fn reinstate(services: &Services, backup: u64) -> Result<(), Error> {
+    let open = services.catalog.view().all::<OpenOperations>()?;
+    let mut tables: BTreeMap<TableId, BTreeMap<u64, Entry>> = BTreeMap::new();
+    let mut objects = services.store.list("system");
+    while let Some(object) = objects.try_next().await? {
+        let path = object.location.to_string();
+        let Some((tenant, number)) = parse(&path) else { continue };
+        if number <= backup && open.iter().all(|(_, open)| open.number != number) {
+            continue;
+        }
+        let entry: Entry = serde_json::from_slice(&services.store.get(&path).await?)
+            .map_err(|e| Error::new(ErrorCode::DataLoss, format!("{path} cannot be read: {e}")))?;
+        if services
+            .catalog
+            .view()
+            .get::<TableIds>(&entry.table)?
+            .is_some_and(|of| of.tenant_id == tenant)
+        {
+            tables.entry(entry.table).or_default().insert(number, entry);
+        }
+    }
+    for (id, entries) in tables {
+        let table = services.catalog.view().table(id)?;
+        Box::pin(reinstate_table(services, &table, entries.into_values().collect())).await?;
+    }
+    Ok(())
+}
+
+async fn reinstate_table(
+    services: &Services,
+    table: &Table,
+    entries: Vec<Entry>,
+) -> Result<(), Error> {
+    let key = (table.tenant_id, table.name.as_str(), RunId::generate());
+    let all = services.catalog.view().all_records(table)?;
+    let before = services.catalog.view().withdrawn_from(table)?;
+    let (mut withdrawn, mut failed, mut pack) = (before.clone(), RecordSet::default(), None);
+    let (mut log, mut is_complete) = (Vec::new(), true);
+    for mut entry in entries {
+        let operation = &mut entry.operation;
+        // A replacement whose own records are lost must not withdraw the old ones.
+        if operation.is_boundary() && !operation.records.without(&all).is_empty() {
+            report(
+                services,
+                table,
+                &format!("the records of replacement {} are missing", operation.id),
+            )
+            .await?;
+            (is_complete, operation.state) = (false, OperationState::Open);
+        }
+        if operation.state == OperationState::Open {
+            (operation.state, operation.records) =
+                (OperationState::Failed, records_of(services, table, &operation.runs).await?);
+            failed = failed.with(&operation.records);
+        }
+        // Later records will reuse the offsets of those that were not recovered.
+        for records in [
+            &mut operation.records,
+            &mut operation.boundary,
+            &mut operation.replaced,
+            &mut entry.withdrawn,
+        ] {
+            *records = records.without(&records.without(&all));
+        }
+        if is_complete {
+            withdrawn = entry.withdrawn;
+            if let Some(record) = entry.pack {
+                pack = Some(store_for(services, table, record).await?.hash().to_owned());
+            }
+        }
+        if is_complete || entry.operation.state == OperationState::Failed {
+            log.push(entry.operation);
+        }
+    }
+    let withdrawn = withdrawn.with(&failed);
+    let pack = pack.filter(|hash| Some(hash) != table.pack.as_ref());
+    let is_revised = withdrawn != before || pack.is_some() || log.iter().any(|of| of.reversed > 0);
+    for operation in log {
+        // Readers see the backup's rows until the revision, and never a mixture.
+        let is_new =
+            services.catalog.view().get::<Operations>(&(table.id, operation.number))?.is_none();
+        let hidden =
+            if is_revised && is_new { operation.records.clone() } else { RecordSet::default() };
+        services.propose_step("restore", key, Step::Reinstate(Box::new(operation), hidden)).await?;
+    }
+    if !is_revised {
+        return Ok(());
+    }
+    // As a rollback, the revision needs no client and survives restarts.
+    let operation = Operation::new(key.2, OperationKind::Undo, "restore", String::new());
+    let mut revision = revision::of(services, table, operation.clone(), OperationState::Failed)?;
+    revision.release = services.catalog.view().withdrawn_from(table)?.without(&withdrawn);
+    revision.withdraw = withdrawn;
+    if let Some(Err(e)) =
+        pack.map(|hash| revision::set_pack(services, table, &mut revision, &hash, &[]))
+    {
+        report(services, table, &e.message).await?;
+    }
+    let failure = Step::Fail("the catalog was restored".to_owned());
+    for step in
+        [Step::Begin(services.node, Box::new(operation)), failure, Step::Revise(Box::new(revision))]
+    {
+        services.propose_step("restore", key, step).await?;
+    }
+    Ok(())
+}
+
+async fn records_of(
+    services: &Services,
+    table: &Table,
+    runs: &[RunId],
+) -> Result<RecordSet, Error> {
+    let (mut records, mut commits) = (RecordSet::default(), Commits::of(services, table)?);
+    while let Some(commit) = commits.next().await? {
+        for (first, count) in offsets_of(&commit).into_iter().filter(|_| runs.contains(&commit.run))
+        {
+            records.insert(commit.shard, &(first..first + count).into());
+        }
+    }
+    Ok(records)
+}
+
+async fn report(services: &Services, table: &Table, why: &str) -> Result<(), Error> {
+    let message =
+        format!("the restore could not repeat all operations on silver.{}: {why}", table.name);
+    let alert = Alert::new(table.tenant_id, "restore_incomplete", table.name.as_str(), message);
+    Ok(services.catalog.propose("restore", Command::RaiseAlert(alert)).await.map(drop)?)
+}

@@ -1,0 +1,119 @@
+//! Finds the values in Bronze that one pack version reads and another does not.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use arrow::util::display::array_value_to_string;
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::{Array as _, ArrayRef, RecordBatch};
+use lakewright_proto::Error;
+use lakewright_storage::catalog::records::{RecordSet, Table};
+use lakewright_storage::pack::{FieldDef, Pack};
+
+use super::history::Commits;
+use crate::packs::tables::{entity_of, renamed_columns};
+use crate::pipeline::PipelineOutput;
+use crate::services::Services;
+use crate::supervision::merge::from_bronze::{offsets_of, revalidate_all};
+
+/// The distinct values that a [`Loss`] lists.
+pub const MAX_SAMPLES: usize = 1_000;
+
+/// The values of a column that would become null or be rejected.
+#[derive(Clone, Debug, Default)]
+pub struct Loss {
+    /// The column's name in the old version.
+    pub column: String,
+    /// The number of records, including those that later ones have replaced.
+    pub count: u64,
+    /// The first distinct values.
+    pub samples: Vec<String>,
+}
+
+/// Compares two pack versions over the records in effect. Columns that `new` lacks do not count.
+pub async fn losses(
+    services: &Services,
+    table: &Table,
+    old: &Arc<Pack>,
+    new: &Arc<Pack>,
+) -> Result<Vec<Loss>, Error> {
+    let skipped = services.catalog.view().withdrawn_from(table)?;
+    Box::pin(losses_except(services, table, [old, new], &skipped, false)).await
+}
+
+/// Compares over all records but `skipped`. With `is_strict`, missing columns and leading zeros count.
+pub(super) async fn losses_except(
+    services: &Services,
+    table: &Table,
+    packs: [&Arc<Pack>; 2],
+    skipped: &RecordSet,
+    is_strict: bool,
+) -> Result<Vec<Loss>, Error> {
+    let (old, new) = (entity_of(packs[0], table)?, entity_of(packs[1], table)?);
+    let renames: BTreeMap<String, String> = renamed_columns(old, new).into_iter().collect();
+    let reading = |field: &FieldDef| (field.kind, field.on_error, format!("{:?}", field.source));
+    let mut found = Vec::new();
+    for field in old.fields().iter().filter(|field| !field.payload) {
+        let name = renames.get(&field.name).unwrap_or(&field.name);
+        let after = new.fields().iter().find(|other| other.name == *name);
+        let is_changed = after.is_none_or(|after| reading(after) != reading(field));
+        if is_strict || after.is_some() && is_changed {
+            found.push((name, Loss { column: field.name.clone(), ..Loss::default() }));
+        }
+    }
+    let (packs, mut commits) = (packs.map(Arc::clone), Commits::of(services, table)?);
+    while let Some(commit) = commits.next().await? {
+        let compare = |outputs: Vec<PipelineOutput>| {
+            let rows = |at: usize| {
+                outputs[at].entities.iter().find(|e| e.entity == table.subject).map(|e| &e.rows)
+            };
+            let Some(before) = rows(0) else { return };
+            let kept = rows(1).map_or(&[][..], offsets);
+            for (name, loss) in &mut found {
+                let Some(old) = before.column_by_name(&loss.column) else { continue };
+                let new = rows(1).and_then(|rows| rows.column_by_name(name));
+                for (row, offset) in
+                    offsets(before).iter().enumerate().filter(|(row, _)| old.is_valid(*row))
+                {
+                    let read = new
+                        .zip(kept.binary_search(offset).ok())
+                        .filter(|(new, at)| new.is_valid(*at));
+                    if read.is_none_or(|(new, _)| {
+                        is_strict && new.data_type().is_numeric() && is_padded(old, row)
+                    }) {
+                        loss.add(old, row);
+                    }
+                }
+            }
+        };
+        let wanted = skipped.exclude(commit.shard, &offsets_of(&commit));
+        revalidate_all(services, &commit, &wanted, &packs, compare).await?;
+    }
+    Ok(found.into_iter().map(|(_, loss)| loss).filter(|loss| loss.count > 0).collect())
+}
+
+fn offsets(rows: &RecordBatch) -> &[i64] {
+    rows.column_by_name("_address_offset")
+        .map_or(&[][..], |all| &all.as_primitive::<Int64Type>().values()[..])
+}
+
+/// Returns whether a text has leading zeros, which a number would lose.
+fn is_padded(values: &ArrayRef, row: usize) -> bool {
+    values
+        .as_string_opt::<i32>()
+        .is_some_and(|texts| matches!(texts.value(row).as_bytes(), [b'0', b'0'..=b'9', ..]))
+}
+
+impl Loss {
+    fn add(&mut self, values: &ArrayRef, row: usize) {
+        let value = array_value_to_string(values, row).unwrap_or_else(|e| e.to_string());
+        if value.trim().is_empty() {
+            return;
+        }
+        self.count += 1;
+        if self.samples.len() < MAX_SAMPLES && !self.samples.contains(&value) {
+            self.samples.push(value);
+        }
+    }
+}

@@ -1,0 +1,304 @@
+//! Transactions on a Silver table: loads, replacements, column changes and their undoing.
+//!
+//! A transaction holds the table's name in the catalog, so others queue behind it. An ordinary load
+//! merges its records as they arrive. Everything else is a *revision*: a rebuild from other records
+//! or with another pack, which one catalog command swaps in. A load that fails or is abandoned is
+//! rolled back by a revision too.
+
+mod history;
+pub mod journal;
+mod losses;
+mod recovery;
+mod revision;
+mod trial;
+mod undo;
+
+use std::sync::Arc;
+
+use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
+use lakewright_storage::catalog::command::{Command, OperationStep as Step, OPERATION_LEVEL};
+use lakewright_storage::catalog::keyspace::Connectors;
+use lakewright_storage::catalog::records::{
+    Connector, OpenOperation, OperationState, Revision, RunMode, RunScope, Table,
+};
+pub use lakewright_storage::catalog::records::{Effect, LoadedFile, Operation, OperationKind};
+use lakewright_storage::catalog::{ProposeError, Read as _, View};
+use lakewright_storage::crash;
+use serde_json::Value;
+use tokio::sync::OwnedMutexGuard;
+
+pub use self::history::{history, is_blank, loads};
+pub use self::losses::{losses, Loss, MAX_SAMPLES};
+use self::recovery::{conclude, is_abandoned, merged, rebuilt};
+pub use self::recovery::{fail_interrupted, watch};
+pub use self::trial::{preview, Trial};
+pub use self::undo::Undo;
+use crate::packs::tables::pinned_tables;
+use crate::runs::resolve_bronze_table;
+use crate::runs::source::build_source;
+use crate::services::Services;
+
+/// The transactions that may wait for one table on a node.
+const MAX_QUEUED: usize = 64;
+
+fn conflict(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::Conflict, message)
+}
+
+/// Exclusive access to a Silver table's name. Dropping it rolls back.
+pub struct Transaction {
+    services: Arc<Services>,
+    principal: String,
+    tenant: TenantId,
+    table: String,
+    id: RunId,
+    /// False during an upgrade from below level 13, when a load is only queued on this node.
+    is_logged: bool,
+    turn: Option<OwnedMutexGuard<()>>,
+}
+
+impl Drop for Transaction {
+    fn drop(&mut self) {
+        self.turn = None;
+        self.services.rebuilds.abandoned.notify_one();
+    }
+}
+
+impl Transaction {
+    /// Waits for earlier transactions, merges and rebuilds of a table, which need not exist.
+    pub async fn begin(
+        services: &Arc<Services>,
+        principal: &str,
+        tenant: TenantId,
+        table: &str,
+        kind: OperationKind,
+        summary: String,
+    ) -> Result<Self, Error> {
+        let queue = services.rebuilds.transactions.of((tenant, table.to_owned()));
+        if Arc::strong_count(&queue) > MAX_QUEUED {
+            let message =
+                format!("{MAX_QUEUED} operations are waiting for table {table}; retry later");
+            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+        }
+        let tx = Self {
+            turn: Some(queue.lock_owned().await),
+            services: Arc::clone(services),
+            principal: principal.to_owned(),
+            tenant,
+            table: table.to_owned(),
+            id: RunId::generate(),
+            is_logged: services.catalog.supports_level(OPERATION_LEVEL)?,
+        };
+        if tx.is_logged {
+            Box::pin(tx.acquire(Operation::new(tx.id, kind, principal, summary))).await?;
+        }
+        if kind != OperationKind::Drop {
+            let last = services.catalog.view().last_commit()?;
+            services
+                .wait_for(|view| {
+                    Ok(rebuilt(view, tenant, table)?.and(merged(view, tenant, table, last)?))
+                })
+                .await?;
+        }
+        Ok(tx)
+    }
+
+    async fn acquire(&self, operation: Operation) -> Result<(), Error> {
+        let Self { services, tenant, table, .. } = self;
+        loop {
+            let is_free = |view: &View<'_>| match view.transaction_on(*tenant, table)? {
+                Some(open) => {
+                    Ok(is_abandoned(view, services.node, &open)?.then_some(Some(open.id)))
+                }
+                None => Ok(Some(None)),
+            };
+            if let Some(other) = services.wait_for(is_free).await? {
+                conclude(services, (*tenant, table, other)).await?;
+            }
+            match self.step(Step::Begin(services.node, Box::new(operation.clone()))).await {
+                Err(ProposeError::NotDone(e)) if e.code == ErrorCode::AlreadyExists => {}
+                outcome => return Ok(outcome?),
+            }
+        }
+    }
+
+    /// Returns the ID under which the table's log lists the transaction.
+    pub fn id(&self) -> RunId {
+        self.id
+    }
+
+    async fn step(&self, step: Step) -> Result<(), ProposeError> {
+        self.services.propose_step(&self.principal, (self.tenant, &self.table, self.id), step).await
+    }
+
+    /// Returns the transaction's record, unless it has failed.
+    fn open(&self, view: &View<'_>) -> Result<OpenOperation, Error> {
+        let table = &self.table;
+        match view.transaction_on(self.tenant, table)?.filter(|open| open.id == self.id) {
+            Some(OpenOperation { failure: Some(why), .. }) => {
+                Err(conflict(format!("table {table} was not changed: {why}")))
+            }
+            Some(open) => Ok(open),
+            None => Err(Error::new(
+                ErrorCode::UnknownOutcome,
+                format!("another node ended the operation; see `lakewright undo {table} --list`"),
+            )),
+        }
+    }
+
+    fn state(&self) -> Result<(Table, OpenOperation), Error> {
+        self.services.catalog.require_level(OPERATION_LEVEL)?;
+        let view = self.services.catalog.view();
+        let missing =
+            || Error::new(ErrorCode::NotFound, format!("table {} does not exist", self.table));
+        let table = view.table_by_name(self.tenant, Layer::Silver, &self.table)?;
+        Ok((table.filter(|table| table.buckets > 0).ok_or_else(missing)?, self.open(&view)?))
+    }
+
+    /// Creates or widens the table for a load, and waits for its rebuild. A new table leaves out the
+    /// connector's earlier records, which belonged to a dropped table.
+    pub async fn pin(&mut self, hash: &str, connector: &Connector) -> Result<(), Error> {
+        let (services, tenant) = (&self.services, self.tenant);
+        let (tables, hash) = (pinned_tables(services, tenant, hash)?, hash.to_owned());
+        if self.is_logged {
+            self.step(Step::Pin(hash, tables, connector.id)).await?;
+        } else {
+            services
+                .catalog
+                .propose(&self.principal, Command::PinPack { tenant, hash, tables })
+                .await?;
+        }
+        services.wait_for(|view| rebuilt(view, tenant, &self.table)).await
+    }
+
+    /// Makes the load a replacement. Its records are validated with this pack version, and take the
+    /// place of the connector's earlier records when it commits.
+    pub async fn replace(&mut self, hash: &str, connector: &Connector) -> Result<(), Error> {
+        Ok(self.step(Step::Stage(hash.to_owned(), connector.id)).await?)
+    }
+
+    /// Starts a run that reads everything that `config` selects. The previous run must have ended.
+    pub async fn start_run(
+        &mut self,
+        connector: &Connector,
+        stream: &str,
+        config: &Value,
+    ) -> Result<RunId, Error> {
+        let (services, run, scope) = (&self.services, RunId::generate(), RunScope::Full);
+        let stored = services.catalog.view().get::<Connectors>(&(self.tenant, connector.id))?;
+        let own = Connector {
+            config_json: config.to_string(),
+            ..stored.unwrap_or_else(|| connector.clone())
+        };
+        let shards = build_source(services, &own)?.shards(stream, scope).await;
+        let shards = shards.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
+        if self.is_logged {
+            self.step(Step::Run(run, own.config_json)).await?;
+            let (table, open) = self.state()?;
+            journal::write(services, &table, &open).await?;
+        } else {
+            let mut config = config.clone();
+            if let Some(scope) = connector.configured_scope() {
+                config["key_scope"] = scope.into();
+            }
+            let connector = Connector { config_json: config.to_string(), ..own };
+            let update = Command::UpdateConnector {
+                connector,
+                secrets: Default::default(),
+                forget: Default::default(),
+            };
+            services.catalog.propose(&self.principal, update).await?;
+        }
+        let start = Command::StartRun {
+            node: None,
+            run,
+            tenant: self.tenant,
+            connector: connector.id,
+            bronze: resolve_bronze_table(services, self.tenant, &connector.kind, stream)?,
+            stream: stream.to_owned(),
+            mode: RunMode::Batch,
+            trigger: "manual".to_owned(),
+            replay_of: None,
+            shards: shards.into_iter().map(|shard| (shard.key, shard.parents)).collect(),
+            scope,
+        };
+        services.catalog.propose(&self.principal, start).await?;
+        Ok(run)
+    }
+
+    /// Commits a load whose runs have succeeded. Returns the effect of a replacement.
+    pub async fn commit(self, files: Vec<LoadedFile>) -> Result<Option<Effect>, Error> {
+        if !self.is_logged {
+            return Ok(None);
+        }
+        crash::point("load.commit.before");
+        let (table, OpenOperation { operation, .. }) = self.state()?;
+        if operation.kind != OperationKind::Replace {
+            self.step(Step::Commit(files)).await?;
+            return self.release().await.map(|()| None);
+        }
+        let pack = operation.pack_after.clone().unwrap_or_default();
+        let mut revision = revision::of(
+            &self.services,
+            &table,
+            Operation { files, ..operation },
+            OperationState::Committed,
+        )?;
+        revision::set_pack(&self.services, &table, &mut revision, &pack, &[])?;
+        self.revise_own(revision).await.map(Some)
+    }
+
+    /// Rebuilds the table with a pack version that may change any column or the key, and commits.
+    pub async fn alter(self, hash: &str, renames: Vec<(String, String)>) -> Result<Effect, Error> {
+        let (table, open) = self.state()?;
+        let operation = Operation {
+            kind: OperationKind::Alter,
+            pack_after: Some(hash.to_owned()),
+            ..open.operation
+        };
+        let mut revision =
+            revision::of(&self.services, &table, operation, OperationState::Committed)?;
+        revision::set_pack(&self.services, &table, &mut revision, hash, &renames)?;
+        self.revise_own(revision).await
+    }
+
+    /// Carries out a revision that was planned from the pack version at the transaction's start.
+    async fn revise_own(self, revision: Revision) -> Result<Effect, Error> {
+        let from_pack = revision.operation.pack_before.clone().unwrap_or_default();
+        Box::pin(self.revise(Revision { from_pack, ..revision })).await
+    }
+
+    async fn revise(self, revision: Revision) -> Result<Effect, Error> {
+        let readers = revision::readers(&self.services.catalog.view(), &self.state()?.0)?;
+        self.step(Step::Revise(Box::new(revision))).await?;
+        let effect = self.services.wait_for(|view| Ok(self.open(view)?.effect)).await?;
+        self.release().await?;
+        for other in readers.into_iter().filter(|other| other.name != self.table) {
+            self.services.wait_for(|view| rebuilt(view, self.tenant, &other.name)).await?;
+        }
+        Ok(effect)
+    }
+
+    async fn release(&self) -> Result<(), Error> {
+        crash::point("load.commit.after");
+        let released =
+            Box::pin(conclude(&self.services, (self.tenant, &self.table, self.id))).await;
+        released.map_err(|e| {
+            let message = format!(
+                "table {} was changed, but the change is not yet safe from a restore: {}",
+                self.table, e.message
+            );
+            Error::new(ErrorCode::UnknownOutcome, message)
+        })
+    }
+
+    /// Withdraws the load's records and its schema change.
+    pub async fn rollback(self) -> Result<(), Error> {
+        Box::pin(conclude(&self.services, (self.tenant, &self.table, self.id))).await
+    }
+
+    /// Ends a transaction that only needed to hold the table.
+    pub async fn finish(self) -> Result<(), Error> {
+        self.rollback().await
+    }
+}

@@ -1,0 +1,192 @@
+//! Ends transactions: rolls back those that did not commit, journals the result and frees the table.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
+use lakewright_storage::catalog::command::{Command, OperationStep as Step};
+use lakewright_storage::catalog::keyspace::{Alerts, Nodes, OpenOperations, Queue};
+use lakewright_storage::catalog::records::{
+    Alert, NodeState, OpenOperation, OperationKind, OperationState, Revision, Table,
+};
+use lakewright_storage::catalog::{ProposeError, Read as _, View};
+
+use super::{journal, revision};
+use crate::services::Services;
+
+/// The interval between searches for the transactions of failed nodes.
+const INTERVAL: Duration = Duration::from_secs(3);
+const INTERRUPTED: &str = "the operation failed or was interrupted";
+
+/// A transaction's tenant, table and ID.
+type Key<'a> = (TenantId, &'a str, RunId);
+
+/// Returns whether nobody runs a transaction. The caller must hold the table's local lock.
+pub(super) fn is_abandoned(
+    view: &View<'_>,
+    me: NodeId,
+    open: &OpenOperation,
+) -> Result<bool, Error> {
+    let state = view.get::<Nodes>(&open.node)?.map(|node| node.state);
+    Ok(open.node == me || !matches!(state, Some(NodeState::Active | NodeState::Draining)))
+}
+
+/// Returns `Some` unless a table has a pending rebuild, and an error if that has failed.
+pub(super) fn rebuilt(view: &View<'_>, tenant: TenantId, table: &str) -> Result<Option<()>, Error> {
+    let record = view.table_by_name(tenant, Layer::Silver, table)?;
+    let Some(request) = record.and_then(|record| record.pending_rebuild) else {
+        return Ok(Some(()));
+    };
+    let alerts = view.between::<Alerts>(
+        &(tenant, request.requested_at as u64),
+        &(tenant, u64::MAX),
+        usize::MAX,
+    )?;
+    match alerts
+        .into_iter()
+        .find(|(_, alert)| alert.kind == "rebuild_failed" && alert.subject == table)
+    {
+        Some((_, failure)) => Err(Error::new(ErrorCode::Unavailable, failure.message)),
+        None => Ok(None),
+    }
+}
+
+/// Returns `Some` once a table has merged its commits up to `last`.
+pub(super) fn merged(
+    view: &View<'_>,
+    tenant: TenantId,
+    table: &str,
+    last: CommitSeq,
+) -> Result<Option<()>, Error> {
+    let Some(Table { id, .. }) = view.table_by_name(tenant, Layer::Silver, table)? else {
+        return Ok(Some(()));
+    };
+    Ok(view.previous::<Queue>(&id, &(id, last))?.is_none().then_some(()))
+}
+
+/// Proposes a step that another node may have made unnecessary.
+async fn step(services: &Services, key: Key<'_>, step: Step) -> Result<(), Error> {
+    match services.propose_step("node", key, step).await {
+        Err(ProposeError::NotDone(e)) if e.code == ErrorCode::Fenced => Ok(()),
+        outcome => Ok(outcome?),
+    }
+}
+
+/// Stops the runs and revisions that this node left open. Call this before it starts any work.
+pub async fn fail_interrupted(services: &Services) -> Result<(), Error> {
+    let all = services.catalog.view().all::<OpenOperations>()?;
+    for ((tenant, table), open) in all {
+        if open.node == services.node
+            && open.failure.is_none()
+            && open.operation.state == OperationState::Open
+        {
+            step(services, (tenant, &table, open.id), Step::Fail(INTERRUPTED.to_owned())).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Ends abandoned transactions until shutdown.
+pub async fn watch(services: Arc<Services>) {
+    loop {
+        let all = services.catalog.view().all::<OpenOperations>().unwrap_or_default();
+        for (key, open) in all {
+            let Ok(turn) = services.rebuilds.transactions.of(key.clone()).try_lock_owned() else {
+                continue;
+            };
+            let is_mine = open.node == services.node || services.is_home(key.0);
+            if is_mine
+                && is_abandoned(&services.catalog.view(), services.node, &open).unwrap_or(false)
+            {
+                let own = Arc::clone(&services);
+                services.work.spawn(async move {
+                    if let Err(e) = Box::pin(conclude(&own, (key.0, &key.1, open.id))).await {
+                        tracing::warn!(table = key.1, error = %e, "failed to end a transaction");
+                    }
+                    drop(turn);
+                });
+            }
+        }
+        tokio::select! {
+            () = services.stop_fetching.cancelled() => return,
+            () = services.rebuilds.abandoned.notified() => {}
+            () = tokio::time::sleep(INTERVAL) => {}
+        }
+    }
+}
+
+/// Takes a transaction from any state to its release. Several nodes may do so at once.
+pub(super) async fn conclude(services: &Services, key: Key<'_>) -> Result<(), Error> {
+    let (tenant, name, id) = key;
+    loop {
+        let settled = |view: &View<'_>| {
+            let open = view.transaction_on(tenant, name)?.filter(|open| open.id == id);
+            let table = view.table_by_name(tenant, Layer::Silver, name)?;
+            let rollback =
+                open.as_ref().and_then(|open| open.failure.as_ref().and(open.revision.as_ref()));
+            let pack = table.as_ref().and_then(|table| table.pack.as_ref());
+            if rollback.is_some_and(|revision| pack == Some(&revision.from_pack)) {
+                return rebuilt(view, tenant, name).map(|_| None);
+            }
+            Ok(Some((open, table)))
+        };
+        let (Some(open), table) = services.wait_for(settled).await? else { return Ok(()) };
+        let of = &open.operation;
+        let has_changes =
+            !of.runs.is_empty() || of.pack_before != of.pack_after || open.revision.is_some();
+        let next = match table {
+            Some(table) if of.state != OperationState::Open => {
+                journal::write(services, &table, &open).await?;
+                Step::Release
+            }
+            Some(_) if has_changes && open.failure.is_none() => Step::Fail(INTERRUPTED.to_owned()),
+            Some(table) if has_changes => match roll_back(services, &table, &open) {
+                Err(e) if e.code == ErrorCode::Conflict => keep(services, &table, &e).await?,
+                planned => planned?,
+            },
+            _ => Step::Release,
+        };
+        step(services, key, next).await?;
+    }
+}
+
+/// Returns the step that withdraws a failed load.
+fn roll_back(services: &Services, table: &Table, open: &OpenOperation) -> Result<Step, Error> {
+    if let Some(outdated) = open.revision.clone() {
+        let pack = table.pack.clone().unwrap_or_default();
+        let revision = Revision { from_pack: pack.clone(), pack, tables: Vec::new(), ..outdated };
+        return Ok(Step::Revise(Box::new(revision)));
+    }
+    let load = &open.operation;
+    let earlier = load
+        .pack_before
+        .as_ref()
+        .filter(|_| table.pack == load.pack_after && load.pack_before != load.pack_after);
+    let mut accepted = 0;
+    for run in &load.runs {
+        accepted += services
+            .catalog
+            .view()
+            .run(table.tenant_id, *run)?
+            .map_or(0, |run| run.counts.accepted);
+    }
+    if load.kind == OperationKind::Replace || accepted == 0 && earlier.is_none() {
+        return Ok(Step::Settle(OperationState::Failed));
+    }
+    let mut revision = revision::of(services, table, load.clone(), OperationState::Failed)?;
+    if let Some(Err(e)) =
+        earlier.map(|hash| revision::set_pack(services, table, &mut revision, hash, &[]))
+    {
+        tracing::warn!(table = table.name, error = %e, "a rollback keeps the load's columns");
+    }
+    Ok(Step::Revise(Box::new(revision)))
+}
+
+/// Reports a load that cannot be rolled back, and returns the step that keeps its records.
+async fn keep(services: &Services, table: &Table, why: &Error) -> Result<Step, Error> {
+    let message =
+        format!("part of a failed load remains in silver.{}: {}", table.name, why.message);
+    let alert = Alert::new(table.tenant_id, "rollback_failed", table.name.as_str(), message);
+    services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+    Ok(Step::Settle(OperationState::Committed))
+}

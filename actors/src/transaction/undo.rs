@@ -1,0 +1,327 @@
+//! Undoes and redoes the operations of a table.
+
+use std::sync::Arc;
+
+use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId};
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::keyspace::{Connectors, Packs};
+use lakewright_storage::catalog::records::{
+    self, Effect, Operation, OperationKind as Kind, OperationState as State, PackFile, RecordSet,
+    Revision, RunScope, Table,
+};
+use lakewright_storage::catalog::{Read as _, View};
+use lakewright_storage::pack::{Entity, Pack};
+
+use super::history::{find, history, Commits};
+use super::losses::losses_except;
+use super::{conflict, revision, Transaction, Trial};
+use crate::packs::alter::rename_table;
+use crate::packs::tables::{entity_of, renamed_columns};
+use crate::services::Services;
+use crate::supervision::merge::from_bronze::offsets_of;
+
+/// The recent operations among which the default is chosen.
+const RECENT: usize = 100;
+
+/// A planned undo or redo.
+pub struct Undo {
+    tx: Transaction,
+    table: Table,
+    revision: Revision,
+    /// The changes to the table's columns, and what else the user should know.
+    pub notes: Vec<String>,
+}
+
+impl Undo {
+    /// Plans to undo an operation, by default the last in effect, or to redo one, by default the
+    /// last that was undone.
+    pub async fn plan(tx: Transaction, id: Option<RunId>, redo: bool) -> Result<Self, Error> {
+        let (services, (table, open)) = (&tx.services, tx.state()?);
+        let operation = choose(services, &table, id, redo)?;
+        let pack =
+            services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?;
+        check_order(&services.catalog.view(), &table, entity_of(&pack, &table)?, &operation)?;
+        let since = operation.number.max(operation.reversed);
+        let state = if redo { State::Committed } else { State::Undone };
+        let revision = revision::of(
+            services,
+            &table,
+            Operation { reversed: open.number, ..operation },
+            state,
+        )?;
+        let mut undo = Self { tx, table, revision, notes: Vec::new() };
+        Box::pin(undo.choose_pack(&pack, since)).await?;
+        for other in revision::readers(&undo.tx.services.catalog.view(), &undo.table)? {
+            if other.id != undo.table.id && !undo.revision.operation.records.is_empty() {
+                undo.notes
+                    .push(format!("table {} reads the same stream and is rebuilt too", other.name));
+            }
+        }
+        Ok(undo)
+    }
+
+    /// Returns the operation, in the state that it will have.
+    pub fn operation(&self) -> &Operation {
+        &self.revision.operation
+    }
+
+    /// Returns the pack version that will be pinned, if it changes.
+    pub fn pack(&self) -> Option<&str> {
+        (self.revision.pack != self.revision.from_pack).then_some(&self.revision.pack)
+    }
+
+    /// Returns the effect without changing anything.
+    pub async fn preview(self) -> Result<Effect, Error> {
+        let effect =
+            Box::pin(Trial::effect_of(&self.tx.services, self.table.id, &self.revision)).await?;
+        self.tx.finish().await.map(|()| effect)
+    }
+
+    /// Changes the table atomically.
+    pub async fn apply(self) -> Result<Effect, Error> {
+        Box::pin(self.tx.revise(self.revision)).await
+    }
+
+    /// Reverts the operation's pack change, unless records that arrived after `since` need it.
+    async fn choose_pack(&mut self, current: &Arc<Pack>, since: u64) -> Result<(), Error> {
+        let operation = self.revision.operation.clone();
+        let (mut from, mut to) =
+            (self.stored(&operation.pack_after).await?, self.stored(&operation.pack_before).await?);
+        if operation.state == State::Committed {
+            std::mem::swap(&mut from, &mut to);
+        }
+        let is_changed =
+            operation.pack_before.is_some() && operation.pack_before != operation.pack_after;
+        if to.as_ref().is_some_and(|to| to.hash() == current.hash()) {
+            return Ok(());
+        }
+        if is_changed {
+            let objection = match to
+                .as_ref()
+                .filter(|_| from.is_some_and(|from| from.hash() == current.hash()))
+            {
+                None => "the table's pack has changed since".to_owned(),
+                Some(to) => match self
+                    .objection([current, to], &self.later_records(since).await?, true)
+                    .await?
+                {
+                    Some(why) => format!("later records {why}"),
+                    None => return self.revert(current, to),
+                },
+            };
+            if operation.kind == Kind::Alter {
+                return Err(conflict(format!("{objection}; undo the later operations first")));
+            }
+            self.notes.push(format!("the columns stay as they are, because {objection}"));
+        }
+        let Some(own) = to else { return Ok(()) };
+        let is_strict = operation.pack_before != operation.pack_after;
+        match self.objection([&own, current], &self.revision.release, is_strict).await? {
+            Some(why) => Err(conflict(format!(
+                "the records to restore {why}; undo the later operations first"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    fn revert(&mut self, current: &Pack, to: &Pack) -> Result<(), Error> {
+        let (services, table) = (&self.tx.services, &self.table);
+        let (old, new) = (entity_of(current, table)?, entity_of(to, table)?);
+        let renames = renamed_columns(old, new);
+        let is_renamed = |name: &String| renames.iter().any(|(was, is)| was == name || is == name);
+        let carries = revision::carries_rows(&services.catalog.view(), table, &self.revision)?;
+        for field in new.fields().iter().filter(|field| !is_renamed(&field.name)) {
+            let (name, kind) = (&field.name, field.kind);
+            let note = match old.fields().iter().find(|was| was.name == *name) {
+                Some(was) if was.kind == kind => continue,
+                Some(was) => format!("column {name} changes from {} to {kind}", was.kind),
+                None => format!("column {name} is restored"),
+            };
+            if carries && self.revision.operation.kind == Kind::Alter {
+                return Err(conflict(format!(
+                    "the earlier values of column {name} have expired from Bronze"
+                )));
+            }
+            self.notes.push(note);
+        }
+        let dropped = old.fields().iter().filter(|was| {
+            !is_renamed(&was.name) && new.fields().iter().all(|is| is.name != was.name)
+        });
+        self.notes.extend(dropped.map(|field| format!("column {} is dropped", field.name)));
+        self.notes
+            .extend(renames.iter().map(|(was, is)| format!("column {was} is renamed to {is}")));
+        self.notes
+            .extend(revision::reorders(old, new).then(|| "the key or version changes".to_owned()));
+        revision::set_pack(services, table, &mut self.revision, to.hash(), &[])
+    }
+
+    /// Describes what `records` would lose under the second pack version, if anything. It quotes no
+    /// value, because the caller need not be allowed to read rows.
+    async fn objection(
+        &self,
+        packs: [&Arc<Pack>; 2],
+        records: &RecordSet,
+        is_strict: bool,
+    ) -> Result<Option<String>, Error> {
+        let (services, table, kind) =
+            (&self.tx.services, &self.table, self.revision.operation.kind);
+        if records.is_empty() {
+            return Ok(None);
+        }
+        // A column change applies to all records, so it may drop columns or change the key.
+        let is_strict = is_strict && kind != Kind::Alter;
+        if is_strict && revision::reorders(entity_of(packs[0], table)?, entity_of(packs[1], table)?)
+        {
+            return Ok(Some("have another key or version".to_owned()));
+        }
+        let skipped = services.catalog.view().all_records(table)?.without(records);
+        let lost = Box::pin(losses_except(services, table, packs, &skipped, is_strict)).await?;
+        let columns: Vec<String> = lost.into_iter().map(|loss| loss.column).collect();
+        Ok((!columns.is_empty()).then(|| format!("would lose values of {}", columns.join(", "))))
+    }
+
+    /// Returns the remaining records that came into effect after a catalog version.
+    async fn later_records(&self, since: u64) -> Result<RecordSet, Error> {
+        let (services, table) = (&self.tx.services, &self.table);
+        let (mut records, mut commits) = (RecordSet::default(), Commits::of(services, table)?);
+        while let Some(commit) = commits.next().await? {
+            for (first, count) in
+                offsets_of(&commit).into_iter().filter(|_| commit.version > Some(since))
+            {
+                records.insert(commit.shard, &(first..first + count).into());
+            }
+        }
+        let view = services.catalog.view();
+        for other in view.operations(table.id) {
+            let other = other?;
+            // A restore renumbers commits, but not operations.
+            records =
+                match other.state == State::Committed && other.number.max(other.reversed) > since {
+                    true => records.with(&other.records),
+                    false => records.without(&other.records),
+                };
+        }
+        Ok(records.without(&revision::withdrawn_after(&view, table, &self.revision)?))
+    }
+
+    /// Returns an earlier pack version under the table's present name, unless it was deleted.
+    async fn stored(&self, hash: &Option<String>) -> Result<Option<Arc<Pack>>, Error> {
+        let (services, table) = (&self.tx.services, &self.table);
+        let record =
+            hash.as_ref().map(|hash| services.catalog.view().get::<Packs>(hash)).transpose()?;
+        let Some(record) = record.flatten() else { return Ok(None) };
+        Ok(Some(store_for(services, table, record).await?))
+    }
+}
+
+/// Stores a pack version with the name that its table has now.
+pub(super) async fn store_for(
+    services: &Services,
+    table: &Table,
+    record: records::Pack,
+) -> Result<Arc<Pack>, Error> {
+    let files: Vec<_> = record.files.into_iter().map(|file| (file.path, file.content)).collect();
+    let files = rename_table(&files, &table.subject, &table.name)?;
+    let pack = Pack::parse(&files).map_err(|e| conflict(format!("pack {}: {e}", record.hash)))?;
+    let (hash, name) = (pack.hash().to_owned(), pack.name().to_owned());
+    let known = services.catalog.view().get::<Packs>(&hash)?;
+    let owners = [table.tenant_id, services.cluster.system_tenant];
+    if known.is_none_or(|known| owners.iter().all(|owner| !known.tenants.contains(owner))) {
+        let files = files.into_iter().map(|(path, content)| PackFile { path, content }).collect();
+        let record =
+            records::Pack { hash, name, files, created_at: 0, tenants: [table.tenant_id].into() };
+        services.catalog.propose("node", Command::PutPack(record)).await?;
+    }
+    Ok(Arc::new(pack))
+}
+
+fn choose(
+    services: &Services,
+    table: &Table,
+    id: Option<RunId>,
+    redo: bool,
+) -> Result<Operation, Error> {
+    let (wanted, verb) = if redo { (State::Undone, "redo") } else { (State::Committed, "undo") };
+    let found = match id {
+        Some(id) => find(&services.catalog.view(), table, id)?,
+        None if redo => {
+            let log: Vec<Operation> =
+                services.catalog.view().operations(table.id).collect::<Result<_, _>>()?;
+            log.into_iter().filter(|of| of.state == wanted).max_by_key(|of| of.reversed)
+        }
+        None => history(services, table, RECENT)?.into_iter().find(|of| of.state == wanted),
+    };
+    let (name, what) =
+        (&table.name, id.map_or("nothing".to_owned(), |id| format!("no operation {id}")));
+    let message = format!("table {name} has {what} to {verb}; see `lakewright undo {name} --list`");
+    found.filter(|of| of.state == wanted).ok_or_else(|| Error::new(ErrorCode::NotFound, message))
+}
+
+/// Fails if later operations depend on whether this one is in effect.
+fn check_order(
+    view: &View<'_>,
+    table: &Table,
+    entity: &Entity,
+    operation: &Operation,
+) -> Result<(), Error> {
+    let (id, own, withdrawn) = (operation.id, &operation.records, view.withdrawn_from(table)?);
+    for later in view.operations(table.id) {
+        let later = later?;
+        let covers = operation.kind == Kind::Replace || own.without(&later.boundary) != *own;
+        if later.is_boundary() && later.number > operation.number && covers {
+            return Err(conflict(format!(
+                "operation {} has replaced the rows of {id}; undo that first",
+                later.id
+            )));
+        }
+    }
+    if operation.state == State::Committed && own.without(&withdrawn) != *own {
+        return Err(conflict(format!(
+            "the records of {id} were already withdrawn through another table"
+        )));
+    }
+    let Some(run) = view.run(table.tenant_id, id)? else { return Ok(()) };
+    if !run.is_over() {
+        return Err(conflict(format!(
+            "run {id} is still reading; wait for it, or run `lakewright run cancel {id}`"
+        )));
+    }
+    let connector =
+        view.get::<Connectors>(&(table.tenant_id, run.connector_id))?.filter(|c| c.kind == "files");
+    let config =
+        connector.and_then(|c| serde_json::from_str::<serde_json::Value>(&c.config_json).ok());
+    // A complete listing deletes only the rows that the table had at the time.
+    let lists = run.scope == RunScope::Full
+        || config.is_some_and(|c| {
+            entity.is_per_record()
+                || c["row_keys"] == true
+                || c["mode"].as_str().is_some_and(|mode| mode != "changes")
+        });
+    let has_deleted =
+        run.ledger.is_empty() || run.ledger.values().any(|of| of.outcomes.deleted > 0);
+    for shard in view.shards(table.tenant_id, run.connector_id, &run.entity)? {
+        let Some(range) = own.shards().get(&shard.id).and_then(|offsets| offsets.ranges().last())
+        else {
+            continue;
+        };
+        if !lists || range.end == shard.next_offset {
+            continue;
+        }
+        let last =
+            view.commit_of(RecordAddress { shard: shard.id, offset: shard.next_offset - 1 })?;
+        let has_later =
+            !withdrawn.exclude(shard.id, &[(range.end, shard.next_offset - range.end)]).is_empty();
+        if operation.state == State::Committed && has_deleted && has_later {
+            return Err(conflict(format!(
+                "later runs rely on the rows that run {id} deleted; undo those first"
+            )));
+        }
+        if operation.state == State::Undone && last.version > Some(operation.reversed) {
+            return Err(conflict(format!(
+                "the source was read again after run {id} was undone; use `lakewright run start \
+                 --full` instead"
+            )));
+        }
+    }
+    Ok(())
+}
