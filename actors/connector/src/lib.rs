@@ -34,6 +34,9 @@ pub use schema::{DeclaredColumn, DeclaredType};
 
 /// The member of a record that holds its message attributes or request headers.
 pub const METADATA_MEMBER: &str = "_lakewright";
+/// Starts a final metadata member that lists the fields whose `null` is a JSON value instead of SQL
+/// `NULL`. The list and two closing braces follow.
+pub const JSON_NULLS: &str = r#","_lakewright":{"json_nulls":"#;
 
 /// A stream that a source offers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -315,6 +318,10 @@ pub trait Connector: Send + Sync + 'static {
     async fn release(&self) -> Result<(), SourceError> {
         Ok(())
     }
+    /// Returns whether a sample reads a whole stream, and readers support [`ShardReader::recopy`].
+    fn can_recopy(&self) -> bool {
+        false
+    }
     /// Returns whether a permanent failure of one stream fails the whole connector.
     fn streams_share_fate(&self) -> bool {
         true
@@ -330,8 +337,28 @@ pub trait ShardReader: Send {
     async fn ready(&mut self) -> Result<Option<Fetch>, SourceError>;
     /// Returns up to about `max_bytes` of records without waiting.
     async fn next(&mut self, max_bytes: usize) -> Result<Fetch, SourceError>;
+    /// Returns the columns that the source declared for the stream when the last batch was read.
+    fn columns(&self) -> Vec<schema::SourceColumn> {
+        Vec::new()
+    }
+    /// Makes an idle reader deliver a snapshot, and then continue from its current position.
+    fn recopy(&mut self) {}
     /// Returns whether keys are row positions in files.
     fn has_positional_keys(&self) -> bool {
+        false
+    }
+    /// Signals, before the first read, that the pack identifies records by their location.
+    fn use_location_keys(&mut self) {}
+    /// Returns the files whose rows the finished snapshot replaces, if it covers only those.
+    fn rewritten_files(&self) -> Option<Vec<String>> {
+        None
+    }
+    /// Returns whether the files of one snapshot may be successive exports.
+    fn may_repeat_exports(&self) -> bool {
+        false
+    }
+    /// Returns whether the finished snapshot read an export again because a part of it changed.
+    fn revises_export(&self) -> bool {
         false
     }
     /// Returns whether the source delivers full snapshots.

@@ -1,5 +1,7 @@
 //! Column types that a source declares. Inference uses them as they are and never guesses again.
 
+use std::fmt;
+
 use arrow_schema::{DataType, FieldRef, Schema};
 
 /// A top-level column of a stream.
@@ -9,6 +11,22 @@ pub struct DeclaredColumn {
     pub name: String,
     /// The type that the source declares.
     pub declared: DeclaredType,
+}
+
+/// A column of the stream that a reader is reading.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SourceColumn {
+    /// Its name and type.
+    pub column: DeclaredColumn,
+    /// An identifier that a rename keeps. A source that has them declares every column, and reads
+    /// all rows again after a column changes.
+    pub id: Option<u64>,
+}
+
+impl From<DeclaredColumn> for SourceColumn {
+    fn from(column: DeclaredColumn) -> Self {
+        Self { column, id: None }
+    }
 }
 
 /// A source's type, reduced to the distinctions that a table can store.
@@ -36,6 +54,26 @@ pub enum DeclaredType {
     Json,
     /// An array or a structure. Its members are typed by their JSON values.
     Nested,
+}
+
+/// The catalog stores these names to detect changes.
+impl fmt::Display for DeclaredType {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Decimal(Some((digits, scale))) => return write!(f, "decimal({digits},{scale})"),
+            Self::Decimal(None) => "decimal",
+            Self::Text => "text",
+            Self::Boolean => "boolean",
+            Self::Integer => "integer",
+            Self::Float => "float",
+            Self::Number => "number",
+            Self::Date => "date",
+            Self::Timestamp => "timestamp",
+            Self::Uuid => "uuid",
+            Self::Json => "json",
+            Self::Nested => "nested",
+        })
+    }
 }
 
 /// Returns the columns of an Arrow schema, except those of the null type.

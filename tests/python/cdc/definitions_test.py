@@ -105,3 +105,25 @@ def test_similar_table_names_get_separate_tables(replicate: Replicate) -> None:
     streams = [run["entity"] for run in db.node.json("run", "list")]
     counts = [db.node.sql(f'SELECT count(*) FROM silver."{name}"')[0][0] for name in streams]
     assert sorted(counts) == [1, 2, 3, 4]
+
+
+def test_changes_to_an_unlogged_table_are_copied(replicate: Replicate) -> None:
+    db = replicate(table("stock"))
+    unlogged = "ALTER TABLE stock SET UNLOGGED; {}; ALTER TABLE stock SET LOGGED".format
+    db.execute(unlogged("UPDATE stock SET id = -id WHERE id < 5"))
+    db.apply("VACUUM FULL stock", "stock")
+    assert "unlogged" in db.gaps()[0]
+    db.apply("TRUNCATE stock;" + unlogged("INSERT INTO stock VALUES (7, 'bulk')"), "stock")
+    before = db.records("stock")
+    db.apply("TRUNCATE stock; COMMIT; INSERT INTO stock VALUES (8, 'logged')", "stock")
+    assert db.records("stock") == before + 2, "one delete and one insert, without a copy"
+
+
+def test_json_null_differs_from_sql_null(replicate: Replicate) -> None:
+    db = replicate(
+        """CREATE TABLE doc (id int PRIMARY KEY, a jsonb, b json);
+        INSERT INTO doc VALUES (1, 'null', NULL), (2, '"null"', 'null')"""
+    )
+    db.apply("INSERT INTO doc VALUES (3, NULL, 'null')", "doc", columns="id, a::text, b::text")
+    assert db.node.sql("SELECT count(_extra) FROM doc") == [(0,)]
+    assert not db.node.json("table", "verify", "silver.doc", "--from-bronze").get("faults")

@@ -36,11 +36,14 @@ class Replica:
     def infer(self, *flags: str) -> str:
         """Infers a pack, pins it and returns its text."""
         pack = self.node.cli("pack", "infer", "--connector", "db", *flags, as_json=False).stdout
+        self.pin(pack)
+        return pack
+
+    def pin(self, pack: str) -> None:
         directory = self.node.dir / self.name
         directory.mkdir(exist_ok=True)
         (directory / "entities.yaml").write_text(pack)
         self.node.cli("pack", "load", str(directory), "--pin")
-        return pack
 
     def run(self, *flags: str) -> None:
         self.node.cli("run", "start", "db", "--follow", *flags, timeout=280)
@@ -77,9 +80,18 @@ class Replica:
         query = "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"
         return [name for (name,) in self.execute(query)]
 
+    def alerts(self, *kinds: str) -> list[str]:
+        return [a["message"] for a in self.node.json("quality", "alerts") if a["kind"] in kinds]
+
     def gaps(self) -> list[str]:
-        alerts = self.node.json("quality", "alerts")
-        return [a["message"] for a in alerts if a["kind"] in ("source_gap", "slot_lost")]
+        return self.alerts("source_gap", "slot_lost")
+
+    def hide(self, name: str, sql: str) -> None:
+        """Changes a listed table without publishing the changes or leaving a trace of that."""
+        move = "UPDATE pg_publication_rel SET prrelid = {} WHERE prrelid = {}".format
+        # Altering the table makes the decoder look up its publications again.
+        refresh, oid = f"ALTER TABLE {name} SET (fillfactor = 100)", f"'{name}'::regclass"
+        self.execute(f"{move(0, oid)}; {refresh}; {sql}; {move(oid, 0)}; {refresh}")
 
     def await_reason(self, text: str) -> None:
         def is_reported() -> bool:

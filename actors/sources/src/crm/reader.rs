@@ -9,6 +9,7 @@ use arrow_array::{BinaryViewArray, StringArray};
 use async_trait::async_trait;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::http::RequestError;
+use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{
     Fetch, PayloadFormat, RawBatch, ShardReader, SourceError, SourceNotice,
 };
@@ -77,6 +78,8 @@ pub struct CrmReader {
     position: Position,
     pass: Pass,
     page: VecDeque<Record>,
+    /// The fields that the page was requested with, if the vendor declares them.
+    columns: Vec<SourceColumn>,
     next: Option<Next>,
     /// Modification times of recently read records, by ID.
     fresh: HashMap<Box<str>, i64>,
@@ -101,6 +104,7 @@ impl CrmReader {
             position,
             pass: Pass::Begin,
             page: VecDeque::new(),
+            columns: Vec::new(),
             next: None,
             fresh: HashMap::new(),
             lag,
@@ -138,6 +142,9 @@ impl CrmReader {
     /// Fetches the next page into the buffer, or returns an outcome for the caller.
     async fn fetch_page(&mut self) -> Result<Option<Fetch>, RequestError> {
         let object = &self.reading.object;
+        if matches!(self.pass, Pass::All { .. } | Pass::Changes { .. }) {
+            self.columns = self.crm.columns(object).await?.into_iter().map(Into::into).collect();
+        }
         match self.pass.clone() {
             Pass::Begin => {
                 if let Some(left) =
@@ -349,6 +356,10 @@ impl ShardReader for CrmReader {
             location: Some(location.finish()),
             ..RawBatch::new(PayloadFormat::Json, payload.finish(), self.encoded()?)
         }))
+    }
+
+    fn columns(&self) -> Vec<SourceColumn> {
+        self.columns.clone()
     }
 
     fn follows_exports(&self) -> bool {

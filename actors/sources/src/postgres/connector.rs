@@ -215,6 +215,10 @@ impl Connector for Database {
         session.slots().drop_all().await
     }
 
+    fn can_recopy(&self) -> bool {
+        true
+    }
+
     fn streams_share_fate(&self) -> bool {
         false
     }

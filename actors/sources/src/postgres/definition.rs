@@ -71,10 +71,15 @@ impl Definition {
         }
     }
 
+    /// Returns whether the table has another data file.
+    pub fn is_rewritten(&self, table: &Table) -> bool {
+        self.file != table.file
+    }
+
     /// Compares this definition and the hash of its columns with the current table.
     pub fn repair(&self, shape: u64, table: &Table) -> Option<Repair> {
         let (now, last) = (Self::of(table), self.last_partition);
-        let is_rewritten = self.file != now.file;
+        let is_rewritten = self.is_rewritten(table);
         if self.key.differ(now.key, is_rewritten) {
             Some(Repair::Replace("a key column was altered"))
         } else if self.partitions != partitions_up_to(table, last)

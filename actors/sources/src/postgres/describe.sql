@@ -51,7 +51,7 @@ SELECT json_build_object(
   'columns', ARRAY(SELECT json_build_object(
       'name', a.attname, 'type_id', a.atttypid::int8, 'modifier', a.atttypmod,
       'base_type', t.base::int8, 'base_modifier', greatest(a.atttypmod, t.modifier),
-      'version', a.xmin::text, 'type_version', t.version)
+      'number', a.attnum, 'version', a.xmin::text, 'type_version', t.version)
     FROM pg_attribute a JOIN types t ON t.id = a.atttypid
     WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
       AND (a.attgenerated = ''

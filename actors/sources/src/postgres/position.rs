@@ -27,6 +27,12 @@ pub struct Position {
     #[serde(default)]
     pub is_repair: bool,
     pub definition: Option<Definition>,
+    /// The oldest transaction that can have altered the table since `definition` was read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub horizon: Option<u32>,
+    /// The last transaction that has truncated the table since then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub truncated_by: Option<u32>,
     /// The hash of the omitted columns that were reported.
     pub omission: Option<u64>,
     /// Identifies the last report of WAL retained for other streams.

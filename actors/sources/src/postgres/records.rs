@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use arrow_array::builder::StringBuilder;
 use arrow_array::Int64Array;
 use lakewright_connector::csv::trim;
-use lakewright_connector::{RawBatch, SourceError};
+use lakewright_connector::{RawBatch, SourceError, JSON_NULLS};
 use lakewright_proto::{RecordOperation, SourcePosition};
 use serde::de::IgnoredAny;
 use tokio_postgres::types::Type;
@@ -121,6 +121,7 @@ impl Records {
         values: impl Iterator<Item = (&'a Column, Option<&'a str>)>,
     ) {
         let (out, at) = (&mut self.block, self.spans.last().map_or(0, |last| last.at + last.len));
+        let mut json_nulls: Vec<&str> = Vec::new();
         for (index, (column, value)) in values.enumerate() {
             out.push(if out.len() == at { b'{' } else { b',' });
             let form = match self.members.get(index) {
@@ -135,6 +136,12 @@ impl Records {
             };
             out.push(b':');
             form.write(value, out, &mut self.batch.cells, index);
+            if matches!(form, Form::Json) && value.is_some_and(|text| text.trim_ascii() == "null") {
+                json_nulls.push(&column.name);
+            }
+        }
+        if !json_nulls.is_empty() {
+            out.extend(format!("{JSON_NULLS}{}}}", serde_json::json!(json_nulls)).as_bytes());
         }
         out.push(b'}');
         let len = out.len() - at;

@@ -44,6 +44,11 @@ impl Snapshot {
         full < self.xmax && !self.running.contains(&full)
     }
 
+    /// Returns the low 32 bits of the oldest transaction ID that has not ended.
+    pub fn horizon(&self) -> u32 {
+        self.running.iter().copied().fold(self.xmax, i64::min) as u32
+    }
+
     /// Returns whether all transactions below an ID have ended.
     pub fn is_past(&self, below: i64) -> bool {
         self.xmax >= below && self.running.iter().all(|xid| *xid >= below)

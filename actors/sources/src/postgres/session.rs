@@ -127,7 +127,7 @@ impl Session {
             now = server::now(&self.client).await?;
         }
         self.report_unread(&mut cache, &publication, &streams);
-        cache.survey = Arc::new(Survey::new(now, slot, publication, &streams));
+        cache.survey = Arc::new(Survey::new(now, slot, publication, snapshot.horizon(), &streams));
         cache.described = (snapshot, streams);
         cache.surveyed_at = Some(started);
         Ok(Arc::clone(&cache.survey))

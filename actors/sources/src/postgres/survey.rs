@@ -22,6 +22,8 @@ pub struct Survey {
     pub now: Now,
     pub slot: Slot,
     pub publication: Arc<Publication>,
+    /// The publication reflects all transactions below this ID.
+    pub horizon: u32,
     retention: Option<Retention>,
 }
 
@@ -35,8 +37,14 @@ struct Retention {
 }
 
 impl Survey {
-    pub fn new(now: Now, slot: Slot, publication: Arc<Publication>, streams: &Streams) -> Self {
-        let mut survey = Self { now, slot, publication, retention: None };
+    pub fn new(
+        now: Now,
+        slot: Slot,
+        publication: Arc<Publication>,
+        horizon: u32,
+        streams: &Streams,
+    ) -> Self {
+        let mut survey = Self { now, slot, publication, horizon, retention: None };
         if survey.now.lsn.saturating_sub(survey.slot.start) >= REPORTED_LAG_BYTES {
             survey.retention = survey.find_retention(streams);
         }

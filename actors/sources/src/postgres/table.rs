@@ -1,6 +1,7 @@
 //! A published table, and the queries that read its current rows.
 
 use futures::TryStreamExt as _;
+use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{DeclaredColumn, DeclaredType, SourceError};
 use serde::Deserialize;
 use tokio_postgres::types::Type;
@@ -16,6 +17,8 @@ pub const PAGE_BYTES: usize = 2 << 20;
 #[derive(Clone, Debug, Default, Deserialize)]
 pub struct Column {
     pub name: String,
+    /// The attribute number, which a rename keeps and no later column reuses.
+    pub number: u16,
     pub type_id: u32,
     pub modifier: i32,
     /// The type and its modifier after resolving domains.
@@ -140,6 +143,11 @@ impl Table {
         self.columns.iter().any(|column| column.name == name)
     }
 
+    pub fn source_columns(&self) -> Vec<SourceColumn> {
+        let id = |column: &Column| Some((u64::from(self.id) << 16) | u64::from(column.number));
+        self.columns.iter().map(|c| SourceColumn { column: c.declared(), id: id(c) }).collect()
+    }
+
     /// Describes the generated columns that the publication omits.
     pub fn omission(&self) -> Option<String> {
         let omitted = self.generated.iter().filter(|name| !self.has_column(name));
@@ -229,6 +237,35 @@ impl Table {
         let after = self.after(&vec!["NULL".to_owned(); self.key.len()]);
         let select = self.select(&self.column_names(), &after);
         rows(client, &format!("{select} LIMIT 0")).await.map(drop)
+    }
+
+    /// Returns whether a rewritten table has certainly stayed logged since transaction `horizon`.
+    ///
+    /// `SET LOGGED` stamps every row with its own transaction, whereas `VACUUM FULL` and `CLUSTER`
+    /// keep the older IDs. After `TRUNCATE`, its transaction must be the last that altered the
+    /// table, and must have left no rows.
+    pub async fn stayed_logged(
+        &self,
+        client: &Client,
+        horizon: Option<u32>,
+        truncated_by: Option<u32>,
+    ) -> Result<bool, SourceError> {
+        let (table, id) = (self.sql(), self.id);
+        let proof = match (truncated_by, horizon) {
+            (Some(xid), _) => format!(
+                "SELECT 1 FROM pg_class WHERE oid = {id} AND xmin = '{xid}'::xid
+                 AND NOT EXISTS (SELECT FROM ONLY {table} t WHERE t.xmin = '{xid}'::xid)"
+            ),
+            (None, Some(xid)) => {
+                format!("SELECT 1 FROM ONLY {table} WHERE age(xmin) > age('{xid}'::xid) LIMIT 1")
+            }
+            (None, None) => return Ok(false),
+        };
+        match rows(client, &proof).await {
+            // Privileges on single columns do not cover `xmin`.
+            Err(SourceError::Fatal(_)) => Ok(false),
+            found => Ok(!found?.is_empty()),
+        }
     }
 
     /// Builds the condition for rows in the partitions whose ID is above `above`. Unlike a

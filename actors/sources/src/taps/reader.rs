@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_connector::gap::Recovery;
+use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{python, Fetch, RawBatch, ShardReader, SourceError, SourceNotice};
 use lakewright_proto::{RecordOperation, SourcePosition};
 use memchr::memmem::{self, Finder};
@@ -405,6 +406,10 @@ impl ShardReader for TapReader {
         });
         let batch = batch.finish(positions::encode(&self.position)?, notices);
         Ok(Fetch::Batch(RawBatch { operation, ..batch }))
+    }
+
+    fn columns(&self) -> Vec<SourceColumn> {
+        self.tap.with_schema(self.stream.clone()).columns.into_iter().map(Into::into).collect()
     }
 
     fn follows_exports(&self) -> bool {

@@ -201,7 +201,11 @@ impl Tap {
     /// Returns a stream with its key and columns. Older taps report them only while reading, so
     /// they need a sample first.
     pub async fn described(&self, name: &str) -> Result<TapStream, SourceError> {
-        let mut stream = self.stream(name).await?;
+        Ok(self.with_schema(self.stream(name).await?))
+    }
+
+    /// Completes a stream with its last `SCHEMA` message.
+    pub fn with_schema(&self, mut stream: TapStream) -> TapStream {
         if let Some((key, columns)) = self.schemas.lock().get(&stream.name).cloned() {
             if stream.key.is_empty() {
                 stream.key = key;
@@ -210,7 +214,7 @@ impl Tap {
                 stream.columns = columns;
             }
         }
-        Ok(stream)
+        stream
     }
 
     /// Records a `SCHEMA` message.

@@ -4,13 +4,31 @@ use std::collections::HashMap;
 
 use arrow_array::builder::StringBuilder;
 use arrow_array::{StringArray, StringViewArray};
-use lakewright_storage::pack::Path;
+use lakewright_connector::JSON_NULLS;
+use lakewright_storage::pack::{Path, Segment};
 use serde_json::value::RawValue;
 
+use super::layout::Layout;
 use super::{string_end, Capture, Scan};
 
-/// Returns a slot's values as compact JSON.
+/// Returns the values of a path, or else of its fallbacks, as compact JSON.
 pub fn column(
+    json: &StringViewArray,
+    scans: &[Option<Scan>],
+    captures: &[Capture],
+    layout: &Layout,
+    path: &Path,
+) -> StringArray {
+    let of =
+        |way: &Path| Some(of_slot(json, scans, captures, layout.named(&way.primary_text())?, way));
+    let first = |a: StringArray, b: StringArray| a.iter().zip(&b).map(|(a, b)| a.or(b)).collect();
+    path.alternatives()
+        .filter_map(of)
+        .reduce(first)
+        .unwrap_or_else(|| StringArray::new_null(scans.len()))
+}
+
+fn of_slot(
     json: &StringViewArray,
     scans: &[Option<Scan>],
     captures: &[Capture],
@@ -33,10 +51,21 @@ pub fn column(
         };
         match text {
             Some(text) if has_whitespace(text) => out.append_value(compact(text)),
+            None if is_json_null(record, path) => out.append_value("null"),
             text => out.append_option(text),
         }
     }
     out.finish()
+}
+
+/// Returns whether the source marks a field's `null` as a JSON value.
+fn is_json_null(record: &str, path: &Path) -> bool {
+    let ([Segment::Field(name)], true) = (path.0.as_slice(), record.ends_with("\"]}}")) else {
+        return false;
+    };
+    record[..record.len() - 2].rsplit_once(JSON_NULLS).is_some_and(|(_, names)| {
+        serde_json::from_str::<Vec<String>>(names).is_ok_and(|names| names.contains(name))
+    })
 }
 
 fn walk<'a>(record: &'a str, path: &Path) -> Option<&'a str> {

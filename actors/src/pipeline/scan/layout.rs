@@ -108,7 +108,7 @@ impl Layout {
         let mut layout = Self::default();
         layout.fields(ROOT, "$", projection.fields(), Domain::Rows);
         let mut alone = Vec::new();
-        for path in kept {
+        for path in kept.into_iter().flat_map(Path::alternatives) {
             let (mut hash, mut text) = (ROOT, "$".to_owned());
             let names: Vec<&str> = path.field_names().collect();
             if let [name] = names[..] {

@@ -72,7 +72,7 @@ impl Extra {
         for field in entity.fields() {
             match &field.source {
                 FieldSource::Path(path, _) if field.kind == FieldType::Json => {
-                    known.add_whole(path.field_names())
+                    path.alternatives().for_each(|way| known.add_whole(way.field_names()));
                 }
                 FieldSource::Path(path, _) => known.add_alternatives(path),
                 _ => {}

@@ -29,6 +29,7 @@ impl TableReader {
             place: WalPosition { lsn: now.lsn, version, ..WalPosition::default() },
             shape: self.table.shape(),
             definition: Some(Definition::of(&self.table)),
+            horizon: Some(self.survey.horizon),
             copy: Some(Vec::new()),
             full: self.full.unwrap_or_default(),
             is_repair: self.position.is_repair,
@@ -41,6 +42,25 @@ impl TableReader {
         self.exporting = self.has_rows.then(|| positions::encode(&self.position)).transpose()?;
         self.position.identity = self.table.identity();
         self.progress(notice)
+    }
+
+    /// Starts a copy that replaces the table's rows and keeps the place in the WAL. Until it ends,
+    /// the stored position has the old definition, so an interrupted copy is repeated.
+    pub(super) async fn reconcile(
+        &mut self,
+        notice: Option<SourceNotice>,
+    ) -> Result<Fetch, SourceError> {
+        self.resume_copy().await?;
+        self.exporting = Some(positions::encode(&self.position)?);
+        self.accept_definition();
+        (self.position.shape, self.position.copy) = (self.table.shape(), Some(Vec::new()));
+        self.position.is_repair = true;
+        self.progress(notice)
+    }
+
+    fn accept_definition(&mut self) {
+        self.position.definition = Some(Definition::of(&self.table));
+        (self.position.horizon, self.position.truncated_by) = (Some(self.survey.horizon), None);
     }
 
     /// Starts a copy if DDL has changed rows. The WAL must be drained first, so that no change with
@@ -58,7 +78,16 @@ impl TableReader {
             let notice = self.gap(why);
             return self.replace(Some(notice)).await.map(Some);
         }
-        self.position.definition = Some(Definition::of(&self.table));
+        let Position { definition, horizon, truncated_by, .. } = self.position;
+        if definition.is_some_and(|old| old.is_rewritten(&self.table))
+            && !self.table.stayed_logged(&self.session.client, horizon, truncated_by).await?
+        {
+            let is_explained = repair.is_some() || truncated_by.is_some();
+            let notice =
+                (!is_explained).then(|| self.gap("it was rewritten and may have been unlogged"));
+            return self.reconcile(notice).await.map(Some);
+        }
+        self.accept_definition();
         let above = match repair {
             None => return Ok(None),
             Some(Repair::NewPartitions(above)) => Some(above),

@@ -64,6 +64,10 @@ impl TableReader {
             match cursor.decoder.take(message, &mut self.position.place)? {
                 None => {}
                 Some(Change::Row { deleted, upserted }) => {
+                    if cursor.decoder.is_altered() {
+                        // A copy must follow even if the column has since got its name back.
+                        self.position.shape = 0;
+                    }
                     match self.complete(&cursor.decoder, upserted).await {
                         Ok(row) => self.write(&cursor.decoder, deleted, row, &mut records),
                         Err(e) => {
@@ -86,6 +90,7 @@ impl TableReader {
                     self.position.place = before;
                     let fetch = self.finish_batch(records)?;
                     self.position.place = behind;
+                    self.position.truncated_by = Some(cursor.decoder.xid);
                     self.step = Step::EndExport(self.report_position()?);
                     return Ok(fetch);
                 }

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use async_trait::async_trait;
 use bytes::Bytes;
 use lakewright_connector::gap::Recovery;
+use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{Fetch, OpenShard, ShardReader, SourceError, SourceNotice};
 use lakewright_proto::SourcePosition;
 use lakewright_storage::catalog::records::RunScope;
@@ -37,6 +38,8 @@ const ADVANCE_TIMEOUT: Duration = Duration::from_secs(5);
 enum Step {
     /// Determines the next step.
     Poll,
+    /// Starts a copy that was requested.
+    Recopy,
     /// Waits for transactions below this ID, which may be in the WAL but not yet visible.
     Settle(i64),
     /// Copies the rows that meet this condition.
@@ -228,6 +231,10 @@ impl TableReader {
                 Ok(Fetch::Again)
             }
             Step::Poll => self.poll_server().await,
+            Step::Recopy => {
+                self.step = Step::Recopy;
+                self.reconcile(None).await
+            }
             Step::Settle(below) => {
                 self.step = Step::Settle(below);
                 self.settle(below).await
@@ -274,6 +281,14 @@ impl ShardReader for TableReader {
 
     async fn next(&mut self, _: usize) -> Result<Fetch, SourceError> {
         Ok(Fetch::Again)
+    }
+
+    fn columns(&self) -> Vec<SourceColumn> {
+        self.table.source_columns()
+    }
+
+    fn recopy(&mut self) {
+        self.step = Step::Recopy;
     }
 
     fn follows_exports(&self) -> bool {

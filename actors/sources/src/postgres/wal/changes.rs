@@ -1,6 +1,6 @@
 //! Decodes `pgoutput` messages into changes to one table and tracks the WAL position. Does no I/O.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -63,6 +63,8 @@ pub struct Decoder {
     table: Arc<Table>,
     /// The columns of the table and of each partition, whose order may differ.
     relations: HashMap<u32, Vec<Column>>,
+    /// The relations that lack one of the table's current columns.
+    altered: HashSet<u32>,
     /// The relation and transaction of the last change.
     relation: u32,
     pub xid: u32,
@@ -83,6 +85,7 @@ impl Decoder {
             parser: LogicalReplicationParser::with_protocol_version(1),
             table,
             relations: HashMap::new(),
+            altered: HashSet::new(),
             relation: 0,
             xid: 0,
             commit_lsn: 0,
@@ -94,6 +97,11 @@ impl Decoder {
     /// Returns the columns at the time of the last change.
     pub fn columns(&self) -> &[Column] {
         self.relations.get(&self.relation).map(Vec::as_slice).unwrap_or_default()
+    }
+
+    /// Returns whether the last change lacks one of the table's current columns.
+    pub fn is_altered(&self) -> bool {
+        self.altered.contains(&self.relation)
     }
 
     fn column(&self, sent: &pg_walstream::ColumnInfo) -> Column {
@@ -158,7 +166,12 @@ impl Decoder {
                 return Ok(None);
             }
             Message::Relation { relation_id, columns, .. } => {
-                let columns = columns.iter().map(|sent| self.column(sent)).collect();
+                let columns: Vec<Column> = columns.iter().map(|sent| self.column(sent)).collect();
+                let is_sent = |own: &Column| columns.iter().any(|sent| sent.name == own.name);
+                match self.table.columns.iter().all(is_sent) {
+                    true => self.altered.remove(&relation_id),
+                    false => self.altered.insert(relation_id),
+                };
                 self.relations.insert(relation_id, columns);
                 return Ok(None);
             }
