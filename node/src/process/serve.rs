@@ -81,6 +81,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     ));
     let service = AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts)?;
     parts.services.work.spawn(service.clone().watch_dead_letters());
+    parts.services.work.spawn(service.clone().watch_pack_updates());
     let fresh = parts.links.log.clone();
     let push = PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.log.clone());
     let publisher = Arc::clone(service.publisher());

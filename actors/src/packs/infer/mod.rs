@@ -1,5 +1,6 @@
 //! Infers a pack's columns, types, key and version from records.
 
+pub mod follow;
 pub mod keys;
 mod names;
 pub mod source;
@@ -91,7 +92,7 @@ impl Inference {
         Table {
             name: name.to_owned(),
             stream: name.to_owned(),
-            version: keys::naming::version(&fields).filter(|_| !key.is_empty()),
+            version: keys::naming::version(name, &fields).filter(|_| !key.is_empty()),
             fields,
             key,
             source_key: Vec::new(),

@@ -20,13 +20,16 @@ use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
 use lakewright_storage::table::{schemas, StreamCounts};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
+use tokio_util::task::task_tracker::TaskTrackerToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::commit::PendingCommit;
 use super::open_file::{append, packed_payload, OpenFile};
+use super::schema::{Checked, Mismatch, SchemaGuard, Validator};
 use super::state::{is_due, BufferStats, Pressure};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
+use crate::pipeline::keys::Repeats;
 use crate::pipeline::verdict::missing_columns;
 use crate::pipeline::verdict::reject::ReasonCounts;
 use crate::pipeline::{EntityBatch, PipelineOutput};
@@ -36,7 +39,9 @@ use crate::services::Services;
 pub(super) enum ReaderEvent {
     /// Records being validated, and the position after them.
     Batch {
-        checking: JoinHandle<Result<PipelineOutput, Error>>,
+        checking: JoinHandle<Result<Box<Checked>, Error>>,
+        /// Delays the end of an export until the pack is known to fit the batch.
+        unreviewed: TaskTrackerToken,
         position: SourcePosition,
         ingested_at: i64,
         permit: Permit,
@@ -61,13 +66,25 @@ pub(super) struct Committer {
     pub durable: watch::Sender<Option<SourcePosition>>,
 }
 
-/// Buffers and commits records until the reader closes the channel.
+impl Committer {
+    pub fn new(
+        by: &Validator,
+        epoch: ShardEpoch,
+        durable: watch::Sender<Option<SourcePosition>>,
+    ) -> Self {
+        let (services, pack) = (Arc::clone(&by.services), by.pipeline.pack_hash());
+        let origin = Origin::new(&by.shard, &by.run, pack);
+        Self { services, run: by.run.id, epoch, pack: pack.to_owned(), origin, durable }
+    }
+}
+
+/// Buffers and commits records until the reader closes the channel or the pack no longer fits.
 pub(super) async fn commit_loop(
     committer: Committer,
-    shard: Shard,
+    mut guard: SchemaGuard,
     mut batches: mpsc::Receiver<ReaderEvent>,
-) -> Result<(), WorkError> {
-    let mut open = CommitBuffer::new(committer, shard);
+) -> Result<Option<Mismatch>, WorkError> {
+    let mut open = CommitBuffer::new(committer, guard.validator.shard.clone());
     loop {
         let deadline = open.deadline();
         let next = tokio::select! {
@@ -75,10 +92,21 @@ pub(super) async fn commit_loop(
             () = tokio::time::sleep_until(deadline.into()) => Some(ReaderEvent::Flush),
         };
         match next {
-            Some(ReaderEvent::Batch { checking, position, ingested_at, permit }) => {
-                let output = checking
+            Some(ReaderEvent::Batch { checking, unreviewed, position, ingested_at, permit }) => {
+                let checked = checking
                     .await
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+                let output = match Box::pin(guard.admit(checked)).await? {
+                    Ok(output) => output,
+                    Err(mismatch) => return open.flush().await.map(|()| Some(mismatch)),
+                };
+                drop(unreviewed);
+                // A commit has one pack version.
+                if guard.validator.pipeline.pack_hash() != open.committer.pack {
+                    open.flush().await?;
+                    let (epoch, durable) = (open.committer.epoch, open.committer.durable.clone());
+                    open.committer = Arc::new(Committer::new(&guard.validator, epoch, durable));
+                }
                 open.gather(output, position, ingested_at, permit).await?;
                 open.commit_if_due(Pressure::Flowing).await?;
             }
@@ -87,18 +115,12 @@ pub(super) async fn commit_loop(
                 open.commit_if_due(Pressure::Flush).await?;
                 open.commit_position().await?;
             }
-            Some(ReaderEvent::Flush) => {
-                open.commit_if_due(Pressure::Flush).await?;
-                open.await_commit().await?;
-            }
+            Some(ReaderEvent::Flush) => open.flush().await?,
             Some(ReaderEvent::End(shards)) => {
                 open.commit_if_due(Pressure::Flush).await?;
                 open.end_shard(shards).await?;
             }
-            None => {
-                open.commit_if_due(Pressure::Flush).await?;
-                return open.await_commit().await;
-            }
+            None => return open.flush().await.map(|()| None),
         }
     }
 }
@@ -125,6 +147,7 @@ struct CommitBuffer {
     entities: Vec<EntityBuffer>,
     /// Files already checked for missing columns.
     missing: BTreeSet<(String, String, String)>,
+    repeats: Repeats,
     permits: Vec<Arc<Permit>>,
     ingested_at: i64,
     /// The latest uncommitted position.
@@ -147,6 +170,7 @@ impl CommitBuffer {
             counts: StreamCounts::default(),
             entities: Vec::new(),
             missing: BTreeSet::new(),
+            repeats: Repeats::default(),
             permits: Vec::new(),
             ingested_at: 0,
             position: None,
@@ -177,6 +201,15 @@ impl CommitBuffer {
             return Ok(());
         }
         self.raise_missing_columns(&output).await?;
+        for message in self.repeats.check(&output) {
+            let subject = format!("{}/{}", self.shard.connector_id, self.shard.stream);
+            let alert = Alert {
+                run: Some(self.committer.run),
+                connector: Some(self.shard.connector_id),
+                ..Alert::new(tenant, "key_repeated", subject, message)
+            };
+            self.committer.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
         let store = &self.committer.services.store;
         let source = bronze_subject(&self.committer.services, &self.shard)?;
         let key = |file| Key::Bronze { tenant, source, day: Day::of_micros(ingested_at), file };
@@ -329,6 +362,11 @@ impl CommitBuffer {
         self.shard.position = Some(position);
         self.in_flight = Some(AbortOnDropHandle::new(tokio::spawn(pending.commit())));
         Ok(())
+    }
+
+    async fn flush(&mut self) -> Result<(), WorkError> {
+        self.commit_if_due(Pressure::Flush).await?;
+        self.await_commit().await
     }
 
     /// Waits for the running commit.

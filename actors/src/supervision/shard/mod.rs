@@ -9,10 +9,13 @@ mod gather;
 mod message;
 pub mod open_file;
 mod read;
+mod recopy;
+mod schema;
 mod state;
 mod waits;
 
 pub use actor::{ShardActor, ShardArgs};
+pub(crate) use export::sorter::Sorter;
 pub use message::{ShardEnd, ShardMsg};
 pub(crate) use waits::report_source_refused;
 

@@ -3,17 +3,17 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use cpu_time::ThreadTime;
 use lakewright_connector::{
     Connector, Fetch, OpenShard, RawBatch, ShardReader, SourceNotice, SourceShard,
 };
 use lakewright_proto::{RecordOperation, ShardEpoch, ShardId, SourcePosition, TenantId};
 use lakewright_storage::catalog::command::{Command, Reply};
 use lakewright_storage::catalog::keyspace::{PackPins, Shards};
-use lakewright_storage::catalog::records::{Alert, Run, RunMode, Shard, ShardStatus};
+use lakewright_storage::catalog::records::{
+    Recopy, Run, RunMode, Shard, ShardStatus, StreamChange,
+};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::now_us;
-use lakewright_storage::parquet::Origin;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -21,10 +21,12 @@ use tokio_util::task::TaskTracker;
 use super::export::{wait_until_merged, Claim, Export};
 use super::gather::{commit_loop, Committer, ReaderEvent};
 use super::message::ShardEnd;
+use super::recopy;
+use super::schema::{Fetched, Mismatch, SchemaGuard, Validator};
 use super::waits::{WaitReporter, SLOW_STEP};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
-use crate::pipeline::Pipeline;
+use crate::packs::infer::follow::first_schema;
 use crate::services::Services;
 
 /// The maximum number of batches queued for the committer.
@@ -58,7 +60,7 @@ pub(super) async fn read_shard(
         return Ok(ShardEnd::Closed);
     }
     let waits = WaitReporter::new(&services, run.id, &shard, epoch);
-    let mut shard = shard;
+    let (mut shard, mut mismatches) = (shard, 0);
     loop {
         let read = read_with_pack(&services, &source, &run, &shard, epoch, &stop, &waits).await;
         match &read {
@@ -68,7 +70,18 @@ pub(super) async fn read_shard(
             }
             _ => {}
         }
-        match read? {
+        let end = match read? {
+            Ok(end) => {
+                mismatches = 0;
+                end
+            }
+            Err(mismatch) => {
+                let resumes = Box::pin(mismatch.wait(&waits, &stop, mismatches)).await?;
+                mismatches += 1;
+                (!resumes).then_some(ShardEnd::Stopped)
+            }
+        };
+        match end {
             Some(ShardEnd::Exhausted) => {
                 if !services.catalog.view().assignments(services.node)?.is_alone() {
                     // Record completion, because another node may be the one to finish the run.
@@ -95,9 +108,9 @@ async fn read_with_pack(
     epoch: ShardEpoch,
     stop: &CancellationToken,
     waits: &WaitReporter,
-) -> Result<Option<ShardEnd>, WorkError> {
+) -> Result<Result<Option<ShardEnd>, Mismatch>, WorkError> {
     let pins = services.catalog.view().scan::<PackPins>(&shard.tenant_id)?;
-    let pipeline = Arc::new(services.packs.pipeline(&services.catalog, shard, run)?);
+    let validator = Validator::new(services, shard, run)?;
     let source_shard = SourceShard { key: shard.key.clone(), parents: shard.parents.clone() };
     let replaced = services.catalog.view().replaced_shards(shard.id)?;
     let open = OpenShard {
@@ -108,24 +121,24 @@ async fn read_with_pack(
         scan: run.scan,
         offset: replaced.iter().chain([shard]).map(|shard| shard.next_offset).sum(),
     };
-    let reader = waits.during(SLOW_SOURCE, source.open(open)).await?;
+    let mut reader = waits.during(SLOW_SOURCE, source.open(open)).await?;
+    if validator.pipeline.has_location_keys() {
+        reader.use_location_keys();
+    }
 
     let (events, batches) = mpsc::channel(READ_AHEAD);
     let (durable, acknowledged) = watch::channel(None);
-    let (pack, origin) =
-        (pipeline.pack_hash().to_owned(), Origin::new(shard, run, pipeline.pack_hash()));
-    let committer =
-        Committer { services: Arc::clone(services), run: run.id, epoch, pack, origin, durable };
-    let commits = commit_loop(committer, shard.clone(), batches);
+    let guard = SchemaGuard::new(Arc::clone(&validator), stop.clone());
+    let commits = commit_loop(Committer::new(&validator, epoch, durable), guard, batches);
     let commits = tokio::spawn(services.work.clone().of_tenant(shard.tenant_id, commits));
     let spill_dir = &services.options.spill_dir;
-    let export = Export::new(spill_dir, reader.has_positional_keys(), shard.position.clone());
+    let export = Export::new(spill_dir, reader.as_ref(), shard.position.clone());
     let mut reading = ReadLoop {
         services: Arc::clone(services),
         source: Arc::clone(source),
         run: run.clone(),
         shard: shard.clone(),
-        pipeline,
+        validator,
         pins,
         reader,
         events,
@@ -134,6 +147,8 @@ async fn read_with_pack(
         waits: waits.clone(),
         export,
         checks: TaskTracker::new(),
+        request: None,
+        is_recopying: false,
     };
     let read = reading.run().await;
     // Closing the channel makes the committer flush and exit.
@@ -141,12 +156,12 @@ async fn read_with_pack(
     drop(events);
     match commits.await {
         Ok(committed) => {
-            committed?;
+            let mismatch = committed?;
             let position = acknowledged.borrow().clone();
             if let Some(position) = position {
                 reader.acknowledge(&position).await?;
             }
-            read
+            mismatch.map_or(read.map(Ok), |mismatch| Ok(Err(mismatch)))
         }
         Err(e) if e.is_panic() => Err(WorkError::Restart(format!(
             "the commit task panicked: {}",
@@ -175,7 +190,7 @@ struct ReadLoop {
     source: Arc<dyn Connector>,
     run: Run,
     shard: Shard,
-    pipeline: Arc<Pipeline>,
+    validator: Arc<Validator>,
     /// The pinned pack versions when the pipeline was created.
     pins: Vec<((TenantId, String), String)>,
     reader: Box<dyn ShardReader>,
@@ -185,8 +200,11 @@ struct ReadLoop {
     waits: WaitReporter,
     /// The keys of the export that is being read.
     export: Export,
-    /// The export's running validation tasks.
+    /// The batches that are not yet validated and compared with the pack.
     checks: TaskTracker,
+    /// The request of `connector verify` in progress, and whether its copy is.
+    request: Option<Recopy>,
+    is_recopying: bool,
 }
 
 impl ReadLoop {
@@ -226,7 +244,14 @@ impl ReadLoop {
                 }
             }
             match fetched {
-                Fetch::Batch(batch) => {
+                Fetch::Batch(mut batch) => {
+                    if let Some(request) = self.request.clone().filter(|_| self.is_recopying) {
+                        let (by, export) = (Arc::clone(&self.validator), self.export.clone());
+                        batch = recopy::select(by, export, request, batch).await?;
+                        if batch.records() == 0 {
+                            continue;
+                        }
+                    }
                     lakewright_storage::crash::point("fetch.done");
                     let permit = match permit {
                         Some(permit) => permit,
@@ -244,10 +269,20 @@ impl ReadLoop {
                 Fetch::Again => {}
                 Fetch::Idle(wait) => {
                     if let Some(position) = self.reader.end_export() {
+                        self.checks.close();
+                        self.checks.wait().await;
+                        self.checks.reopen();
+                        // The listed keys may not be those of a pack that followed the source.
+                        if self.validator.is_replaced()? {
+                            return Ok(None);
+                        }
                         match self.end_export(offset, position).await? {
                             Some(next) => offset = next,
                             None => return Ok(Some(ShardEnd::Stopped)),
                         }
+                        continue;
+                    }
+                    if self.source.can_recopy() && self.serve_request(offset).await? {
                         continue;
                     }
                     if self.run.mode == RunMode::Batch {
@@ -277,6 +312,38 @@ impl ReadLoop {
         }
     }
 
+    /// Starts or completes a request when the reader is idle. Returns whether to poll again now.
+    async fn serve_request(&mut self, offset: u64) -> Result<bool, WorkError> {
+        if let Some(served) = self.request.take() {
+            if !self.await_merge(offset).await? {
+                return Ok(true);
+            }
+            self.validator.note(StreamChange::Complete(served.id)).await?;
+        }
+        let state = self.validator.state()?;
+        // A table's first change may be to its schema.
+        if state.schema.columns.is_empty() && offset == self.shard.next_offset {
+            self.validator.note(StreamChange::Schema(first_schema(self.reader.columns()))).await?;
+        }
+        self.request = state.recopy;
+        self.is_recopying = self.request.as_ref().is_some_and(|new| !new.ranges.is_empty());
+        if self.is_recopying {
+            self.reader.recopy();
+        }
+        Ok(self.request.is_some())
+    }
+
+    /// Waits until Silver has the records before `offset`. Returns false if stopped.
+    async fn await_merge(&mut self, offset: u64) -> Result<bool, WorkError> {
+        self.send(ReaderEvent::Flush).await?;
+        let merged = wait_until_merged(&self.services, &self.shard, offset);
+        tokio::select! {
+            () = self.stop.cancelled() => Ok(false),
+            () = self.events.closed() => Err(committing_ended()),
+            merged = self.waits.during(SLOW_MERGE, merged) => merged.map(|()| true),
+        }
+    }
+
     /// Deletes rows missing from a full export. The position advances with the last delete.
     /// Returns `None` if reading was stopped.
     async fn end_export(
@@ -284,10 +351,8 @@ impl ReadLoop {
         mut offset: u64,
         position: SourcePosition,
     ) -> Result<Option<u64>, WorkError> {
-        self.checks.close();
-        self.checks.wait().await;
-        self.checks.reopen();
-        let mut ended = if self.pipeline.has_scopes() {
+        self.is_recopying = false;
+        let mut ended = if self.validator.pipeline.has_scopes() {
             self.export.refuse(
                 &self.shard,
                 position,
@@ -295,14 +360,8 @@ impl ReadLoop {
             )
         } else {
             let claim = Claim::of(self.reader.as_ref());
-            if claim.is_vouched {
-                self.send(ReaderEvent::Flush).await?;
-                let merged = wait_until_merged(&self.services, &self.shard, offset);
-                tokio::select! {
-                    () = self.stop.cancelled() => return Ok(None),
-                    () = self.events.closed() => return Err(committing_ended()),
-                    merged = self.waits.during(SLOW_MERGE, merged) => merged?,
-                }
+            if self.export.needs_merged_rows(&claim) && !self.await_merge(offset).await? {
+                return Ok(None);
             }
             Box::pin(self.export.end(&self.services, &self.shard, &self.run, position, claim))
                 .await?
@@ -378,25 +437,21 @@ impl ReadLoop {
         permit: Permit,
     ) -> Result<u64, WorkError> {
         self.raise_alerts(&batch.notices).await?;
-        let (pipeline, shard, ingested_at) = (Arc::clone(&self.pipeline), self.shard.id, now_us());
+        let (validator, ingested_at) = (Arc::clone(&self.validator), now_us());
         let position = batch.position.clone();
         let records = batch.records();
         // Absence markers are not part of the export.
         let absent = batch.operation.as_ref().is_some_and(|o| o.contains(&RecordOperation::Absent));
         let is_of_export = self.reader.follows_exports() && !absent;
-        let export = is_of_export.then(|| (self.export.clone(), self.checks.token()));
-        let (services, tenant) = (Arc::clone(&self.services), self.shard.tenant_id);
+        let (export, unreviewed) = (is_of_export.then(|| self.export.clone()), self.checks.token());
+        let fetched = Fetched { batch, columns: self.reader.columns(), offset, ingested_at };
         let checking = tokio::task::spawn_blocking(move || {
-            let begun = ThreadTime::now();
-            let mut output = pipeline.normalise(&batch, shard, offset, ingested_at)?;
-            if let Some(people) = crate::services::erased::people(&services, tenant)? {
-                output = pipeline.suppress(&people, output)?;
-            }
-            export.iter().for_each(|(export, _)| export.add(&output));
-            services.work.charge_cpu(tenant, begun.elapsed());
-            Ok(output)
+            let checked = validator.check(fetched)?;
+            export.iter().for_each(|export| export.add(&checked.output));
+            Ok(checked)
         });
-        self.send(ReaderEvent::Batch { checking, position, ingested_at, permit }).await?;
+        self.send(ReaderEvent::Batch { checking, unreviewed, position, ingested_at, permit })
+            .await?;
         Ok(offset + records)
     }
 
@@ -421,14 +476,7 @@ impl ReadLoop {
     /// Stores notices before their position can commit, so that none is lost.
     async fn raise_alerts(&mut self, notices: &[SourceNotice]) -> Result<(), WorkError> {
         for notice in notices {
-            tracing::warn!(shard = %self.shard.id, stream = self.shard.stream, kind = notice.kind, message = notice.message, "source notice");
-            let subject = format!("{}/{}", self.shard.connector_id, self.shard.stream);
-            let alert = Alert {
-                run: Some(self.run.id),
-                connector: Some(self.shard.connector_id),
-                ..Alert::new(self.shard.tenant_id, notice.kind, subject, notice.message.clone())
-            };
-            self.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+            self.validator.alert(notice).await?;
         }
         Ok(())
     }

@@ -28,7 +28,13 @@ sections:
     source_gap: A source could not deliver some of its data. See [Gaps](../concepts/runs.md#gaps).
     wal_retained: PostgreSQL [retains WAL](../guides/sources/postgres.md#load-on-the-server) for a stream that is not running.
     slot_lost: PostgreSQL no longer has a table's changes, so a new [snapshot](../guides/sources/postgres.md) is taken.
+    key_scope_changed: A connector is [created again](../concepts/connectors.md#replacing-a-connector) with other credentials, so it does not take over the old rows.
     page_skipped: A sitemap lists pages on another host.
+  Source schemas:
+    schema_changed: An inferred pack [followed its source](../guides/schema-changes.md), or a source column was replaced by another of the same name.
+    schema_mismatch: A stream waits because its pack no longer fits the source. The message gives the change to make.
+    column_missing: A source or a file lacks a column that the pack reads.
+    values_unreadable: Values that do not fit a column's type are stored as null.
   Glue:
     glue_table_changed: Another writer committed to a [Glue table](../guides/glue.md#what-is-registered), and its commit was overwritten.
     glue_optimizer_removed: An enabled [table optimizer](../guides/glue.md#table-optimizers) was found and deleted.
@@ -38,17 +44,22 @@ sections:
     file_unreadable: A file cannot be opened, for example because access is denied.
     file_replaced: A previously read file has different content. It is read again from the start.
     file_truncated: A previously read file is truncated. It is read again from the start.
+    file_repeated: A file is skipped because [the same content](../guides/sources/file-changes.md) was read under another name.
+    file_ledger_lost: The ledger of the files that were read is missing or damaged, and is rebuilt from the current files.
+    export_superseded: A run read [several exports](../guides/sources/files.md#modes) and deleted the rows that the latest one lacks.
     file_vanished: A file is deleted before it is fully read.
     files_read_again: Files are read again because another part of their export changed, or because too many recent objects were deleted to determine which were already read.
     encoding_changed: A file's detected character encoding changes. It is read again from the start.
     line_completed: A last line that was ingested without a newline has grown and is ingested again.
-    column_missing: A file lacks a column that earlier files had.
+    key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys).
     title_passed: Lines above a table are skipped.
     header_guessed: A table has no header, a header of several rows, or values as column names.
     footer_passed: Totals or footer lines of a table are skipped.
     total_kept: A last row labelled as a total is read as a record because it is not the sum.
     mixed_binary: A binary column of a Parquet or Avro file is read as text in some rows and as hexadecimal in others.
     non_finite_numbers: NaN or infinite values of a Parquet or Avro column are read as null.
+    quoted_lines: A valid CSV record is read as one row, although the lines of a quoted cell resemble records.
+    zeros_dropped: Workbook numbers are read without the leading zeros of their format, because `leading_zeros` is not set.
     cells_merged: Merged cells are repeated in each row that they span.
     file_limit_exceeded: A file exceeds a limit on cells, columns, nesting or decompressed size.
     sheets_passed: Some sheets of a workbook are skipped.
@@ -63,6 +74,8 @@ sections:
     bad_workbook: A workbook is unreadable or too large.
   Tables, search and sinks:
     rebuild_rejected: A rebuild rejects records that the table previously contained.
+    rollback_failed: Part of a failed load stays in its table, because the rows that it overwrote may have expired from Bronze. Load the files again.
+    restore_incomplete: A restore cannot repeat a replacement or column change that is newer than its backup.
     rebuild_failed: A rebuild fails. It is retried every minute.
     index_merge_failed: The background merge of a table's key index fails three times in a row. It is retried at least every five minutes.
     mart_differs: The [daily verification](../guides/incremental-marts.md#daily-verification) finds that a mart differs from a full build.

@@ -16,7 +16,7 @@ const MIN_READ: usize = 256;
 const WIDTH: usize = size_of::<u128>();
 
 /// Collects values in any order.
-pub(super) struct Sorter {
+pub(crate) struct Sorter {
     dir: PathBuf,
     capacity: usize,
     values: Vec<u128>,
@@ -95,7 +95,7 @@ impl Run {
 
 /// Merges the runs of a [`Sorter`].
 #[derive(Default)]
-pub(super) struct Sorted {
+pub(crate) struct Sorted {
     file: Option<File>,
     /// Bytes read from a run at a time.
     read: usize,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arrow_schema::DataType;
+use lakewright_actors::packs::infer::follow::marker::mark;
 use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
 use lakewright_actors::runs::source::build_source;
 use lakewright_actors::runs::stream_names;
@@ -69,7 +70,8 @@ impl AdminService {
             let columns = table.fields.iter().filter_map(|field| field.remark.as_ref());
             remarks.extend(columns.map(|remark| format!("{}: {remark}", table.name)));
         }
-        let content = Table::pack(&table_name(&name), &tables).into_bytes();
+        let text = Table::pack(&table_name(&name), &tables);
+        let content = tables.iter().fold(text, |text, table| mark(&text, &table.name)).into_bytes();
         Ok(pb::InferPackResponse {
             files: vec![pb::PackFile { path: "entities.yaml".to_owned(), content }],
             remarks,

@@ -1,0 +1,193 @@
+//! Compares an entity with the columns that its source declares.
+//!
+//! A hand-written entity may differ from its source on purpose, so only a change in the source is a
+//! mismatch. A name takes precedence over an identifier: a column that takes over another's name
+//! also takes over its place in the table.
+
+use lakewright_connector::DeclaredType;
+use lakewright_storage::catalog::records::StreamColumn;
+use lakewright_storage::pack::edit::Value;
+use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, OnError, Path, Segment};
+
+use super::{path_of, root, sources, types, Subject};
+use crate::packs::infer::{yaml, Kind};
+use crate::pipeline::scan::names::fold_name;
+
+impl Subject<'_> {
+    pub(super) fn compare_declared(&mut self) -> Result<(), String> {
+        let (entity, before) = (self.entity, self.before);
+        if self.evidence.columns.is_empty() {
+            return Ok(());
+        }
+        for def in entity.fields() {
+            let Some(path) = path_of(def) else { continue };
+            let old = self.find(def, &before.columns).map(|at| &before.columns[at]);
+            match self.find(def, &self.review.schema.columns) {
+                Some(at) => {
+                    self.compare_identity(def, path, old, at)?;
+                    self.compare_type(def, old, at)?;
+                }
+                // Rows keep the values of a column that one file lacks.
+                None if !self.evidence.is_of_stream => {}
+                None => self.compare_missing(def, path, old)?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the index of the source column that the pipeline would read.
+    fn find(&self, def: &FieldDef, columns: &[StreamColumn]) -> Option<usize> {
+        let exact = |name: &str| columns.iter().position(|column| column.name == name);
+        let similar = |name: &str| {
+            let folded = fold_name(name);
+            columns.iter().position(|c| fold_name(&c.name) == folded && !self.is_read(&c.name))
+        };
+        let is_scalar = def.kind != FieldType::Json && path_of(def)?.0.len() == 1;
+        sources(def)
+            .find_map(exact)
+            .or_else(|| sources(def).filter(|_| is_scalar).find_map(similar))
+    }
+
+    fn compare_missing(
+        &mut self,
+        def: &FieldDef,
+        path: &Path,
+        old: Option<&StreamColumn>,
+    ) -> Result<(), String> {
+        let columns = &self.review.schema.columns;
+        let renamed = columns.iter().position(|column| {
+            let had_name = |name: &str| column.former.iter().any(|former| former == name);
+            sources(def).any(had_name) && (self.draft.is_none() || !self.is_read(&column.name))
+        });
+        let (name, waits) = (self.name(def), self.draft.is_none() && !self.is_settled(def));
+        let source = old.map(|old| old.name.as_str()).or(root(path)).unwrap_or_default();
+        if let Some(at) = renamed.filter(|_| waits || self.draft.is_some()) {
+            let new = columns[at].name.clone();
+            let mut fallback = Path(path.0.clone(), Vec::new());
+            fallback.0[0] = Segment::Field(new.clone());
+            // Bronze has records with either name.
+            let both = written(path.alternatives().chain([&fallback]));
+            if waits {
+                self.review.mismatches.push(format!(
+                    "{source:?} was renamed to {new:?}, so column {name} needs `from: {}`",
+                    yaml::quoted(&both)
+                ));
+            } else {
+                self.review.changes.push(format!("reading {new:?} as column {}", def.name));
+                self.edit(|entity| replace_path(entity, path, &both))?;
+            }
+            return self.compare_type(def, old, at);
+        }
+        // Only a database is sure to declare every column.
+        let is_first_sight =
+            self.before.columns.is_empty() && columns.iter().any(|c| c.id.is_some());
+        if old.is_some() && waits {
+            self.review.mismatches.push(format!(
+                "{source:?} no longer exists, so remove column {name} or change its `from`"
+            ));
+        } else if old.is_some() || is_first_sight {
+            let message = format!(
+                "the source has no column {source:?}, so {name} is null in the rows read from now on"
+            );
+            self.notify("column_missing", message);
+        }
+        Ok(())
+    }
+
+    /// Handles a name that now belongs to another column of the same source table.
+    fn compare_identity(
+        &mut self,
+        def: &FieldDef,
+        path: &Path,
+        old: Option<&StreamColumn>,
+        at: usize,
+    ) -> Result<(), String> {
+        let columns = &self.review.schema.columns;
+        let (now, name) = (&columns[at], self.name(def));
+        if now.id.is_none() {
+            return Ok(());
+        }
+        let is_other = |way: &Path| {
+            columns.iter().any(|column| column.id != now.id && root(way) == Some(&column.name))
+        };
+        if self.draft.is_some() && path.alternatives().any(is_other) {
+            let own = written(path.alternatives().filter(|way| !is_other(way)));
+            let change = format!("reading only {:?} as column {}", now.name, def.name);
+            self.review.changes.push(change);
+            return self.edit(|entity| replace_path(entity, path, &own));
+        }
+        if old.is_some_and(|old| old.id != now.id)
+            && self.before.columns.iter().any(|old| columns.iter().any(|new| new.id == old.id))
+        {
+            let message = format!(
+                "{:?} is now a different column of the source, whose values replace those of {name}",
+                now.name
+            );
+            self.notify("schema_changed", message);
+        }
+        Ok(())
+    }
+
+    fn compare_type(
+        &mut self,
+        def: &FieldDef,
+        old: Option<&StreamColumn>,
+        at: usize,
+    ) -> Result<(), String> {
+        let FieldSource::Path(path, transform) = &def.source else { return Ok(()) };
+        let evidence = self.evidence;
+        let (now, is_database) = (&evidence.columns[at].column, evidence.columns[at].id.is_some());
+        let is_converted = transform.map.is_some()
+            || transform.format.is_some() && now.declared == DeclaredType::Text;
+        if path.0.len() > 1 || is_converted || self.is_settled(def) {
+            return Ok(());
+        }
+        let wanted = match (def.kind, now.declared) {
+            // The table is copied again, and its strings would otherwise gain quotes.
+            (FieldType::Json, DeclaredType::Text) if is_database => Some(Kind::Text),
+            (stored, declared) => types::wider(stored, declared),
+        };
+        let Some(kind) = wanted else { return Ok(()) };
+        let changed = old.filter(|old| old.declared != now.declared.to_string());
+        let has_failed = evidence.has_failed(def);
+        if self.draft.is_some() {
+            // The types of a file are compared by value, as in `load`.
+            let applies = evidence.is_of_stream && (is_database || changed.is_some() || has_failed);
+            return if applies { self.widen(def, kind) } else { Ok(()) };
+        }
+        let Some(old) = changed else { return Ok(()) };
+        if has_failed || evidence.is_of_stream && def.on_error != OnError::Round {
+            let mismatch = format!(
+                "{:?} changed from {} to {}, so column {} needs `type: '{kind}'`",
+                now.name,
+                old.declared,
+                now.declared,
+                self.name(def)
+            );
+            self.review.mismatches.push(mismatch);
+        } else {
+            // These values fit, but the next ones may not.
+            self.review.schema.columns[at].declared.clone_from(&old.declared);
+        }
+        Ok(())
+    }
+}
+
+/// Formats alternative paths as inference writes them.
+fn written<'a>(ways: impl Iterator<Item = &'a Path>) -> String {
+    let ways = ways.map(|way| match way.0.as_slice() {
+        [Segment::Field(name)] => yaml::path(&[name]),
+        _ => way.primary_text(),
+    });
+    ways.collect::<Vec<_>>().join(" | ")
+}
+
+/// Replaces a path in the columns, the key and the version.
+fn replace_path(value: &mut Value, old: &Path, new: &str) {
+    match value {
+        Value::String(text) if Path::parse(text).as_ref() == Ok(old) => new.clone_into(text),
+        Value::Sequence(items) => items.iter_mut().for_each(|item| replace_path(item, old, new)),
+        Value::Mapping(map) => map.values_mut().for_each(|item| replace_path(item, old, new)),
+        _ => {}
+    }
+}

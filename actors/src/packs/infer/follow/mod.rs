@@ -1,0 +1,204 @@
+//! Compares a pack with a batch from its source. An inferred entity is adapted, and a hand-written
+//! one gets a description of the edit that it needs. Does no I/O.
+//!
+//! [`declared`] compares schemas, and [`observed`] applies the rules of `load` to values.
+
+mod declared;
+pub mod marker;
+mod observed;
+mod types;
+
+use std::collections::{BTreeSet, HashMap};
+
+use lakewright_connector::schema::SourceColumn;
+use lakewright_connector::SourceNotice;
+use lakewright_storage::catalog::records::{StreamColumn, StreamSchema};
+use lakewright_storage::pack::edit::{edit, Value};
+use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path, Segment};
+
+use super::{Kind, Table};
+
+/// The pack file that defines the entities.
+pub const FILE: &str = "entities.yaml";
+/// Earlier names remembered for each column.
+const FORMER_NAMES: usize = 8;
+
+/// What a batch shows about its source's schema.
+#[derive(Default)]
+pub struct Evidence {
+    /// The declared columns.
+    pub columns: Vec<SourceColumn>,
+    /// Whether they are those of the whole stream, not of one file.
+    is_of_stream: bool,
+    /// The columns inferred from the values, if they were examined.
+    observed: Option<Table>,
+    /// Whether the records are whole JSON objects without a schema.
+    is_schemaless: bool,
+    /// The validation labels of values that could not be read.
+    failures: BTreeSet<String>,
+    has_accepted: bool,
+}
+
+/// The result of a comparison.
+#[derive(Debug, Default)]
+pub struct Review {
+    /// The adapted `entities.yaml`. The batch must be compared with it again.
+    pub text: Option<String>,
+    /// Describes the adaptations.
+    pub changes: Vec<String>,
+    /// The edits that the user must make before the batch can be ingested.
+    pub mismatches: Vec<String>,
+    /// The values that ingesting the batch sets to null.
+    pub notices: Vec<SourceNotice>,
+    /// The schema to remember if the batch is ingested.
+    pub schema: StreamSchema,
+}
+
+/// One entity under review.
+struct Subject<'a> {
+    entity: &'a Entity,
+    evidence: &'a Evidence,
+    before: &'a StreamSchema,
+    /// A pack with only this entity, if it follows the source.
+    draft: Option<String>,
+    review: &'a mut Review,
+}
+
+/// Compares a stream's entities with a batch. `text` is their `entities.yaml`, or empty to adapt
+/// none, and `before` is the last schema that they fitted.
+pub fn review<'a>(
+    text: &str,
+    entities: impl Iterator<Item = &'a Entity>,
+    evidence: &Evidence,
+    before: &StreamSchema,
+) -> Review {
+    const HEAD: &str = "pack: draft\nentities:\n";
+    let mut review = Review { schema: next_schema(evidence, before), ..Review::default() };
+    for entity in entities {
+        let (table, mut text) = (entity.table(), review.text.as_deref().unwrap_or(text).to_owned());
+        let span = marker::entity_span(&text, table).filter(|_| marker::is_inferred(&text, table));
+        let old = span.clone().map(|span| format!("{HEAD}{}", &text[span]));
+        let mut subject =
+            Subject { entity, evidence, before, draft: old.clone(), review: &mut review };
+        let mut compared = subject.compare_declared();
+        if compared.is_ok() && subject.draft == old {
+            compared = subject.compare_observed();
+        }
+        subject.report_nulls();
+        let new = subject.draft.filter(|new| Some(new) != old.as_ref());
+        review.mismatches.extend(compared.err());
+        let Some((span, new)) = span.zip(new) else { continue };
+        match marker::entity_span(&new, table) {
+            Some(own) => {
+                text.replace_range(span, &new[own]);
+                review.text = Some(marker::mark(&text, table));
+            }
+            None => review.mismatches.append(&mut review.changes),
+        }
+    }
+    review
+}
+
+/// Returns the schema to remember for a stream that has declared these columns and no earlier ones.
+pub fn first_schema(columns: Vec<SourceColumn>) -> StreamSchema {
+    next_schema(&Evidence { columns, ..Evidence::default() }, &StreamSchema::default())
+}
+
+fn next_schema(evidence: &Evidence, before: &StreamSchema) -> StreamSchema {
+    let by_id: HashMap<u64, &StreamColumn> =
+        before.columns.iter().filter_map(|old| Some((old.id?, old))).collect();
+    let column = |SourceColumn { column, id }: &SourceColumn| {
+        let old = id.and_then(|id| by_id.get(&id));
+        let names = old.into_iter().flat_map(|old| std::iter::once(&old.name).chain(&old.former));
+        StreamColumn {
+            name: column.name.clone(),
+            declared: column.declared.to_string(),
+            id: *id,
+            former: names
+                .filter(|name| **name != column.name)
+                .take(FORMER_NAMES)
+                .cloned()
+                .collect(),
+        }
+    };
+    let mut schema = before.clone();
+    if !evidence.columns.is_empty() {
+        schema.columns = evidence.columns.iter().map(column).collect();
+    }
+    if let Some(table) = evidence.observed.as_ref().filter(|_| evidence.is_schemaless) {
+        let full = table.fields.iter().filter(|field| field.nulls == 0);
+        let names = schema.regular.get_or_insert_with(|| full.map(|f| f.from.clone()).collect());
+        names.retain(|name| table.fields.iter().any(|field| field.from == *name));
+    }
+    schema
+}
+
+fn path_of(def: &FieldDef) -> Option<&Path> {
+    let FieldSource::Path(path, _) = &def.source else { return None };
+    Some(path)
+}
+
+/// Returns the top-level field at which a path starts, ignoring its fallbacks.
+fn root(path: &Path) -> Option<&str> {
+    let Some(Segment::Field(name)) = path.0.first() else { return None };
+    Some(name)
+}
+
+/// Returns the source columns that a column reads, in order of preference.
+fn sources(def: &FieldDef) -> impl Iterator<Item = &str> {
+    path_of(def).into_iter().flat_map(Path::alternatives).filter_map(root)
+}
+
+impl Subject<'_> {
+    /// Returns a column's name for messages.
+    fn name(&self, def: &FieldDef) -> String {
+        format!("{}.{}", self.entity.table(), def.display_name())
+    }
+
+    fn is_read(&self, source: &str) -> bool {
+        self.entity.fields().iter().flat_map(sources).any(|name| name == source)
+    }
+
+    /// Returns whether `known` lists a source column, which leaves its mapping to the user.
+    fn is_known(&self, source: &str) -> bool {
+        let paths = self.entity.known().iter().flat_map(Path::alternatives);
+        paths.filter(|path| path.0.len() == 1).any(|path| root(path) == Some(source))
+    }
+
+    fn is_settled(&self, def: &FieldDef) -> bool {
+        sources(def).any(|source| self.is_known(source))
+    }
+
+    fn notify(&mut self, kind: &'static str, message: String) {
+        self.review.notices.push(SourceNotice { kind, message });
+    }
+
+    /// Edits the entity in the draft.
+    fn edit(&mut self, change: impl FnOnce(&mut Value)) -> Result<(), String> {
+        if let Some(draft) = &mut self.draft {
+            *draft = edit(draft, |pack| change(&mut pack["entities"][0]))?;
+        }
+        Ok(())
+    }
+
+    fn widen(&mut self, def: &FieldDef, kind: Kind) -> Result<(), String> {
+        // A table converts integers to floats only by way of a decimal.
+        let is_indirect = def.kind == FieldType::Int && kind == Kind::Float;
+        let kind = if is_indirect { Kind::Decimal(0, types::INT_DIGITS) } else { kind };
+        let change = format!("widened {} to {kind}", def.name);
+        self.review.changes.push(change);
+        self.edit(|entity| {
+            let mut fields = entity["fields"].as_sequence_mut().into_iter().flatten();
+            let field = fields.find(|field| field["name"].as_str() == Some(def.name.as_str()));
+            let Some(field) = field.and_then(Value::as_mapping_mut) else { return };
+            field.insert("type".into(), kind.to_string().into());
+            if matches!(kind, Kind::Text | Kind::Json) {
+                field
+                    .retain(|key, _| !matches!(key.as_str(), Some("format" | "zone" | "on_error")));
+            }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,240 @@
+//! Compares an inferred entity with the values of a batch.
+
+use std::collections::BTreeSet;
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::Array as _;
+use lakewright_connector::schema::SourceColumn;
+use lakewright_connector::{DeclaredColumn, DeclaredType, PayloadFormat, RawBatch};
+use lakewright_proto::RecordOperation;
+use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, Path};
+
+use super::{path_of, sources, Evidence, Subject, FILE};
+use crate::packs::infer::stored::Stored;
+use crate::packs::infer::types::{field_of, widen_columns};
+use crate::packs::infer::{yaml, Ambiguity, Field, FormatHints, Inference, Kind, Table};
+use crate::pipeline::{EntityBatch, PipelineOutput};
+
+/// The typed records examined in a batch that validation found no fault with.
+const SAMPLE: usize = 256;
+/// Fields beyond this number stay in `_extra`, because each new column causes a rebuild.
+const MAX_COLUMNS: usize = 1_600;
+
+impl Evidence {
+    /// Examines a validated batch. `columns` are those that the reader declares for its stream.
+    /// Values are examined only if an entity `follows` the source.
+    pub fn of(
+        batch: &RawBatch,
+        mut columns: Vec<SourceColumn>,
+        output: &PipelineOutput,
+        follows: bool,
+    ) -> Self {
+        let operations = batch.operation.as_deref().unwrap_or_default();
+        if operations.contains(&RecordOperation::Absent) {
+            return Self::default();
+        }
+        let is_of_stream = !columns.is_empty();
+        let is_untyped = matches!(batch.format, PayloadFormat::Csv(_) | PayloadFormat::SheetJson);
+        if !is_of_stream && !is_untyped {
+            columns = batch.columns.iter().cloned().map(SourceColumn::from).collect();
+        }
+        let failures =
+            if follows || !columns.is_empty() { failures(output) } else { BTreeSet::new() };
+        let has_extra = |entity: &EntityBatch| {
+            entity
+                .rows
+                .column_by_name("_extra")
+                .is_some_and(|extra| extra.null_count() < extra.len())
+        };
+        // Validation reads the cell `007` as a number without any flag.
+        let is_suspect =
+            is_untyped || !failures.is_empty() || output.entities.iter().any(has_extra);
+        let observed = (follows && (is_suspect || !is_of_stream)).then(|| {
+            let mut inference = Inference::default();
+            let declared: Vec<DeclaredColumn> = columns.iter().map(|c| c.column.clone()).collect();
+            inference.columns.declare(&declared);
+            let rows = batch.payload.len().min(if is_suspect { usize::MAX } else { SAMPLE });
+            let payload = batch.payload.slice(0, rows);
+            inference.take_with(&RawBatch { payload, ..batch.clone() }, |_, _, _| {});
+            inference.finish("", FormatHints::default())
+        });
+        let has_accepted = output.counts.accepted > 0;
+        let is_schemaless = batch.format == PayloadFormat::Json
+            && columns.is_empty()
+            && has_accepted
+            && !operations.contains(&RecordOperation::Delete);
+        Self { columns, is_of_stream, observed, is_schemaless, failures, has_accepted }
+    }
+
+    /// Returns whether the batch shows nothing besides its declared columns.
+    pub fn is_plain(&self) -> bool {
+        self.observed.is_none() && self.failures.is_empty()
+    }
+
+    /// Returns whether validation set some value of a column to null.
+    fn has_nulled(&self, def: &FieldDef) -> bool {
+        let mut ways = path_of(def).into_iter().flat_map(Path::alternatives);
+        self.failures.contains(&format!("unreadable:{}", def.display_name()))
+            || ways
+                .any(|way| self.failures.contains(&format!("type_mismatch:{}", way.primary_text())))
+    }
+
+    /// Returns whether some value of a column became null or caused a rejection.
+    pub(super) fn has_failed(&self, def: &FieldDef) -> bool {
+        self.has_nulled(def) || self.failures.contains(&format!("type:{}", def.display_name()))
+    }
+}
+
+fn failures(output: &PipelineOutput) -> BTreeSet<String> {
+    let lists = output.quality.column_by_name("failed_rules").and_then(|c| c.as_list_opt::<i32>());
+    let labels = lists.and_then(|lists| lists.values().as_string_opt::<i32>());
+    let mut distinct = BTreeSet::new();
+    distinct.extend(labels.into_iter().flatten().flatten());
+    let is_of_type = |label: &&str| {
+        matches!(label.split_once(':'), Some(("unreadable" | "type" | "type_mismatch", _)))
+    };
+    distinct.into_iter().filter(is_of_type).map(str::to_owned).collect()
+}
+
+impl Subject<'_> {
+    /// Makes one kind of change to the draft, since each affects how the next is decided.
+    pub(super) fn compare_observed(&mut self) -> Result<(), String> {
+        let (entity, evidence) = (self.entity, self.evidence);
+        let Some((draft, observed)) = self.draft.clone().zip(evidence.observed.as_ref()) else {
+            return Ok(());
+        };
+        let mut table = Table { name: entity.table().to_owned(), ..observed.clone() };
+        let mut added = table.new_fields(entity);
+        added.retain(|field| self.is_wanted(field, table.records));
+        let has_ids = evidence.columns.iter().any(|column| column.id.is_some());
+        // A batch that is rejected entirely is more likely misplaced than a new schema.
+        if !added.is_empty() && !has_ids && self.respell(&draft, &table)? || !evidence.has_accepted
+        {
+            return Ok(());
+        }
+        for def in entity.fields() {
+            let Some(field) = field_of(def, observed, entity) else { continue };
+            if !self.may_widen(def, field, observed)? {
+                table.fields.retain(|other| other.from != field.from);
+            } else if matches!(def.kind, FieldType::Decimal { .. }) && evidence.has_failed(def) {
+                let mut sampled = field.clone();
+                sampled.allow_for_unsampled();
+                if sampled.kind == Kind::Float {
+                    return self.widen(def, Kind::Float);
+                }
+            }
+        }
+        let (mut text, mut changes) = widen_columns(&draft, &table, entity).map_err(|why| {
+            // The advice that follows names options of `load`.
+            let fault = why.rsplit_once("; ").map_or(why.as_str(), |(fault, _)| fault);
+            format!("{fault}, so correct the files or change the column's `format`")
+        })?;
+        added.truncate(MAX_COLUMNS.saturating_sub(entity.fields().len()));
+        added.iter_mut().for_each(Field::allow_for_unsampled);
+        if !added.is_empty() {
+            let names: Vec<&str> = added.iter().map(|field| field.name.as_str()).collect();
+            let change = format!("new columns: {}", names.join(", "));
+            text = yaml::append_fields(&text, entity.table(), &added).ok_or(&change)?;
+            changes.push(change);
+        }
+        if !changes.is_empty() {
+            self.draft = Some(text);
+            self.review.changes.append(&mut changes);
+        }
+        Ok(())
+    }
+
+    /// Returns whether an unmapped field becomes a column.
+    fn is_wanted(&self, field: &Field, records: u64) -> bool {
+        let is_dropped = |name: &String| self.is_known(name) && !self.is_read(name);
+        let columns = &self.review.schema.columns;
+        let is_wanted = match columns.iter().find(|column| column.name == field.from) {
+            Some(column) => !column.former.iter().any(is_dropped),
+            // A database's log has columns that no longer exist, and a null has no type.
+            None => columns.iter().all(|column| column.id.is_none()) && field.nulls < records,
+        };
+        is_wanted && !self.is_known(&field.from) && !self.is_read(&field.from)
+    }
+
+    /// Adds fallback paths for other spellings. Returns whether there were any.
+    fn respell(&mut self, draft: &str, table: &Table) -> Result<bool, String> {
+        let files = vec![(FILE.to_owned(), draft.as_bytes().to_vec())];
+        let mut stored = Stored::new(files, &table.name, None).map_err(|e| e.message)?;
+        let names: Vec<String> = table.fields.iter().map(|field| field.from.clone()).collect();
+        let mut changes = stored.respell(&names).map_err(|e| e.message)?;
+        let Some((_, text)) = stored.files.first().filter(|_| !changes.is_empty()) else {
+            return Ok(false);
+        };
+        self.draft = Some(String::from_utf8_lossy(text).into_owned());
+        self.review.changes.append(&mut changes);
+        Ok(true)
+    }
+
+    /// Returns whether the values of `field` decide a column's type.
+    fn may_widen(&self, def: &FieldDef, field: &Field, table: &Table) -> Result<bool, String> {
+        let (evidence, has_failed) = (self.evidence, self.evidence.has_failed(def));
+        if self.is_settled(def) {
+            return Ok(false);
+        }
+        let declared = evidence.columns.iter().find(|source| source.column.name == field.from);
+        if let Some(source) = declared.filter(|_| evidence.is_of_stream) {
+            use DeclaredType::{Decimal, Integer, Number};
+            // A declared type is not guessed again, but it may leave the size of numbers open.
+            return Ok(
+                has_failed && matches!(source.column.declared, Decimal(_) | Integer | Number)
+            );
+        }
+        let ambiguous = table.ambiguities.iter().find_map(|ambiguity| match ambiguity {
+            Ambiguity::DecimalSeparator(name, value) if *name == field.from => Some(value),
+            _ => None,
+        });
+        match ambiguous {
+            Some(value) if has_failed => Err(format!(
+                "{value:?} has an ambiguous separator, so column {} needs `format: '1,234.56'` or \
+                 `format: '1.234,56'`, and a type that holds the value",
+                self.name(def)
+            )),
+            Some(_) => Ok(false),
+            None => {
+                // The pipeline drops trailing zeros and floating-point noise by itself.
+                let fits = matches!(def.kind, FieldType::Decimal { .. })
+                    && matches!(field.kind, Kind::Decimal(..) | Kind::Float)
+                    && field.format.is_none()
+                    && matches!(&def.source, FieldSource::Path(_, own) if own.format.is_none());
+                Ok(has_failed || !fits)
+            }
+        }
+    }
+
+    /// Reports the values that become null although the pack needs no change.
+    pub(super) fn report_nulls(&mut self) {
+        let (entity, evidence, before) = (self.entity, self.evidence, self.before);
+        if self.draft.is_none() && !evidence.is_of_stream {
+            return;
+        }
+        let table = evidence.observed.as_ref().filter(|_| evidence.is_schemaless);
+        for def in entity.fields() {
+            if evidence.has_nulled(def) {
+                let message = format!(
+                    "values that do not fit the type of {} are stored as null, and `_flags` marks \
+                     their rows; change the type to restore them from Bronze",
+                    self.name(def)
+                );
+                self.notify("values_unreadable", message);
+            }
+            if table.is_none_or(|table| field_of(def, table, entity).is_some()) {
+                continue;
+            }
+            let mut regular = before.regular.iter().flatten();
+            if let Some(source) = regular.find(|name| sources(def).any(|own| own == name.as_str()))
+            {
+                let message = format!(
+                    "records lack the field {source:?}, which earlier ones had, so {} is null in \
+                     their rows",
+                    self.name(def)
+                );
+                self.notify("column_missing", message);
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! Reduces a requested copy to the key ranges that differ from Silver.
+
+use std::sync::Arc;
+
+use arrow::compute::filter;
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::{Array, BooleanArray};
+use lakewright_connector::RawBatch;
+use lakewright_storage::catalog::records::Recopy;
+
+use super::export::Export;
+use super::schema::{Fetched, Validator};
+use crate::error::WorkError;
+
+/// Lists all keys of a batch in the export, and returns the records that the request covers.
+pub(super) async fn select(
+    validator: Arc<Validator>,
+    export: Export,
+    request: Recopy,
+    batch: RawBatch,
+) -> Result<RawBatch, WorkError> {
+    let work = move || {
+        // Without oversize records, a record's offset is its row.
+        let rows = RawBatch { oversize: Vec::new(), ..batch.clone() };
+        let fetched = Fetched { batch: rows, columns: Vec::new(), offset: 0, ingested_at: 0 };
+        let output = validator.check(fetched)?.output;
+        export.add(&output);
+        let mut wanted = vec![false; batch.payload.len()];
+        let keys = output.quality["source_key"].as_string::<i32>();
+        let offsets = output.quality["address_offset"].as_primitive::<Int64Type>();
+        for (key, row) in keys.iter().zip(offsets.values()) {
+            wanted[*row as usize] |= key.is_some_and(|key| request.covers(key));
+        }
+        keep(batch, &BooleanArray::from(wanted))
+    };
+    tokio::task::spawn_blocking(work).await.map_err(|e| WorkError::Restart(e.to_string()))?
+}
+
+fn keep(mut batch: RawBatch, wanted: &BooleanArray) -> Result<RawBatch, WorkError> {
+    fn rows<A: Array + Clone + 'static>(all: A, wanted: &BooleanArray) -> Result<A, WorkError> {
+        let kept = filter(&all, wanted).ok().and_then(|kept| kept.as_any().downcast_ref().cloned());
+        kept.ok_or_else(|| WorkError::Restart("the columns of a batch differ in length".into()))
+    }
+    batch.oversize.iter_mut().for_each(|record| record.before_row = 0);
+    if let Some(operations) = &mut batch.operation {
+        let mut wanted = wanted.values().iter();
+        operations.retain(|_| wanted.next() == Some(true));
+    }
+    Ok(RawBatch {
+        payload: rows(batch.payload, wanted)?.gc(),
+        cells: None,
+        location: batch.location.map(|all| rows(all, wanted)).transpose()?,
+        key: batch.key.map(|all| rows(all, wanted)).transpose()?,
+        version: batch.version.map(|all| rows(all, wanted)).transpose()?,
+        event_time: batch.event_time.map(|all| rows(all, wanted)).transpose()?,
+        request_id: batch.request_id.map(|all| rows(all, wanted)).transpose()?,
+        ..batch
+    })
+}

@@ -1,0 +1,317 @@
+//! Keeps a shard's pack in step with its source's schema. Each batch is compared after validation
+//! and before it is buffered, so no record commits under a pack that does not fit it.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cpu_time::ThreadTime;
+use lakewright_connector::schema::SourceColumn;
+use lakewright_connector::{RawBatch, SourceNotice};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::catalog::command::Command;
+use lakewright_storage::catalog::keyspace::{PackPins, Packs, StreamStates};
+use lakewright_storage::catalog::records::{
+    Alert, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState, STREAM_STATE_LEVEL,
+};
+use lakewright_storage::catalog::Read as _;
+use lakewright_storage::pack::Pack;
+use lakewright_storage::silver::rebuild::samples::shortened;
+use tokio_util::sync::CancellationToken;
+
+use super::waits::WaitReporter;
+use crate::error::WorkError;
+use crate::packs::infer::follow::{marker, review, Evidence, Review, FILE};
+use crate::pipeline::{Pipeline, PipelineOutput};
+use crate::services::pack_updates::PackUpdate;
+use crate::services::Services;
+
+/// The pack versions that one batch may cause.
+const MAX_VERSIONS: usize = 32;
+/// When a waiting stream checks whether its source has changed back. The delay doubles up to about
+/// an hour.
+const RECHECK: Duration = Duration::from_secs(15);
+/// The delay before an update that conflicted with another is tried again.
+const CONFLICT_DELAY: Duration = Duration::from_millis(200);
+/// The maximum length of a list of changes, in characters.
+const MAX_LISTED_CHARS: usize = 4_000;
+
+/// A batch and what is needed to validate it again.
+pub(super) struct Fetched {
+    pub batch: RawBatch,
+    /// The columns that the reader declares.
+    pub columns: Vec<SourceColumn>,
+    pub offset: u64,
+    pub ingested_at: i64,
+}
+
+/// A validated batch.
+pub(super) struct Checked {
+    pub output: PipelineOutput,
+    fetched: Fetched,
+    evidence: Evidence,
+    by: Arc<Validator>,
+}
+
+/// Validates a shard's batches with one pack version.
+pub(super) struct Validator {
+    pub services: Arc<Services>,
+    pub shard: Shard,
+    pub run: Run,
+    pub pipeline: Pipeline,
+    pack: Arc<Pack>,
+    /// The pack's `entities.yaml` if an entity of the stream follows the source, or else empty.
+    text: String,
+    /// Whether the run belongs to a load, which has already fitted the pack to its files.
+    is_load: bool,
+}
+
+impl Validator {
+    /// Creates a validator for the run's current pack version.
+    pub fn new(services: &Arc<Services>, shard: &Shard, run: &Run) -> Result<Arc<Self>, WorkError> {
+        let pipeline = services.packs.pipeline(&services.catalog, shard, run)?;
+        let pack = services.packs.pack(&services.catalog, pipeline.pack_hash())?;
+        let is_load = services.catalog.view().operation_run(run.tenant_id, run.id)?.is_some();
+        let has_state = services.catalog.view().supports_level(STREAM_STATE_LEVEL)?;
+        let (services, shard, run) = (Arc::clone(services), shard.clone(), run.clone());
+        let mut own = Self { services, shard, run, pipeline, pack, text: String::new(), is_load };
+        if has_state && !is_load {
+            let file = own.files()?.into_iter().find(|(path, _)| path == FILE);
+            let text = file.and_then(|(_, text)| String::from_utf8(text).ok()).unwrap_or_default();
+            if own
+                .pack
+                .entities_for(&own.shard.stream)
+                .any(|e| marker::is_inferred(&text, e.table()))
+            {
+                own.text = text;
+            }
+        }
+        Ok(Arc::new(own))
+    }
+
+    fn files(&self) -> Result<Vec<(String, Vec<u8>)>, WorkError> {
+        let record = self.services.catalog.view().get::<Packs>(&self.pack.hash().to_owned())?;
+        Ok(record.into_iter().flat_map(|pack| pack.files).map(|f| (f.path, f.content)).collect())
+    }
+
+    /// Validates a batch. Call this on the blocking pool.
+    pub fn check(self: Arc<Self>, fetched: Fetched) -> Result<Box<Checked>, Error> {
+        let (begun, tenant) = (ThreadTime::now(), self.shard.tenant_id);
+        let Fetched { batch, columns, offset, ingested_at } = &fetched;
+        let mut output = self.pipeline.normalise(batch, self.shard.id, *offset, *ingested_at)?;
+        if let Some(people) = crate::services::erased::people(&self.services, tenant)? {
+            output = self.pipeline.suppress(&people, output)?;
+        }
+        let evidence = match self.is_load {
+            true => Evidence::default(),
+            false => Evidence::of(batch, columns.clone(), &output, !self.text.is_empty()),
+        };
+        self.services.work.charge_cpu(tenant, begun.elapsed());
+        Ok(Box::new(Checked { output, fetched, evidence, by: self }))
+    }
+
+    /// Returns whether the run should use another pack version.
+    pub fn is_replaced(&self) -> Result<bool, WorkError> {
+        let key = (self.shard.tenant_id, self.pack.name().to_owned());
+        let pinned = self.services.catalog.view().get::<PackPins>(&key)?;
+        Ok(!self.is_load && pinned.as_deref() != Some(self.pack.hash()))
+    }
+
+    /// Returns the stream's state. A recreated connector starts with its predecessor's schema.
+    pub fn state(&self) -> Result<StreamState, WorkError> {
+        let view = self.services.catalog.view();
+        if let Some(state) = view.get::<StreamStates>(&key(&self.shard))? {
+            return Ok(state);
+        }
+        let last = view.replaced_shards(self.shard.id)?.into_iter().max_by_key(|shard| shard.id);
+        let state = last.map(|shard| view.get::<StreamStates>(&key(&shard))).transpose()?;
+        Ok(StreamState {
+            schema: state.flatten().unwrap_or_default().schema,
+            ..StreamState::default()
+        })
+    }
+
+    /// Changes the stream's state.
+    pub async fn note(&self, change: StreamChange) -> Result<(), WorkError> {
+        if self.services.catalog.view().supports_level(STREAM_STATE_LEVEL)? {
+            let command = Command::NoteStream(key(&self.shard), change);
+            self.services.catalog.propose("node", command).await?;
+        }
+        Ok(())
+    }
+
+    /// Raises an alert about the stream.
+    pub async fn alert(&self, notice: &SourceNotice) -> Result<(), WorkError> {
+        let shard = &self.shard;
+        tracing::warn!(shard = %shard.id, stream = shard.stream, kind = notice.kind, message = notice.message, "source notice");
+        let subject = format!("{}/{}", shard.connector_id, shard.stream);
+        let alert = Alert {
+            run: Some(self.run.id),
+            connector: Some(shard.connector_id),
+            ..Alert::new(shard.tenant_id, notice.kind, subject, notice.message.clone())
+        };
+        self.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        Ok(())
+    }
+}
+
+fn key(shard: &Shard) -> StreamKey {
+    (shard.tenant_id, shard.connector_id, shard.stream.clone())
+}
+
+fn listed(changes: &[String]) -> String {
+    shortened(&changes.join("; "), MAX_LISTED_CHARS)
+}
+
+/// Compares a shard's batches with its pack, in order.
+pub(super) struct SchemaGuard {
+    /// The validator of the last admitted batch.
+    pub validator: Arc<Validator>,
+    /// The declared columns of the last admitted batch.
+    admitted: Vec<SourceColumn>,
+    /// The notices that were raised. Each column has only a few.
+    raised: HashSet<String>,
+    stop: CancellationToken,
+}
+
+impl SchemaGuard {
+    pub fn new(validator: Arc<Validator>, stop: CancellationToken) -> Self {
+        Self { validator, admitted: Vec::new(), raised: HashSet::new(), stop }
+    }
+
+    /// Returns a batch as validated by a pack version that fits it, pinning one if necessary.
+    pub async fn admit(
+        &mut self,
+        mut checked: Box<Checked>,
+    ) -> Result<Result<PipelineOutput, Mismatch>, WorkError> {
+        let mut versions = 0;
+        loop {
+            let by = Arc::clone(&self.validator);
+            if checked.by.pack.hash() != by.pack.hash() {
+                let (by, fetched) = (Arc::clone(&by), checked.fetched);
+                let again = tokio::task::spawn_blocking(move || by.check(fetched)).await;
+                checked = again
+                    .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+            }
+            let evidence = &checked.evidence;
+            if evidence.is_plain() && evidence.columns == self.admitted {
+                return Ok(Ok(checked.output));
+            }
+            let state = by.state()?;
+            let found =
+                review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema);
+            if found.text.is_none() && found.mismatches.is_empty() {
+                self.admitted.clone_from(&evidence.columns);
+                self.accept(found, &state).await?;
+                return Ok(Ok(checked.output));
+            }
+            if !by.is_replaced()? {
+                let Some(text) = found.text.filter(|_| found.mismatches.is_empty()) else {
+                    return Ok(Err(Mismatch { by, needs: listed(&found.mismatches) }));
+                };
+                let changes = listed(&found.changes);
+                if versions == MAX_VERSIONS {
+                    return Err(WorkError::Restart(format!(
+                        "the pack needs more changes: {changes}"
+                    )));
+                }
+                match self.pin(by.files()?, text).await {
+                    Ok(()) => {
+                        versions += 1;
+                        let (pack, stream) = (by.pack.name(), &by.shard.stream);
+                        let message =
+                            format!("pack {pack} was updated for stream {stream}: {changes}");
+                        by.alert(&SourceNotice { kind: "schema_changed", message }).await?;
+                    }
+                    // After another stream's update, this one appears to narrow that table.
+                    Err(_) if by.is_replaced()? => {}
+                    Err(e) if e.code == ErrorCode::Conflict => {
+                        tokio::time::sleep(CONFLICT_DELAY).await
+                    }
+                    Err(e) if e.code == ErrorCode::InvalidArgument => {
+                        let why = e.message.replace("\n- ", " ");
+                        let needs = format!("after its update ({changes}), {why}");
+                        return Ok(Err(Mismatch { by, needs }));
+                    }
+                    Err(e) => return Err(e.into()),
+                }
+            }
+            self.validator = Validator::new(&by.services, &by.shard, &by.run)?;
+        }
+    }
+
+    async fn pin(&self, mut files: Vec<(String, Vec<u8>)>, text: String) -> Result<(), Error> {
+        let Validator { services, run, pack, .. } = &*self.validator;
+        let ended = || Error::new(ErrorCode::Fenced, "the run has stopped");
+        let open = services.catalog.view().run(run.tenant_id, run.id)?;
+        let run = open.filter(|run| !run.is_over()).ok_or_else(ended)?;
+        files.retain(|(path, _)| path != FILE);
+        files.insert(0, (FILE.to_owned(), text.into_bytes()));
+        let update = PackUpdate { run, replaces: pack.hash().to_owned(), files };
+        self.stop.run_until_cancelled(services.pack_updates.pin(update)).await.ok_or_else(ended)?
+    }
+
+    /// Raises the alerts before storing the schema, so that a crash cannot lose them.
+    async fn accept(&mut self, found: Review, state: &StreamState) -> Result<(), WorkError> {
+        for notice in &found.notices {
+            if self.raised.insert(notice.message.clone()) {
+                self.validator.alert(notice).await?;
+            }
+        }
+        if state.mismatch.is_some() || state.schema != found.schema {
+            self.validator.note(StreamChange::Schema(found.schema)).await?;
+        }
+        Ok(())
+    }
+}
+
+/// A pack that the user must change before the stream can continue.
+pub(super) struct Mismatch {
+    by: Arc<Validator>,
+    needs: String,
+}
+
+impl Mismatch {
+    /// Reports the mismatch, then fails a batch run or delays a streaming one. Returns whether to
+    /// read again.
+    pub async fn wait(
+        self,
+        waits: &WaitReporter,
+        stop: &CancellationToken,
+        attempts: u32,
+    ) -> Result<bool, WorkError> {
+        let Validator { services, shard, run, pack, .. } = &*self.by;
+        let why =
+            format!(
+            "pack {} no longer fits stream {}: {}; the stream resumes from its checkpoint after \
+             `lakewright pack load DIR --pin`",
+            pack.name(), shard.stream, self.needs
+        );
+        if self.by.state()?.mismatch.as_ref() != Some(&why) {
+            self.by.alert(&SourceNotice { kind: "schema_mismatch", message: why.clone() }).await?;
+            self.by.note(StreamChange::Mismatch(why.clone())).await?;
+        }
+        if run.mode == RunMode::Batch {
+            // The connector is not broken, so the next run needs only the new pack.
+            let finish = Command::FinishRun {
+                tenant: run.tenant_id,
+                run: run.id,
+                status: RunStatus::Failed,
+                error: Some(why),
+                breaks: false,
+                read_by: Some((shard.id, services.node)),
+            };
+            services.catalog.propose("node", finish).await?;
+            return Ok(false);
+        }
+        waits.report_reason(&why).await;
+        let mut changed = services.catalog.store().subscribe();
+        let replaced = async {
+            while matches!(self.by.is_replaced(), Ok(false)) && changed.changed().await.is_ok() {}
+        };
+        Ok(stop
+            .run_until_cancelled(tokio::time::timeout(RECHECK * (1 << attempts.min(8)), replaced))
+            .await
+            .is_some())
+    }
+}
