@@ -87,6 +87,10 @@ impl Connector for OffloadedSource {
         self.call(|source| async move { source.release().await }).await
     }
 
+    fn can_recopy(&self) -> bool {
+        self.source.can_recopy()
+    }
+
     fn streams_share_fate(&self) -> bool {
         self.source.streams_share_fate()
     }

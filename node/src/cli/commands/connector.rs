@@ -85,6 +85,19 @@ pub(crate) enum Cmd {
         #[arg(long)]
         backfill: bool,
     },
+    /// Compare a PostgreSQL source with Silver, and copy the rows that differ again.
+    ///
+    /// Ingests pending changes first. Fails if a difference remains.
+    Verify {
+        /// Connector name or ID.
+        name: String,
+        /// Verify only this stream.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        stream: String,
+        /// Report differences without repairing them.
+        #[arg(long)]
+        check: bool,
+    },
     /// Pause a connector.
     Pause {
         /// Connector name or ID.
@@ -416,6 +429,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ctx.tenant_flag()
             ));
             (name, response)
+        }
+        Cmd::Verify { name, stream, check } => {
+            return super::connector_verify::run(ctx, &name, stream, check).await
         }
         Cmd::Delete { name, yes } => return super::connector_delete::run(ctx, &name, yes).await,
     };
