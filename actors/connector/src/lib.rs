@@ -341,6 +341,10 @@ pub trait ShardReader: Send {
     fn columns(&self) -> Vec<schema::SourceColumn> {
         Vec::new()
     }
+    /// Returns whether those columns differ from the ones at the position where reading began.
+    fn was_altered(&self) -> bool {
+        false
+    }
     /// Makes an idle reader deliver a snapshot, and then continue from its current position.
     fn recopy(&mut self) {}
     /// Returns whether keys are row positions in files.

@@ -444,7 +444,8 @@ impl ReadLoop {
         let absent = batch.operation.as_ref().is_some_and(|o| o.contains(&RecordOperation::Absent));
         let is_of_export = self.reader.follows_exports() && !absent;
         let (export, unreviewed) = (is_of_export.then(|| self.export.clone()), self.checks.token());
-        let fetched = Fetched { batch, columns: self.reader.columns(), offset, ingested_at };
+        let (columns, was_altered) = (self.reader.columns(), self.reader.was_altered());
+        let fetched = Fetched { batch, columns, was_altered, offset, ingested_at };
         let checking = tokio::task::spawn_blocking(move || {
             let checked = validator.check(fetched)?;
             export.iter().for_each(|export| export.add(&checked.output));

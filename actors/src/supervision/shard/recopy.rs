@@ -23,7 +23,13 @@ pub(super) async fn select(
     let work = move || {
         // Without oversize records, a record's offset is its row.
         let rows = RawBatch { oversize: Vec::new(), ..batch.clone() };
-        let fetched = Fetched { batch: rows, columns: Vec::new(), offset: 0, ingested_at: 0 };
+        let fetched = Fetched {
+            batch: rows,
+            columns: Vec::new(),
+            was_altered: false,
+            offset: 0,
+            ingested_at: 0,
+        };
         let output = validator.check(fetched)?.output;
         export.add(&output);
         let mut wanted = vec![false; batch.payload.len()];

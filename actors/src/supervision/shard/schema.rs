@@ -41,6 +41,7 @@ pub(super) struct Fetched {
     pub batch: RawBatch,
     /// The columns that the reader declares.
     pub columns: Vec<SourceColumn>,
+    pub was_altered: bool,
     pub offset: u64,
     pub ingested_at: i64,
 }
@@ -97,7 +98,7 @@ impl Validator {
     /// Validates a batch. Call this on the blocking pool.
     pub fn check(self: Arc<Self>, fetched: Fetched) -> Result<Box<Checked>, Error> {
         let (begun, tenant) = (ThreadTime::now(), self.shard.tenant_id);
-        let Fetched { batch, columns, offset, ingested_at } = &fetched;
+        let Fetched { batch, columns, offset, ingested_at, .. } = &fetched;
         let mut output = self.pipeline.normalise(batch, self.shard.id, *offset, *ingested_at)?;
         if let Some(people) = crate::services::erased::people(&self.services, tenant)? {
             output = self.pipeline.suppress(&people, output)?;
@@ -193,11 +194,13 @@ impl SchemaGuard {
                 checked = again
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
             }
-            let evidence = &checked.evidence;
+            let evidence = &mut checked.evidence;
             if evidence.is_plain() && evidence.columns == self.admitted {
                 return Ok(Ok(checked.output));
             }
             let state = by.state()?;
+            // The position may already have the new columns when a stopped stream tries again.
+            evidence.was_altered = checked.fetched.was_altered || state.mismatch.is_some();
             let found =
                 review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema);
             if found.text.is_none() && found.mismatches.is_empty() {

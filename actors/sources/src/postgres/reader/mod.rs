@@ -70,6 +70,8 @@ pub struct TableReader {
     stale_at: Instant,
     step: Step,
     position: Position,
+    /// The hash of the columns when the reader was opened, or 0.
+    first_shape: u64,
     /// The position reported during a replacing copy, so that the copy restarts after a crash.
     exporting: Option<SourcePosition>,
     /// Whether the shard has ingested rows, which may since have been deleted.
@@ -109,6 +111,7 @@ impl TableReader {
             table: Arc::default(),
             stale_at: Instant::now(),
             step: Step::Poll,
+            first_shape: position.shape,
             exporting: None,
             has_rows: open.offset > 0,
             full: (open.scope == RunScope::Full).then_some(open.scan),
@@ -285,6 +288,10 @@ impl ShardReader for TableReader {
 
     fn columns(&self) -> Vec<SourceColumn> {
         self.table.source_columns()
+    }
+
+    fn was_altered(&self) -> bool {
+        self.first_shape != 0 && self.first_shape != self.table.shape()
     }
 
     fn recopy(&mut self) {

@@ -81,7 +81,7 @@ impl Subject<'_> {
         // Only a database is sure to declare every column.
         let is_first_sight =
             self.before.columns.is_empty() && columns.iter().any(|c| c.id.is_some());
-        if old.is_some() && waits {
+        if waits && (old.is_some() || is_first_sight && self.evidence.was_altered) {
             self.review.mismatches.push(format!(
                 "{source:?} no longer exists, so remove column {name} or change its `from`"
             ));
@@ -89,7 +89,7 @@ impl Subject<'_> {
             let message = format!(
                 "the source has no column {source:?}, so {name} is null in the rows read from now on"
             );
-            self.notify("column_missing", message);
+            self.notice("column_missing", message);
         }
         Ok(())
     }
@@ -123,7 +123,7 @@ impl Subject<'_> {
                 "{:?} is now a different column of the source, whose values replace those of {name}",
                 now.name
             );
-            self.notify("schema_changed", message);
+            self.notice("schema_changed", message);
         }
         Ok(())
     }
@@ -154,6 +154,16 @@ impl Subject<'_> {
             // The types of a file are compared by value, as in `load`.
             let applies = evidence.is_of_stream && (is_database || changed.is_some() || has_failed);
             return if applies { self.widen(def, kind) } else { Ok(()) };
+        }
+        if evidence.was_altered
+            && self.before.columns.is_empty()
+            && (has_failed || kind != Kind::Text)
+        {
+            let (source, name) = (&now.name, self.name(def));
+            let declared = now.declared;
+            self.review.mismatches.push(format!(
+                "{source:?} is now {declared}, so column {name} needs `type: '{kind}'`"
+            ));
         }
         let Some(old) = changed else { return Ok(()) };
         if has_failed || evidence.is_of_stream && def.on_error != OnError::Round {

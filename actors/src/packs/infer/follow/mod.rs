@@ -36,7 +36,10 @@ pub struct Evidence {
     is_schemaless: bool,
     /// The validation labels of values that could not be read.
     failures: BTreeSet<String>,
+    /// Whether some record was accepted, or was rejected for a type.
     has_accepted: bool,
+    /// Whether the columns are known to have changed, even if the earlier ones were not stored.
+    pub was_altered: bool,
 }
 
 /// The result of a comparison.
@@ -169,7 +172,7 @@ impl Subject<'_> {
         sources(def).any(|source| self.is_known(source))
     }
 
-    fn notify(&mut self, kind: &'static str, message: String) {
+    fn notice(&mut self, kind: &'static str, message: String) {
         self.review.notices.push(SourceNotice { kind, message });
     }
 

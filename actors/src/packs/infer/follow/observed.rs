@@ -58,12 +58,21 @@ impl Evidence {
             inference.take_with(&RawBatch { payload, ..batch.clone() }, |_, _, _| {});
             inference.finish("", FormatHints::default())
         });
-        let has_accepted = output.counts.accepted > 0;
+        let has_accepted =
+            output.counts.accepted > 0 || failures.iter().any(|label| label.starts_with("type:"));
         let is_schemaless = batch.format == PayloadFormat::Json
             && columns.is_empty()
             && has_accepted
             && !operations.contains(&RecordOperation::Delete);
-        Self { columns, is_of_stream, observed, is_schemaless, failures, has_accepted }
+        Self {
+            columns,
+            is_of_stream,
+            observed,
+            is_schemaless,
+            failures,
+            has_accepted,
+            was_altered: false,
+        }
     }
 
     /// Returns whether the batch shows nothing besides its declared columns.
@@ -178,11 +187,10 @@ impl Subject<'_> {
         }
         let declared = evidence.columns.iter().find(|source| source.column.name == field.from);
         if let Some(source) = declared.filter(|_| evidence.is_of_stream) {
-            use DeclaredType::{Decimal, Integer, Number};
+            use DeclaredType::{Decimal, Integer};
             // A declared type is not guessed again, but it may leave the size of numbers open.
-            return Ok(
-                has_failed && matches!(source.column.declared, Decimal(_) | Integer | Number)
-            );
+            // A tap's `number` is left alone, or one stray quotient would make its amounts inexact.
+            return Ok(has_failed && matches!(source.column.declared, Decimal(_) | Integer));
         }
         let ambiguous = table.ambiguities.iter().find_map(|ambiguity| match ambiguity {
             Ambiguity::DecimalSeparator(name, value) if *name == field.from => Some(value),
@@ -220,7 +228,7 @@ impl Subject<'_> {
                      their rows; change the type to restore them from Bronze",
                     self.name(def)
                 );
-                self.notify("values_unreadable", message);
+                self.notice("values_unreadable", message);
             }
             if table.is_none_or(|table| field_of(def, table, entity).is_some()) {
                 continue;
@@ -233,7 +241,7 @@ impl Subject<'_> {
                      their rows",
                     self.name(def)
                 );
-                self.notify("column_missing", message);
+                self.notice("column_missing", message);
             }
         }
     }
