@@ -92,7 +92,8 @@ async fn by_key(
         let offsets: Vec<u64> = commits.keys().copied().collect();
         revalidate(services, &first, &ranges(&offsets), &packs, |outputs| {
             let batches = outputs.into_iter().flat_map(|output| output.entities);
-            for record in batches.filter(|batch| batch.table == table.name).flat_map(identities) {
+            for record in batches.filter(|batch| batch.entity == table.subject).flat_map(identities)
+            {
                 let Identity { offset, key, version } = record;
                 let address = RecordAddress { shard: first.shard, offset };
                 let record =

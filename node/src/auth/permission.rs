@@ -50,7 +50,7 @@ pub enum Action {
     ReadAlerts,
     /// Configure alert webhooks.
     ManageWebhooks,
-    /// Replay dead letters.
+    /// Replay and dismiss dead letters.
     ReplayDeadLetters,
     /// Push records into a connector over Flight.
     IngestData,
@@ -119,7 +119,7 @@ impl Action {
             Self::ReadQuality => "view quality results",
             Self::ReadAlerts => "view alerts",
             Self::ManageWebhooks => "manage webhooks",
-            Self::ReplayDeadLetters => "replay dead letters",
+            Self::ReplayDeadLetters => "replay or dismiss dead letters",
             Self::IngestData => "push records",
             Self::ReadLineage => "view lineage",
             Self::ReadAudit => "view the audit log",

@@ -1,4 +1,4 @@
-//! Dead letters by cause, their bytes, and replay. The URL selects the records for all three.
+//! Dead letters by cause, their bytes, replay and dismissal. The URL selects the records.
 
 use askama::Template;
 use lakewright_api::admin as pb;
@@ -229,6 +229,23 @@ pub(super) async fn replay(cx: Context) -> Result<Response> {
         _ => "/runs".to_owned(),
     };
     Ok(cx.redirect(&to, &notice.join(" ")))
+}
+
+pub(super) async fn dismiss(cx: Context) -> Result<Response> {
+    let request = pb::DismissDeadLettersRequest {
+        tenant: cx.tenant(),
+        connector: cx.param("connector").to_owned(),
+        run_id: cx.param("run").to_owned(),
+        entity: cx.param("entity").to_owned(),
+        reason: String::new(),
+        cause: cause(&cx),
+        addresses: cx.params().all("address").into_iter().map(str::to_owned).collect(),
+        all: true,
+    };
+    let done = cx.admin().dismiss_dead_letters(request).await?.into_inner();
+    let rest = if done.truncated { " Repeat this to dismiss the rest." } else { "" };
+    let notice = format!("Dismissed {}.{rest}", fmt::plural(done.dismissed, "dead letter"));
+    Ok(cx.redirect("/dead-letters", &notice))
 }
 
 #[cfg(test)]

@@ -34,6 +34,7 @@ pub(crate) fn routes() -> Router {
         .route("/dead-letters/records", get(dead_letters::list))
         .route("/dead-letters/record", get(dead_letters::show))
         .route("/dead-letters/replay", post(dead_letters::replay))
+        .route("/dead-letters/dismiss", post(dead_letters::dismiss))
         .route("/packs", get(packs::list))
         .route("/packs/{hash}", get(packs::show).post(packs::diff))
         .route("/packs/{hash}/pin", post(packs::pin))

@@ -1,19 +1,20 @@
-//! RPCs to list, inspect and replay dead letters.
+//! RPCs to list, inspect, replay and dismiss dead letters.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::time::{Duration, Instant};
+mod counts;
+mod dismiss;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_actors::reprocess::replay::{replay, MAX_ADDRESSES};
 use lakewright_actors::reprocess::resolved::Resolution::{self, Accepted, Superseded};
 use lakewright_api::admin as pb;
-use lakewright_proto::{Error, Layer, RecordAddress, RunId, ShardId, TableId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{Runs, TableQuality, Tenants};
-use lakewright_storage::catalog::records::{QualitySummary, Run, Table, Tenant};
+use lakewright_proto::{Error, Layer, RecordAddress, RunId, ShardId};
+use lakewright_storage::catalog::keyspace::{Runs, Tables};
+use lakewright_storage::catalog::records::{Run, Tenant};
 use lakewright_storage::catalog::Read as _;
 use tonic::Request;
 
-use super::open_letters::{close_resolved, LastReplays, ReplaySelection};
+use super::open_letters::{close_resolved, History, ReplaySelection, DISMISSED, REPLAYED};
 use super::quality::next;
 use crate::admin::access::not_found;
 use crate::admin::convert::{self, time};
@@ -34,10 +35,6 @@ const OPEN_PAGE: usize = 10_000;
 const COMPARED: usize = 500;
 /// A request returns a short page after skipping this many resolved dead letters.
 const MAX_RESOLVED: u64 = 10_000;
-/// The minimum interval between counts of resolved dead letters.
-const COUNT_INTERVAL: Duration = Duration::from_secs(10);
-/// After counting a table, the node pauses for this multiple of the time that it took.
-const COUNT_PAUSE: u32 = 20;
 
 /// Returns the condition for one group.
 fn of_cause(cause: Option<&pb::DeadLetterCause>) -> Option<String> {
@@ -50,6 +47,25 @@ fn of_cause(cause: Option<&pb::DeadLetterCause>) -> Option<String> {
     )
 }
 
+/// Returns the condition for some records, unless there are none.
+fn of_addresses(addresses: &[String]) -> Result<Option<String>, Error> {
+    let addresses: Vec<RecordAddress> =
+        addresses.iter().map(|a| a.parse()).collect::<Result<_, _>>()?;
+    Ok((!addresses.is_empty()).then(|| {
+        let mut by_shard: BTreeMap<ShardId, Vec<String>> = BTreeMap::new();
+        addresses
+            .iter()
+            .for_each(|a| by_shard.entry(a.shard).or_default().push(a.offset.to_string()));
+        let each: Vec<_> = by_shard
+            .into_iter()
+            .map(|(shard, offsets)| {
+                format!("(address_shard = {shard} AND address_offset IN ({}))", offsets.join(", "))
+            })
+            .collect();
+        format!("({})", each.join(" OR "))
+    }))
+}
+
 impl AdminService {
     /// Returns the condition for a connector, unless `name` is empty.
     fn of_connector(&self, tenant: &Tenant, name: &str) -> Result<Option<String>, Error> {
@@ -57,6 +73,14 @@ impl AdminService {
             return Ok(None);
         }
         Ok(equals("connector_id", &self.past_connector(tenant.id, name)?.id.to_string()))
+    }
+
+    /// Returns the condition for an entity, which may also be given by the name of its table.
+    pub(super) fn of_entity(&self, tenant: &Tenant, name: &str) -> Result<Option<String>, Error> {
+        let tables = self.services().catalog.view().scan::<Tables>(&(tenant.id, Layer::Silver))?;
+        let is_entity = tables.iter().any(|(_, table)| table.subject == name);
+        let table = tables.iter().find(|(_, table)| !is_entity && table.name == name);
+        Ok(equals("entity", table.map_or(name, |(_, table)| table.subject.as_str())))
     }
 
     /// Returns the condition for a run and its replays, any of which may hold a record's open dead
@@ -105,6 +129,7 @@ impl AdminService {
                     rejected_at: Some(time(c.time("rejected_at", row)?)),
                     payload: if with_payload { c.bytes("payload", row)? } else { Vec::new() },
                     open: true,
+                    closed_as: String::new(),
                 });
             }
         }
@@ -125,11 +150,11 @@ impl AdminService {
             self.of_connector(&caller.tenant, &r.connector)?,
             of_run,
             of_cause(r.cause.as_ref()),
-            equals("entity", &r.entity),
+            self.of_entity(&caller.tenant, &r.entity)?,
             equals("reason", &r.reason),
         ]);
         let (size, mut start) = (limit(r.page_size), offset(&r.page_token)?);
-        let (mut dead_letters, mut checks) = (Vec::new(), LastReplays::default());
+        let (mut dead_letters, mut checks) = (Vec::new(), History::default());
         let mut resolved = 0;
         loop {
             let sql = format!(
@@ -179,7 +204,7 @@ impl AdminService {
         let wanted = filter([
             self.of_connector(&caller.tenant, &r.connector)?,
             of_run,
-            equals("entity", &r.entity),
+            self.of_entity(&caller.tenant, &r.entity)?,
         ]);
         let (mut counts, mut open) = (BTreeMap::<[String; 3], pb::DeadLetterGroup>::new(), 0);
         let count = |letters: Vec<pb::DeadLetter>| {
@@ -212,15 +237,15 @@ impl AdminService {
         let r = request.into_inner();
         let a: RecordAddress = r.address.parse()?;
         let here = Some(format!("address_shard = {} AND address_offset = {}", a.shard, a.offset));
-        let wanted = filter([here, equals("entity", &r.entity)]);
+        let wanted = filter([here, self.of_entity(&caller.tenant, &r.entity)?]);
         let sql = format!("SELECT {PLAIN}, payload FROM system.dead_letters {wanted} ORDER BY rejected_at DESC LIMIT {SHOWN}");
         let mut found = self.letters(&caller.tenant, &sql, true).await?;
-        LastReplays::default().mark(&self.services().catalog, caller.tenant.id, &mut found)?;
+        History::default().mark(&self.services().catalog, caller.tenant.id, &mut found)?;
         close_resolved(self.services(), caller.tenant.id, &mut found, &[Accepted, Superseded])
             .await?;
         // A record's dead letters share its ingestion time, so prefer the open one, which is
         // newest.
-        found.sort_by_key(|letter| !letter.open);
+        found.sort_by_key(|letter| (!letter.open, letter.closed_as == REPLAYED));
         found.into_iter().next().ok_or_else(|| not_found(format_args!("dead letter {a}")))
     }
 
@@ -238,36 +263,22 @@ impl AdminService {
             let runs = before.iter().map(|run| convert::run(run, "")).collect();
             return Ok(pb::ReplayDeadLettersResponse { runs, records, ..Default::default() });
         }
-        let addresses: Vec<RecordAddress> =
-            r.addresses.iter().map(|a| a.parse()).collect::<Result<_, _>>()?;
-        let chosen = (!addresses.is_empty()).then(|| {
-            let mut by_shard: BTreeMap<ShardId, Vec<String>> = BTreeMap::new();
-            addresses
-                .iter()
-                .for_each(|a| by_shard.entry(a.shard).or_default().push(a.offset.to_string()));
-            let each: Vec<_> = by_shard
-                .into_iter()
-                .map(|(shard, offsets)| {
-                    format!(
-                        "(address_shard = {shard} AND address_offset IN ({}))",
-                        offsets.join(", ")
-                    )
-                })
-                .collect();
-            format!("({})", each.join(" OR "))
-        });
         let of_run = self.of_run(&caller.tenant, &r.run_id).await?;
         let wanted = filter([
             self.of_connector(&caller.tenant, &r.connector)?,
             of_run,
             of_cause(r.cause.as_ref()),
-            equals("entity", &r.entity),
+            self.of_entity(&caller.tenant, &r.entity)?,
             equals("reason", &r.reason),
-            chosen,
+            of_addresses(&r.addresses)?,
         ]);
         let mut chosen = ReplaySelection::default();
         // Closed dead letters remain in the table, so count only open ones towards the limit.
-        let select = |letters: Vec<pb::DeadLetter>| {
+        let select = |mut letters: Vec<pb::DeadLetter>| {
+            // Naming a record takes back its dismissal.
+            for letter in letters.iter_mut().filter(|_| !r.addresses.is_empty()) {
+                letter.open |= letter.closed_as == DISMISSED;
+            }
             chosen.add(letters);
             chosen.open() <= MAX_ADDRESSES
         };
@@ -311,7 +322,7 @@ impl AdminService {
         closed_by: &[Resolution],
         mut visit: impl FnMut(Vec<pb::DeadLetter>) -> bool,
     ) -> Result<bool, Error> {
-        let (mut checks, mut start) = (LastReplays::default(), 0);
+        let (mut checks, mut start) = (History::default(), 0);
         loop {
             let sql = format!(
                 "SELECT {PLAIN} FROM system.dead_letters {wanted} ORDER BY rejected_at, address_shard, address_offset, entity, \
@@ -326,79 +337,6 @@ impl AdminService {
                 return Ok(count < MAX_ADDRESSES);
             }
         }
-    }
-
-    /// Keeps the catalog's counts of resolved dead letters current until the node stops. Passports
-    /// read these counts, because they must not scan tables.
-    pub(crate) async fn watch_dead_letters(self) {
-        let watch = async {
-            let mut changed = self.services().catalog.store().subscribe();
-            let mut counted = HashMap::new();
-            loop {
-                tokio::time::sleep(COUNT_INTERVAL).await;
-                changed.borrow_and_update();
-                match self.count_changed_tables(&counted).await {
-                    Ok(now) => counted = now,
-                    Err(e) => tracing::warn!(error = %e, "failed to list tables with dead letters"),
-                }
-                if changed.changed().await.is_err() {
-                    return;
-                }
-            }
-        };
-        self.services().stop_merging.run_until_cancelled(Box::pin(watch)).await;
-    }
-
-    /// Counts the tables whose version or dead letter count differs from that in `before`.
-    async fn count_changed_tables(
-        &self,
-        before: &HashMap<TableId, (u64, u64)>,
-    ) -> Result<HashMap<TableId, (u64, u64)>, Error> {
-        let (catalog, mut counted) = (&self.services().catalog, HashMap::new());
-        if !catalog.view().supports_level(9)? {
-            return Ok(counted);
-        }
-        let summaries = catalog.view().all::<TableQuality>()?;
-        for ((tenant, name), summary) in summaries {
-            if summary.open_letters + summary.resolved.unwrap_or(0) == 0
-                || !self.services().is_home(tenant)
-            {
-                continue;
-            }
-            let Some(table) = catalog.view().table_by_name(tenant, Layer::Silver, &name)? else {
-                continue;
-            };
-            let state = (table.version, summary.open_letters);
-            if before.get(&table.id) != Some(&state) {
-                let started = Instant::now();
-                let result = self.count_resolved(&table, &summary).await;
-                tokio::time::sleep(started.elapsed() * COUNT_PAUSE).await;
-                if let Err(e) = result {
-                    tracing::warn!(table = name, error = %e, "failed to count resolved dead letters");
-                    continue;
-                }
-            }
-            counted.insert(table.id, state);
-        }
-        Ok(counted)
-    }
-
-    /// Stores how many of a table's newest dead letters are resolved.
-    async fn count_resolved(&self, table: &Table, summary: &QualitySummary) -> Result<(), Error> {
-        let catalog = &self.services().catalog;
-        let Some(tenant) = catalog.view().get::<Tenants>(&table.tenant_id)? else { return Ok(()) };
-        let sql =
-            format!(
-            "SELECT {PLAIN} FROM system.dead_letters WHERE entity = {} AND source_key IS NOT NULL \
-             ORDER BY rejected_at DESC LIMIT {MAX_ADDRESSES}", quote(&table.subject));
-        let mut found = self.letters(&tenant, &sql, false).await?;
-        LastReplays::default().mark(catalog, tenant.id, &mut found)?;
-        let resolved =
-            close_resolved(self.services(), tenant.id, &mut found, &[Accepted, Superseded]).await?;
-        if resolved != summary.resolved.unwrap_or(0) {
-            catalog.propose("node", Command::NoteResolved(table.id, resolved)).await?;
-        }
-        Ok(())
     }
 
     fn reading_run(&self, tenant: lakewright_proto::TenantId, run: &str) -> Result<String, Error> {

@@ -1,24 +1,73 @@
-//! Determines which dead letters are open. A dead letter is open until a later replay accepts its
-//! record or rejects it again, or until its row is written by a later record or a rebuild.
+//! Determines which dead letters are open. One closes when it is replayed or dismissed, when its
+//! record is withdrawn, or when a later record or a rebuild resolves it.
 
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use lakewright_actors::reprocess::corrected::corrected;
 use lakewright_actors::reprocess::resolved::{resolutions, Resolution};
 use lakewright_actors::services::Services;
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, RunId, ShardId, TenantId};
-use lakewright_storage::catalog::keyspace::{Shards, Tables};
+use lakewright_storage::catalog::keyspace::{Dismissals, Shards, Tables};
+use lakewright_storage::catalog::records::OffsetSet;
 use lakewright_storage::catalog::{Catalog, Read as _};
 
-/// The latest replay of each record, loaded lazily per shard.
-#[derive(Debug, Default)]
-pub(crate) struct LastReplays {
-    by_shard: HashMap<ShardId, HashMap<u64, RunId>>,
+/// Values of `closed_as`.
+pub(super) const REPLAYED: &str = "replayed";
+pub(super) const DISMISSED: &str = "dismissed";
+const RESOLVED: &str = "resolved";
+
+/// What the catalog records about the dead letters of one shard.
+#[derive(Default)]
+struct ShardHistory {
+    last_replays: HashMap<u64, RunId>,
+    withdrawn: OffsetSet,
+    /// The dismissed offsets of each run and entity, as the end of each range by its start.
+    dismissed: HashMap<(RunId, String), BTreeMap<u64, u64>>,
 }
 
-impl LastReplays {
-    /// Sets the `open` field of each dead letter.
+impl ShardHistory {
+    fn read(catalog: &Catalog, tenant: TenantId, shard: ShardId) -> Result<Self, Error> {
+        let (view, mut history) = (catalog.view(), Self::default());
+        if view.get::<Shards>(&shard)?.is_some_and(|s| s.tenant_id == tenant) {
+            history.last_replays = view.last_replays(shard)?;
+            history.withdrawn = view.withdrawn(shard)?;
+        }
+        for (_, dismissal) in view.scan::<Dismissals>(&(tenant, shard))? {
+            let ends = history.dismissed.entry((dismissal.run, dismissal.entity)).or_default();
+            for (first, count) in dismissal.ranges {
+                let end = ends.entry(first).or_default();
+                *end = (first + count).max(*end);
+            }
+        }
+        // Simultaneous dismissals can overlap, so drop the ranges that lie within another.
+        for ends in history.dismissed.values_mut() {
+            let mut covered = 0_u64;
+            ends.retain(|_, end| {
+                let is_new = *end > covered;
+                covered = covered.max(*end);
+                is_new
+            });
+        }
+        Ok(history)
+    }
+
+    fn is_dismissed(&self, letter: &pb::DeadLetter, offset: u64) -> Result<bool, Error> {
+        let ends = self.dismissed.get(&(letter.ingestion_run_id.parse()?, letter.entity.clone()));
+        let before = ends.and_then(|ends| ends.range(..=offset).next_back());
+        Ok(before.is_some_and(|(_, end)| offset < *end))
+    }
+}
+
+/// The replays, dismissals and withdrawals in the catalog, loaded lazily per shard.
+#[derive(Default)]
+pub(crate) struct History {
+    by_shard: HashMap<ShardId, ShardHistory>,
+}
+
+impl History {
+    /// Sets `open` and `closed_as` of each dead letter.
     pub(crate) fn mark(
         &mut self,
         catalog: &Catalog,
@@ -26,26 +75,26 @@ impl LastReplays {
         letters: &mut [pb::DeadLetter],
     ) -> Result<(), Error> {
         for letter in letters {
-            let address: RecordAddress = letter.address.parse()?;
-            let last = match self.by_shard.entry(address.shard) {
+            let RecordAddress { shard, offset } = letter.address.parse()?;
+            let history = match self.by_shard.entry(shard) {
                 Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(unknown) => {
-                    let view = catalog.view();
-                    let own = view
-                        .get::<Shards>(&address.shard)
-                        .map_err(Error::from)?
-                        .is_some_and(|s| s.tenant_id == tenant);
-                    unknown.insert(if own {
-                        view.last_replays(address.shard).map_err(Error::from)?
-                    } else {
-                        HashMap::new()
-                    })
-                }
+                Entry::Vacant(new) => new.insert(ShardHistory::read(catalog, tenant, shard)?),
             };
-            letter.open = is_open(last.get(&address.offset), letter)?;
+            letter.open = true;
+            if !is_open(history.last_replays.get(&offset), letter)? {
+                close(letter, REPLAYED);
+            } else if history.withdrawn.contains(offset) {
+                close(letter, "withdrawn");
+            } else if history.is_dismissed(letter, offset)? {
+                close(letter, DISMISSED);
+            }
         }
         Ok(())
     }
+}
+
+fn close(letter: &mut pb::DeadLetter, how: &str) {
+    (letter.open, letter.closed_as) = (false, how.to_owned());
 }
 
 /// Closes the open dead letters that were resolved in one of these ways, and returns their count.
@@ -75,8 +124,40 @@ pub(crate) async fn close_resolved(
             Error::new(ErrorCode::Unavailable, message)
         })?;
         for (address, letter) in candidates {
-            letter.open = !resolved.get(&address).is_some_and(|how| ways.contains(how));
-            closed += u64::from(!letter.open);
+            if resolved.get(&address).is_some_and(|how| ways.contains(how)) {
+                close(letter, RESOLVED);
+                closed += 1;
+            }
+        }
+    }
+    Ok(closed + Box::pin(close_corrected(services, letters)).await?)
+}
+
+/// Closes the dead letters without a key of their own whose lines were corrected.
+async fn close_corrected(
+    services: &Services,
+    letters: &mut [pb::DeadLetter],
+) -> Result<u64, Error> {
+    let mut by_shard: BTreeMap<ShardId, Vec<(u64, &mut pb::DeadLetter)>> = BTreeMap::new();
+    for letter in letters {
+        let Some((file, _)) = letter.location.rsplit_once('@') else { continue };
+        let key = letter.source_key.trim();
+        let is_positional = key.strip_prefix(file).is_some_and(|rest| rest.starts_with(['#', '@']));
+        if letter.open && (key.is_empty() || is_positional) {
+            let RecordAddress { shard, offset } = letter.address.parse()?;
+            by_shard.entry(shard).or_default().push((offset, letter));
+        }
+    }
+    let mut closed = 0;
+    for (shard, letters) in by_shard {
+        let offsets = letters.iter().map(|(offset, _)| *offset).collect();
+        let found = corrected(services, shard, &offsets).await.map_err(|e| {
+            let message = format!("cannot compare dead letters with later files: {e}");
+            Error::new(ErrorCode::Unavailable, message)
+        })?;
+        for (_, letter) in letters.into_iter().filter(|(offset, _)| found.contains(offset)) {
+            close(letter, RESOLVED);
+            closed += 1;
         }
     }
     Ok(closed)
@@ -170,7 +251,8 @@ mod tests {
             letter(read, "3/3", "schema"),
             letter(read, "3/4", "oversize"),
         ];
-        let mut checks = LastReplays { by_shard: [(ShardId(3), last)].into() };
+        let history = ShardHistory { last_replays: last, ..ShardHistory::default() };
+        let mut checks = History { by_shard: [(ShardId(3), history)].into() };
         let dir = tempfile::tempdir().unwrap();
         let store = std::sync::Arc::new(
             lakewright_storage::catalog::CatalogStore::open(dir.path(), 1 << 20).unwrap().0,

@@ -7,7 +7,7 @@ use clap::{Args, Parser, Subcommand};
 use crate::cli::commands::{
     audit, backup, cluster, connector, console, deadletter, erase, explain, lance, lifecycle,
     lineage, load, mart, metric, model, monitoring, pack, quality, run, schedule, sink, sql, table,
-    tenant, token, user, webhook,
+    tenant, token, undo, user, webhook,
 };
 use crate::cli::output::{Format, Output};
 use crate::config::{Sources, DEFAULT_FILE};
@@ -58,16 +58,6 @@ pub(crate) struct Globals {
     /// Output format.
     #[arg(long, short = 'o', global = true, help_heading = SHARED, hide_short_help = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
-    /// Set if the command runs inside a node, for a user of the console.
-    #[arg(skip)]
-    pub channels: Option<Channels>,
-}
-
-/// In-process connections to a node's services.
-#[derive(Clone, Debug)]
-pub(crate) struct Channels {
-    pub admin: tonic::transport::Channel,
-    pub flight: tonic::transport::Channel,
 }
 
 #[derive(Debug, Subcommand)]
@@ -76,6 +66,8 @@ pub(crate) enum Command {
     Demo,
     /// Load files into tables, starting a local node if necessary.
     Load(load::LoadArgs),
+    /// Take back a load, a run or a column change of a table.
+    Undo(undo::UndoArgs),
     /// Print a one-time link to the web console, starting a local node if necessary.
     Console(console::ConsoleArgs),
     /// Start a background node that stores its data in ./lakewright-data.
@@ -151,7 +143,7 @@ pub(crate) enum Command {
     /// Publish vector indexes as Lance datasets.
     #[command(subcommand)]
     Lance(lance::Cmd),
-    /// Inspect and replay dead letters (rejected records).
+    /// Inspect, replay and dismiss dead letters (rejected records).
     #[command(subcommand)]
     Deadletter(deadletter::Cmd),
     /// Show upstream and downstream data lineage.

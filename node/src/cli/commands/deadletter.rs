@@ -2,7 +2,8 @@
 
 use clap::Subcommand;
 use lakewright_api::admin::{
-    GetDeadLetterRequest, ListDeadLettersRequest, ReplayDeadLettersRequest,
+    DismissDeadLettersRequest, GetDeadLetterRequest, ListDeadLettersRequest,
+    ReplayDeadLettersRequest,
 };
 use lakewright_proto::{Error, RecordAddress};
 use serde_json::{json, Value};
@@ -31,7 +32,7 @@ pub(crate) enum Cmd {
         /// internal.
         #[arg(long, default_value = "", hide_default_value = true)]
         reason: String,
-        /// Show only dead letters that have been neither replayed nor resolved.
+        /// Show only dead letters that still need attention.
         #[arg(long)]
         open: bool,
         #[command(flatten)]
@@ -64,6 +65,26 @@ pub(crate) enum Cmd {
         /// Show progress until the replay finishes.
         #[arg(long, short)]
         follow: bool,
+    },
+    /// Close open dead letters without replaying them. Their records are kept.
+    Dismiss {
+        /// Record addresses (SHARD/OFFSET) to dismiss. Defaults to all that match the filters.
+        addresses: Vec<RecordAddress>,
+        /// Filter by connector name or ID.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        connector: String,
+        /// Filter by run ID, including replays of that run.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        run: String,
+        /// Filter by entity.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        entity: String,
+        /// Filter by reason, as shown by `deadletter list`.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        reason: String,
+        /// Dismiss every open dead letter. Required without an address or a filter.
+        #[arg(long)]
+        all: bool,
     },
 }
 
@@ -133,6 +154,32 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
             ctx.out.one(&shown)
         }
+        Cmd::Dismiss { addresses, connector, run: run_id, entity, reason, all } => {
+            let addresses = addresses.iter().map(RecordAddress::to_string).collect();
+            let request = DismissDeadLettersRequest {
+                tenant,
+                run_id,
+                entity,
+                reason,
+                addresses,
+                cause: None,
+                connector,
+                all,
+            };
+            let (mut dismissed, mut has_more) = (0, true);
+            while has_more {
+                let done = admin.dismiss_dead_letters(request.clone()).await;
+                let done = done.map_err(|s| explain(&s))?.into_inner();
+                dismissed += done.dismissed;
+                has_more = done.truncated;
+            }
+            let summary = match dismissed {
+                0 => "no open dead letters to dismiss".to_owned(),
+                1 => "dismissed 1 dead letter".to_owned(),
+                _ => format!("dismissed {dismissed} dead letters"),
+            };
+            ctx.out.summary(&summary, &json!({ "dismissed": dismissed }))
+        }
         Cmd::Replay { addresses, run, entity, reason, follow } => {
             let addresses = addresses.iter().map(RecordAddress::to_string).collect();
             let request_id = uuid::Uuid::now_v7().to_string();
@@ -155,7 +202,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
             if done.mended > 0 {
                 ctx.out.remark(&format!(
-                    "skipped {} records that were already replayed or superseded",
+                    "skipped {} records whose dead letters are already closed",
                     done.mended
                 ));
             }

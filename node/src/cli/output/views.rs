@@ -230,6 +230,7 @@ pub(crate) fn dead_letter(d: &api::DeadLetter) -> Value {
         "address": d.address, "entity": text(&d.entity), "reason": d.reason, "detail": d.detail, "rule": text(&d.rule), "location": text(&d.location),
         "source_key": text(&d.source_key), "payload_bytes": d.payload_bytes, "payload_sha256": text(&d.payload_sha256), "pack": d.pack,
         "rejected_at": time(&d.rejected_at), "open": d.open, "ingestion_run_id": d.ingestion_run_id, "connector_id": d.connector_id, "tenant_id": d.tenant_id,
+        "closed_as": text(&d.closed_as),
     })
 }
 

@@ -1,9 +1,34 @@
 //! Precomputed quality counts of Silver tables, so that queries need not compute them.
 
-use lakewright_proto::RunId;
+use lakewright_proto::{RunId, ShardId};
 use serde::{Deserialize, Serialize};
 
 use super::ingest::EntityCounts;
+
+/// Dead letters that a user has dismissed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Dismissal {
+    /// The shard of their records.
+    pub shard: ShardId,
+    /// The run that rejected them.
+    pub run: RunId,
+    /// The entity that rejected them, or an empty string.
+    pub entity: String,
+    /// Their offsets, as ascending (first, count) ranges.
+    pub ranges: Vec<(u64, u64)>,
+}
+
+impl Dismissal {
+    /// Describes dismissals for the audit log.
+    pub fn describe(all: &[Self]) -> String {
+        let count: u64 = all.iter().flat_map(|d| &d.ranges).map(|(_, count)| count).sum();
+        let first = all.first().and_then(|d| Some(format!("{}/{}", d.shard, d.ranges.first()?.0)));
+        match (count, first.unwrap_or_default()) {
+            (1, address) => format!("dismiss dead letter {address}"),
+            (_, address) => format!("dismiss {count} dead letters, starting at {address}"),
+        }
+    }
+}
 
 /// A Silver table's latest validation summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,7 +39,7 @@ pub struct QualitySummary {
     pub mended: EntityCounts,
     /// Dead letters of all runs that no replay has accepted.
     pub open_letters: u64,
-    /// How many of those a later record or a rebuild had resolved when they were last counted.
+    /// How many of those were closed in another way when they were last counted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resolved: Option<u64>,
 }

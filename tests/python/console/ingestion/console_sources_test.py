@@ -107,3 +107,9 @@ def test_dead_letters_are_grouped_and_replayed_by_cause(site: Site) -> None:
     assert "Replayed 0 records" in client.post(replay).text
     assert "Rejected again: 1" in client.post(links(record, "/dead-letters/replay")[0]).text
     assert " 2 open dead letters" in words(client.get(groups.url))
+
+    dismiss = links(record, "/dead-letters/dismiss")[0]
+    assert (operator.post(dismiss).status, stranger.post(dismiss).status) == (403, 404)
+    assert "Dismissed 1 dead letter." in client.post(dismiss).text
+    assert "Closed as dismissed" in words(client.get(record.url))
+    assert "No open dead letters" in words(client.post(links(groups, "/dead-letters/dismiss")[0]))

@@ -1,0 +1,295 @@
+//! Finds rejected lines that were corrected in their file, for records that no key identifies.
+//!
+//! A line is corrected if a later record has the same words with other punctuation, or if a later
+//! version of its file no longer has it. A file name alone does not make a version, because daily
+//! files often share one. The file must also still have a line that was next to the rejected one.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::ops::Range;
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::RecordBatch;
+use futures::TryStreamExt as _;
+use lakewright_proto::{CommitSeq, RecordAddress, ShardId};
+use lakewright_storage::catalog::keyspace::{Connectors, Shards};
+use lakewright_storage::catalog::records::Shard;
+use lakewright_storage::catalog::{Read as _, View};
+use lakewright_storage::parquet::FileReader;
+use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
+
+use crate::error::WorkError;
+use crate::packs::tables::shards;
+use crate::pipeline::keys::{reads_uploads, split_location};
+use crate::services::Services;
+use crate::supervision::merge::from_bronze::{bronze_files, ranges, rows};
+
+/// The number of records after a line that are searched.
+const WINDOW: u64 = 1_000_000;
+/// The maximum bytes of records that one search reads.
+const MAX_BYTES: usize = 256 << 20;
+/// The number of lines on each side that identify a version of the file.
+const NEIGHBOURS: u64 = 2;
+
+/// A record of a file.
+struct Line<'a> {
+    offset: u64,
+    file: &'a str,
+    position: u64,
+    text: &'a [u8],
+}
+
+fn lines(batch: &RecordBatch) -> impl Iterator<Item = Line<'_>> {
+    let [offsets, locations, payloads] =
+        ["_offset", "_location", "payload"].map(|name| batch.column_by_name(name));
+    (0..batch.num_rows()).filter_map(move |row| {
+        let (file, position) = split_location(locations?.as_string_opt::<i32>()?.value(row))?;
+        let text = match payloads?.as_binary_view_opt() {
+            Some(views) => views.value(row),
+            None => payloads?.as_binary_opt::<i32>()?.value(row),
+        };
+        let offset = offsets?.as_primitive_opt::<Int64Type>()?.value(row) as u64;
+        Some(Line { offset, file, position, text })
+    })
+}
+
+/// Hashes a line without its punctuation. Returns `None` if too little remains to identify it.
+fn words(text: &[u8]) -> Option<u64> {
+    let words = text.split(|byte| byte.is_ascii() && !byte.is_ascii_alphanumeric());
+    let words = words.filter(|word| !word.is_empty());
+    let (count, hash) = words.fold((0, 0), |(n, hash), w| (n + 1, xxh3_64_with_seed(w, hash)));
+    (count >= 3).then_some(hash)
+}
+
+struct Rejected {
+    offset: u64,
+    position: u64,
+    text: u64,
+    /// The first later offset of the shard that is being searched.
+    later: u64,
+}
+
+/// One pass over a file.
+#[derive(Default)]
+struct Reading {
+    file: String,
+    first_offset: u64,
+    first_position: u64,
+    position: u64,
+    /// The hashes of its lines that were next to a rejected line.
+    neighbours: HashSet<u64>,
+    /// The hashes of its lines that were rejected before.
+    unchanged: HashSet<u64>,
+}
+
+/// The rejected lines of one shard, indexed by the evidence of their correction.
+#[derive(Default)]
+struct Search {
+    is_upload: bool,
+    rejected: Vec<Rejected>,
+    texts: HashSet<u64>,
+    by_words: HashMap<u64, Vec<usize>>,
+    by_neighbour: HashMap<u64, Vec<usize>>,
+    reading: Reading,
+    bytes: usize,
+    corrected: BTreeSet<u64>,
+}
+
+impl Search {
+    /// Hashes a file name, without the prefix that differs between uploads.
+    fn file(&self, name: &str) -> u64 {
+        let own = name.split_once('-').filter(|_| self.is_upload).map_or(name, |(_, own)| own);
+        xxh3_64(own.as_bytes())
+    }
+
+    async fn index(
+        &mut self,
+        services: &Services,
+        shard: &Shard,
+        offsets: &BTreeSet<u64>,
+    ) -> Result<(), WorkError> {
+        // Consecutive rejected lines share their neighbours.
+        let blocks = ranges(&offsets.iter().copied().collect::<Vec<_>>());
+        let around = |(first, count): &(u64, u64)| {
+            first.saturating_sub(NEIGHBOURS)..(first + count + NEIGHBOURS).min(shard.next_offset)
+        };
+        let wanted: BTreeSet<u64> = blocks.iter().flat_map(around).collect();
+        let wanted = ranges(&wanted.into_iter().collect::<Vec<_>>());
+        let (mut others, mut files) = (BTreeMap::new(), BTreeMap::new());
+        for file in bronze_files(services, shard, &wanted).await? {
+            for line in rows(services, &file, &wanted).await?.iter().flat_map(lines) {
+                let Line { offset, position, .. } = line;
+                let (file, text) = (self.file(line.file), xxh3_64(line.text));
+                if !offsets.contains(&offset) {
+                    others.insert(offset, (xxh3_64(line.file.as_bytes()), position, file ^ text));
+                    continue;
+                }
+                files.insert(offset, (xxh3_64(line.file.as_bytes()), self.rejected.len()));
+                if let Some(words) = words(line.text) {
+                    self.by_words.entry(words).or_default().push(self.rejected.len());
+                }
+                self.texts.insert(text);
+                self.rejected.push(Rejected { offset, position, text, later: u64::MAX });
+            }
+        }
+        for block in &blocks {
+            for (own, (file, at)) in files.range(block.0..block.0 + block.1) {
+                for (offset, (other_file, position, hash)) in others.range(around(block)) {
+                    let is_in_order = offset.cmp(own) == position.cmp(&self.rejected[*at].position);
+                    if other_file == file && is_in_order {
+                        self.by_neighbour.entry(*hash).or_default().push(*at);
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the offsets of `other` that follow the rejected lines of `shard`.
+    fn windows(
+        &mut self,
+        services: &Services,
+        shard: ShardId,
+        other: &Shard,
+    ) -> Result<Vec<Range<u64>>, WorkError> {
+        let (mut windows, mut known) = (Vec::<Range<u64>>::new(), (CommitSeq(0), 0));
+        for line in &mut self.rejected {
+            line.later = line.offset + 1;
+            if other.id != shard {
+                let view = services.catalog.view();
+                let commit = view.commit_of(RecordAddress { shard, offset: line.offset })?.seq;
+                if commit != known.0 {
+                    known = (commit, first_after(&view, other, commit)?);
+                }
+                line.later = known.1;
+            }
+            let end = other.next_offset.min(line.later + WINDOW);
+            match windows.last_mut() {
+                Some(last) if last.end >= line.later => last.end = end,
+                _ => windows.extend((line.later < end).then_some(line.later..end)),
+            }
+        }
+        Ok(windows)
+    }
+
+    async fn scan(
+        &mut self,
+        services: &Services,
+        shard: &Shard,
+        window: Range<u64>,
+    ) -> Result<(), WorkError> {
+        let withdrawn = services.catalog.view().withdrawn(shard.id)?;
+        let (wanted, columns) =
+            ([(window.start, window.end - window.start)], ["_offset", "_location", "payload"]);
+        self.reading = Reading::default();
+        for file in bronze_files(services, shard, &wanted).await? {
+            let reader = FileReader::open(&services.store, &file.path, file.size).await?;
+            let mut batches = reader.read_range(window.clone(), Some(&columns)).await?;
+            while let Some(batch) = batches.try_next().await? {
+                if self.is_over() {
+                    return Ok(());
+                }
+                lines(&batch).filter(|l| !withdrawn.contains(l.offset)).for_each(|l| self.take(&l));
+                tokio::task::yield_now().await;
+            }
+        }
+        // The unread rest of a file may still have the line.
+        if window.end == shard.next_offset {
+            self.end_reading();
+        }
+        Ok(())
+    }
+
+    fn is_over(&self) -> bool {
+        self.bytes > MAX_BYTES || self.corrected.len() == self.rejected.len()
+    }
+
+    fn take(&mut self, line: &Line<'_>) {
+        if line.file != self.reading.file || line.position <= self.reading.position {
+            self.end_reading();
+            line.file.clone_into(&mut self.reading.file);
+            (self.reading.first_offset, self.reading.first_position) = (line.offset, line.position);
+        }
+        self.reading.position = line.position;
+        self.bytes += line.text.len() + line.file.len();
+        let text = xxh3_64(line.text);
+        if self.texts.contains(&text) {
+            self.reading.unchanged.insert(text);
+            return;
+        }
+        let in_file = self.file(line.file) ^ text;
+        if self.by_neighbour.contains_key(&in_file) {
+            self.reading.neighbours.insert(in_file);
+        }
+        if let Some(alike) = words(line.text).and_then(|words| self.by_words.get_mut(&words)) {
+            // The lines are in order, so the earlier ones come first.
+            let earlier = alike.partition_point(|at| self.rejected[*at].later <= line.offset);
+            self.corrected.extend(alike.drain(..earlier).map(|at| self.rejected[at].offset));
+        }
+    }
+
+    fn end_reading(&mut self) {
+        let reading = std::mem::take(&mut self.reading);
+        for at in reading.neighbours.iter().filter_map(|n| self.by_neighbour.get(n)).flatten() {
+            let line = &self.rejected[*at];
+            let is_new_version =
+                reading.first_offset >= line.later && reading.first_position <= line.position;
+            if is_new_version && !reading.unchanged.contains(&line.text) {
+                self.corrected.insert(line.offset);
+            }
+        }
+    }
+}
+
+/// Returns a shard's first offset after a commit.
+fn first_after(view: &View<'_>, shard: &Shard, commit: CommitSeq) -> Result<u64, WorkError> {
+    let (mut low, mut high) = (view.first_retained(shard.id)?, shard.next_offset);
+    while low < high {
+        let offset = low + (high - low) / 2;
+        match view.commit_of(RecordAddress { shard: shard.id, offset })?.seq > commit {
+            true => high = offset,
+            false => low = offset + 1,
+        }
+    }
+    Ok(low)
+}
+
+/// Returns the shards that read the same files, including this one, and whether they are uploads.
+fn same_source(view: &View<'_>, shard: ShardId) -> Result<(Vec<Shard>, bool), WorkError> {
+    let connector = |shard: &Shard| view.get::<Connectors>(&(shard.tenant_id, shard.connector_id));
+    let mut found = Vec::new();
+    let Some(shard) = view.get::<Shards>(&shard)? else { return Ok((found, false)) };
+    let own = connector(&shard)?.filter(|own| own.kind == "files");
+    let Some(own) = own else { return Ok((found, false)) };
+    for other in shards(view, shard.tenant_id, std::slice::from_ref(&shard.stream))? {
+        // Dead letters outlive a deleted Bronze table.
+        let last = RecordAddress { shard: other.id, offset: other.next_offset.saturating_sub(1) };
+        let is_same = connector(&other)?.is_some_and(|c| c.key_scope() == own.key_scope());
+        if is_same && view.commit_of(last).is_ok() {
+            found.push(other);
+        }
+    }
+    Ok((found, reads_uploads(&own)))
+}
+
+/// Returns the offsets of the rejected lines that have been corrected.
+pub async fn corrected(
+    services: &Services,
+    shard: ShardId,
+    offsets: &BTreeSet<u64>,
+) -> Result<BTreeSet<u64>, WorkError> {
+    let (all, is_upload) = same_source(&services.catalog.view(), shard)?;
+    let Some(own) = all.iter().find(|own| own.id == shard) else { return Ok(BTreeSet::new()) };
+    let first = services.catalog.view().first_retained(shard)?;
+    let retained = offsets.range(first..).copied().collect();
+    let mut search = Search { is_upload, ..Search::default() };
+    search.index(services, own, &retained).await?;
+    for other in &all {
+        for window in search.windows(services, shard, other)? {
+            if !search.is_over() {
+                search.scan(services, other, window).await?;
+            }
+        }
+    }
+    Ok(search.corrected)
+}
