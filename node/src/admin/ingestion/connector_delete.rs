@@ -2,15 +2,17 @@
 
 use std::time::Duration;
 
-use lakewright_actors::runs::source::build_source;
+use lakewright_actors::pipeline::keys::reads_uploads;
+use lakewright_actors::runs::source::{build_source, configuration};
 use lakewright_api::admin as pb;
 use lakewright_connector::{Connector as Source, SourceError};
 use lakewright_proto::{ConnectorId, Error, TenantId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::Connectors;
-use lakewright_storage::catalog::records::{Connector, ConnectorStatus};
+use lakewright_storage::catalog::command::{Command, SwapSecret};
+use lakewright_storage::catalog::keyspace::{Connectors, Secrets};
+use lakewright_storage::catalog::records::{Alert, Connector, ConnectorStatus};
 use lakewright_storage::catalog::Read as _;
 use serde_json::Value;
+use sha2::{Digest as _, Sha256};
 use tonic::Request;
 
 use crate::admin::access::not_found;
@@ -54,6 +56,7 @@ impl AdminService {
         let command = Command::DeleteConnector { tenant: record.tenant_id, connector: record.id };
         // Build the source first, because deletion removes its secrets.
         let source = build_source(self.services(), &record).ok();
+        self.remember_credentials(&record).await?;
         self.propose(&caller.principal, &r.request_id, command).await?;
         let warning = match source.filter(|_| deleted_at(&record).is_none()) {
             Some(source) => release(source.as_ref()).await.err().unwrap_or_default(),
@@ -62,24 +65,61 @@ impl AdminService {
         Ok(pb::DeleteConnectorResponse { warning })
     }
 
-    /// Gives a new connector the key scope of a deleted one with the same name and source, so that
-    /// it updates those rows instead of duplicating them.
-    pub(crate) fn inherit_scope(&self, mut new: Connector) -> Result<Connector, Error> {
-        let all = self
-            .services()
-            .catalog
-            .view()
-            .scan::<Connectors>(&new.tenant_id)
-            .map_err(Error::from)?;
-        let earlier = all.into_iter().map(|(_, old)| old).filter(|old| {
-            old.name == new.name
-                && old.kind == new.kind
-                && is_same_source(&old.config_json, &new.config_json)
-        });
-        if let Some(old) = earlier.max_by_key(deleted_at) {
-            new.config_json = with_default_scope(new.config_json, old.key_scope());
+    /// Stores an encrypted digest of credentials that are the only sign of their account.
+    async fn remember_credentials(&self, record: &Connector) -> Result<(), Error> {
+        let (catalog, field) = (&self.services().catalog, Connector::CREDENTIALS_DIGEST);
+        let config = configuration(self.services(), record).ok();
+        let Some(digest) = config.as_ref().and_then(credentials_digest) else { return Ok(()) };
+        if deleted_at(record).is_none() && catalog.supports_level(13)? {
+            let key = (record.tenant_id, record.id, field.to_owned());
+            let old = catalog.view().get::<Secrets>(&key)?;
+            let new = Some(self.seal(record.tenant_id, record.id, field, 0, &digest)?);
+            catalog.propose("node", Command::SwapSecret(SwapSecret { key, old, new })).await?;
         }
-        Ok(new)
+        Ok(())
+    }
+
+    /// Returns the deleted connectors with the same name and source, most recent first.
+    fn predecessors(&self, new: &Connector) -> Result<Vec<Connector>, Error> {
+        let all = self.services().catalog.view().scan::<Connectors>(&new.tenant_id)?;
+        let mut all: Vec<Connector> = all.into_iter().map(|(_, old)| old).collect();
+        all.retain(|old| is_predecessor(old, new));
+        all.sort_by_key(|old| std::cmp::Reverse(deleted_at(old)));
+        Ok(all)
+    }
+
+    /// Gives a new connector the key scope of a deleted one with the same name, source and account,
+    /// so that it updates those rows instead of duplicating them. `config` includes the secrets.
+    /// Also returns an alert if the account may be the same although the credentials differ.
+    pub(crate) fn inherit_scope(
+        &self,
+        mut new: Connector,
+        config: &Value,
+    ) -> Result<(Connector, Option<Alert>), Error> {
+        let (earlier, field) = (self.predecessors(&new)?, Connector::CREDENTIALS_DIGEST);
+        for old in &earlier {
+            let key = (old.tenant_id, old.id, field.to_owned());
+            let sealed = self.services().catalog.view().get::<Secrets>(&key)?;
+            let digest = sealed.map(|s| self.services().secrets.open(key.0, key.1, field, &s));
+            if digest.transpose()? == credentials_digest(config)
+                && aws_account(old) == aws_account(&new)
+            {
+                new.config_json = with_default_scope(new.config_json, old.key_scope());
+                break;
+            }
+        }
+        let alert = earlier.first().filter(|_| new.configured_scope().is_none()).map(|old| {
+            let message = format!(
+                "connector {:?} may read another account than the deleted connector of that name, \
+                 so their rows are kept separate; if the account is the same, set key_scope to \
+                 {:?} before the first run",
+                new.name,
+                old.key_scope()
+            );
+            let about = Alert::new(new.tenant_id, "key_scope_changed", new.name.as_str(), message);
+            Alert { connector: Some(new.id), ..about }
+        });
+        Ok((new, alert))
     }
 
     /// Finds a connector by name or ID, falling back to the most recently deleted match.
@@ -109,6 +149,35 @@ pub(crate) fn keep_scope(old: &Connector, config_json: String) -> String {
         Some(scope) => with_default_scope(config_json, scope),
         None => config_json,
     }
+}
+
+/// Returns whether `old` is a deleted connector with the name and source of `new`.
+pub(crate) fn is_predecessor(old: &Connector, new: &Connector) -> bool {
+    deleted_at(old).is_some()
+        && old.name == new.name
+        && old.kind == new.kind
+        && (reads_uploads(old) && reads_uploads(new)
+            || is_same_source(&old.config_json, &new.config_json))
+}
+
+/// Hashes a tap's settings, except for those that cannot select an account.
+fn credentials_digest(config: &Value) -> Option<String> {
+    let mut settings = match &config["config"] {
+        Value::String(text) => serde_json::from_str(text).ok()?,
+        other => other.clone(),
+    };
+    settings.sort_all_objects();
+    let named = settings.as_object_mut()?;
+    named.retain(|name, _| !name.ends_with("_date") && !name.ends_with("_size"));
+    (!named.is_empty()).then(|| hex::encode(Sha256::digest(settings.to_string())))
+}
+
+/// Returns what selects the AWS account of a source whose address does not include it.
+fn aws_account(connector: &Connector) -> Option<String> {
+    let config: Value = serde_json::from_str(&connector.config_json).ok()?;
+    let is_named = config["kinesis_stream"].as_str().is_some_and(|name| !name.starts_with("arn:"));
+    let account = location(&config)[0].or(config["access_key_id"].as_str());
+    account.filter(|_| is_named || connector.kind == "marketplace").map(str::to_owned)
 }
 
 /// Returns whether two configurations have the same address and no conflicting location.

@@ -159,7 +159,7 @@ impl AdminService {
         let is_new = self.connector(caller.tenant.id, &r.name).is_err();
         let config = parse(&r.config_json)?;
         let (config_json, secrets) =
-            self.prepare_config(&kind, caller.tenant.id, id, 1, config, is_new).await?;
+            self.prepare_config(&kind, caller.tenant.id, id, 1, config.clone(), is_new).await?;
         let connector = Connector {
             id,
             tenant_id: caller.tenant.id,
@@ -170,8 +170,11 @@ impl AdminService {
             created_at: 0,
             version: 1,
         };
-        let connector = self.inherit_scope(connector)?;
+        let (connector, alert) = self.inherit_scope(connector, &config)?;
         let created = self.make(&by, Command::CreateConnector { connector, secrets }).await?;
+        if let Some(alert) = alert {
+            self.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
         self.connector_message(&self.past_connector(caller.tenant.id, &created.id)?, false)
     }
 

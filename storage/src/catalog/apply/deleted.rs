@@ -43,7 +43,10 @@ pub(super) fn delete(
         }
     }
     for (secret, _) in tx.scan::<Secrets>(&key)? {
-        tx.remove::<Secrets>(&secret);
+        // The digest is stored only from level 13 on.
+        if secret.2 != Connector::CREDENTIALS_DIGEST {
+            tx.remove::<Secrets>(&secret);
+        }
     }
     tx.remove::<Schedules>(&key);
     tx.remove::<ConnectorNames>(&(tenant, connector.name.clone()));

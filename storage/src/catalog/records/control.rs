@@ -147,6 +147,9 @@ pub struct Connector {
 }
 
 impl Connector {
+    /// The only secret that outlives a connector: a digest that recognizes its credentials.
+    pub const CREDENTIALS_DIGEST: &str = "credentials_digest";
+
     /// Returns the namespace of its keys: the `key_scope` setting, or else its ID.
     pub fn key_scope(&self) -> String {
         self.configured_scope().unwrap_or_else(|| self.id.to_string())
