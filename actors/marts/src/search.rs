@@ -358,5 +358,6 @@ pub fn spec(tenant: TenantId, name: &str, of: &str, columns: &Schema) -> Result<
         changes: None,
         lookups: None,
         rebuild: None,
+        key_types: None,
     })
 }

@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 
 use super::bronze::Input;
 use super::entity::{Records, ValidatedBatch};
+use super::keys::KeyRule;
 use super::scan::layout::Layout;
 use super::scan::{Decoded, Scan, Scanner};
 use super::values::unnamed_fields::Extra;
@@ -59,10 +60,13 @@ pub struct PipelineOutput {
     pub counts: StreamCounts,
     /// Whether the records were decoded without parsing JSON.
     pub is_columnar: bool,
+    /// The indexes of the entities whose keys may not be unique.
+    pub guessed_keys: Vec<usize>,
 }
 
 struct Target {
     entity: Entity,
+    key: KeyRule,
     schema: SchemaRef,
     extra: Mutex<Extra>,
 }
@@ -90,6 +94,7 @@ impl Pipeline {
             .map(|e| Target {
                 schema: view_schema(&e.silver_schema(), |f| f.metadata().contains_key(PAYLOAD)),
                 extra: Mutex::new(Extra::new(e)),
+                key: KeyRule::typed(e, &[]),
                 entity: e.clone(),
             })
             .collect();
@@ -124,9 +129,22 @@ impl Pipeline {
         })
     }
 
+    /// Replaces the key rules, which are initially those of new tables.
+    pub fn set_key_rules<E>(
+        &mut self,
+        of: impl Fn(&Entity) -> Result<KeyRule, E>,
+    ) -> Result<(), E> {
+        self.targets.iter_mut().try_for_each(|t| of(&t.entity).map(|rule| t.key = rule))
+    }
+
     /// Returns the pack version.
     pub fn pack_hash(&self) -> &str {
         &self.pack
+    }
+
+    /// Returns whether any entity identifies records by their location.
+    pub fn has_location_keys(&self) -> bool {
+        self.entities().any(Entity::is_per_record)
     }
 
     /// Returns whether any entity reads its key scope from records.
@@ -337,6 +355,7 @@ impl Pipeline {
         for target in &self.targets {
             let checked = entity::check(
                 &target.entity,
+                &target.key,
                 &target.schema,
                 &self.context,
                 &self.pack,
@@ -376,6 +395,9 @@ impl Pipeline {
             dead_letters: dead.finish(&place)?,
             counts,
             is_columnar,
+            guessed_keys: (0..self.targets.len())
+                .filter(|at| self.targets[*at].key.is_unchecked)
+                .collect(),
         })
     }
 }

@@ -21,6 +21,7 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::bronze::csv_of;
+use super::keys::KeyRule;
 use super::scan::json_columns;
 use super::scan::layout::Layout;
 use super::scan::{Capture, Mismatch};
@@ -162,6 +163,7 @@ fn within(context: &Context, scopes: StringArray) -> StringArray {
 /// Validates and converts the records for one entity.
 pub fn check(
     entity: &Entity,
+    rule: &KeyRule,
     schema: &SchemaRef,
     context: &Context,
     pack: &str,
@@ -188,20 +190,18 @@ pub fn check(
         rows.exclude(absent);
     }
     rules::refuse(entity, r.decoded, &mut rows)?;
-    let keys = record_identity::keys(entity, r, &mut rows)?;
-    let versions = record_identity::versions(entity, context, r, &operations, &mut rows)?;
+    let keys = record_identity::keys(entity, rule, r, &mut rows)?;
+    let versions = record_identity::versions(entity, rule, context, r, &operations, &mut rows)?;
     let scopes = match entity.scope() {
         KeyScope::Path(path) => Some(within(context, extract::texts(r.decoded, path)?)),
         KeyScope::Connector => None,
     };
+    let own_scope = rule.scope.as_deref().unwrap_or(&context.key_scope);
     let scope = |row: usize| {
-        scopes
-            .as_ref()
-            .filter(|s| s.is_valid(row))
-            .map_or(context.key_scope.as_str(), |s| s.value(row))
+        scopes.as_ref().filter(|s| s.is_valid(row)).map_or(own_scope, |s| s.value(row))
     };
 
-    let ids = ids::of(context.tenant, entity.name(), &context.key_scope, scopes.as_ref(), &keys)?;
+    let ids = ids::of(context.tenant, entity.name(), own_scope, scopes.as_ref(), &keys)?;
     let columns = columns(entity, schema, context, r, &ids, &mut rows)?;
     wrong_kinds(entity, r, &mut rows);
     rules::apply(entity, r.decoded, &columns, &mut rows)?;
@@ -234,7 +234,7 @@ pub fn check(
     let n = picks.len();
     let scope_column = match &scopes {
         Some(_) => StringArray::from_iter_values(picks.values().iter().map(|p| scope(*p as usize))),
-        None => repeated(&context.key_scope, n),
+        None => repeated(own_scope, n),
     };
     let extras = extras(&mut extra.lock(), r, picks.values());
     let same = |text: &str| -> ArrayRef { Arc::new(repeated(text, n)) };
@@ -405,12 +405,7 @@ fn columns(
             }
             FieldSource::Payload => Arc::new(r.json.clone()),
             FieldSource::Path(path, _) if def.kind == FieldType::Json => {
-                match r.layout.named(&path.to_string()) {
-                    Some(slot) => {
-                        Arc::new(json_columns::column(r.json, r.scans, r.captures, slot, path))
-                    }
-                    None => arrow_array::new_null_array(field.data_type(), len),
-                }
+                Arc::new(json_columns::column(r.json, r.scans, r.captures, r.layout, path))
             }
             FieldSource::Path(path, transform) => {
                 typed::column(r.decoded, def, path, transform, field, rows)?

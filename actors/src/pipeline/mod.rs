@@ -10,10 +10,12 @@
 //!
 //! [`Pipeline`] runs these steps for a batch, and [`entity`] for each entity. [`bronze`] builds the
 //! raw rows, and [`pack_cache`] caches compiled packs. [`subject`] recognizes erased people.
+//! [`keys`] gives equal key values one spelling.
 
 mod batch;
 pub mod bronze;
 pub mod entity;
+pub mod keys;
 pub mod pack_cache;
 pub mod scan;
 pub mod subject;

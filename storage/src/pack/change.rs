@@ -40,12 +40,17 @@ impl EntityChange {
                 identity(new)
             ));
         }
+        // Removing a column needs no rebuild, unless it gave the key its type.
+        let is_rebuilt = !(is_same_key && me.added.is_empty() && me.changed.is_empty());
         let mut other = |what: &str, same: bool| {
             if !same {
                 me.other.push(what.to_owned());
             }
         };
-        other("key", is_same_key && old.is_rekeyed() == new.is_rekeyed() || !is_allowed);
+        let is_read_alike =
+            old.is_rekeyed() == new.is_rekeyed() && old.key_repair() == new.key_repair();
+        other("key", is_same_key && is_read_alike || !is_allowed);
+        other("key type", is_rebuilt || old.key_types() == new.key_types());
         other("version", format!("{:?}", old.version()) == format!("{:?}", new.version()));
         other("version of those without one", old.older() == new.older());
         other("order within a version", old.then() == new.then());

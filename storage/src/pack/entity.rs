@@ -278,6 +278,7 @@ pub struct Entity {
     pub(super) streams: Vec<String>,
     pub(super) key: Path,
     pub(super) key_and: Vec<Path>,
+    pub(super) key_details: super::key::KeyDetails,
     pub(super) is_per_record: bool,
     pub(super) is_rekeyed: bool,
     pub(super) scope: KeyScope,

@@ -3,9 +3,11 @@
 
 mod change;
 mod definition;
+pub mod edit;
 mod entity;
 mod fields;
 pub(crate) mod format;
+mod key;
 pub(crate) mod load;
 mod lookups;
 mod marts;
@@ -21,7 +23,9 @@ pub use entity::{
     Lookup, LookupStep, OnError, Only, Operation, Rule, RuleCheck, RuleKind, Times, Transform,
     VersionType, FLOAT_RULE_SCALE, OF_RECORD,
 };
+pub use fields::field_type;
 pub use format::Format;
+pub use key::{KeyOrigin, KeyRepair, DECLARED_KEY, KEY_REPAIRS};
 pub use load::{Pack, PackFault, PackFaults};
 pub use marts::{Days, Mart, MARTS};
 pub use path::{step, Path, Segment};

@@ -122,6 +122,7 @@ pub(crate) fn spec(
         changes: None,
         lookups: None,
         rebuild: None,
+        key_types: None,
     })
 }
 

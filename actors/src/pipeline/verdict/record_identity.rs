@@ -1,6 +1,8 @@
 //! Determines each record's key, version and operation from source metadata, or else from its
 //! fields. The choice is per record, so batching does not affect the result.
 
+use std::borrow::Cow;
+
 use arrow_array::builder::BinaryBuilder;
 use arrow_array::{Array, Int64Array, StringArray};
 use arrow_schema::ArrowError;
@@ -13,6 +15,7 @@ use super::reject::{Reason, Reject};
 use super::row_state::RowState;
 use crate::pipeline::bronze::csv_of;
 use crate::pipeline::entity::Records;
+use crate::pipeline::keys::KeyRule;
 use crate::pipeline::values::extract::texts;
 use crate::pipeline::values::parse;
 use crate::pipeline::values::typed::{canonicalize, OTHER_FORMAT};
@@ -21,13 +24,15 @@ use crate::pipeline::Context;
 /// Returns the keys, rejecting records that have none.
 pub fn keys(
     entity: &Entity,
+    rule: &KeyRule,
     r: &Records<'_>,
     rows: &mut RowState,
 ) -> Result<StringArray, ArrowError> {
-    let complete = r.keys.filter(|supplied| supplied.null_count() == 0 && !entity.is_rekeyed());
+    let is_kept = !entity.is_rekeyed() && rule.keeps_supplied(r.operations.is_some());
+    let complete = r.keys.filter(|supplied| supplied.null_count() == 0 && is_kept);
     let keys = match complete {
         Some(supplied) => supplied.clone(),
-        None => untrimmed_keys(entity, r)?,
+        None => untrimmed_keys(entity, rule, r, rows)?,
     };
     if keys.iter().all(|key| key.is_some_and(|k| !k.is_empty() && trim(k).len() == k.len())) {
         return Ok(keys);
@@ -41,8 +46,7 @@ pub fn keys(
     if without.is_empty() {
         return Ok(keys);
     }
-    let paths = [entity.key()].into_iter().chain(entity.key_and());
-    let parts = paths.map(|path| Ok((path, texts(r.decoded, path)?)));
+    let parts = entity.key_paths().map(|path| Ok((path, texts(r.decoded, path)?)));
     let parts = parts.collect::<Result<Vec<_>, ArrowError>>()?;
     for row in without {
         if !rows.is_rejected(row) {
@@ -56,28 +60,36 @@ pub fn keys(
     Ok(keys)
 }
 
-fn untrimmed_keys(entity: &Entity, r: &Records<'_>) -> Result<StringArray, ArrowError> {
-    let own = match entity.key_and() {
-        _ if entity.is_per_record() => record_keys(r),
-        _ if entity.is_rekeyed() => qualified_keys(entity, r)?,
-        [] => texts(r.decoded, entity.key())?,
-        others => composite_keys(r, [entity.key()].into_iter().chain(others))?,
+fn untrimmed_keys(
+    entity: &Entity,
+    rule: &KeyRule,
+    r: &Records<'_>,
+    rows: &RowState,
+) -> Result<StringArray, ArrowError> {
+    let paths = entity.key_paths().enumerate();
+    let parts = paths.map(|(at, path)| Ok(rule.part(at, texts(r.decoded, path)?, rows)));
+    let parts = parts.collect::<Result<Vec<_>, ArrowError>>()?;
+    // A changed key starts with its paths, so that absence markers of an earlier key match no row.
+    let prefix = match entity.is_rekeyed() {
+        true => entity.key_paths().map(Path::primary_text).collect::<Vec<_>>().join(",") + "=",
+        false => String::new(),
     };
+    let own = match parts.as_slice() {
+        _ if entity.is_per_record() => record_keys(r),
+        [only] if prefix.is_empty() => only.clone(),
+        parts => composite_keys(r, &prefix, parts)?,
+    };
+    let Some(supplied) = r.keys else { return Ok(own) };
     // An absence marker has no fields, so its supplied key always applies.
     let is_marker = |row: usize| r.operations.is_some_and(|o| o[row] == RecordOperation::Absent);
-    let keys: StringArray = match r.keys {
-        None => own,
-        Some(supplied) => (0..own.len())
-            .map(|row| {
-                if supplied.is_valid(row) && (!entity.is_rekeyed() || is_marker(row)) {
-                    Some(supplied.value(row))
-                } else {
-                    own.is_valid(row).then(|| own.value(row))
-                }
-            })
-            .collect(),
-    };
-    Ok(keys)
+    let keys = supplied.iter().enumerate().map(|(row, supplied)| match supplied {
+        Some(key) if is_marker(row) => Some(rule.marker(key, &prefix)),
+        Some(key) if !entity.is_rekeyed() && (!rule.ignores(key) || is_blank(&own, row)) => {
+            Some(Cow::Borrowed(key))
+        }
+        _ => own.is_valid(row).then(|| Cow::Borrowed(own.value(row))),
+    });
+    Ok(keys.collect())
 }
 
 /// Identifies each record by its location and content, so that only a redelivery matches a row.
@@ -89,28 +101,22 @@ fn record_keys(r: &Records<'_>) -> StringArray {
     StringArray::from_iter_values((0..r.json.len()).map(key))
 }
 
-/// Prefixes keys with their paths, so that absence markers of an earlier key match no row.
-fn qualified_keys(entity: &Entity, r: &Records<'_>) -> Result<StringArray, ArrowError> {
-    let paths = || [entity.key()].into_iter().chain(entity.key_and());
-    let prefix = paths().map(Path::primary_text).collect::<Vec<_>>().join(",");
-    Ok(composite_keys(r, paths())?.iter().map(|key| Some(format!("{prefix}={}", key?))).collect())
-}
-
 fn is_blank(texts: &StringArray, row: usize) -> bool {
     texts.is_null(row) || trim(texts.value(row)).is_empty()
 }
 
 /// Encodes composite keys unambiguously as JSON arrays. A missing part makes the key null.
-fn composite_keys<'a>(
+fn composite_keys(
     r: &Records<'_>,
-    paths: impl Iterator<Item = &'a Path>,
+    prefix: &str,
+    parts: &[StringArray],
 ) -> Result<StringArray, ArrowError> {
-    let parts = paths.map(|path| texts(r.decoded, path)).collect::<Result<Vec<_>, _>>()?;
     let (mut keys, mut values, mut key) =
         (BinaryBuilder::new(), Vec::<&str>::new(), Vec::<u8>::new());
     for row in 0..r.json.len() {
         values.clear();
         key.clear();
+        key.extend_from_slice(prefix.as_bytes());
         values.extend(parts.iter().filter(|p| !is_blank(p, row)).map(|p| trim(p.value(row))));
         // Writing into memory cannot fail.
         let _ = serde_json::to_writer(&mut key, &values);
@@ -194,6 +200,7 @@ fn with_correction(version: i64, corrected_at: Option<i64>) -> i64 {
 /// Returns the versions, rejecting records that lack a required one. Absence markers are exempt.
 pub fn versions(
     entity: &Entity,
+    rule: &KeyRule,
     context: &Context,
     r: &Records<'_>,
     operations: &[RecordOperation],
@@ -201,6 +208,15 @@ pub fn versions(
 ) -> Result<Int64Array, ArrowError> {
     match r.versions {
         Some(supplied) if supplied.null_count() == 0 => return Ok(supplied.clone()),
+        None if entity.version().is_none() && rule.has_stale_markers => {
+            // The marker of an old spelling must not delete the row that its own run listed.
+            let is_marker = |row: usize| {
+                operations[row] == RecordOperation::Absent
+                    && r.keys.is_some_and(|keys| keys.is_valid(row))
+            };
+            let versions = (0..r.json.len()).map(|row| context.scan - i64::from(is_marker(row)));
+            return Ok(Int64Array::from_iter_values(versions));
+        }
         None if entity.version().is_none() => {
             return Ok(Int64Array::from_value(context.scan, r.json.len()))
         }

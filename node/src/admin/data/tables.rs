@@ -155,11 +155,18 @@ impl AdminService {
             )
         };
         let report = receiver.await.map_err(lost)?.map_err(|e| failure("verification", e))?;
+        let keys = match Box::pin(self.check_keys(&caller.tenant, &table)).await {
+            // Damaged files also fail the query, and the faults describe them better.
+            Err(_) if !report.faults.is_empty() => Default::default(),
+            checked => checked?,
+        };
         Ok(pb::VerifyTableResponse {
             files_checked: report.files,
             rows_checked: report.rows,
             keys_checked: report.keys,
-            faults: report.faults,
+            faults: report.faults.into_iter().chain(keys.fault(&table.name)).collect(),
+            duplicate_rows: keys.duplicates,
+            compares_spelling: keys.compares_spelling,
         })
     }
 

@@ -1,15 +1,71 @@
-//! `lakewright table verify --from-bronze`: progress display and report.
+//! `lakewright table verify`: checks, repair, progress display and reports.
 
 use std::time::Duration;
 
 use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
-use lakewright_api::admin::{VerifyTableFromBronzeRequest, VerifyTableProgress, VerifyTableReport};
+use lakewright_api::admin::{
+    RepairTableRequest, VerifyTableFromBronzeRequest, VerifyTableProgress, VerifyTableReport,
+    VerifyTableRequest, VerifyTableResponse,
+};
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::json;
 use tonic::Status;
 
 use crate::cli::client::{explain, Admin};
 use crate::cli::Context;
+
+/// Checks a table, after repairing its key if asked to. The outer error means that the node
+/// rejected a request.
+pub(crate) async fn run(
+    ctx: &Context,
+    admin: &mut Admin,
+    tenant: &str,
+    table: &str,
+    repairs: bool,
+) -> Result<Result<(), Error>, Status> {
+    let mut merged = 0;
+    if repairs {
+        let request = RepairTableRequest { tenant: tenant.to_owned(), table: table.to_owned() };
+        let mut stream = admin.repair_table(request).await?.into_inner();
+        let done = ctx.with_status(&format!("repairing {table}"), stream.message()).await?;
+        let done = done.ok_or_else(|| Status::unavailable("the repair ended without a result"))?;
+        merged = done.merged_rows;
+        ctx.out.remark(&match done.repaired {
+            true => format!("repaired the key (duplicate rows merged: {merged}); to revert: lakewright undo {table}"),
+            false => "the key needs no repair".to_owned(),
+        });
+    }
+    let request = VerifyTableRequest { tenant: tenant.to_owned(), table: table.to_owned() };
+    let checked = admin.verify_table(request).await?.into_inner();
+    Ok(print_check(ctx, table, &checked, merged))
+}
+
+fn print_check(
+    ctx: &Context,
+    table: &str,
+    v: &VerifyTableResponse,
+    merged: u64,
+) -> Result<(), Error> {
+    let (files, rows, keys) = (v.files_checked, v.rows_checked, v.keys_checked);
+    let shown = json!({
+        "table": table, "files": files, "rows": rows, "keys": keys, "faults": v.faults,
+        "duplicate_rows": v.duplicate_rows, "merged_rows": merged,
+    });
+    ctx.out
+        .summary(&format!("{table}: {files} files, {rows} rows, {keys} keys checked"), &shown)?;
+    if !v.faults.is_empty() {
+        let (count, faults) = (v.faults.len(), v.faults.join("\n  "));
+        let message = format!("{table} has {count} inconsistencies:\n  {faults}");
+        return Err(Error::new(ErrorCode::DataLoss, message));
+    }
+    if v.compares_spelling {
+        ctx.out.remark(
+            "this table compares its key as text, so 1 and 1.0 would be two rows; add --repair to \
+             compare it by value",
+        );
+    }
+    Ok(())
+}
 
 /// Runs the verification and fails on any difference. The outer error means that the node rejected
 /// the request.

@@ -114,6 +114,7 @@ pub(super) fn unstored(
         lookups: None,
         pending_rebuild: None,
         last_rebuild: None,
+        key_types: None,
     })
 }
 

@@ -1,5 +1,4 @@
-//! A small lake: tenants with Bronze, quality results and a Silver table, committed as the pipeline
-//! does.
+//! A small lake: tenants with committed Bronze records, quality results and a Silver table.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -84,6 +83,7 @@ fn spec(
         changes: changes.map(str::to_owned),
         lookups: None,
         rebuild: None,
+        key_types: None,
     }
 }
 

@@ -31,4 +31,7 @@ pub struct TableSpec {
     /// The reason to rebuild a Silver table from Bronze, if it needs a rebuild.
     #[serde(default)]
     pub rebuild: Option<String>,
+    /// The key types of a new Silver table. Requires level 13.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key_types: Option<Vec<crate::table::KeyType>>,
 }

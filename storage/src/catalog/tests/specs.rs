@@ -28,5 +28,6 @@ pub fn spec(n: u128, layer: Layer, name: &str, changes: Option<&str>) -> TableSp
         changes: changes.map(str::to_owned),
         lookups: None,
         rebuild: None,
+        key_types: None,
     }
 }

@@ -69,6 +69,11 @@ impl<'a> Lines<'a> {
         line as u32 + 1
     }
 
+    /// Returns the text from an entity's `key` line on.
+    pub(crate) fn at_key(&self, entity: usize) -> &[&'a str] {
+        &self.text[self.find(entity, HEAD, 0, " key:").saturating_sub(1) as usize..]
+    }
+
     /// Returns the 1-based line of the first `near` after `key`, or else the line of `key`.
     pub(crate) fn below(&self, key: &str, near: &str) -> u32 {
         let head = self.text.iter().position(|l| {

@@ -11,6 +11,7 @@ use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
 
 use super::entity::*;
+use super::key::{KeyDetails, KeyRepair, KEY_REPAIRS};
 use super::marts::{self, Mart};
 use super::path::Path;
 use super::platinum::{self, SearchIndex};
@@ -81,7 +82,12 @@ impl Pack {
         let mut rates = rates::validate(ENTITIES, &check.lines, &raw.rates, &mut check.errors);
         rates.extend(user_rates);
         let rates = Arc::new(rates);
-        let entities = check.pack(&raw, &rates);
+        let mut entities = check.pack(&raw, &rates);
+        let mut repairs =
+            KeyRepair::read(files).map_err(|e| error(0, format!("invalid {KEY_REPAIRS}: {e}")))?;
+        for entity in &mut entities {
+            entity.key_details.repair = repairs.remove(&entity.name);
+        }
         if !check.errors.is_empty() {
             check.errors.sort_by_key(|f| f.line);
             return Err(PackFaults(check.errors));
@@ -127,6 +133,9 @@ impl Pack {
 
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
+        if self.entities.iter().any(|entity| entity.key_repair().is_some()) {
+            return 13;
+        }
         if self.entities.is_empty()
             || !self.reads.is_empty()
             || self.entities.iter().any(Entity::keeps_versions)
@@ -375,12 +384,13 @@ impl Validator<'_> {
         if self.errors.len() > before {
             return None;
         }
-        Some(Entity {
+        let entity = Entity {
             name: raw.name.clone(),
             table: raw.table.clone(),
             streams: raw.streams.clone(),
             key: key?,
             key_and,
+            key_details: KeyDetails::default(),
             is_per_record: raw.key.per_record,
             is_rekeyed: raw.key.rekey,
             scope: scope?,
@@ -397,7 +407,9 @@ impl Validator<'_> {
             known,
             lookups,
             rates: Arc::clone(rates),
-        })
+        };
+        let key_details = KeyDetails::of(&entity, &raw_fields, self.lines.at_key(at));
+        Some(Entity { key_details, ..entity })
     }
 
     fn scalar_path(&mut self, text: &str, what: &str) -> Option<Path> {

@@ -5,7 +5,13 @@ use std::io::{self, BufWriter, Write as _};
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 
 use lakewright_connector::csv::trim;
+use lakewright_storage::pack::Entity;
+use lakewright_storage::table::{KeyKind, KeyType};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use crate::packs::infer::types::field_of;
+use crate::packs::infer::{Field, Kind, Table};
+use crate::pipeline::keys::KeyForm;
 
 /// The number of records that are sorted in memory.
 const RUN_RECORDS: usize = 2 << 20;
@@ -60,6 +66,9 @@ struct Record {
 pub struct KeyCheck {
     /// Whether each column, up to the last one of the key, belongs to the key.
     in_key: Vec<bool>,
+    /// The canonical form of each typed key column.
+    forms: Vec<Option<KeyForm>>,
+    buffer: String,
     parts: usize,
     compares_content: bool,
     pub(super) run_records: usize,
@@ -87,6 +96,29 @@ impl KeyCheck {
         }
     }
 
+    /// Compares keys by value, as the merge does. `table` describes the first records, and `stored`
+    /// is the entity of an existing table.
+    #[must_use]
+    pub fn with_types(mut self, table: &Table, stored: Option<&Entity>) -> Self {
+        let form = |field: &Field| {
+            let column = stored.and_then(|entity| {
+                let path = entity.key_paths().find(|path| {
+                    let read = entity.key_column(path).and_then(|def| field_of(def, table, entity));
+                    read.is_some_and(|read| read.from == field.from)
+                })?;
+                Some(entity.key_types().iter().find(|of| of.path == path.primary_text()))
+            });
+            match (column, inferred_type(field)) {
+                (Some(stored), None) => stored.map(KeyForm::widened),
+                (Some(stored), Some(_)) => stored.map(KeyForm::new),
+                (None, inferred) => inferred.as_ref().map(KeyForm::new),
+            }
+        };
+        let columns = table.fields.iter().zip(&self.in_key);
+        self.forms = columns.map(|(field, in_key)| form(field).filter(|_| *in_key)).collect();
+        self
+    }
+
     /// Returns whether the check needs the values of a column.
     #[inline]
     pub fn reads(&self, column: usize) -> bool {
@@ -104,7 +136,10 @@ impl KeyCheck {
             self.record.number = record;
         }
         // The merge ignores spaces around a key. Sums do not depend on the order of the columns.
-        let text = trim(text);
+        let text = match (trim(text), self.forms.get(column)) {
+            (text, Some(Some(form))) if !is_code(text) => form.apply(text, true, &mut self.buffer),
+            (text, _) => text,
+        };
         let hash = xxh3_64_with_seed(text.as_bytes(), column as u64);
         self.record.content = self.record.content.wrapping_add(hash);
         if is_key && !text.is_empty() {
@@ -191,6 +226,24 @@ impl KeyCheck {
         }
         Ok(self.evidence)
     }
+}
+
+/// Returns whether a value has leading zeros, which make its column text.
+fn is_code(text: &str) -> bool {
+    text.len() > 1 && text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+fn inferred_type(field: &Field) -> Option<KeyType> {
+    let kind = match field.kind {
+        Kind::Int => KeyKind::Int,
+        Kind::Decimal(scale, _) => KeyKind::Decimal(scale as i8),
+        Kind::Float => KeyKind::Float,
+        Kind::Bool => KeyKind::Bool,
+        Kind::Date => KeyKind::Date,
+        Kind::Timestamp => KeyKind::Timestamp,
+        Kind::Text | Kind::Json => return None,
+    };
+    Some(KeyType { path: String::new(), kind, format: field.format.clone(), zone: None })
 }
 
 /// Creates an unlinked file, which disappears even if the process is killed.

@@ -1,0 +1,148 @@
+//! An entity's key: its columns, their types and any repair of its table.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_proto::{Error, ErrorCode};
+use serde::{Deserialize, Serialize};
+
+use super::entity::{Entity, FieldDef, FieldSource, FieldType};
+use super::load::raw::RawField;
+use super::path::Path;
+use crate::table::{KeyKind, KeyType};
+
+/// The file with the [`KeyRepair`] of each entity. Nodes write it and copy it to later versions.
+pub const KEY_REPAIRS: &str = "key-repairs.json";
+
+/// Follows an inferred `key` line if the user or the source chose the key.
+pub const DECLARED_KEY: &str = "# The key is declared.";
+
+/// Who chose a key.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum KeyOrigin {
+    /// The author of the pack.
+    #[default]
+    Written,
+    /// The user or the source, in an inferred pack.
+    Declared,
+    /// Inference.
+    Guessed,
+}
+
+/// How stored records are identified after `table verify --repair`, or after a replacement that
+/// changed the key's types.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyRepair {
+    /// Replaces the types with which the table was created.
+    pub types: Vec<KeyType>,
+    /// The scan number of the last run before the repair.
+    pub last_scan: u64,
+    /// Maps the scope of a deleted connector to that of its successor.
+    pub scopes: BTreeMap<String, String>,
+    /// The appended files whose records are identified by key instead of by position.
+    pub files: BTreeSet<String>,
+}
+
+impl KeyRepair {
+    /// Reads the repairs of a pack, by entity name.
+    pub fn read(files: &[(String, Vec<u8>)]) -> serde_json::Result<BTreeMap<String, Self>> {
+        let file = files.iter().find(|(path, _)| path == KEY_REPAIRS);
+        file.map_or_else(|| Ok(BTreeMap::new()), |(_, content)| serde_json::from_slice(content))
+    }
+
+    /// Stores this as an entity's repair in the files of a pack.
+    pub fn write(self, entity: &str, files: &mut Vec<(String, Vec<u8>)>) -> Result<(), Error> {
+        let invalid = |e| Error::new(ErrorCode::Internal, format!("invalid {KEY_REPAIRS}: {e}"));
+        let mut all = Self::read(files).map_err(invalid)?;
+        all.insert(entity.to_owned(), self);
+        files.retain(|(path, _)| path != KEY_REPAIRS);
+        files.push((KEY_REPAIRS.to_owned(), serde_json::to_vec(&all).map_err(invalid)?));
+        Ok(())
+    }
+}
+
+/// What the rest of a pack states about a key.
+#[derive(Clone, Debug, Default)]
+pub(super) struct KeyDetails {
+    pub types: Vec<KeyType>,
+    pub origin: KeyOrigin,
+    pub repair: Option<KeyRepair>,
+}
+
+impl KeyDetails {
+    /// `lines` starts at the entity's `key` line.
+    pub fn of(entity: &Entity, fields: &[RawField], lines: &[&str]) -> Self {
+        let key_type = |path: &Path| {
+            let column = entity.key_column(path)?;
+            let kind = match column.kind {
+                FieldType::Int => KeyKind::Int,
+                FieldType::Decimal { scale, .. } => KeyKind::Decimal(scale),
+                FieldType::Float => KeyKind::Float,
+                FieldType::Bool => KeyKind::Bool,
+                FieldType::Date => KeyKind::Date,
+                FieldType::Timestamp => KeyKind::Timestamp,
+                FieldType::Text | FieldType::Json | FieldType::TextList => return None,
+            };
+            let raw = fields.iter().find(|raw| raw.name == column.display_name())?;
+            let (format, zone) = (raw.format.clone(), raw.zone.clone());
+            Some(KeyType { path: path.primary_text(), kind, format, zone })
+        };
+        let origin = match lines {
+            [_, next, ..] if next.trim() == DECLARED_KEY => KeyOrigin::Declared,
+            [key, ..] if key.starts_with("    key: {path: '") && key.ends_with("'}") => {
+                KeyOrigin::Guessed
+            }
+            _ => KeyOrigin::Written,
+        };
+        Self { types: entity.key_paths().filter_map(key_type).collect(), origin, repair: None }
+    }
+}
+
+impl Entity {
+    /// Returns the path of each part of the key.
+    pub fn key_paths(&self) -> impl Iterator<Item = &Path> {
+        std::iter::once(&self.key).chain(&self.key_and)
+    }
+
+    /// Returns the column that holds a part of the key. A text column is preferred, because it
+    /// distinguishes the most values.
+    pub fn key_column(&self, part: &Path) -> Option<&FieldDef> {
+        let reads = |field: &&FieldDef| {
+            matches!(&field.source, FieldSource::Path(path, how)
+                if path.0 == part.0 && how.map.is_none() && how.otherwise.is_none())
+        };
+        self.fields.iter().filter(reads).min_by_key(|field| match field.kind {
+            FieldType::Text => 0,
+            FieldType::Date | FieldType::Float => 2,
+            _ => 1,
+        })
+    }
+
+    /// Returns the types of the parts of the key that are not text.
+    pub fn key_types(&self) -> &[KeyType] {
+        &self.key_details.types
+    }
+
+    /// Returns the types that apply to parts that have become text, given those with which the
+    /// table was created. Returns `None` if the table compares all keys as text.
+    pub fn first_key_types<'a>(&'a self, created: Option<&'a [KeyType]>) -> Option<&'a [KeyType]> {
+        self.key_repair().map(|repair| repair.types.as_slice()).or(created)
+    }
+
+    /// Returns the repair with which a table forgets its first key types when its rows are replaced.
+    pub fn key_reset(&self, created: Option<&[KeyType]>) -> Option<KeyRepair> {
+        (self.first_key_types(created)? != self.key_types()).then(|| KeyRepair {
+            types: self.key_types().to_vec(),
+            ..self.key_repair().cloned().unwrap_or_default()
+        })
+    }
+
+    /// Returns who chose the key.
+    pub fn key_origin(&self) -> KeyOrigin {
+        self.key_details.origin
+    }
+
+    /// Returns the repair of the table's keys, if there was one.
+    pub fn key_repair(&self) -> Option<&KeyRepair> {
+        self.key_details.repair.as_ref()
+    }
+}

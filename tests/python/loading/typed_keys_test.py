@@ -1,0 +1,190 @@
+"""Keys are compared by value, and an older table changes only when it is repaired."""
+
+import datetime
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from lake import Node
+
+from .loader import Loader
+
+PACK = """
+pack: NAME
+entities:
+  - name: NAME
+    table: NAME
+    streams: [NAME]
+    key: {path: $.id}
+    fields:
+      - {name: id, type: int64, from: $.id}
+      - {name: n, type: int64, from: $.n}
+"""
+# Lists one record, whose value is the account's token.
+TAP = """#!/usr/bin/env python3
+import json, sys
+if "--discover" in sys.argv:
+    stream = {"tap_stream_id": "seats", "stream": "seats", "key_properties": ["id"]}
+    print(json.dumps({"streams": [{**stream, "schema": {"type": "object"}, "metadata": []}]}))
+elif "--help" not in sys.argv:
+    record = {"id": 1, "n": json.load(open("config.json"))["token"]}
+    print(json.dumps({"type": "RECORD", "stream": "seats", "record": record}))
+"""
+
+
+def pin(loader: Loader, text: str) -> None:
+    loader.node.cli(
+        "pack", "load", str(Path(loader.write("p/entities.yaml", text)).parent), "--pin"
+    )
+
+
+def connect(node: Node, name: str, kind: str, **config: Any) -> None:
+    node.cli("connector", "create", "--name", name, "--kind", kind, "--config", json.dumps(config))
+
+
+def watch(node: Node, name: str, **config: Any) -> Loader:
+    folder = Loader(node, node.source / name)
+    folder.directory.mkdir()
+    connect(node, name, "files", url=str(folder.directory), stream=name, settle_ms=0, **config)
+    return folder
+
+
+def read(folder: Loader, name: str, lines: str) -> None:
+    folder.write(name, lines)
+    folder.node.cli("run", "start", folder.directory.name, "--follow")
+
+
+def alerts(node: Node, kind: str) -> list[str]:
+    return [alert["message"] for alert in node.json("quality", "alerts") if alert["kind"] == kind]
+
+
+@pytest.fixture
+def private(tmp_path: Path) -> Iterator[Loader]:
+    """A node that the test starts itself."""
+    tap = tmp_path / "tap-seats"
+    tap.write_text(TAP)
+    tap.chmod(0o755)
+    node = Node(tmp_path, settings=[f"sources.taps={tap}", "ingest.silver_commit_interval=100ms"])
+    yield Loader(node, tmp_path / "input")
+    node.kill()
+
+
+def test_equal_values_are_one_key_in_every_format_and_after_widening(loader: Loader) -> None:
+    head, name = "meter,day,peak,n", ("--name", "readings")
+    loader.load("a.csv", f"{head} / 7,2026-05-04,TRUE,1", *name, "--key", "meter,day,peak")
+    loader.load("b.ndjson", '{"meter":7.0,"day":"2026-05-04T00:00:00Z","peak":true,"n":2}', *name)
+    assert loader.values("readings") == [2]
+    times = [datetime.datetime(2026, 5, 4, hour, tzinfo=datetime.UTC) for hour in (0, 9)]
+    rows = {"meter": [7.0, 7.5], "day": times, "peak": [True, True], "n": [3, 4]}
+    pq.write_table(pa.table(rows), loader.directory / "c.parquet")
+    loader.node.cli("load", str(loader.directory / "c.parquet"), *name)
+    assert loader.values("readings") == [3, 4]
+    loader.load("d.csv", f"{head} / 7.5,2026-05-04 11:00+02:00,true,5 / 007,soon,true,6", *name)
+    assert loader.values("readings") == [3, 5, 6]
+    loader.node.cli("table", "verify", "readings")
+    loader.node.cli("table", "verify", "readings", "--from-bronze")
+
+
+def test_two_spellings_in_one_file_refute_a_guessed_key(loader: Loader) -> None:
+    loader.load("parts.csv", "id,n / 31,1 / 47,2")
+    assert "not unique" in loader.refusal("parts.csv", "id,n / 52,3 / 52.0,4")
+
+
+def test_replacement_forgets_that_a_text_key_was_a_number(loader: Loader) -> None:
+    loader.load("builds.csv", "tag,n / 1,1 / 2,2", "--key", "tag")
+    loader.load("builds.csv", "tag,n / 1,3 / 1.0,4 / 1.0.1,5", "--replace")
+    assert loader.values("builds") == [3, 4, 5]
+
+
+def test_connector_reports_a_guessed_key_that_repeats_within_a_file(loader: Loader) -> None:
+    node, folder = loader.node, watch(loader.node, "tickets")
+    folder.write("1.csv", "ticket_id,n / 31,1 / 47,2")
+    pack = node.cli("pack", "infer", "--connector", "tickets", as_json=False).stdout
+    pin(loader, pack)
+    read(folder, "2.csv", "ticket_id,n / 47,3 / 47,3")
+    assert alerts(node, "key_repeated") == []
+    between = "".join(f"{key},0 / " for key in range(100, 400))
+    read(folder, "3.csv", f"ticket_id,n / 52,4 / {between}52,5")
+    (message,) = alerts(node, "key_repeated")
+    assert "3.csv" in message
+    pin(loader, pack.replace("key: {path: '$.ticket_id'}", message.split("`")[1]))
+    node.cli("table", "rebuild", "tickets")
+    assert loader.values("tickets WHERE ticket_id = 52") == [4, 5]
+
+
+def test_only_the_same_credentials_take_over_a_deleted_connectors_rows(private: Loader) -> None:
+    node = private.node
+    node.start()
+    node.token = node.tenant("acme")
+    pin(private, PACK.replace("NAME", "seats"))
+    for token, rows in [(11, [11]), (22, [11, 22]), (11, [11, 22])]:
+        connect(node, "seats", "singer", tap="tap-seats", config={"token": token})
+        node.cli("run", "start", "seats", "--follow")
+        node.cli("connector", "delete", "seats", "--yes")
+        assert private.values("seats") == rows
+    assert len(alerts(node, "key_scope_changed")) == 1
+    node.cli("table", "verify", "seats")
+
+
+def test_stored_duplicates_are_merged_only_by_a_repair(private: Loader) -> None:
+    node = private.node
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
+    node.start()
+    node.token = node.tenant("acme")
+    for name in ("bins", "stock"):
+        pin(private, PACK.replace("NAME", name))
+    bins, stock = watch(node, "bins"), watch(node, "stock", mode="snapshot")
+    read(bins, "1.csv", "id,n / 5,1 / 6,2 / 5.0,3")
+    read(stock, "all.csv", "id,n / 5.0,1 / 6.0,2")
+    read(stock, "all.csv", "id,n / 5,3")
+    node.kill()
+    node.env = {}
+    node.start()
+
+    node.cli("table", "rebuild", "bins")
+    assert private.values("bins") == [1, 2, 3]
+    failed = node.cli("table", "verify", "bins", check=False)
+    assert failed.returncode and "key (5)" in failed.stderr and "--repair" in failed.stderr
+    assert node.json("table", "verify", "bins", "--repair")["merged_rows"] == 1
+    assert private.values("bins") == [2, 3]
+    node.cli("undo", "bins", "--yes")
+    assert private.values("bins") == [1, 2, 3]
+    node.cli("table", "verify", "bins", "--repair")
+    # The user's own copy of the pack does not revert the repair.
+    pin(private, PACK.replace("NAME", "bins"))
+    read(bins, "2.csv", "id,n / 6.00,4")
+    assert private.values("bins") == [3, 4]
+    node.cli("table", "verify", "bins", "--from-bronze")
+
+    # The second export marked both 5.0 and 6.0 as absent.
+    node.cli("table", "verify", "stock", "--repair")
+    assert private.values("stock") == [3]
+
+
+def test_repair_merges_appended_rows_once_the_key_is_declared(loader: Loader) -> None:
+    node = loader.node
+    loader.load("boxes.csv", "id,n / 31,1 / 47,2")
+    loader.load("more.csv", "id,n / 47,3 / ,4", "--name", "boxes", "--append")
+    node.cli("table", "verify", "boxes")
+    pack, key = node.cli("pack", "show", "boxes", as_json=False).stdout, "key: {path: '$.id'}"
+    pin(loader, pack.replace(key, f"{key}\n    # The key is declared."))
+    assert node.json("table", "verify", "boxes", "--repair")["merged_rows"] == 1
+    assert loader.values("boxes") == [1, 3, 4]
+
+
+def test_repair_merges_the_scope_that_a_recreated_connector_lost(loader: Loader) -> None:
+    node, folder = loader.node, watch(loader.node, "racks")
+    pin(loader, PACK.replace("NAME", "racks"))
+    read(folder, "1.csv", "id,n / 5,1 / 6,2")
+    node.cli("connector", "delete", "racks", "--yes")
+    config = {"url": str(folder.directory), "stream": "racks", "settle_ms": 0}
+    connect(node, "racks", "files", **config)
+    config["key_scope"] = node.json("connector", "show", "racks")["id"]
+    node.cli("connector", "update", "racks", "--config", json.dumps(config))
+    read(folder, "1.csv", "id,n / 5,3")
+    assert node.json("table", "verify", "racks", "--repair")["merged_rows"] == 1
+    assert loader.values("racks") == [2, 3]
