@@ -45,7 +45,9 @@ def following(node, slug, rows):
     token, directory = node.tenant(slug), node.source / slug
     directory.mkdir()
     lake.generate(directory / "base.ndjson", rows, seed=rows, **CLEAN)
-    config = json.dumps({"url": str(directory), "stream": "opportunity", "poll_ms": POLL_MS})
+    config = json.dumps(
+        {"url": str(directory), "stream": "opportunity", "poll_ms": POLL_MS, "read_copies": True}
+    )
     node.cli("pack", "load", "aws-partner", "--pin", token=token)
     made = ["--name", "opps", "--kind", "files", "--config", config]
     node.cli("connector", "create", *made, token=token)

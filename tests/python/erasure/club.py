@@ -70,6 +70,8 @@ class Club:
         self.node.cli("pack", "load", str(pack), "--pin")
 
     def connect(self, name: str, kind: str, **config: Any) -> None:
+        if kind == "files":
+            config["read_copies"] = True
         text = json.dumps({"stream": "members", **config})
         self.node.cli("connector", "create", "--name", name, "--kind", kind, "--config", text)
 

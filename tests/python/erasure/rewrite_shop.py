@@ -76,7 +76,9 @@ class Shop:
         source = self.node.source / self.tenant / connector
         if not source.exists():
             source.mkdir(parents=True)
-            text = json.dumps({"url": str(source), "stream": connector, **config})
+            text = json.dumps(
+                {"url": str(source), "stream": connector, "read_copies": True, **config}
+            )
             self.node.cli(
                 "connector", "create", "--name", connector, "--kind", "files", "--config", text
             )

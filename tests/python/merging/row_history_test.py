@@ -47,7 +47,9 @@ class Items:
         directory.mkdir()
         (directory / "entities.yaml").write_text(pack)
         node.cli("pack", "load", str(directory), "--pin")
-        self.config = json.dumps({"url": str(self.source), "stream": "items", **config})
+        self.config = json.dumps(
+            {"url": str(self.source), "stream": "items", "read_copies": True, **config}
+        )
         self.connect()
 
     def connect(self, name: str = "items") -> None:
