@@ -10,12 +10,18 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_connector::Rows;
 use lakewright_proto::{ConnectorId, Layer, ShardId, TenantId};
 use lakewright_storage::catalog::keyspace::{Connectors, Shards, Tables};
+use lakewright_storage::catalog::reads::manifests;
 use lakewright_storage::catalog::records::Connector;
 use lakewright_storage::catalog::{Catalog, Read as _, SilverFile};
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
-use lakewright_storage::silver::live_keys;
+use lakewright_storage::silver::{live_keys, live_rows};
+use lakewright_storage::table::DataFile;
 use lakewright_storage::StorageError;
+use roaring::RoaringTreemap;
+
+/// The columns of dead letters that a scan reads.
+const LETTER_COLUMNS: [&str; 2] = ["address_shard", "source_key"];
 
 /// How the shard that wrote a row relates to the request.
 #[derive(Clone, Copy)]
@@ -38,6 +44,8 @@ pub(crate) struct LiveKeys {
     writers: HashMap<ShardId, Writer>,
     /// Each file, and whether several streams feed its table.
     files: Vec<(SilverFile, bool)>,
+    /// Files of dead letters, which are read last.
+    letters: Vec<DataFile>,
     opened: usize,
     batches: BoxStream<'static, Result<RecordBatch>>,
     has_other_stream: bool,
@@ -73,10 +81,29 @@ impl LiveKeys {
             own,
             writers: HashMap::new(),
             files,
+            letters: Vec::new(),
             opened: 0,
             batches: stream::empty().boxed(),
             has_other_stream: false,
         })
+    }
+
+    /// Adds the keys of the selected shards' rejected records to the scan, with version 0.
+    pub async fn include_rejected(&mut self) -> Result<()> {
+        let snapshot = {
+            let view = self.catalog.view();
+            let table = view.table_by_name(self.connector.0, Layer::System, "dead_letters")?;
+            let Some(table) = table else { return Ok(()) };
+            view.table_snapshot(&table, None)?
+        };
+        self.letters.extend(snapshot.files.into_iter().map(|file| file.file));
+        for manifest in &snapshot.manifests {
+            let entries = manifests::load(self.store.inner().as_ref(), manifest).await?;
+            self.letters.extend(
+                entries.into_iter().filter(|e| e.is_live_at(snapshot.version)).map(|e| e.file),
+            );
+        }
+        Ok(())
     }
 
     /// Starts the scan again.
@@ -98,9 +125,14 @@ impl LiveKeys {
                 tokio::task::yield_now().await;
                 return Ok(true);
             }
-            let Some((file, _)) = self.files.get(self.opened) else { break };
-            self.batches =
-                Box::pin(live_keys(&self.store, &file.file, file.vector.as_ref())).await?;
+            self.batches = if let Some((file, _)) = self.files.get(self.opened) {
+                Box::pin(live_keys(&self.store, &file.file, file.vector.as_ref())).await?
+            } else if let Some(file) = self.letters.get(self.opened - self.files.len()) {
+                let none = RoaringTreemap::new();
+                Box::pin(live_rows(&self.store, file, &none, Some(&LETTER_COLUMNS))).await?
+            } else {
+                break;
+            };
             self.opened += 1;
         }
         Ok(false)
@@ -115,6 +147,16 @@ impl LiveKeys {
             let missing = || StorageError::corrupt("a Silver file", format!("it lacks {name}"));
             batch.column_by_name(name).ok_or_else(missing)
         };
+        if self.opened > self.files.len() {
+            let shards = column("address_shard")?.as_primitive::<Int64Type>();
+            for (key, shard) in column("source_key")?.as_string::<i32>().iter().zip(shards.values())
+            {
+                if let Some(key) = key.filter(|_| self.own.contains(&ShardId(*shard as u64))) {
+                    visit(key, 0);
+                }
+            }
+            return Ok(());
+        }
         let scopes = column("_key_scope")?.as_string::<i32>();
         let keys = column("_source_key")?.as_string::<i32>();
         let versions = column("_version")?.as_primitive::<Int64Type>();

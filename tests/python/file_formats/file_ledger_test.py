@@ -53,7 +53,7 @@ class Folder:
 
     def pin(self, pack: str) -> None:
         directory = self.node.dir / self.tenant
-        directory.mkdir()
+        directory.mkdir(exist_ok=True)
         (directory / "entities.yaml").write_text(pack)
         self.node.cli("pack", "load", str(directory), "--pin")
 
@@ -160,6 +160,17 @@ def test_rotated_logs_keep_each_row_once(node: Node) -> None:
     assert folder.run() == expected
 
 
+def test_a_wider_pack_does_not_revive_a_line_that_was_corrected(node: Node) -> None:
+    folder = Folder(node, None)
+    folder.pin((PACK % KEYLESS).replace("v, type: string", "v, type: int64"))
+    for words in ["a1 bx cx", "a1 b2 cx"]:
+        folder.write("report.csv", words)
+        folder.run()
+    folder.pin(PACK % KEYLESS)
+    wait_until("the rebuild", lambda: "cx" in folder.rows())
+    assert folder.rows() == "a1 b2 cx"
+
+
 def test_settings_keep_copies_and_earlier_versions(node: Node) -> None:
     folder = Folder(node, KEYLESS, read_copies=True, keep_rewritten=True)
     folder.write("drop.csv", "a1")
@@ -223,11 +234,17 @@ def test_an_upgrade_rereads_nothing_and_a_kill_leaves_no_old_rows(tmp_path: Path
         folder = Folder(node, KEYLESS)
         for n in range(200):
             folder.write(f"{n}.csv", f"b{n}")
-        before = folder.run()
+        for delivery in ["c1", "c2"]:
+            folder.write("daily.csv", delivery)
+            before = folder.run()
         node.stop()
         node.env = {}
         node.start()
-        assert (folder.run(), folder.records()) == (before, 200)
+        assert (folder.run(), folder.records()) == (before, 202)
+        for delivery in ["c3", "c4"]:
+            folder.write("daily.csv", delivery)
+            assert folder.run() == f"{before} {delivery}"
+        before += " c4"
         node.stop()
         folder.move("1.csv", "moved.csv")
         folder.write("0.csv", "a1")

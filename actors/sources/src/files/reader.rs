@@ -101,7 +101,7 @@ impl ShardReader for FilesReader {
         }
     }
 
-    fn rewritten_files(&self) -> Option<Vec<String>> {
+    fn rewritten_files(&self) -> Option<Vec<(String, bool)>> {
         let engine = self.engine.as_ref()?;
         engine.tracker.as_ref()?.rewritten.clone()
     }

@@ -2,6 +2,7 @@
 //! the comparison and its safeguards are here.
 
 mod absent;
+mod deliveries;
 mod series;
 pub(super) mod sorter;
 
@@ -44,7 +45,7 @@ pub(super) struct Claim {
     is_vouched: bool,
     is_revision: bool,
     /// The files whose rows are replaced, if the export covers only those.
-    rewritten: Option<Vec<String>>,
+    rewritten: Option<Vec<(String, bool)>>,
     /// Keys that were listed but could not be read.
     unread: Vec<String>,
 }
@@ -229,9 +230,7 @@ impl Export {
         if claim.rewritten.as_ref().map_or(listed == 0 && by_file, Vec::is_empty) {
             return Ok(Ending::at(position));
         }
-        if let Some(files) = &claim.rewritten {
-            keys.limit_to(files);
-        } else if unknown > 0 {
+        if unknown > 0 && claim.rewritten.is_none() {
             let why = format!("{unknown} records in the export have no readable key");
             return self.refuse_or_fail((shard, position), replaces, &why);
         }
@@ -244,7 +243,11 @@ impl Export {
         let (alike, only) = (None, Some(shard.id));
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
         let connector = (shard.tenant_id, shard.connector_id);
-        let live = LiveKeys::open(&services.catalog, &services.store, connector, rows)?;
+        let mut live = LiveKeys::open(&services.catalog, &services.store, connector, rows)?;
+        let mut refusal = None;
+        if let Some(files) = &claim.rewritten {
+            refusal = Box::pin(cover_rewritten(files, &mut keys, &mut live)).await?;
+        }
         let absent = Box::pin(keys.compare(live)).await?;
         if let Some(why) = claim.objection(listed, absent.missing, absent.live) {
             return self.refuse_or_fail((shard, position), replaces, &why);
@@ -257,14 +260,44 @@ impl Export {
         let notice = (superseded > 0 && absent.missing > 0).then(|| SourceNotice {
             kind: "export_superseded",
             message: format!(
-                "{}: the first {superseded} file(s) were taken for an earlier export because later \
+                "{}: {superseded} file(s) were taken for an earlier export because later \
                  files repeat their keys; deleted {} row(s) that the later files lack",
                 shard.stream, absent.missing
             ),
         });
         let (absent, before) = (Some(Box::new(absent)), self.position.clone());
-        Ok(Ending { absent, before, notice, is_vouched, ..Ending::at(position) })
+        Ok(Ending {
+            absent,
+            before,
+            notice: notice.or(refusal),
+            is_vouched,
+            ..Ending::at(position)
+        })
     }
+}
+
+/// Limits a comparison to rewritten files. Returns a notice if some must keep their old rows.
+async fn cover_rewritten(
+    files: &[(String, bool)],
+    keys: &mut Listing,
+    live: &mut LiveKeys,
+) -> Result<Option<SourceNotice>, WorkError> {
+    let shared: Vec<&str> =
+        files.iter().filter(|file| file.1).map(|file| file.0.as_str()).collect();
+    let kept = deliveries::repeated(&shared, live).await?;
+    // Without a marker, a more lenient pack would revive the rejected records of old versions.
+    live.include_rejected().await?;
+    let replaced = files.iter().map(|(file, _)| file).filter(|f| !kept.contains(f.trim_start()));
+    keys.limit_to(&replaced.cloned().collect::<Vec<_>>());
+    Ok(kept.first().map(|first| SourceNotice {
+        kind: "absence_refused",
+        message: format!(
+            "kept the old rows of {} rewritten file(s), such as {first}, because they come from \
+             several earlier files of that name; from now on each version replaces the previous \
+             one unless `keep_rewritten` is set",
+            kept.len()
+        ),
+    }))
 }
 
 /// The absence markers that end an export. Only the last batch has the position after the export,

@@ -96,11 +96,9 @@ impl Tracker {
         file: &SourceFile,
         now: &FileInfo,
     ) -> Result<Verdict, FileError> {
-        let mut twin = self.find_twin(file, now)?;
-        // A file that returns to one of its earlier versions is an update.
-        let is_keyed_rewrite = own.is_some() && !self.is_keyless;
-        let earlier =
-            twin.take_if(|r| is_keyed_rewrite && r.name.is_empty() && r.label == now.name);
+        // A keyed file that is overwritten, even with known content, is an update.
+        let is_update = !self.is_keyless && own.as_ref().is_some_and(|own| own.content.size > 0);
+        let twin = if is_update { None } else { self.find_twin(file, now)? };
         let content = Content::of(file, now, twin.as_ref().and_then(|r| r.content.digest))?;
         if let Some(twin) = twin {
             let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
@@ -117,15 +115,11 @@ impl Tracker {
             let copy = Record { state, arrived, content, ..self.create(&now.name) };
             return Ok(self.skip(copy, now));
         }
-        if let Some(earlier) = earlier {
-            self.ledger.remove(earlier.id);
-        }
         let Some(own) = own else {
-            // A release without the ledger may have read another version.
-            let is_adopted = self.ledger.head.is_adopting;
-            let record = Record { content, is_adopted, ..self.create(&now.name) };
-            let may_differ = self.former.is_none() && !is_log(&now.name) || record.scope != 0;
-            let replaces = is_adopted && may_differ && !self.config.keep_rewritten;
+            let record = Record { content, ..self.create(&now.name) };
+            // A full run gives other keys to records that were read without partition values.
+            let replaces =
+                self.ledger.head.is_adopting && self.former.is_some() && record.scope != 0;
             return Ok(self.start(record, now, replaces));
         };
         if own.content.size == 0 {
@@ -177,17 +171,19 @@ impl Tracker {
         let has_grown = now.size > old.content.size;
         // The row of an unterminated line would remain beside that of the completed line.
         let extends_line = self.has_file_rows()
+            && !old.is_adopted
             && old.entry.open > 0
             && !matches!(file.read_at(old.content.size, 1)?.first(), None | Some(b'\r' | b'\n'));
-        // Rows under an adopted label may come from rotated files, so they go only if keys change.
-        let replaces = match old.is_adopted {
-            true => old.scope != 0 || extends_line || has_grown && old.entry.covered == 0,
+        // Rows under a shared label are replaced only if their keys are known to change.
+        let replaces = match old.is_shared {
+            true => extends_line || old.is_adopted && old.scope != 0,
             false => old.entry.records > 0,
         };
         let content = Content::of(file, now, old.content.digest.filter(|_| !has_grown))?;
         let mut record = Record { name: now.name.clone(), state: State::Present, content, ..old };
         let is_interrupted = record.is_pending && !self.pass.replacing.contains_key(&record.id);
-        if record.is_stale || is_interrupted || extends_line {
+        let lacks_offset = has_grown && record.entry.covered == 0;
+        if record.is_stale || is_interrupted || extends_line || lacks_offset {
             return Ok(self.start(record, now, replaces));
         }
         if record.is_read() && !has_grown {
@@ -199,12 +195,18 @@ impl Tracker {
             true => record.arrived = now.time,
             false => record.entry = refreshed(record.entry, now),
         }
-        let replaces = replaces || has_grown && record.is_adopted && record.entry.offset > 0;
+        let replaces = replaces && !record.is_shared;
         Ok(self.decide(record, replaces))
     }
 
-    fn start(&mut self, record: Record, now: &FileInfo, replaces: bool) -> Verdict {
+    fn start(&mut self, mut record: Record, now: &FileInfo, replaces: bool) -> Verdict {
         let is_pending = self.has_file_rows() && (replaces || record.is_pending);
+        if is_pending && record.is_shared {
+            // The shard then tells from the old label's rows whether they are all this file's.
+            let own = format!("{}~{}", record.label, record.id);
+            record.former_label = Some(std::mem::replace(&mut record.label, own));
+            (record.is_shared, record.is_adopted) = (false, false);
+        }
         let entry = Entry { denied: record.entry.denied, ..entry_of(now) };
         let (state, arrived) = (State::Present, now.time);
         self.decide(Record { state, arrived, entry, is_pending, is_stale: false, ..record }, false)

@@ -55,6 +55,9 @@ struct Record {
     name: String,
     /// Stands for the file in the keys of a keyless table.
     label: String,
+    /// The shared label that a pending file had before it was rewritten.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    former_label: Option<String>,
     state: State,
     content: Content,
     /// The hash of the values that the path adds to the records, or 0.
@@ -68,9 +71,12 @@ struct Record {
     /// The file must be read again although it is unchanged.
     #[serde(skip_serializing_if = "is_false")]
     is_stale: bool,
-    /// The file was read before the ledger existed, so earlier files may share its label.
+    /// The file was read before the ledger existed.
     #[serde(skip_serializing_if = "is_false")]
     is_adopted: bool,
+    /// Earlier files of the same name, which the ledger does not know, may have rows under the label.
+    #[serde(skip_serializing_if = "is_false")]
+    is_shared: bool,
 }
 
 /// What records are found by.
@@ -110,6 +116,7 @@ impl Record {
     fn terms(&self) -> Vec<(Term, u64, u64)> {
         let Content { size, digest, tag, .. } = self.content;
         let mut terms = vec![(Term::Name, hash(&self.name), self.id)];
+        terms.extend(self.former_label.iter().map(|label| (Term::Label, hash(label), self.id)));
         match self.state {
             State::CopyOf(original) => terms.push((Term::Original, original, self.id)),
             _ => terms.extend([
@@ -191,6 +198,7 @@ impl Ledger {
         let mut old: Vec<_> =
             self.all().filter(may_go).map(|r| (r.state != State::Gone, r.arrived, r.id)).collect();
         old.sort_unstable();
+        self.head.has_unknown_rows = true;
         for (is_listed, _, id) in old {
             // Leave headroom so that eviction does not run for every file.
             if self.bytes <= budget / 10 * 9 {

@@ -202,14 +202,7 @@ impl Tracker {
 
     /// Frees a record's name and keeps its rows.
     pub(super) fn detach(&mut self, id: u64) {
-        let is_keyless = self.is_keyless;
-        self.ledger.update(id, |record| {
-            let name = std::mem::take(&mut record.name);
-            record.state = State::Gone;
-            if !is_keyless {
-                record.label = name;
-            }
-        });
+        self.ledger.update(id, |r| (r.name, r.state) = (String::new(), State::Gone));
     }
 
     /// Returns whether the rows of overwritten content stay.

@@ -45,11 +45,20 @@ pub struct Head {
     /// Some listed files were read but have no record.
     #[serde(skip_serializing_if = "is_false")]
     pub(super) is_partial: bool,
+    /// The table may have rows of files that have no record.
+    #[serde(skip_serializing_if = "is_false")]
+    pub(super) has_unknown_rows: bool,
 }
 
 impl Head {
     pub(super) fn new(url: u64, is_adopting: bool) -> Self {
-        Self { id: Uuid::now_v7(), url, is_adopting, ..Self::default() }
+        Self {
+            id: Uuid::now_v7(),
+            url,
+            is_adopting,
+            has_unknown_rows: is_adopting,
+            ..Self::default()
+        }
     }
 }
 

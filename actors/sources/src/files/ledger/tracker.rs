@@ -53,8 +53,8 @@ pub struct Tracker {
     pub notices: Vec<SourceNotice>,
     /// The latest position that is known to be durable.
     pub committed: Option<SourcePosition>,
-    /// The labels whose rows the latest replacement covers.
-    pub rewritten: Option<Vec<String>>,
+    /// The labels whose rows the latest replacement covers, and whether each is shared.
+    pub rewritten: Option<Vec<(String, bool)>>,
     /// Whether that replacement waits for the shard to delete the old rows.
     pub awaits_deletes: bool,
     store: LedgerStore,
@@ -100,7 +100,8 @@ impl Tracker {
                                 files that were renamed or removed may be added again";
                     self.note("file_ledger_lost", text.to_owned());
                 }
-                let head = Head::new(url, *from != Position::default());
+                let mut head = Head::new(url, *from != Position::default());
+                head.last = from.ledger.as_ref().map_or(0, |lost| lost.last);
                 self.ledger = Ledger { head, ..Ledger::default() };
                 from.entries.iter().for_each(|(name, entry)| self.adopt_entry(name, entry));
             }
@@ -171,7 +172,17 @@ impl Tracker {
         let is_taken = self.ledger.find(Term::Label, hash(name)).next().is_some();
         let label =
             if is_taken && self.has_file_rows() { format!("{name}~{id}") } else { name.into() };
-        Record { id, name: name.to_owned(), label, scope: self.scope(name), ..Record::default() }
+        // Keyed files reuse labels, which matters if the pack later drops its key.
+        self.ledger.head.has_unknown_rows |= !self.has_file_rows();
+        let is_shared = self.ledger.head.has_unknown_rows && label == name && !self.config.row_keys;
+        Record {
+            id,
+            name: name.to_owned(),
+            label,
+            is_shared,
+            scope: self.scope(name),
+            ..Record::default()
+        }
     }
 
     /// Records how far a file was read.
@@ -238,13 +249,15 @@ impl Tracker {
         };
         let due: Vec<Record> = self.ledger.all().filter(is_due).cloned().collect();
         if !due.is_empty() || !replacing.is_empty() {
-            self.rewritten = Some(due.iter().map(|record| record.label.clone()).collect());
+            let former = due.iter().filter_map(|r| Some((r.former_label.clone()?, true)));
+            let own = due.iter().map(|r| (r.label.clone(), r.is_shared));
+            self.rewritten = Some(own.chain(former).collect());
             self.awaits_deletes = true;
         }
         for record in due {
             match record.state {
                 State::Retired => self.ledger.remove(record.id),
-                _ => self.ledger.put(Record { is_pending: false, ..record }),
+                _ => self.ledger.put(Record { is_pending: false, former_label: None, ..record }),
             }
         }
         self.awaits_deletes

@@ -17,11 +17,12 @@ struct Keys {
     last: u64,
 }
 
-/// Returns the number of leading files that belong to earlier exports.
-fn superseded(files: &[Keys], is_revision: bool) -> usize {
+/// Returns whether each file belongs to an earlier export.
+fn superseded(files: &[Keys], is_revision: bool) -> Vec<bool> {
     let mut unseen: u64 = files.iter().map(|file| file.first).sum();
     // The keys since the last boundary, and how many of them a later file repeats.
     let (mut count, mut open, mut repeated) = (0, 0, 0);
+    let mut is_repeated = Vec::with_capacity(files.len());
     for (at, file) in files.iter().enumerate() {
         unseen -= file.first;
         open += file.first;
@@ -29,11 +30,13 @@ fn superseded(files: &[Keys], is_revision: bool) -> usize {
         // A rewritten part with keys of its own may have taken over rows of another part.
         let margin = u64::from(is_revision && unseen > 0);
         let is_most = |part: u64, whole: u64| part > 0 && 2 * part >= whole + margin;
-        if is_most(file.all - file.last, file.all) && is_most(repeated, open) {
+        is_repeated.push(is_most(file.all - file.last, file.all));
+        if is_repeated[at] && is_most(repeated, open) {
             (count, open) = (at + 1, repeated);
         }
     }
-    count
+    is_repeated[count..].fill(false);
+    is_repeated
 }
 
 /// Takes key hashes with the numbers of their files, and `ranks`, the order in which those were
@@ -59,11 +62,11 @@ pub(super) fn latest_export(
         latest.push((hash << 64) | last as u128)?;
     }
     drop(entries);
-    let (count, mut entries) = (superseded(&files, is_revision), latest.sorted()?);
+    let (is_earlier, mut entries) = (superseded(&files, is_revision), latest.sorted()?);
     while let Some(entry) = entries.pop()? {
-        if entry as u64 >= count as u64 {
+        if !is_earlier[entry as u64 as usize] {
             kept.push((entry >> 64) << 64)?;
         }
     }
-    Ok((kept, count))
+    Ok((kept, is_earlier.iter().filter(|is| **is).count()))
 }

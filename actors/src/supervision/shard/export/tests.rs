@@ -76,7 +76,7 @@ async fn later_files_supersede_only_the_files_whose_keys_they_repeat() {
         ("abc ab", false, 1),
         ("ab bc cd", false, 2),
         ("ab cd ab ce", false, 2),
-        ("xy abcd abcd", false, 2),
+        ("xy abcd abcd", false, 1),
         ("uvwxyz ab ac", false, 0),
         ("aaaabc ad", false, 0),
         ("ab bc", true, 0),
