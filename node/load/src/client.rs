@@ -1,5 +1,6 @@
 //! The exchange of messages with the client of a load.
 
+use std::future::Future;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -17,6 +18,8 @@ use crate::invalid;
 const QUEUE: usize = 64;
 /// How long a client may keep its load, and those queued behind it, waiting.
 const PATIENCE: Duration = Duration::from_secs(600);
+/// A longer wait is explained to the user.
+const SILENCE: Duration = Duration::from_secs(5);
 /// The interval between progress events.
 pub(crate) const PROGRESS: Duration = Duration::from_millis(250);
 
@@ -88,6 +91,16 @@ impl Client {
 
     pub(crate) async fn notice(&self, message: impl Into<String>) {
         self.send(Event::Notice(message.into())).await;
+    }
+
+    /// Waits in a queue, and says for `what` if that takes long.
+    pub(crate) async fn queued<T>(&self, what: &str, turn: impl Future<Output = T>) -> T {
+        let mut turn = Box::pin(turn);
+        if let Ok(granted) = tokio::time::timeout(SILENCE, &mut turn).await {
+            return granted;
+        }
+        self.notice(format!("waiting for {what}")).await;
+        turn.await
     }
 
     /// Reports progress unless the client is behind. The next report supersedes this one.

@@ -7,7 +7,9 @@ use lakewright_actors::transaction;
 use lakewright_connector::names::is_stream_of;
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::catalog::keyspace::{Connectors, Packs};
-use lakewright_storage::catalog::records::{Connector, ConnectorStatus, Operation, Table};
+use lakewright_storage::catalog::records::{
+    Connector, ConnectorStatus, Operation, OperationState, Table,
+};
 use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::{Entity, Pack};
 use serde_json::Value;
@@ -26,8 +28,9 @@ pub(crate) struct Destination {
     pub other_pack: Option<String>,
     /// The connector, or else the last deleted one that loaded the table.
     pub connector: Option<Connector>,
-    /// The loads that are in effect, oldest first.
+    /// The loads that are in effect, oldest first. Only planning reads them from the catalog.
     pub loads: Vec<Operation>,
+    last_row_keys: Option<bool>,
     /// Whether all of its records were withdrawn.
     pub is_blank: bool,
 }
@@ -73,7 +76,14 @@ impl Destination {
                 let own = all.filter(|c| c.name == name && deleted_at(c) > Some(table.created_at));
                 to.connector = own.filter(|c| c.kind == "files").max_by_key(deleted_at);
             }
-            to.loads = transaction::loads(&view, lake.tenant, name)?;
+            for operation in view.operations(table.id) {
+                if let Operation { state: OperationState::Committed, row_keys: Some(own), .. } =
+                    operation?
+                {
+                    to.last_row_keys = Some(own);
+                    break;
+                }
+            }
             to.is_blank = transaction::is_blank(&view, &table)?;
             let record = table.pack.as_ref().map(|hash| view.get::<Packs>(hash)).transpose()?;
             to.table = Some(table);
@@ -108,8 +118,8 @@ impl Destination {
     /// Returns whether the last load identified rows by position. Loads that preceded the ledger
     /// recorded this in the connector.
     pub fn row_keys(&self) -> Option<bool> {
-        let last = self.loads.iter().rev().find_map(|load| load.row_keys);
-        last.or_else(|| self.connector.as_ref().map(|_| self.settings()["row_keys"] == true))
+        self.last_row_keys
+            .or_else(|| self.connector.as_ref().map(|_| self.settings()["row_keys"] == true))
     }
 
     pub fn rows(&self) -> u64 {
@@ -127,7 +137,8 @@ impl Destination {
             return Ok(());
         }
         Err(invalid(format!(
-            "connector {} already reads {own}; choose another table name with --name",
+            "connector {0} already reads {own}; choose another table name with --name, or run \
+             `lakewright connector delete {0}`",
             self.name
         )))
     }

@@ -7,7 +7,7 @@ use lakewright_actors::packs::infer::distinct;
 use lakewright_actors::packs::infer::keys::Choice;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::load_files_response::Event;
-use lakewright_api::admin::{LoadFilesRequest, LoadResult, LoadedTable};
+use lakewright_api::admin::{LoadFilesRequest, LoadOptions, LoadResult, LoadedTable};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::catalog::records::OperationKind;
 use parking_lot::Mutex;
@@ -19,8 +19,8 @@ use crate::client::{Client, Events};
 use crate::destination::{stream, Destination};
 use crate::files::documents::{self, Collection};
 use crate::files::groups::{self, Group};
-use crate::files::no_records;
 use crate::files::spool::Spool;
+use crate::files::{no_records, LocalFile};
 use crate::host::Lake;
 use crate::plan::{Job, Plan};
 use crate::upload::Uploads;
@@ -30,6 +30,8 @@ use crate::{internal, invalid, options, run, search};
 const NODE_LOADS: usize = 16;
 /// The part of them that one tenant may use.
 const TENANT_LOADS: usize = 4;
+/// A tenant's loads on a node, including those that are received or queued.
+const MAX_ADMITTED: usize = 64;
 /// How often tables are locked again because another load changed which ones the files belong to.
 const MAX_ROUNDS: usize = 5;
 
@@ -79,14 +81,29 @@ impl Loads {
         &self,
         lake: Lake,
         client: Client,
-        first: LoadFilesRequest,
+        mut first: LoadFilesRequest,
     ) -> Result<LoadResult, Error> {
-        let turns = self.turns_of(lake.tenant);
-        let _turn = tokio::select! {
-            turn = async { (turns.acquire().await, self.node.acquire().await) } => turn,
+        let (options, turns) =
+            (first.options.take().unwrap_or_default(), self.turns_of(lake.tenant));
+        options::validate(&options)?;
+        if Arc::strong_count(&turns) > MAX_ADMITTED {
+            let message = format!("the tenant already has {MAX_ADMITTED} loads on this node");
+            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+        }
+        let spool = Spool::new(&lake.services.options.spill_dir)?;
+        // The unread data of a queued load would block others on the same connection.
+        let files = tokio::select! {
+            files = Box::pin(spool.receive(&client, first)) => files?,
             e = client.gone() => return Err(e),
         };
-        let work = move || Handle::current().block_on(Box::pin(serve(&lake, &client, first)));
+        let turn = async { (turns.acquire().await, self.node.acquire().await) };
+        let _turn = tokio::select! {
+            turn = client.queued("other loads", turn) => turn,
+            e = client.gone() => return Err(e),
+        };
+        let work = move || {
+            Handle::current().block_on(Box::pin(serve(&lake, &client, &options, spool, files)))
+        };
         tokio::task::spawn_blocking(work).await.map_err(internal)?
     }
 }
@@ -95,14 +112,14 @@ impl Loads {
 async fn serve(
     lake: &Lake,
     client: &Client,
-    mut first: LoadFilesRequest,
+    options: &LoadOptions,
+    spool: Spool,
+    files: Vec<LocalFile>,
 ) -> Result<LoadResult, Error> {
-    let options = &first.options.take().unwrap_or_default();
-    options::validate(options)?;
-    let (spool, uploads) = (Spool::new(&lake.services.options.spill_dir)?, Uploads::default());
+    let uploads = Uploads::default();
     let job = Job { lake, client, options, uploads: &uploads };
     let result = tokio::select! {
-        result = Box::pin(job.run(&spool, first)) => result,
+        result = Box::pin(job.run(&spool, files)) => result,
         e = client.gone() => Err(e),
     };
     uploads.clear(lake).await;
@@ -142,9 +159,9 @@ impl Tables {
 }
 
 impl Job<'_> {
-    async fn run(self, spool: &Spool, first: LoadFilesRequest) -> Result<LoadResult, Error> {
+    async fn run(self, spool: &Spool, files: Vec<LocalFile>) -> Result<LoadResult, Error> {
         let Self { lake, client, options, .. } = self;
-        let (files, mut result) = (spool.receive(client, first).await?, LoadResult::default());
+        let mut result = LoadResult::default();
         if files.iter().any(|file| !file.origin.partitions.is_empty()) && !lake.is_upgraded()? {
             return Err(invalid("partition columns cannot be loaded until all nodes are upgraded"));
         }
@@ -255,7 +272,8 @@ impl Job<'_> {
             }
             release(locks).await?;
             for (table, summary) in summaries {
-                let transaction = self.lake.begin(&table, OperationKind::Load, summary).await?;
+                let begin = self.lake.begin(&table, OperationKind::Load, summary);
+                let transaction = self.client.queued(&format!("table {table}"), begin).await?;
                 locks.insert(table, transaction);
             }
         }

@@ -14,6 +14,8 @@ use super::{Field, Kind, Table};
 pub(super) const DECLARED: &str = lakewright_storage::pack::DECLARED_KEY;
 /// Starts the comment on a key that is a placeholder for the connector's `row_keys`.
 pub(super) const POSITIONAL: &str = "# No unique key was found";
+/// Ends the line of a column whose type the user chose.
+pub(super) const DECLARED_TYPE: &str = " # The type is declared.";
 /// Keeps one invalid value from rejecting the whole record.
 pub(super) const LENIENT: &str = ", on_error: null_and_flag";
 

@@ -167,7 +167,8 @@ impl Pass<'_> {
             }
             let first = first.finish(self.name, self.hints);
             *key = self.load.candidate(&first)?;
-            let entity = self.load.stored.map(|stored| &stored.entity);
+            let entity =
+                self.load.stored.filter(|_| !self.load.replaces).map(|stored| &stored.entity);
             self.check = KeyCheck::new(key, self.inputs.len()).with_types(&first, entity);
         }
         let is_beginning = start.is_none_or(|at| inference.records() - at < FirstRows::LAST);

@@ -16,7 +16,7 @@ use crate::invalid;
 
 const MAX_FILE_BYTES: u64 = 64 << 30;
 /// The memory for the paths of a load's files, which also limits their number.
-const MAX_LIST_BYTES: usize = 128 << 20;
+const MAX_LIST_BYTES: usize = 64 << 20;
 /// The disk space that is left for the catalog and for queries.
 const RESERVE_BYTES: u64 = 512 << 20;
 /// Bytes written between two checks of the free space.

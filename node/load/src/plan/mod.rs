@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stored};
+use lakewright_actors::transaction::loads;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::KeyScope;
@@ -118,6 +119,7 @@ impl Job<'_> {
     async fn prepare(self, group: &mut Group, to: &mut Destination) -> Result<(), Error> {
         let (first, name) = (&group.inputs[0], group.name.clone());
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
+        to.loads = loads(&self.lake.services.catalog.view(), self.lake.tenant, &name)?;
         // This setting changes the text of keys, so a table has it always or never.
         let is_first = to.connector.is_none() && to.rows() == 0 && self.lake.is_upgraded()?;
         if is_first || to.settings()["leading_zeros"] == true {
@@ -233,6 +235,13 @@ impl Job<'_> {
             }
         }
         target.identity = identity;
+        let created = to.table.as_ref().and_then(|table| table.key_types.as_deref());
+        let reset = target.entity.key_reset(created);
+        if let Some(reset) = reset.filter(|_| infers && identity.is_keyed()) {
+            let mut files = target.files.clone();
+            reset.write(target.entity.name(), &mut files)?;
+            target.update(files)?;
+        }
         let is_fresh = identity == Identity::Position && (infers || to.table.is_none());
         if is_fresh || !replaces && overwrite::moves_values(lake, &to, &target, &inputs).await? {
             target.clear_missing_columns()?;

@@ -46,21 +46,22 @@ impl Bulk<'_> {
             Ok(written) => written,
             Err(e) => return Err(abandon(transaction, e).await),
         };
-        let rejection = |rest: &str| {
-            invalid(format!(
-                "{rejected} of {sent} rows were rejected and {rest} written to {name}; see \
-                 `lakewright deadletter list`"
-            ))
-        };
         if rejected > 0 && self.replaces && lake.is_upgraded()? {
-            return Err(abandon(transaction, rejection("none were")).await);
+            let why = format!(
+                "{rejected} of {sent} rows were rejected, so {name} was not replaced; see \
+                 system.dead_letters"
+            );
+            return Err(abandon(transaction, invalid(why)).await);
         }
         Box::pin(transaction.commit(Vec::new())).await?;
         if let Some(hash) = pinned {
             lake.host.after_pin(&*lake.pack(&hash)?).await;
         }
         if rejected > 0 {
-            return Err(rejection("the rest were"));
+            return Err(invalid(format!(
+                "{rejected} of {sent} rows were rejected and the rest were written to {name}; see \
+                 `lakewright deadletter list`"
+            )));
         }
         Ok(())
     }

@@ -23,6 +23,9 @@ use crate::plan::{Job, Plan};
 use crate::upload::ledger;
 use summary::{Summary, REASONS};
 
+/// The files of one run, whose configuration must fit in a catalog command.
+const RUN_FILES: usize = 2_000;
+
 /// The inputs of one run, and its configuration.
 type Step<'a> = (&'a [Input], Value);
 
@@ -92,10 +95,17 @@ impl Job<'_> {
             Err(e) => return Err(abandon(transaction, e).await),
         };
         if summary.is_failure() {
-            Box::pin(transaction.rollback()).await?;
+            // Unless something must be taken back, the dead letters stay available for a replay.
+            let is_same =
+                plan.to.stored.as_ref().is_some_and(|old| old.identity == plan.target.identity);
+            if is_same && !plan.replaces && !plan.is_pack_changed() && summary.table.deleted == 0 {
+                Box::pin(transaction.commit(Vec::new())).await?;
+            } else {
+                Box::pin(transaction.rollback()).await?;
+            }
             return Ok(summary.finish());
         }
-        if let Some(effect) = Box::pin(transaction.commit(ledger::entries(&plan.inputs))).await? {
+        if let Some(effect) = Box::pin(transaction.commit(ledger::record(&plan.inputs))).await? {
             summary.set_effect(effect);
         }
         if plan.is_pack_changed() {
@@ -169,7 +179,11 @@ impl Job<'_> {
             !plan.is_ordered && a.config == b.config && has_same_archive
         };
         let mut steps = Vec::new();
-        for inputs in plan.inputs.chunk_by(share_run) {
+        let runs = plan.inputs.chunk_by(share_run).flat_map(|inputs| {
+            // The members of an archive are numbered together.
+            inputs.chunks(if inputs[0].member.is_some() { usize::MAX } else { RUN_FILES })
+        });
+        for inputs in runs {
             let mut config = settings(plan, inputs);
             if inputs[0].file.path.is_some() {
                 let upload =

@@ -23,6 +23,10 @@ use crate::host::Lake;
 const PATH_TAG: usize = 8;
 /// The maximum number of key ranges in a query.
 const MAX_RANGES: usize = 16;
+/// The entries of a load must fit in one catalog command.
+const MAX_BYTES: usize = 2 << 20;
+/// The size of an entry without its name.
+const ENTRY_BYTES: usize = 96;
 
 pub(crate) fn tag(name: &str) -> &str {
     name.split_once('-').map_or(name, |(tag, _)| tag)
@@ -50,11 +54,24 @@ fn digest(input: &Input) -> String {
     format!("{:032x}", xxh3_128(all.as_bytes()))
 }
 
-/// Returns the ledger entries of loaded inputs.
-pub(crate) fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
+fn path_hash(input: &Input) -> String {
+    format!("{:032x}", xxh3_128(input.file.origin.real_path.as_bytes()))
+}
+
+/// Returns the ledger entries of loaded inputs. If there are too many, one blank entry marks all
+/// earlier ones as outdated.
+pub(crate) fn record(inputs: &[Input]) -> Vec<LoadedFile> {
+    let all = entries(inputs);
+    if all.iter().map(|file| ENTRY_BYTES + file.name.len()).sum::<usize>() <= MAX_BYTES {
+        return all;
+    }
+    vec![LoadedFile { path: String::new(), name: String::new(), digest: String::new() }]
+}
+
+fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
     let mut entries: Vec<LoadedFile> = Vec::new();
     for input in inputs.iter().filter(|input| input.file.path.is_some()) {
-        let (path, name) = (input.file.origin.real_path.clone(), input.name.clone());
+        let (path, name) = (path_hash(input), input.name.clone());
         entries.push(LoadedFile { path, name, digest: digest(input) });
     }
     entries.dedup_by(|a, b| a.name == b.name);
@@ -90,8 +107,13 @@ pub(crate) struct Ledger<'a> {
 impl<'a> Ledger<'a> {
     pub fn new(to: &'a Destination, identity: Identity) -> Self {
         let mut names = HashSet::new();
-        let all = to.loads.iter().flat_map(|load| &load.files);
-        let mut files: Vec<_> = all.rev().filter(|file| names.insert(file.name.clone())).collect();
+        let all = to
+            .loads
+            .iter()
+            .flat_map(|load| &load.files)
+            .rev()
+            .take_while(|file| !file.name.is_empty());
+        let mut files: Vec<_> = all.filter(|file| names.insert(file.name.clone())).collect();
         files.reverse();
         let tags = files.iter().map(|file| tag(&file.name)).filter(|tag| tag.len() == PATH_TAG);
         let owners = tags.map(str::to_owned).collect();
@@ -114,7 +136,7 @@ impl<'a> Ledger<'a> {
             input.is_rewritten = by_path && self.to.rows() > 0;
             let (origin, Some(path)) = (&input.file.origin, &input.file.path) else { continue };
             let content = (!by_path).then(|| digest(input));
-            let known = earlier.get(&(origin.real_path.clone(), content)).cloned();
+            let known = earlier.get(&(path_hash(input), content)).cloned();
             let own = name_of(&origin.path, (!by_path).then_some(input.file.checksum));
             let real = name_of(&origin.real_path, (!by_path).then_some(input.file.checksum));
             let mut name = if origin.path.is_empty() {

@@ -9,8 +9,6 @@ use crate::packs::infer::names::yaml_name;
 use crate::packs::infer::types::{retype, setting, UNIT_PREFIX};
 use crate::packs::infer::{yaml, Field, Kind, Table};
 
-/// Ends the line of a column whose type the user chose.
-const DECLARED_TYPE: &str = " # The type is declared.";
 const KEY: &str = "    key: {";
 const VERSION: &str = "    version: {";
 const FIELDS: &str = "    fields:";
@@ -97,7 +95,7 @@ impl Stored {
         let mut lines = self.lines();
         for def in self.entity.fields().iter().filter(|def| columns.contains(&def.name)) {
             if let Some(at) = inferred_line(&lines, def) {
-                lines[at].push_str(DECLARED_TYPE);
+                lines[at].push_str(yaml::DECLARED_TYPE);
             }
         }
         self.set_lines(&lines)

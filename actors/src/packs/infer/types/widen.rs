@@ -16,7 +16,7 @@ use super::guess::{guess, numeric_loss};
 use super::kind::Kind;
 use super::numeric_size::Size;
 use crate::packs::infer::names::yaml_name;
-use crate::packs::infer::Table;
+use crate::packs::infer::{yaml, Table};
 use crate::pipeline::scan::names::fold_name;
 use crate::pipeline::values::lenient::{self, LenientValue};
 use crate::pipeline::values::parse;
@@ -108,6 +108,7 @@ pub fn widen_columns(
         };
         if let Some(kind) = kind {
             retype(line, def, kind);
+            *line = line.replace(yaml::DECLARED_TYPE, "");
             notices.push(format!("widened {} to {kind}", def.name));
         }
         let is_number = def.kind == FieldType::Float || Size::of_type(def.kind).is_some();
