@@ -147,6 +147,41 @@ def test_erased_people_stay_erased_under_new_names(shop: Shop) -> None:
     assert "erasure 2" in shop.refused("drop-column", "staff", "card")
 
 
+def test_erasing_an_undone_record_spares_the_owner_of_its_key(shop: Shop) -> None:
+    shop.load("people.csv", "id,email / 7,ann@example.com / 9,eve@example.com", "--key", "id")
+    shop.load("people.csv", "id,email / 7,bob@example.com")
+    shop.node.cli("undo", "people", "--yes")
+    shop.node.cli("erase", "run", "--subject", "bob@example.com", "--yes")
+    assert shop.values("people", "id") == [7, 9]
+    assert "bob@example.com" not in shop.values("people__changes", "email")
+    shop.node.cli("undo", "people", "--redo", "--yes")
+    assert shop.values("people", "email") == ["ann@example.com", "eve@example.com"]
+    assert shop.load("people.csv", "id,email / 7,ann@example.org")["updated"] == 1
+
+
+def test_erasure_does_not_suppress_a_position_in_a_file(shop: Shop) -> None:
+    shop.load("visits.csv", "id,guest / 11,Ann Lee / 25,Eve Orr")
+    shop.load("visits.csv", "guest / Bob Ray / Ann Lee / Ann Lee", "--replace")
+    shop.node.cli("erase", "run", "--subject", "guest=Bob Ray", "--yes")
+    shop.load("visits.csv", "guest / Kim Day / Ann Lee / Ann Lee")
+    assert shop.values("visits", "guest") == ["Ann Lee", "Ann Lee", "Kim Day"]
+
+
+def test_erasure_reaches_dropped_columns_and_tables(shop: Shop) -> None:
+    for table in ("kept", "narrowed", "replaced", "dropped"):
+        shop.load(f"{table}.csv", "id,Badge,n / 11,B-1001,1 / 25,B-1002,2")
+    shop.alter("drop-column", "narrowed", "badge")
+    shop.load("replaced.csv", "id,n / 31,3 / 47,4", "--replace")
+    shop.alter("delete", "dropped")
+    shop.node.cli("erase", "run", "--subject", "badge=B-1001", "--yes")
+    for table in ("narrowed", "replaced"):
+        shop.node.cli("undo", table, "--yes")
+        assert shop.values(table, "badge") == ["B-1002"]
+        assert "B-1001" not in shop.values(f"{table}__changes", "badge")
+    payloads = str(shop.node.sql("SELECT payload FROM bronze.files_dropped"))
+    assert "B-1002" in payloads and "B-1001" not in payloads
+
+
 def test_a_renamed_table_survives_a_restore_and_expiry(tmp_path: Path) -> None:
     key = f"keys.cluster_key_file={tmp_path / 'cluster.key'}"
     node = Node(tmp_path, settings=[*SETTINGS, key], lake=tmp_path / "lake")

@@ -101,11 +101,22 @@ impl<'a> Person<'a> {
                 );
             }
         }
+        // A load's settings belong to its run instead of its connector.
+        let (tables, mut keyless) = (self.services.catalog.view().tables(self.tenant)?, Vec::new());
+        for table in tables {
+            let view = self.services.catalog.view();
+            for operation in view.operations(table.id) {
+                if operation?.row_keys == Some(true) {
+                    keyless.push(table.name.clone());
+                    break;
+                }
+            }
+        }
         let before = self.findings.keys.len();
         for (table, scope, key) in &found.keys {
             // A later version of the file has someone else at the same position.
             let is_position = key.rsplit_once('#').is_some_and(|(_, n)| n.parse::<u64>().is_ok());
-            if !(is_position && positional.contains(scope)) {
+            if !(is_position && (positional.contains(scope) || keyless.contains(table))) {
                 self.findings.keys.insert(self.key.row(table, scope, key));
             }
         }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use arrow::array::{RecordBatch, StringArray};
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::bronze::ERASED;
+use lakewright_actors::pipeline::subject::FormerColumn;
 use lakewright_actors::pipeline::{pack_cache, Pipeline, PipelineOutput};
 use lakewright_actors::services::Services;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, RecordAddress, RecordOperation, TableId};
@@ -28,6 +29,8 @@ use super::target::Target;
 #[derive(Default)]
 struct Records {
     offsets: RoaringTreemap,
+    /// Those whose keys may be the subject's.
+    keyed: RoaringTreemap,
     /// The tables in which they have keys that other people's records may share.
     shared: BTreeSet<TableId>,
 }
@@ -48,7 +51,12 @@ pub(super) async fn visit(search: &mut Search, table: &Table, targets: &[Target]
         }
         let (stream, pipeline) =
             pipeline(&search.services, RecordAddress { shard, offset: first })?;
-        let records = scan(search, &entry, &pipeline, targets).await?;
+        let former = search.former.columns(
+            &search.services,
+            (shard, first..first + count),
+            (stream.as_str(), pipeline.as_ref()),
+        )?;
+        let records = scan(search, &entry, &pipeline, &former, targets).await?;
         search.count(table, &entry.file, records.offsets.len());
         if records.offsets.is_empty() {
             search.clean_bronze.insert(entry.file.id);
@@ -84,6 +92,7 @@ async fn scan(
     search: &mut Search,
     entry: &FileEntry,
     pipeline: &Arc<Pipeline>,
+    former: &[FormerColumn],
     targets: &[Target],
 ) -> Result<Records> {
     let mut records = Records::default();
@@ -91,8 +100,13 @@ async fn scan(
     while let Some(batch) = batches.try_next().await? {
         let batch = conform(&batch, &schemas::bronze())?;
         let (pipeline, subject) = (Arc::clone(pipeline), Arc::clone(&search.subject));
-        let rows = batch.clone();
-        let (hits, output) = blocking(move || Ok(pipeline.matches(&subject, &rows)?)).await?;
+        let (rows, former) = (batch.clone(), former.to_vec());
+        let matched = blocking(move || {
+            let (mut hits, output) = pipeline.matches(&subject, &rows)?;
+            subject.mark_former(&former, &rows, &mut hits)?;
+            Ok((hits, output))
+        });
+        let (hits, output) = matched.await?;
         let operations = column::<StringArray>(&batch, "_operation")?;
         let formats = column::<StringArray>(&batch, "_payload_format")?;
         for (row, address) in addresses(&batch, "")?.into_iter().enumerate() {
@@ -105,6 +119,9 @@ async fn scan(
                 search.records.insert(address);
                 search.found.records.insert(address);
                 records.offsets.insert(address.1);
+                if !search.is_revoked(address) {
+                    records.keyed.insert(address.1);
+                }
             }
         }
         if hits.contains(&true) {
@@ -129,11 +146,11 @@ fn collect_keys(
             // A delete reaches every entity of its stream, so it identifies none of them.
             let is_specific =
                 batch.operations[row] == RecordOperation::Upsert || output.entities.len() == 1;
-            if is_specific && records.offsets.contains(offset) {
+            if is_specific && records.keyed.contains(offset) {
                 by_record.entry(offset).or_default().push((target, Outcome::Row(&batch.rows, row)));
             }
         }
-        for record in batch.rejected.iter().filter(|r| records.offsets.contains(r.offset)) {
+        for record in batch.rejected.iter().filter(|r| records.keyed.contains(r.offset)) {
             let outcomes = by_record.entry(record.offset).or_default();
             outcomes.push((target, Outcome::Rejected(record.key)));
         }

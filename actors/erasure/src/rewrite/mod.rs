@@ -12,6 +12,7 @@ mod appended;
 mod bronze;
 mod bucket;
 mod files;
+mod former;
 mod rescan;
 mod scan;
 mod search;
@@ -89,6 +90,7 @@ pub async fn erase(
 async fn pass(search: &mut Search) -> Result<()> {
     let tables = search.services.catalog.view().tables(search.tenant)?;
     let targets = Target::all(&search.services, &tables)?;
+    search.former = former::Former::of(&search.services, &targets)?;
     search.stored.clear();
     for table in &tables {
         if table.layer == Layer::Bronze {

@@ -100,7 +100,9 @@ pub(super) async fn entity_file(
             if hits[row] && search.bronze_file(address).is_none() {
                 search.expired.insert(address);
             }
-            collect_key(search, target, (&batch, row), hits[row])?;
+            if !search.is_revoked(address) {
+                collect_key(search, target, (&batch, row), hits[row])?;
+            }
             hits[row] = found.rows.contains(position);
             if hits[row] && search.owns_key(&target.table.name, &batch, row)? {
                 found.keys.insert(id_of(target, &batch, row)?);

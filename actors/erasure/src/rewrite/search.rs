@@ -7,7 +7,7 @@ use std::time::Duration;
 use arrow::array::{Int64Array, RecordBatch, StringArray};
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
-use lakewright_proto::{Error, ErrorCode, FileId, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, FileId, Layer, RecordAddress, ShardId, TenantId};
 use lakewright_storage::catalog::records::Table;
 use lakewright_storage::catalog::View;
 use lakewright_storage::error::Result;
@@ -16,6 +16,7 @@ use lakewright_storage::table::DataFile;
 use roaring::RoaringTreemap;
 
 use super::files::column;
+use super::former::Former;
 
 /// The longest wait for a merge or rebuild.
 const MAX_WAIT: Duration = Duration::from_secs(600);
@@ -111,6 +112,7 @@ pub(super) struct Search {
     /// The erasure request, or `None` if the search changes nothing.
     pub request: Option<u32>,
     pub found: Found,
+    pub former: Former,
     /// The subject's records in Bronze and all stubs. Stubs let an interrupted erasure continue.
     pub records: Addresses,
     /// The stubs that mark a positional key as absent. They have quality results of their own.
@@ -146,6 +148,7 @@ impl Search {
             subject: Arc::clone(subject),
             request,
             found: Found::default(),
+            former: Former::default(),
             records: Addresses::default(),
             markers: Addresses::default(),
             expired: Addresses::default(),
@@ -168,6 +171,11 @@ impl Search {
             hits.rows += rows;
             hits.files += 1;
         }
+    }
+
+    /// Returns whether a record was taken back, so that its key identifies nobody.
+    pub fn is_revoked(&self, (shard, offset): Address) -> bool {
+        self.former.revoked.contains(RecordAddress { shard: ShardId(shard), offset })
     }
 
     pub fn add_key(&mut self, table: &str, rows: &RecordBatch, row: usize) -> Result<()> {

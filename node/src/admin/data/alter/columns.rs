@@ -148,7 +148,9 @@ impl AdminService {
             None => "Bronze keeps its values.".to_owned(),
         });
         if column.def.personal {
-            notes.push("Erasure no longer treats the field as personal.".to_owned());
+            notes.push(
+                "New records of erased people are no longer recognized by this field.".to_owned(),
+            );
         }
         Ok(Edit { files: column.dropped()?, notes, invalid_values: 0 })
     }
