@@ -15,7 +15,7 @@ import pyarrow.parquet as pq
 import pytest
 from lake import Node, run_id, wait_until
 
-SETTINGS = ["ingest.silver_commit_interval=20ms", "node.pause_busy_tenants=false"]
+SETTINGS = ["ingest.silver_commit_interval=100ms", "node.pause_busy_tenants=false"]
 KEYED, KEYLESS = "path: $.k", "per_record: true"
 PACK = """pack: cells
 entities:
@@ -125,6 +125,7 @@ def test_a_keyless_file_replaces_its_own_rows(node: Node, row_keys: bool) -> Non
     folder.move("a.csv", "renamed.csv")
     (folder / "b.csv.gz").write_text("")
     (folder / "c.parquet").write_text("PAR1")
+    (folder / "other.csv").write_text("<html>Service Unavailable</html>\n")
     shutil.copy(folder / "d.zip", folder / "copy.zip")
     assert folder.run() == "a1 a3 c1 c3 d1 d3 z1", "a damaged file keeps its rows"
     (folder / "renamed.csv").write_text("k,v\na,4")
@@ -221,6 +222,9 @@ def test_partition_folders_become_columns(node: Node) -> None:
         (2029, "f", "z"),
     ]
     folder.verify()
+    folder.move("year=2025", "year=2024")
+    folder.run()
+    assert node.sql("SELECT year FROM cell WHERE year < 2026") == [(2024,)]
     (folder / "_delta_log").mkdir()
     refused = node.cli("run", "start", "in", "--follow", check=False)
     assert refused.returncode and "Delta Lake" in refused.stdout + refused.stderr

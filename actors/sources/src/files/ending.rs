@@ -70,6 +70,9 @@ impl Engine {
                 self.note("mixed_binary", text);
             }
         }
+        if let Some(tracker) = self.tracker.as_mut().filter(|_| is_error_page(&c)) {
+            tracker.cancel_replacement(&c.now.name, "looks like an error message, not a table");
+        }
         let mut notices = Vec::new();
         let next = c.next_member(&self.config, &self.stream, &mut notices);
         self.note_opened(&c.now.name, notices);
@@ -186,6 +189,12 @@ impl Engine {
         self.state.advance_past(listed);
         Ok(())
     }
+}
+
+/// Returns whether a CSV file holds markup or one line of prose, as a failed download leaves.
+fn is_error_page(c: &OpenFile) -> bool {
+    let Some([only]) = c.kind.1.as_deref() else { return false };
+    only.starts_with(['<', '{']) || c.records == 0 && only.split_whitespace().count() > 2
 }
 
 /// Converts a file error to a retryable error.

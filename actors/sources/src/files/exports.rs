@@ -84,7 +84,7 @@ impl Engine {
             if kind.starts_with("bad_") || [LIMIT_EXCEEDED, "no_records"].contains(&kind) {
                 self.mark_unread(name);
                 if let Some(tracker) = &mut self.tracker {
-                    tracker.cancel_replacement(name);
+                    tracker.cancel_replacement(name, "was not read completely");
                 }
             }
         }

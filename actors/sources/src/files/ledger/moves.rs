@@ -171,8 +171,9 @@ impl Tracker {
         let is_read = !self.listing.is_one_file()
             && self.listing.is_included(&f.name)
             && self.config.feeds(&f.name, &self.stream);
-        // In another shard or partition, the file gets rows of its own.
-        let is_foreign = !in_shard(&f.name, self.shard) || self.scope(&f.name) != record.scope;
+        // In another shard, or as a copy in another partition, the file gets rows of its own.
+        let is_foreign = !in_shard(&f.name, self.shard)
+            || self.scope(&f.name) != record.scope && f.id != record.entry.id;
         if is_read && is_foreign {
             return Ok(None);
         }
@@ -197,7 +198,12 @@ impl Tracker {
     }
 
     pub(super) fn rename(&mut self, id: u64, name: &str) {
-        self.ledger.update(id, |r| (r.name, r.state) = (name.to_owned(), State::Present));
+        let scope = self.scope(name);
+        self.ledger.update(id, |r| {
+            // Other partition values give other rows.
+            r.is_pending |= r.scope != scope;
+            (r.name, r.state, r.scope) = (name.to_owned(), State::Present, scope);
+        });
     }
 
     /// Frees a record's name and keeps its rows.

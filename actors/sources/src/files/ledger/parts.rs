@@ -23,6 +23,7 @@ impl Tracker {
     ) -> Result<usize, FileError> {
         let last_names = self.last_names(since);
         let (mut known, mut has_new) = (Vec::new(), is_in_export);
+        let has_shrunk = self.has_shrunk(found, since);
         for f in found.iter() {
             let Some((old, content)) = usable(self.find_part(f, has_new))?.flatten() else {
                 has_new = true;
@@ -35,7 +36,7 @@ impl Tracker {
             } else if !is_own && last_names.get(&family(&f.name)).is_some_and(is_next) {
                 // The source has returned to an earlier state.
                 has_new = true;
-            } else if !is_own || !is_part {
+            } else if !is_own || !is_part || !has_shrunk {
                 known.push((f, old, content));
             }
         }
@@ -65,6 +66,14 @@ impl Tracker {
         }
         found.retain(|f| !omitted.contains(&f.name));
         Ok(miscounted)
+    }
+
+    /// Returns whether the latest export was written again with fewer parts.
+    fn has_shrunk(&self, changed: &[FileInfo], since: i64) -> bool {
+        let changed: HashSet<&str> = changed.iter().map(|f| f.name.as_str()).collect();
+        let parts = || self.ledger.all().filter(move |record| record.arrived >= since);
+        parts().any(|r| r.state == State::Gone)
+            && parts().all(|r| r.state == State::Gone || changed.contains(r.name.as_str()))
     }
 
     /// Returns the sort key of the last name in each family of the latest export.

@@ -225,12 +225,12 @@ impl Tracker {
         *self.pass.replacing.entry(id).or_insert(true) &= !self.pass.delivered.contains(&id);
     }
 
-    /// Keeps the old rows of an archive that has an unreadable member.
-    pub fn cancel_replacement(&mut self, name: &str) {
+    /// Keeps the old rows of a file whose new version is unusable.
+    pub fn cancel_replacement(&mut self, name: &str, why: &str) {
         if let Some(id) = self.ledger.named(name).filter(|r| r.is_pending).map(|r| r.id) {
             self.ledger.update(id, |record| record.is_pending = false);
             self.pass.replacing.insert(id, false);
-            let text = format!("no rows were deleted because {name} was not read completely");
+            let text = format!("no rows were deleted because {name} {why}");
             self.note("absence_refused", text);
         }
     }
