@@ -89,7 +89,7 @@ def test_dependents_and_holds_prevent_changes(shop: Shop) -> None:
     shop.node.cli("sql", "CREATE VIEW doubled AS SELECT 2 * n AS twice FROM parts")
     files = {
         "entities.yaml": "pack: reports",
-        "marts.yaml": "marts: [{name: totals, sql: totals.sql, days: latest}]",
+        "marts.yaml": "marts: [{name: totals, description: Sum, sql: totals.sql, grain: [total]}]",
         "totals.sql": "SELECT sum(n) AS total FROM parts",
         "metrics.yaml": "models: [{name: stock, table: parts}]\n"
         "metrics: [{name: units, model: stock, expression: SUM(n)}]",

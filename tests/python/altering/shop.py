@@ -9,8 +9,8 @@ from lake import Node, run_id
 from loading.loader import Loader
 
 SETTINGS = [
-    "ingest.commit_interval=50ms",
-    "ingest.silver_commit_interval=50ms",
+    "ingest.commit_interval=100ms",
+    "ingest.silver_commit_interval=100ms",
     "publish.interval=1h",
 ]
 

@@ -147,6 +147,9 @@ impl AdminService {
             Some(_) => "Values whose source records have expired cannot be restored.".to_owned(),
             None => "Bronze keeps its values.".to_owned(),
         });
+        if stored.entity.version().is_some_and(|(path, _)| column.path() == Some(path)) {
+            notes[0] = "Records still need its source field, which is their version.".to_owned();
+        }
         if column.def.personal {
             notes.push(
                 "New records of erased people are no longer recognized by this field.".to_owned(),

@@ -12,9 +12,10 @@ use lakewright_actors::transaction::{losses, preview, Loss, MAX_SAMPLES};
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::catalog::records::Table;
+use lakewright_storage::pack::FieldType;
 
 use super::columns::Edit;
-use super::conflict;
+use super::invalid;
 use crate::admin::service::AdminService;
 
 /// Values from which a format is inferred. Any others that do not have it are reported.
@@ -54,7 +55,7 @@ impl AdminService {
         let lost =
             losses(self.services(), table, &Arc::new(alter::parse(&stored.files)?), &pack).await?;
         let refuse = |why: String| {
-            Err(conflict(format!(
+            Err(invalid(format!(
                 "cannot retype column {}.{name} to {}: {why}",
                 table.name, new.name
             )))
@@ -66,11 +67,18 @@ impl AdminService {
                 "the format {format} cannot be applied to rows whose source records have expired"
             ));
         }
+        let mut remedy = "load corrected rows";
+        if new.kind == FieldType::Date {
+            edit.notes.push("No time of day is kept.".to_owned());
+            if column.def.kind == FieldType::Timestamp {
+                remedy = "discard the times with a --source-format such as '%Y-%m-%d %H:%M:%S'";
+            }
+        }
         if let Some(loss) = lost.iter().find(|loss| loss.column == *name) {
             let (count, shown) = self.current_losses(table, loss).await?;
             if count > 0 && !change.null_invalid {
                 return refuse(format!(
-                    "the type does not fit {shown}; load corrected rows, or add --null-invalid to \
+                    "the type does not fit {shown}; {remedy}, or add --null-invalid to \
                      set these values to null"
                 ));
             }
@@ -101,10 +109,10 @@ impl AdminService {
 
     /// Counts and describes the lost values that no later record has replaced.
     async fn current_losses(&self, table: &Table, loss: &Loss) -> Result<(u64, String), Error> {
-        let invalid: HashSet<&String> = loss.samples.iter().collect();
+        let lost: HashSet<&String> = loss.samples.iter().collect();
         let (mut count, mut found) = (0, BTreeSet::new());
         self.each_value(table, &loss.column, |value| {
-            if invalid.contains(&value) {
+            if lost.contains(&value) {
                 count += 1;
                 found.insert(value);
             }
