@@ -1,25 +1,27 @@
 //! Finds rejected lines that were corrected in their file, for records that no key identifies.
 //!
-//! A line is corrected if a later record has the same words with other punctuation, or if a later
-//! version of its file no longer has it. A file name alone does not make a version, because daily
-//! files often share one. The file must also still have a line that was next to the rejected one.
+//! A line is corrected if a later record starts with the same key or has the same words, or if a
+//! later version of its file no longer has it. A file name alone does not make a version, because
+//! daily files often share one. The file must also still have a line next to the rejected one.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::ops::Range;
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
-use arrow_array::RecordBatch;
+use arrow_array::{Array as _, RecordBatch};
 use futures::TryStreamExt as _;
-use lakewright_proto::{CommitSeq, RecordAddress, ShardId};
-use lakewright_storage::catalog::keyspace::{Connectors, Shards};
+use lakewright_proto::{CommitSeq, Layer, RecordAddress, ShardId};
+use lakewright_storage::catalog::keyspace::{Connectors, Shards, Tables};
 use lakewright_storage::catalog::records::Shard;
 use lakewright_storage::catalog::{Read as _, View};
+use lakewright_storage::pack::{KeyScope, Segment};
 use lakewright_storage::parquet::FileReader;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use crate::error::WorkError;
 use crate::packs::tables::shards;
+use crate::pipeline::bronze::csv_of;
 use crate::pipeline::keys::{reads_uploads, split_location};
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::{bronze_files, ranges, rows};
@@ -31,17 +33,64 @@ const MAX_BYTES: usize = 256 << 20;
 /// The number of lines on each side that identify a version of the file.
 const NEIGHBOURS: u64 = 2;
 
+const COLUMNS: [&str; 5] = ["_offset", "_source_key", "_payload_format", "_location", "payload"];
+
 /// A record of a file.
 struct Line<'a> {
     offset: u64,
     file: &'a str,
     position: u64,
     text: &'a [u8],
+    format: &'a str,
+    is_positional: bool,
+}
+
+impl Line<'_> {
+    /// Hashes the first value if it is the field `key`, given as a JSON string. An error later in
+    /// the line does not affect it.
+    fn leading_key(&self, key: &str) -> Option<u64> {
+        let (rest, delimiter) = match csv_of(self.format) {
+            Some((dialect, header)) => {
+                header.strip_prefix('[')?.strip_prefix(key)?;
+                (self.text, dialect.delimiter)
+            }
+            None => {
+                let member = self.text.strip_prefix(b"{")?.trim_ascii();
+                (member.strip_prefix(key.as_bytes())?.trim_ascii().strip_prefix(b":")?, b',')
+            }
+        };
+        let end = rest.iter().position(|byte| *byte == delimiter)?;
+        let value = match rest[..end].trim_ascii() {
+            [b'"', quoted @ ..] => quoted.strip_suffix(b"\"")?,
+            plain => plain,
+        };
+        (!self.is_positional && !value.is_empty() && value != b"null").then(|| xxh3_64(value))
+    }
+}
+
+/// Returns the field that is the whole key of every table of a shard, as a JSON string.
+fn key_field(services: &Services, shard: &Shard) -> Result<Option<String>, WorkError> {
+    let tables = services.catalog.view().scan::<Tables>(&(shard.tenant_id, Layer::Silver))?;
+    let mut fields: BTreeSet<Option<String>> = BTreeSet::new();
+    for (_, table) in tables.iter().filter(|(_, table)| table.streams.contains(&shard.stream)) {
+        let Some(hash) = &table.pack else { continue };
+        let pack = services.packs.pack(&services.catalog, hash)?;
+        for entity in pack.entities_for(&shard.stream) {
+            fields.insert(match (entity.key().0.as_slice(), entity.key_and(), entity.scope()) {
+                ([Segment::Field(name)], [], KeyScope::Connector) => {
+                    Some(serde_json::json!(name).to_string())
+                }
+                _ => None,
+            });
+        }
+    }
+    let first = fields.pop_first().flatten();
+    Ok(first.filter(|_| fields.is_empty()))
 }
 
 fn lines(batch: &RecordBatch) -> impl Iterator<Item = Line<'_>> {
-    let [offsets, locations, payloads] =
-        ["_offset", "_location", "payload"].map(|name| batch.column_by_name(name));
+    let [offsets, keys, formats, locations, payloads] =
+        COLUMNS.map(|name| batch.column_by_name(name));
     (0..batch.num_rows()).filter_map(move |row| {
         let (file, position) = split_location(locations?.as_string_opt::<i32>()?.value(row))?;
         let text = match payloads?.as_binary_view_opt() {
@@ -49,7 +98,9 @@ fn lines(batch: &RecordBatch) -> impl Iterator<Item = Line<'_>> {
             None => payloads?.as_binary_opt::<i32>()?.value(row),
         };
         let offset = offsets?.as_primitive_opt::<Int64Type>()?.value(row) as u64;
-        Some(Line { offset, file, position, text })
+        let format = formats?.as_string_opt::<i32>()?.value(row);
+        let is_positional = keys?.as_string_opt::<i32>()?.is_valid(row);
+        Some(Line { offset, file, position, text, format, is_positional })
     })
 }
 
@@ -86,9 +137,10 @@ struct Reading {
 #[derive(Default)]
 struct Search {
     is_upload: bool,
+    key: Option<String>,
     rejected: Vec<Rejected>,
     texts: HashSet<u64>,
-    by_words: HashMap<u64, Vec<usize>>,
+    by_signature: HashMap<u64, Vec<usize>>,
     by_neighbour: HashMap<u64, Vec<usize>>,
     reading: Reading,
     bytes: usize,
@@ -100,6 +152,11 @@ impl Search {
     fn file(&self, name: &str) -> u64 {
         let own = name.split_once('-').filter(|_| self.is_upload).map_or(name, |(_, own)| own);
         xxh3_64(own.as_bytes())
+    }
+
+    /// Returns the hashes that a line may share with its correction.
+    fn signatures(&self, line: &Line<'_>) -> [Option<u64>; 2] {
+        [words(line.text), self.key.as_deref().and_then(|key| line.leading_key(key))]
     }
 
     async fn index(
@@ -125,8 +182,8 @@ impl Search {
                     continue;
                 }
                 files.insert(offset, (xxh3_64(line.file.as_bytes()), self.rejected.len()));
-                if let Some(words) = words(line.text) {
-                    self.by_words.entry(words).or_default().push(self.rejected.len());
+                for signature in self.signatures(&line).into_iter().flatten() {
+                    self.by_signature.entry(signature).or_default().push(self.rejected.len());
                 }
                 self.texts.insert(text);
                 self.rejected.push(Rejected { offset, position, text, later: u64::MAX });
@@ -179,12 +236,11 @@ impl Search {
         window: Range<u64>,
     ) -> Result<(), WorkError> {
         let withdrawn = services.catalog.view().withdrawn(shard.id)?;
-        let (wanted, columns) =
-            ([(window.start, window.end - window.start)], ["_offset", "_location", "payload"]);
+        let wanted = [(window.start, window.end - window.start)];
         self.reading = Reading::default();
         for file in bronze_files(services, shard, &wanted).await? {
             let reader = FileReader::open(&services.store, &file.path, file.size).await?;
-            let mut batches = reader.read_range(window.clone(), Some(&columns)).await?;
+            let mut batches = reader.read_range(window.clone(), Some(&COLUMNS)).await?;
             while let Some(batch) = batches.try_next().await? {
                 if self.is_over() {
                     return Ok(());
@@ -221,7 +277,8 @@ impl Search {
         if self.by_neighbour.contains_key(&in_file) {
             self.reading.neighbours.insert(in_file);
         }
-        if let Some(alike) = words(line.text).and_then(|words| self.by_words.get_mut(&words)) {
+        for signature in self.signatures(line).into_iter().flatten() {
+            let Some(alike) = self.by_signature.get_mut(&signature) else { continue };
             // The lines are in order, so the earlier ones come first.
             let earlier = alike.partition_point(|at| self.rejected[*at].later <= line.offset);
             self.corrected.extend(alike.drain(..earlier).map(|at| self.rejected[at].offset));
@@ -282,7 +339,7 @@ pub async fn corrected(
     let Some(own) = all.iter().find(|own| own.id == shard) else { return Ok(BTreeSet::new()) };
     let first = services.catalog.view().first_retained(shard)?;
     let retained = offsets.range(first..).copied().collect();
-    let mut search = Search { is_upload, ..Search::default() };
+    let mut search = Search { is_upload, key: key_field(services, own)?, ..Search::default() };
     search.index(services, own, &retained).await?;
     for other in &all {
         for window in search.windows(services, shard, other)? {

@@ -14,20 +14,27 @@ def states(loader: Loader, table: str) -> list[str]:
 
 
 def test_malformed_line_closes_only_when_it_is_corrected(loader: Loader) -> None:
-    loader.load("sites.csv", f"{GOOD} / 35,Paris, TX,5 / 36,Lima,6,000", "--key", "id")
+    loader.load("sites.csv", f"{GOOD} / 35,Paris, TX,5 / ,Lima,6", "--key", "id")
     loader.load("sites.csv", "id,city,n / 41,Kyiv,7 / 42,Baku,8")
     assert states(loader, "sites") == ["open", "open"]
-    loader.load("fix.csv", 'id,city,n / 35,"Paris, TX",5', "--name", "sites")
+    loader.load("fix.csv", "id,city,n / 35,Dallas,5", "--name", "sites")
     assert states(loader, "sites") == ["resolved", "open"]
-    loader.load("sites.csv", f"{GOOD} / 36,Lima,6,000")
+    loader.load("sites.csv", f"{GOOD} / ,Lima,6")
     assert states(loader, "sites") == ["resolved", "open", "open"]
-    loader.load("sites.csv", f"{GOOD} / 36,Lima,6000")
+    loader.load("sites.csv", f"{GOOD} / 36,Lima,6")
     assert states(loader, "sites") == ["resolved"] * 3
     loader.node.cli("undo", "sites", "--yes")
     assert states(loader, "sites") == ["resolved", "open", "open"]
     loader.load("new.csv", "id,city,n / 51,Doha,9", "--name", "sites", "--replace")
     assert states(loader, "sites") == ["withdrawn"] * 3
     assert loader.node.json("deadletter", "replay", "--entity", "sites")["records"] == 0
+
+
+def test_keyless_line_closes_when_it_arrives_with_quotes(loader: Loader) -> None:
+    loader.load("trips.csv", f"{GOOD} / 31,Oslo,7 / 35,Paris, TX,5 / 35,Lima,6")
+    assert states(loader, "trips") == ["open"]
+    loader.load("fix.csv", 'id,city,n / 35,"Paris, TX",5', "--name", "trips")
+    assert states(loader, "trips") == ["resolved"]
 
 
 def test_dismissal_is_counted_audited_and_durable(loader: Loader) -> None:
