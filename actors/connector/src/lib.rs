@@ -354,7 +354,8 @@ pub trait ShardReader: Send {
     /// Signals, before the first read, that the pack identifies records by their location.
     fn use_location_keys(&mut self) {}
     /// Returns the files whose rows the finished snapshot replaces, if it covers only those.
-    fn rewritten_files(&self) -> Option<Vec<String>> {
+    /// The flag is whether other files may have had the same name.
+    fn rewritten_files(&self) -> Option<Vec<(String, bool)>> {
         None
     }
     /// Returns whether the files of one snapshot may be successive exports.

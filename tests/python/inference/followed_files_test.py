@@ -55,6 +55,10 @@ def test_csv_columns_are_added_respelled_and_widened(node: Node) -> None:
     source.run()
     expected = [(4, "12", None), (5, "13", None), (Decimal("4.25"), "14", 9), (1, "007", 8)]
     assert source.rows("unit_cost, gate, seats") == expected
+    (source.folder / "d.csv").write_text("id,gate,unit_cost,seats\n5,1,unsure,8\n")
+    source.run()
+    assert source.rows("unit_cost") == [("4",), ("5",), ("4.25",), ("1",), ("unsure",)]
+    assert 'because of "unsure"' in source.alerts("schema_changed")
     assert "only postgres" in node.cli("connector", "verify", "src", check=False).stderr
 
 

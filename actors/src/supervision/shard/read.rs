@@ -152,7 +152,7 @@ async fn read_with_pack(
     };
     let read = reading.run().await;
     // Closing the channel makes the committer flush and exit.
-    let ReadLoop { mut reader, acknowledged, events, .. } = reading;
+    let ReadLoop { mut reader, acknowledged, events, validator, .. } = reading;
     drop(events);
     match commits.await {
         Ok(committed) => {
@@ -160,6 +160,10 @@ async fn read_with_pack(
             let position = acknowledged.borrow().clone();
             if let Some(position) = position {
                 reader.acknowledge(&position).await?;
+            }
+            if matches!(read, Ok(Some(ShardEnd::Exhausted))) {
+                let rebuilt = waits.during(SLOW_MERGE, validator.await_rebuilds());
+                Box::pin(stop.run_until_cancelled(rebuilt)).await;
             }
             mismatch.map_or(read.map(Ok), |mismatch| Ok(Err(mismatch)))
         }

@@ -8,9 +8,9 @@ use std::time::Duration;
 use cpu_time::ThreadTime;
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{PackPins, Packs, StreamStates};
+use lakewright_storage::catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
 use lakewright_storage::catalog::records::{
     Alert, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState, STREAM_STATE_LEVEL,
 };
@@ -31,8 +31,10 @@ const MAX_VERSIONS: usize = 32;
 /// When a waiting stream checks whether its source has changed back. The delay doubles up to about
 /// an hour.
 const RECHECK: Duration = Duration::from_secs(15);
-/// The delay before an update that conflicted with another is tried again.
-const CONFLICT_DELAY: Duration = Duration::from_millis(200);
+/// The delay between attempts to pin an update, and between checks of its rebuild.
+const POLL: Duration = Duration::from_millis(200);
+/// How long a batch run waits for a rebuild, which continues without it.
+const REBUILD_WAIT: Duration = Duration::from_secs(600);
 /// The maximum length of a list of changes, in characters.
 const MAX_LISTED_CHARS: usize = 4_000;
 
@@ -116,6 +118,24 @@ impl Validator {
         let key = (self.shard.tenant_id, self.pack.name().to_owned());
         let pinned = self.services.catalog.view().get::<PackPins>(&key)?;
         Ok(!self.is_load && pinned.as_deref() != Some(self.pack.hash()))
+    }
+
+    /// Waits for the rebuilds that following the source has caused. Until they end, earlier rows
+    /// show casts of their old values.
+    pub async fn await_rebuilds(&self) {
+        let catalog = &self.services.catalog;
+        let is_pending = || {
+            let tables = catalog.view().scan::<Tables>(&(self.shard.tenant_id, Layer::Silver));
+            tables.unwrap_or_default().iter().any(|(_, table)| {
+                let requested_at = table.pending_rebuild.as_ref().map(|wanted| wanted.requested_at);
+                requested_at >= Some(self.run.started_at)
+                    && table.streams.contains(&self.shard.stream)
+            })
+        };
+        let until = tokio::time::Instant::now() + REBUILD_WAIT;
+        while !self.text.is_empty() && is_pending() && tokio::time::Instant::now() < until {
+            tokio::time::sleep(POLL).await;
+        }
     }
 
     /// Returns the stream's state. A recreated connector starts with its predecessor's schema.
@@ -228,9 +248,7 @@ impl SchemaGuard {
                     }
                     // After another stream's update, this one appears to narrow that table.
                     Err(_) if by.is_replaced()? => {}
-                    Err(e) if e.code == ErrorCode::Conflict => {
-                        tokio::time::sleep(CONFLICT_DELAY).await
-                    }
+                    Err(e) if e.code == ErrorCode::Conflict => tokio::time::sleep(POLL).await,
                     Err(e) if e.code == ErrorCode::InvalidArgument => {
                         let why = e.message.replace("\n- ", " ");
                         let needs = format!("after its update ({changes}), {why}");

@@ -1,5 +1,5 @@
 # Every snake_case string in a file that raises alerts counts as a kind, except these.
-not_kinds: [access_token, checked_at, data_quality_results, dead_letters, failed_rules, on_error, rejected_at, row_keys, serde_bytes_vec, settle_ms, source_key, type_mismatch]
+not_kinds: [access_token, checked_at, data_quality_results, dead_letters, failed_rules, no_value, on_error, rejected_at, row_keys, serde_bytes_vec, settle_ms, source_key, type_mismatch]
 
 sections:
   Data quality:

@@ -107,22 +107,21 @@ impl Subject<'_> {
         if now.id.is_none() {
             return Ok(());
         }
+        let message = format!(
+            "{:?} is now a different column of the source, whose values replace those of {name}",
+            now.name
+        );
         let is_other = |way: &Path| {
             columns.iter().any(|column| column.id != now.id && root(way) == Some(&column.name))
         };
         if self.draft.is_some() && path.alternatives().any(is_other) {
             let own = written(path.alternatives().filter(|way| !is_other(way)));
-            let change = format!("reading only {:?} as column {}", now.name, def.name);
-            self.review.changes.push(change);
+            self.review.changes.push(message);
             return self.edit(|entity| replace_path(entity, path, &own));
         }
         if old.is_some_and(|old| old.id != now.id)
             && self.before.columns.iter().any(|old| columns.iter().any(|new| new.id == old.id))
         {
-            let message = format!(
-                "{:?} is now a different column of the source, whose values replace those of {name}",
-                now.name
-            );
             self.notice("schema_changed", message);
         }
         Ok(())

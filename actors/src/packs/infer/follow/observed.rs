@@ -17,6 +17,8 @@ use crate::pipeline::{EntityBatch, PipelineOutput};
 
 /// The typed records examined in a batch that validation found no fault with.
 const SAMPLE: usize = 256;
+/// The values that an alert quotes for one column.
+const SHOWN_VALUES: usize = 3;
 /// Fields beyond this number stay in `_extra`, because each new column causes a rebuild.
 const MAX_COLUMNS: usize = 1_600;
 
@@ -100,9 +102,27 @@ fn failures(output: &PipelineOutput) -> BTreeSet<String> {
     let mut distinct = BTreeSet::new();
     distinct.extend(labels.into_iter().flatten().flatten());
     let is_of_type = |label: &&str| {
-        matches!(label.split_once(':'), Some(("unreadable" | "type" | "type_mismatch", _)))
+        matches!(
+            label.split_once(':'),
+            Some(("unreadable" | "no_value" | "type" | "type_mismatch", _))
+        )
     };
     distinct.into_iter().filter(is_of_type).map(str::to_owned).collect()
+}
+
+/// Names the values that turn a typed column into text.
+fn text_cause(def: &FieldDef, field: &Field) -> Option<String> {
+    let texts = field.misfits(def).into_iter().filter(|(_, kind)| *kind == Kind::Text);
+    let values: Vec<String> =
+        texts.take(SHOWN_VALUES).map(|(text, _)| format!("{text:?}")).collect();
+    (!values.is_empty()).then(|| {
+        format!(
+            "{} is text because of {} (`lakewright table retype-column` restores its type without \
+             such values)",
+            def.name,
+            values.join(", ")
+        )
+    })
 }
 
 impl Subject<'_> {
@@ -138,6 +158,10 @@ impl Subject<'_> {
             let fault = why.rsplit_once("; ").map_or(why.as_str(), |(fault, _)| fault);
             format!("{fault}, so correct the files or change the column's `format`")
         })?;
+        if !changes.is_empty() {
+            let cause = |def: &FieldDef| text_cause(def, field_of(def, &table, entity)?);
+            changes.extend(entity.fields().iter().filter_map(cause));
+        }
         added.truncate(MAX_COLUMNS.saturating_sub(entity.fields().len()));
         added.iter_mut().for_each(Field::allow_for_unsampled);
         if !added.is_empty() {
@@ -222,7 +246,10 @@ impl Subject<'_> {
         }
         let table = evidence.observed.as_ref().filter(|_| evidence.is_schemaless);
         for def in entity.fields() {
-            if evidence.has_nulled(def) {
+            // In a database, `NaN` and `infinity` are values.
+            let is_non_finite = evidence.is_of_stream
+                && evidence.failures.contains(&format!("no_value:{}", def.display_name()));
+            if evidence.has_nulled(def) || is_non_finite {
                 let message = format!(
                     "values that do not fit the type of {} are stored as null, and `_flags` marks \
                      their rows; change the type to restore them from Bronze",
