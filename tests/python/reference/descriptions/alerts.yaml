@@ -1,5 +1,8 @@
 # Every snake_case string in a file that raises alerts counts as a kind, except these.
-not_kinds: [access_token, checked_at, data_quality_results, dead_letters, failed_rules, no_value, on_error, rejected_at, row_keys, serde_bytes_vec, settle_ms, source_key, type_mismatch]
+not_kinds: [access_key_id, access_token, address_offset, checked_at, data_quality_results,
+  dead_letters, endpoint_url, failed_rules, json_nulls, keep_rewritten, key_scope, kinesis_stream,
+  no_value, on_error, poll_ms, queue_url, read_copies, rejected_at, role_arn, row_keys,
+  serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch]
 
 sections:
   Data quality:

@@ -115,6 +115,8 @@ Flight SQL:
   node/src/admin/ingest/staging.rs:
     Staged data per bulk ingestion: <MAX_BYTES|bytes>
 Packs and tables:
+  actors/src/transaction/mod.rs:
+    Queued loads and other operations per table and node: <MAX_QUEUED>
   node/src/cli/commands/pack.rs:
     Pack size: <MAX_BYTES|bytes>
   storage/src/paths/names.rs:
@@ -196,6 +198,8 @@ Search and sinks:
   actors/sinks/src/pinecone.rs:
     Pinecone metadata per record: <METADATA_BYTES|bytes>; above this, the text is omitted
 Ingestion:
+  node/load/src/session.rs:
+    Running and queued loads per tenant and node: <MAX_ADMITTED>
   actors/src/pipeline/scan/mod.rs:
     JSON nesting depth: <MAX_DEPTH>
   actors/sources/src/common/batch.rs:
@@ -326,8 +330,6 @@ Console uploads:
     Files per upload: <MAX_FILES>
     Waiting uploads per tenant: <MAX_TENANT_BYTES|bytes>
     Waiting uploads per node: <MAX_NODE_BYTES|bytes>
-  node/src/cli/commands/load/console/mod.rs:
-    Concurrent loads per node: <MAX_LOADS>, one per tenant
 Console server:
   node/console/src/server/mod.rs:
     Browser connections per node: <MAX_CONNECTIONS>

@@ -24,7 +24,7 @@ RawEntity:
     missing: If a file lacks a column, `keep` (default) retains the existing values and `null` clears them.
     fields: The table's columns.
     rules: Data quality rules.
-    known: Paths of source fields that are deliberately unmapped. They are omitted from `_extra`.
+    known: Paths of source fields that are deliberately unmapped. They are omitted from `_extra`. A [schema change](../guides/schema-changes.md) never adds or widens a listed field, or stops the stream for it.
     lookups: Joins to other Silver tables of the pack.
 RawKey:
   title: Key
