@@ -60,6 +60,8 @@ pub struct EntityBatch {
     pub missing: Option<StringArray>,
     /// The rejected records that have a key.
     pub rejected: Vec<Identity>,
+    /// In a repaired table, the key that each row would have had before.
+    pub former_keys: Option<ArrayRef>,
 }
 
 /// The row that a record addresses.
@@ -299,6 +301,14 @@ pub fn check(
         flagged: accepted.clone().filter(|row| rows.failed.has(*row)).count() as u64,
         warned: accepted.filter(|row| rows.warnings.has(*row)).count() as u64,
     };
+    let former_keys = match entity.key_repair() {
+        Some(_) => {
+            let keys =
+                record_identity::keys(entity, &KeyRule::default(), r, &mut RowState::default())?;
+            Some(pick(&(Arc::new(keys) as ArrayRef))?)
+        }
+        None => None,
+    };
     let batch = EntityBatch {
         entity: entity.name().to_owned(),
         table: entity.table().to_owned(),
@@ -316,6 +326,7 @@ pub fn check(
         }),
         missing,
         rejected,
+        former_keys,
     };
     Ok(ValidatedBatch { batch, state: rows, keys })
 }

@@ -19,8 +19,8 @@ use lakewright_storage::pack::{Entity, FieldSource, Path};
 use super::matcher::Subject;
 use super::text::scalars;
 use crate::pipeline::batch::{internal_error, Pipeline, PipelineOutput};
-use crate::pipeline::bronze;
 use crate::pipeline::scan::json_text;
+use crate::pipeline::{bronze, EntityBatch};
 
 /// Stands for the fields of a record that are not read as a particular column.
 const ANY_FIELD: &str = "_extra";
@@ -99,6 +99,25 @@ impl Pipeline {
         RecordBatch::try_new(rows.schema(), columns)
     }
 
+    /// An erasure before a key repair knows a row only by its former spelling and scope.
+    fn row_hits(&self, subject: &Subject, batch: &EntityBatch) -> Result<Vec<bool>, ArrowError> {
+        let mut hits = subject.rows(&batch.table, &batch.rows)?;
+        let entity = self.entities().find(|entity| entity.name() == batch.entity);
+        let repair = entity.and_then(Entity::key_repair);
+        let (Some(repair), Some(former)) = (repair, &batch.former_keys) else { return Ok(hits) };
+        let scopes = column(&batch.rows, "_key_scope")?.as_string::<i32>();
+        let keys = column(&batch.rows, "_source_key")?.as_string::<i32>();
+        for (row, hit) in hits.iter_mut().enumerate() {
+            let (own, spellings) = (scopes.value(row), [keys, former.as_string::<i32>()]);
+            let merged = repair.scopes.iter().filter(|(_, new)| new.as_str() == own);
+            for scope in merged.map(|(old, _)| old.as_str()).chain([own]) {
+                *hit |=
+                    spellings.iter().any(|k| subject.has_key(&batch.table, scope, k.value(row)));
+            }
+        }
+        Ok(hits)
+    }
+
     fn hits(&self, subject: &Subject, output: &PipelineOutput) -> Result<Vec<bool>, ArrowError> {
         let input = bronze::from_rows(&output.bronze)?;
         let json = json_text::records(&input, &mut BTreeMap::new()).json;
@@ -120,9 +139,7 @@ impl Pipeline {
         let mut is_mapped = vec![false; json.len()];
         for entity in &output.entities {
             let offsets = column(&entity.rows, "_address_offset")?.as_primitive::<Int64Type>();
-            for (offset, hit) in
-                offsets.values().iter().zip(subject.rows(&entity.table, &entity.rows)?)
-            {
+            for (offset, hit) in offsets.values().iter().zip(self.row_hits(subject, entity)?) {
                 if let Some(row) = places.get(offset) {
                     hits[*row] |= hit;
                     is_mapped[*row] = true;

@@ -90,31 +90,40 @@ impl AdminService {
 
     /// Gives a new connector the key scope of a deleted one with the same name, source and account,
     /// so that it updates those rows instead of duplicating them. `config` includes the secrets.
-    /// Also returns an alert if the account may be the same although the credentials differ.
+    /// Also returns an alert if the credentials differ or cannot be compared.
     pub(crate) fn inherit_scope(
         &self,
         mut new: Connector,
         config: &Value,
     ) -> Result<(Connector, Option<Alert>), Error> {
         let (earlier, field) = (self.predecessors(&new)?, Connector::CREDENTIALS_DIGEST);
+        let Some(last) = earlier.first().filter(|_| new.configured_scope().is_none()) else {
+            return Ok((new, None));
+        };
+        let mut advice = Some(format!(
+            "their rows are kept separate; if the account is the same, set key_scope to {:?}",
+            last.key_scope()
+        ));
+        let own = credentials_digest(config);
         for old in &earlier {
             let key = (old.tenant_id, old.id, field.to_owned());
             let sealed = self.services().catalog.view().get::<Secrets>(&key)?;
             let digest = sealed.map(|s| self.services().secrets.open(key.0, key.1, field, &s));
-            if digest.transpose()? == credentials_digest(config)
-                && aws_account(old) == aws_account(&new)
-            {
+            let digest = digest.transpose()?;
+            // Earlier releases stored no digest, and always passed the rows on.
+            let is_unknown = digest.is_none() && own.is_some() && old.id == last.id;
+            if (is_unknown || digest == own) && aws_account(old) == aws_account(&new) {
                 new.config_json = with_default_scope(new.config_json, old.key_scope());
+                let warning = "it takes over the rows; if the account differs, set a new key_scope";
+                advice = is_unknown.then(|| warning.to_owned());
                 break;
             }
         }
-        let alert = earlier.first().filter(|_| new.configured_scope().is_none()).map(|old| {
+        let alert = advice.map(|advice| {
             let message = format!(
-                "connector {:?} may read another account than the deleted connector of that name, \
-                 so their rows are kept separate; if the account is the same, set key_scope to \
-                 {:?} before the first run",
-                new.name,
-                old.key_scope()
+                "connector {:?} may read another account than the deleted connector of that name: \
+                 {advice} before the first run",
+                new.name
             );
             let about = Alert::new(new.tenant_id, "key_scope_changed", new.name.as_str(), message);
             Alert { connector: Some(new.id), ..about }
