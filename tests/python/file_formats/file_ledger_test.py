@@ -111,6 +111,8 @@ def test_old_content_does_not_undo_later_updates(node: Node) -> None:
         folder.write("done/4.csv", edit)
         os.utime(folder / "done/4.csv", ns=(before.st_atime_ns, before.st_mtime_ns))
         assert folder.run() == edit
+    folder.write("in/200.csv", "a7")
+    assert folder.run() == "a7", "the next file of a series may return to an earlier state"
 
 
 @pytest.mark.parametrize("row_keys", [False, True])

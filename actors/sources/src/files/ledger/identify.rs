@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use super::content::{digest, tag, Content};
 use super::{Record, State, Term, Tracker};
 use crate::files::config::Mode;
-use crate::files::listing::names::{is_log, is_numbered};
+use crate::files::listing::names::{is_log, is_numbered, is_same_series, natural_order};
 use crate::files::listing::FileInfo;
 use crate::files::open::entry_of;
 use crate::files::position::Entry;
@@ -99,6 +99,7 @@ impl Tracker {
         // A keyed file that is overwritten, even with known content, is an update.
         let is_update = !self.is_keyless && own.as_ref().is_some_and(|own| own.content.size > 0);
         let twin = if is_update { None } else { self.find_twin(file, now)? };
+        let twin = twin.filter(|twin| !self.is_next_delivery(twin, now));
         let content = Content::of(file, now, twin.as_ref().and_then(|r| r.content.digest))?;
         if let Some(twin) = twin {
             let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
@@ -133,6 +134,19 @@ impl Tracker {
         }
         self.release_copies(own.id);
         Ok(self.start(Record { content, is_adopted: false, ..own }, now, true))
+    }
+
+    /// Returns whether a newly written file continues its twin's series. In a keyed table, it then
+    /// returns rows to an earlier state.
+    fn is_next_delivery(&self, twin: &Record, now: &FileInfo) -> bool {
+        let is_in_series = |r: &Record| is_same_series(&r.label, &now.name);
+        if self.is_keyless || now.modified <= twin.content.modified || !is_in_series(twin) {
+            return false;
+        }
+        let mut newest_first = self.ledger.records.values().rev();
+        let latest = newest_first.find(|r| is_in_series(r));
+        latest
+            .is_some_and(|r| r.id != twin.id && natural_order(&r.label) < natural_order(&now.name))
     }
 
     /// Finds a record of another name with exactly the file's content.

@@ -65,6 +65,17 @@ pub fn family(path: &str) -> String {
     name.split(|c: char| !c.is_alphabetic()).filter(|w| w.len() > 1 && !is_month(w)).collect()
 }
 
+/// Returns whether two paths differ only in their numbers and months.
+pub fn is_same_series(a: &str, b: &str) -> bool {
+    let pattern = |path: &str| -> String {
+        let chars: Vec<char> = path.to_lowercase().chars().collect();
+        let runs = chars.chunk_by(|a, b| a.is_alphabetic() == b.is_alphabetic());
+        let words: String = runs.map(String::from_iter).filter(|run| !is_month(run)).collect();
+        words.replace(|c: char| c.is_ascii_digit(), "")
+    };
+    pattern(a) == pattern(b)
+}
+
 /// Returns the numbers in a file's name.
 pub fn numbers(path: &str) -> Vec<u128> {
     file_name(path).split(|c: char| !c.is_ascii_digit()).filter_map(|n| n.parse().ok()).collect()

@@ -9,7 +9,7 @@ use std::io;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::series::latest_export;
+use super::series::{latest_export, series_of};
 use super::sorter::{Sorted, Sorter};
 use crate::error::WorkError;
 use crate::runs::live_keys::LiveKeys;
@@ -22,8 +22,8 @@ pub(super) struct Listing {
     hashes: Sorter,
     /// With positional keys, the files that were read. The listing covers only those.
     files: Option<HashSet<u64>>,
-    /// The number and latest offset of each file, if they may be successive exports.
-    series: HashMap<u64, (u64, i64)>,
+    /// The number, latest offset and series of each file, if they may be successive exports.
+    series: HashMap<u64, (u64, i64, u64)>,
     /// The number of listed keys.
     pub listed: usize,
     /// The number of records without a readable key.
@@ -68,7 +68,10 @@ impl Listing {
     /// Adds the key of a record at an offset of the shard, for [`Self::keep_latest_export`].
     pub fn add_from(&mut self, key: &str, file: &str, offset: i64) {
         let next = self.series.len() as u64;
-        let file = self.series.entry(xxh3_64(file.as_bytes())).or_insert((next, offset));
+        let file = self
+            .series
+            .entry(xxh3_64(file.as_bytes()))
+            .or_insert_with(|| (next, offset, series_of(file)));
         file.1 = file.1.max(offset);
         let number = file.0;
         self.push(key, number);
@@ -84,15 +87,18 @@ impl Listing {
         if !self.is_series() {
             return Ok(0);
         }
-        let mut files: Vec<(u64, i64)> = std::mem::take(&mut self.series).into_values().collect();
-        files.sort_unstable_by_key(|(_, offset)| *offset);
+        let mut files: Vec<(u64, i64, u64)> =
+            std::mem::take(&mut self.series).into_values().collect();
+        files.sort_unstable_by_key(|(_, offset, _)| *offset);
+        let series: Vec<u64> = files.iter().map(|file| file.2).collect();
         let mut ranks = vec![0; files.len()];
-        for (rank, (number, _)) in files.into_iter().enumerate() {
+        for (rank, (number, ..)) in files.into_iter().enumerate() {
             ranks[number as usize] = rank;
         }
         let empty = self.hashes.empty();
         let listed = std::mem::replace(&mut self.hashes, empty);
-        let (kept, earlier) = blocking(move || latest_export(listed, &ranks, is_revision)).await?;
+        let (kept, earlier) =
+            blocking(move || latest_export(listed, &ranks, &series, is_revision)).await?;
         self.hashes = kept;
         Ok(earlier)
     }

@@ -1,11 +1,30 @@
 //! Finds the latest export among the files of one snapshot.
 //!
-//! Names cannot tell the parts of one export from successive exports, but keys can: parts have
-//! different keys, whereas a later export repeats most of those before it.
+//! Names alone cannot tell the parts of one export from successive exports. Parts have different
+//! keys, whereas a later export repeats most of those before it, under a name of the same series.
 
+use std::collections::HashSet;
 use std::io;
 
+use xxhash_rust::xxh3::xxh3_64;
+
 use super::sorter::Sorter;
+
+/// Words that, like their abbreviations, vary within a series.
+const PERIODS: &str = "january february march april may june july august september october \
+    november december monday tuesday wednesday thursday friday saturday sunday";
+
+/// Returns a hash of a path without its numbers, dates, single letters and hexadecimal IDs.
+pub(super) fn series_of(path: &str) -> u64 {
+    let varies = |word: &str| {
+        word.len() < 2
+            || word.bytes().all(|b| b.is_ascii_hexdigit())
+            || word.len() > 2 && PERIODS.split(' ').any(|period| period.starts_with(word))
+    };
+    let path = path.to_lowercase();
+    let words: String = path.split(|c: char| !c.is_alphabetic()).filter(|w| !varies(w)).collect();
+    xxh3_64(words.as_bytes())
+}
 
 /// Counts of the distinct keys of one file.
 #[derive(Clone, Copy, Default)]
@@ -18,7 +37,7 @@ struct Keys {
 }
 
 /// Returns whether each file belongs to an earlier export.
-fn superseded(files: &[Keys], is_revision: bool) -> Vec<bool> {
+fn superseded(files: &[Keys], series: &[u64], is_revision: bool) -> Vec<bool> {
     let mut unseen: u64 = files.iter().map(|file| file.first).sum();
     // The keys since the last boundary, and how many of them a later file repeats.
     let (mut count, mut open, mut repeated) = (0, 0, 0);
@@ -36,14 +55,20 @@ fn superseded(files: &[Keys], is_revision: bool) -> Vec<bool> {
         }
     }
     is_repeated[count..].fill(false);
+    let mut later = HashSet::new();
+    for (is_earlier, series) in is_repeated.iter_mut().zip(series).rev() {
+        *is_earlier &= !later.insert(*series);
+    }
     is_repeated
 }
 
 /// Takes key hashes with the numbers of their files, and `ranks`, the order in which those were
-/// read. Returns the hashes of the latest export and the number of files before it.
+/// read. `series` is in that order. Returns the hashes of the latest export and the number of files
+/// before it.
 pub(super) fn latest_export(
     listed: Sorter,
     ranks: &[usize],
+    series: &[u64],
     is_revision: bool,
 ) -> io::Result<(Sorter, usize)> {
     let (mut latest, mut kept) = (listed.empty(), listed.empty());
@@ -62,7 +87,7 @@ pub(super) fn latest_export(
         latest.push((hash << 64) | last as u128)?;
     }
     drop(entries);
-    let (is_earlier, mut entries) = (superseded(&files, is_revision), latest.sorted()?);
+    let (is_earlier, mut entries) = (superseded(&files, series, is_revision), latest.sorted()?);
     while let Some(entry) = entries.pop()? {
         if !is_earlier[entry as u64 as usize] {
             kept.push((entry >> 64) << 64)?;

@@ -91,3 +91,15 @@ async fn later_files_supersede_only_the_files_whose_keys_they_repeat() {
         assert_eq!(listing.keep_latest_export(is_revision).await.unwrap(), superseded, "{files}");
     }
 }
+
+#[tokio::test]
+async fn only_a_file_of_the_same_series_supersedes_another() {
+    for (first, second, superseded) in
+        [("mon/p-0f3a.csv", "tue/p-77c1.csv", 1), ("all.csv", "vip.csv", 0)]
+    {
+        let mut listing = Listing::new(Sorter::new(Path::new("unused")), false);
+        listing.add_from("a", first, 0);
+        listing.add_from("a", second, 1);
+        assert_eq!(listing.keep_latest_export(false).await.unwrap(), superseded, "{first}");
+    }
+}
