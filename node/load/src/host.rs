@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::services::Services;
 use lakewright_actors::transaction::Transaction;
+use lakewright_api::admin::Alert;
 use lakewright_proto::{ConnectorId, Error, TenantId};
 use lakewright_storage::catalog::command::OPERATION_LEVEL;
 use lakewright_storage::catalog::records::{Connector, ConnectorStatus, OperationKind, Run};
@@ -44,8 +45,8 @@ pub trait Host: Send + Sync {
     /// Returns a `files` connector that is not broken, creating it with `config` if necessary.
     async fn connector(&self, name: &str, config: &Value) -> Result<Connector, Error>;
 
-    /// Returns the messages of a run's alerts.
-    fn alerts(&self, run: &Run) -> Result<Vec<String>, Error>;
+    /// Returns a run's alerts.
+    fn alerts(&self, run: &Run) -> Result<Vec<Alert>, Error>;
 }
 
 /// A tenant's lake, as one user may change it.
@@ -75,7 +76,7 @@ impl Lake {
 
     /// Returns whether all nodes support replacements, alterations and partition columns.
     pub(crate) fn is_upgraded(&self) -> Result<bool, Error> {
-        Ok(self.services.catalog.supports_level(OPERATION_LEVEL)?)
+        self.services.catalog.supports_level(OPERATION_LEVEL)
     }
 
     pub(crate) fn pack(&self, hash: &str) -> Result<Arc<Pack>, Error> {

@@ -43,7 +43,9 @@ def test_a_failed_load_keeps_the_rows_and_columns(loader: Loader) -> None:
     loader.load("pumps.csv", "id,n / a,1", "--key", "id")
     for options in ([], ["--replace"]):
         assert "all 2 records" in loader.refusal("pumps.csv", "id,n,m / ,x,1 / ,y,2", *options)
-        assert loader.node.json("sql", "SELECT * FROM pumps") == [{"id": "a", "n": 1}]
+        assert loader.node.json("sql", "SELECT * FROM pumps") == [
+            {"id": "a", "n": 1, "_extra": None}
+        ]
     assert loader.load("pumps.csv", "id,n / b,2")["inserted"] == 1
 
 
@@ -104,6 +106,8 @@ def test_a_copy_of_an_old_file_does_not_undo_updates(loader: Loader) -> None:
         ("b/rates.csv", 1, [], 2),
         ("a/rates.csv", 1, [], 1),
         ("b/rates.csv", 2, ["--reload"], 2),
+        ("rates_1.csv", 3, ["--name=rates"], 3),
+        ("rates_2.csv", 1, ["--name=rates"], 1),
     ]:
         loader.load(name, f"id,n / a,{n}", *options)
         assert loader.values("rates") == [expected]
@@ -163,3 +167,12 @@ def test_a_url_is_subject_to_the_source_policy(loader: Loader) -> None:
     url = "file://" + loader.write("outside.csv", "id,n / a,1")
     refused = loader.node.cli("load", url, "--dry-run", check=False)
     assert refused.returncode and "outside the allowed directories" in refused.stderr
+
+
+def test_a_replacement_reads_a_grown_file_from_its_start(loader: Loader) -> None:
+    path = loader.node.source / "stops.csv"
+    for table, source in (("stops", str(path)), ("remote_stops", path.as_uri())):
+        for lines in ("a,1\n", "a,1\nb,2\n"):
+            path.write_text("line,n\n" + lines)
+            loader.node.cli("load", source, "--name", table, "--replace")
+        assert loader.values(table) == [1, 2]

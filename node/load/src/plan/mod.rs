@@ -273,7 +273,13 @@ impl Job<'_> {
                 plan.summary.notices.join("; ")
             )));
         }
-        plan.store_pack(self.lake, true).await?;
+        if let Err(mut e) = plan.store_pack(self.lake, true).await {
+            for change in plan.summary.type_changes.iter().filter(|change| change.is_avoidable) {
+                let remedy = "pass --reject-invalid to reject those records instead";
+                e.message += &format!("\n{}; {remedy}", change.message);
+            }
+            return Err(e);
+        }
         if self.options.dry_run && self.options.name.is_empty() && plan.summary.is_new {
             plan.summary.similar_table =
                 describe::similar_table(self.lake, &plan.inputs[0].columns)?;

@@ -155,7 +155,10 @@ impl Job<'_> {
             let run = wait(lake, id, show).await?;
             earlier += run.counts.read;
             summary.add_run(&run);
-            lake.host.alerts(&run)?.iter().for_each(|alert| summary.notice(alert, inputs));
+            let mut alerts = lake.host.alerts(&run)?;
+            // This alert says that rows keep their values, but a replacement keeps none.
+            alerts.retain(|alert| !plan.replaces || alert.kind != "column_missing");
+            alerts.iter().for_each(|alert| summary.notice(&alert.message, inputs));
             if run.counts.rejected > 0 {
                 let query = format!(
                     "SELECT location, detail FROM system.dead_letters WHERE ingestion_run_id = \

@@ -10,6 +10,7 @@ use std::path::Path;
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_api::admin::LoadOptions;
 use lakewright_proto::Error;
+use lakewright_sources::files::{is_month, natural_order};
 use lakewright_storage::catalog::records::LoadedFile;
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
@@ -36,6 +37,18 @@ fn name_of(path: &str, checksum: Option<u32>) -> String {
     let tag = hex::encode(&Sha256::digest(path)[..PATH_TAG / 2]);
     let checksum = checksum.map(|sum| format!("{sum:08x}")).unwrap_or_default();
     format!("{tag}{checksum}-{}", file_name(Path::new(path)))
+}
+
+/// Returns whether a file continues another's series, as `day_3.csv` does `day_2.csv`.
+fn follows(file: &LoadedFile, last: &LoadedFile) -> bool {
+    let [name, last] = [file, last].map(|own| own.name[tag(&own.name).len()..].to_lowercase());
+    let series = |name: &str| -> String {
+        name.split(|c: char| !c.is_alphabetic()).filter(|word| !is_month(word)).collect()
+    };
+    // A browser names a second download `day_1 (2).csv`.
+    !name.contains('(')
+        && series(&name) == series(&last)
+        && natural_order(&name) > natural_order(&last)
 }
 
 /// Names standard input, which has no path.
@@ -202,6 +215,7 @@ impl<'a> Ledger<'a> {
             // After a changed file, the later files of a series must override it again.
             let is_needed = match latest.get(&file.path).filter(|_| is_keyed) {
                 Some(last) => **last != file.digest || has_changes && is_ordered,
+                None if is_keyed => self.files.last().is_some_and(|last| follows(file, last)),
                 None => is_own(&file.name),
             };
             if !is_needed && contents.contains(&file.digest) {

@@ -164,8 +164,7 @@ impl Host for CallerHost {
         self.admin.connector(self.caller.tenant.id, name)
     }
 
-    fn alerts(&self, run: &Run) -> Result<Vec<String>, Error> {
-        let alerts = alerts::of_run(&self.admin.services().catalog, run)?;
-        Ok(alerts.into_iter().map(|alert| alert.message).collect())
+    fn alerts(&self, run: &Run) -> Result<Vec<pb::Alert>, Error> {
+        alerts::of_run(&self.admin.services().catalog, run)
     }
 }

@@ -121,7 +121,7 @@ pub(super) async fn load(
             }
             Event::Plan(table) => {
                 (*is_planned, printed) = (true, table.notices.len());
-                report::plan(out, &table, is_dry_run)?;
+                report::plan(out, &table)?;
             }
             Event::Outcome(table) => {
                 report::outcome(out, &table, is_dry_run)?;

@@ -161,7 +161,8 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     let mut is_planned = false;
     let result =
         Box::pin(call::load(ctx.out, admin.clone(), options, &found.files, &mut is_planned)).await;
-    if result.is_err() && is_new && !is_planned {
+    let is_refused = result.as_ref().is_err_and(|e| e.code == ErrorCode::InvalidArgument);
+    if is_refused && is_new && !is_planned {
         local::end(ctx).await?;
     }
     let LoadResult { tables, mut skipped } = result?;

@@ -24,7 +24,7 @@ fn columns(table: &LoadedTable, with_formats: bool) -> Vec<Value> {
 }
 
 /// Prints the columns of a table, and how they change.
-pub(super) fn plan(out: Output, table: &LoadedTable, is_dry_run: bool) -> Result<(), Error> {
+pub(super) fn plan(out: Output, table: &LoadedTable) -> Result<(), Error> {
     if out.format() != Format::Table || table.documents > 0 {
         return Ok(());
     }
@@ -48,11 +48,6 @@ pub(super) fn plan(out: Output, table: &LoadedTable, is_dry_run: bool) -> Result
     table.notices.iter().for_each(|notice| out.remark(notice));
     for LoadTypeChange { message, is_avoidable, .. } in &table.type_changes {
         out.remark(&format!("{}{message}", if *is_avoidable { "warning: " } else { "" }));
-    }
-    if table.type_changes.iter().any(|change| change.is_avoidable) {
-        let first =
-            if is_dry_run { String::new() } else { format!("run `lakewright undo {name}` and ") };
-        out.remark(&format!("to reject those records instead, {first}load with --reject-invalid"));
     }
     if let Some(other) = Some(&table.similar_table).filter(|other| !other.is_empty()) {
         out.remark(&format!("table {other} has similar columns; to load into it: --name {other}"));
@@ -88,6 +83,11 @@ pub(super) fn outcome(out: Output, loaded: &LoadedTable, is_dry_run: bool) -> Re
     out.line(&parts.join(", "))?;
     for LoadRejection { location, detail } in &loaded.reasons {
         out.line(&format!("  {location}: {detail}"))?;
+    }
+    if loaded.error.is_empty() && loaded.type_changes.iter().any(|change| change.is_avoidable) {
+        let first =
+            if is_dry_run { String::new() } else { format!("run `lakewright undo {table}` and ") };
+        out.remark(&format!("to reject those records instead, {first}load with --reject-invalid"));
     }
     if *rejected > loaded.reasons.len() as u64 && !is_dry_run {
         out.remark("to list all rejected records: lakewright deadletter list");
