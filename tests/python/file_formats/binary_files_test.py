@@ -156,6 +156,12 @@ def test_binary_columns_that_are_partly_text_are_reported(node: Node) -> None:
     assert node.sql("SELECT DISTINCT body FROM blobs ORDER BY 1") == [("a",), ("ff",)]
 
 
+def test_binary_identifiers_are_hexadecimal_even_if_printable(node: Node) -> None:
+    ids = [n.to_bytes(4, "big") for n in range(1_024)] + [b"abcd"]
+    load(node, "hashes.parquet", parquet(pyarrow.table({"id": ids})))
+    assert node.sql("SELECT id FROM hashes ORDER BY 1") == [(own.hex(),) for own in ids]
+
+
 def test_number_formats_keep_their_leading_zeros(node: Node) -> None:
     book = openpyxl.Workbook()
     sheet = book.worksheets[0]

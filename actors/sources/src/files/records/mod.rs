@@ -1,5 +1,6 @@
 //! Finds record boundaries and column names in files.
 
+mod binary;
 pub(crate) mod csv;
 pub(crate) mod form;
 pub(crate) mod framer;

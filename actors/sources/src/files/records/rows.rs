@@ -1,6 +1,5 @@
 //! Converts Parquet and Avro rows to canonical JSON, in column order and with explicit nulls.
 
-use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::io::BufReader;
 use std::sync::Arc;
@@ -8,7 +7,7 @@ use std::sync::Arc;
 use arrow::compute::cast;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Float64Type;
-use arrow_array::{ArrayRef, LargeStringArray, RecordBatch, StringArray};
+use arrow_array::{ArrayRef, RecordBatch, StringArray};
 use arrow_json::writer::EncoderOptions;
 use arrow_schema::{ArrowError, DataType, FieldRef, Schema};
 use lakewright_connector::bulk::{is_staged, WholeFloats};
@@ -24,6 +23,7 @@ use parquet::file::metadata::ParquetMetaDataReader;
 use parquet::schema::types::TypePtr;
 use uuid::Uuid;
 
+use super::binary::{is_binary, BinaryColumns};
 use super::framer::Pull;
 use crate::common::batch::{BatchBuilder, Oversize, Span};
 use crate::files::source::{check_columns, FileError, SourceFile};
@@ -43,8 +43,7 @@ pub struct Rows {
     pub columns: Vec<DeclaredColumn>,
     /// The columns in which NaN or an infinity was replaced by null.
     pub non_finite: BTreeSet<String>,
-    /// The binary columns with a value delivered as text, and those with one in hexadecimal.
-    forms: [BTreeSet<String>; 2],
+    binary: BinaryColumns,
     /// Whether the file holds the rows of an ADBC ingestion, which count as JSON records.
     is_staged: bool,
     /// The notice kind for invalid content.
@@ -70,12 +69,17 @@ impl Rows {
         for column in columns.iter_mut().filter(|column| uuids.contains(&column.name)) {
             column.declared = DeclaredType::Uuid;
         }
+        let has_binary = builder.schema().fields().iter().any(|f| is_binary(f.data_type()));
+        let binary = match at > 0 && has_binary {
+            true => Self::parquet(&file, 0, limit)?.first_binary()?,
+            false => BinaryColumns::default(),
+        };
         let is_staged = is_staged(builder.schema());
         let skip = usize::try_from(at).unwrap_or(usize::MAX);
         let reader = builder.with_batch_size(BATCH_ROWS).with_offset(skip).build().map_err(bad)?;
         Ok(Self {
             non_finite: BTreeSet::new(),
-            forms: [BTreeSet::new(), BTreeSet::new()],
+            binary,
             reader: Box::new(reader),
             uuids,
             columns,
@@ -95,6 +99,11 @@ impl Rows {
         let reader = builder.build(read).map_err(|e| read_error(Some(&file), kind, &e))?;
         let columns = from_arrow(&reader.schema());
         check_columns(columns.len())?;
+        let has_binary = reader.schema().fields().iter().any(|f| is_binary(f.data_type()));
+        let binary = match at > 0 && has_binary {
+            true => Self::avro(&file, 0, limit)?.first_binary()?,
+            false => BinaryColumns::default(),
+        };
         // The reader ignores an incomplete last block. Every complete one ends with the marker.
         let marker = reader.avro_header().sync();
         let last = file.read_at(file.size.saturating_sub(marker.len() as u64), marker.len());
@@ -112,7 +121,7 @@ impl Rows {
         });
         Ok(Self {
             non_finite: BTreeSet::new(),
-            forms: [BTreeSet::new(), BTreeSet::new()],
+            binary,
             reader: Box::new(rest),
             uuids: HashSet::new(),
             is_staged: false,
@@ -132,7 +141,7 @@ impl Rows {
         let (columns, kind) = (from_arrow(rows.schema_ref()), "bad_document");
         Self {
             non_finite: BTreeSet::new(),
-            forms: [BTreeSet::new(), BTreeSet::new()],
+            binary: BinaryColumns::default(),
             reader: Box::new(reader),
             uuids: HashSet::new(),
             is_staged: false,
@@ -142,6 +151,15 @@ impl Rows {
             at,
             limit,
         }
+    }
+
+    /// Reads the first batch, so that a reader that resumes later converts bytes in the same way.
+    fn first_binary(mut self) -> Result<BinaryColumns, FileError> {
+        if let Some(rows) = self.reader.next() {
+            rows.and_then(|rows| stringify_columns(rows, &self.uuids, &mut self.binary))
+                .map_err(|e| read_error(self.file.as_ref(), self.kind, &e))?;
+        }
+        Ok(self.binary)
     }
 
     /// Returns the payload format of a Parquet or Avro file.
@@ -154,7 +172,7 @@ impl Rows {
 
     /// Returns the binary columns that were text in only some rows.
     pub fn mixed_binary(&self) -> Vec<&String> {
-        self.forms[0].intersection(&self.forms[1]).collect()
+        self.binary.mixed()
     }
 
     /// Adds the next rows to the batch. `suffix` identifies the file version in each location.
@@ -165,11 +183,11 @@ impl Rows {
         suffix: &str,
     ) -> Result<Pull, SourceError> {
         let Some(rows) = self.reader.next() else { return Ok(Pull::End(0)) };
-        let rows = match rows.and_then(|rows| stringify_columns(rows, &self.uuids, &mut self.forms))
-        {
-            Ok(rows) => rows,
-            Err(e) => return Ok(Pull::Fault(read_error(self.file.as_ref(), self.kind, &e))),
-        };
+        let rows =
+            match rows.and_then(|rows| stringify_columns(rows, &self.uuids, &mut self.binary)) {
+                Ok(rows) => rows,
+                Err(e) => return Ok(Pull::Fault(read_error(self.file.as_ref(), self.kind, &e))),
+            };
         let columns = rows.schema_ref().fields().iter().zip(rows.columns());
         let affected = columns.filter(|(_, column)| !self.is_staged && has_non_finite(column));
         self.non_finite.extend(affected.map(|(field, _)| field.name().clone()));
@@ -208,12 +226,12 @@ impl Rows {
 fn stringify_columns(
     rows: RecordBatch,
     uuids: &HashSet<String>,
-    forms: &mut [BTreeSet<String>; 2],
+    binary: &mut BinaryColumns,
 ) -> Result<RecordBatch, ArrowError> {
     let changes = |f: &FieldRef| match f.data_type() {
-        DataType::Binary | DataType::LargeBinary | DataType::BinaryView | DataType::Map(..) => true,
+        DataType::Map(..) => true,
         DataType::FixedSizeBinary(16) => uuids.contains(f.name()),
-        _ => false,
+        other => is_binary(other),
     };
     if !rows.schema_ref().fields().iter().any(changes) {
         return Ok(rows);
@@ -226,7 +244,7 @@ fn stringify_columns(
             DataType::Map(entries, is_sorted) => {
                 Some(cast(column, &text_keys(entries, *is_sorted))?)
             }
-            _ => Some(as_text(field.name(), column, forms)?),
+            _ => Some(binary.convert(field.name(), column)?),
         };
         let column = text.unwrap_or_else(|| Arc::clone(column));
         fields.push(field.as_ref().clone().with_data_type(column.data_type().clone()));
@@ -258,28 +276,6 @@ fn text_keys(entries: &FieldRef, is_sorted: bool) -> DataType {
     };
     let fields = DataType::Struct(fields.iter().enumerate().map(key).collect());
     DataType::Map(Arc::new(entries.as_ref().clone().with_data_type(fields)), is_sorted)
-}
-
-/// Converts each value that is printable UTF-8 to text, and any other to hexadecimal. Older Parquet
-/// writers do not annotate string columns.
-fn as_text(
-    name: &str,
-    column: &ArrayRef,
-    forms: &mut [BTreeSet<String>; 2],
-) -> Result<ArrayRef, ArrowError> {
-    let is_control = |c: u8| c < b' ' && !matches!(c, b'\t' | b'\n' | b'\r');
-    let (binary, mut used) = (cast(column, &DataType::LargeBinary)?, [false; 2]);
-    let texts = binary.as_binary::<i64>().iter().map(|bytes| {
-        let bytes = bytes?;
-        let text = std::str::from_utf8(bytes).ok().filter(|text| !text.bytes().any(is_control));
-        used[usize::from(text.is_none())] |= !bytes.is_empty();
-        Some(text.map_or_else(|| Cow::<str>::Owned(hex::encode(bytes)), Cow::Borrowed))
-    });
-    let texts: LargeStringArray = texts.collect();
-    for (names, is_used) in forms.iter_mut().zip(used) {
-        names.extend(is_used.then(|| name.to_owned()));
-    }
-    Ok(Arc::new(texts))
 }
 
 fn read_error(file: Option<&SourceFile>, kind: &'static str, e: &ArrowError) -> FileError {
