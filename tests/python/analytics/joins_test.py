@@ -136,13 +136,18 @@ def test_a_spilled_join_is_sorted_afterwards_and_leaves_no_files(engines: Engine
     wait_until("the files are deleted", lambda: not any(p.is_file() for p in spill.rglob("*")))
 
 
-@pytest.mark.parametrize("kind", ["INNER", "LEFT", "RIGHT", "FULL"])
-def test_a_range_join_that_exceeds_the_memory_spills(engines: Engines, kind: str) -> None:
-    query = f"""WITH wide AS (SELECT id, repeat(label, 1500) AS body FROM orders
-            UNION ALL SELECT id + 1500, repeat(label, 1500) FROM parts)
-        SELECT count(*), sum(a.id), sum(b.id), sum(length(a.body)), sum(length(b.body))
-        FROM wide a {kind} JOIN wide b ON a.id BETWEEN b.id + 1600 AND b.id + 1601"""
-    engines.compare(query)
+def test_a_range_join_that_exceeds_the_memory_spills(engines: Engines) -> None:
+    engines.duck.execute("""CREATE TABLE wide AS
+        SELECT i AS id, repeat(md5(i::text), 200) AS body FROM range(3000) t(i)""")
+    for half in (0, 1):
+        file = str(engines.node.source / f"wide-{half}.parquet")
+        engines.duck.sql(f"FROM wide WHERE id % 2 = {half}").write_parquet(file)
+        engines.node.cli("load", file, "--name", "wide", "--key", "id")
+    for kind in ("INNER", "LEFT", "RIGHT", "FULL"):
+        query = f"""SELECT count(*), sum(a.id), sum(b.id), sum(length(a.body))
+            FROM wide a {kind} JOIN range(0, 6000, 1000) b(id)
+            ON a.id BETWEEN b.id - 700 AND b.id"""
+        engines.compare(query)
     assert re.search(r"NestedLoopJoinExec.*spill_count=[1-9]", engines.plan(f"ANALYZE {query}"))
 
 

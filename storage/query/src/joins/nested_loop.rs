@@ -33,6 +33,9 @@ use super::Plan;
 
 /// A join holds at most the tenant's memory divided by this.
 const MEMORY_PARTS: usize = 4;
+/// The batch size after a spill, when rows are often wide and input batches short. For an input
+/// batch below a tenth of this size, DataFusion copies every pair of rows before it filters them.
+const SPILLED_BATCH_ROWS: usize = 256;
 
 /// Lets every nested-loop join spill, including those of recursive queries.
 #[derive(Debug)]
@@ -206,7 +209,9 @@ impl Task {
 
     fn run(&self, inputs: Arc<Inputs>) -> DfResult<Batches> {
         let rows = match &*inputs {
-            Inputs::Held { join, .. } => self.start(join, self.partition)?,
+            Inputs::Held { join, .. } => {
+                self.start(join, self.partition, self.context.session_config().batch_size())?
+            }
             Inputs::Left(left) => {
                 let join = self.variant(*self.join.join_type(), Some(self.columns()))?;
                 self.by_blocks(join.swap_inputs()?, self.right_rows(self.partition), left)
@@ -270,13 +275,13 @@ impl Task {
                 Once::plan(vec![block], sides[0])?,
                 Once::plan(vec![probe.batches()], sides[1])?,
             ];
-            task.start(&Arc::clone(&join).with_new_children(inputs)?, 0)
+            task.start(&Arc::clone(&join).with_new_children(inputs)?, 0, SPILLED_BATCH_ROWS)
         })
     }
 
     /// Starts a partition of DataFusion's join and adopts its metrics.
-    fn start(&self, join: &Plan, partition: usize) -> DfResult<Batches> {
-        let config = self.context.session_config().clone();
+    fn start(&self, join: &Plan, partition: usize, batch_rows: usize) -> DfResult<Batches> {
+        let config = self.context.session_config().clone().with_batch_size(batch_rows);
         let unlimited = Arc::new(TaskContext::default().with_session_config(config));
         let rows = join.execute(partition, unlimited)?;
         let metrics = join.metrics().unwrap_or_default();
