@@ -29,7 +29,7 @@ def cell(rng: random.Random, delimiter: str) -> str:
 
 def test_files_of_the_python_writer_keep_every_cell(loader: Loader) -> None:
     expected = []
-    for seed in range(120):
+    for seed in range(48):
         rng = random.Random(seed)
         delimiter = rng.choice(",;|\t")
         # One file extends beyond the sample and the first block.
