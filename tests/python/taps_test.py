@@ -301,6 +301,8 @@ def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
         assert created(node, "tap-numbers", {}).returncode == 0
         prints((1, 1, 1, 0.1, 1 / 3), (2, 1, 2, float("inf"), 1e-25))
         pack = node.cli("pack", "infer", "--connector", "crm", as_json=False).stdout
+        # Without its marker the pack is hand-written, so the connector does not widen it.
+        pack = "".join(line for line in pack.splitlines(True) if "# Follows" not in line)
         pinned(node, tmp_path / "crm", pack)
         assert read() == [(1, Decimal("0.1"), 1 / 3), (2, None, 1e-25)]
         prints((3, 1, 2, 2 / 3, float("nan")))
