@@ -6,13 +6,16 @@ use std::sync::Arc;
 use arrow_schema::Schema;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::catalog::command::{OperationStep, TableSpec};
-use lakewright_storage::catalog::keyspace::{Shards, SourceShards};
-use lakewright_storage::catalog::records::{OffsetSet, Run, Shard, Table, TableLookups};
+use lakewright_storage::catalog::keyspace::{Shards, SourceShards, TableEvents};
+use lakewright_storage::catalog::records::{
+    OffsetSet, Run, Shard, Table, TableEvent, TableLookups,
+};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Entity, EntityChange, FieldSource, Pack};
 use lakewright_storage::paths;
 use lakewright_storage::table::adapt::{preserves, ALTERED};
 use lakewright_storage::table::evolve::{evolve, follow, revise, Evolution};
+use lakewright_storage::table::schemas::FIELD_ID;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
 
 use crate::services::Services;
@@ -186,7 +189,8 @@ pub fn plan_revision(
     require_allowed(&plans)?;
     let old = services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?;
     let renames = [renames, &renamed_columns(entity_of(&old, table)?, entity)].concat();
-    let rows = revise(&schema(table)?, table.last_field_id, &entity.silver_schema(), &renames);
+    let known = with_dropped_columns(&services.catalog.view(), table)?;
+    let rows = revise(&known, table.last_field_id, &entity.silver_schema(), &renames);
     let before = schema(&services.catalog.view().table(table.changes.unwrap_or(table.id))?)?;
     let mut changes = follow(None, &entity.changes_schema(), &rows);
     if before.metadata().contains_key(ALTERED) || !preserves(&before, &changes) {
@@ -197,6 +201,22 @@ pub fn plan_revision(
         spec.rebuild = None;
     }
     Ok(specs)
+}
+
+/// Adds the columns that revisions have dropped, so that a restored one finds its history by ID.
+fn with_dropped_columns(view: &View<'_>, table: &Table) -> Result<Schema, Error> {
+    let mut fields = schema(table)?.fields().to_vec();
+    for (_, event) in view.scan::<TableEvents>(&table.id)?.into_iter().rev() {
+        let TableEvent::Altered { schema_ipc, .. } = event else { continue };
+        let earlier = decode_schema(&table.name, &schema_ipc)?;
+        for old in earlier.fields() {
+            let id = old.metadata().get(FIELD_ID);
+            if fields.iter().all(|f| f.name() != old.name() && f.metadata().get(FIELD_ID) != id) {
+                fields.push(Arc::clone(old));
+            }
+        }
+    }
+    Ok(Schema::new(fields))
 }
 
 /// Returns the entity of a pack that defines a table.

@@ -6,11 +6,11 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use futures::TryStreamExt as _;
 use lakewright_proto::{CommitSeq, RecordOperation, ShardId};
-use lakewright_storage::catalog::keyspace::Shards;
+use lakewright_storage::catalog::keyspace::{Offsets, Shards};
 use lakewright_storage::catalog::records::{
     BronzeCommit, Operation, OperationState, RecordSet, Revision, Table,
 };
-use lakewright_storage::catalog::Read as _;
+use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::silver::MergeBatch;
@@ -99,6 +99,17 @@ impl Selection {
             }
         }
         Ok(())
+    }
+
+    /// Returns the last commit before any record in effect, from which a rebuild starts.
+    pub fn last_skipped(&self, view: &View<'_>, table: &Table) -> Result<CommitSeq, WorkError> {
+        let mut last = self.upto.0;
+        for (shard, offsets) in view.all_records(table)?.without(&self.withdrawn).shards() {
+            let first = offsets.ranges().next().map_or(0, |range| range.start);
+            let commit = view.previous::<Offsets>(shard, &(*shard, first))?;
+            last = last.min(commit.map_or(0, |(_, seq)| seq.0 - 1));
+        }
+        Ok(CommitSeq(last))
     }
 
     /// Returns a commit's records that are in effect, as (first, count) ranges.

@@ -39,8 +39,7 @@ pub fn is_blank(view: &View<'_>, table: &Table) -> Result<bool, Error> {
         return Ok(false);
     }
     let log: Vec<Operation> = view.operations(table.id).collect::<Result<_, _>>()?;
-    let is_inferred = log.last().is_some_and(|first| first.pack_before.is_none())
-        && log.iter().any(|of| of.pack_after == table.pack);
+    let is_inferred = log.last().is_some_and(|first| first.pack_before.is_none());
     Ok(is_inferred && log.iter().all(|of| of.state != OperationState::Committed))
 }
 
@@ -68,7 +67,7 @@ pub fn history(services: &Services, table: &Table, limit: usize) -> Result<Vec<O
             }
         }
     }
-    found.sort_by_key(|operation| std::cmp::Reverse((operation.number, operation.started_at)));
+    found.sort_by_key(|operation| std::cmp::Reverse(operation.started_at));
     found.truncate(limit);
     Ok(found)
 }

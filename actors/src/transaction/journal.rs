@@ -61,8 +61,8 @@ fn parse(path: &str) -> Option<(TenantId, u64)> {
 }
 
 /// Adds the operations after the catalog version of a backup. Call this once Bronze is adopted. The
-/// node rebuilds the affected tables when it starts.
-pub async fn reinstate(services: &Services, backup: u64) -> Result<(), Error> {
+/// node rebuilds the affected tables when it starts. Returns the pack versions of the operations.
+pub async fn reinstate(services: &Services, backup: u64) -> Result<Vec<String>, Error> {
     let open = services.catalog.view().all::<OpenOperations>()?;
     let mut tables: BTreeMap<TableId, BTreeMap<u64, Entry>> = BTreeMap::new();
     let mut objects = services.store.list("system");
@@ -83,9 +83,36 @@ pub async fn reinstate(services: &Services, backup: u64) -> Result<(), Error> {
             tables.entry(entry.table).or_default().insert(number, entry);
         }
     }
+    share_later_changes(services, &mut tables)?;
+    let entries = tables.values().flat_map(BTreeMap::values);
+    let packs = entries.filter_map(|entry| entry.operation.pack_after.clone()).collect();
     for (id, entries) in tables {
         let table = services.catalog.view().table(id)?;
         Box::pin(reinstate_table(services, &table, entries.into_values().collect())).await?;
+    }
+    Ok(packs)
+}
+
+/// Updates each table's last entry with later changes to a pack or a stream that it shares.
+fn share_later_changes(
+    services: &Services,
+    tables: &mut BTreeMap<TableId, BTreeMap<u64, Entry>>,
+) -> Result<(), Error> {
+    let mut last: Vec<(&u64, &mut Entry)> =
+        tables.values_mut().filter_map(|all| all.iter_mut().next_back()).collect();
+    last.sort_by_key(|(number, _)| **number);
+    let view = services.catalog.view();
+    for at in 1..last.len() {
+        let (earlier, later) = last.split_at_mut(at);
+        let later = &later[0].1;
+        let records = view.all_records(&view.table(later.table)?)?;
+        for (_, entry) in earlier {
+            entry.withdrawn = entry.withdrawn.without(&records).with(&later.withdrawn);
+            let both = entry.pack.as_ref().zip(later.pack.as_ref());
+            if both.is_some_and(|(a, b)| a.name == b.name && a.tenants == b.tenants) {
+                entry.pack.clone_from(&later.pack);
+            }
+        }
     }
     Ok(())
 }

@@ -29,7 +29,7 @@ use tokio::sync::OwnedMutexGuard;
 
 pub use self::history::{history, is_blank, loads};
 pub use self::losses::{losses, Loss, MAX_SAMPLES};
-use self::recovery::{conclude, is_abandoned, merged, rebuilt};
+use self::recovery::{conclude, is_abandoned, merged, rebuilt, take_over};
 pub use self::recovery::{fail_interrupted, watch};
 pub use self::trial::{preview, Trial};
 pub use self::undo::Undo;
@@ -96,7 +96,10 @@ impl Transaction {
             let last = services.catalog.view().last_commit()?;
             services
                 .wait_for(|view| {
-                    Ok(rebuilt(view, tenant, table)?.and(merged(view, tenant, table, last)?))
+                    // A replacement or an undo may be the remedy for a rebuild that fails.
+                    Ok(rebuilt(view, tenant, table)
+                        .unwrap_or(Some(()))
+                        .and(merged(view, tenant, table, last)?))
                 })
                 .await?;
         }
@@ -113,7 +116,7 @@ impl Transaction {
                 None => Ok(Some(None)),
             };
             if let Some(other) = services.wait_for(is_free).await? {
-                conclude(services, (*tenant, table, other)).await?;
+                take_over(services, (*tenant, table, other)).await?;
             }
             match self.step(Step::Begin(services.node, Box::new(operation.clone()))).await {
                 Err(ProposeError::NotDone(e)) if e.code == ErrorCode::AlreadyExists => {}
@@ -193,6 +196,9 @@ impl Transaction {
         let shards = build_source(services, &own)?.shards(stream, scope).await;
         let shards = shards.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
         if self.is_logged {
+            if self.state()?.1.operation.kind == OperationKind::Load {
+                services.wait_for(|view| rebuilt(view, self.tenant, &self.table)).await?;
+            }
             self.step(Step::Run(run, own.config_json)).await?;
             let (table, open) = self.state()?;
             journal::write(services, &table, &open).await?;
@@ -209,6 +215,10 @@ impl Transaction {
             };
             services.catalog.propose(&self.principal, update).await?;
         }
+        // The position of an earlier load would skip files, or parts of them.
+        let (tenant, name) = (self.tenant, stream.to_owned());
+        let reset = Command::ResetStream { tenant, connector: connector.id, stream: name };
+        services.catalog.propose(&self.principal, reset).await?;
         let start = Command::StartRun {
             node: None,
             run,
@@ -244,7 +254,9 @@ impl Transaction {
             Operation { files, ..operation },
             OperationState::Committed,
         )?;
-        revision::set_pack(&self.services, &table, &mut revision, &pack, &[])?;
+        if pack != revision.from_pack {
+            revision::set_pack(&self.services, &table, &mut revision, &pack, &[])?;
+        }
         self.revise_own(revision).await.map(Some)
     }
 

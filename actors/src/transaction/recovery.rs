@@ -115,6 +115,17 @@ pub async fn watch(services: Arc<Services>) {
     }
 }
 
+/// Ends an abandoned transaction for the next one, even if the rebuild of its rollback fails.
+pub(super) async fn take_over(services: &Services, key: Key<'_>) -> Result<(), Error> {
+    let outcome = conclude(services, key).await;
+    let is_stuck = outcome.is_err() && rebuilt(&services.catalog.view(), key.0, key.1).is_err();
+    if !is_stuck {
+        return outcome;
+    }
+    step(services, key, Step::Settle(OperationState::Failed)).await?;
+    conclude(services, key).await
+}
+
 /// Takes a transaction from any state to its release. Several nodes may do so at once.
 pub(super) async fn conclude(services: &Services, key: Key<'_>) -> Result<(), Error> {
     let (tenant, name, id) = key;
@@ -154,7 +165,13 @@ pub(super) async fn conclude(services: &Services, key: Key<'_>) -> Result<(), Er
 fn roll_back(services: &Services, table: &Table, open: &OpenOperation) -> Result<Step, Error> {
     if let Some(outdated) = open.revision.clone() {
         let pack = table.pack.clone().unwrap_or_default();
-        let revision = Revision { from_pack: pack.clone(), pack, tables: Vec::new(), ..outdated };
+        // Another table of the pack may have pinned the same version first.
+        let wanted = (outdated.pack == pack).then(|| pack.clone());
+        let mut revision =
+            Revision { from_pack: pack.clone(), pack, tables: Vec::new(), ..outdated };
+        wanted
+            .map(|hash| revision::set_pack(services, table, &mut revision, &hash, &[]))
+            .transpose()?;
         return Ok(Step::Revise(Box::new(revision)));
     }
     let load = &open.operation;

@@ -2,7 +2,9 @@
 
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::catalog::keyspace::Tables;
-use lakewright_storage::catalog::records::{Operation, OperationState, RecordSet, Revision, Table};
+use lakewright_storage::catalog::records::{
+    EntityLedger, Operation, OperationState, RecordSet, Revision, Table,
+};
 use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Entity, EntityChange};
 
@@ -38,7 +40,7 @@ pub(super) fn of(
     Ok(revision)
 }
 
-/// Makes a revision pin another pack version.
+/// Makes a revision pin a pack version and give the table exactly its columns.
 pub(super) fn set_pack(
     services: &Services,
     table: &Table,
@@ -46,9 +48,6 @@ pub(super) fn set_pack(
     hash: &str,
     renames: &[(String, String)],
 ) -> Result<(), Error> {
-    if hash == revision.from_pack {
-        return Ok(());
-    }
     let old = services.packs.pack(&services.catalog, &revision.from_pack)?;
     let new = services.packs.pack(&services.catalog, hash)?;
     if reorders(entity_of(&old, table)?, entity_of(&new, table)?)
@@ -112,12 +111,16 @@ fn require_records(view: &View<'_>, table: &Table, revision: &Revision) -> Resul
         let mut has_overwritten = false;
         for id in &revision.operation.runs {
             let Some(run) = view.run(table.tenant_id, *id)? else { continue };
-            // A deleted run has no ledger, and one that is being merged has a residue.
-            has_overwritten |= run.commits > 0 && run.ledger.is_empty()
-                || run
-                    .ledger
-                    .values()
-                    .any(|of| of.outcomes.updated + of.outcomes.deleted > 0 || of.residue() > 0);
+            // After a rebuild, a record that changed nothing may have become the row.
+            let is_rebuilt =
+                table.last_rebuild.as_ref().is_some_and(|last| last.at > run.started_at);
+            let overwrites = |of: &EntityLedger| {
+                let idle = if is_rebuilt { 0 } else { of.outcomes.unchanged + of.outcomes.stale };
+                of.outcomes.inserted + idle < of.checked.accepted
+            };
+            // A deleted run has no ledger.
+            has_overwritten |=
+                run.commits > 0 && run.ledger.is_empty() || run.ledger.values().any(overwrites);
         }
         for (shard, offsets) in revision.withdraw.shards() {
             let first = view.first_retained(*shard)?;

@@ -237,6 +237,7 @@ impl<'a> Job<'a> {
     ) -> Result<Self, WorkError> {
         let parsed = services.packs.pack(&services.catalog, pack)?;
         let selection = Selection::of(services, &table, &parsed, revision).await?;
+        let commit = selection.last_skipped(&services.catalog.view(), &table)?;
         Ok(Self {
             services,
             table,
@@ -244,7 +245,7 @@ impl<'a> Job<'a> {
             selection,
             rebuild: Rebuild::new(context.clone()),
             rejected: RejectedRecords::default(),
-            progress: Progress::default(),
+            progress: Progress { commit, ..Progress::default() },
         })
     }
 

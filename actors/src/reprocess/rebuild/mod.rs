@@ -46,7 +46,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// The interval while a client waits for a transaction.
 const TRANSACTION_INTERVAL: Duration = Duration::from_millis(20);
 /// The rebuilds for transactions that run beside the one in the background.
-const MAX_AWAITED: usize = 2;
+const MAX_AWAITED: usize = 4;
 
 /// Runs pending rebuilds until shutdown.
 pub async fn watch(services: Arc<Services>) {

@@ -23,7 +23,7 @@ use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
 use crate::reprocess::verify::{feeds, rebuild_pack};
 use crate::services::Services;
-use crate::supervision::merge::from_bronze::{ranges, revalidate};
+use crate::supervision::merge::from_bronze::{ranges, revalidate_all};
 use crate::supervision::shard::open_file::{append, finish, OpenFile};
 
 /// The catalog level that supports dead letters in a rebuild commit.
@@ -57,13 +57,11 @@ impl RejectedRecords {
         table: &Table,
         pack: &str,
         commit: &BronzeCommit,
-        mut offsets: RoaringTreemap,
+        offsets: RoaringTreemap,
     ) -> Result<(), WorkError> {
-        // Records that a revision releases were not in the table before.
-        for range in services.catalog.view().withdrawn(commit.shard)?.ranges() {
-            offsets.remove_range(range);
-        }
-        let before = rebuild_pack(commit, table).unwrap_or(&commit.pack);
+        // No rebuild has validated the records that a revision releases.
+        let is_released = services.catalog.view().is_withdrawn(commit)?;
+        let before = rebuild_pack(commit, table).filter(|_| !is_released).unwrap_or(&commit.pack);
         if offsets.is_empty() || before == pack {
             return Ok(());
         }
@@ -73,7 +71,7 @@ impl RejectedRecords {
         }
         let (mut known, mut taken) = (RoaringTreemap::new(), Ok(()));
         let validators = [services.packs.pack(&services.catalog, before)?];
-        revalidate(
+        revalidate_all(
             services,
             commit,
             &ranges(&offsets.iter().collect::<Vec<_>>()),
@@ -115,7 +113,7 @@ impl RejectedRecords {
                 WorkError::Restart(format!("Bronze commit {seq} is not in the catalog"))
             })?;
             let mut rejections = Vec::new();
-            revalidate(
+            revalidate_all(
                 services,
                 &commit,
                 &ranges(&offsets.iter().collect::<Vec<_>>()),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use futures::TryStreamExt as _;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_proto::{TableId, TenantId};
 use lakewright_storage::catalog::keyspace::Shards;
 use lakewright_storage::catalog::records::{
@@ -17,6 +17,9 @@ use crate::error::WorkError;
 use crate::pipeline::pack_cache::pipeline;
 use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::services::Services;
+
+/// The batches that are validated at a time, as many as when they are first read.
+const PARALLEL_CHECKS: usize = 3;
 
 /// Returns a commit's accepted rows for a table in offset order, using its own pack version.
 pub async fn from_bronze(
@@ -80,13 +83,17 @@ pub async fn revalidate_all(
         .collect::<Result<Vec<_>, _>>()?;
     let pipelines = Arc::new(pipelines);
     for file in files {
-        for batch in rows(services, &file, offsets).await? {
+        let pipelines = Arc::clone(&pipelines);
+        let check = move |batch: arrow_array::RecordBatch| {
             let pipelines = Arc::clone(&pipelines);
-            let checked = tokio::task::spawn_blocking(move || {
-                pipelines.iter().map(|p| p.normalise_bronze(&batch)).collect()
-            });
-            let outputs: Result<Vec<_>, _> = checked
-                .await
+            tokio::task::spawn_blocking(move || {
+                pipelines.iter().map(|p| p.normalise_bronze(&batch)).collect::<Result<Vec<_>, _>>()
+            })
+        };
+        let batches = rows(services, &file, offsets).await?;
+        let mut checks = futures::stream::iter(batches).map(check).buffered(PARALLEL_CHECKS);
+        while let Some(checked) = checks.next().await {
+            let outputs = checked
                 .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))?;
             take(outputs?);
         }

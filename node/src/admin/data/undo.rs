@@ -50,7 +50,15 @@ impl AdminService {
     ) -> Result<pb::ListOperationsResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
         let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
-        let found = history(self.services(), &table, LISTED)?;
+        let open = self.services().catalog.view().transaction_on(table.tenant_id, &table.name)?;
+        let open = open
+            .map(|open| open.operation)
+            .filter(|of| of.state == OperationState::Open && !of.runs.is_empty());
+        let found: Vec<Operation> = open
+            .into_iter()
+            .chain(history(self.services(), &table, LISTED)?)
+            .take(LISTED)
+            .collect();
         let withdrawn = self.services().catalog.view().withdrawn_from(&table)?;
         let operations =
             found.iter().map(|of| message(of, of.records.without(&withdrawn).is_empty())).collect();
@@ -97,7 +105,12 @@ impl AdminService {
         let pack =
             undo.pack().map(|hash| self.pack_or_files(tenant, hash, Vec::new())).transpose()?;
         if let Some(pack) = &pack {
-            Box::pin(self.check_pack(tenant, pack, Some(table))).await?;
+            Box::pin(self.check_pack(tenant, pack, Some(table))).await.map_err(|e| {
+                Error::new(
+                    e.code,
+                    format!("cannot restore the columns of {table}, because {}", e.message),
+                )
+            })?;
         }
         let operation =
             Some(message(undo.operation(), undo.operation().state == OperationState::Undone));

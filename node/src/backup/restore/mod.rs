@@ -222,7 +222,10 @@ impl Restore {
         report.repaired = Box::pin(repair::repair(&services, &inventory, &erased)).await?;
         (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
         adopt(&services, &inventory, plan, &mut report, progress).await?;
-        Box::pin(lakewright_actors::transaction::journal::reinstate(&services, version)).await?;
+        let packs =
+            Box::pin(lakewright_actors::transaction::journal::reinstate(&services, version))
+                .await?;
+        report.replaced_packs.retain(|hash, _| !packs.contains(hash));
         report.runs = end_runs(&services).await?;
         report.held_until =
             services.catalog.view().cluster().map_err(Error::from)?.and_then(|c| c.held_until);

@@ -81,7 +81,11 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             if *state == OperationState::Failed {
                 withdraw(tx, &operation.records, &RecordSet::default())?;
             }
-            revisions::cancel(tx, c, open)?;
+            if let Some(revision) = open.revision.take() {
+                withdraw(tx, &revision.withdraw, &revision.release)?;
+                let id = table(tx, c)?.id;
+                super::rebuilds::request(tx, c.tenant, id, "a load was rolled back")?;
+            }
         }
         _ if is_revising && !is_failing => return ended(c.id),
         Step::Revise(revision)

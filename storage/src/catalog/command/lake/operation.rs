@@ -45,6 +45,7 @@ pub enum OperationStep {
     /// Starts the rollback, which cancels the runs and the revision.
     Fail(String),
     /// Ends a rollback that needs no rebuild as `Failed`, or one that is impossible as `Committed`.
+    /// A revision whose rebuild keeps failing is left to an ordinary rebuild.
     Settle(OperationState),
     /// Frees the table.
     Release,
