@@ -34,6 +34,7 @@ def fill(node):
     tokens["initech"] = notes(node)
     floats(node)
     appended(node)
+    revised(node)
     assert node.cli("audit", check=False).returncode, "the audit log needs a denied call"
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
     node.cli("webhook", "test", "ops", token=tokens["globex"])
@@ -126,6 +127,20 @@ def appended(node):
     """Loads a table with a non-Latin name that keeps every record."""
     (file := node.dir / "продажи.csv").write_text("город,сумма\nРига,5\nРига,7\n")
     node.cli("load", str(file), "--append")
+
+
+def revised(node):
+    """Stores a replacement, a dismissed dead letter, renamings and an undone load."""
+    file = node.dir / "stock.csv"
+    for text, flags in [("71,1\n84,2\n", ["--key", "id"]), ("84,3\n95,4\n,5\n", ["--replace"])]:
+        file.write_text("id,n\n" + text)
+        node.cli("load", str(file), *flags)
+    node.cli("deadletter", "dismiss", "--all")
+    node.cli("table", "rename-column", "stock", "n", "units", "--yes")
+    file.write_text("id,n\n84,TBD\n")
+    node.cli("load", str(file))
+    node.cli("undo", "stock", "--yes")
+    node.cli("table", "rename", "stock", "inventory", "--yes")
 
 
 def lifecycle(node, tokens, admin):

@@ -8,7 +8,8 @@ QUESTIONS = {
     "acme": ["connector list", "connector show opportunities", "schedule list", "mart list", "pack list", "pack plan aws-partner", "pack drift", "model list", "sink list",
              "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed"],
     "globex": ["run list", "run show {run}", "webhook list", "quality results", "quality alerts", "deadletter list", "deadletter show {letter}",
-               "explain row silver.deal D-2", "explain cell silver.deal amount D-2", "lineage walk silver.deal"],
+               "explain row silver.deal D-2", "explain cell silver.deal amount D-2", "lineage walk silver.deal", "undo deal --list", "undo deal --dry-run",
+               "table rename deal deal2 --dry-run"],
 }
 
 

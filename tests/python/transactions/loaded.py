@@ -9,6 +9,8 @@ from typing import Any
 
 from .server import Server
 
+# One instant, which is part of the key.
+HOURS = ["2026-04-02 08:00:00", "2026-04-02T08:00:00Z", "2026-04-02T10:00:00+02:00"]
 # A row's key, note and amount.
 Row = tuple[int, str, str]
 
@@ -33,7 +35,7 @@ class Loaded:
     def create(self) -> None:
         self.log: list[Load] = []
         self.amount, self.is_text, self.has_note, self.changes = "amount", False, True, 0
-        self.load(self.draw(), *(["--key", "slot"] if self.is_keyed else []))
+        self.load(self.draw(), *(["--key", "hour,slot"] if self.is_keyed else []))
         self.backup = ""
 
     def in_effect(self) -> list[Load]:
@@ -48,7 +50,10 @@ class Loaded:
 
     def found(self) -> list[dict[str, Any]]:
         rows = self.node.json("sql", f"SELECT * FROM {self.name}")
-        return [{name: value for name, value in row.items() if name[0] != "_"} for row in rows]
+        return [
+            {name: value for name, value in row.items() if name not in ("hour", "_extra")}
+            for row in rows
+        ]
 
     def check(self) -> None:
         expected = [
@@ -66,11 +71,10 @@ class Loaded:
         return Load(file or self.rng.choice("abc"), rows, replaces, changes=self.changes)
 
     def command(self, load: Load, extra: str = "") -> list[str]:
-        # The first file fixes the key's type. Later ones spell its values in other ways too.
-        spell = self.rng.choice(["{}", " {} "] if self.log and self.is_keyed else ["{}"]).format
-        lines = "".join(f"{spell(slot)},{note},{amount}\n" for slot, note, amount in load.rows)
+        hour = self.rng.choice(HOURS) if self.is_keyed else HOURS[0]
+        lines = "".join(f"{hour},{slot},{note},{amount}\n" for slot, note, amount in load.rows)
         path = self.node.source / f"{load.file}.csv"
-        path.write_text("slot,note,amount\n" + lines + extra)
+        path.write_text("hour,slot,note,amount\n" + lines + extra)
         return ["load", str(path), "--name", self.name, *(["--replace"] if load.replaces else [])]
 
     def load(self, load: Load, *flags: str, extra: str = "") -> dict[str, Any]:
@@ -122,6 +126,11 @@ class Loaded:
         copy.write_bytes((self.node.source / f"{load.file}.csv").read_bytes())
         self.node.cli("load", str(copy), "--name", self.name)
 
+    def step_grown_file(self) -> None:
+        self.load(load := self.draw())
+        rows = [*load.rows, (next(self.numbers), "red", "1")]
+        self.load(Load(load.file, rows, self.rng.random() < 0.5, changes=self.changes))
+
     def step_failed_replace(self) -> None:
         (broken := self.node.source / "broken.parquet").write_bytes(b"PAR1 and nothing else")
         assert self.node.cli(
@@ -159,9 +168,9 @@ class Loaded:
     def step_dismiss_rejected(self) -> None:
         load = self.draw(f"new{next(self.numbers)}")
         line = "99,red,1,surplus\n" if self.is_text else "99,red,unknown\n"
-        assert self.load(load, "--reject-invalid", extra=line)["rejected"] == 1
+        assert self.load(load, "--reject-invalid", extra=f"{HOURS[0]},{line}")["rejected"] == 1
         self.node.cli("deadletter", "dismiss", "--all")
-        assert self.node.json("deadletter", "list") == []
+        assert all(letter["closed_as"] for letter in self.node.json("deadletter", "list"))
         self.check()
         # A later change to text could accept the record.
         self.undo()
@@ -207,7 +216,7 @@ class Loaded:
         load = self.draw(replaces=self.rng.random() < 0.5)
         points = [
             "bronze.commit.after",
-            "silver.commit.after",
+            "silver.commit.before",
             "load.commit.before",
             "load.commit.after",
         ]

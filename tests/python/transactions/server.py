@@ -12,8 +12,8 @@ from lake import Node, wait_until
 class Server(Node):
     def __init__(self, directory: Path) -> None:
         settings = [
-            "ingest.commit_interval=50ms",
-            "ingest.silver_commit_interval=50ms",
+            "ingest.commit_interval=100ms",
+            "ingest.silver_commit_interval=100ms",
             "node.pause_busy_tenants=false",
         ]
         (directory / "lake").mkdir()

@@ -24,7 +24,7 @@ def test_loads_queue_across_nodes_and_a_dead_nodes_load_is_rolled_back(tmp_path:
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda n: loaders[n].load("t.csv", f"id,n / 2{n},{n + 1}"), range(3)))
         third.refusal("t.csv", "id,n / 10,lost")
-        assert not doomed.alive()
+        wait_until("the node has crashed", lambda: not doomed.alive())
         second.load("t.csv", "id,n / 11,9")
         assert second.values("t") == [0, 1, 2, 3, 9]
         first.load("t.csv", "id,n / 50,5 / 60,6", "--replace")

@@ -47,6 +47,14 @@ def test_undo_shows_its_effect_reverts_the_schema_and_can_be_reversed(
     ]
 
 
+def test_a_restored_column_keeps_its_history(loader: Loader, node: Server) -> None:
+    loader.load("visits.csv", "who,n / a,1 / a,2")
+    node.cli("table", "rename-column", "visits", "n", "hits", "--yes")
+    loader.load("visits.csv", "city,cost / x,5 / x,6", "--replace")
+    node.cli("undo", "visits", "--yes")
+    assert loader.values("visits__changes WHERE _change_cause = 'source'", "hits") == [1, 2]
+
+
 def test_columns_stay_if_a_later_load_needs_them(loader: Loader, node: Server) -> None:
     loader.load("parts.csv", "id,n / 71,1 / 84,2", "--key", "id")
     wrong = loader.load("parts.csv", "id,n / 71,TBD")
