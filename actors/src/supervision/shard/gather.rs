@@ -287,7 +287,7 @@ impl CommitBuffer {
                 continue;
             }
             let message = format!(
-                "{name} has no column {}; existing rows keep their previous values",
+                "{name} has no column {}; updated rows keep their values, and new rows have null",
                 known.join(", ")
             );
             let subject = format!("{}/{}", self.shard.connector_id, self.shard.stream);

@@ -31,7 +31,7 @@ sections:
     source_gap: A source could not deliver some of its data. See [Gaps](../concepts/runs.md#gaps).
     wal_retained: PostgreSQL [retains WAL](../guides/sources/postgres.md#load-on-the-server) for a stream that is not running.
     slot_lost: PostgreSQL no longer has a table's changes, so a new [snapshot](../guides/sources/postgres.md) is taken.
-    key_scope_changed: A connector is [created again](../concepts/connectors.md#replacing-a-connector) with other credentials, so it does not take over the old rows.
+    key_scope_changed: A connector is [created again](../concepts/connectors.md#replacing-a-connector) and may read another account.
     page_skipped: A sitemap lists pages on another host.
   Source schemas:
     schema_changed: An inferred pack [followed its source](../guides/schema-changes.md), or a source column was replaced by another of the same name.
