@@ -1,6 +1,7 @@
 -- Joins without equal keys. The padding of `event` exceeds the smallest memory limit.
+-- PostgreSQL refuses them as a FULL JOIN.
 SELECT count(*), count(b.event_id), sum(length(a.padding)), sum(b.price) FROM event a
-  $join (SELECT * FROM event WHERE event_id % 997 = $n) b
+  LEFT JOIN (SELECT * FROM event WHERE event_id % 997 = $n) b
   ON a.event_id BETWEEN b.event_id - 2500 AND b.event_id - 2000;
 SELECT a.kind, count(*), sum(length(a.padding)), sum(length(b.padding))
   FROM (SELECT * FROM event WHERE event_id % 6 = 0) a
