@@ -27,7 +27,7 @@ class Connected:
         self.node.cli(*self.run)
 
     def step_undo_and_redo(self) -> None:
-        query = "SELECT * FROM item ORDER BY 1, 2"
+        query = "SELECT * FROM item ORDER BY _source_key"
         before = self.node.json("sql", query)
         self.step_change()
         self.node.cli("undo", self.name, "--yes")
