@@ -46,6 +46,7 @@ LONG = [
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
     *(f"compat::nothing_that_was_offered*[{release}" for release in INTERIM_BUILDS),
+    "file_formats/file_ledger::an_upgrade",
     "inference/followed_files::a_snapshot_of_a_tap",
     "lookups::all_streams_of_the_connector",
     "lookups::an_invitation_before_after",
