@@ -20,7 +20,16 @@ from xdist.scheduler import LoadFileScheduling
 SEED = int(os.environ.get("LAKEWRIGHT_TEST_SEED", "1"))
 
 # Builds in tests/compat that were recorded between releases. The short tier tests all others fully.
-INTERIM_BUILDS = ["2e064e2", "7247b40", "968c4f5", "a4621c4", "b3e468c", "bd3261c", "ef5e456"]
+INTERIM_BUILDS = [
+    "2e064e2",
+    "559c0cc",
+    "7247b40",
+    "968c4f5",
+    "a4621c4",
+    "b3e468c",
+    "bd3261c",
+    "ef5e456",
+]
 
 LONG = [
     "*_long",
