@@ -1,8 +1,8 @@
 //! Errors of background work, classified by how the supervisor handles them.
 
+use lakewright_catalog::ProposeError;
 use lakewright_connector::SourceError;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::ProposeError;
 use lakewright_storage::StorageError;
 
 /// An error from an actor's background task.

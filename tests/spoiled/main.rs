@@ -4,8 +4,8 @@
 use std::error::Error;
 use std::path::Path;
 
-use lakewright_storage::catalog::command::{Command, Envelope};
-use lakewright_storage::catalog::{encode_command, CatalogStore, APPLIED_KEY, CACHE_BYTES};
+use lakewright_catalog::command::{Command, Envelope};
+use lakewright_catalog::{encode_command, CatalogStore, APPLIED_KEY, CACHE_BYTES};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let data = std::env::args().nth(1).ok_or("usage: spoiled DATA_DIR")?;

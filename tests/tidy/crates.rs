@@ -7,12 +7,13 @@ use std::process::Command;
 use super::{assert_none, root};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 24] = [
+const LAYERS: [&str; 29] = [
     "packaging/workspace-hack",
     "proto",
     "proto/api",
     "storage/numeric",
     "storage",
+    "storage/catalog",
     "storage/iceberg",
     "storage/metrics",
     "storage/sql",
@@ -30,6 +31,10 @@ const LAYERS: [&str; 24] = [
     "flight/postgres",
     "node/console",
     "node/load",
+    "node/raft",
+    "node/server",
+    "node/admin",
+    "node/cli",
     "node",
     "tests",
 ];
@@ -75,7 +80,7 @@ fn crates_depend_downwards_only() {
 #[test]
 fn heavy_dependencies_stay_in_their_crates() {
     let rules: [(&str, &str, &[&str]); 5] = [
-        ("lakewright-storage", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
+        ("lakewright-catalog", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-metrics", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-sources", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-actors", "normal", &["datafusion", "lance", "lakewright-sources"]),

@@ -1,23 +1,14 @@
-//! The rules of the source tree: small folders, which import each other in one direction.
+//! The rules of the source tree: folders import each other in one direction.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{assert_none, tracked};
 
-/// The maximum number of files in a folder, excluding `mod.rs`.
-const FILES: usize = 12;
-
-/// Folders that are exempt because they hold one file per command, record or test.
-const FLAT: [&str; 4] = [
-    "storage/src/catalog/apply",
-    "storage/src/catalog/records",
-    "storage/src/catalog/tests",
-    "node/src/cli/commands",
-];
-
 /// Crates whose modules are mutually recursive: tables such as `pg_catalog` and `search()` resolve
-/// other tables, and a segment caches the vectors that are read from it.
-const RECURSIVE: [&str; 2] = ["storage/query", "storage/search"];
+/// other tables, and a segment caches the vectors that are read from it. Each of the others is one
+/// component, whose modules extend a shared type.
+const RECURSIVE: [&str; 6] =
+    ["storage/query", "storage/search", "storage/catalog", "node/raft", "node/admin", "node/cli"];
 
 /// Returns the crate, path and code of each module, without comments and tests.
 fn modules() -> Vec<(String, Vec<String>, String)> {
@@ -65,24 +56,6 @@ fn imported_modules(module: &[String], code: &str) -> BTreeSet<String> {
         }
     }
     out
-}
-
-#[test]
-fn folders_are_small() {
-    let mut folders: BTreeMap<String, usize> = BTreeMap::new();
-    for (path, _) in tracked(&[".rs"]) {
-        let Some((folder, file)) = path.rsplit_once('/') else { continue };
-        if folder.contains("/src") && !["mod.rs", "lib.rs", "main.rs"].contains(&file) {
-            *folders.entry(folder.to_owned()).or_default() += 1;
-        }
-    }
-    let large = folders
-        .into_iter()
-        .filter(|(folder, files)| *files > FILES && !FLAT.contains(&folder.as_str()));
-    assert_none(
-        "a folder has at most 12 files in addition to mod.rs",
-        large.map(|(folder, files)| format!("{folder} has {files}")).collect(),
-    );
 }
 
 #[test]

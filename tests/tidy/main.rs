@@ -36,14 +36,14 @@ fn assert_none(what: &str, found: Vec<String>) {
 fn sled_and_openraft_are_named_in_one_place_each() {
     let mut found = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
-        for (name, home) in [("sled::", "storage/src/catalog/"), ("openraft::", "node/src/raft/")] {
+        for (name, home) in [("sled::", "storage/catalog/src/"), ("openraft::", "node/raft/src/")] {
             let own = path.starts_with(home) || path.starts_with("tests/tidy/");
             if !own && text.contains(name) {
                 found.push(format!("{path} names {name}"));
             }
         }
     }
-    assert_none("sled belongs to storage/src/catalog, openraft to node/src/raft", found);
+    assert_none("sled belongs to storage/catalog/src, openraft to node/raft/src", found);
 }
 
 #[test]
@@ -106,7 +106,8 @@ fn log_messages_begin_in_lower_case_and_have_no_full_stop() {
 
 #[test]
 fn every_metric_is_described() {
-    let known = fs::read_to_string(root().join("node/src/platform/metric_names.rs")).unwrap();
+    let known =
+        fs::read_to_string(root().join("node/server/src/platform/metric_names.rs")).unwrap();
     let mut found = Vec::new();
     for (path, text) in tracked(&[".rs"])
         .into_iter()
@@ -124,14 +125,14 @@ fn every_metric_is_described() {
             );
         }
     }
-    assert_none("metrics must be listed in node/src/platform/metric_names.rs", found);
+    assert_none("metrics must be listed in node/server/src/platform/metric_names.rs", found);
 }
 
 #[test]
 fn the_example_configuration_is_the_default_one() {
     let text = fs::read_to_string(root().join("cluster.toml")).unwrap();
     let shown: toml::Table = text.parse().unwrap();
-    let sections = fs::read_to_string(root().join("node/src/config/sections.rs")).unwrap();
+    let sections = fs::read_to_string(root().join("node/server/src/config/sections.rs")).unwrap();
     // The macro declares each key as `name: type = "default",`.
     let mut missing = Vec::new();
     let mut section = String::new();

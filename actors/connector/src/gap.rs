@@ -5,7 +5,7 @@
 
 use std::fmt::Display;
 
-use lakewright_storage::catalog::records::SOURCE_GAP;
+use lakewright_catalog::records::SOURCE_GAP;
 
 use crate::SourceNotice;
 

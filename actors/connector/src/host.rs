@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard};
 use lakewright_proto::{ConnectorId, ShardId, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, Shard};
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
 

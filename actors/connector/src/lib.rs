@@ -23,8 +23,8 @@ use arrow_array::{
     Array as _, BinaryViewArray, Int64Array, RecordBatch, StringArray, TimestampMicrosecondArray,
 };
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_proto::{Error, ErrorCode, RecordOperation, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 
 use self::access::SourceReach;
 use self::csv::Dialect;

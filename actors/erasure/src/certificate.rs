@@ -6,8 +6,8 @@
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::ErasureKey;
 use lakewright_actors::services::Services;
+use lakewright_catalog::records::SubjectErasure;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::records::SubjectErasure;
 use ring::signature::{Ed25519KeyPair, KeyPair as _, UnparsedPublicKey, ED25519};
 use serde_json::{json, Value};
 

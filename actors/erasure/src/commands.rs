@@ -1,10 +1,10 @@
 //! Catalog access that the steps share.
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, SubjectCommand};
+use lakewright_catalog::keyspace::RewrittenFiles;
+use lakewright_catalog::records::{RewrittenFile, SubjectErasure};
 use lakewright_proto::{Error, TenantId};
-use lakewright_storage::catalog::command::{Command, SubjectCommand};
-use lakewright_storage::catalog::keyspace::RewrittenFiles;
-use lakewright_storage::catalog::records::{RewrittenFile, SubjectErasure};
 
 /// Maximum list entries per command.
 pub const BATCH: usize = 4_096;

@@ -5,13 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures::TryStreamExt as _;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::SubjectCommand;
+use lakewright_catalog::keyspace::{Secrets, SubjectErasures, Tenants};
+use lakewright_catalog::records::{ErasureStep, SealedSecret, SubjectErasure, SubjectTerm};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::command::SubjectCommand;
-use lakewright_storage::catalog::keyspace::{Secrets, SubjectErasures, Tenants};
-use lakewright_storage::catalog::records::{
-    ErasureStep, SealedSecret, SubjectErasure, SubjectTerm,
-};
-use lakewright_storage::catalog::Read as _;
 use serde::{Deserialize, Serialize};
 
 use crate::commands::{add_keys, propose};

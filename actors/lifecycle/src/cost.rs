@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lakewright_storage::catalog::keyspace::{DeletionVectors, IndexRuns, Manifests};
-use lakewright_storage::catalog::records::{StorageClass, Table};
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::keyspace::{DeletionVectors, IndexRuns, Manifests};
+use lakewright_catalog::records::{StorageClass, Table};
+use lakewright_catalog::Read as _;
 use lakewright_storage::error::Result;
 
 use crate::pass::Pass;

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::records::LifecyclePolicy;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, TenantId};
-use lakewright_storage::catalog::keyspace::Tenants;
-use lakewright_storage::catalog::records::LifecyclePolicy;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
 
 use crate::pass::{Pass, DAY_US};

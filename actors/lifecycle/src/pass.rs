@@ -6,13 +6,11 @@ use std::sync::Arc;
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
+use lakewright_catalog::appended::read::added_files;
+use lakewright_catalog::command::{Command, Expire, Expired, LifecycleCommand};
+use lakewright_catalog::keyspace::Files;
+use lakewright_catalog::records::{FileEntry, HoldScope, LifecyclePolicy, Table, TermScope};
 use lakewright_proto::{Error, ErrorCode, FileId, Layer, TenantId};
-use lakewright_storage::appended::read::added_files;
-use lakewright_storage::catalog::command::{Command, Expire, Expired, LifecycleCommand};
-use lakewright_storage::catalog::keyspace::Files;
-use lakewright_storage::catalog::records::{
-    FileEntry, HoldScope, LifecyclePolicy, Table, TermScope,
-};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::crash;
 use lakewright_storage::error::Result;

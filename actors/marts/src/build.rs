@@ -5,10 +5,10 @@ use std::time::Duration;
 use futures::future::OptionFuture;
 use futures::FutureExt as _;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, CommitGold};
+use lakewright_catalog::records::GoldBuild;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::command::{Command, CommitGold};
-use lakewright_storage::catalog::records::GoldBuild;
 use lakewright_storage::crash;
 use lakewright_storage::pack::Mart;
 

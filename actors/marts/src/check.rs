@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::command::TableSpec;
+use lakewright_catalog::TableSnapshot;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
-use lakewright_storage::catalog::command::TableSpec;
-use lakewright_storage::catalog::TableSnapshot;
 use lakewright_storage::pack::{Entity, Mart};
 use lakewright_storage::table::stored_schema::encode_schema;
 

@@ -36,13 +36,13 @@ mod testing;
 
 use std::time::Duration;
 
+use lakewright_catalog::keyspace::{BronzeCommits, OpenRuns, PackPins, Queue, Runs};
+use lakewright_catalog::records::{GoldBuild, GoldInput, RunMode};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, Error, Layer, RunId, TableId, TenantId};
 use lakewright_query::marts::{last_build, Input};
 use lakewright_query::QueryEngine;
 use lakewright_search::vectors_of;
-use lakewright_storage::catalog::keyspace::{BronzeCommits, OpenRuns, PackPins, Queue, Runs};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput, RunMode};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Mart, SearchIndex};
 
 pub use build::Built;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput};
+use lakewright_catalog::records::{GoldBuild, GoldInput};
 
 /// One day in microseconds.
 pub const DAY: i64 = 86_400 * 1_000_000;

@@ -2,14 +2,14 @@
 //! the table's state at the previous probe. Unchanged indexes are not probed again.
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::IndexProbes;
+use lakewright_catalog::records::{GoldBuild, IndexProbe};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, Error, Layer, TableId, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_search::segment::blocking;
 use lakewright_search::vectors_of;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::IndexProbes;
-use lakewright_storage::catalog::records::{GoldBuild, IndexProbe};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::SearchIndex;
 
 use super::search::last;

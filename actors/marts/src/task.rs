@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::records::GoldInput;
 use lakewright_proto::{Error, TenantId};
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest};
-use lakewright_storage::catalog::records::GoldInput;
 use lakewright_storage::pack::Mart;
 
 /// Which rows a build computes.

@@ -4,14 +4,14 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, SettleSink};
+use lakewright_catalog::keyspace::Secrets;
+use lakewright_catalog::records::{Alert, Sink};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Layer};
 use lakewright_query::{OpenIndex, QueryEngine};
 use lakewright_search::index::{Chunk, Index};
 use lakewright_search::vectors_of;
-use lakewright_storage::catalog::command::{Command, SettleSink};
-use lakewright_storage::catalog::keyspace::Secrets;
-use lakewright_storage::catalog::records::{Alert, Sink};
-use lakewright_storage::catalog::Read as _;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::{check_index, open, unavailable, with_timeout, Row, Store};

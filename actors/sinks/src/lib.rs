@@ -17,10 +17,10 @@ mod signing;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_catalog::keyspace::PackPins;
+use lakewright_catalog::records::{Sink, SinkKind};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::keyspace::PackPins;
-use lakewright_storage::catalog::records::{Sink, SinkKind};
-use lakewright_storage::catalog::Read as _;
 use serde::Serialize;
 
 pub use follower::Follower;

@@ -1,9 +1,9 @@
 //! Writes to an OpenSearch index with the bulk API.
 
 use async_trait::async_trait;
+use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::Sink;
 use reqwest::Method;
 use serde_json::{json, Value};
 

@@ -1,10 +1,10 @@
 //! Writes to a PostgreSQL table with a pgvector column.
 
 use async_trait::async_trait;
+use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::postgres::{connect, describe, parse_url};
 use lakewright_proto::Error;
-use lakewright_storage::catalog::records::Sink;
 use tokio_postgres::Client;
 
 use super::{invalid, password_in_url, unavailable, Page, Row, Store};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::Sink;
 use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
 

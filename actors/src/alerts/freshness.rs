@@ -9,11 +9,11 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Conditions, PackPins, TableFreshness, Tenants};
+use lakewright_catalog::records::{Alert, Status};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::TenantId;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{Conditions, PackPins, TableFreshness, Tenants};
-use lakewright_storage::catalog::records::{Alert, Status};
-use lakewright_storage::catalog::{Catalog, Read as _};
 
 use crate::error::WorkError;
 use crate::pipeline::pack_cache::PackCache;
@@ -235,8 +235,8 @@ mod tests {
     //! Tests of freshness alerts, using a simulated clock.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use lakewright_storage::catalog::command::*;
-    use lakewright_storage::catalog::keyspace::Alerts;
+    use lakewright_catalog::command::*;
+    use lakewright_catalog::keyspace::Alerts;
 
     use super::*;
     use crate::testing::catalog::*;

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::usage::{of_tenant, DroppedObjects, Usage};
 use lakewright_proto::TenantId;
-use lakewright_storage::usage::{of_tenant, DroppedObjects, Usage};
 
 use crate::error::WorkError;
 use crate::services::Services;

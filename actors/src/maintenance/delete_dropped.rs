@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use futures::stream::{self, StreamExt};
 use futures::TryStreamExt as _;
+use lakewright_catalog::command::{Command, PublishCommand, PublishStep};
+use lakewright_catalog::records::{DroppedFile, Publication, MAX_PIN_US};
 use lakewright_proto::{FileId, TableId};
-use lakewright_storage::catalog::command::{Command, PublishCommand, PublishStep};
-use lakewright_storage::catalog::records::{DroppedFile, Publication, MAX_PIN_US};
 use lakewright_storage::paths::UPLOAD_ROOT;
 
 use crate::error::WorkError;

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, StreamExt, TryStreamExt};
+use lakewright_catalog::keyspace::TableIds;
+use lakewright_catalog::reads::manifests;
+use lakewright_catalog::records::{Table, ICEBERG_DIRECTORY};
+use lakewright_catalog::{is_orphan, Read as _, ReferencedFiles, ORPHAN_AGE_US};
 use lakewright_proto::{FileId, TableId};
-use lakewright_storage::catalog::keyspace::TableIds;
-use lakewright_storage::catalog::reads::manifests;
-use lakewright_storage::catalog::records::{Table, ICEBERG_DIRECTORY};
-use lakewright_storage::catalog::{is_orphan, Read as _, ReferencedFiles, ORPHAN_AGE_US};
 use lakewright_storage::paths::{manifest_root, strip_scratch_prefix, Key};
 
 use crate::error::WorkError;

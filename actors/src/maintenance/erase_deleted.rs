@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{StreamExt, TryStreamExt};
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{DroppedTables, Erasures};
+use lakewright_catalog::records::{Erasure, Table, ICEBERG_DIRECTORY};
+use lakewright_catalog::{Read as _, LATE_US, ORPHAN_AGE_US};
 use lakewright_proto::TenantId;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{DroppedTables, Erasures};
-use lakewright_storage::catalog::records::{Erasure, Table, ICEBERG_DIRECTORY};
-use lakewright_storage::catalog::{Read as _, LATE_US, ORPHAN_AGE_US};
 use lakewright_storage::paths::{manifest_root, tenant_roots};
 
 use super::delete_orphans::sweep_table;
@@ -152,9 +152,9 @@ mod tests {
     //! Tests of tenant and table erasure.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
+    use lakewright_catalog::command::Deletion;
+    use lakewright_catalog::records::{Pack as Record, PackFile};
     use lakewright_proto::FileId;
-    use lakewright_storage::catalog::command::Deletion;
-    use lakewright_storage::catalog::records::{Pack as Record, PackFile};
     use lakewright_storage::pack::Pack;
 
     use super::*;

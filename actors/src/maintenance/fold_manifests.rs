@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::command::Command;
+use lakewright_catalog::reads::manifests;
+use lakewright_catalog::{fold_due, FoldPlan, ProposeError};
 use lakewright_proto::{ErrorCode, FileId, TenantId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::reads::manifests;
-use lakewright_storage::catalog::{fold_due, FoldPlan, ProposeError};
 use lakewright_storage::paths::Key;
 
 use crate::error::WorkError;
@@ -68,10 +68,10 @@ mod tests {
     //! Tests that folding bounds the catalog without affecting readers.
     #![expect(clippy::unwrap_used, clippy::panic, reason = "tests")]
 
+    use lakewright_catalog::invariants;
+    use lakewright_catalog::keyspace::{Files, Manifests};
+    use lakewright_catalog::{Direction, LineageNode, Read as _};
     use lakewright_proto::{CommitSeq, RecordAddress};
-    use lakewright_storage::catalog::keyspace::{Files, Manifests};
-    use lakewright_storage::catalog::{Direction, LineageNode, Read as _};
-    use lakewright_storage::invariants;
 
     use super::*;
     use crate::supervision::merge::from_bronze::{bronze_files, from_bronze};

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::appended::{due, write, RepackGroup};
+use lakewright_catalog::command::{Command, ReplaceAppended};
+use lakewright_catalog::keyspace::Tables;
+use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{ErrorCode, FileId, ShardEpoch, TableId};
-use lakewright_storage::appended::{due, write, RepackGroup};
-use lakewright_storage::catalog::command::{Command, ReplaceAppended};
-use lakewright_storage::catalog::keyspace::Tables;
-use lakewright_storage::catalog::{ProposeError, Read as _};
 use lakewright_storage::parquet::{Owner, Span};
 use lakewright_storage::table::tiers::MANY;
 

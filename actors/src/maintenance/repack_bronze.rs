@@ -8,13 +8,13 @@ use arrow_array::types::Int64Type;
 use arrow_array::RecordBatch;
 use arrow_schema::FieldRef;
 use futures::TryStreamExt as _;
+use lakewright_catalog::command::{Command, ReplaceBronze};
+use lakewright_catalog::keyspace::Shards;
+use lakewright_catalog::records::{FileEntry, FileRange, Shard, Table};
+use lakewright_catalog::{repack_due, ProposeError, Read as _, RepackPlan};
 use lakewright_proto::{ErrorCode, FileId};
-use lakewright_storage::catalog::command::{Command, ReplaceBronze};
-use lakewright_storage::catalog::keyspace::Shards;
-use lakewright_storage::catalog::records::{FileEntry, FileRange, Shard, Table};
-use lakewright_storage::catalog::{repack_due, ProposeError, Read as _, RepackPlan};
 use lakewright_storage::parquet::{
-    FileReader, FileWriter, Footer, GroupColumn, Origin, Owner, Profile, Span,
+    FileReader, FileWriter, Footer, GroupColumn, Owner, Profile, Span,
 };
 use lakewright_storage::paths::Key;
 use lakewright_storage::table::{schemas, DataFile};
@@ -130,7 +130,7 @@ async fn write(
         .iter()
         .zip(&footers)
         .map(|(entry, footer)| (first_offset(entry), footer.origin.as_ref()));
-    let label = Footer { origin: Some(Origin::joined(shard, origins)), ..label };
+    let label = Footer { origin: Some(shard.packed_origin().joined(origins)), ..label };
     Ok(writer.finish(&merge_footers(label, &footers)).await?)
 }
 

@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
+use lakewright_catalog::keyspace::{PackPins, Tables};
+use lakewright_catalog::records::OffsetSet;
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, RecordAddress, TenantId};
-use lakewright_storage::catalog::keyspace::{PackPins, Tables};
-use lakewright_storage::catalog::records::OffsetSet;
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::edit::Value;
 
 use super::alter::{items, rewrite, ENTITIES};

@@ -4,13 +4,11 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use arrow_schema::Schema;
+use lakewright_catalog::command::{OperationStep, TableSpec};
+use lakewright_catalog::keyspace::{Shards, SourceShards, TableEvents};
+use lakewright_catalog::records::{OffsetSet, Run, Shard, Table, TableEvent, TableLookups};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
-use lakewright_storage::catalog::command::{OperationStep, TableSpec};
-use lakewright_storage::catalog::keyspace::{Shards, SourceShards, TableEvents};
-use lakewright_storage::catalog::records::{
-    OffsetSet, Run, Shard, Table, TableEvent, TableLookups,
-};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::{Entity, EntityChange, FieldSource, Pack};
 use lakewright_storage::paths;
 use lakewright_storage::table::adapt::{preserves, ALTERED};

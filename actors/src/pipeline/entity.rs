@@ -10,8 +10,8 @@ use arrow_array::{
     TimestampMicrosecondArray, UInt32Array,
 };
 use arrow_schema::{ArrowError, DataType, SchemaRef};
+use lakewright_catalog::records::{EntityCounts, EntityProfile};
 use lakewright_proto::RecordOperation;
-use lakewright_storage::catalog::records::{EntityCounts, EntityProfile};
 use lakewright_storage::keyindex::Key;
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyScope, OnError};
 use lakewright_storage::parquet::Pages;

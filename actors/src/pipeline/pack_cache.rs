@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::{Connectors, Packs};
+use lakewright_catalog::records::{OperationKind, Run, Shard};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::cache::Cache;
-use lakewright_storage::catalog::keyspace::{Connectors, Packs};
-use lakewright_storage::catalog::records::{OperationKind, Run, Shard};
-use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::pack::Pack;
 
 use crate::error::WorkError;

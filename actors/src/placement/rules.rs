@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_proto::NodeId;
-use lakewright_storage::catalog::records::{NodeRecord, NodeState};
 
 use super::{PlacementNode, Unplaced};
 

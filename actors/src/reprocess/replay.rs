@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use lakewright_catalog::command::{Command, CommitReplay, Envelope, Requester};
+use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards};
+use lakewright_catalog::records::{EntityCounts, Run, RunMode, RunStatus, Shard};
+use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{
     Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, TenantId,
 };
-use lakewright_storage::catalog::command::{Command, CommitReplay, Envelope, Requester};
-use lakewright_storage::catalog::keyspace::{Connectors, OpenRuns, Runs, Shards};
-use lakewright_storage::catalog::records::{EntityCounts, Run, RunMode, RunStatus, Shard};
-use lakewright_storage::catalog::{ProposeError, Read as _};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::parquet::{write_file, Footer, Owner, Profile, Span};
 use lakewright_storage::paths::{Key, Month};
@@ -320,8 +320,8 @@ mod tests {
 
     use std::sync::atomic::Ordering::Relaxed;
 
-    use lakewright_storage::catalog::records::RunScope;
-    use lakewright_storage::catalog::Read as _;
+    use lakewright_catalog::records::RunScope;
+    use lakewright_catalog::Read as _;
 
     use super::*;
     use crate::testing::node::{World, SHOP};

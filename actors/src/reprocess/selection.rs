@@ -5,12 +5,12 @@ use std::collections::HashMap;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use futures::TryStreamExt as _;
-use lakewright_proto::{CommitSeq, RecordOperation, ShardId};
-use lakewright_storage::catalog::keyspace::{Offsets, Shards};
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::keyspace::{Offsets, Shards};
+use lakewright_catalog::records::{
     BronzeCommit, Operation, OperationState, RecordSet, Revision, Table,
 };
-use lakewright_storage::catalog::{Read as _, View};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{CommitSeq, RecordOperation, ShardId};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::silver::MergeBatch;

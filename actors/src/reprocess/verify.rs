@@ -6,10 +6,10 @@ use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::{BronzeCommits, Buckets, SilverCommits};
+use lakewright_catalog::records::{BronzeCommit, SilverCommit, Table};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{CommitSeq, NodeId, ShardEpoch, TableId};
-use lakewright_storage::catalog::keyspace::{BronzeCommits, Buckets, SilverCommits};
-use lakewright_storage::catalog::records::{BronzeCommit, SilverCommit, Table};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::Store;
 use lakewright_storage::silver::rebuild::carry::Carry;

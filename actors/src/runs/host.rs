@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use lakewright_catalog::command::{Command, Reply};
+use lakewright_catalog::keyspace::Quotas;
+use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::Inbox;
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
 use lakewright_proto::{ConnectorId, SourcePosition, TenantId};
-use lakewright_storage::catalog::command::{Command, Reply};
-use lakewright_storage::catalog::keyspace::Quotas;
-use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, Shard};
-use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
@@ -89,7 +89,7 @@ impl SourceHost for NodeHost {
             .get::<Quotas>(&name.to_owned())
             .map_err(read_error)?
             .unwrap_or_default();
-        let used = lakewright_storage::catalog::quota::used(&quota, now_us());
+        let used = lakewright_catalog::quota::used(&quota, now_us());
         Ok((used.get(&self.tenant).copied().unwrap_or_default(), used.values().sum()))
     }
 

@@ -11,15 +11,13 @@ mod streams;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use lakewright_catalog::command::{Command, Requester, TableSpec};
+use lakewright_catalog::keyspace::{Alerts, PackPins, Runs};
+use lakewright_catalog::records::{Alert, Connector as Record, Run, RunMode, RunScope, RunStatus};
+use lakewright_catalog::{Read as _, View};
 use lakewright_connector::names::sanitize;
 use lakewright_connector::{ConnectorKind, StreamInfo};
 use lakewright_proto::{Error, ErrorCode, Layer, RunId, TableId, TenantId};
-use lakewright_storage::catalog::command::{Command, Requester, TableSpec};
-use lakewright_storage::catalog::keyspace::{Alerts, PackPins, Runs};
-use lakewright_storage::catalog::records::{
-    Alert, Connector as Record, Run, RunMode, RunScope, RunStatus,
-};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::paths;
 use lakewright_storage::table::schemas;
 use lakewright_storage::table::stored_schema::encode_schema;

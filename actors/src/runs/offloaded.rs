@@ -4,12 +4,12 @@ use std::future::Future;
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceShard,
     StreamInfo,
 };
 use lakewright_proto::{SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::runtime::workers::Workers;

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use lakewright_catalog::command::{Command, Reseal, SwapSecret};
+use lakewright_catalog::keyspace::Secrets;
+use lakewright_catalog::records::{Connector, SealedSecret};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::host::SecretStore;
 use lakewright_connector::SourceError;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::command::{Command, Reseal, SwapSecret};
-use lakewright_storage::catalog::keyspace::Secrets;
-use lakewright_storage::catalog::records::{Connector, SealedSecret};
-use lakewright_storage::catalog::{Catalog, Read as _};
 
 use crate::services::{SecretOpener, Services};
 

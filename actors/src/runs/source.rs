@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::Secrets;
+use lakewright_catalog::records::Connector as Record;
+use lakewright_catalog::Read as _;
 use lakewright_connector::{Connector, ConnectorKind};
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::keyspace::Secrets;
-use lakewright_storage::catalog::records::Connector as Record;
-use lakewright_storage::catalog::Read as _;
 
 use crate::runs::host::NodeHost;
 use crate::runs::offloaded::OffloadedSource;

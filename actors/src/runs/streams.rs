@@ -1,9 +1,9 @@
 //! Reads the state of all streams of a connector from one catalog view.
 
+use lakewright_catalog::keyspace::{OpenRuns, Shards, SourceShards, Tables};
+use lakewright_catalog::{Read as _, View};
 use lakewright_connector::host::Streams;
 use lakewright_proto::{ConnectorId, Layer, TenantId};
-use lakewright_storage::catalog::keyspace::{OpenRuns, Shards, SourceShards, Tables};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::StorageError;
 
 /// The first catalog level whose nodes share a source's log between streams.

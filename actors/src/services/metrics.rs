@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use lakewright_catalog::keyspace::{Connectors, Tenants};
+use lakewright_catalog::records::{Delivery, Shard, Table, Webhook};
+use lakewright_catalog::usage::Usage;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{ConnectorId, TenantId};
-use lakewright_storage::catalog::keyspace::{Connectors, Tenants};
-use lakewright_storage::catalog::records::{Delivery, Shard, Table, Webhook};
-use lakewright_storage::catalog::Read as _;
-use lakewright_storage::usage::Usage;
 use metrics::{counter, gauge, histogram, Label};
 
 use crate::pipeline::verdict::reject::{Reason, ReasonCounts};

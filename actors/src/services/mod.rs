@@ -12,15 +12,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
+use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::records::{ClusterRecord, NodeState, SealedSecret};
+use lakewright_catalog::{Catalog, ManifestCache, ProposeError, Read as _, View};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::ConnectorKind;
 use lakewright_proto::{
     ConnectorId, Error, ErrorCode, FileId, NodeId, RunId, ShardEpoch, TableId, TenantId,
 };
-use lakewright_storage::catalog::command::{Command, OperationCommand, OperationStep};
-use lakewright_storage::catalog::keyspace::Tenants;
-use lakewright_storage::catalog::records::{ClusterRecord, NodeState, SealedSecret};
-use lakewright_storage::catalog::{Catalog, ManifestCache, ProposeError, Read as _, View};
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::{ClusterMarker, Store};
 use lakewright_storage::parquet::{Footer, Owner, Span};

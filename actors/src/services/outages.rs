@@ -7,11 +7,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Conditions;
+use lakewright_catalog::records::{Alert, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::Conditions;
-use lakewright_storage::catalog::records::{Alert, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE};
-use lakewright_storage::catalog::Read as _;
 use parking_lot::Mutex;
 
 use crate::services::Services;

@@ -1,8 +1,8 @@
 //! Passes the pack versions that readers need to the admin service, which checks them against marts
 //! and views before it pins them.
 
+use lakewright_catalog::records::Run;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::Run;
 use tokio::sync::{mpsc, oneshot, Mutex};
 
 /// Further readers wait to enqueue their updates.

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::records::Tenant;
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::TenantId;
-use lakewright_storage::catalog::keyspace::Tenants;
-use lakewright_storage::catalog::records::Tenant;
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::Result;
 
 /// An optional cached value per tenant.
@@ -64,9 +64,9 @@ mod tests {
     //! Tests of incremental refresh.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use lakewright_storage::catalog::command::Command;
-    use lakewright_storage::catalog::keyspace::Runs;
-    use lakewright_storage::catalog::records::{RunStatus, Status};
+    use lakewright_catalog::command::Command;
+    use lakewright_catalog::keyspace::Runs;
+    use lakewright_catalog::records::{RunStatus, Status};
 
     use super::*;
     use crate::testing::catalog::{tenant, World, START};

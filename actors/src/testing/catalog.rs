@@ -9,11 +9,11 @@ use async_trait::async_trait;
 use lakewright_actors::packs::tables;
 use lakewright_actors::pipeline::pack_cache::PackCache;
 use lakewright_actors::runs::{bronze_table, system_tables};
+use lakewright_catalog::command::*;
+use lakewright_catalog::keyspace::Alerts;
+use lakewright_catalog::records::*;
+use lakewright_catalog::{Catalog, CatalogStore, Outcome, Proposer, Read as _};
 use lakewright_proto::*;
-use lakewright_storage::catalog::command::*;
-use lakewright_storage::catalog::keyspace::Alerts;
-use lakewright_storage::catalog::records::*;
-use lakewright_storage::catalog::{Catalog, CatalogStore, Outcome, Proposer, Read as _};
 use lakewright_storage::table::{DataFile, StreamCounts};
 
 pub const HOUR: i64 = 3_600 * 1_000_000;

@@ -9,14 +9,14 @@ use arrow_array::BinaryViewArray;
 use lakewright_actors::packs::tables;
 use lakewright_actors::runs::{bronze_table, system_tables};
 use lakewright_actors::services::{SecretOpener, Services};
+use lakewright_catalog::command::*;
+use lakewright_catalog::keyspace::{Runs, Shards};
+use lakewright_catalog::records::*;
+use lakewright_catalog::{Catalog, CatalogStore, LocalProposer, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::*;
 use lakewright_query::{QueryEngine, QueryOptions};
-use lakewright_storage::catalog::command::*;
-use lakewright_storage::catalog::keyspace::{Runs, Shards};
-use lakewright_storage::catalog::records::*;
-use lakewright_storage::catalog::{Catalog, CatalogStore, LocalProposer, Read as _};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::deletion_vector::StoredDeletes;
 use lakewright_storage::object::{ClusterMarker, Store};
@@ -89,7 +89,7 @@ impl Lake {
         catalog.propose("test", init()).await.unwrap();
         let files =
             vec![PackFile { path: "entities.yaml".into(), content: NOTES.as_bytes().to_vec() }];
-        let record = lakewright_storage::catalog::records::Pack {
+        let record = lakewright_catalog::records::Pack {
             hash: pack.hash().to_owned(),
             name: "notes".into(),
             files,
@@ -191,7 +191,7 @@ impl Lake {
             next: Some(position(s.next + count)),
             run: Some(s.run),
             pack: Some(pipeline.pack_hash().to_owned()),
-            origin: Some(Origin::new(&s.shard, &run, pipeline.pack_hash())),
+            origin: Some(s.shard.origin(&run, pipeline.pack_hash())),
             ..services.footer(
                 s.tenant,
                 s.shard.bronze_table,

@@ -16,17 +16,15 @@ use lakewright_actors::runs::{self, system_tables};
 use lakewright_actors::runtime::restart::RestartPolicy;
 use lakewright_actors::services::{IngestOptions, Services};
 use lakewright_actors::supervision::root::RootHandle;
+use lakewright_catalog::command::*;
+use lakewright_catalog::keyspace::{Connectors, Runs};
+use lakewright_catalog::records::*;
+use lakewright_catalog::state::codec::decode_value;
+use lakewright_catalog::{Catalog, CatalogStore, LocalProposer, Outcome, Proposer, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_proto::*;
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_sources::registry;
-use lakewright_storage::catalog::command::*;
-use lakewright_storage::catalog::keyspace::{Connectors, Runs};
-use lakewright_storage::catalog::records::*;
-use lakewright_storage::catalog::state::codec::decode_value;
-use lakewright_storage::catalog::{
-    Catalog, CatalogStore, LocalProposer, Outcome, Proposer, Read as _,
-};
 use lakewright_storage::deletion_vector::StoredDeletes;
 use lakewright_storage::object::Store;
 use lakewright_storage::pack::Pack as Parsed;
@@ -430,7 +428,7 @@ pub fn a_node(id: u64) -> NodeRecord {
         zone: String::new(),
         labels: Default::default(),
         version: String::new(),
-        level: lakewright_storage::catalog::levels::LEVEL,
+        level: lakewright_catalog::levels::LEVEL,
         state: NodeState::Active,
         since: 0,
         joined_at: 0,

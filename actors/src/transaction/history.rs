@@ -1,11 +1,11 @@
 //! Lists what has happened to a table: its logged operations and the runs of its connectors.
 
-use lakewright_proto::{CommitSeq, Error, Layer, RecordAddress, RunId, TenantId};
-use lakewright_storage::catalog::keyspace::{BronzeCommits, Connectors};
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::keyspace::{BronzeCommits, Connectors};
+use lakewright_catalog::records::{
     BronzeCommit, Operation, OperationKind, OperationState, Run, Shard, Table,
 };
-use lakewright_storage::catalog::{Read as _, View};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{CommitSeq, Error, Layer, RecordAddress, RunId, TenantId};
 
 use crate::packs::tables::shards;
 use crate::reprocess::rebuild::is_of;

@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 
 use futures::TryStreamExt as _;
-use lakewright_proto::{Error, ErrorCode, RunId, TableId, TenantId};
-use lakewright_storage::catalog::command::{Command, OperationStep as Step};
-use lakewright_storage::catalog::keyspace::{OpenOperations, Operations, Packs, TableIds};
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::command::{Command, OperationStep as Step};
+use lakewright_catalog::keyspace::{OpenOperations, Operations, Packs, TableIds};
+use lakewright_catalog::records::{
     Alert, OpenOperation, Operation, OperationKind, OperationState, Pack, RecordSet, Table,
 };
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, RunId, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 use super::history::Commits;

@@ -7,8 +7,8 @@ use arrow::util::display::array_value_to_string;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, ArrayRef, RecordBatch};
+use lakewright_catalog::records::{RecordSet, Table};
 use lakewright_proto::Error;
-use lakewright_storage::catalog::records::{RecordSet, Table};
 use lakewright_storage::pack::{FieldDef, Pack};
 
 use super::history::Commits;

@@ -15,14 +15,14 @@ mod undo;
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
-use lakewright_storage::catalog::command::{Command, OperationStep as Step, OPERATION_LEVEL};
-use lakewright_storage::catalog::keyspace::Connectors;
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::command::{Command, OperationStep as Step, OPERATION_LEVEL};
+use lakewright_catalog::keyspace::Connectors;
+use lakewright_catalog::records::{
     Connector, OpenOperation, OperationState, Revision, RunMode, RunScope, Table,
 };
-pub use lakewright_storage::catalog::records::{Effect, LoadedFile, Operation, OperationKind};
-use lakewright_storage::catalog::{ProposeError, Read as _, View};
+pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
+use lakewright_catalog::{ProposeError, Read as _, View};
+use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
 use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;

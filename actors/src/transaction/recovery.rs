@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
-use lakewright_storage::catalog::command::{Command, OperationStep as Step};
-use lakewright_storage::catalog::keyspace::{Alerts, Nodes, OpenOperations, Queue};
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::command::{Command, OperationStep as Step};
+use lakewright_catalog::keyspace::{Alerts, Nodes, OpenOperations, Queue};
+use lakewright_catalog::records::{
     Alert, NodeState, OpenOperation, OperationKind, OperationState, Revision, Table,
 };
-use lakewright_storage::catalog::{ProposeError, Read as _, View};
+use lakewright_catalog::{ProposeError, Read as _, View};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
 
 use super::{journal, revision};
 use crate::services::Services;

@@ -1,11 +1,11 @@
 //! Plans the revision that puts an operation into effect or withdraws it.
 
-use lakewright_proto::{Error, Layer};
-use lakewright_storage::catalog::keyspace::Tables;
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::keyspace::Tables;
+use lakewright_catalog::records::{
     EntityLedger, Operation, OperationState, RecordSet, Revision, Table,
 };
-use lakewright_storage::catalog::{Read as _, View};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{Error, Layer};
 use lakewright_storage::pack::{Entity, EntityChange};
 
 use super::conflict;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
 use futures::TryStreamExt as _;
+use lakewright_catalog::records::{Connector, Effect, Revision, Table};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, ShardEpoch, TableId, TenantId};
-use lakewright_storage::catalog::records::{Connector, Effect, Revision, Table};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::keyindex::{record_id, BlockCache, Key, KeyIndex};
 use lakewright_storage::pack::{Entity, Pack};

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{Connectors, Packs};
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Connectors, Packs};
+use lakewright_catalog::records::{
     self, Effect, Operation, OperationKind as Kind, OperationState as State, PackFile, RecordSet,
     Revision, RunScope, Table,
 };
-use lakewright_storage::catalog::{Read as _, View};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId};
 use lakewright_storage::pack::{Entity, Pack};
 
 use super::history::{find, history, Commits};

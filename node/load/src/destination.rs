@@ -4,13 +4,11 @@ use lakewright_actors::packs::infer::stored::{Files, Stored};
 use lakewright_actors::packs::naming::bind;
 use lakewright_actors::packs::tables::shards;
 use lakewright_actors::transaction;
+use lakewright_catalog::keyspace::{Connectors, Packs};
+use lakewright_catalog::records::{Connector, ConnectorStatus, Operation, OperationState, Table};
+use lakewright_catalog::Read as _;
 use lakewright_connector::names::is_stream_of;
 use lakewright_proto::{Error, Layer};
-use lakewright_storage::catalog::keyspace::{Connectors, Packs};
-use lakewright_storage::catalog::records::{
-    Connector, ConnectorStatus, Operation, OperationState, Table,
-};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::{Entity, Pack};
 use serde_json::Value;
 

@@ -7,9 +7,9 @@ use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::services::Services;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::Alert;
+use lakewright_catalog::command::OPERATION_LEVEL;
+use lakewright_catalog::records::{Connector, ConnectorStatus, OperationKind, Run};
 use lakewright_proto::{ConnectorId, Error, TenantId};
-use lakewright_storage::catalog::command::OPERATION_LEVEL;
-use lakewright_storage::catalog::records::{Connector, ConnectorStatus, OperationKind, Run};
 use lakewright_storage::pack::Pack;
 use serde_json::Value;
 

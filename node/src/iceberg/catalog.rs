@@ -7,9 +7,14 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use lakewright_admin::AdminService;
+use lakewright_catalog::records::TableName;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_publish::tables::{names, Publisher};
-use lakewright_storage::catalog::records::TableName;
+use lakewright_raft::MetaLog as _;
+use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
+use lakewright_server::cluster::log::ClusterLog;
+use lakewright_server::startup::RunningNode;
 use serde_json::{json, Value};
 use tonic::body::Body;
 use tonic::codegen::http::request::Parts;
@@ -20,11 +25,6 @@ use super::credentials::StoreAccess;
 use super::policy::scope;
 use super::response::{respond, Failure};
 use super::route::{no_such_table, Route, ENDPOINTS, NAMESPACES};
-use crate::admin::AdminService;
-use crate::auth::{authorize, Action, Authenticator, Principal};
-use crate::cluster::log::ClusterLog;
-use crate::raft::MetaLog as _;
-use crate::startup::RunningNode;
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 

@@ -8,6 +8,9 @@ use aws_sdk_sts::config::timeout::TimeoutConfig;
 use aws_sdk_sts::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_sts::error::ProvideErrorMetadata as _;
 use lakewright_proto::{Error, ErrorCode, TokenId};
+use lakewright_server::auth::Principal;
+use lakewright_server::config::Config;
+use lakewright_server::options::store_config;
 use lakewright_storage::cache::Cache;
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::object::bucket::address::Address;
@@ -16,9 +19,6 @@ use lakewright_storage::object::StoreUrl;
 use object_store::aws::AwsCredentialProvider;
 
 use super::policy;
-use crate::auth::Principal;
-use crate::config::Config;
-use crate::options::store_config;
 
 /// The lifetime of vended credentials, which is AWS's maximum when one role assumes another.
 const LIFETIME_S: i32 = 3_600;

@@ -1,8 +1,8 @@
 //! The session policy that confines vended credentials.
 
 use chrono::{DateTime, SecondsFormat};
+use lakewright_catalog::records::TableName;
 use lakewright_proto::Layer;
-use lakewright_storage::catalog::records::TableName;
 use lakewright_storage::paths::system_root;
 use serde_json::json;
 

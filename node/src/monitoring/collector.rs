@@ -5,16 +5,16 @@ use std::sync::Arc;
 
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::{Nodes, PackPins, Quotas, Tenants};
+use lakewright_catalog::records::{NodeState, Status};
+use lakewright_catalog::{quota, Read as _};
 use lakewright_proto::TenantId;
-use lakewright_storage::catalog::keyspace::{Nodes, PackPins, Quotas, Tenants};
-use lakewright_storage::catalog::records::{NodeState, Status};
-use lakewright_storage::catalog::{quota, Read as _};
+use lakewright_server::platform::metric_names as names;
 use lakewright_storage::clock::cluster_us;
 
 use super::history::History;
 use super::samples::Samples;
 use super::tenant::{PackOutline, TenantReport};
-use crate::platform::metric_names as names;
 
 /// Maximum series of one tenant.
 const MAX_TENANT_SERIES: usize = 10_000;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::{Alerts, Runs};
+use lakewright_catalog::records::{Run, RunMode, RunStatus};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{ConnectorId, RunId, TenantId};
-use lakewright_storage::catalog::keyspace::{Alerts, Runs};
-use lakewright_storage::catalog::records::{Run, RunMode, RunStatus};
-use lakewright_storage::catalog::{Catalog, Read as _};
 use lakewright_storage::error::Result;
 
 /// A run's ID is chosen before its start is committed, so IDs can be this far out of order.

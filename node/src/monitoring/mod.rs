@@ -13,14 +13,14 @@ use std::time::{Duration, Instant};
 
 use cpu_time::ThreadTime;
 use lakewright_actors::services::Services;
+use lakewright_server::config::Config;
+use lakewright_server::platform::telemetry::serve_metrics;
 use metrics_exporter_prometheus::PrometheusHandle;
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
 use tokio::task::spawn_blocking;
 use tokio_util::sync::CancellationToken;
 
-use crate::config::Config;
-use crate::platform::telemetry::serve_metrics;
 use collector::Collector;
 use process::Process;
 

@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use cpu_time::ProcessTime;
+use lakewright_server::config::Config;
+use lakewright_server::platform::{memory, metric_names as names};
 use lakewright_storage::clock::now_us;
 
 use super::samples::{seconds, Samples};
-use crate::config::Config;
-use crate::platform::{memory, metric_names as names};
 
 pub(super) struct Process {
     started_at: i64,

@@ -3,9 +3,8 @@
 use std::collections::HashMap;
 use std::fmt::Write as _;
 
+use lakewright_server::platform::metric_names::{Kind, METRICS};
 use metrics_exporter_prometheus::formatting::{write_help_line, write_type_line};
-
-use crate::platform::metric_names::{Kind, METRICS};
 
 /// Converts microseconds to seconds.
 pub(super) fn seconds(us: i64) -> f64 {
@@ -67,7 +66,7 @@ impl Samples {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::platform::metric_names::{MEMORY, RUNS};
+    use lakewright_server::platform::metric_names::{MEMORY, RUNS};
 
     #[test]
     fn samples_are_grouped_escaped_and_limited() {

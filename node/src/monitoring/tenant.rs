@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lakewright_actors::runs::schedule::start_delay;
-use lakewright_proto::Layer;
-use lakewright_query::TablePassport;
-use lakewright_storage::catalog::keyspace::{
+use lakewright_catalog::keyspace::{
     Conditions, Connectors, Schedules, TableFreshness, TableQuality,
 };
-use lakewright_storage::catalog::records::{ConnectorStatus, Tenant};
-use lakewright_storage::catalog::{Catalog, Read as _};
+use lakewright_catalog::records::{ConnectorStatus, Tenant};
+use lakewright_catalog::{Catalog, Read as _};
+use lakewright_proto::Layer;
+use lakewright_query::TablePassport;
+use lakewright_server::platform::metric_names as names;
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::Pack;
 
 use super::history::{ConnectorRuns, History};
 use super::samples::{seconds, Samples};
-use crate::platform::metric_names as names;
 
 /// The parts of a pack that metrics need.
 pub(super) struct PackOutline {

@@ -4,20 +4,19 @@ use std::time::{Duration, Instant};
 
 use cpu_time::ThreadTime;
 use lakewright_actors::services::{self, Services};
+use lakewright_admin::AdminService;
+use lakewright_catalog::{Catalog, Census, Count};
 use lakewright_query::Budget;
-use lakewright_storage::catalog::{Catalog, Census, Count};
-use metrics::{counter, gauge};
-use tokio_util::sync::CancellationToken;
-
-use crate::admin::AdminService;
-use crate::config::Caches;
-use crate::options::MANIFEST_ENTRY;
-use crate::platform::memory::resident_bytes;
-use crate::platform::metric_names::{
+use lakewright_raft::LogStore;
+use lakewright_server::config::Caches;
+use lakewright_server::options::MANIFEST_ENTRY;
+use lakewright_server::platform::memory::resident_bytes;
+use lakewright_server::platform::metric_names::{
     BUDGET_LIMIT, BUDGET_USED, CATALOG_BACKUP_FAILURES, CATALOG_QUEUE, CATALOG_SNAPSHOTS_RECEIVED,
     COUNT_LIMIT, COUNT_USED, EXCHANGE_PARCELS, MEMORY,
 };
-use crate::raft::LogStore;
+use metrics::{counter, gauge};
+use tokio_util::sync::CancellationToken;
 
 /// The publishing interval.
 const EVERY: Duration = Duration::from_secs(5);

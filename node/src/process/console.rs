@@ -2,18 +2,17 @@
 
 use std::sync::Arc;
 
+use lakewright_admin::AdminService;
 use lakewright_api::admin::admin_server::AdminServer;
 use lakewright_console::{Backend, Grpc};
 use lakewright_flight::SqlService;
 use lakewright_proto::Error;
+use lakewright_server::auth::{AuthInterceptor, Authenticator};
+use lakewright_server::cluster::fresh::Fresh;
+use lakewright_server::startup::RunningNode;
+use lakewright_server::tls::{handshakes, ClientTls};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
-
-use crate::admin::AdminService;
-use crate::auth::{AuthInterceptor, Authenticator};
-use crate::cluster::fresh::Fresh;
-use crate::startup::RunningNode;
-use crate::tls::{handshakes, ClientTls};
 
 /// Serves the console until the node stops.
 pub(super) fn start(

@@ -7,9 +7,8 @@ use lakewright_actors::services::Services;
 use lakewright_erasure::job::{Host, KeptBackup};
 use lakewright_proto::{Error, TenantId};
 use lakewright_publish::tables::Publisher;
+use lakewright_server::backup::Backups;
 use lakewright_storage::clock::now_us;
-
-use crate::backup::Backups;
 
 pub(super) struct ErasureHost {
     pub services: Arc<Services>,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use lakewright_actors::alerts::webhooks::Sender;
 use lakewright_actors::services::jobs::{self, TenantJob};
 use lakewright_actors::services::Services;
+use lakewright_admin::AdminService;
 use lakewright_erasure::job::{close_local_copies, Eraser};
 use lakewright_marts::{Builder, JobKind};
 use lakewright_proto::{Error, Layer};
@@ -12,11 +13,9 @@ use lakewright_publish::glue::{names, GlueCheck};
 use lakewright_publish::lineage::{GlueName, LineageJob};
 use lakewright_publish::tables::PublishJob;
 use lakewright_query::QueryEngine;
-
-use crate::admin::AdminService;
-use crate::config::Config;
-use crate::options::{glue_options, reach};
-use crate::startup::RunningNode;
+use lakewright_server::config::Config;
+use lakewright_server::options::{glue_options, reach};
+use lakewright_server::startup::RunningNode;
 
 fn spawn(services: &Arc<Services>, job: impl TenantJob) {
     services.work.spawn(jobs::run(Arc::clone(services), job));
@@ -55,7 +54,7 @@ pub(super) fn start(
         glue: glue_names(config),
     };
     spawn(services, lineage);
-    if let Some(glue) = crate::options::glue(config, services)? {
+    if let Some(glue) = lakewright_server::options::glue(config, services)? {
         let (catalog, publisher) = (services.catalog.clone(), Arc::clone(admin.publisher()));
         spawn(services, GlueCheck { catalog, publisher, glue, every: config.glue.check_every });
     }

@@ -5,10 +5,9 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 
 use lakewright_proto::Error;
+use lakewright_server::config::Config;
+use lakewright_server::platform::startup_error;
 use tokio::net::TcpListener;
-
-use crate::config::Config;
-use crate::platform::startup_error;
 
 const CONSOLE_PORT: u16 = 7400;
 const POSTGRES_PORT: u16 = 8432;

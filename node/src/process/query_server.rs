@@ -6,30 +6,29 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_admin::data::packs::views::ViewEndpoint;
+use lakewright_admin::{AdminService, BulkIngestEndpoint};
 use lakewright_flight::{
-    Authenticate, FlightLimits, FlightParts, Key, KeyRing, ReadBarrier, SqlService, SqlUser,
+    Authenticate, FlightLimits, FlightParts, ReadBarrier, SqlService, SqlUser,
 };
 use lakewright_postgres::{Limits, Socket, Tls};
 use lakewright_proto::{Error, NodeId};
 use lakewright_query::{QueryEngine, QueryOptions};
+use lakewright_raft::MetaLog as _;
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
+use lakewright_server::auth::ticket_ring::TicketRing;
+use lakewright_server::auth::{authorize, Action, Authenticator, DenialLog, Principal};
+use lakewright_server::cluster::log::ClusterLog;
+use lakewright_server::config::Config;
+use lakewright_server::platform::startup_error;
+use lakewright_server::startup::RunningNode;
+use lakewright_server::threads::Threads;
+use lakewright_server::tls::ClientTls;
 use lakewright_storage::deletion_vector::StoredDeletes;
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tonic::transport::server::TcpIncoming;
-
-use crate::admin::data::packs::views::ViewEndpoint;
-use crate::admin::{AdminService, BulkIngestEndpoint};
-use crate::auth::ticket_ring::TicketRing;
-use crate::auth::{authorize, Action, Authenticator, DenialLog, Principal};
-use crate::cluster::log::ClusterLog;
-use crate::config::Config;
-use crate::platform::startup_error;
-use crate::raft::MetaLog as _;
-use crate::startup::RunningNode;
-use crate::threads::Threads;
-use crate::tls::ClientTls;
 
 /// Recreates a directory, removing files left by a crash.
 fn recreate_dir(dir: &Path) -> std::io::Result<()> {
@@ -51,7 +50,8 @@ pub fn engine(
     recreate_dir(&temp_dir)
         .map_err(|e| startup_error(&format!("emptying {}", temp_dir.display()), e))?;
     let (spill, caches) = (flight.spill_bytes.0, parts.config.caches());
-    let (per_tenant, memory) = parts.config.query_memory(crate::platform::memory::limit_bytes());
+    let (per_tenant, memory) =
+        parts.config.query_memory(lakewright_server::platform::memory::limit_bytes());
     let is_remote = parts.config.storage.url.as_ref().is_some_and(|url| url.starts_with("s3://"));
     let embeddings = &parts.config.embeddings;
     let service = |url: &String| Service::new(url, embeddings.api_key.expose());
@@ -61,7 +61,7 @@ pub fn engine(
     };
     let options = QueryOptions {
         embeddings,
-        builtin: crate::packs::BUILTIN,
+        builtin: lakewright_server::packs::BUILTIN,
         memory_per_tenant: per_tenant as usize,
         memory: memory as usize,
         disk_cache: if is_remote { flight.disk_cache_bytes.0 } else { 0 },
@@ -134,7 +134,7 @@ pub fn start_postgres(
         tenant_connections: config.postgres.max_tenant_connections as usize,
         query_timeout: config.flight.query_timeout,
     };
-    let tls = tls.map(|tls| Box::new(tls.for_postgres()) as Box<dyn Tls>);
+    let tls = tls.map(|tls| Box::new(PostgresTls(tls.for_postgres())) as Box<dyn Tls>);
     // Keepalive probes release the connections of clients that have vanished.
     let sockets = TcpIncoming::from(listener)
         .with_nodelay(Some(true))
@@ -142,10 +142,12 @@ pub fn start_postgres(
     tokio::spawn(lakewright_postgres::serve(sockets, sql, tls, limits, stop));
 }
 
+struct PostgresTls(ClientTls);
+
 #[async_trait]
-impl Tls for ClientTls {
+impl Tls for PostgresTls {
     async fn upgrade(&self, tcp: TcpStream) -> std::io::Result<Box<dyn Socket>> {
-        Ok(Box::new(self.accept(tcp).await?))
+        Ok(Box::new(self.0.accept(tcp).await?))
     }
 }
 
@@ -213,22 +215,5 @@ impl Authenticate for QueryAuthenticator {
         let may_send = BulkIngestEndpoint::admit(&principal).is_ok();
         let Principal { tenant_id, tenant_slug: slug, email: principal, user_id, .. } = principal;
         Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, may_send })
-    }
-}
-
-impl KeyRing for TicketRing {
-    fn current(&self) -> (u32, Key) {
-        let key = self.newest();
-        (key.id, *key.expose())
-    }
-
-    fn get(&self, id: u32) -> Option<Key> {
-        match self.key(id) {
-            Ok(key) => key.map(|k| *k.expose()),
-            Err(e) => {
-                tracing::error!(error = %e, id, "cannot decrypt a ticket key");
-                None
-            }
-        }
     }
 }

@@ -4,9 +4,27 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_actors::services::outages::watch_lake;
+use lakewright_admin::{AdminService, NodeInfo, PushEndpoint};
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
 use lakewright_proto::Error;
+use lakewright_server::auth::directory::CatalogDirectory;
+use lakewright_server::auth::{recovery_socket, recovery_token, ticket_ring};
+use lakewright_server::auth::{AuthInterceptor, Authenticator};
+use lakewright_server::backup::Backups;
+use lakewright_server::cluster;
+use lakewright_server::cluster::fresh::Fresh;
+use lakewright_server::cluster::log::ClusterLog;
+use lakewright_server::cluster::membership::witness::Witness;
+use lakewright_server::cluster::startup_retry::wait_for;
+use lakewright_server::config::Config;
+use lakewright_server::options::reach;
+use lakewright_server::platform::startup_error;
+use lakewright_server::platform::telemetry;
+use lakewright_server::startup::{start, RunningNode};
+use lakewright_server::threads::{serving, Pools, Threads};
+use lakewright_server::tls::certificate_expiry;
+use lakewright_server::tls::ClientTls;
 use lakewright_storage::clock::now_us;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -18,25 +36,7 @@ use tonic::transport::Server;
 use super::budgets;
 use super::listeners::{Addresses, Listeners};
 use super::query_server;
-use crate::admin::{AdminService, NodeInfo, PushEndpoint};
-use crate::auth::directory::CatalogDirectory;
-use crate::auth::{recovery_socket, recovery_token, ticket_ring};
-use crate::auth::{AuthInterceptor, Authenticator};
-use crate::backup::Backups;
-use crate::cluster;
-use crate::cluster::fresh::Fresh;
-use crate::cluster::log::ClusterLog;
-use crate::cluster::membership::witness::Witness;
-use crate::cluster::startup_retry::wait_for;
-use crate::config::Config;
 use crate::iceberg::RestCatalog;
-use crate::options::reach;
-use crate::platform::startup_error;
-use crate::platform::telemetry;
-use crate::startup::{start, RunningNode};
-use crate::threads::{serving, Pools, Threads};
-use crate::tls::certificate_expiry;
-use crate::tls::ClientTls;
 
 /// Time allowed after SIGTERM to commit buffered records.
 const STOP_WITHIN: Duration = Duration::from_secs(8);
@@ -67,7 +67,8 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let stop = CancellationToken::new();
     let tls = ClientTls::new(&config.tls)?;
     let parts = start(config, addresses.flight, threads.work.clone()).await?;
-    crate::startup::register::register(&parts, addresses.admin, addresses.flight).await?;
+    lakewright_server::startup::register::register(&parts, addresses.admin, addresses.flight)
+        .await?;
     let mut witness = witness(&parts).await?;
     let engine = Arc::new(query_server::engine(&parts, addresses.flight, &threads)?);
     let authenticator =

@@ -22,3 +22,11 @@ pub mod admin {
 pub mod cluster {
     tonic::include_proto!("lakewright.cluster.v1");
 }
+
+/// Converts microseconds since the Unix epoch to a timestamp.
+pub fn time(us: i64) -> prost_types::Timestamp {
+    prost_types::Timestamp {
+        seconds: us.div_euclid(1_000_000),
+        nanos: (us.rem_euclid(1_000_000) * 1_000) as i32,
+    }
+}

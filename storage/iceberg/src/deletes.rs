@@ -8,7 +8,7 @@ use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
 use arrow_schema::{DataType, Schema};
 use futures::TryStreamExt as _;
 use iceberg::spec::{DataContentType, DataFile as Entry, DataFileBuilder, DataFileFormat, Datum};
-use lakewright_storage::catalog::SilverFile;
+use lakewright_catalog::SilverFile;
 use lakewright_storage::deletion_vector;
 use lakewright_storage::error::Result;
 use lakewright_storage::parquet::FileReader;

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use lakewright_storage::catalog::SilverFile;
+use lakewright_catalog::SilverFile;
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 
 use futures::future::try_join_all;
 use iceberg::spec::{ManifestContentType, ManifestFile};
-use lakewright_storage::catalog::SilverFile;
+use lakewright_catalog::SilverFile;
 use lakewright_storage::error::Result;
 use xxhash_rust::xxh3::xxh3_64;
 

@@ -5,10 +5,10 @@
 
 use std::sync::{Arc, LazyLock};
 
+use lakewright_catalog::keyspace::{PackPins, Packs};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::cache::Cache;
-use lakewright_storage::catalog::keyspace::{PackPins, Packs};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::pack::{Pack, PackFault};
 

@@ -8,8 +8,8 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::{Float64Type, Int64Type};
 use arrow_array::{Int64Array, RecordBatch, StringArray, TimestampMicrosecondArray};
 use arrow_schema::{DataType, Field, Schema, SchemaRef, TimeUnit};
+use lakewright_catalog::command::Command;
 use lakewright_proto::ErrorCode;
-use lakewright_storage::catalog::command::Command;
 
 mod clients;
 mod distributed;

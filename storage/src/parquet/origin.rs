@@ -4,7 +4,7 @@
 use lakewright_proto::{ConnectorId, RunId};
 use serde::{Deserialize, Serialize};
 
-use crate::catalog::records::{Run, RunMode, RunScope, Shard};
+use crate::table::{RunMode, RunScope};
 
 /// Provenance stored in the footer of a Bronze file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,36 +43,9 @@ pub struct OriginRun {
 }
 
 impl Origin {
-    /// Creates the origin of a file written by one run.
-    pub fn new(shard: &Shard, run: &Run, pack: &str) -> Self {
-        let run = OriginRun {
-            from: 0,
-            run: run.id,
-            pack: pack.to_owned(),
-            scan: run.scan,
-            mode: run.mode,
-            scope: run.scope,
-        };
-        Self { runs: vec![run], packed: false, ..Self::of_shard(shard) }
-    }
-
-    fn of_shard(shard: &Shard) -> Self {
-        Self {
-            connector: shard.connector_id,
-            stream: shard.stream.clone(),
-            shard: shard.key.clone(),
-            parents: shard.parents.clone(),
-            runs: Vec::new(),
-            packed: true,
-        }
-    }
-
     /// Combines the origins of repacked files, given in order with their first offsets. Adjacent
     /// ranges of the same run are merged.
-    pub fn joined<'a>(
-        shard: &Shard,
-        inputs: impl IntoIterator<Item = (u64, Option<&'a Self>)>,
-    ) -> Self {
+    pub fn joined<'a>(self, inputs: impl IntoIterator<Item = (u64, Option<&'a Self>)>) -> Self {
         let mut runs: Vec<OriginRun> = Vec::new();
         for (first, input) in inputs {
             for run in input.into_iter().flat_map(|o| &o.runs) {
@@ -85,7 +58,7 @@ impl Origin {
                 }
             }
         }
-        Self { runs, ..Self::of_shard(shard) }
+        Self { runs, ..self }
     }
 
     /// Returns a record's run and the offset at which the next run starts, if any.
@@ -101,30 +74,19 @@ mod tests {
     //! Repacking preserves each record's run.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use lakewright_proto::{ShardEpoch, ShardId, TableId, TenantId};
     use proptest::prelude::*;
     use uuid::Uuid;
 
     use super::*;
-    use crate::catalog::records::ShardStatus;
 
-    fn shard() -> Shard {
-        Shard {
-            id: ShardId(1),
-            tenant_id: TenantId(Uuid::from_u128(1)),
-            connector_id: ConnectorId(Uuid::from_u128(2)),
+    fn shard() -> Origin {
+        Origin {
+            connector: ConnectorId(Uuid::from_u128(2)),
             stream: "s".into(),
-            key: "k".into(),
+            shard: "k".into(),
             parents: vec!["p".into()],
-            bronze_table: TableId(Uuid::from_u128(3)),
-            owner: None,
-            assigned: None,
-            epoch: ShardEpoch(1),
-            position: None,
-            former_position: None,
-            position_no: 0,
-            next_offset: 0,
-            status: ShardStatus::Open,
+            runs: Vec::new(),
+            packed: true,
         }
     }
 
@@ -137,7 +99,7 @@ mod tests {
             mode: RunMode::Batch,
             scope: RunScope::Full,
         };
-        Origin { runs: vec![run], packed: false, ..Origin::of_shard(&shard()) }
+        Origin { runs: vec![run], packed: false, ..shard() }
     }
 
     proptest! {
@@ -150,9 +112,9 @@ mod tests {
             }).collect();
             // Repack a prefix first, then everything.
             let (early, late) = files.split_at(cut.index(files.len()));
-            let once = Origin::joined(&shard(), early.iter().map(|(first, _, o)| (*first, Some(o))));
+            let once = shard().joined(early.iter().map(|(first, _, o)| (*first, Some(o))));
             let parts = early.first().map(|(first, ..)| (*first, Some(&once))).into_iter();
-            let whole = Origin::joined(&shard(), parts.chain(late.iter().map(|(first, _, o)| (*first, Some(o)))));
+            let whole = shard().joined(parts.chain(late.iter().map(|(first, _, o)| (*first, Some(o)))));
             prop_assert!(whole.packed && whole.shard == "k" && whole.parents == ["p"]);
             prop_assert_eq!(&serde_json::from_str::<Origin>(&serde_json::to_string(&whole).unwrap()).unwrap(), &whole);
             for (first, end, origin) in &files {

@@ -6,6 +6,8 @@ pub mod evolve;
 mod key_type;
 mod outcome;
 mod pin;
+mod record_set;
+mod run_kind;
 pub mod schemas;
 mod silver;
 pub mod statistics;
@@ -13,8 +15,10 @@ pub mod stored_schema;
 pub mod tiers;
 
 pub use key_type::{KeyKind, KeyType};
-pub use outcome::{OutcomeCounts, StreamCounts};
+pub use outcome::{Effect, OutcomeCounts, StreamCounts};
 pub use pin::{IndexPin, IndexPins, IndexVersion};
+pub use record_set::{OffsetSet, RecordSet};
+pub use run_kind::{RunMode, RunScope, BACKFILL_SHARD};
 pub use silver::{BucketState, DeletionVectorRef, IndexRun, RunKeys, SilverDelta};
 
 use lakewright_proto::FileId;

@@ -64,3 +64,16 @@ impl StreamCounts {
         self.bytes += o.bytes;
     }
 }
+
+/// How a revision changes a table's rows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Effect {
+    /// Rows only in the new table.
+    pub inserted: u64,
+    /// Rows whose values differ.
+    pub updated: u64,
+    /// Rows only in the old table.
+    pub deleted: u64,
+    /// Rows that are the same in both.
+    pub unchanged: u64,
+}

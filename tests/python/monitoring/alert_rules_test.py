@@ -71,7 +71,7 @@ def test_every_rule_fires_on_time_and_only_for_its_fault(tmp_path: Path) -> None
 
 def test_expressions_use_existing_metrics_and_alert_kinds() -> None:
     text = " ".join([rule["expr"] for rule in RULES.values()] + [query for _, query in QUERIES])
-    source = (ROOT / "node/src/platform/metric_names.rs").read_text()
+    source = (ROOT / "node/server/src/platform/metric_names.rs").read_text()
     declared = {
         f"{name}_bucket" if kind == "Histogram" else name
         for name, kind in re.findall(r'"(\w+)" (\w+);', source)

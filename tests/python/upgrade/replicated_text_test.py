@@ -16,7 +16,7 @@ COMMENT_OR_STRING = re.compile(r'//[^\n]*|"((?:[^"\\]|\\.)*)"', re.DOTALL)
 def stored_strings(root: Path) -> set[str]:
     found: set[str] = set()
     for pattern in SOURCES:
-        for path in (root / "storage/src/catalog").glob(pattern):
+        for path in (root / "storage/catalog/src").glob(pattern):
             code = path.read_text().partition("#[cfg(test)]\nmod tests {")[0]
             for literal in COMMENT_OR_STRING.findall(code):
                 joined = re.sub(r"\\\n\s*", "", literal)
@@ -28,4 +28,4 @@ def test_released_text_is_unchanged() -> None:
     released = set(Path(__file__).with_name("replicated_text.txt").read_text().splitlines())
     assert len(released) > 200
     changed = sorted(released - stored_strings(ROOT))
-    assert not changed, "restore these strings, and reword them in storage/src/catalog/wording"
+    assert not changed, "restore these strings, and reword them in storage/catalog/src/wording"

@@ -7,10 +7,10 @@ use futures::future::try_join_all;
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{SubjectCommand, INDEX_LEVEL};
+use lakewright_catalog::keyspace::Dropped;
+use lakewright_catalog::reads::manifests;
 use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
-use lakewright_storage::catalog::command::{SubjectCommand, INDEX_LEVEL};
-use lakewright_storage::catalog::keyspace::Dropped;
-use lakewright_storage::catalog::reads::manifests;
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::{belongs_to, tenant_roots, Key};
 

@@ -2,13 +2,11 @@
 
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{QuotedValue, SubjectCommand};
+use lakewright_catalog::keyspace::{Alerts, Closings, Histories, PastRuns, RunProfiles, Runs};
+use lakewright_catalog::records::{Run, SubjectErasure};
+use lakewright_catalog::Catalog;
 use lakewright_proto::{Error, TenantId};
-use lakewright_storage::catalog::command::{QuotedValue, SubjectCommand};
-use lakewright_storage::catalog::keyspace::{
-    Alerts, Closings, Histories, PastRuns, RunProfiles, Runs,
-};
-use lakewright_storage::catalog::records::{Run, SubjectErasure};
-use lakewright_storage::catalog::Catalog;
 
 use crate::commands::{propose, BATCH};
 

@@ -4,10 +4,10 @@
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::{Connectors, Runs};
+use lakewright_catalog::records::{RunStatus, SubjectErasure};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::keyspace::{Connectors, Runs};
-use lakewright_storage::catalog::records::{RunStatus, SubjectErasure};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::paths::{self, UPLOAD_ROOT};
 
 /// Fails while a request that was pushed before the erasure awaits ingestion, which suppresses the

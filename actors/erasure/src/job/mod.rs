@@ -11,13 +11,13 @@ use futures::FutureExt as _;
 use lakewright_actors::pipeline::subject::ErasureKey;
 use lakewright_actors::services::jobs::{Cadence, TenantJob};
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::SubjectCommand;
+use lakewright_catalog::keyspace::{ErasureCounters, Sinks, Tenants};
+use lakewright_catalog::records::{ErasureStep, SubjectErasure};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_sinks::Follower;
-use lakewright_storage::catalog::command::SubjectCommand;
-use lakewright_storage::catalog::keyspace::{ErasureCounters, Sinks, Tenants};
-use lakewright_storage::catalog::records::{ErasureStep, SubjectErasure};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
 
 use crate::commands::{add_keys, propose, rewritten};

@@ -2,8 +2,8 @@
 
 use lakewright_actors::pipeline::subject::{can_identify, holds_values, ErasureKey};
 use lakewright_actors::services::Services;
+use lakewright_catalog::records::{SubjectTerm, Table, TermScope};
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::records::{SubjectTerm, Table, TermScope};
 use lakewright_storage::table::stored_schema::decode_schema;
 
 /// Maximum identifiers per request.

@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use lakewright_actors::pipeline::subject::ErasureKey;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, SubjectCommand};
+use lakewright_catalog::keyspace::{ErasureCounters, Secrets, SubjectErasures};
+use lakewright_catalog::records::{ErasureStep, SubjectErasure, SubjectTerm};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::command::{Command, SubjectCommand};
-use lakewright_storage::catalog::keyspace::{ErasureCounters, Secrets, SubjectErasures};
-use lakewright_storage::catalog::records::{ErasureStep, SubjectErasure, SubjectTerm};
-use lakewright_storage::catalog::Read as _;
 
 pub use self::identifiers::Identifiers;
 use self::identifiers::{invalid, MAX_BYTES};

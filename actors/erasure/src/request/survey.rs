@@ -5,10 +5,10 @@ use std::sync::Arc;
 use lakewright_actors::pipeline::subject::{ErasureKey, Subject};
 use lakewright_actors::services::erased::pinned_packs;
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::Connectors;
+use lakewright_catalog::records::{HoldScope, SubjectTerm, TermScope};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::keyspace::Connectors;
-use lakewright_storage::catalog::records::{HoldScope, SubjectTerm, TermScope};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::Pack;
 
 use crate::derived::{gold, traces};

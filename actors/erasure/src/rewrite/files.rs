@@ -4,11 +4,11 @@ use arrow::array::{Array, RecordBatch};
 use arrow::datatypes::SchemaRef;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, Reply, RewriteAppended, RewriteCommand};
+use lakewright_catalog::keyspace::{Files, Manifests};
+use lakewright_catalog::records::{FileDigest, FileEntry, Manifest, RewrittenFile, Table};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, FileId, TableId};
-use lakewright_storage::catalog::command::{Command, Reply, RewriteAppended, RewriteCommand};
-use lakewright_storage::catalog::keyspace::{Files, Manifests};
-use lakewright_storage::catalog::records::{FileDigest, FileEntry, Manifest, RewrittenFile, Table};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{FileReader, FileWriter, Footer, Profile};
@@ -24,7 +24,7 @@ pub(super) const CHUNK_BYTES: u64 = 8 << 20;
 /// Returns the live files of an append-only table in row order, including folded ones.
 pub(super) async fn live(services: &Services, table: TableId) -> Result<Vec<FileEntry>> {
     let (catalog, store) = (&services.catalog, &services.store);
-    lakewright_storage::appended::read::added_files(catalog, store, table, &(0..=u64::MAX)).await
+    lakewright_catalog::appended::read::added_files(catalog, store, table, &(0..=u64::MAX)).await
 }
 
 /// Moves the entries of a manifest back into the catalog.

@@ -6,10 +6,10 @@ use std::ops::Range;
 use lakewright_actors::pipeline::subject::FormerColumn;
 use lakewright_actors::pipeline::Pipeline;
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::{Offsets, Packs};
+use lakewright_catalog::records::{OperationState, RecordSet};
+use lakewright_catalog::Read as _;
 use lakewright_proto::ShardId;
-use lakewright_storage::catalog::keyspace::{Offsets, Packs};
-use lakewright_storage::catalog::records::{OperationState, RecordSet};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::error::Result;
 
 use super::files::unavailable;

@@ -3,8 +3,8 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use lakewright_catalog::command::RewriteReceipt;
 use lakewright_proto::FileId;
-use lakewright_storage::catalog::command::RewriteReceipt;
 use lakewright_storage::error::Result;
 use lakewright_storage::keyindex::{scan_all, Entry, Key, KeyIndex, State};
 use lakewright_storage::silver::Copies;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::merge::context::silver_context;
+use lakewright_catalog::records::Table;
 use lakewright_proto::ShardEpoch;
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::{FieldSource, Path};
 use lakewright_storage::silver::Copies;

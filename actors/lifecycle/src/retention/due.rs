@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
+use lakewright_catalog::records::Table;
 use lakewright_proto::FileId;
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::DataFile;
 

@@ -8,8 +8,8 @@ mod silver;
 
 use std::collections::HashSet;
 
+use lakewright_catalog::records::{FileEntry, Table};
 use lakewright_proto::{ErrorCode, FileId, Layer};
-use lakewright_storage::catalog::records::{FileEntry, Table};
 use lakewright_storage::error::Result;
 
 pub use self::due::Due;

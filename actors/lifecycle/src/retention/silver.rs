@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
 use futures::TryStreamExt as _;
+use lakewright_catalog::command::Expired;
+use lakewright_catalog::records::Table;
 use lakewright_erasure::rewrite::{paused, BucketRewrite};
 use lakewright_proto::{CommitSeq, FileId, Layer};
-use lakewright_storage::catalog::command::Expired;
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 use lakewright_storage::keyindex::{BlockCache, Entry, KeyIndex, Merged, State};
 use lakewright_storage::silver::{rows_at, rows_between};

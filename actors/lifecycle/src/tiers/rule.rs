@@ -1,6 +1,6 @@
 //! Chooses the storage class of one file. This module does no I/O.
 
-use lakewright_storage::catalog::records::{FileTier, LifecyclePolicy, StorageClass};
+use lakewright_catalog::records::{FileTier, LifecyclePolicy, StorageClass};
 
 use crate::pass::DAY_US;
 

@@ -9,15 +9,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::LineageQueues;
+use lakewright_catalog::records::{BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::LineageQueues;
-use lakewright_storage::catalog::records::{
-    BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable,
-};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::pack::Mart;
 use uuid::Uuid;
 

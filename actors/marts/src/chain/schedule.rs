@@ -1,7 +1,7 @@
 //! Decides which marts of a round to build. Does no I/O.
 
+use lakewright_catalog::records::GoldBuild;
 use lakewright_proto::Layer;
-use lakewright_storage::catalog::records::GoldBuild;
 
 use super::Round;
 use crate::plan::{day, due_at, Pace, State, SHARE};

@@ -1,11 +1,11 @@
 //! Reports whether marts are current, and why not.
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::Alerts;
+use lakewright_catalog::records::GoldBuild;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, TenantId};
 use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::keyspace::Alerts;
-use lakewright_storage::catalog::records::GoldBuild;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::Mart;
 
 use super::Round;

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 use bigdecimal::Signed as _;
 use chrono::{DateTime, SecondsFormat};
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::{Closing, ClosingCheck, Restatement};
 use lakewright_metrics::{Definitions, Formula};
 use lakewright_proto::Error;
 use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::records::{Closing, ClosingCheck, Restatement};
 
 use super::figures::{self, Figure};
 use crate::why::{difference, text, BigDecimal, Cause, PartChange, Period};

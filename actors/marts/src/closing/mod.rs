@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::PackPins;
+use lakewright_catalog::records::Closing;
+use lakewright_catalog::Read as _;
 use lakewright_metrics::Definitions;
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::PackPins;
-use lakewright_storage::catalog::records::Closing;
-use lakewright_storage::catalog::Read as _;
 pub use watch::Watch;
 
 use crate::why::{parse_instant, Plans};

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Closings, PackPins};
+use lakewright_catalog::records::{Alert, Closing};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, TenantId};
 use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{Closings, PackPins};
-use lakewright_storage::catalog::records::{Alert, Closing};
-use lakewright_storage::catalog::{Read as _, View};
 
 const SECOND: i64 = 1_000_000;
 /// A month is checked this often without new data, because figures can depend on the date.

@@ -17,10 +17,10 @@ pub mod window;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::PackPins;
+use lakewright_catalog::Read as _;
 use lakewright_proto::TenantId;
 use lakewright_query::QueryOptions;
-use lakewright_storage::catalog::keyspace::PackPins;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::object::Store;
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::silver::rebuild::Scratch;

@@ -6,7 +6,7 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, RecordBatch, StringArray};
 use lakewright_actors::pipeline::PipelineOutput;
-use lakewright_storage::catalog::records::EntityCounts;
+use lakewright_catalog::records::EntityCounts;
 
 /// Maximum example keys per rule.
 const KEYS: usize = 5;

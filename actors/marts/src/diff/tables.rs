@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::TableSpec;
+use lakewright_catalog::records::Table;
+use lakewright_catalog::{SilverFile, TableSnapshot};
 use lakewright_proto::{CommitSeq, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_query::TableOverrides;
-use lakewright_storage::catalog::command::TableSpec;
-use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::{SilverFile, TableSnapshot};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::Store;

@@ -6,10 +6,10 @@ use lakewright_actors::error::WorkError;
 use lakewright_actors::packs::tables::shards;
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::merge::from_bronze::offsets_of;
+use lakewright_catalog::keyspace::{BronzeCommits, Offsets};
+use lakewright_catalog::records::{BronzeCommit, BronzeSource};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, ShardId, TenantId};
-use lakewright_storage::catalog::keyspace::{BronzeCommits, Offsets};
-use lakewright_storage::catalog::records::{BronzeCommit, BronzeSource};
-use lakewright_storage::catalog::{Read as _, View};
 
 /// Commits read from the catalog at a time.
 const PAGE: usize = 64;

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray;
 use arrow_array::types::TimestampMicrosecondType;
 use arrow_array::Array as _;
+use lakewright_catalog::records::BronzeSource;
 use lakewright_proto::{CommitSeq, Error, TenantId};
 use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::records::BronzeSource;
 use lakewright_storage::pack::{Entity, Pack};
 
 pub use fields::{Missing, UnmappedField};

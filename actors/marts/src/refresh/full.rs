@@ -1,9 +1,9 @@
 //! Computes all rows of a mart.
 
 use futures::{StreamExt as _, TryStreamExt as _};
+use lakewright_catalog::command::CommitGold;
+use lakewright_catalog::records::Refresh;
 use lakewright_proto::Error;
-use lakewright_storage::catalog::command::CommitGold;
-use lakewright_storage::catalog::records::Refresh;
 
 use super::job::Job;
 use super::output::Output;

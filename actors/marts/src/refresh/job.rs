@@ -4,10 +4,10 @@ use std::time::Instant;
 
 use arrow_schema::ArrowError;
 use lakewright_actors::services::Services;
+use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::keyed::KeyedQuery;
 use lakewright_query::{Planned, QueryEngine, QuerySession, SessionRequest};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput, Refresh};
 use lakewright_storage::error::StorageError;
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::table::DataFile;

@@ -2,8 +2,8 @@
 
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
+use lakewright_catalog::command::TableSpec;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch};
-use lakewright_storage::catalog::command::TableSpec;
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key};

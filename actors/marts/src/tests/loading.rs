@@ -1,8 +1,8 @@
 //! Tests the detection of batch loads in progress.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::records::{RunMode, RunStatus};
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::{RunMode, RunStatus};
 use lakewright_storage::clock::now_us;
 
 use crate::loading;

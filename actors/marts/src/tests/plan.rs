@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use lakewright_catalog::records::{GoldBuild, GoldInput};
 use lakewright_proto::{CommitSeq, TableId};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput};
 
 use crate::plan::{day, when, Failure, State, When, DAY};
 

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arrow_schema::Schema;
+use lakewright_catalog::records::{GoldBuild, GoldInput};
 use lakewright_proto::{Layer, TableId, TenantId};
 use lakewright_query::marts::Input;
 use lakewright_query::{LoadedPack, MartShape};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput};
 use lakewright_storage::pack::{Mart, Pack};
 use uuid::Uuid;
 

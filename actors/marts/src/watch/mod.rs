@@ -12,13 +12,13 @@ use futures::FutureExt as _;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::jobs::{Cadence, TenantJob};
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{PackPins, Runs, Sinks, Tenants};
+use lakewright_catalog::records::{Alert, GoldInput, Status};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_sinks::Follower;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{PackPins, Runs, Sinks, Tenants};
-use lakewright_storage::catalog::records::{Alert, GoldInput, Status};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
 
 use super::plan::{day, Failure, Pace, DAY};

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
+use lakewright_catalog::records::TableName;
+use lakewright_catalog::Catalog;
 use lakewright_proto::{Error, TenantId};
-use lakewright_storage::catalog::records::TableName;
-use lakewright_storage::catalog::Catalog;
 use lakewright_storage::clock::cluster_us;
 
 use crate::tables::{names, Mirror, Publisher};

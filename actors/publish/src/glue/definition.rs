@@ -1,8 +1,8 @@
 //! Converts Iceberg metadata to a Glue table definition, in the form that Iceberg's own Glue
 //! catalog writes.
 
+use lakewright_catalog::records::ClusterRecord;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::ClusterRecord;
 use serde_json::{json, Value};
 
 use crate::tables::Published;

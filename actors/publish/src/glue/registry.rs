@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::{Alert, TableName};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::SEARCH as LAYERS;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::records::{Alert, TableName};
 use parking_lot::Mutex;
 use serde_json::{json, Value};
 

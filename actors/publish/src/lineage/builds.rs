@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use lakewright_catalog::records::BuildFact;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::marts::{stored_table, ColumnLineage, Origin, Origins, Role};
 use lakewright_query::LoadedPack;
-use lakewright_storage::catalog::records::BuildFact;
 use lakewright_storage::pack::{Clustering, Mart};
 use serde_json::{json, Value};
 

@@ -2,10 +2,10 @@
 
 use arrow_schema::{DataType, Schema};
 use lakewright_actors::services::Services;
+use lakewright_catalog::records::LineageTable;
 use lakewright_proto::{Error, Layer, TenantId};
 use lakewright_query::marts::{stored_table, ColumnLineage, Origin, Origins, Role};
 use lakewright_query::{QueryEngine, QuerySession};
-use lakewright_storage::catalog::records::LineageTable;
 use serde_json::{json, Map, Value};
 use uuid::Uuid;
 

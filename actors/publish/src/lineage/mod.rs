@@ -17,14 +17,14 @@ use futures::FutureExt as _;
 use lakewright_actors::alerts::webhooks::{delivery_of, settle, DeliveryError, Sender, NEVER};
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_actors::services::Services;
-use lakewright_proto::{Error, RunId, TenantId};
-use lakewright_query::QueryEngine;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{
     LineageEvents, LineageQueues, OpenRuns, Runs, Tenants, Webhooks,
 };
-use lakewright_storage::catalog::records::{Delivery, LineageEvent, LineageFact, Status, Webhook};
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::records::{Delivery, LineageEvent, LineageFact, Status, Webhook};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, RunId, TenantId};
+use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 use serde_json::Value;
 

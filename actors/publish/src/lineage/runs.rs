@@ -4,11 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use arrow_array::cast::AsArray as _;
+use lakewright_catalog::records::{EntityCounts, LineageTable, Run, RunFact, RunMode, RunStatus};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::marts::{ColumnLineage, Origin, Origins, Role};
-use lakewright_storage::catalog::records::{
-    EntityCounts, LineageTable, Run, RunFact, RunMode, RunStatus,
-};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, RuleKind};
 use serde_json::{json, Value};
 use uuid::Uuid;

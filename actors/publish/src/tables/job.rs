@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
+use lakewright_catalog::keyspace::Erasures;
+use lakewright_catalog::records::TableName;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, TenantId};
-use lakewright_storage::catalog::keyspace::Erasures;
-use lakewright_storage::catalog::records::TableName;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
 
 use super::publisher::{Publisher, LEVEL};

@@ -1,8 +1,8 @@
 //! The interface to an external catalog, such as Glue.
 
 use async_trait::async_trait;
+use lakewright_catalog::records::TableName;
 use lakewright_proto::{Error, TableId};
-use lakewright_storage::catalog::records::TableName;
 
 /// The current metadata of a published table.
 #[derive(Clone, Debug)]

@@ -7,14 +7,12 @@ use std::time::Duration;
 
 use lakewright_actors::services::jobs::after;
 use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, PublishCommand};
+use lakewright_catalog::keyspace::Publications;
+use lakewright_catalog::reads::lake::publish::Publishable;
+use lakewright_catalog::records::{IcebergMetadata, Publication, TableName, SNAPSHOT_GRACE_US};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::command::{Command, PublishCommand};
-use lakewright_storage::catalog::keyspace::Publications;
-use lakewright_storage::catalog::reads::lake::publish::Publishable;
-use lakewright_storage::catalog::records::{
-    IcebergMetadata, Publication, TableName, SNAPSHOT_GRACE_US,
-};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
 use tokio::sync::{Mutex, Semaphore};
 

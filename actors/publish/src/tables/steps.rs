@@ -3,11 +3,11 @@
 use std::future::Future;
 use std::time::Duration;
 
+use lakewright_catalog::command::{PublishCommand, PublishStep};
+use lakewright_catalog::reads::lake::publish::Publishable;
+use lakewright_catalog::records::{Publication, SnapshotPin, TableName, MAX_PIN_US};
 use lakewright_iceberg::{delete_all, delete_unused, write, write_hint, Request};
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::command::{PublishCommand, PublishStep};
-use lakewright_storage::catalog::reads::lake::publish::Publishable;
-use lakewright_storage::catalog::records::{Publication, SnapshotPin, TableName, MAX_PIN_US};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::{crash, StorageError};
 

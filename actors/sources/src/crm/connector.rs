@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::http::RequestError;
 use lakewright_connector::kind::{Configured, Kind};
@@ -12,7 +13,6 @@ use lakewright_connector::{
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{Error, ErrorCode, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use lakewright_storage::network::NetworkPolicy;
 use serde_json::{json, Map, Value};
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use arrow_array::builder::{BinaryViewBuilder, StringBuilder};
 use arrow_array::{BinaryViewArray, StringArray};
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::http::RequestError;
 use lakewright_connector::schema::SourceColumn;
@@ -14,7 +15,6 @@ use lakewright_connector::{
     Fetch, PayloadFormat, RawBatch, ShardReader, SourceError, SourceNotice,
 };
 use lakewright_proto::{RecordOperation, SourcePosition};
-use lakewright_storage::catalog::records::RunScope;
 use lakewright_storage::clock::now_us;
 use tokio::time::Instant;
 

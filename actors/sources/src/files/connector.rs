@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use serde_json::Value;
 
 use super::config::{FilesConfig, Mode};

@@ -18,10 +18,10 @@ use std::sync::Arc;
 
 use arrow_array::Array;
 use async_trait::async_trait;
+use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::*;
 use lakewright_proto::{SourcePosition, TenantId};
-use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_storage::object::Store;
 use serde_json::{json, Value};
 

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use aws_sdk_kinesis::Client;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::kind::{Configured, Kind};
@@ -13,7 +14,6 @@ use lakewright_connector::{
     SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use serde_json::{json, Value};
 use tokio::sync::Mutex;
 

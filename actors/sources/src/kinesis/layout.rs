@@ -2,8 +2,8 @@
 //! a generation: `shardId-000000000000@1`.
 
 use aws_sdk_kinesis::types::{RecordDistributionStrategy, Shard};
+use lakewright_catalog::records::Shard as StoredShard;
 use lakewright_connector::{SourceError, SourceShard};
-use lakewright_storage::catalog::records::Shard as StoredShard;
 
 use super::api::{self, Api};
 use super::position::Position;

@@ -3,13 +3,13 @@
 use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
+use lakewright_catalog::records::{QuotaClass, RunScope, BACKFILL_SHARD};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::{
     Connector, ConnectorKind, Known, OpenShard, Rows, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo,
 };
 use lakewright_proto::{Error, ErrorCode, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::{QuotaClass, RunScope, BACKFILL_SHARD};
 use serde_json::{json, Value};
 
 use super::api::pace::quota_name;

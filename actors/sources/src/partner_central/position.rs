@@ -3,9 +3,9 @@
 use std::collections::HashSet;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::SourceError;
 use lakewright_proto::SourcePosition;
-use lakewright_storage::catalog::records::RunScope;
 use serde::{Deserialize, Serialize};
 
 use crate::common::newest::HighWaterMark;

@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::kind::{Configured, Kind};
 use lakewright_connector::postgres::{self, postgres_error, Verify};
 use lakewright_connector::{
@@ -12,7 +13,6 @@ use lakewright_connector::{
     SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition};
-use lakewright_storage::catalog::records::RunScope;
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;

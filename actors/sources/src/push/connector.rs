@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::kind::{Configured, Kind};
 use lakewright_connector::{
     Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceHost, SourceShard, StreamInfo,
     StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition};
-use lakewright_storage::catalog::records::RunScope;
 use serde_json::Value;
 
 use super::config::{Config, KIND};

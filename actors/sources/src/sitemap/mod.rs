@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::kind::{Configured, Kind};
 use lakewright_connector::names::sanitize;
@@ -17,7 +18,6 @@ use lakewright_connector::{
     StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use reqwest::Url;
 use serde::Deserialize;
 use serde_json::Value;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use aws_sdk_sqs::types::QueueAttributeName;
 use aws_sdk_sqs::Client;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::kind::{Configured, Kind};
 use lakewright_connector::{
@@ -12,7 +13,6 @@ use lakewright_connector::{
     StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use serde_json::Value;
 
 use super::api::Api;

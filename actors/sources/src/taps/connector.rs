@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::{
     config_error, Connector, ConnectorKind, DeclaredColumn, KeyPath, OpenShard, RunPlan,
     ShardReader, SourceError, SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{ConnectorId, Error, ErrorCode, SourcePosition, TenantId};
-use lakewright_storage::catalog::records::RunScope;
 use parking_lot::Mutex;
 use serde_json::Value;
 use xxhash_rust::xxh3::xxh3_64;

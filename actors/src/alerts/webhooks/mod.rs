@@ -12,11 +12,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Alerts, Tenants, Webhooks};
+use lakewright_catalog::records::{Alert, Delivery, Status, Webhook};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{Alerts, Tenants, Webhooks};
-use lakewright_storage::catalog::records::{Alert, Delivery, Status, Webhook};
-use lakewright_storage::catalog::Read as _;
 
 pub use lakewright_storage::network::NetworkPolicy;
 pub use plan::{next_attempt, ATTEMPTS, NEVER};

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use chrono::DateTime;
+use lakewright_catalog::records::Alert;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::Alert;
 use lakewright_storage::network::NetworkPolicy;
 use reqwest::header::RETRY_AFTER;
 use reqwest::{redirect, Client, RequestBuilder, StatusCode, Url};

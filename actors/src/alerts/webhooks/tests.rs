@@ -3,7 +3,7 @@
 
 use std::sync::atomic::{AtomicU16, Ordering};
 
-use lakewright_storage::catalog::records::SealedSecret;
+use lakewright_catalog::records::SealedSecret;
 use parking_lot::Mutex;
 use proptest::prelude::*;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::keyspace::Buckets;
+use lakewright_catalog::records::{BronzeCommit, BronzeSource};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, NodeId, ShardId, TableId};
-use lakewright_storage::catalog::keyspace::Buckets;
-use lakewright_storage::catalog::records::{BronzeCommit, BronzeSource};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::Result;
 use parking_lot::Mutex;

@@ -1,7 +1,7 @@
 //! Tests of the handover buffer.
 #![expect(clippy::unwrap_used, reason = "tests")]
+use lakewright_catalog::command::Command;
 use lakewright_proto::{ConnectorId, RunId, SourcePosition, TenantId};
-use lakewright_storage::catalog::command::Command;
 use lakewright_storage::table::StreamCounts;
 
 use super::*;

@@ -6,9 +6,9 @@ use std::path::Path;
 use std::process::{Child, Command as Process, Stdio};
 
 use futures::StreamExt as _;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::{fold_due, FoldPlan, ORPHAN_AGE_US};
 use lakewright_proto::NodeId;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::{fold_due, FoldPlan, ORPHAN_AGE_US};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::{ClusterMarker, Store, StoreConfig};
 use lakewright_storage::paths::{platinum_root, scratch, Day, Month, SilverPart};

@@ -1,9 +1,9 @@
 //! A replaced run is deleted unless a reader, a backup or a restore needs it.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+use lakewright_catalog::command::CommitCompaction;
+use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_proto::{FileId, NodeId, TableId};
-use lakewright_storage::catalog::command::CommitCompaction;
-use lakewright_storage::catalog::records::{NodeRecord, NodeState};
 use lakewright_storage::table::{BucketState, IndexRun, RunKeys, SilverDelta};
 
 use super::*;

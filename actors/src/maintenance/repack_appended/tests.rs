@@ -7,13 +7,13 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::RecordBatch;
 use futures::TryStreamExt as _;
+use lakewright_catalog::appended::read::{added_files, added_rows};
+use lakewright_catalog::invariants;
+use lakewright_catalog::keyspace::Files;
+use lakewright_catalog::reads::manifests::RECENT;
+use lakewright_catalog::records::Table;
 use lakewright_proto::Layer;
-use lakewright_storage::appended::read::{added_files, added_rows};
-use lakewright_storage::catalog::keyspace::Files;
-use lakewright_storage::catalog::reads::manifests::RECENT;
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::clock::now_us;
-use lakewright_storage::invariants;
 use proptest::prelude::*;
 
 use super::*;

@@ -2,11 +2,11 @@
 #![expect(clippy::unwrap_used, clippy::panic, reason = "tests")]
 
 use arrow_array::cast::AsArray as _;
+use lakewright_catalog::invariants;
+use lakewright_catalog::keyspace::{Dropped, Files, Manifests, Packed};
+use lakewright_catalog::{Direction, LineageNode, ORPHAN_AGE_US};
 use lakewright_proto::{CommitSeq, RecordAddress};
-use lakewright_storage::catalog::keyspace::{Dropped, Files, Manifests, Packed};
-use lakewright_storage::catalog::{Direction, LineageNode, ORPHAN_AGE_US};
 use lakewright_storage::clock::now_us;
-use lakewright_storage::invariants;
 use proptest::prelude::*;
 
 use super::*;

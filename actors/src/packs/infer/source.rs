@@ -3,8 +3,8 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::{Connector, Fetch, OpenShard, SourceError};
-use lakewright_storage::catalog::records::RunScope;
 use tokio::time::Instant;
 
 use super::names::{distinct, stream_table_name};

@@ -10,10 +10,10 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use arrow_array::StringArray;
+use lakewright_catalog::keyspace::Tables;
+use lakewright_catalog::records::{Connector, Run, RunMode, Table};
+use lakewright_catalog::{Catalog, Read as _, View};
 use lakewright_proto::{Layer, TenantId};
-use lakewright_storage::catalog::keyspace::Tables;
-use lakewright_storage::catalog::records::{Connector, Run, RunMode, Table};
-use lakewright_storage::catalog::{Catalog, Read as _, View};
 use lakewright_storage::pack::{Entity, KeyOrigin, Path};
 use lakewright_storage::table::KeyType;
 

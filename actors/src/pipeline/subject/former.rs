@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;
-use lakewright_storage::catalog::records::TermScope;
+use lakewright_catalog::records::TermScope;
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, Path};
 
 use super::matcher::Subject;

@@ -2,7 +2,7 @@
 
 use hmac::digest::KeyInit;
 use hmac::{Hmac, Mac};
-use lakewright_storage::catalog::records::{SubjectTerm, TermScope, TermShape};
+use lakewright_catalog::records::{SubjectTerm, TermScope, TermShape};
 use sha2::{Digest, Sha256, Sha512};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 

@@ -6,7 +6,7 @@ use arrow::compute::cast;
 use arrow_array::cast::AsArray;
 use arrow_array::RecordBatch;
 use arrow_schema::{ArrowError, DataType};
-use lakewright_storage::catalog::records::{Renaming, SubjectTerm, TermScope, TermShape};
+use lakewright_catalog::records::{Renaming, SubjectTerm, TermScope, TermShape};
 use lakewright_storage::pack::{Pack, OF_RECORD};
 
 use super::key::ErasureKey;

@@ -12,8 +12,8 @@ use arrow_array::{
     new_null_array, Array, ArrayRef, BooleanArray, RecordBatch, Scalar, StringArray,
 };
 use arrow_schema::ArrowError;
+use lakewright_catalog::records::TermScope;
 use lakewright_proto::{Error, RecordOperation};
-use lakewright_storage::catalog::records::TermScope;
 use lakewright_storage::pack::{Entity, FieldSource, Path};
 
 use super::matcher::Subject;

@@ -1,7 +1,7 @@
 //! Tests of the matching rules.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use lakewright_storage::catalog::records::TermScope;
+use lakewright_catalog::records::TermScope;
 
 use super::{ErasureKey, Subject};
 

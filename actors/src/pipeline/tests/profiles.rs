@@ -19,7 +19,7 @@ entities:
       - {name: total, type: 'decimal(38,2)', from: $.total}
 ";
 
-fn profile(records: &[&str]) -> lakewright_storage::catalog::records::EntityProfile {
+fn profile(records: &[&str]) -> lakewright_catalog::records::EntityProfile {
     run(&pipeline_of(SHOP, "opportunity"), records).entities[0].profile.clone()
 }
 

@@ -3,10 +3,10 @@
 
 use arrow_array::{Array, ArrayRef, StringArray};
 use arrow_buffer::BooleanBuffer;
-use lakewright_proto::RecordOperation;
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::records::{
     Distinct, EntityProfile, MAX_COLUMNS, MAX_ENUMS, MAX_VALUES, MAX_VALUE_BYTES,
 };
+use lakewright_proto::RecordOperation;
 use lakewright_storage::pack::{Entity, FieldSource};
 
 /// Profiles the accepted rows. `columns` must be in the entity's field order.

@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{BronzeCommits, Queue};
+use lakewright_catalog::records::{BronzeCommit, OpenOperation, Revision, Table};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, Error, TableId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{BronzeCommits, Queue};
-use lakewright_storage::catalog::records::{BronzeCommit, OpenOperation, Revision, Table};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::crash;
 use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::salvage::salvage;

@@ -25,11 +25,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, StreamExt as _};
+use lakewright_catalog::command::{Command, OperationStep};
+use lakewright_catalog::keyspace::{OpenOperations, Tables};
+use lakewright_catalog::records::{Alert, OpenOperation, Table};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
-use lakewright_storage::catalog::command::{Command, OperationStep};
-use lakewright_storage::catalog::keyspace::{OpenOperations, Tables};
-use lakewright_storage::catalog::records::{Alert, OpenOperation, Table};
-use lakewright_storage::catalog::Read as _;
 use tokio::sync::watch::Receiver;
 use tokio::time::Instant;
 

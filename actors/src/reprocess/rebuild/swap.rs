@@ -1,8 +1,8 @@
 //! Replaces a live table with its rebuild, and writes the differences as change rows.
 
+use lakewright_catalog::command::{Command, CommitRebuild, OperationStep, RebuildCommand};
+use lakewright_catalog::records::Table;
 use lakewright_proto::RunId;
-use lakewright_storage::catalog::command::{Command, CommitRebuild, OperationStep, RebuildCommand};
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::silver::rebuild::compare::Side;

@@ -2,13 +2,13 @@
 
 use std::time::{Duration, Instant};
 
-use lakewright_proto::{ErrorCode, Layer, RunId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{OpenRuns, StreamStates, Tables};
-use lakewright_storage::catalog::records::{
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{OpenRuns, StreamStates, Tables};
+use lakewright_catalog::records::{
     Recopy, Run, RunMode, RunScope, RunStatus, StreamChange, StreamKey,
 };
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{ErrorCode, Layer, RunId};
 
 use super::{Verification, MAX_WAIT};
 use crate::error::WorkError;

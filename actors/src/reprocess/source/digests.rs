@@ -9,8 +9,8 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{ArrayRef, RecordBatch};
 use arrow_schema::SchemaRef;
+use lakewright_catalog::records::Recopy;
 use lakewright_proto::RecordOperation;
-use lakewright_storage::catalog::records::Recopy;
 use lakewright_storage::pack::{Entity, FieldSource};
 use lakewright_storage::silver::conform;
 

@@ -13,10 +13,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::TryStreamExt as _;
+use lakewright_catalog::records::{Connector as Record, Run, RunScope, Shard};
+use lakewright_catalog::SilverFile;
 use lakewright_connector::{Connector, Fetch, OpenShard, SourceShard};
 use lakewright_proto::{Error, ErrorCode, Layer};
-use lakewright_storage::catalog::records::{Connector as Record, Run, RunScope, Shard};
-use lakewright_storage::catalog::SilverFile;
 use lakewright_storage::deletion_vector;
 use lakewright_storage::silver::live_rows;
 use roaring::RoaringTreemap;

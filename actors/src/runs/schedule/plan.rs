@@ -6,8 +6,8 @@ use chrono::{DateTime, Utc};
 use chrono_tz::Tz;
 use croner::parser::{CronParser, Seconds, Year};
 use croner::Cron;
+use lakewright_catalog::records::Schedule;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::Schedule;
 
 /// The cap on the count of missed occurrences.
 const MAX_MISSED: u64 = 10_000;

@@ -1,9 +1,9 @@
 //! Tests that scheduled runs start once, never overlap and catch up once.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+use lakewright_catalog::keyspace::{Alerts, Runs};
+use lakewright_catalog::records::Run;
 use lakewright_proto::{ConnectorId, TenantId};
-use lakewright_storage::catalog::keyspace::{Alerts, Runs};
-use lakewright_storage::catalog::records::Run;
 use lakewright_storage::clock::now_us;
 use serde_json::json;
 
@@ -111,7 +111,7 @@ async fn open_run_or_pause_defers_the_start() {
     let end = Command::FinishRun {
         tenant: world.tenant,
         run: going,
-        status: lakewright_storage::catalog::records::RunStatus::Cancelled,
+        status: lakewright_catalog::records::RunStatus::Cancelled,
         error: None,
         breaks: false,
         read_by: None,

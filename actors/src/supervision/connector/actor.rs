@@ -4,12 +4,12 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Runs;
+use lakewright_catalog::records::{Connector as Record, Run, RunStatus};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::Connector;
 use lakewright_proto::{RunId, ShardId};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::Runs;
-use lakewright_storage::catalog::records::{Connector as Record, Run, RunStatus};
-use lakewright_storage::catalog::{Catalog, Read as _};
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::message::ConnectorMsg;

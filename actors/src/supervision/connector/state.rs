@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use lakewright_catalog::records::{Run, RunMode, Shard, ShardStatus};
+use lakewright_catalog::NodeAssignments;
 use lakewright_proto::ShardId;
-use lakewright_storage::catalog::records::{Run, RunMode, Shard, ShardStatus};
-use lakewright_storage::catalog::NodeAssignments;
 
 use crate::supervision::shard::ShardEnd;
 

@@ -3,14 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use lakewright_catalog::keyspace::{Connectors, Runs};
+use lakewright_catalog::records::{ConnectorStatus, Run, RunMode, RunStatus, Shard, ShardStatus};
+use lakewright_catalog::{NodeAssignments, Read as _};
 use lakewright_proto::{
     CommitSeq, ConnectorId, NodeId, RunId, ShardEpoch, ShardId, TableId, TenantId,
 };
-use lakewright_storage::catalog::keyspace::{Connectors, Runs};
-use lakewright_storage::catalog::records::{
-    ConnectorStatus, Run, RunMode, RunStatus, Shard, ShardStatus,
-};
-use lakewright_storage::catalog::{NodeAssignments, Read as _};
 
 use super::actor::try_mark_broken;
 use super::state::{OpenRun, RunWork};

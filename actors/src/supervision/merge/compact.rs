@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use lakewright_catalog::command::{Command, CommitCompaction, Reply};
+use lakewright_catalog::keyspace::FileTiers;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{ShardEpoch, TableId};
-use lakewright_storage::catalog::command::{Command, CommitCompaction, Reply};
-use lakewright_storage::catalog::keyspace::FileTiers;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::keyindex::is_backlogged;
 use lakewright_storage::silver::compact;

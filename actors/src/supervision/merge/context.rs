@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use lakewright_catalog::command::INDEX_LEVEL;
+use lakewright_catalog::records::Table;
+use lakewright_catalog::{LookupSource, View};
 use lakewright_proto::ShardEpoch;
-use lakewright_storage::catalog::command::INDEX_LEVEL;
-use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::{LookupSource, View};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
 use lakewright_storage::silver::{Lookups, SilverContext};

@@ -3,12 +3,10 @@
 use std::sync::Arc;
 
 use futures::{StreamExt as _, TryStreamExt as _};
+use lakewright_catalog::keyspace::Shards;
+use lakewright_catalog::records::{BronzeCommit, BronzeSource, FileRange, RecordSet, Run, Shard};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{TableId, TenantId};
-use lakewright_storage::catalog::keyspace::Shards;
-use lakewright_storage::catalog::records::{
-    BronzeCommit, BronzeSource, FileRange, RecordSet, Run, Shard,
-};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::table::DataFile;
@@ -153,7 +151,7 @@ pub async fn rows(
 }
 
 fn shard_of(
-    view: &lakewright_storage::catalog::View<'_>,
+    view: &lakewright_catalog::View<'_>,
     commit: &BronzeCommit,
 ) -> Result<Shard, WorkError> {
     view.get::<Shards>(&commit.shard)?
@@ -161,7 +159,7 @@ fn shard_of(
 }
 
 fn run_of(
-    view: &lakewright_storage::catalog::View<'_>,
+    view: &lakewright_catalog::View<'_>,
     tenant: TenantId,
     commit: &BronzeCommit,
 ) -> Result<Run, WorkError> {

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt as _;
+use lakewright_catalog::command::{Command, IndexCommand, IndexMerge, INDEX_LEVEL};
+use lakewright_catalog::keyspace::Buckets;
+use lakewright_catalog::records::Alert;
+use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{ErrorCode, ShardEpoch, TableId, TenantId};
-use lakewright_storage::catalog::command::{Command, IndexCommand, IndexMerge, INDEX_LEVEL};
-use lakewright_storage::catalog::keyspace::Buckets;
-use lakewright_storage::catalog::records::Alert;
-use lakewright_storage::catalog::{ProposeError, Read as _};
 use lakewright_storage::crash;
 use lakewright_storage::keyindex::{is_backlogged, plan_merge, run_merge, IndexTarget, MergePlan};
 use lakewright_storage::table::{BucketState, IndexRun};

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
+use lakewright_catalog::keyspace::Buckets;
+use lakewright_catalog::Read as _;
 use lakewright_proto::TableId;
-use lakewright_storage::catalog::keyspace::Buckets;
-use lakewright_storage::catalog::Read as _;
 use tokio::time::Instant;
 
 use crate::error::WorkError;

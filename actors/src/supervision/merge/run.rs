@@ -4,11 +4,11 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lakewright_catalog::command::{Command, CommitSilver, Reply};
+use lakewright_catalog::keyspace::Runs;
+use lakewright_catalog::records::{BronzeCommit, Run, RunMode, RunStatus, Table};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{CommitSeq, RunId, ShardEpoch, TableId, TenantId};
-use lakewright_storage::catalog::command::{Command, CommitSilver, Reply};
-use lakewright_storage::catalog::keyspace::Runs;
-use lakewright_storage::catalog::records::{BronzeCommit, Run, RunMode, RunStatus, Table};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::crash;
 use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::table::BucketState;

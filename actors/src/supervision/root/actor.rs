@@ -4,9 +4,9 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lakewright_catalog::keyspace::Queue;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{CommitSeq, TableId, TenantId};
-use lakewright_storage::catalog::keyspace::Queue;
-use lakewright_storage::catalog::Read as _;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::desired::desired;

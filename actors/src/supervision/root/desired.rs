@@ -1,9 +1,9 @@
 //! Computes a node's desired work from one catalog view.
 
+use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, ShardsRead, Tables};
+use lakewright_catalog::records::{ConnectorStatus, Status, Tenant};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Layer, NodeId, TenantId};
-use lakewright_storage::catalog::keyspace::{Connectors, OpenRuns, Runs, ShardsRead, Tables};
-use lakewright_storage::catalog::records::{ConnectorStatus, Status, Tenant};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::Result;
 
 use crate::supervision::connector::RunWork;

@@ -2,9 +2,9 @@
 
 use std::collections::HashSet;
 
+use lakewright_catalog::keyspace::{Buckets, Connectors, OpenRuns, Runs, Tables};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{ConnectorId, Layer, NodeId, TenantId};
-use lakewright_storage::catalog::keyspace::{Buckets, Connectors, OpenRuns, Runs, Tables};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::Result;
 
 use crate::placement::UnitId;

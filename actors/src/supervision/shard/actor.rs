@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::records::Run;
 use lakewright_connector::Connector;
 use lakewright_proto::ShardId;
-use lakewright_storage::catalog::records::Run;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio_util::sync::CancellationToken;
 

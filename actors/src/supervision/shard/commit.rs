@@ -4,11 +4,11 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use lakewright_catalog::command::{Command, CommitBronze, Reply};
+use lakewright_catalog::keyspace::Buckets;
+use lakewright_catalog::records::Shard;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{CommitSeq, FileId, SourcePosition};
-use lakewright_storage::catalog::command::{Command, CommitBronze, Reply};
-use lakewright_storage::catalog::keyspace::Buckets;
-use lakewright_storage::catalog::records::Shard;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::crash;
 use lakewright_storage::parquet::{Footer, Owner, Span};
 use lakewright_storage::table::StreamCounts;

@@ -12,11 +12,11 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{BinaryViewArray, Int64Array, StringArray};
+use lakewright_catalog::keyspace::{Queue, Shards, Tables};
+use lakewright_catalog::records::{Run, Shard};
+use lakewright_catalog::Read as _;
 use lakewright_connector::{PayloadFormat, RawBatch, Rows, ShardReader, SourceNotice};
 use lakewright_proto::{CommitSeq, Layer, RecordOperation, SourcePosition, TableId};
-use lakewright_storage::catalog::keyspace::{Queue, Shards, Tables};
-use lakewright_storage::catalog::records::{Run, Shard};
-use lakewright_storage::catalog::Read as _;
 use parking_lot::Mutex;
 
 use self::absent::{Absent, Listing};

@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+use lakewright_catalog::command::{Command, CommitBronze};
+use lakewright_catalog::keyspace::Histories;
+use lakewright_catalog::records::{Alert, EntityCounts, EntityProfile, Shard};
+use lakewright_catalog::Read as _;
 use lakewright_connector::SourceShard;
 use lakewright_proto::{Error, Layer, RunId, ShardEpoch, SourcePosition, TableId};
-use lakewright_storage::catalog::command::{Command, CommitBronze};
-use lakewright_storage::catalog::keyspace::Histories;
-use lakewright_storage::catalog::records::{Alert, EntityCounts, EntityProfile, Shard};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::parquet::{Origin, Profile};
 use lakewright_storage::paths::{Day, Key, Month};
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
@@ -73,7 +73,7 @@ impl Committer {
         durable: watch::Sender<Option<SourcePosition>>,
     ) -> Self {
         let (services, pack) = (Arc::clone(&by.services), by.pipeline.pack_hash());
-        let origin = Origin::new(&by.shard, &by.run, pack);
+        let origin = by.shard.origin(&by.run, pack);
         Self { services, run: by.run.id, epoch, pack: pack.to_owned(), origin, durable }
     }
 }

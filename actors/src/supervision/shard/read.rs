@@ -3,16 +3,14 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lakewright_catalog::command::{Command, Reply};
+use lakewright_catalog::keyspace::{PackPins, Shards};
+use lakewright_catalog::records::{Recopy, Run, RunMode, Shard, ShardStatus, StreamChange};
+use lakewright_catalog::Read as _;
 use lakewright_connector::{
     Connector, Fetch, OpenShard, RawBatch, ShardReader, SourceNotice, SourceShard,
 };
 use lakewright_proto::{RecordOperation, ShardEpoch, ShardId, SourcePosition, TenantId};
-use lakewright_storage::catalog::command::{Command, Reply};
-use lakewright_storage::catalog::keyspace::{PackPins, Shards};
-use lakewright_storage::catalog::records::{
-    Recopy, Run, RunMode, Shard, ShardStatus, StreamChange,
-};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::clock::now_us;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;

@@ -6,8 +6,8 @@ use arrow::compute::filter;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array, BooleanArray};
+use lakewright_catalog::records::Recopy;
 use lakewright_connector::RawBatch;
-use lakewright_storage::catalog::records::Recopy;
 
 use super::export::Export;
 use super::schema::{Fetched, Validator};

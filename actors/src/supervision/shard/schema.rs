@@ -6,15 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
+use lakewright_catalog::records::{
+    Alert, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState, STREAM_STATE_LEVEL,
+};
+use lakewright_catalog::Read as _;
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{RawBatch, SourceNotice};
 use lakewright_proto::{Error, ErrorCode, Layer};
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
-use lakewright_storage::catalog::records::{
-    Alert, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState, STREAM_STATE_LEVEL,
-};
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::rebuild::samples::shortened;
 use tokio_util::sync::CancellationToken;

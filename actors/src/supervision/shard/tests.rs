@@ -4,10 +4,10 @@
 
 use std::time::{Duration, Instant};
 
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::Connectors;
-use lakewright_storage::catalog::records::Connector;
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Connectors;
+use lakewright_catalog::records::Connector;
+use lakewright_catalog::Read as _;
 use serde_json::{json, Value};
 
 use super::state::{is_due, BufferStats, Pressure};

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::keyspace::{Connectors, OpenRuns};
+use lakewright_catalog::records::{Connector as Record, ConnectorStatus};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{ConnectorId, ErrorCode, TableId, TenantId};
-use lakewright_storage::catalog::keyspace::{Connectors, OpenRuns};
-use lakewright_storage::catalog::records::{Connector as Record, ConnectorStatus};
-use lakewright_storage::catalog::Read as _;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::message::{TenantDesired, TenantMsg};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use lakewright_catalog::records::Connector;
 use lakewright_proto::{ConnectorId, TableId};
-use lakewright_storage::catalog::records::Connector;
 use ractor::ActorId;
 
 use crate::supervision::connector::RunWork;

@@ -4,11 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Buckets, Connectors};
+use lakewright_catalog::records::Connector;
+use lakewright_catalog::Read as _;
 use lakewright_proto::TableId;
-use lakewright_storage::catalog::command::Command;
-use lakewright_storage::catalog::keyspace::{Buckets, Connectors};
-use lakewright_storage::catalog::records::Connector;
-use lakewright_storage::catalog::Read as _;
 use ractor::Actor as _;
 use serde_json::json;
 

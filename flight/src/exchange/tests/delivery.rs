@@ -11,12 +11,10 @@ use lakewright_actors::handover::credit::Credit;
 use lakewright_actors::handover::remote::{RemoteBatch, RemoteHandover as _};
 use lakewright_actors::runtime::workers::Workers;
 use lakewright_actors::services::{SecretOpener, Services};
+use lakewright_catalog::records::{BronzeCommit, BronzeSource, ClusterRecord, SealedSecret};
+use lakewright_catalog::{Catalog, CatalogStore, LocalProposer};
 use lakewright_connector::access::SourceReach;
 use lakewright_proto::*;
-use lakewright_storage::catalog::records::{
-    BronzeCommit, BronzeSource, ClusterRecord, SealedSecret,
-};
-use lakewright_storage::catalog::{Catalog, CatalogStore, LocalProposer};
 use lakewright_storage::object::Store;
 use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::table::StreamCounts;

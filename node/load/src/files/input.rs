@@ -7,6 +7,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use lakewright_actors::runs::source::build_source;
+use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::{
     Connector, ConnectorKind as _, Fetch, Known, OpenShard, RawBatch, Rows, SourceError,
@@ -14,7 +15,6 @@ use lakewright_connector::{
 };
 use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
 use lakewright_sources::files::FilesKind;
-use lakewright_storage::catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_storage::object::Store;
 use serde_json::{json, Value};
 use tokio::sync::mpsc;

@@ -4,8 +4,8 @@ use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::extend_pack;
 use lakewright_actors::packs::infer::Table;
 use lakewright_actors::transaction::Transaction;
+use lakewright_catalog::records::OperationKind;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::records::OperationKind;
 use serde_json::json;
 
 use super::{abandon, wait};

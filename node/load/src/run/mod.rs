@@ -10,9 +10,9 @@ use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
+use lakewright_catalog::records::{Run, RunStatus};
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, RunId};
-use lakewright_storage::catalog::records::{Run, RunStatus};
-use lakewright_storage::catalog::Read as _;
 use serde_json::Value;
 
 use crate::client::{stage, PROGRESS};

@@ -1,9 +1,9 @@
 //! Adds up the outcome of a load in terms of the user's files.
 
 use lakewright_api::admin::{LoadRejection, LoadedTable};
+use lakewright_catalog::records::{Effect, Run};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::describe_place;
-use lakewright_storage::catalog::records::{Effect, Run};
 use lakewright_storage::table::OutcomeCounts;
 
 use crate::files::input::Input;

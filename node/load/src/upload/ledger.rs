@@ -9,9 +9,9 @@ use std::path::Path;
 
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_api::admin::LoadOptions;
+use lakewright_catalog::records::LoadedFile;
 use lakewright_proto::Error;
 use lakewright_sources::files::{is_month, natural_order};
-use lakewright_storage::catalog::records::LoadedFile;
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use iceberg::spec::Schema;
-use lakewright_storage::catalog::records::{SnapshotPin, SNAPSHOT_GRACE_US};
+use lakewright_catalog::records::{SnapshotPin, SNAPSHOT_GRACE_US};
 use lakewright_storage::error::Result;
 use serde::{Deserialize, Serialize};
 

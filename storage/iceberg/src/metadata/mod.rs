@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use iceberg::spec::{ManifestContentType, ManifestFile, Schema, TableMetadata};
+use lakewright_catalog::reads::lake::publish::Publishable;
+use lakewright_catalog::records::{IcebergMetadata, SnapshotPin};
+use lakewright_catalog::SilverFile;
 use lakewright_proto::Layer;
-use lakewright_storage::catalog::reads::lake::publish::Publishable;
-use lakewright_storage::catalog::records::{IcebergMetadata, SnapshotPin};
-use lakewright_storage::catalog::SilverFile;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::object::Store;
 use lakewright_storage::table::stored_schema::decode_schema;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
 use datafusion::catalog::CatalogProvider as _;
+use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer};
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema, user_columns_first};
 

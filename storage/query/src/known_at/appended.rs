@@ -7,9 +7,9 @@ use datafusion::datasource::provider_as_source;
 use datafusion::error::Result as DfResult;
 use datafusion::functions::core::expr_fn::coalesce;
 use datafusion::logical_expr::{ident, lit, Expr, LogicalPlanBuilder};
-use lakewright_storage::catalog::keyspace::Manifests;
-use lakewright_storage::catalog::records::{FileEntry, Table};
-use lakewright_storage::catalog::{Read as _, SilverFile, TableSnapshot};
+use lakewright_catalog::keyspace::Manifests;
+use lakewright_catalog::records::{FileEntry, Table};
+use lakewright_catalog::{Read as _, SilverFile, TableSnapshot};
 use lakewright_storage::error::Result;
 
 use super::external;

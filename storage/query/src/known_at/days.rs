@@ -2,8 +2,8 @@
 
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{ident, lit, LogicalPlanBuilder};
+use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_proto::{Error, Layer};
-use lakewright_storage::catalog::keyspace::GoldBuilds;
 use lakewright_storage::pack::{Days, Mart};
 
 use super::{require_retained, silver, unknown};

@@ -9,7 +9,7 @@ use datafusion::functions_window::expr_fn::row_number;
 use datafusion::logical_expr::{
     ident, lit, Expr, ExprFunctionExt as _, JoinType, LogicalPlanBuilder,
 };
-use lakewright_storage::catalog::records::Table;
+use lakewright_catalog::records::Table;
 
 use super::appended::{Appended, ADDED};
 use super::external;

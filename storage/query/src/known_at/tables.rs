@@ -11,10 +11,10 @@ use datafusion::logical_expr::{
 };
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
+use lakewright_catalog::reads::known_at::{Cut, Unknown};
+use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_sql::relations::deferred;
-use lakewright_storage::catalog::reads::known_at::{Cut, Unknown};
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 
 use super::appended::{Appended, ADDED};

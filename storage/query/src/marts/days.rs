@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::logical_expr::utils::split_conjunction;
 use datafusion::logical_expr::{Expr, LogicalPlan, Operator};
+use lakewright_catalog::keyspace::GoldBuilds;
+pub(crate) use lakewright_catalog::reads::lake::publish::DAYS_SUFFIX as SUFFIX;
+use lakewright_catalog::records::Table;
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::Layer;
-use lakewright_storage::catalog::keyspace::GoldBuilds;
-pub(crate) use lakewright_storage::catalog::reads::lake::publish::DAYS_SUFFIX as SUFFIX;
-use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::error::Result;
 
 use super::table_of;

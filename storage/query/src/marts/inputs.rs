@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::{Alerts, GoldBuilds, PackPins, ViewVersions};
+use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, TableId, TenantId};
-use lakewright_storage::catalog::keyspace::{Alerts, GoldBuilds, PackPins, ViewVersions};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput, Table};
-use lakewright_storage::catalog::{Read as _, View};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::Mart;
 

@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use futures::future::BoxFuture;
+use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_proto::{Error, Layer};
-use lakewright_storage::catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_storage::pack::Mart;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parking_lot::Mutex;

@@ -5,8 +5,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use arrow_schema::Schema;
+use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::{Days, Entity, Mart, Pack, RATES};
 use lakewright_storage::table::schemas::gold_columns;

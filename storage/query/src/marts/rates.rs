@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use arrow_array::{ArrayRef, Date32Array, Decimal128Array, Int64Array, RecordBatch, StringArray};
+use lakewright_catalog::records::Table;
 use lakewright_proto::{Layer, TenantId};
-use lakewright_storage::catalog::records::Table;
 use lakewright_storage::error::Result;
 
 use super::packs::{unstored, VIEWS};

@@ -14,10 +14,10 @@ use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::logical_expr::LogicalPlan;
 use futures::future::BoxFuture;
 use futures::TryStreamExt as _;
+use lakewright_catalog::keyspace::GoldBuilds;
+use lakewright_catalog::Read as _;
 use lakewright_metrics::quote;
 use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId};
-use lakewright_storage::catalog::keyspace::GoldBuilds;
-use lakewright_storage::catalog::Read as _;
 
 use super::trace_step::{split, steps, Rows, Search, Step};
 use super::{days, stored_table, table_of, Computed};

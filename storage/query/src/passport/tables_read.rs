@@ -7,12 +7,12 @@ use std::collections::HashSet;
 use datafusion::catalog::default_table_source::source_as_provider;
 use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::logical_expr::LogicalPlan;
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
-use lakewright_storage::catalog::keyspace::{
+use lakewright_catalog::keyspace::{
     BronzeCommits, PackPins, Runs, TableFreshness, TableIds, TableQuality,
 };
-use lakewright_storage::catalog::records::{valid_counts, GoldBuild, GoldInput, Table};
-use lakewright_storage::catalog::{Read, View};
+use lakewright_catalog::records::{valid_counts, GoldBuild, GoldInput, Table};
+use lakewright_catalog::{Read, View};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::{BuildPassport, Passport, TablePassport};

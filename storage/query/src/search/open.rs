@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::GoldBuilds;
+use lakewright_catalog::records::Table;
+use lakewright_catalog::{Read as _, TableSnapshot};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_search::index::Index;
 use lakewright_search::{vectors_of, version_of};
-use lakewright_storage::catalog::keyspace::GoldBuilds;
-use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::{Read as _, TableSnapshot};
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::{Model, SearchIndex};
 use lakewright_storage::table::DataFile;

@@ -1,7 +1,7 @@
 //! Combines the statistics of a table's files.
 
 use arrow_schema::{Field, Schema};
-use lakewright_storage::catalog::SilverFile;
+use lakewright_catalog::SilverFile;
 
 use super::{ColumnEstimate, Estimate};
 

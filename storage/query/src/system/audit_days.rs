@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use arrow_array::RecordBatch;
+use lakewright_catalog::records::AuditDay;
 use lakewright_proto::Error;
-use lakewright_storage::catalog::records::AuditDay;
 use lakewright_storage::error::Result;
 
 use super::cells::{batch, number, text, Cell};

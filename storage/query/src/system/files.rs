@@ -8,10 +8,10 @@ use arrow_array::RecordBatch;
 use datafusion::error::Result as DfResult;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::StreamExt;
+use lakewright_catalog::keyspace::{FileTiers, Manifests};
+use lakewright_catalog::records::{FileEntry, Manifest, StorageClass, Table};
+use lakewright_catalog::Read;
 use lakewright_proto::FileId;
-use lakewright_storage::catalog::keyspace::{FileTiers, Manifests};
-use lakewright_storage::catalog::records::{FileEntry, Manifest, StorageClass, Table};
-use lakewright_storage::catalog::Read;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::DeletionVectorRef;
 

@@ -1,8 +1,8 @@
 //! `system.iceberg_tables`: the state of each table's Iceberg metadata.
 
+use lakewright_catalog::reads::lake::publish::Publishable;
+use lakewright_catalog::records::IcebergMetadata;
 use lakewright_proto::Layer;
-use lakewright_storage::catalog::reads::lake::publish::Publishable;
-use lakewright_storage::catalog::records::IcebergMetadata;
 use lakewright_storage::error::Result;
 
 use super::cells::Kind::{self, Number, Text, Time};

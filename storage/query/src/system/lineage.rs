@@ -9,10 +9,10 @@ use std::sync::Arc;
 use arrow_array::RecordBatch;
 use datafusion::error::Result as DfResult;
 use datafusion::physical_plan::ExecutionPlan;
+use lakewright_catalog::keyspace::{GoldBuilds, Offsets, Replays};
+use lakewright_catalog::records::{BronzeCommit, Shard};
+use lakewright_catalog::{Cursor, Direction, LineageEdge, LineageNode, View};
 use lakewright_proto::{CommitSeq, Layer, ShardId, TableId};
-use lakewright_storage::catalog::keyspace::{GoldBuilds, Offsets, Replays};
-use lakewright_storage::catalog::records::{BronzeCommit, Shard};
-use lakewright_storage::catalog::{Cursor, Direction, LineageEdge, LineageNode, View};
 use lakewright_storage::error::Result;
 
 use super::cells::Kind::{self, Number, Text};
@@ -102,7 +102,7 @@ impl Reader {
                 .map_or(TableId(uuid::Uuid::nil()), |(id, _)| *id)
         });
         let (low, high) = commits.range();
-        let is_mart = |t: &&lakewright_storage::catalog::records::Table| {
+        let is_mart = |t: &&lakewright_catalog::records::Table| {
             matches!(t.layer, Layer::Gold | Layer::Platinum) && only.is_none_or(|id| id == t.id)
         };
         // A filter on `commit_seq` excludes mart edges.

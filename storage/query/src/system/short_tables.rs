@@ -1,10 +1,10 @@
 //! Rows of the small `system` tables, each restricted to the session's tenant.
 
+use lakewright_catalog::keyspace::*;
+use lakewright_catalog::records::*;
+use lakewright_catalog::{Read, View};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_search::vectors_of;
-use lakewright_storage::catalog::keyspace::*;
-use lakewright_storage::catalog::records::*;
-use lakewright_storage::catalog::{Read, View};
 use lakewright_storage::error::Result;
 
 use super::cells::{maybe, maybe_number, number, text, word, Cell};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use datafusion::error::Result as DfResult;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::StreamExt as _;
-use lakewright_storage::usage::{of_tenant, DroppedObjects, Usage};
+use lakewright_catalog::usage::{of_tenant, DroppedObjects, Usage};
 
 use super::cells::Kind::{self, Number, Text};
 use super::cells::{batch, number, text};

@@ -14,11 +14,11 @@ use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::physical_plan::streaming::PartitionStream;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::{StreamExt as _, TryStreamExt as _};
+use lakewright_catalog::TableSnapshot;
 use lakewright_proto::Layer;
 use lakewright_search::index::{cast_to, Index};
 use lakewright_search::segment::blocking;
 use lakewright_search::{index_of, vectors};
-use lakewright_storage::catalog::TableSnapshot;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 

@@ -4,10 +4,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use lakewright_catalog::keyspace::Packs;
+use lakewright_catalog::{Catalog, Read};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_storage::cache::Cache;
-use lakewright_storage::catalog::keyspace::Packs;
-use lakewright_storage::catalog::{Catalog, Read};
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::{Pack, SearchIndex, VersionType};
 

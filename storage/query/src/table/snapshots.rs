@@ -4,8 +4,8 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use lakewright_catalog::records::Table;
 use lakewright_proto::TableId;
-use lakewright_storage::catalog::records::Table;
 use parking_lot::Mutex;
 
 use super::scan::SnapshotTable;

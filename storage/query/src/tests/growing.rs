@@ -1,8 +1,8 @@
 //! Tests that scans of unbounded tables are complete and are pruned by filters.
 
+use lakewright_catalog::fold_due;
+use lakewright_catalog::reads::manifests;
 use lakewright_proto::{FileId, RunId};
-use lakewright_storage::catalog::fold_due;
-use lakewright_storage::catalog::reads::manifests;
 
 use super::*;
 use crate::system::pages::ROWS;

@@ -1,7 +1,7 @@
 //! Tests for tenant isolation and read-only enforcement.
 
+use lakewright_catalog::SilverFile;
 use lakewright_proto::ErrorCode;
-use lakewright_storage::catalog::SilverFile;
 
 use super::fixture::Lake;
 use super::{acme, failure, ints, rows, schema};

@@ -18,9 +18,9 @@ use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection};
 use datafusion::sql::parser::Statement;
+use lakewright_catalog::command::PinViews;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
-use lakewright_storage::catalog::command::PinViews;
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 

@@ -9,8 +9,8 @@ mod statement;
 
 use std::sync::Arc;
 
+use lakewright_catalog::command::PinViews;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::catalog::command::PinViews;
 
 pub use check::ViewChange;
 pub use edit::Author;

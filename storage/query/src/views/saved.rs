@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
+use lakewright_catalog::command::PinViews;
 use lakewright_proto::{Error, ErrorCode, UserId};
-use lakewright_storage::catalog::command::PinViews;
 use lakewright_storage::pack::MARTS;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

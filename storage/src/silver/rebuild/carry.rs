@@ -17,7 +17,6 @@ use lakewright_proto::{
 };
 use roaring::RoaringTreemap;
 
-use crate::catalog::records::RecordSet;
 use crate::error::{Result, StorageError};
 use crate::keyindex::{
     add_run, record_id, Entry, Key, KeyIndex, LayerWriter, Merged, Ordinals, State,
@@ -27,6 +26,7 @@ use crate::silver::merge::open_files::{span, Files, Rows};
 use crate::silver::merge::session::{column, key, MergeBatch};
 use crate::silver::read::{rows_at, rows_between};
 use crate::table::adapt::{adapt, source_of};
+use crate::table::RecordSet;
 use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
 
 const COLUMNS: [&str; 6] =

@@ -4,12 +4,12 @@ use lakewright_proto::FileId;
 
 use super::compare::{Pairs, Side};
 use super::digest::Digests;
-use crate::catalog::records::Effect;
 use crate::error::Result;
 use crate::keyindex::State;
 use crate::silver::merge::changes::{write_changes, Cause, ChangedRows};
 use crate::silver::merge::context::SilverContext;
 use crate::table::DataFile;
+use crate::table::Effect;
 
 /// Counts of rows that differ in user-visible columns.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

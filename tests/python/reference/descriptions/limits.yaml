@@ -2,18 +2,18 @@
 # In a value, <NAME> is a constant of the file, and <text with ? in it> is the expression that
 # replaces the ? in the file's source. Append |bytes, |seconds or |micros to format it with a unit.
 Tenants:
-  storage/src/catalog/apply/limits.rs:
+  storage/catalog/src/apply/limits.rs:
     Tenants per cluster: '<"tenants", max_count: ?,>'
     Users per tenant: '<"users", max_count: ?,>'
     Tokens per tenant: '<"tokens", max_count: ?,>'
     Pack versions per tenant: '<"packs", max_count: ?,>'
     Tables per tenant: '<"tables", max_count: ?,>'
     Runs per tenant: '<"runs", max_count: ?,>'
-  storage/src/catalog/apply/webhooks.rs:
+  storage/catalog/src/apply/webhooks.rs:
     Webhooks per tenant: <MAX_WEBHOOKS>
-  storage/src/catalog/apply/lineage.rs:
+  storage/catalog/src/apply/lineage.rs:
     Queued OpenLineage entries per tenant: <MAX_LINEAGE_EVENTS>
-  storage/src/catalog/apply/search.rs:
+  storage/catalog/src/apply/search.rs:
     Sinks per tenant: <MAX_SINKS>
   proto/src/ids.rs:
     Tenant slug, or name of a connector, webhook or sink: <s.len() <= ?> characters
@@ -23,30 +23,30 @@ Iceberg catalogs:
   actors/publish/src/glue/names.rs:
     Glue database prefix: <MAX_PREFIX_BYTES> characters
 Metric history:
-  storage/src/catalog/records/history.rs:
+  storage/catalog/src/records/history.rs:
     Closings per tenant: <MAX>
     Figures per closing: <MAX_FIGURES>
-  node/src/admin/data/metrics/why.rs:
+  node/admin/src/data/metrics/why.rs:
     Rows per part in `metric why`: <MAX_ROWS>
 Retention:
-  storage/src/catalog/records/lifecycle.rs:
+  storage/catalog/src/records/lifecycle.rs:
     Legal holds per tenant: <MAX>
-  node/src/admin/lake/lifecycle.rs:
+  node/admin/src/lake/lifecycle.rs:
     Longest finite retention period: <MAX_DAYS> days
-  storage/src/catalog/apply/alerts.rs:
+  storage/catalog/src/apply/alerts.rs:
     Alerts per tenant: The latest <MAX_ALERTS>
     Gaps listed on a run: The latest <MAX_GAPS>
-  storage/src/catalog/apply/audit.rs:
+  storage/catalog/src/apply/audit.rs:
     Audit entries per tenant: The latest <MAX_AUDIT_ENTRIES>, for <KEEP|micros>
-  node/src/auth/denials.rs:
+  node/server/src/auth/denials.rs:
     Audited denials per user and node: <DENIALS_PER_HOUR> per hour
-  storage/src/catalog/apply/quiet.rs:
+  storage/catalog/src/apply/quiet.rs:
     Empty runs per stream: The latest <KEPT>, and as many failed ones
   actors/src/maintenance/delete_dropped.rs:
     Replaced data files: <KEEP_US|micros>
-  node/src/admin/idempotency.rs:
+  node/admin/src/idempotency.rs:
     Results for retries with the same `request_id`: <RESULT_RETENTION_US|micros>
-  node/src/admin/tenancy/new_tokens.rs:
+  node/admin/src/tenancy/new_tokens.rs:
     New token secrets for such retries: <CAPACITY> per node, for <KEPT_FOR|seconds>
 SQL:
   storage/sql/src/rewrite/limits.rs:
@@ -75,7 +75,7 @@ Views:
   storage/query/src/views/expand.rs:
     Nesting of views: <MAX_VIEW_DEPTH>
     Plan nodes of an expanded view: <MAX_VIEW_NODES>
-  storage/src/catalog/apply/views.rs:
+  storage/catalog/src/apply/views.rs:
     Versions of a tenant's views: The latest <KEPT_VERSIONS>
 PostgreSQL protocol:
   flight/postgres/src/transport.rs:
@@ -112,12 +112,12 @@ Flight SQL:
     Idle time of a cookie session: <IDLE|seconds>
   flight/src/session/connection.rs:
     Sessions per connection: <MAX_USERS>; further users get a new session on each call
-  node/src/admin/ingest/staging.rs:
+  node/admin/src/ingest/staging.rs:
     Staged data per bulk ingestion: <MAX_BYTES|bytes>
 Packs and tables:
   actors/src/transaction/mod.rs:
     Queued loads and other operations per table and node: <MAX_QUEUED>
-  node/src/cli/commands/pack.rs:
+  node/cli/src/commands/pack.rs:
     Pack size: <MAX_BYTES|bytes>
   storage/src/paths/names.rs:
     Table or column name: <s.len() <= ? && s.starts_with> bytes
@@ -136,7 +136,7 @@ Packs and tables:
     Keys per incremental build: <MAX_KEYS>
   actors/marts/src/refresh/changes.rs:
     Changed key values per input of an incremental build: <MAX_CHANGED_BYTES|bytes>
-  storage/src/catalog/apply/gold.rs:
+  storage/catalog/src/apply/gold.rs:
     "Days kept with `days: latest`, besides month ends": <DAYS_KEPT>
   storage/src/silver/lookups/mod.rs:
     Lookup matches per batch: <MAX_MATCHES>
@@ -155,7 +155,7 @@ Packs and tables:
     Sample per stream for `pack infer --connector`: <RECORDS> records or <TIME|seconds>
   actors/marts/src/drift/fields.rs:
     Fields in `pack drift`: <MAX_TRACKED> tracked, <MAX_REPORTED> reported
-  storage/src/catalog/records/profile.rs:
+  storage/catalog/src/records/profile.rs:
     Columns checked for null anomalies: <MAX_COLUMNS>
     Enum columns checked for new values: <MAX_ENUMS>, each with up to <MAX_VALUES> values totalling <MAX_VALUE_BYTES|bytes>
 Search and sinks:
@@ -189,7 +189,7 @@ Search and sinks:
     Members per cluster table: <MAX_MEMBERS>, with names totalling <MAX_NAME_BYTES|bytes>
   actors/sinks/src/follower.rs:
     Rows per sink: <MAX_ROWS>
-  node/src/admin/data/sinks.rs:
+  node/admin/src/data/sinks.rs:
     Sink URL or secret: <MAX_TEXT|bytes>
   actors/sinks/src/lib.rs:
     Sink target name: <target.len() > ?> characters
@@ -209,10 +209,10 @@ Ingestion:
     Rows deleted by a snapshot that may be incomplete: <DELETE_THRESHOLD> or <PERCENT>%, whichever is greater
   actors/src/reprocess/replay.rs:
     Dead letters per replay: <MAX_ADDRESSES>
-  node/src/admin/ingestion/schedules.rs:
+  node/admin/src/ingestion/schedules.rs:
     Schedule jitter: <MAX_JITTER_SECONDS|seconds>
 Sources:
-  node/src/admin/ingestion/uploads.rs:
+  node/admin/src/ingestion/uploads.rs:
     Uploaded file: <MAX_BYTES|bytes>
   actors/sources/src/files/config.rs:
     Record in a file: "<max_record_bytes: ?,|bytes> by default (`max_record_bytes`)"
@@ -271,18 +271,18 @@ Sources:
 Administration:
   node/src/monitoring/collector.rs:
     Prometheus series read from the catalog: <MAX_TENANT_SERIES> per tenant, <MAX_SERIES> per node
-  node/src/admin/pages.rs:
+  node/admin/src/pages.rs:
     Items per page of a list call: <n.min(?)>
   node/src/process/serve.rs:
     Time until an admin call starts to respond: <CALL_WITHIN|seconds>
-  node/src/admin/data/explain/mod.rs:
+  node/admin/src/data/explain/mod.rs:
     Rows returned by `explain`: <MAX_LIMIT>
     Payload returned by `explain`: <MAX_PAYLOAD|bytes>
-  node/src/admin/data/lineage.rs:
+  node/admin/src/data/lineage.rs:
     Nodes per lineage walk: <MAX_NODES>
-  node/src/admin/ingestion/alerts.rs:
+  node/admin/src/ingestion/alerts.rs:
     Alerts shown when a run ends: <MAX_RUN_ALERTS>
-  node/src/admin/tenancy/webhooks.rs:
+  node/admin/src/tenancy/webhooks.rs:
     Alert kinds per webhook filter: <MAX_KINDS>
     Webhook URL: <MAX_TEXT|bytes>
   actors/src/alerts/webhooks/send.rs:
@@ -290,11 +290,11 @@ Administration:
     Webhook `Retry-After`: <MAX_RETRY_AFTER|seconds>
   actors/marts/src/watch/mod.rs:
     Tenants building marts concurrently per node: <MAX_TENANTS>
-  node/src/admin/service.rs:
+  node/admin/src/service.rs:
     Concurrent table verifications and pack diffs per node: <MAX_VERIFICATIONS>
-  node/src/admin/cluster/mod.rs:
+  node/admin/src/cluster/mod.rs:
     Join token lifetime: <LONGEST_TTL_S|seconds>
-  node/src/cluster/leader/plan/mod.rs:
+  node/server/src/cluster/leader/plan/mod.rs:
     Voting nodes: <MAX_VOTERS>
 Metric definitions:
   storage/metrics/src/parse/yaml.rs:
@@ -314,7 +314,7 @@ Metric definitions:
   storage/metrics/src/parse/values.rs:
     Length of a window or offset: <MAX_SPAN_YEARS> years
 Erasure:
-  storage/src/catalog/apply/subject.rs:
+  storage/catalog/src/apply/subject.rs:
     Erasures per tenant: <MAX_ERASURES>
     Unfinished erasures per tenant: <MAX_OPEN_ERASURES>
   actors/erasure/src/request/identifiers.rs:

@@ -8,7 +8,7 @@ from lake import ROOT
 from reference import descriptions, rust
 from reference.markdown import code, table
 
-SOURCE = "node/src/platform/metric_names.rs"
+SOURCE = "node/server/src/platform/metric_names.rs"
 INTRO = """# Metrics
 
 Each node serves these Prometheus metrics at `metrics.listen`. A metric appears once it has a value.

@@ -5,8 +5,8 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
+use lakewright_catalog::records::QuotaClass;
 use lakewright_connector::SourceError;
-use lakewright_storage::catalog::records::QuotaClass;
 
 use super::retry::RequestError;
 use super::{Call, Response};

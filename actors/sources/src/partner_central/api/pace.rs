@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_catalog::records::{QuotaClass, QuotaGrant, QuotaLimit, QuotaRequest};
 use lakewright_connector::{SourceError, SourceHost};
-use lakewright_storage::catalog::records::{QuotaClass, QuotaGrant, QuotaLimit, QuotaRequest};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use aws_config::SdkConfig;
 use aws_sdk_partnercentralselling::Client;
+use lakewright_catalog::records::QuotaClass;
 use lakewright_connector::{SourceError, SourceHost};
-use lakewright_storage::catalog::records::QuotaClass;
 use lakewright_storage::network::NetworkPolicy;
 use rand::Rng as _;
 use tokio::sync::Mutex;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use lakewright_catalog::quota;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::{RunPlan, SourceError, StreamPlan};
-use lakewright_storage::catalog::quota;
-use lakewright_storage::catalog::records::RunScope;
 
 use crate::partner_central::api::pace::quota_name;
 use crate::partner_central::connector::{class, Source};

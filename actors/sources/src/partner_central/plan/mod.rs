@@ -5,8 +5,8 @@ pub(crate) mod cost;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::time::Duration;
 
+use lakewright_catalog::records::{QuotaClass, RunScope};
 use lakewright_connector::{RunPlan, SourceError};
-use lakewright_storage::catalog::records::{QuotaClass, RunScope};
 use tokio::time::Instant;
 
 use super::api::list_entries::{drop_expired, get_call, list_call, parts, was_read};

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use futures::StreamExt as _;
+use lakewright_catalog::records::{QuotaClass, RunScope};
 use lakewright_connector::{Fetch, ShardReader, SourceError};
 use lakewright_proto::SourcePosition;
-use lakewright_storage::catalog::records::{QuotaClass, RunScope};
 use tokio::time::Instant;
 
 use super::batch::Records;

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use futures::StreamExt as _;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::{Fetch, ShardReader, SourceError};
 use lakewright_proto::SourcePosition;
-use lakewright_storage::catalog::records::RunScope;
 use tokio::time::Instant;
 
 use super::absence::{compare, unreadable};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_storage::catalog::records::RunScope;
+use lakewright_catalog::records::RunScope;
 
 use super::batch::Records;
 use crate::partner_central::api::list_entries::get_call;

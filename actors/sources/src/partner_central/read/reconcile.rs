@@ -3,8 +3,8 @@
 
 use std::collections::{HashMap, HashSet};
 
+use lakewright_catalog::records::QuotaClass;
 use lakewright_connector::SourceError;
-use lakewright_storage::catalog::records::QuotaClass;
 
 use super::absence::{compare, unreadable};
 use super::refresh;

@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use lakewright_catalog::records::RunScope;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{Fetch, OpenShard, ShardReader, SourceError, SourceNotice};
 use lakewright_proto::SourcePosition;
-use lakewright_storage::catalog::records::RunScope;
 use tokio_postgres::types::PgLsn;
 use xxhash_rust::xxh3::xxh3_64;
 

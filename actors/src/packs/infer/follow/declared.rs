@@ -4,8 +4,8 @@
 //! mismatch. A name takes precedence over an identifier: a column that takes over another's name
 //! also takes over its place in the table.
 
+use lakewright_catalog::records::StreamColumn;
 use lakewright_connector::DeclaredType;
-use lakewright_storage::catalog::records::StreamColumn;
 use lakewright_storage::pack::edit::Value;
 use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, OnError, Path, Segment};
 

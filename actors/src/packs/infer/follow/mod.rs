@@ -10,9 +10,9 @@ mod types;
 
 use std::collections::{BTreeSet, HashMap};
 
+use lakewright_catalog::records::{StreamColumn, StreamSchema};
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::SourceNotice;
-use lakewright_storage::catalog::records::{StreamColumn, StreamSchema};
 use lakewright_storage::pack::edit::{edit, Value};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path, Segment};
 

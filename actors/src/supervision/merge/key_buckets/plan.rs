@@ -1,10 +1,10 @@
 //! Chooses the number of key buckets and their nodes.
 
+use lakewright_catalog::command::INDEX_LEVEL;
+use lakewright_catalog::keyspace::Shards;
+use lakewright_catalog::records::Table;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{NodeId, ShardId};
-use lakewright_storage::catalog::command::INDEX_LEVEL;
-use lakewright_storage::catalog::keyspace::Shards;
-use lakewright_storage::catalog::records::Table;
-use lakewright_storage::catalog::Read as _;
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;

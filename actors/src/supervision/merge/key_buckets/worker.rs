@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_storage::catalog::keyspace::Buckets;
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::keyspace::Buckets;
+use lakewright_catalog::Read as _;
 use lakewright_storage::crash;
 use lakewright_storage::paths::belongs_to;
 use lakewright_storage::silver::key_buckets::KeyBucketOutput;

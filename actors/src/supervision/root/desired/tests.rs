@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lakewright_catalog::command::*;
+use lakewright_catalog::keyspace::{Buckets, Nodes, Queue, Shards, Tenants};
+use lakewright_catalog::records::*;
 use lakewright_proto::{RunId, TableId};
-use lakewright_storage::catalog::command::*;
-use lakewright_storage::catalog::keyspace::{Buckets, Nodes, Queue, Shards, Tenants};
-use lakewright_storage::catalog::records::*;
 use lakewright_storage::table::{OutcomeCounts, SilverDelta};
 use proptest::prelude::*;
 

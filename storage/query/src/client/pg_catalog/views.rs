@@ -1,7 +1,7 @@
 //! `pg_views` and `pg_matviews`.
 
-use lakewright_storage::catalog::keyspace::Users;
-use lakewright_storage::catalog::Read as _;
+use lakewright_catalog::keyspace::Users;
+use lakewright_catalog::Read as _;
 use lakewright_storage::error::Result;
 
 use crate::client::table::{Generator, Metadata, SparseRow};

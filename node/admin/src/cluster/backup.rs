@@ -1,0 +1,115 @@
+//! Catalog backup RPCs, restricted to system administrators.
+
+use std::io::Read as _;
+use std::sync::Arc;
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_server::auth::Action;
+use lakewright_server::backup::message;
+use sha2::{Digest as _, Sha256};
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request, Status};
+
+use crate::convert::time;
+use crate::service::AdminService;
+
+/// Bytes per streamed message.
+const CHUNK: usize = 1 << 20;
+
+type Chunk = Result<pb::BackupChunk, Status>;
+
+impl AdminService {
+    pub(crate) async fn create_backup(
+        &self,
+        request: Request<pb::CreateBackupRequest>,
+    ) -> Result<pb::Backup, Error> {
+        let caller = self.caller(&request, "", Action::ManageBackups)?;
+        self.audit_read(&caller.principal, "copy the whole catalog to the object store").await?;
+        // Use a separate task so that a disconnect cannot leave a partial backup.
+        let backups = Arc::clone(self.backups());
+        let written = self.services().work.spawn(async move { backups.create().await }).await;
+        let backup = written.map_err(|e| {
+            Error::new(ErrorCode::Internal, format!("the backup task failed: {e}"))
+        })??;
+        Ok(message(&backup))
+    }
+
+    pub(crate) async fn list_backups(
+        &self,
+        request: Request<pb::ListBackupsRequest>,
+    ) -> Result<pb::ListBackupsResponse, Error> {
+        self.caller(&request, "", Action::ManageBackups)?;
+        let listing = self.backups().list().await?;
+        let held = self
+            .services()
+            .catalog
+            .view()
+            .cluster()
+            .map_err(Error::from)?
+            .and_then(|c| c.held_until);
+        Ok(pb::ListBackupsResponse {
+            backups: listing.backups.iter().map(message).collect(),
+            unreadable: listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect(),
+            held_until: held.map(time),
+        })
+    }
+
+    pub(crate) async fn export_backup(
+        &self,
+        request: Request<pb::ExportBackupRequest>,
+    ) -> Result<ReceiverStream<Chunk>, Error> {
+        let caller = self.caller(&request, "", Action::ManageBackups)?;
+        let (mut copy, backup) = self.backups().copy().await?;
+        // Write the audit entry before sending any data.
+        self.audit_read(&caller.principal, "export the whole catalog").await?;
+        let (sender, receiver) = mpsc::channel::<Chunk>(4);
+        // Stops at the next chunk if the caller disconnects.
+        tokio::task::spawn_blocking(move || {
+            let mut next =
+                pb::BackupChunk { backup: Some(message(&backup)), ..pb::BackupChunk::default() };
+            let mut hasher = Sha256::new();
+            loop {
+                let mut data = Vec::with_capacity(CHUNK);
+                if let Err(e) = (&mut copy).take(CHUNK as u64).read_to_end(&mut data) {
+                    let _ = sender.blocking_send(Err(Status::unavailable(format!(
+                        "cannot read the catalog snapshot: {e}"
+                    ))));
+                    return;
+                }
+                hasher.update(&data);
+                let is_last = data.is_empty();
+                next.data = data;
+                if is_last {
+                    next.sha256 = hex::encode(hasher.finalize());
+                    let _ = sender.blocking_send(Ok(next));
+                    return;
+                }
+                if sender.blocking_send(Ok(std::mem::take(&mut next))).is_err() {
+                    return;
+                }
+            }
+        });
+        Ok(ReceiverStream::new(receiver))
+    }
+
+    pub(crate) async fn release_backup(
+        &self,
+        request: Request<pb::ReleaseBackupRequest>,
+    ) -> Result<pb::ReleaseBackupResponse, Error> {
+        let caller = self.caller(&request, "", Action::ManageBackups)?;
+        let held = self
+            .services()
+            .catalog
+            .view()
+            .cluster()
+            .map_err(Error::from)?
+            .is_some_and(|c| c.held_until.is_some());
+        if held {
+            self.propose(&caller.principal, "", Command::HoldObjects { until: None }).await?;
+        }
+        Ok(pb::ReleaseBackupResponse { released: held })
+    }
+}

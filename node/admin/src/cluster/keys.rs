@@ -1,0 +1,73 @@
+//! Cluster key rotation: re-encrypts all secrets in the catalog.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, Reseal};
+use lakewright_catalog::records::sealed::{find_stale_secrets, StaleSecrets};
+use lakewright_catalog::records::{RingKey, SealedSecret};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_server::auth::Action;
+use lakewright_server::secrets::{KeyRing, Purpose};
+use tonic::Request;
+
+use crate::service::AdminService;
+
+/// Secrets per command, at about 400 bytes each.
+const BATCH: usize = 1_000;
+
+impl AdminService {
+    pub(crate) async fn reseal_secrets(
+        &self,
+        request: Request<pb::ResealSecretsRequest>,
+    ) -> Result<pb::ResealSecretsResponse, Error> {
+        let caller = self.caller(&request, "", Action::ManageNodes)?;
+        let key_fingerprint = self.keys().current.fingerprint();
+        let mut resealed = 0;
+        loop {
+            let found = find_stale_secrets(&self.services().catalog.view(), &key_fingerprint)
+                .map_err(Error::from)?;
+            let is_last = found.is_empty();
+            let batch = reencrypt_batch(self.keys(), found)?;
+            resealed += batch.len() as u64;
+            let batch = Reseal { fingerprint: is_last.then(|| key_fingerprint.clone()), ..batch };
+            match self.propose(&caller.principal, "", Command::Reseal(batch)).await {
+                Ok(_) if is_last => {
+                    return Ok(pb::ResealSecretsResponse { resealed, key_fingerprint })
+                }
+                // A node that still encrypts with the old key added a secret in the meantime.
+                Err(e) if is_last && e.code == ErrorCode::Conflict => {}
+                answered => drop(answered?),
+            }
+        }
+    }
+}
+
+/// Re-encrypts the first batch of secrets with the current key.
+fn reencrypt_batch(keys: &KeyRing, mut found: StaleSecrets) -> Result<Reseal, Error> {
+    found.secrets.truncate(BATCH);
+    found.webhooks.truncate(BATCH - found.secrets.len());
+    let seal = |purpose: Purpose<'_>, old: &SealedSecret| {
+        keys.reseal(purpose, &old.sealed)
+            .map(|sealed| SealedSecret { sealed, version: old.version })
+    };
+    let mut out = Reseal::default();
+    for (key, old) in found.secrets {
+        let purpose = Purpose::ConnectorField {
+            tenant: key.0,
+            connector: key.1,
+            field: &key.2,
+            version: old.version,
+        };
+        let new = seal(purpose, &old)?;
+        out.secrets.push((key, old, new));
+    }
+    for (key, old) in found.webhooks {
+        let new =
+            seal(Purpose::Webhook { tenant: key.0, name: &key.1, version: old.version }, &old)?;
+        out.webhooks.push((key, old, new));
+    }
+    for old in found.ticket_keys {
+        let sealed = keys.reseal(Purpose::TicketKey { id: old.id }, &old.sealed)?;
+        out.ticket_keys.push((old.clone(), RingKey { sealed, ..old }));
+    }
+    Ok(out)
+}

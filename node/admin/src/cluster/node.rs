@@ -1,0 +1,121 @@
+//! Node status and audit log RPCs.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::{Tables, Tenants};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, TenantId};
+use lakewright_server::auth::Action;
+use lakewright_server::platform::memory::resident_bytes;
+use tonic::Request;
+
+use crate::access::principal;
+use crate::convert::{self, time};
+use crate::pages::{limit, number};
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn get_node(
+        &self,
+        request: Request<pb::GetNodeRequest>,
+    ) -> Result<pb::Node, Error> {
+        let principal = principal(&request)?;
+        let facts = self.facts();
+        let mut node = pb::Node {
+            id: self.services().node.0,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            name: facts.name.clone(),
+            cluster_id: self.services().cluster.id.to_string(),
+            admin_address: facts.admin_address.clone(),
+            flight_address: facts.flight_address.clone(),
+            metrics_address: facts.metrics_address.clone(),
+            console_address: facts.console_address.clone(),
+            postgres_address: facts.postgres_address.clone(),
+            storage_url: facts.storage_url.clone(),
+            health: pb::NodeHealth::Ok as i32,
+            problems: Vec::new(),
+            raft: Some(self.raft_state()),
+            started_at: Some(time(facts.started_at)),
+            zone: facts.zone.clone(),
+            labels: facts.labels.clone().into_iter().collect(),
+            memory_bytes: resident_bytes(),
+            layers: Vec::new(),
+        };
+        let tenant_filter = (!principal.is_system_admin).then_some(principal.tenant_id);
+        node.problems = self.problems(tenant_filter);
+        if !node.problems.is_empty() {
+            node.health = pb::NodeHealth::Degraded as i32;
+        }
+        if self.services().stop_fetching.is_cancelled() {
+            node.health = pb::NodeHealth::Stopping as i32;
+        }
+        let catalog = &self.services().catalog;
+        let tenants = if principal.is_system_admin {
+            catalog.tenants().map_err(Error::from)?
+        } else {
+            vec![principal.tenant_id]
+        };
+        for id in tenants {
+            for ((_, layer, _), t) in catalog.view().scan::<Tables>(&id).map_err(Error::from)? {
+                let code = convert::layer(layer) as i32;
+                let at = node.layers.iter().position(|l| l.layer == code).unwrap_or_else(|| {
+                    node.layers.push(pb::LayerSummary { layer: code, ..Default::default() });
+                    node.layers.len() - 1
+                });
+                let sum = &mut node.layers[at];
+                sum.tables += 1;
+                sum.files += t.files;
+                sum.rows += t.rows;
+                sum.bytes += t.bytes;
+            }
+        }
+        node.layers.sort_by_key(|l| l.layer);
+        Ok(node)
+    }
+
+    /// Returns the known problems that need an operator's attention.
+    fn problems(&self, tenant_filter: Option<TenantId>) -> Vec<String> {
+        let here = &self.links().here;
+        let leaderless = here
+            .leader_id()
+            .is_none()
+            .then(|| format!("writes are unavailable: {}", here.no_leader_error().message));
+        leaderless.into_iter().chain(self.services().outages.problem(tenant_filter)).collect()
+    }
+
+    pub(crate) async fn list_audit(
+        &self,
+        request: Request<pb::ListAuditRequest>,
+    ) -> Result<pb::ListAuditResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAudit)?;
+        let whole = caller.principal.is_system_admin && request.get_ref().tenant.is_empty();
+        let r = request.into_inner();
+        let view = self.services().catalog.view();
+        // The token is the last entry's timestamp, so new entries do not shift pages.
+        let before = if r.page_token.is_empty() { u64::MAX } else { number(&r.page_token)? };
+        let tenant = (!whole).then_some(caller.tenant.id);
+        let rows = view.audit(tenant, before, limit(r.page_size)).map_err(Error::from)?;
+        let full = rows.len() == limit(r.page_size);
+        let next_page_token =
+            rows.last().filter(|_| full).map(|e| e.at.to_string()).unwrap_or_default();
+        let mut entries = Vec::with_capacity(rows.len());
+        for e in rows {
+            let tenant = match e.tenant {
+                Some(id) => view
+                    .get::<Tenants>(&id)
+                    .map_err(Error::from)?
+                    .map(|t| t.slug)
+                    .unwrap_or_default(),
+                None => String::new(),
+            };
+            entries.push(pb::AuditEntry {
+                at: Some(time(e.at)),
+                command_id: e.command.to_string(),
+                tenant,
+                principal: e.principal,
+                action: e.action,
+                refused: e.refused.map(|e| e.message).unwrap_or_default(),
+            });
+        }
+        Ok(pb::ListAuditResponse { entries, next_page_token })
+    }
+}

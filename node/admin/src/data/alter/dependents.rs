@@ -1,0 +1,133 @@
+//! Finds the views, marts and metrics that read a table, and those that a new pack would break.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lakewright_actors::packs::tables::plan_for;
+use lakewright_catalog::records::Table;
+use lakewright_marts::check;
+use lakewright_proto::Error;
+use lakewright_query::marts::VIEWS;
+use lakewright_query::views::Views;
+use lakewright_query::LoadedPack;
+use lakewright_storage::pack::Mart;
+
+use super::{conflict, Target};
+use crate::service::AdminService;
+
+/// The readers of a table, direct or not.
+pub(super) struct Readers {
+    views: BTreeSet<String>,
+    marts: Vec<(Arc<LoadedPack>, Mart)>,
+    metrics: Vec<String>,
+}
+
+impl Readers {
+    pub fn names(&self) -> Vec<String> {
+        let views = self.views.iter().map(|name| format!("view {name}"));
+        let marts = self.marts.iter().map(|(_, mart)| format!("mart {}", mart.name));
+        views.chain(marts).chain(self.metrics.iter().cloned()).collect()
+    }
+}
+
+/// Refuses a change if it would break any dependents.
+pub(super) fn refuse_broken(change: &str, broken: &[String]) -> Result<(), Error> {
+    if broken.is_empty() {
+        return Ok(());
+    }
+    Err(conflict(format!(
+        "cannot {change}, because other objects depend on it; change or drop them first:\n- {}",
+        broken.join("\n- ")
+    )))
+}
+
+/// Removes a suffix such as `__changes`.
+fn base(name: &str) -> &str {
+    name.split_once("__").map_or(name, |(table, _)| table)
+}
+
+impl AdminService {
+    /// Returns the readers of a table and of its search indexes.
+    pub(super) async fn readers_of(
+        &self,
+        Target { table, pack }: &Target,
+    ) -> Result<Readers, Error> {
+        let session = self.engine().session_without(table.tenant_id, None, &[])?;
+        let indexes = pack.pack.search().iter().filter(|index| index.table == table.name);
+        let mut read: BTreeSet<String> =
+            indexes.map(|index| format!("platinum.{}", index.name)).collect();
+        read.insert(format!("silver.{}", table.name));
+        let mut rest = Vec::new();
+        for (pack, mart) in session.marts()? {
+            if pack.pack.name() == VIEWS {
+                continue;
+            }
+            // An invalid mart is broken already.
+            let Ok(shape) = session.mart_shape(&pack, &mart).await else { continue };
+            let inputs = shape.reads.iter().filter(|(_, name)| !shape.lent.contains(name));
+            let inputs = inputs.map(|(layer, name)| format!("{layer}.{}", base(name)));
+            let required = mart.requires.iter().map(|name| name.trim_start_matches("silver."));
+            let required =
+                required.filter(|name| shape.lent.iter().all(|lent| base(lent) != *name));
+            let inputs: BTreeSet<String> =
+                inputs.chain(required.map(|name| format!("silver.{name}"))).collect();
+            rest.push((inputs, pack, mart));
+        }
+        let mut marts = Vec::new();
+        while let Some(at) = rest.iter().position(|(inputs, ..)| !inputs.is_disjoint(&read)) {
+            let (_, pack, mart) = rest.remove(at);
+            read.insert(format!("{}.{}", mart.layer, mart.name));
+            marts.push((pack, mart));
+        }
+        let (definitions, mut metrics) = (session.definitions()?, Vec::new());
+        for model in &definitions.models {
+            let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
+            let is_reader = joined.chain([(&model.schema, &model.table)]).any(|(schema, name)| {
+                let mut found = read.iter().filter_map(|read| read.split_once('.'));
+                found.any(|(layer, table)| {
+                    table == base(name) && schema.as_deref().is_none_or(|s| s == layer)
+                })
+            });
+            if is_reader {
+                let names: Vec<&str> = model.metrics.iter().map(|m| m.name.as_str()).collect();
+                metrics.push(format!("metrics.{} ({})", model.name, names.join(", ")));
+            }
+        }
+        Ok(Readers { views: session.views()?.readers(|name| read.contains(name)), marts, metrics })
+    }
+
+    /// Plans the readers against a new pack version, and returns those that fail, with the cause.
+    pub(super) async fn broken_by(
+        &self,
+        table: &Table,
+        readers: &Readers,
+        new: &Arc<LoadedPack>,
+    ) -> Result<Vec<String>, Error> {
+        let (tenant, mut broken) = (table.tenant_id, Vec::new());
+        let (specs, _) = plan_for(self.services(), tenant, &new.pack)?;
+        let after = check::session(self.engine(), tenant, new, &specs)?.without_restrictions()?;
+        let mut views = Views::clone(&*self.views(tenant)?);
+        for (name, e) in after.recheck_views(&mut views, readers.views.clone()).await {
+            broken.push(format!("view {name}: {}", e.message));
+        }
+        for (pack, mart) in &readers.marts {
+            let pack = if pack.pack.name() == new.pack.name() { new } else { pack };
+            let mart = pack.mart(mart.layer, &mart.name).unwrap_or(mart);
+            // Types are checked only when a plan is optimized.
+            let session = after.for_mart(pack, mart)?;
+            let planned = async { session.schema(&session.plan(&mart.sql).await?).await };
+            if let Err(e) = planned.await {
+                broken.push(format!("mart {}: {}", mart.name, e.message));
+            }
+        }
+        if !readers.metrics.is_empty() {
+            let mut faults =
+                lakewright_metrics::check(&self.services().catalog.view(), tenant, &new.files)?;
+            if faults.is_empty() {
+                faults = after.check_metrics(new).await?;
+            }
+            broken.extend(faults.into_iter().map(|fault| fault.message));
+        }
+        Ok(broken)
+    }
+}

@@ -1,0 +1,141 @@
+//! Drops and renames Silver tables and their columns by editing the pack that defines them.
+
+mod columns;
+mod dependents;
+mod tables;
+mod values;
+
+use std::sync::Arc;
+
+use lakewright_actors::transaction::Transaction;
+use lakewright_api::admin as pb;
+use lakewright_api::admin::alter_table_request::Change;
+use lakewright_catalog::command::{AlterTable, Command, TableChange};
+use lakewright_catalog::records::{HoldScope, OperationKind, Table};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::LoadedPack;
+use lakewright_server::auth::Action;
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request, Status};
+
+use crate::access::Caller;
+use crate::service::AdminService;
+
+/// A table to change, and the pinned pack that defines it.
+struct Target {
+    table: Table,
+    pack: Arc<LoadedPack>,
+}
+
+impl Target {
+    fn command(&self, change: TableChange) -> Command {
+        let Table { tenant_id, id, name, .. } = &self.table;
+        Command::AlterTable(AlterTable {
+            tenant: *tenant_id,
+            table: *id,
+            name: name.clone(),
+            change,
+        })
+    }
+}
+
+fn invalid(message: String) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+fn conflict(message: String) -> Error {
+    Error::new(ErrorCode::Conflict, message)
+}
+
+/// Describes a change for the user and the audit log.
+fn describe(table: &str, change: &Change) -> String {
+    match change {
+        Change::Rename(new) => format!("rename table {table} to {new:.80}"),
+        Change::DropColumn(column) => format!("drop column {table}.{column:.80}"),
+        Change::RenameColumn(c) => {
+            format!("rename column {table}.{:.80} to {:.80}", c.column, c.name)
+        }
+        Change::RetypeColumn(c) => {
+            format!("retype column {table}.{:.80} to {:.80}", c.column, c.new_type)
+        }
+    }
+}
+
+impl AdminService {
+    pub(crate) async fn alter_table(
+        &self,
+        request: Request<pb::AlterTableRequest>,
+    ) -> Result<ReceiverStream<Result<pb::AlterTableResponse, Status>>, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let pb::AlterTableRequest { table, change, plan, .. } = request.into_inner();
+        let change = change.ok_or_else(|| invalid("specify a change".to_owned()))?;
+        let table = self.target(&self.table(caller.tenant.id, &table)?)?.table;
+        let (admin, (sender, result)) = (self.clone(), mpsc::channel(1));
+        self.services().work.spawn(async move {
+            let work = async {
+                match &change {
+                    Change::Rename(new) => {
+                        Box::pin(admin.rename_table(&caller, &table, new, plan)).await
+                    }
+                    _ => Box::pin(admin.alter_column(&caller, &table, &change, plan)).await,
+                }
+            };
+            let done = tokio::select! {
+                done = work => done,
+                () = sender.closed() => return,
+            };
+            let (table_id, change) = (table.id.to_string(), describe(&table.name, &change));
+            let done = done.map(|done| pb::AlterTableResponse { table_id, change, ..done });
+            // The caller may have gone.
+            let _ = sender.send(done.map_err(Status::from)).await;
+        });
+        Ok(ReceiverStream::new(result))
+    }
+
+    /// Returns the pinned pack that defines a Silver table.
+    pub(crate) fn defining_pack(&self, table: &Table) -> Result<Option<Arc<LoadedPack>>, Error> {
+        let packs = self.engine().packs(table.tenant_id)?;
+        let own = packs.iter().find(|loaded| table.pack.as_deref() == Some(loaded.pack.hash()));
+        Ok(own.filter(|_| table.buckets > 0).cloned())
+    }
+
+    /// Reads a table again, and checks that it can be changed.
+    fn target(&self, known: &Table) -> Result<Target, Error> {
+        let catalog = &self.services().catalog;
+        catalog.require_level(AlterTable::LEVEL)?;
+        let (table, shown) =
+            (catalog.view().table(known.id)?, format!("{}.{}", known.layer, known.name));
+        if table.name != known.name {
+            return Err(conflict(format!("{shown} has been renamed to {}", table.name)));
+        }
+        let Some((pack, changes)) = self.defining_pack(&table)?.zip(table.changes) else {
+            return Err(invalid(format!(
+                "{shown} is not a Silver table that a pinned pack defines"
+            )));
+        };
+        let view = catalog.view();
+        let on_person = view
+            .holds(table.tenant_id)?
+            .into_iter()
+            .find(|hold| matches!(hold.scope, HoldScope::Subject(_)));
+        if let Some(hold) = view.hold_on(&view.table(changes)?)?.or(on_person) {
+            return Err(conflict(format!(
+                "{shown} is under legal hold {0:?}; release it with `lakewright hold release {0}`",
+                hold.name
+            )));
+        }
+        Ok(Target { table, pack })
+    }
+
+    async fn lock_table(
+        &self,
+        caller: &Caller,
+        table: &str,
+        kind: OperationKind,
+        summary: String,
+    ) -> Result<Transaction, Error> {
+        let Caller { principal, tenant } = caller;
+        Transaction::begin(self.services(), &principal.email, tenant.id, table, kind, summary).await
+    }
+}

@@ -1,0 +1,246 @@
+//! Drops and renames the tables of pinned packs.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use lakewright_actors::packs::alter;
+use lakewright_actors::packs::infer::stored::Files;
+use lakewright_actors::packs::tables::{plan_for, shards};
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, PackSwap, PinViews, Requester, TableChange};
+use lakewright_catalog::keyspace::{Connectors, OpenRuns, PackPins, Schedules, Sinks};
+use lakewright_catalog::records::{
+    self, Connector, ConnectorStatus, OperationKind, PackFile, Table,
+};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{CommitSeq, Error, ErrorCode};
+use lakewright_storage::pack::Pack;
+use lakewright_storage::paths::validate_table;
+use serde_json::Value;
+
+use super::dependents::refuse_broken;
+use super::{conflict, Target};
+use crate::access::Caller;
+use crate::service::AdminService;
+
+/// How long a drop waits for the table's pending merges.
+const MERGE_WAIT: Duration = Duration::from_secs(20);
+
+/// A checked drop or rename.
+struct Plan {
+    target: Target,
+    /// The pack's next version, if it has one.
+    pack: Option<records::Pack>,
+    swap: PackSwap,
+    notes: Vec<String>,
+}
+
+impl AdminService {
+    /// Drops a table that a pinned pack defines, or only describes the effect.
+    pub(crate) async fn drop_table(
+        &self,
+        caller: &Caller,
+        by: &Requester,
+        table: &Table,
+        is_plan: bool,
+    ) -> Result<pb::DeleteResponse, Error> {
+        let (what, catalog) = (format!("table silver.{}", table.name), &self.services().catalog);
+        let mut plan = self.plan_drop(table).await?;
+        if !is_plan {
+            let lock = self
+                .lock_table(caller, &table.name, OperationKind::Drop, format!("delete {what}"))
+                .await?;
+            plan = self.plan_drop(table).await?;
+            self.put_version(by, plan.pack).await?;
+            let deadline = Instant::now() + MERGE_WAIT;
+            while Instant::now() < deadline
+                && !catalog.view().queue_after(table.id, CommitSeq(0), 1)?.is_empty()
+            {
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+            self.make(by, plan.target.command(TableChange::Drop(plan.swap))).await?;
+            lock.finish().await?;
+        }
+        Ok(pb::DeleteResponse { what, id: table.id.to_string(), notes: plan.notes, is_gone: false })
+    }
+
+    pub(super) async fn rename_table(
+        &self,
+        caller: &Caller,
+        table: &Table,
+        new: &str,
+        is_plan: bool,
+    ) -> Result<pb::AlterTableResponse, Error> {
+        let new = new.strip_prefix("silver.").unwrap_or(new);
+        let mut plan = self.plan_rename(table, new).await?;
+        if !is_plan {
+            let mut locks = Vec::new();
+            // A fixed order prevents deadlocks.
+            for name in [new.min(table.name.as_str()), new.max(table.name.as_str())] {
+                let summary = format!("rename table {} to {new}", table.name);
+                locks.push(self.lock_table(caller, name, OperationKind::Alter, summary).await?);
+            }
+            plan = self.plan_rename(table, new).await?;
+            let by = Requester::from(caller.principal.email.as_str());
+            self.put_version(&by, plan.pack).await?;
+            self.make(&by, plan.target.command(TableChange::Rename(new.to_owned(), plan.swap)))
+                .await?;
+            for lock in locks {
+                lock.finish().await?;
+            }
+        }
+        Ok(pb::AlterTableResponse {
+            rows: plan.target.table.rows,
+            dependents: alter::users(&plan.target.pack.files, &table.name, None)?,
+            notes: plan.notes,
+            ..Default::default()
+        })
+    }
+
+    async fn put_version(&self, by: &Requester, pack: Option<records::Pack>) -> Result<(), Error> {
+        let Some(pack) = pack else { return Ok(()) };
+        self.make(&by.step(&pack.hash), Command::PutPack(pack)).await.map(drop)
+    }
+
+    async fn plan_drop(&self, table: &Table) -> Result<Plan, Error> {
+        let (target, tenant) = (self.target(table)?, table.tenant_id);
+        let change = format!("delete table {}", table.name);
+        let mut broken = Box::pin(self.readers_of(&target)).await?.names();
+        let users = alter::users(&target.pack.files, &table.name, None)?;
+        broken.extend(users.into_iter().filter(|user| !user.starts_with("index ")));
+        refuse_broken(&change, &broken)?;
+        let files = alter::drop_table(&target.pack.files, &table.name)?;
+        let mut plan = self.plan_swap(target, files, &change)?;
+        let (Target { table, pack }, notes) = (&plan.target, &mut plan.notes);
+        notes.push(format!("It contains {} rows. Its change history is also deleted.", table.rows));
+        notes.push(match plan.pack {
+            Some(_) => format!("It is removed from pack {}.", pack.pack.name()),
+            None => format!("Pack {} is unpinned.", pack.pack.name()),
+        });
+        notes.extend(plan.swap.indexes.iter().map(|name| format!("Index {name} is also deleted.")));
+        if plan.swap.connector.is_some() {
+            notes.push("Its connector is also deleted, and the loaded records stay in Bronze as withdrawn.".to_owned());
+        }
+        let view = self.services().catalog.view();
+        if plan.pack.is_none() && view.scan::<PackPins>(&tenant)?.len() == 1 {
+            let mut open = view.scan::<OpenRuns>(&tenant)?.into_iter();
+            if let Some((_, run)) = open.find(|(key, _)| Some(key.1) != plan.swap.connector) {
+                return Err(conflict(format!(
+                    "cannot {change}, because run {run} needs the tenant's only pack; wait for \
+                     the run or cancel it"
+                )));
+            }
+        }
+        let feeding: BTreeSet<_> =
+            shards(&view, tenant, &table.streams)?.iter().map(|s| s.connector_id).collect();
+        for id in feeding.into_iter().filter(|id| Some(*id) != plan.swap.connector) {
+            let found = view.get::<Connectors>(&(tenant, id))?;
+            if let Some(kept) =
+                found.filter(|c| !matches!(c.status, ConnectorStatus::Deleted { .. }))
+            {
+                notes.push(format!(
+                    "Connector {} is kept, and `lakewright pack pin {:.12}` recreates the table \
+                     from its unexpired Bronze records.",
+                    kept.name, plan.swap.old
+                ));
+            }
+        }
+        Ok(plan)
+    }
+
+    async fn plan_rename(&self, table: &Table, new: &str) -> Result<Plan, Error> {
+        validate_table(new)?;
+        let (target, tenant, old) = (self.target(table)?, table.tenant_id, table.name.as_str());
+        let taken = |what: &str| {
+            Err(Error::new(
+                ErrorCode::AlreadyExists,
+                format!("{what} {new} already exists; choose another name"),
+            ))
+        };
+        if self.views(tenant)?.all.contains_key(new) {
+            return taken("view");
+        }
+        if self.engine().session(tenant, None)?.layer_of(new, None)?.is_some() {
+            return taken("table");
+        }
+        let change = format!("rename table {old}");
+        refuse_broken(&change, &Box::pin(self.readers_of(&target)).await?.names())?;
+        let files = alter::rename_table(&target.pack.files, &table.subject, new)?;
+        let (current, _) = plan_for(self.services(), tenant, &target.pack.pack)?;
+        let renames_pack = target.pack.pack.name() == old;
+        let mut plan = self.plan_swap(target, Some(files), &change)?;
+        // Under its new name the table was planned as a new one, with other column IDs.
+        for (spec, current) in plan.swap.tables.iter_mut().zip(current) {
+            (spec.schema_ipc, spec.rebuild) = (current.schema_ipc, None);
+        }
+        let view = self.services().catalog.view();
+        if renames_pack {
+            let is_builtin = self.engine().options().builtin.iter().any(|(name, _)| *name == new);
+            if is_builtin
+                || new == PinViews::PACK
+                || view.get::<PackPins>(&(tenant, new.to_owned()))?.is_some()
+            {
+                return taken("pack");
+            }
+            plan.notes.push(format!("Pack {old} is also renamed."));
+        }
+        if plan.swap.connector.is_some() {
+            if view.connector_by_name(tenant, new)?.is_some() {
+                return taken("connector");
+            }
+            plan.notes.push(format!("To update the table from a file with another name, use `lakewright load --name {new}`."));
+        }
+        plan.notes.extend(
+            plan.swap.indexes.iter().map(|name| format!("Index {name} is rebuilt as {new}_text.")),
+        );
+        Ok(plan)
+    }
+
+    /// Plans the replacement of the table's pack with `files`.
+    fn plan_swap(&self, target: Target, files: Option<Files>, change: &str) -> Result<Plan, Error> {
+        let (tenant, old) = (target.table.tenant_id, &target.pack.pack);
+        let new = files.as_deref().map(alter::parse).transpose()?;
+        let mut indexes: Vec<String> =
+            old.search().iter().map(|index| index.name.clone()).collect();
+        indexes.retain(|name| new.iter().flat_map(Pack::search).all(|kept| kept.name != *name));
+        let sinks = self.services().catalog.view().scan::<Sinks>(&tenant)?;
+        let sinks = sinks.iter().filter(|(_, sink)| indexes.contains(&sink.index));
+        refuse_broken(
+            change,
+            &sinks.map(|(_, sink)| format!("sink {}", sink.name)).collect::<Vec<_>>(),
+        )?;
+        let planned = new.as_ref().map(|new| plan_for(self.services(), tenant, new)).transpose()?;
+        let swap = PackSwap {
+            old: old.hash().to_owned(),
+            new: new.as_ref().map(|new| new.hash().to_owned()),
+            tables: planned.map(|(tables, _)| tables).unwrap_or_default(),
+            indexes,
+            connector: self.load_connector_of(&target.table)?.map(|connector| connector.id),
+        };
+        let pack = new.zip(files).map(|(new, files)| records::Pack {
+            hash: new.hash().to_owned(),
+            name: new.name().to_owned(),
+            files: files.into_iter().map(|(path, content)| PackFile { path, content }).collect(),
+            created_at: lakewright_storage::clock::now_us(),
+            tenants: [tenant].into(),
+        });
+        Ok(Plan { target, pack, swap, notes: Vec::new() })
+    }
+
+    /// Returns the connector that `load` created for a table.
+    fn load_connector_of(&self, table: &Table) -> Result<Option<Connector>, Error> {
+        let view = self.services().catalog.view();
+        let Some(connector) = view.connector_by_name(table.tenant_id, &table.name)? else {
+            return Ok(None);
+        };
+        let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
+        let url = config["url"].as_str().unwrap_or_default();
+        let is_loaded_url = url.contains("://")
+            && !url.starts_with("file:")
+            && config["row_keys"].is_boolean()
+            && table.streams.iter().any(|stream| config["stream"] == *stream)
+            && view.get::<Schedules>(&(table.tenant_id, connector.id))?.is_none();
+        let is_own = connector.kind == "files" && (url.starts_with("upload:") || is_loaded_url);
+        Ok(is_own.then_some(connector))
+    }
+}

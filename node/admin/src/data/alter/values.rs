@@ -1,0 +1,155 @@
+//! Checks a column's values against a new type.
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
+
+use arrow::util::display::array_value_to_string;
+use arrow_array::Array as _;
+use futures::TryStreamExt as _;
+use lakewright_actors::packs::alter::{self, Column, NewType};
+use lakewright_actors::packs::infer::stored::Stored;
+use lakewright_actors::transaction::{losses, preview, Loss, MAX_SAMPLES};
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::Table;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::pack::FieldType;
+
+use super::columns::Edit;
+use super::invalid;
+use crate::service::AdminService;
+
+/// Values from which a format is inferred. Any others that do not have it are reported.
+const EXAMINED: usize = 2_000;
+/// The length in bytes above which a value is neither a number nor a time.
+const MAX_SCALAR: usize = 100;
+/// Values shown in a message.
+const SHOWN: usize = 5;
+
+impl AdminService {
+    pub(super) async fn retype_column(
+        &self,
+        table: &Table,
+        stored: &Stored,
+        change: &pb::ColumnRetype,
+    ) -> Result<Edit, Error> {
+        let name = &change.column;
+        let column = Column::find(&stored.files, &stored.entity, name)?;
+        let mut examined = BTreeSet::new();
+        self.each_value(table, name, |value| {
+            examined.extend((value.len() <= MAX_SCALAR).then_some(value));
+            examined.len() < EXAMINED
+        })
+        .await?;
+        let format = Some(change.source_format.as_str()).filter(|format| !format.is_empty());
+        let new =
+            NewType::resolve(&change.new_type, format, column.def.kind, &Vec::from_iter(examined))?;
+        let mut edit = Edit { files: column.retyped(&new, true)?, ..Edit::default() };
+        // The caller reports the definitions that do not allow the type.
+        let Ok(pack) = alter::parse(&edit.files).map(Arc::new) else { return Ok(edit) };
+        if new.name != change.new_type {
+            edit.notes.push(format!("The type is {}.", new.name));
+        }
+        edit.notes.extend(
+            new.format.iter().map(|format| format!("Values are read in the format {format}.")),
+        );
+        let lost =
+            losses(self.services(), table, &Arc::new(alter::parse(&stored.files)?), &pack).await?;
+        let refuse = |why: String| {
+            Err(invalid(format!(
+                "cannot retype column {}.{name} to {}: {why}",
+                table.name, new.name
+            )))
+        };
+        // Stored text is cast without a format, which would read 3.400 as 3.4.
+        let has_expired = self.services().catalog.view().retained_offsets(table)?.is_some();
+        if let Some(format) = new.format.as_ref().filter(|_| has_expired) {
+            return refuse(format!(
+                "the format {format} cannot be applied to rows whose source records have expired"
+            ));
+        }
+        let mut remedy = "load corrected rows";
+        if new.kind == FieldType::Date {
+            edit.notes.push("No time of day is kept.".to_owned());
+            if column.def.kind == FieldType::Timestamp {
+                remedy = "discard the times with a --source-format such as '%Y-%m-%d %H:%M:%S'";
+            }
+        }
+        if let Some(loss) = lost.iter().find(|loss| loss.column == *name) {
+            let (count, shown) = self.current_losses(table, loss).await?;
+            if count > 0 && !change.null_invalid {
+                return refuse(format!(
+                    "the type does not fit {shown}; {remedy}, or add --null-invalid to \
+                     set these values to null"
+                ));
+            }
+            edit.invalid_values = count;
+            edit.notes.extend((count > 0).then(|| format!("Null replaces {shown}.")));
+        }
+        if lost.is_empty() {
+            edit.files = column.retyped(&new, false)?;
+        } else if edit.files != column.retyped(&new, false)? {
+            edit.notes.push(
+                "From now on, a value that does not fit flags its record instead of rejecting it."
+                    .to_owned(),
+            );
+        }
+        let has_rules = !lost.is_empty() && !stored.entity.rules().is_empty();
+        if has_rules || stored.key_columns().contains(name) {
+            let effect = Box::pin(preview(self.services(), table, &pack)).await?;
+            if effect.deleted > effect.inserted {
+                return refuse(format!(
+                    "the table would lose {} of its rows, because keys become equal or a rule \
+                     requires the value",
+                    effect.deleted - effect.inserted
+                ));
+            }
+        }
+        Ok(edit)
+    }
+
+    /// Counts and describes the lost values that no later record has replaced.
+    async fn current_losses(&self, table: &Table, loss: &Loss) -> Result<(u64, String), Error> {
+        let lost: HashSet<&String> = loss.samples.iter().collect();
+        let (mut count, mut found) = (0, BTreeSet::new());
+        self.each_value(table, &loss.column, |value| {
+            if lost.contains(&value) {
+                count += 1;
+                found.insert(value);
+            }
+            true
+        })
+        .await?;
+        let is_partial = loss.samples.len() >= MAX_SAMPLES;
+        if is_partial && found.is_empty() {
+            found.extend(loss.samples.iter().cloned());
+        }
+        let (bound, count) = if is_partial { ("up to ", loss.count) } else { ("", count) };
+        let shown: Vec<String> =
+            found.iter().take(SHOWN).map(|value| format!("\"{value:.60}\"")).collect();
+        let (plural, more) =
+            (if count == 1 { "" } else { "s" }, if found.len() > SHOWN { ", ..." } else { "" });
+        Ok((count, format!("{bound}{count} value{plural} ({}{more})", shown.join(", "))))
+    }
+
+    /// Passes a column's current values to `visit` until it returns false.
+    async fn each_value(
+        &self,
+        table: &Table,
+        column: &str,
+        mut visit: impl FnMut(String) -> bool + Send,
+    ) -> Result<(), Error> {
+        let session = self.engine().session(table.tenant_id, None)?;
+        let sql = format!("SELECT \"{column}\" FROM silver.\"{}\"", table.name);
+        let mut batches = session.run(session.plan(&sql).await?).await?;
+        while let Some(batch) = batches.try_next().await? {
+            let values = batch.column(0);
+            for row in (0..values.len()).filter(|row| values.is_valid(*row)) {
+                let value = array_value_to_string(values, row);
+                if !visit(value.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?) {
+                    return Ok(());
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,99 @@
+//! Traces a lookup column to the rows that supplied its value.
+
+use lakewright_catalog::records::Table;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::QuerySession;
+use lakewright_storage::pack::FieldSource;
+use serde_json::value::to_raw_value;
+
+use super::{json, name, text, Cells};
+use crate::data::sql::{quote, Columns};
+use crate::service::AdminService;
+
+impl AdminService {
+    /// Returns the lookup's chain of rows as JSON, with the value in the last row. Empty if the
+    /// value did not come from a lookup.
+    pub(crate) async fn lookup_chain(
+        &self,
+        tenant: TenantId,
+        session: &QuerySession,
+        table: &Table,
+        row: &Columns<'_>,
+        column: &str,
+    ) -> Result<Vec<String>, Error> {
+        let services = self.services();
+        let Some(hash) = table.pack.clone() else { return Ok(Vec::new()) };
+        let pack = services
+            .packs
+            .pack(&services.catalog, &hash)
+            .map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
+        let Some(entity) = pack.entities().iter().find(|e| e.name() == table.subject) else {
+            return Ok(Vec::new());
+        };
+        let field = entity.fields().iter().find(|f| f.name == column);
+        let Some(FieldSource::Lookup(lookup, theirs)) = field.map(|f| &f.source) else {
+            return Ok(Vec::new());
+        };
+        if entity.of_record(column).is_some_and(|own| row.has(&own.name, 0)) {
+            // The value came from the row's source record.
+            return Ok(Vec::new());
+        }
+        let Some(lookup) = entity.lookups().iter().find(|l| l.name == *lookup) else {
+            return Ok(Vec::new());
+        };
+        let (mut columns, mut from, mut places) = (Vec::new(), Vec::new(), Vec::new());
+        for (i, step) in lookup.steps.iter().enumerate() {
+            from.push(format!("silver.{} AS s{i}", name(&step.table)));
+            columns.push(format!("s{i}._key_scope AS scope{i}, s{i}._source_key AS key{i}"));
+            for (other, ours) in &step.on {
+                let other = format!("s{i}.{}", name(other));
+                places.push(match i.checked_sub(1) {
+                    Some(before) => format!("{other} = s{before}.{}", name(ours)),
+                    None => format!("{other} = {}", quote(&row.text(ours, 0)?)),
+                });
+            }
+        }
+        let last = lookup.steps.len().saturating_sub(1);
+        columns.push(format!("s{last}.{} AS value", name(theirs)));
+        let mut order: Vec<String> =
+            lookup.latest.iter().map(|l| format!("s{last}.{} DESC NULLS LAST", name(l))).collect();
+        order.extend(
+            ["_commit_seq", "_address_offset", "_address_shard"]
+                .map(|c| format!("s{last}.{c} DESC")),
+        );
+        let sql = format!(
+            "SELECT {} FROM {} WHERE {} ORDER BY {} LIMIT 1",
+            columns.join(", "),
+            from.join(", "),
+            places.join(" AND "),
+            order.join(", ")
+        );
+        tracing::debug!(%tenant, sql, "explaining a lookup");
+        let mut out = Vec::new();
+        for batch in session.collect(&sql).await? {
+            for mut found in json(&batch)? {
+                for (i, step) in lookup.steps.iter().enumerate() {
+                    let to_json = |value: &str| {
+                        to_raw_value(value)
+                            .map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))
+                    };
+                    let mut one = Cells::from([(
+                        "table".to_owned(),
+                        to_json(&format!("silver.{}", step.table))?,
+                    )]);
+                    let mut take = |name: &str, from: &str| {
+                        found.remove(from).and_then(|value| one.insert(name.to_owned(), value))
+                    };
+                    take("scope", &format!("scope{i}"));
+                    take("key", &format!("key{i}"));
+                    if i == last {
+                        take("value", "value");
+                        one.insert("column".to_owned(), to_json(theirs)?);
+                    }
+                    out.push(text(one)?);
+                }
+            }
+        }
+        Ok(out)
+    }
+}

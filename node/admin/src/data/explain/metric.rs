@@ -1,0 +1,42 @@
+//! Explains a metric's value for one group.
+
+use futures::TryStreamExt as _;
+use lakewright_api::admin as pb;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+
+use super::gold::pairs;
+use super::{cell, json, one_batch, text};
+use crate::access::not_found;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(super) async fn explain_metric(
+        &self,
+        tenant: TenantId,
+        model: &str,
+        r: &pb::ExplainRequest,
+    ) -> Result<pb::ExplainResponse, Error> {
+        let Some(key) = pairs(&r.key).filter(|_| !r.column.is_empty() && r.date.is_empty()) else {
+            let message = format!("use `lakewright explain cell metrics.{model} METRIC [DIMENSION=VALUE]...`, without --date");
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        };
+        let session = self.engine().session(tenant, None)?;
+        let found = session.metric_cell(model, &r.column, &key).await?;
+        let row = one_batch(session.run(found.value).await?.try_collect().await?)?;
+        if row.num_rows() == 0 {
+            return Err(not_found(format_args!(
+                "a group of metrics.{model} with {}",
+                r.key.join(" ")
+            )));
+        }
+        let rows = self.rows_and_sources(&session, found.rows, r.limit as usize).await?;
+        Ok(pb::ExplainResponse {
+            table: r.table.clone(),
+            row_json: text(json(&row)?.first())?,
+            column: r.column.clone(),
+            value_json: cell(&row, &r.column)?,
+            made_by: found.definition,
+            ..rows
+        })
+    }
+}

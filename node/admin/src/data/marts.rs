@@ -1,0 +1,127 @@
+//! Mart status and rebuild RPCs.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::{GoldBuild, Table};
+use lakewright_marts::{status, Status};
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_server::auth::Action;
+use lakewright_storage::clock::now_us;
+use lakewright_storage::pack::{Days, Mart};
+use tonic::Request;
+
+use crate::access::not_found;
+use crate::convert;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn list_marts(
+        &self,
+        request: Request<pb::ListMartsRequest>,
+    ) -> Result<pb::ListMartsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let all = status(self.services(), self.engine(), caller.tenant.id, None, now_us()).await?;
+        let mut marts: Vec<pb::Mart> = all.into_iter().map(message).collect();
+        marts.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(pb::ListMartsResponse { marts })
+    }
+
+    pub(crate) async fn rebuild_mart(
+        &self,
+        request: Request<pb::RebuildMartRequest>,
+    ) -> Result<pb::Mart, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        self.build_mart(caller.tenant.id, &request.get_ref().mart).await
+    }
+
+    /// Builds a mart in full, after its stale upstream marts.
+    pub(crate) async fn build_mart(&self, tenant: TenantId, name: &str) -> Result<pb::Mart, Error> {
+        let mart = self.mart(tenant, name)?;
+        let (admin, layer, name) = (self.clone(), mart.layer, mart.name.clone());
+        let build = async move {
+            lakewright_marts::build(
+                admin.services(),
+                admin.engine(),
+                tenant,
+                layer,
+                &name,
+                now_us(),
+            )
+            .await
+        };
+        // Encoding files is CPU-intensive, so keep it off the request threads.
+        self.services().work.clone().of_tenant(tenant, Box::pin(build)).await?;
+        self.mart_status(tenant, &mart).await.map(message)
+    }
+
+    /// Finds a mart by its plain or qualified name.
+    pub(crate) fn mart(&self, tenant: TenantId, name: &str) -> Result<Mart, Error> {
+        let all = self.engine().session(tenant, None)?.marts()?;
+        let known: Vec<String> = all.iter().map(|(_, m)| m.name.clone()).collect();
+        let found = all
+            .into_iter()
+            .map(|(_, mart)| mart)
+            .filter(|m| m.name == name || format!("{}.{}", m.layer, m.name) == name);
+        found.min_by_key(|mart| mart.layer).ok_or_else(|| {
+            not_found(format_args!("mart {name:?} (available marts: {})", known.join(", ")))
+        })
+    }
+
+    pub(crate) async fn mart_status(&self, tenant: TenantId, mart: &Mart) -> Result<Status, Error> {
+        let mut found =
+            status(self.services(), self.engine(), tenant, Some(mart), now_us()).await?;
+        found.pop().ok_or_else(|| not_found(format_args!("mart {:?}", mart.name)))
+    }
+
+    /// Finds a table. If it is that of a mart without a build, the error gives the reason.
+    pub(crate) async fn built_table(&self, tenant: TenantId, name: &str) -> Result<Table, Error> {
+        let name = name.strip_suffix("__days").unwrap_or(name);
+        let missing = match self.table(tenant, name) {
+            Ok(table) => return Ok(table),
+            Err(e) => e,
+        };
+        let Ok(mart) = self.mart(tenant, name) else { return Err(missing) };
+        let Some(why) = self.mart_status(tenant, &mart).await?.waiting else {
+            return self.table(tenant, name);
+        };
+        let message = format!("mart {}.{} has never been built: {why}", mart.layer, mart.name);
+        Err(Error::new(missing.code, message))
+    }
+}
+
+pub(crate) fn message(status: Status) -> pb::Mart {
+    let (mart, last) = (status.mart, status.last.as_ref());
+    let took = last.and_then(|b| {
+        prost_types::Duration::try_from(std::time::Duration::from_micros(
+            b.took_us.max(0).unsigned_abs(),
+        ))
+        .ok()
+    });
+    pb::Mart {
+        name: mart.name,
+        description: mart.description,
+        pack: status.pack,
+        grain: mart.grain,
+        days: match (mart.layer, mart.days) {
+            (Layer::Gold, Days::All) => "all".to_owned(),
+            _ => "latest".to_owned(),
+        },
+        stale: status.is_stale,
+        error: status.error.unwrap_or_default(),
+        waiting: status.waiting.unwrap_or_default(),
+        reads: status.reads,
+        refresh: last.map(GoldBuild::method).unwrap_or_default().to_owned(),
+        full_reason: last.and_then(GoldBuild::full_reason).unwrap_or_default().to_owned(),
+        changed_keys: last.and_then(GoldBuild::changed_keys).unwrap_or_default(),
+        built_at: last.map(|b| convert::time(b.built_at)),
+        as_of_date: last.filter(|b| b.date > 0).map(|b| day_text(b.date)).unwrap_or_default(),
+        rows: last.map_or(0, |b| b.rows),
+        snapshot: last.map_or(0, |b| b.snapshot),
+        took,
+    }
+}
+
+/// Formats days since the Unix epoch as `YYYY-MM-DD`.
+pub(crate) fn day_text(date: u32) -> String {
+    let day = chrono::DateTime::from_timestamp(i64::from(date) * 86_400, 0);
+    day.map(|d| d.date_naive().to_string()).unwrap_or_default()
+}

@@ -1,0 +1,139 @@
+//! RPCs that close, list and reopen months.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Closings;
+use lakewright_catalog::records::Closing;
+use lakewright_catalog::Read as _;
+use lakewright_marts::closing::{compute, validate_month};
+use lakewright_marts::why::difference;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_server::auth::{authorize, Action, Principal};
+use tonic::Request;
+
+use super::why::plain;
+use crate::convert::time;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn close_month(
+        &self,
+        request: Request<pb::CloseMonthRequest>,
+    ) -> Result<pb::Closing, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let (by, month) = (self.requester(&caller, &r.request_id, &r)?, r.month.clone());
+        let created = match self.services().catalog.previous_result(&by)? {
+            Some(created) => created,
+            None => {
+                let closing = self.next_closing(&caller.principal, tenant, r).await?;
+                self.make(&by, Command::CloseMonth(closing)).await?
+            }
+        };
+        let own = self.closings(tenant, &month)?.into_iter().rfind(|c| c.known_at < created.at);
+        own.map(|closing| message(closing, true)).ok_or_else(|| not_closed(&month))
+    }
+
+    async fn next_closing(
+        &self,
+        principal: &Principal,
+        tenant: TenantId,
+        r: pb::CloseMonthRequest,
+    ) -> Result<Closing, Error> {
+        let mut revision = 1;
+        if let Some(last) = self.closings(tenant, &r.month)?.pop() {
+            if !r.again {
+                let message = format!(
+                    "month {} is already closed; use --again to store its current figures",
+                    r.month
+                );
+                return Err(Error::new(ErrorCode::AlreadyExists, message));
+            }
+            may_replace(principal, &last)?;
+            revision += last.revision;
+        }
+        let admin = self.clone();
+        let work = Box::pin(async move {
+            compute(admin.services(), admin.engine(), tenant, &r.month, &r.metrics).await
+        });
+        let closing = self.services().work.clone().of_tenant(tenant, work).await?;
+        Ok(Closing { revision, closed_by: principal.email.clone(), ..closing })
+    }
+
+    pub(crate) async fn list_closings(
+        &self,
+        request: Request<pb::ListClosingsRequest>,
+    ) -> Result<pb::ListClosingsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let (month, tenant) = (request.into_inner().month, caller.tenant.id);
+        if month.is_empty() {
+            let all = self.services().catalog.view().scan::<Closings>(&tenant)?;
+            let closings = all.into_iter().map(|(_, closing)| message(closing, false)).collect();
+            return Ok(pb::ListClosingsResponse { closings });
+        }
+        let revisions = self.closings(tenant, &month)?;
+        if revisions.is_empty() {
+            return Err(not_closed(&month));
+        }
+        let closings = revisions.into_iter().map(|closing| message(closing, true)).collect();
+        Ok(pb::ListClosingsResponse { closings })
+    }
+
+    pub(crate) async fn reopen_month(
+        &self,
+        request: Request<pb::ReopenMonthRequest>,
+    ) -> Result<pb::ReopenMonthResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        for closing in self.closings(tenant, &r.month)? {
+            may_replace(&caller.principal, &closing)?;
+        }
+        let command = Command::ReopenMonth(tenant, r.month);
+        self.propose(&caller.principal, &r.request_id, command).await?;
+        Ok(pb::ReopenMonthResponse {})
+    }
+
+    /// Returns the revisions of a month, oldest first.
+    fn closings(&self, tenant: TenantId, month: &str) -> Result<Vec<Closing>, Error> {
+        validate_month(month)?;
+        let found = self.services().catalog.view().scan::<Closings>(&(tenant, month.to_owned()))?;
+        Ok(found.into_iter().map(|(_, closing)| closing).collect())
+    }
+}
+
+fn may_replace(principal: &Principal, closing: &Closing) -> Result<(), Error> {
+    let Closing { tenant, month, closed_by, .. } = closing;
+    if principal.email == *closed_by || authorize(principal, Action::ManagePacks, *tenant).is_ok() {
+        return Ok(());
+    }
+    let message = format!("only {closed_by} or an engineer can change the closing of {month}");
+    Err(Error::new(ErrorCode::PermissionDenied, message))
+}
+
+fn not_closed(month: &str) -> Error {
+    Error::new(ErrorCode::NotFound, format!("month {month} is not closed"))
+}
+
+fn message(closing: Closing, with_figures: bool) -> pb::Closing {
+    let Closing { month, revision, known_at, closed_by, packs, figures, restated, .. } = closing;
+    let figures = figures.into_iter().filter(|_| with_figures).map(|(metric, value)| {
+        let now = restated.get(&metric);
+        pb::ClosedFigure {
+            restated: now.is_some(),
+            current: now.and_then(|now| now.value.clone()).unwrap_or_default(),
+            change: plain(now.and_then(|now| difference(value.as_deref(), now.value.as_deref()))),
+            why: now.map(|now| now.why.clone()).unwrap_or_default(),
+            value: value.unwrap_or_default(),
+            metric,
+        }
+    });
+    pb::Closing {
+        month,
+        revision,
+        known_at: Some(time(known_at)),
+        closed_by,
+        packs: packs.into_iter().collect(),
+        figures: figures.collect(),
+        restated: restated.len() as u32,
+    }
+}

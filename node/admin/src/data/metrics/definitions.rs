@@ -1,0 +1,94 @@
+//! RPCs that return metric definitions.
+
+use std::sync::Arc;
+
+use lakewright_api::admin as pb;
+use lakewright_metrics::{Calendar, Definitions, Formula, Metric, Model};
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_server::auth::Action;
+use lakewright_storage::nearest::suggestion;
+use tonic::Request;
+
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn list_metrics(
+        &self,
+        request: Request<pb::ListMetricsRequest>,
+    ) -> Result<pb::ListMetricsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let definitions = self.metric_definitions(caller.tenant.id).await?;
+        let wanted = &request.get_ref().model;
+        if !wanted.is_empty() && definitions.model(wanted).is_none() {
+            let known: Vec<_> = definitions.models.iter().map(|model| &model.name).collect();
+            let message = format!("model {wanted} does not exist{}", suggestion(wanted, &known));
+            return Err(Error::new(ErrorCode::NotFound, message));
+        }
+        let (mut metrics, mut models) = (Vec::new(), Vec::new());
+        for model in definitions.models.iter().filter(|m| wanted.is_empty() || m.name == *wanted) {
+            metrics.extend(model.metrics.iter().map(|metric| metric_message(model, metric)));
+            models.push(model_message(model, &definitions.calendar));
+        }
+        metrics.sort_by_key(|metric: &pb::Metric| (metric.model.clone(), metric.name.clone()));
+        let errors = definitions.faults.iter().map(ToString::to_string).collect();
+        Ok(pb::ListMetricsResponse { metrics, models, errors })
+    }
+
+    pub(crate) async fn get_metric(
+        &self,
+        request: Request<pb::GetMetricRequest>,
+    ) -> Result<pb::GetMetricResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let definitions = self.metric_definitions(caller.tenant.id).await?;
+        let (model, metric) = definitions.metric(&request.get_ref().metric)?;
+        Ok(pb::GetMetricResponse {
+            metric: Some(metric_message(model, metric)),
+            model: Some(model_message(model, &definitions.calendar)),
+            parts: parts(&metric.formula),
+            missing: parts(&metric.missing),
+        })
+    }
+
+    /// The first call parses the tenant's packs, so it runs off the request threads.
+    async fn metric_definitions(&self, tenant: TenantId) -> Result<Arc<Definitions>, Error> {
+        let catalog = self.services().catalog.clone();
+        tokio::task::spawn_blocking(move || lakewright_metrics::for_tenant(&catalog.view(), tenant))
+            .await
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot read the metrics: {e}")))?
+            .map_err(Error::from)
+    }
+}
+
+fn parts(formula: &Formula) -> Vec<String> {
+    formula.parts().iter().map(ToString::to_string).collect()
+}
+
+fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
+    pb::Metric {
+        name: metric.name.clone(),
+        model: model.name.clone(),
+        description: metric.description.clone(),
+        expression: metric.expression.clone(),
+        timing: metric.timing.to_string(),
+        dimensions: metric.dimensions.clone(),
+        pack: metric.origin.pack.clone(),
+        file: metric.origin.file.clone(),
+        line: metric.origin.line,
+    }
+}
+
+fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
+    pb::MetricModel {
+        name: model.name.clone(),
+        description: model.description.clone(),
+        table: match &model.schema {
+            Some(schema) => format!("{schema}.{}", model.table),
+            None => model.table.clone(),
+        },
+        filter: model.filter.clone().unwrap_or_default(),
+        time: model.time.clone().unwrap_or_default(),
+        step: model.step.map(|step| step.name().to_owned()).unwrap_or_default(),
+        zone: calendar.zone.clone(),
+        fiscal_year_starts: calendar.fiscal_year_starts,
+    }
+}

@@ -1,0 +1,106 @@
+//! The RPC that lists the rows that changed a metric.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::Shards;
+use lakewright_catalog::{Read as _, View};
+use lakewright_marts::why::{
+    difference, parse_instant, BigDecimal, Cause, Line, PartChange, Period, Record,
+};
+use lakewright_metrics::quote;
+use lakewright_proto::{Error, ErrorCode, RecordAddress};
+use lakewright_server::auth::Action;
+use serde_json::Value;
+use tonic::Request;
+
+use crate::convert::time;
+use crate::service::AdminService;
+
+/// Default number of rows per part.
+const DEFAULT_ROWS: u32 = 20;
+/// Maximum number of rows per part.
+const MAX_ROWS: u32 = 1_000;
+
+impl AdminService {
+    pub(crate) async fn explain_metric_change(
+        &self,
+        request: Request<pb::ExplainMetricChangeRequest>,
+    ) -> Result<pb::MetricChange, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let (r, tenant, services) = (request.into_inner(), caller.tenant.id, self.services());
+        if r.limit > MAX_ROWS {
+            let message =
+                format!("the limit is at most {MAX_ROWS}; select fewer rows with --where");
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        let limit = if r.limit == 0 { DEFAULT_ROWS } else { r.limit } as usize;
+        let definitions = lakewright_metrics::for_tenant(&services.catalog.view(), tenant)?;
+        let session = self.engine().session(tenant, None)?;
+        let since = parse_instant(&r.since, &definitions.calendar)?;
+        let until = match r.until.as_str() {
+            "" => session.present()?,
+            until => parse_instant(until, &definitions.calendar)?,
+        };
+        let period = Box::new(Period::new(&session, since, until)?);
+        let work = async move { period.explain(&definitions, &r.metric, &r.filters, limit).await };
+        let change = services.work.clone().of_tenant(tenant, work).await?;
+        let view = services.catalog.view();
+        Ok(pb::MetricChange {
+            metric: change.metric,
+            since: Some(time(since)),
+            until: Some(time(until)),
+            change: plain(difference(change.before.as_deref(), change.after.as_deref())),
+            before: change.before.unwrap_or_default(),
+            after: change.after.unwrap_or_default(),
+            parts: change.parts.into_iter().map(|p| part(&view, p)).collect::<Result<_, _>>()?,
+        })
+    }
+}
+
+/// Formats a number without an exponent.
+pub(super) fn plain(number: Option<BigDecimal>) -> String {
+    number.map(|number| number.to_plain_string()).unwrap_or_default()
+}
+
+fn part(view: &View<'_>, part: PartChange) -> Result<pb::MetricPartChange, Error> {
+    let additive = part.additive;
+    Ok(pb::MetricPartChange {
+        expression: part.expression,
+        change: plain(difference(part.before.as_deref(), part.after.as_deref())),
+        before: part.before.unwrap_or_default(),
+        after: part.after.unwrap_or_default(),
+        additive,
+        rows: part.lines.into_iter().map(|l| row(view, l, additive)).collect::<Result<_, _>>()?,
+        remaining_rows: part.remaining,
+        remainder: plain(additive.then_some(part.remainder)),
+    })
+}
+
+fn row(view: &View<'_>, line: Line, additive: bool) -> Result<pb::MetricRowChange, Error> {
+    Ok(pb::MetricRowChange {
+        key_json: line.key.into_iter().collect::<Value>().to_string(),
+        before: plain(line.before),
+        after: plain(line.after),
+        amount: plain(additive.then_some(line.amount)),
+        cause: line.cause.name().to_owned(),
+        records: line.records.into_iter().map(|r| record(view, r)).collect::<Result<_, _>>()?,
+    })
+}
+
+fn record(view: &View<'_>, record: Record) -> Result<pb::MetricSourceRecord, Error> {
+    let RecordAddress { shard, offset } = record.address.parse::<RecordAddress>()?;
+    let bronze = view.get::<Shards>(&shard)?.map(|s| view.table(s.bronze_table)).transpose()?;
+    let bytes_sql = bronze.map(|table| {
+        format!(
+            "SELECT _location, payload FROM bronze.{} WHERE _shard = {shard} AND _offset = {offset}",
+            quote(&table.name)
+        )
+    });
+    Ok(pb::MetricSourceRecord {
+        table: format!("silver.{}", record.table),
+        scope: record.scope,
+        key: record.key,
+        cause: record.cause.map(Cause::name).unwrap_or_default().to_owned(),
+        address: record.address,
+        bytes_sql: bytes_sql.unwrap_or_default(),
+    })
+}

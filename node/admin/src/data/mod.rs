@@ -1,0 +1,18 @@
+//! Packs, tables, marts, metrics, lineage and explanations.
+
+pub(crate) mod alter;
+pub(crate) mod delete_table;
+pub(crate) mod explain;
+pub(crate) mod lineage;
+pub(crate) mod marts;
+pub(crate) mod metrics;
+pub(crate) mod models;
+pub mod packs;
+pub(crate) mod rebuild;
+pub(crate) mod sinks;
+pub(crate) mod sql;
+pub(crate) mod tables;
+mod undo;
+pub(crate) mod unique_keys;
+pub(crate) mod verify;
+pub(crate) mod verify_source;

@@ -1,0 +1,111 @@
+//! Infers a pack from a sample of a connector's records.
+
+use std::sync::Arc;
+
+use arrow_schema::DataType;
+use lakewright_actors::packs::infer::follow::marker::mark;
+use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
+use lakewright_actors::runs::source::build_source;
+use lakewright_actors::runs::stream_names;
+use lakewright_api::admin as pb;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_server::auth::Action;
+use lakewright_storage::table::evolve::widens;
+use lakewright_storage::table::stored_schema::decode_schema;
+use tokio_util::task::AbortOnDropHandle;
+use tonic::Request;
+
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn infer_pack(
+        &self,
+        request: Request<pb::InferPackRequest>,
+    ) -> Result<pb::InferPackResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let source = build_source(self.services(), &record)?;
+        let name = record.name;
+        let unreadable = {
+            let name = name.clone();
+            move |e| {
+                Error::new(
+                    ErrorCode::Unavailable,
+                    format!("cannot read from connector {name:?}: {e}"),
+                )
+            }
+        };
+        let streams: Vec<String> = match r.stream.is_empty() {
+            false => vec![r.stream],
+            true => {
+                let found = source.discover().await.map_err(&unreadable)?;
+                stream_names(self.services(), caller.tenant.id, &found)?
+            }
+        };
+        let looking = {
+            let source = Arc::clone(&source);
+            self.services().work.spawn(async move { source::tables(&*source, &streams).await })
+        };
+        let tables = AbortOnDropHandle::new(looking).await;
+        let tables = tables.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
+        let source::Sampled { mut tables, empty, delays } = tables.map_err(unreadable)?;
+        if tables.is_empty() && !delays.is_empty() {
+            let message = format!("connector {name} {}; try again later", delays.join("; "));
+            return Err(Error::new(ErrorCode::Unavailable, message));
+        }
+        if tables.is_empty() {
+            return Err(Error::new(
+                ErrorCode::NotFound,
+                format!(
+                    "connector {name} has no records to sample; try again when the source has data"
+                ),
+            ));
+        }
+        let mut remarks = delays;
+        remarks.extend(empty.iter().map(|s| format!("stream {s} is omitted: it has no records")));
+        for table in &mut tables {
+            self.keep_stored_numbers(caller.tenant.id, table)?;
+            remarks.extend(table.guessed_key());
+            let columns = table.fields.iter().filter_map(|field| field.remark.as_ref());
+            remarks.extend(columns.map(|remark| format!("{}: {remark}", table.name)));
+        }
+        let text = Table::pack(&table_name(&name), &tables);
+        let content = tables.iter().fold(text, |text, table| mark(&text, &table.name)).into_bytes();
+        Ok(pb::InferPackResponse {
+            files: vec![pb::PackFile { path: "entities.yaml".to_owned(), content }],
+            remarks,
+        })
+    }
+
+    /// Keeps a table's existing decimal types where the inferred ones could not replace them.
+    fn keep_stored_numbers(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
+        let view = self.services().catalog.view();
+        let stored = view.table_by_name(tenant, Layer::Silver, &table.name)?;
+        let Some(stored) = stored.filter(|stored| stored.files > 0) else { return Ok(()) };
+        let schema = decode_schema(&stored.name, &stored.schema_ipc)?;
+        for field in &mut table.fields {
+            let Ok(old) = schema.field_with_name(&field.name).map(|f| f.data_type()) else {
+                continue;
+            };
+            let (&DataType::Decimal128(precision, scale), Kind::Decimal(places, digits)) =
+                (old, field.kind)
+            else {
+                continue;
+            };
+            if !widens(old, &DataType::Decimal128(digits, places as i8)) {
+                if places > scale.unsigned_abs()
+                    || digits - places > precision - scale.unsigned_abs()
+                {
+                    field.remark = Some(format!(
+                        "column {} keeps its type decimal({precision},{scale}); give it another \
+                         name to use {}",
+                        field.name, field.kind
+                    ));
+                }
+                field.kind = Kind::Decimal(scale.unsigned_abs(), precision);
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,441 @@
+//! Pack RPCs.
+
+pub(crate) mod delete;
+pub(crate) mod diff;
+mod follow;
+pub(crate) mod infer;
+mod store;
+mod view_pack;
+pub mod views;
+
+use std::sync::Arc;
+
+use lakewright_actors::packs::tables::{plan_for, EntityPlan};
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, Requester, TableSpec};
+use lakewright_catalog::keyspace::{PackPins, Packs, Tenants};
+use lakewright_catalog::records::{Pack as Record, PackFile};
+use lakewright_catalog::Read as _;
+use lakewright_marts::check;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::LoadedPack;
+use lakewright_server::auth::{Action, Principal};
+use lakewright_storage::pack::{Pack, PackFault, PackFaults, KEY_REPAIRS, RATES};
+use tonic::Request;
+
+use crate::access::{not_found, principal};
+use crate::convert;
+use crate::pages::page;
+use crate::service::AdminService;
+
+/// The system tenant, whose packs are available to all tenants.
+const SYSTEM_TENANT: &str = "system";
+
+impl AdminService {
+    pub(crate) async fn load_pack(
+        &self,
+        request: Request<pb::LoadPackRequest>,
+    ) -> Result<pb::LoadPackResponse, Error> {
+        let pin = request.get_ref().pin_tenant.clone();
+        let caller = self.caller(&request, &pin, Action::ManagePacks)?;
+        let mut r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        let pack = self.read_files((!pin.is_empty()).then_some(caller.tenant.id), &mut r.files)?;
+        let loaded = match pack {
+            Ok(pack) => with_files(pack, r.files),
+            Err(faults) => return Ok(rejection(&faults.0)),
+        };
+        let faults = self.metric_faults(caller.tenant.id, &loaded, r.check_only).await?;
+        if !faults.is_empty() {
+            return Ok(rejection(&faults));
+        }
+        let pack = &loaded.pack;
+        let hash = pack.hash().to_owned();
+        let stored = self.services().catalog.view().get::<Packs>(&hash).map_err(Error::from)?;
+        let first = self.services().catalog.previous_result(&by)?;
+        // On a retry, a pack stored by the original request does not count as pre-existing.
+        let existed = stored.is_some_and(|p| {
+            p.tenants.contains(&caller.tenant.id)
+                && first.is_none_or(|created| created.at != p.created_at)
+        });
+        if !r.name.is_empty() && r.name != pack.name() {
+            let message = format!(
+                "entities.yaml names the pack {:?}, not {:?}; change the name in that file",
+                pack.name(),
+                r.name
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        let record = new_record(&loaded, caller.tenant.id);
+        let mut notices = Vec::new();
+        if !r.check_only {
+            self.services().catalog.require_level(pack.level())?;
+            self.make(&by, Command::PutPack(record.clone())).await?;
+            if !pin.is_empty() {
+                notices = self.pin(&by.step("pin"), caller.tenant.id, &loaded).await?.notices;
+            }
+        }
+        Ok(pb::LoadPackResponse {
+            pack: Some(self.pack_message(&record, &caller.principal)?),
+            faults: Vec::new(),
+            existed,
+            notices,
+        })
+    }
+
+    pub(crate) async fn get_pack(
+        &self,
+        request: Request<pb::GetPackRequest>,
+    ) -> Result<pb::GetPackResponse, Error> {
+        let requested = request.get_ref().clone();
+        let caller = self.caller(&request, &requested.tenant, Action::ReadPacks)?;
+        let record = self.pack(caller.tenant.id, &requested.pack)?;
+        let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS);
+        let files = files
+            .map(|f| pb::PackFile { path: f.path.clone(), content: f.content.clone() })
+            .collect();
+        Ok(pb::GetPackResponse {
+            pack: Some(self.pack_message(&record, &caller.principal)?),
+            files,
+        })
+    }
+
+    fn pack_message(&self, record: &Record, principal: &Principal) -> Result<pb::Pack, Error> {
+        let catalog = &self.services().catalog;
+        // A pack can be pinned by the tenants that loaded it, or by any tenant if it is shared.
+        let may_pin = match self.is_shared(record)? {
+            _ if !principal.is_system_admin => vec![principal.tenant_id],
+            true => catalog.tenants().map_err(Error::from)?,
+            false => record.tenants.iter().copied().collect(),
+        };
+        let mut pinned_by = Vec::new();
+        for id in may_pin {
+            let view = catalog.view();
+            let pin = view.get::<PackPins>(&(id, record.name.clone())).map_err(Error::from)?;
+            if pin.as_deref() == Some(&record.hash) {
+                pinned_by.extend(
+                    view.get::<Tenants>(&id).map_err(Error::from)?.map(|tenant| tenant.slug),
+                );
+            }
+        }
+        Ok(pb::Pack {
+            hash: record.hash.clone(),
+            name: record.name.clone(),
+            created_at: Some(convert::time(record.created_at)),
+            entities: self.parsed(record)?.entities().iter().map(|e| e.name().to_owned()).collect(),
+            pinned_by,
+        })
+    }
+
+    fn parsed(&self, record: &Record) -> Result<Pack, Error> {
+        let files: Vec<(String, Vec<u8>)> =
+            record.files.iter().map(|f| (f.path.clone(), f.content.clone())).collect();
+        Pack::parse(&files).map_err(|e| {
+            Error::new(ErrorCode::InvalidArgument, format!("pack {}: {e}", record.hash))
+        })
+    }
+
+    /// Finds a pack available to a tenant by hash, hash prefix or name. A name selects the latest
+    /// version.
+    pub(crate) fn pack(&self, tenant: TenantId, name: &str) -> Result<Record, Error> {
+        let mut found = self.packs_of(tenant)?;
+        found.retain(|p| p.name == name || (name.len() >= 8 && p.hash.starts_with(name)));
+        // An operation can pin an older version again, or store one that it never pins.
+        let current = self.pinned_by_operation(tenant, name)?;
+        found.sort_by_key(|p| match &current {
+            Some((hash, at)) if *hash == p.hash => p.created_at.max(*at),
+            _ => p.created_at,
+        });
+        found.pop().ok_or_else(|| not_found(format_args!("pack {name:?}")))
+    }
+
+    /// Returns the tenant's packs and the shared packs.
+    fn packs_of(&self, tenant: TenantId) -> Result<Vec<Record>, Error> {
+        let mut found = Vec::new();
+        self.services()
+            .catalog
+            .each::<Packs>(&(), |_, pack| found.push(pack))
+            .map_err(Error::from)?;
+        let system = self.system_tenant()?;
+        found.retain(|p| {
+            p.tenants.contains(&tenant) || system.is_some_and(|s| p.tenants.contains(&s))
+        });
+        Ok(found)
+    }
+
+    fn system_tenant(&self) -> Result<Option<TenantId>, Error> {
+        Ok(self
+            .services()
+            .catalog
+            .view()
+            .tenant_by_slug(SYSTEM_TENANT)
+            .map_err(Error::from)?
+            .map(|t| t.id))
+    }
+
+    /// Returns whether a pack is shared with all tenants.
+    fn is_shared(&self, record: &Record) -> Result<bool, Error> {
+        Ok(self.system_tenant()?.is_some_and(|system| record.tenants.contains(&system)))
+    }
+
+    pub(crate) async fn list_packs(
+        &self,
+        request: Request<pb::ListPacksRequest>,
+    ) -> Result<pb::ListPacksResponse, Error> {
+        let principal = principal(&request)?;
+        let r = request.into_inner();
+        let mut packs = if principal.is_system_admin && r.tenant.is_empty() {
+            self.services()
+                .catalog
+                .view()
+                .all::<Packs>()
+                .map_err(Error::from)?
+                .into_iter()
+                .map(|(_, p)| p)
+                .collect()
+        } else {
+            self.packs_of(self.tenant(&principal, &r.tenant)?.id)?
+        };
+        packs.sort_by_key(|p| std::cmp::Reverse(p.created_at));
+        let (rows, next_page_token) = page(packs, r.page_size, &r.page_token)?;
+        let packs =
+            rows.iter().map(|p| self.pack_message(p, &principal)).collect::<Result<_, _>>()?;
+        Ok(pb::ListPacksResponse { packs, next_page_token })
+    }
+
+    pub(crate) async fn pin_pack(
+        &self,
+        request: Request<pb::PinPackRequest>,
+    ) -> Result<pb::PinPackResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        let mut record = self.pack(caller.tenant.id, &r.pack)?;
+        let mut files: Vec<_> = record
+            .files
+            .iter()
+            .map(|f| pb::PackFile { path: f.path.clone(), content: f.content.clone() })
+            .collect();
+        let pack = self.read_files(Some(caller.tenant.id), &mut files)?;
+        let pack = pack.map_err(|e| {
+            Error::new(ErrorCode::InvalidArgument, format!("pack {}: {e}", record.hash))
+        })?;
+        let pack = with_files(pack, files);
+        if pack.pack.hash() != record.hash {
+            // The tenant's exchange rates produce a distinct version.
+            record = new_record(&pack, caller.tenant.id);
+            self.propose(&caller.principal, "", Command::PutPack(record.clone())).await?;
+        }
+        let pb::PlanPackResponse { plan, notices } = self.pin(&by, caller.tenant.id, &pack).await?;
+        Ok(pb::PinPackResponse {
+            pack: Some(self.pack_message(&record, &caller.principal)?),
+            plan,
+            notices,
+        })
+    }
+
+    /// Returns the errors in a pack's metric files. Pinning plans the metrics, so that is done here
+    /// only if the pack is just being checked.
+    async fn metric_faults(
+        &self,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+        check_only: bool,
+    ) -> Result<Vec<PackFault>, Error> {
+        // A shared pack can extend packs that only other tenants have pinned.
+        let is_shared = tenant == self.services().cluster.system_tenant && !check_only;
+        if is_shared
+            || !pack.files.iter().any(|(path, _)| lakewright_metrics::is_metrics_file(path))
+        {
+            return Ok(Vec::new());
+        }
+        let faults =
+            lakewright_metrics::check(&self.services().catalog.view(), tenant, &pack.files)?;
+        if !faults.is_empty() || !check_only {
+            return Ok(faults);
+        }
+        let (tables, _) = plan_for(self.services(), tenant, &pack.pack)?;
+        check::session(self.engine(), tenant, pack, &tables)?.check_metrics(pack).await
+    }
+
+    async fn pin(
+        &self,
+        by: &Requester,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+    ) -> Result<pb::PlanPackResponse, Error> {
+        if let Some(change) = Box::pin(self.restored_views(tenant, pack)).await? {
+            let action = format!("restore views from pack {}", pack.pack.hash());
+            self.pin_views(by, tenant, &change, action).await?;
+            for name in &change.builds {
+                self.build_view(tenant, name).await?;
+            }
+            return Ok(pb::PlanPackResponse::default());
+        }
+        let (tables, planned) = self.plan(tenant, pack).await?;
+        store::require_allowed(&planned.plan)?;
+        self.services().catalog.require_level(pack.pack.level())?;
+        let command = Command::PinPack { tenant, hash: pack.pack.hash().to_owned(), tables };
+        self.make(by, command).await?;
+        self.after_pin(tenant, pack).await;
+        Ok(planned)
+    }
+
+    pub(crate) async fn plan_pack(
+        &self,
+        request: Request<pb::PlanPackRequest>,
+    ) -> Result<pb::PlanPackResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let r = request.into_inner();
+        let pack = self.pack_or_files(caller.tenant.id, &r.pack, r.files)?;
+        if Box::pin(self.restored_views(caller.tenant.id, &pack)).await?.is_some() {
+            let notice = "Pinning this version replaces all views of the tenant.".to_owned();
+            return Ok(pb::PlanPackResponse { plan: Vec::new(), notices: vec![notice] });
+        }
+        Ok(self.plan(caller.tenant.id, &pack).await?.1)
+    }
+
+    /// Returns the pack's table specifications and migration plan. The plan lists a mart, metric or
+    /// view only if it would fail.
+    async fn plan(
+        &self,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+    ) -> Result<(Vec<TableSpec>, pb::PlanPackResponse), Error> {
+        let (tables, plans) = plan_for(self.services(), tenant, &pack.pack)?;
+        let mut plan: Vec<_> = plans.into_iter().map(entry).collect();
+        let checked = Box::pin(check::check(self.engine(), tenant, pack, &tables)).await?;
+        plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
+        plan.extend(Box::pin(self.view_conflicts(tenant, pack, &tables)).await?);
+        Ok((tables, pb::PlanPackResponse { plan, notices: checked.notices }))
+    }
+
+    /// Parses the supplied files, or loads the named pack if there are none.
+    pub(crate) fn pack_or_files(
+        &self,
+        tenant: TenantId,
+        name: &str,
+        mut files: Vec<pb::PackFile>,
+    ) -> Result<Arc<LoadedPack>, Error> {
+        if files.is_empty() {
+            let record = self.pack(tenant, name)?;
+            let pack = self.parsed(&record)?;
+            let files = record.files.into_iter().map(|f| (f.path, f.content));
+            return Ok(LoadedPack::new(pack, files.collect()));
+        }
+        let pack = self.read_files(Some(tenant), &mut files)?;
+        pack.map(|pack| with_files(pack, files)).map_err(|faults| {
+            Error::new(ErrorCode::InvalidArgument, format!("the pack has {faults}"))
+        })
+    }
+
+    /// Parses pack files, adding the tenant's current exchange rates and key repairs unless the
+    /// files include them.
+    fn read_files(
+        &self,
+        tenant: Option<TenantId>,
+        files: &mut Vec<pb::PackFile>,
+    ) -> Result<Result<Pack, PackFaults>, Error> {
+        let parse = |files: &[pb::PackFile]| {
+            let files: Vec<(String, Vec<u8>)> =
+                files.iter().map(|f| (f.path.clone(), f.content.clone())).collect();
+            Pack::parse(&files)
+        };
+        let pack = match parse(files) {
+            Ok(pack) => pack,
+            faults => return Ok(faults),
+        };
+        let Some(tenant) = tenant else { return Ok(Ok(pack)) };
+        let mut given = {
+            let view = self.services().catalog.view();
+            let pinned =
+                view.get::<PackPins>(&(tenant, pack.name().to_owned())).map_err(Error::from)?;
+            let record = pinned
+                .map(|hash| view.get::<Packs>(&hash))
+                .transpose()
+                .map_err(Error::from)?
+                .flatten();
+            record.map(|p| p.files).unwrap_or_default()
+        };
+        given.retain(|f| [RATES, KEY_REPAIRS].contains(&f.path.as_str()));
+        given.retain(|f| files.iter().all(|own| own.path != f.path));
+        if given.is_empty() {
+            return Ok(Ok(pack));
+        }
+        files.extend(given.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }));
+        Ok(parse(files))
+    }
+}
+
+fn with_files(pack: Pack, files: Vec<pb::PackFile>) -> Arc<LoadedPack> {
+    LoadedPack::new(pack, files.into_iter().map(|f| (f.path, f.content)).collect())
+}
+
+fn new_record(loaded: &LoadedPack, tenant: TenantId) -> Record {
+    Record {
+        hash: loaded.pack.hash().to_owned(),
+        name: loaded.pack.name().to_owned(),
+        files: loaded
+            .files
+            .iter()
+            .cloned()
+            .map(|(path, content)| PackFile { path, content })
+            .collect(),
+        created_at: lakewright_storage::clock::now_us(),
+        tenants: [tenant].into(),
+    }
+}
+
+fn rejection(faults: &[PackFault]) -> pb::LoadPackResponse {
+    let fault = |f: &PackFault| pb::PackFault {
+        file: f.file.clone(),
+        line: f.line,
+        message: f.message.clone(),
+    };
+    pb::LoadPackResponse { faults: faults.iter().map(fault).collect(), ..Default::default() }
+}
+
+fn refusal(entity: String, reason: String) -> pb::PackPlanEntry {
+    let action = pb::PackPlanAction::Refused.into();
+    pb::PackPlanEntry { entity, action, reason, ..Default::default() }
+}
+
+fn entry(plan: EntityPlan) -> pb::PackPlanEntry {
+    let refused = plan.refused();
+    let change = plan.change.unwrap_or_default();
+    let mut entry = pb::PackPlanEntry {
+        entity: plan.entity,
+        rules: change.rules.clone(),
+        rows: plan.rows,
+        ..Default::default()
+    };
+    if plan.rebuild.is_some() && refused.is_empty() {
+        (entry.records, entry.bytes) = (plan.history.records, plan.history.bytes);
+    }
+    let Some(evolution) = plan.evolution else {
+        entry.action = pb::PackPlanAction::Create as i32;
+        entry.reason = plan.rebuild.map(|_| "filled from Bronze".to_owned()).unwrap_or_default();
+        return entry;
+    };
+    entry.left = evolution.left;
+    entry.action = match (refused.is_empty(), &plan.rebuild, evolution.added.is_empty()) {
+        (false, ..) => pb::PackPlanAction::Refused,
+        // New columns are backfilled for existing rows.
+        (true, Some(_), _)
+            if change.changed.is_empty()
+                && change.other.is_empty()
+                && evolution.widened.is_empty() =>
+        {
+            pb::PackPlanAction::AddColumns
+        }
+        (true, Some(_), _) => pb::PackPlanAction::Rebuild,
+        (true, None, false) => pb::PackPlanAction::AddColumns,
+        (true, None, true) if plan.lookups_changed => pb::PackPlanAction::LookUp,
+        // Columns removed from the pack remain in the table.
+        (true, None, true) => pb::PackPlanAction::Nothing,
+    } as i32;
+    entry.reason =
+        if refused.is_empty() { plan.rebuild.unwrap_or_default() } else { refused.join("; ") };
+    entry.columns = evolution.added;
+    entry
+}

@@ -1,0 +1,100 @@
+//! Checks and stores the pack versions that table transactions pin.
+
+use std::sync::Arc;
+
+use lakewright_actors::packs::tables::plan_revision;
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{PackPins, Packs, Tables};
+use lakewright_catalog::Read as _;
+use lakewright_marts::check;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::LoadedPack;
+
+use super::{new_record, refusal};
+use crate::access::Caller;
+use crate::service::AdminService;
+
+pub(super) fn require_allowed(plan: &[pb::PackPlanEntry]) -> Result<(), Error> {
+    let refused = plan.iter().filter(|p| p.action() == pb::PackPlanAction::Refused);
+    let refused: Vec<_> = refused.map(|p| format!("{}: {}", p.entity, p.reason)).collect();
+    if refused.is_empty() {
+        return Ok(());
+    }
+    let message = format!("the pack cannot be used:\n- {}", refused.join("\n- "));
+    Err(Error::new(ErrorCode::InvalidArgument, message))
+}
+
+impl AdminService {
+    /// Stores a pack version if it can be pinned. The table that it `revises` may change freely.
+    pub(crate) async fn store_pack(
+        &self,
+        caller: &Caller,
+        files: Vec<(String, Vec<u8>)>,
+        revises: Option<&str>,
+        dry_run: bool,
+    ) -> Result<Arc<LoadedPack>, Error> {
+        let (services, tenant) = (self.services(), caller.tenant.id);
+        let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
+        let pack = self.pack_or_files(tenant, "", files.collect())?;
+        services.catalog.require_level(pack.pack.level())?;
+        Box::pin(self.restored_views(tenant, &pack)).await?;
+        Box::pin(self.check_pack(tenant, &pack, revises)).await?;
+        if !dry_run {
+            self.propose(&caller.principal, "", Command::PutPack(new_record(&pack, tenant)))
+                .await?;
+        }
+        Ok(pack)
+    }
+
+    /// Fails if a pack version would break a table, mart, metric or view.
+    pub(crate) async fn check_pack(
+        &self,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+        revises: Option<&str>,
+    ) -> Result<(), Error> {
+        let find = |name| self.services().catalog.view().table_by_name(tenant, Layer::Silver, name);
+        let Some(table) = revises.map(find).transpose()?.flatten() else {
+            return require_allowed(&self.plan(tenant, pack).await?.1.plan);
+        };
+        let tables = plan_revision(self.services(), &table, &pack.pack, &[])?;
+        let checked = Box::pin(check::check(self.engine(), tenant, pack, &tables)).await?;
+        let mut plan = Box::pin(self.view_conflicts(tenant, pack, &tables)).await?;
+        plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
+        require_allowed(&plan)
+    }
+
+    /// Updates what depends on a newly pinned pack version.
+    pub(crate) async fn after_pin(&self, tenant: TenantId, pack: &LoadedPack) {
+        if let Err(e) = Box::pin(self.update_view_types(tenant, &pack.pack)).await {
+            tracing::warn!(error = %e, "cannot update the column types of views");
+        }
+    }
+
+    /// Returns a pack's pinned version, and a time after the creation of every version that an
+    /// operation on its tables has used.
+    pub(super) fn pinned_by_operation(
+        &self,
+        tenant: TenantId,
+        name: &str,
+    ) -> Result<Option<(String, i64)>, Error> {
+        let view = self.services().catalog.view();
+        let Some(pinned) = view.get::<PackPins>(&(tenant, name.to_owned()))? else {
+            return Ok(None);
+        };
+        let (mut used, mut at) = (std::collections::BTreeSet::new(), 0);
+        for (_, table) in view.scan::<Tables>(&(tenant, Layer::Silver))? {
+            for operation in
+                view.operations(table.id).take_while(|_| table.pack.as_ref() == Some(&pinned))
+            {
+                let operation = operation?;
+                used.extend(operation.pack_before.into_iter().chain(operation.pack_after));
+            }
+        }
+        for hash in used {
+            at = at.max(view.get::<Packs>(&hash)?.map_or(0, |pack| pack.created_at));
+        }
+        Ok(Some((pinned, at + 1)))
+    }
+}

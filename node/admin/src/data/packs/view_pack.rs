@@ -1,0 +1,199 @@
+//! Pins the pack of views, and protects views from changes to other packs.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, PinViews, Requester, TableSpec};
+use lakewright_marts::check;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::views::{ViewChange, Views, VIEWS_FILE};
+use lakewright_query::{LoadedPack, QuerySession};
+use lakewright_storage::pack::Pack;
+
+use super::{new_record, refusal};
+use crate::service::AdminService;
+
+/// Attempts of a build that concurrent changes invalidate.
+const MAX_BUILDS: usize = 3;
+
+fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Returns the tables that a pack defines, as `schema.name`.
+fn tables_of(pack: &Pack) -> BTreeSet<String> {
+    let entities = pack.entities().iter().map(|e| format!("silver.{}", e.table()));
+    let marts = pack.marts().iter().map(|m| format!("{}.{}", m.layer, m.name));
+    let indexes = pack.search().iter().map(|i| format!("platinum.{}", i.name));
+    entities.chain(marts).chain(indexes).collect()
+}
+
+fn unqualified(name: &str) -> &str {
+    name.split_once('.').map_or(name, |(_, name)| name)
+}
+
+/// Returns the views whose columns may depend on a pack's tables.
+fn readers(views: &Views, tables: &BTreeSet<String>) -> BTreeSet<String> {
+    // Marts and metrics of other packs can read the tables too.
+    let is_derived = |read: &str| match read.split_once('.') {
+        Some(("gold", name)) => !views.all.contains_key(name),
+        Some((schema, _)) => schema == "metrics",
+        None => false,
+    };
+    views.readers(|read| tables.contains(read) || is_derived(read))
+}
+
+impl AdminService {
+    pub(crate) fn views(&self, tenant: TenantId) -> Result<Arc<Views>, Error> {
+        Ok(Views::of(&self.engine().packs(tenant)?))
+    }
+
+    /// Opens a session that can plan the views of all users. It must not run them.
+    pub(super) fn view_session(&self, tenant: TenantId) -> Result<QuerySession, Error> {
+        self.engine().session_without(tenant, None, &[])?.with_empty_marts()
+    }
+
+    /// Commits a change, unless the views that it was derived from have been replaced.
+    pub(super) async fn pin_views(
+        &self,
+        by: &Requester,
+        tenant: TenantId,
+        change: &ViewChange,
+        action: String,
+    ) -> Result<(), Error> {
+        if tenant == self.services().cluster.system_tenant {
+            return Err(invalid(
+                "the system tenant cannot have views, because its packs are shared",
+            ));
+        }
+        if change.views.is_foreign {
+            return Err(invalid(
+                "views are stored in the pack `views`, but another pack has that name",
+            ));
+        }
+        let files = change.views.files()?;
+        let pack = Pack::parse(&files).map_err(|e| invalid(format!("the views have {e}")))?;
+        let pack = LoadedPack::new(pack, files);
+        let command = PinViews {
+            tenant,
+            pack: new_record(&pack, tenant),
+            replaces: change.views.hash.clone(),
+            action,
+            drops: change.drops.clone(),
+        };
+        self.make(by, Command::PinViews(command)).await.map(drop)
+    }
+
+    /// Builds a materialized view.
+    pub(super) async fn build_view(&self, tenant: TenantId, name: &str) -> Result<(), Error> {
+        let mut attempt = 1;
+        loop {
+            match Box::pin(self.build_mart(tenant, name)).await {
+                Err(e) if e.code == ErrorCode::Conflict && attempt < MAX_BUILDS => attempt += 1,
+                built => return built.map(drop),
+            }
+        }
+    }
+
+    /// Returns the change that restores a version of the pack of views, or `None` for other packs.
+    pub(super) async fn restored_views(
+        &self,
+        tenant: TenantId,
+        pack: &LoadedPack,
+    ) -> Result<Option<ViewChange>, Error> {
+        if pack.pack.name() != PinViews::PACK {
+            return Ok(None);
+        }
+        let current = self.views(tenant)?;
+        let Some((_, content)) = pack.files.iter().find(|(path, _)| path == VIEWS_FILE) else {
+            return match current.hash.is_none() || current.is_foreign {
+                true => Ok(None),
+                false => {
+                    Err(invalid("the pack `views` holds the tenant's views; use another name"))
+                }
+            };
+        };
+        let views = Views { all: Views::parse(content)?.all, ..Views::clone(&current) };
+        self.view_session(tenant)?.check_views(&current, views).await.map(Some)
+    }
+
+    /// Returns a refusal for each view that pinning a pack would break or collide with.
+    pub(super) async fn view_conflicts(
+        &self,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+        specs: &[TableSpec],
+    ) -> Result<Vec<pb::PackPlanEntry>, Error> {
+        let views = self.views(tenant)?;
+        if views.all.is_empty() {
+            return Ok(Vec::new());
+        }
+        let pinned = self.engine().packs(tenant)?;
+        let old = pinned.iter().find(|old| old.pack.name() == pack.pack.name());
+        let (old, new) =
+            (old.map(|old| tables_of(&old.pack)).unwrap_or_default(), tables_of(&pack.pack));
+        let after = check::session(self.engine(), tenant, pack, specs)?.without_restrictions()?;
+        let mut broken: Vec<(String, String)> = Vec::new();
+        let mut note = |names: BTreeSet<String>, why: String| {
+            broken.extend(names.into_iter().map(|name| (name, why.clone())));
+        };
+        for table in new.difference(&old) {
+            let name = unqualified(table);
+            if views.all.contains_key(name) {
+                note([name.to_owned()].into(), format!("table {table} would have the same name"));
+            } else if after.layer_of(name, None)? == Some(Layer::Gold) {
+                let hidden =
+                    |r: &str| r != table && !r.starts_with("metrics.") && unqualified(r) == name;
+                note(views.readers(hidden), format!("{table} would hide a table that it reads"));
+            }
+        }
+        for table in old.difference(&new) {
+            let why = format!("it reads {table}, which the pack no longer defines");
+            note(views.readers(|read| read == table), why);
+        }
+        let failed = after.recheck_views(&mut Views::clone(&views), readers(&views, &new)).await;
+        // A view that is broken already must not block every pack.
+        let names = failed.iter().map(|(name, _)| name.clone()).collect();
+        let before = self.view_session(tenant)?;
+        let known = before.recheck_views(&mut Views::clone(&views), names).await;
+        let is_new = |(name, _): &(String, Error)| known.iter().all(|(other, _)| other != name);
+        broken.extend(failed.into_iter().filter(is_new).map(|(name, e)| (name, e.message)));
+        broken.sort_by(|a, b| a.0.cmp(&b.0));
+        broken.dedup_by(|a, b| a.0 == b.0);
+        let entry = |(name, why): (String, String)| {
+            refusal(format!("view {name}"), format!("{why}; replace or drop the view first"))
+        };
+        let mut entries: Vec<_> = broken.into_iter().map(entry).collect();
+        let own = after.for_pack(pack)?;
+        for mart in pack.pack.marts() {
+            let reads = own.relations_in(&mart.sql, None).await.unwrap_or_default();
+            let mut in_gold = reads.iter().filter_map(|read| read.strip_prefix("gold."));
+            if let Some(view) = in_gold.find(|name| views.all.contains_key(*name)) {
+                let why = format!("it cannot read view {view}, which an analyst may change");
+                entries.push(refusal(format!("mart {}", mart.name), why));
+            }
+        }
+        Ok(entries)
+    }
+
+    /// Stores the column types that views have after a pack has changed their tables.
+    pub(super) async fn update_view_types(
+        &self,
+        tenant: TenantId,
+        pack: &Pack,
+    ) -> Result<(), Error> {
+        let before = self.views(tenant)?;
+        let affected = readers(&before, &tables_of(pack));
+        if affected.is_empty() {
+            return Ok(());
+        }
+        let (session, mut views) = (self.view_session(tenant)?, Views::clone(&before));
+        session.recheck_views(&mut views, affected).await;
+        if views.all == before.all {
+            return Ok(());
+        }
+        let change = session.check_views(&before, views).await?;
+        self.pin_views(&"node".into(), tenant, &change, "update views".to_owned()).await
+    }
+}

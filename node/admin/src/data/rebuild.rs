@@ -1,0 +1,48 @@
+//! Table rebuild requests and status.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::Table;
+use lakewright_proto::Error;
+use lakewright_server::auth::Action;
+use tonic::Request;
+
+use crate::convert;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn rebuild_table(
+        &self,
+        request: Request<pb::RebuildTableRequest>,
+    ) -> Result<pb::TableRebuild, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let r = request.into_inner();
+        let table = self.table(caller.tenant.id, &r.table)?;
+        let reason = format!("asked for by {}", caller.principal.email);
+        let command = Command::RequestRebuild { tenant: caller.tenant.id, table: table.id, reason };
+        self.propose(&caller.principal, &r.request_id, command).await?;
+        let table = self.services().catalog.view().table(table.id).map_err(Error::from)?;
+        Ok(self.table_rebuild(&table).unwrap_or_default())
+    }
+
+    /// Returns a table's rebuild status, or `None` if a rebuild was never requested.
+    pub(crate) fn table_rebuild(&self, table: &Table) -> Option<pb::TableRebuild> {
+        if table.pending_rebuild.is_none() && table.last_rebuild.is_none() {
+            return None;
+        }
+        let mut out = pb::TableRebuild::default();
+        if let Some(wanted) = &table.pending_rebuild {
+            out.reason.clone_from(&wanted.reason);
+            out.requested_at = Some(convert::time(wanted.requested_at));
+            let progress = self.services().rebuilds.progress(table.id).unwrap_or_default();
+            (out.commit, out.watermark, out.records) =
+                (progress.commit.0, progress.watermark.0, progress.records);
+        }
+        if let Some(done) = &table.last_rebuild {
+            out.done_at = Some(convert::time(done.at));
+            out.pack.clone_from(&done.pack);
+            out.upto = done.upto.0;
+        }
+        Some(out)
+    }
+}

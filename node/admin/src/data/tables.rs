@@ -1,0 +1,225 @@
+//! Table RPCs.
+
+use std::sync::Arc;
+
+use lakewright_actors::reprocess::verify::verify_index;
+use lakewright_actors::supervision::merge::key_buckets::key_buckets;
+use lakewright_api::admin as pb;
+use lakewright_api::cluster::CompactRequest;
+use lakewright_catalog::keyspace::{Buckets, TableQuality};
+use lakewright_catalog::records::Table;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_query::SEARCH;
+use lakewright_server::auth::{authorize, Action};
+use lakewright_storage::table::stored_schema::decode_schema;
+use tokio::sync::oneshot;
+use tonic::Request;
+
+use crate::access::{not_found, Caller};
+use crate::convert;
+use crate::follow::failure;
+use crate::pages::page;
+use crate::service::AdminService;
+
+/// Maximum reported lag, in Bronze commits.
+const LAG_CAP: usize = 1_000;
+
+impl AdminService {
+    /// Finds a table by ID, qualified name or unqualified name.
+    pub(crate) fn table(&self, tenant: TenantId, name: &str) -> Result<Table, Error> {
+        let view = self.services().catalog.view();
+        if let Ok(id) = name.parse::<TableId>() {
+            let table = view.table(id).map_err(Error::from)?;
+            return if table.tenant_id == tenant {
+                Ok(table)
+            } else {
+                Err(not_found(format_args!("table {name:?}")))
+            };
+        }
+        let all = view.tables(tenant).map_err(Error::from)?;
+        let (layer, plain) = name.split_once('.').map_or((None, name), |(l, n)| (Some(l), n));
+        let found = all
+            .into_iter()
+            .filter(|t| t.name == plain && layer.is_none_or(|l| l == t.layer.as_str()));
+        // Use the same search order as SQL.
+        let first = found.min_by_key(|t| SEARCH.iter().position(|l| *l == t.layer));
+        first.ok_or_else(|| not_found(format_args!("table {name:?}")))
+    }
+
+    fn table_message(&self, caller: &Caller, table: &Table) -> Result<pb::Table, Error> {
+        let mut message = convert::table(table);
+        if table.layer == Layer::Silver
+            && authorize(&caller.principal, Action::ReadQuality, table.tenant_id).is_ok()
+        {
+            let key = (table.tenant_id, table.name.clone());
+            let quality = self.services().catalog.view().get::<TableQuality>(&key)?;
+            message.open_dead_letters = quality.map_or(0, |summary| summary.unresolved());
+        }
+        Ok(message)
+    }
+
+    pub(crate) async fn list_tables(
+        &self,
+        request: Request<pb::ListTablesRequest>,
+    ) -> Result<pb::ListTablesResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let r = request.into_inner();
+        let layer = convert::layer_of(r.layer());
+        let mut all =
+            self.services().catalog.view().tables(caller.tenant.id).map_err(Error::from)?;
+        all.retain(|t| layer.is_none_or(|l| t.layer == l));
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        Ok(pb::ListTablesResponse {
+            tables: rows
+                .iter()
+                .map(|t| self.table_message(&caller, t))
+                .collect::<Result<_, _>>()?,
+            next_page_token,
+        })
+    }
+
+    pub(crate) async fn describe_table(
+        &self,
+        request: Request<pb::DescribeTableRequest>,
+    ) -> Result<pb::DescribeTableResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let table = self.table(caller.tenant.id, &request.get_ref().table)?;
+        let schema = decode_schema(&table.name, &table.schema_ipc).map_err(Error::from)?;
+        let columns = schema.fields().iter().map(|f| pb::Column {
+            id: f
+                .metadata()
+                .get("PARQUET:field_id")
+                .and_then(|i| i.parse().ok())
+                .unwrap_or_default(),
+            name: f.name().clone(),
+            r#type: f.data_type().to_string(),
+            nullable: f.is_nullable(),
+            description: f.metadata().get("description").cloned().unwrap_or_default(),
+            system: f.name().starts_with('_'),
+        });
+        let columns = columns.collect();
+        let key_buckets = key_buckets(self.services(), &table).map_err(Error::from)? as u32;
+        let view = self.services().catalog.view();
+        let waiting =
+            view.queue_after(table.id, CommitSeq(0), LAG_CAP).map_err(Error::from)?.len() as u64;
+        let buckets = view.scan::<Buckets>(&table.id).map_err(Error::from)?;
+        let bucket =
+            |((_, number), b): ((TableId, u32), lakewright_catalog::records::Bucket)| pb::Bucket {
+                number,
+                owner: b.owner.map_or(0, |n| n.0),
+                epoch: b.epoch.0,
+                watermark: b.watermark.0,
+                live_rows: b.live_rows,
+                lag_commits: waiting,
+                key_buckets,
+            };
+        drop(view);
+        Ok(pb::DescribeTableResponse {
+            table: Some(self.table_message(&caller, &table)?),
+            columns,
+            buckets: buckets.into_iter().map(bucket).collect(),
+            rebuild: self.table_rebuild(&table),
+        })
+    }
+
+    pub(crate) async fn verify_table(
+        &self,
+        request: Request<pb::VerifyTableRequest>,
+    ) -> Result<pb::VerifyTableResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let table = self.table(caller.tenant.id, &request.get_ref().table)?;
+        if table.buckets == 0 {
+            return Err(Error::new(
+                ErrorCode::InvalidArgument,
+                "only Silver tables have a key index to verify",
+            ));
+        }
+        let turn = self.acquire_verify_permit(caller.tenant.id).await?;
+        let (sender, receiver) = oneshot::channel();
+        let services = Arc::clone(self.services());
+        // Use a separate task so that temporary objects are removed even if the caller disconnects.
+        self.services().work.spawn(async move {
+            let mut sender = sender;
+            let outcome = verify_index(&services, table.id, sender.closed()).await;
+            drop(turn);
+            // The caller may have disconnected.
+            let _ = sender.send(outcome);
+        });
+        let lost = |_| {
+            Error::new(
+                ErrorCode::Unavailable,
+                "verification ended without a result; nothing was changed, so you can retry",
+            )
+        };
+        let report = receiver.await.map_err(lost)?.map_err(|e| failure("verification", e))?;
+        let keys = match Box::pin(self.check_keys(&caller.tenant, &table)).await {
+            // Damaged files also fail the query, and the faults describe them better.
+            Err(_) if !report.faults.is_empty() => Default::default(),
+            checked => checked?,
+        };
+        Ok(pb::VerifyTableResponse {
+            files_checked: report.files,
+            rows_checked: report.rows,
+            keys_checked: report.keys,
+            faults: report.faults.into_iter().chain(keys.fault(&table.name)).collect(),
+            duplicate_rows: keys.duplicates,
+            compares_spelling: keys.compares_spelling,
+        })
+    }
+
+    /// Compacts a bucket on the node that owns it.
+    async fn compact_bucket(&self, table: &Table, bucket: u32) -> Result<(), Error> {
+        let failed = |e: &dyn std::fmt::Display| {
+            Error::new(ErrorCode::Unavailable, format!("cannot compact {}: {e}", table.name))
+        };
+        let assigned = self
+            .services()
+            .catalog
+            .view()
+            .get::<Buckets>(&(table.id, bucket))
+            .map_err(Error::from)?
+            .and_then(|b| b.assigned);
+        let elsewhere = assigned.filter(|node| *node != self.services().node);
+        let Some(node) = elsewhere else {
+            return lakewright_actors::supervision::merge::compact_now(
+                self.services(),
+                table.id,
+                bucket,
+            )
+            .await
+            .map_err(|e| failed(&e));
+        };
+        let address = self
+            .links()
+            .here
+            .address_of(node.0)
+            .ok_or_else(|| failed(&"the node that owns it is not a cluster member"))?;
+        let request = CompactRequest { table: table.id.to_string(), bucket };
+        self.links()
+            .peers
+            .to(&address)?
+            .compact(request)
+            .await
+            .map_err(|s| failed(&s.message()))?;
+        Ok(())
+    }
+
+    pub(crate) async fn compact_table(
+        &self,
+        request: Request<pb::CompactTableRequest>,
+    ) -> Result<pb::CompactTableResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let before = self.table(caller.tenant.id, &request.get_ref().table)?;
+        for bucket in 0..before.buckets {
+            self.compact_bucket(&before, bucket).await?;
+        }
+        let after = self.services().catalog.view().table(before.id).map_err(Error::from)?;
+        Ok(pb::CompactTableResponse {
+            files_before: before.files,
+            files_after: after.files,
+            bytes_before: before.bytes,
+            bytes_after: after.bytes,
+        })
+    }
+}

@@ -1,0 +1,129 @@
+//! Lists, undoes and redoes the operations of a table.
+
+use lakewright_actors::transaction::{history, Effect, Transaction, Undo};
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::{Operation, OperationKind, OperationState, Table};
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_server::auth::{authorize, Action};
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request, Status};
+
+use crate::access::Caller;
+use crate::convert;
+use crate::service::AdminService;
+
+/// The operations that are listed.
+const LISTED: usize = 100;
+
+fn message(operation: &Operation, withdrawn: bool) -> pb::TableOperation {
+    pb::TableOperation {
+        id: operation.id.to_string(),
+        kind: format!("{:?}", operation.kind).to_lowercase(),
+        state: format!("{:?}", operation.state).to_lowercase(),
+        summary: operation.summary.clone(),
+        principal: operation.principal.clone(),
+        started_at: Some(convert::time(operation.started_at)),
+        records: operation.records.count(),
+        withdrawn: withdrawn && !operation.records.is_empty(),
+        run_ids: operation.runs.iter().map(ToString::to_string).collect(),
+    }
+}
+
+impl AdminService {
+    fn logged_table(&self, tenant: TenantId, name: &str) -> Result<Table, Error> {
+        let table =
+            self.table(tenant, &format!("silver.{name}")).or_else(|_| self.table(tenant, name))?;
+        if table.buckets == 0 {
+            let message = format!(
+                "{}.{} is derived; specify the Silver table that was loaded",
+                table.layer, table.name
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        Ok(table)
+    }
+
+    pub(crate) async fn list_operations(
+        &self,
+        request: Request<pb::ListOperationsRequest>,
+    ) -> Result<pb::ListOperationsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
+        let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
+        let open = self.services().catalog.view().transaction_on(table.tenant_id, &table.name)?;
+        let open = open
+            .map(|open| open.operation)
+            .filter(|of| of.state == OperationState::Open && !of.runs.is_empty());
+        let found: Vec<Operation> = open
+            .into_iter()
+            .chain(history(self.services(), &table, LISTED)?)
+            .take(LISTED)
+            .collect();
+        let withdrawn = self.services().catalog.view().withdrawn_from(&table)?;
+        let operations =
+            found.iter().map(|of| message(of, of.records.without(&withdrawn).is_empty())).collect();
+        Ok(pb::ListOperationsResponse { operations })
+    }
+
+    pub(crate) async fn undo_operation(
+        &self,
+        request: Request<pb::UndoOperationRequest>,
+    ) -> Result<ReceiverStream<Result<pb::UndoOperationResponse, Status>>, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        authorize(&caller.principal, Action::ManagePacks, caller.tenant.id)?;
+        let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
+        let (admin, (sender, answer)) = (self.clone(), mpsc::channel(1));
+        self.services().work.spawn(async move {
+            tokio::select! {
+                () = sender.closed() => {}
+                result = Box::pin(admin.undo(&caller, &table.name, request.get_ref())) => {
+                    drop(sender.send(result.map_err(Status::from)).await);
+                }
+            }
+        });
+        Ok(ReceiverStream::new(answer))
+    }
+
+    async fn undo(
+        &self,
+        caller: &Caller,
+        table: &str,
+        r: &pb::UndoOperationRequest,
+    ) -> Result<pb::UndoOperationResponse, Error> {
+        let (tenant, by) = (caller.tenant.id, &caller.principal.email);
+        let id = (!r.id.is_empty()).then(|| r.id.parse()).transpose()?;
+        let tx = Transaction::begin(
+            self.services(),
+            by,
+            tenant,
+            table,
+            OperationKind::Undo,
+            String::new(),
+        )
+        .await?;
+        let undo = Box::pin(Undo::plan(tx, id, r.redo)).await?;
+        let pack =
+            undo.pack().map(|hash| self.pack_or_files(tenant, hash, Vec::new())).transpose()?;
+        if let Some(pack) = &pack {
+            Box::pin(self.check_pack(tenant, pack, Some(table))).await.map_err(|e| {
+                Error::new(
+                    e.code,
+                    format!("cannot restore the columns of {table}, because {}", e.message),
+                )
+            })?;
+        }
+        let operation =
+            Some(message(undo.operation(), undo.operation().state == OperationState::Undone));
+        let notes = undo.notes.clone();
+        let Effect { inserted, updated, deleted, unchanged } = if r.dry_run {
+            let _turn = self.acquire_verify_permit(tenant).await?;
+            undo.preview().await?
+        } else {
+            undo.apply().await?
+        };
+        if let Some(pack) = pack.filter(|_| !r.dry_run) {
+            self.after_pin(tenant, &pack).await;
+        }
+        Ok(pb::UndoOperationResponse { operation, inserted, updated, deleted, unchanged, notes })
+    }
+}

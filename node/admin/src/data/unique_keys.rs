@@ -1,0 +1,257 @@
+//! Finds the rows of a Silver table that have equal keys, and merges them on request.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use lakewright_actors::packs::tables::shards;
+use lakewright_actors::pipeline::keys::{reads_uploads, uses_source_keys};
+use lakewright_actors::transaction::{preview, Transaction};
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::{Connectors, Packs};
+use lakewright_catalog::records::{Connector, OperationKind, Table, Tenant};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_server::auth::{authorize, Action};
+use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyOrigin, KeyRepair, Path};
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::Request;
+
+use super::sql::{quote, Columns};
+use crate::access::{not_found, Caller};
+use crate::follow::{failure, StreamItem};
+use crate::ingestion::connector_delete::{deleted_at, is_predecessor};
+use crate::service::AdminService;
+
+/// A larger table is not grouped by its key columns if its key index implies the result.
+const MAX_CROSS_CHECKED: u64 = 1_000_000;
+/// The maximum appended files in one repair.
+const MAX_FILES: usize = 10_000;
+
+/// The state of a table's keys.
+#[derive(Default)]
+pub(super) struct KeyReport {
+    /// Rows that repeat the key of another row.
+    pub duplicates: u64,
+    /// Whether the table compares a typed key as text.
+    pub compares_spelling: bool,
+    example: String,
+    /// The repair, if one would change how records are identified.
+    repair: Option<KeyRepair>,
+}
+
+impl KeyReport {
+    pub fn fault(&self, table: &str) -> Option<String> {
+        (self.duplicates > 0).then(|| {
+            format!(
+                "the key is not unique (duplicate rows: {}, such as {}); run `lakewright table \
+                 verify {table} --repair` to keep the newest row of each key",
+                self.duplicates, self.example
+            )
+        })
+    }
+}
+
+/// Maps the scope of each deleted files connector to that of a successor that did not inherit it.
+fn lost_scopes(all: &[Connector]) -> BTreeMap<String, String> {
+    let is_default = |c: &&Connector| all.iter().any(|of| of.id.to_string() == c.key_scope());
+    let candidates: Vec<_> = all.iter().filter(|c| c.kind == "files").filter(is_default).collect();
+    let successor = |old: &&Connector| {
+        let later = candidates.iter().filter(|new| is_predecessor(old, new));
+        let (from, to) = (old.key_scope(), later.max_by_key(|new| new.created_at)?.key_scope());
+        let is_used = all.iter().any(|c| deleted_at(c).is_none() && c.key_scope() == from);
+        (from != to && !is_used).then_some((from, to))
+    };
+    candidates.iter().filter_map(successor).collect()
+}
+
+/// Returns the condition for the rows of some connectors.
+fn in_scopes(all: &[Connector], wanted: impl Fn(&Connector) -> bool) -> String {
+    let scopes: Vec<_> = all.iter().filter(|c| wanted(c)).map(|c| quote(&c.key_scope())).collect();
+    match scopes.is_empty() {
+        true => "false".to_owned(),
+        false => format!("_key_scope IN ({})", scopes.join(", ")),
+    }
+}
+
+/// Returns the SQL for each part of the key, or for the stored key if a part has no column.
+fn key_columns(entity: &Entity) -> Vec<String> {
+    let column = |path: &Path| {
+        let def = entity.key_column(path)?;
+        let is_same = matches!(&def.source, FieldSource::Path(own, _) if own == path);
+        (is_same && def.name == def.display_name()).then(|| match def.kind {
+            FieldType::Text => format!("nullif(trim(\"{}\"), '')", def.name),
+            _ => format!("\"{}\"", def.name),
+        })
+    };
+    let columns: Option<Vec<String>> = entity.key_paths().map(column).collect();
+    columns.unwrap_or_else(|| vec!["_source_key".to_owned()])
+}
+
+impl AdminService {
+    fn connectors_that_feed(&self, table: &Table) -> Result<Vec<Connector>, Error> {
+        let view = self.services().catalog.view();
+        let shards = shards(&view, table.tenant_id, &table.streams)?;
+        let all = view.scan::<Connectors>(&table.tenant_id)?.into_iter().map(|(_, c)| c);
+        Ok(all.filter(|c| shards.iter().any(|shard| shard.connector_id == c.id)).collect())
+    }
+
+    /// Compares the typed keys of a table's rows.
+    pub(super) async fn check_keys(
+        &self,
+        tenant: &Tenant,
+        table: &Table,
+    ) -> Result<KeyReport, Error> {
+        let (services, mut report) = (self.services(), KeyReport::default());
+        let Some(hash) = &table.pack else { return Ok(report) };
+        let pack = services.packs.pack(&services.catalog, hash);
+        let pack = pack.map_err(|e| failure("verification", e))?;
+        let entity = pack.entities().iter().find(|e| e.table() == table.name && !e.is_per_record());
+        let Some(entity) = entity else { return Ok(report) };
+        let (connectors, columns) = (self.connectors_that_feed(table)?, key_columns(entity));
+        let from = format!(
+            "FROM silver.\"{}\" WHERE {} IS NOT NULL",
+            table.name,
+            columns.join(" IS NOT NULL AND ")
+        );
+        // A position replaces the key on purpose, unless the key was declared for `load`.
+        let by_position =
+            format!("(_source_key ~ '#[0-9]+$' AND _source_key <> CAST({} AS text))", columns[0]);
+        let is_declared = entity.key_origin() == KeyOrigin::Declared;
+        let appended = in_scopes(&connectors, |c| is_declared && reads_uploads(c));
+        let compared = format!(
+            "{from} AND NOT ({}) AND (NOT {by_position} OR {appended})",
+            in_scopes(&connectors, |c| uses_source_keys(c, entity))
+        );
+
+        let first = entity.first_key_types(table.key_types.as_deref());
+        let unrepaired = || KeyRepair {
+            types: first.unwrap_or(entity.key_types()).to_vec(),
+            ..Default::default()
+        };
+        let before = entity.key_repair().cloned().unwrap_or_else(unrepaired);
+        let mut repair = before.clone();
+        repair.scopes.extend(lost_scopes(&connectors));
+        if is_declared {
+            let sql = format!(
+                "SELECT DISTINCT regexp_replace(_source_key, '#[0-9]+$', '') AS name {from} AND \
+                 {by_position} AND {appended} LIMIT {MAX_FILES}"
+            );
+            for batch in self.rows(tenant, &sql).await? {
+                for row in 0..batch.num_rows() {
+                    repair.files.insert(Columns(&batch).text("name", row)?);
+                }
+            }
+        }
+        let is_text = first.is_none() && !entity.key_types().is_empty();
+        if !is_text && repair == before && table.rows > MAX_CROSS_CHECKED {
+            return Ok(report);
+        }
+
+        let moved =
+            |(old, new): (&String, &String)| format!("WHEN {} THEN {} ", quote(old), quote(new));
+        let scope = match repair.scopes.iter().map(moved).collect::<String>() {
+            none if none.is_empty() => "_key_scope".to_owned(),
+            cases => format!("CASE _key_scope {cases}ELSE _key_scope END"),
+        };
+        let parts: Vec<_> = (0..columns.len()).map(|at| format!("k{at}")).collect();
+        let named: Vec<_> =
+            columns.iter().zip(&parts).map(|(c, k)| format!("{c} AS {k}")).collect();
+        let shown: Vec<_> = parts.iter().map(|part| format!("CAST({part} AS text)")).collect();
+        let sql = format!(
+            "SELECT count(*) AS found, CAST(sum(n - 1) AS bigint) AS duplicates, \
+             min(CASE WHEN n > 1 THEN {shown} END) AS example FROM (SELECT {parts}, count(*) AS n \
+             FROM (SELECT {scope} AS s, {named} {compared}) AS r GROUP BY s, {parts}) AS g",
+            shown = shown.join(" || ', ' || "),
+            parts = parts.join(", "),
+            named = named.join(", "),
+        );
+        let mut has_keys = false;
+        for batch in self.rows(tenant, &sql).await?.iter().filter(|batch| batch.num_rows() > 0) {
+            has_keys = Columns(batch).number("found", 0)? > 0;
+            report.duplicates = Columns(batch).number("duplicates", 0)? as u64;
+            report.example = format!("key ({})", Columns(batch).text("example", 0)?);
+        }
+        report.compares_spelling = is_text && has_keys;
+        report.repair = (has_keys && (is_text || repair != before)).then_some(repair);
+        Ok(report)
+    }
+
+    pub(crate) async fn repair_table(
+        &self,
+        request: Request<pb::RepairTableRequest>,
+    ) -> Result<ReceiverStream<StreamItem<pb::RepairTableResponse>>, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        authorize(&caller.principal, Action::ManagePacks, caller.tenant.id)?;
+        let table = self.table(caller.tenant.id, &request.get_ref().table)?;
+        if table.buckets == 0 {
+            return Err(Error::new(
+                ErrorCode::InvalidArgument,
+                "only Silver tables have keys to repair",
+            ));
+        }
+        self.services().catalog.require_level(13)?;
+        let ((sender, result), service) = (mpsc::channel(1), self.clone());
+        self.services().work.spawn(async move {
+            let outcome = Box::pin(service.repair_keys(&caller, &table)).await;
+            // The caller may have disconnected.
+            let _ = sender.send(outcome.map_err(Into::into)).await;
+        });
+        Ok(ReceiverStream::new(result))
+    }
+
+    async fn repair_keys(
+        &self,
+        caller: &Caller,
+        table: &Table,
+    ) -> Result<pb::RepairTableResponse, Error> {
+        let (services, by, name) = (self.services(), &caller.principal.email, &table.name);
+        let (kind, summary) = (OperationKind::Alter, "repair the key".to_owned());
+        let tx = Transaction::begin(services, by, table.tenant_id, name, kind, summary).await?;
+        let table = services.catalog.view().table(table.id)?;
+        let report = self.check_keys(&caller.tenant, &table).await?;
+        let Some(repair) = report.repair else {
+            tx.finish().await?;
+            if report.duplicates == 0 {
+                return Ok(pb::RepairTableResponse::default());
+            }
+            let message = format!(
+                "cannot repair {name}: the rows with {} have different keys in the source; give \
+                 the key columns a type that distinguishes them, such as string",
+                report.example
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        };
+        let files = self.with_repair(&table, repair)?;
+        let pack = self.store_pack(caller, files, Some(name), false).await?;
+        // An old delete of one spelling could otherwise remove the row of another.
+        let effect = preview(services, &table, &Arc::new(pack.pack.clone())).await?;
+        let rows = effect.inserted + effect.updated + effect.unchanged;
+        let keys = table.rows.saturating_sub(report.duplicates);
+        if rows != keys {
+            tx.finish().await?;
+            let message = format!(
+                "cannot repair {name}: it has {keys} distinct keys, but a rebuild would give {rows} \
+                 rows; pause its connectors or load it again with --replace, then retry"
+            );
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        tx.alter(pack.pack.hash(), Vec::new()).await?;
+        Ok(pb::RepairTableResponse { repaired: true, merged_rows: report.duplicates })
+    }
+
+    /// Returns the files of a table's pack with a repair of the runs so far.
+    fn with_repair(
+        &self,
+        table: &Table,
+        repair: KeyRepair,
+    ) -> Result<Vec<(String, Vec<u8>)>, Error> {
+        let view = self.services().catalog.view();
+        let pack = view.get::<Packs>(&table.pack.clone().unwrap_or_default())?;
+        let pack = pack.ok_or_else(|| not_found(format_args!("the pack of {}", table.name)))?;
+        let mut files: Vec<_> = pack.files.into_iter().map(|f| (f.path, f.content)).collect();
+        let last_scan = view.cluster()?.map_or(0, |cluster| cluster.last_scan);
+        KeyRepair { last_scan, ..repair }.write(&table.subject, &mut files)?;
+        Ok(files)
+    }
+}

@@ -1,0 +1,148 @@
+//! Flight SQL bulk ingestion. Rows are staged as uploaded files and then loaded in a transaction.
+
+mod load;
+mod staging;
+
+use async_trait::async_trait;
+use futures::TryStreamExt as _;
+use lakewright_actors::packs::infer::table_name;
+use lakewright_catalog::records::Connector;
+use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
+use lakewright_load::{delete_upload, Bulk, Lake};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
+use lakewright_storage::paths;
+use serde_json::Value;
+use uuid::Uuid;
+
+use super::access::Caller;
+use super::service::AdminService;
+use staging::Upload;
+
+/// The system tenant, whose packs are shared with all tenants.
+const SYSTEM: &str = "system";
+/// The catalog level from which nodes read staged Parquet files and replace tables of any size.
+const COLUMNAR_LEVEL: u32 = 12;
+/// Maximum rows in replace mode below that level.
+const MAX_REPLACE_ROWS: u64 = 5_000_000;
+/// Permissions required for bulk ingestion.
+const ACTIONS: [Action; 3] = [Action::ManagePacks, Action::ManageConnectors, Action::RunConnectors];
+
+/// Handles bulk ingestion requests.
+#[derive(Clone)]
+pub struct BulkIngestEndpoint {
+    admin: AdminService,
+    authenticator: Authenticator,
+}
+
+fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+impl BulkIngestEndpoint {
+    /// Creates the endpoint.
+    pub fn new(admin: AdminService, authenticator: Authenticator) -> Self {
+        Self { admin, authenticator }
+    }
+
+    /// Checks that the principal may use bulk ingestion.
+    pub fn admit(by: &Principal) -> Result<(), Error> {
+        ACTIONS.into_iter().try_for_each(|action| authorize(by, action, by.tenant_id))
+    }
+
+    /// Checks the table's existence against the ingestion mode.
+    fn check(&self, by: &Principal, to: &Target) -> Result<(), Error> {
+        let (view, name) = (self.admin.services().catalog.view(), &to.table);
+        let is_there = view.table_by_name(by.tenant_id, Layer::Silver, name)?.is_some();
+        match (is_there, to.existing) {
+            (true, IfExists::Refuse) => {
+                let message = format!("table {name} already exists");
+                Err(Error::new(ErrorCode::AlreadyExists, message))
+            }
+            (false, _) if !to.create_if_missing => {
+                Err(Error::new(ErrorCode::NotFound, format!("table {name} does not exist")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the table's connector, if any. Fails if it reads from a source other than uploads.
+    fn upload_connector(&self, tenant: TenantId, table: &str) -> Result<Option<Connector>, Error> {
+        let known = match self.admin.connector(tenant, table) {
+            Ok(known) => known,
+            Err(e) if e.code == ErrorCode::NotFound => return Ok(None),
+            Err(e) => return Err(e),
+        };
+        let config: Value = serde_json::from_str(&known.config_json).unwrap_or_default();
+        match config["url"].as_str().is_some_and(|url| url.starts_with("upload:")) {
+            true => Ok(Some(known)),
+            false => Err(invalid(format!(
+                "connector {table} loads this table from another source; choose a different table \
+                 name"
+            ))),
+        }
+    }
+
+    async fn write(
+        &self,
+        by: &Principal,
+        lake: &Lake,
+        to: &Target,
+        name: &str,
+        mut upload: Upload,
+        mut rows: Rows,
+    ) -> Result<u64, Error> {
+        while let Some(batch) = rows.try_next().await? {
+            upload.take(&batch).await?;
+        }
+        let (table, sent) = upload.finish(&to.table).await?;
+        let is_limited = !self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        if to.existing == IfExists::Replace && is_limited && sent > MAX_REPLACE_ROWS {
+            let message = format!(
+                "replace mode is limited to {MAX_REPLACE_ROWS} rows until all nodes are upgraded"
+            );
+            return Err(invalid(message));
+        }
+        // Another client may have created the table during the upload.
+        let check =
+            || self.upload_connector(by.tenant_id, &to.table).and_then(|_| self.check(by, to));
+        let replaces = to.existing == IfExists::Replace;
+        Bulk { table: &table, upload: name, rows: sent, replaces }.load(lake, &check).await?;
+        Ok(sent)
+    }
+}
+
+#[async_trait]
+impl BulkIngest for BulkIngestEndpoint {
+    fn was_sent(&self, tenant: TenantId, table: &str) -> Result<bool, Error> {
+        let catalog = &self.admin.services().catalog;
+        let is_there = catalog.view().table_by_name(tenant, Layer::Silver, table)?.is_some();
+        Ok(is_there && self.upload_connector(tenant, table)?.is_some())
+    }
+
+    async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<u64, Error> {
+        let by = self.authenticator.bearer(token)?;
+        self.admin.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
+        if by.tenant_slug == SYSTEM {
+            return Err(invalid(
+                "cannot load data into the system tenant; use a token for another tenant",
+            ));
+        }
+        let name = table_name(&to.table);
+        if name != to.table {
+            return Err(invalid(format!("invalid table name {:?}; use {name} instead", to.table)));
+        }
+        self.check(&by, &to)?;
+        let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
+        let place =
+            self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
+        let allows_parquet = self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        let upload = Upload::new(place, allows_parquet);
+        let caller = Caller { tenant: self.admin.tenant(&by, "")?, principal: by.clone() };
+        let lake = load::lake(&self.admin, caller);
+        let written = self.write(&by, &lake, &to, &upload_name, upload, rows).await;
+        // Either the records are now in Bronze or the write has failed.
+        delete_upload(&lake, &upload_name).await;
+        written
+    }
+}

@@ -1,0 +1,170 @@
+//! The `LoadFiles` RPC, and the node's services to a load.
+
+use std::sync::Arc;
+
+use arrow::util::display::array_value_to_string;
+use async_trait::async_trait;
+use lakewright_actors::packs::infer::stored::Files;
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::{Connector, ConnectorStatus, Run};
+use lakewright_load::{Host, Lake};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::LoadedPack;
+use lakewright_server::auth::{authorize, Action};
+use lakewright_storage::pack::Pack;
+use serde_json::Value;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request, Status, Streaming};
+
+use super::{invalid, SYSTEM};
+use crate::access::Caller;
+use crate::ingestion::alerts;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn load_files(
+        &self,
+        request: Request<Streaming<pb::LoadFilesRequest>>,
+    ) -> Result<ReceiverStream<Result<pb::LoadFilesResponse, Status>>, Error> {
+        let (metadata, extensions, mut rest) = request.into_parts();
+        let first = rest.message().await.map_err(|e| invalid(e.message()))?.unwrap_or_default();
+        let Some(options) = &first.options else {
+            return Err(invalid("the first message must have the options"));
+        };
+        let request = Request::from_parts(metadata, extensions, ());
+        let caller = self.caller(&request, &options.tenant, Action::ReadTenant)?;
+        if caller.tenant.slug == SYSTEM {
+            return Err(invalid(
+                "cannot load data into the system tenant; select another tenant with --tenant, or \
+                 create one with `lakewright tenant create`",
+            ));
+        }
+        // Without files, only the key changes.
+        let actions: &[Action] = match first.end && first.file.is_none() {
+            true => &[Action::ManagePacks],
+            false => &[Action::ManageConnectors, Action::RunConnectors],
+        };
+        actions
+            .iter()
+            .try_for_each(|action| authorize(&caller.principal, *action, caller.tenant.id))?;
+        Ok(ReceiverStream::new(self.loads().start(lake(self, caller), first, rest)))
+    }
+}
+
+/// Returns the caller's lake.
+pub(super) fn lake(admin: &AdminService, caller: Caller) -> Lake {
+    Lake {
+        services: Arc::clone(admin.services()),
+        tenant: caller.tenant.id,
+        principal: caller.principal.email.clone(),
+        host: Arc::new(CallerHost { admin: admin.clone(), caller }),
+    }
+}
+
+struct CallerHost {
+    admin: AdminService,
+    caller: Caller,
+}
+
+impl CallerHost {
+    fn permit(&self, action: Action) -> Result<(), Error> {
+        authorize(&self.caller.principal, action, self.caller.tenant.id)
+    }
+
+    fn require_packs(&self) -> Result<(), Error> {
+        self.admin.denials().audit(
+            &self.caller.principal,
+            "load_pack",
+            self.permit(Action::ManagePacks),
+        )
+    }
+
+    /// Builds an admin API request on behalf of the caller.
+    fn request<T>(&self, message: T) -> Request<T> {
+        let mut request = Request::new(message);
+        request.extensions_mut().insert(self.caller.principal.clone());
+        request
+    }
+}
+
+#[async_trait]
+impl Host for CallerHost {
+    fn may_query(&self) -> bool {
+        self.permit(Action::QueryData).is_ok()
+    }
+
+    fn may_edit_packs(&self) -> bool {
+        self.permit(Action::ManagePacks).is_ok()
+    }
+
+    async fn query(&self, sql: &str) -> Result<Vec<Vec<String>>, Error> {
+        let mut rows = Vec::new();
+        for batch in self.admin.rows(&self.caller.tenant, sql).await? {
+            for row in 0..batch.num_rows() {
+                let values =
+                    batch.columns().iter().map(|column| array_value_to_string(column, row));
+                let values: Result<Vec<String>, _> = values.collect();
+                rows.push(values.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?);
+            }
+        }
+        Ok(rows)
+    }
+
+    async fn store_pack(
+        &self,
+        files: Files,
+        revises: Option<&str>,
+        dry_run: bool,
+    ) -> Result<String, Error> {
+        self.require_packs()?;
+        let stored = self.admin.store_pack(&self.caller, files, revises, dry_run).await?;
+        Ok(stored.pack.hash().to_owned())
+    }
+
+    async fn pin_pack(&self, files: Files) -> Result<(), Error> {
+        self.require_packs()?;
+        let files =
+            files.into_iter().map(|(path, content)| pb::PackFile { path, content }).collect();
+        let pin_tenant = self.caller.tenant.slug.clone();
+        let request = pb::LoadPackRequest { files, pin_tenant, ..Default::default() };
+        let done = self.admin.load_pack(self.request(request)).await?;
+        done.faults.first().map_or(Ok(()), |f| Err(invalid(format!("invalid pack: {}", f.message))))
+    }
+
+    async fn after_pin(&self, pack: &Pack) {
+        self.admin
+            .after_pin(self.caller.tenant.id, &LoadedPack::new(pack.clone(), Vec::new()))
+            .await;
+    }
+
+    async fn connector(&self, name: &str, config: &Value) -> Result<Connector, Error> {
+        let tenant = self.caller.tenant.slug.clone();
+        match self.admin.connector(self.caller.tenant.id, name) {
+            // A file of an earlier release's load can have broken it.
+            Ok(Connector { status: ConnectorStatus::Broken { .. }, .. }) => {
+                let request = pb::ClearBrokenRequest {
+                    tenant,
+                    connector: name.to_owned(),
+                    ..Default::default()
+                };
+                self.admin.clear_broken(self.request(request)).await?;
+            }
+            Err(e) if e.code == ErrorCode::NotFound => {
+                let request = pb::CreateConnectorRequest {
+                    tenant,
+                    name: name.to_owned(),
+                    kind: pb::ConnectorKind::Files.into(),
+                    config_json: config.to_string(),
+                    ..Default::default()
+                };
+                self.admin.create_connector(self.request(request)).await?;
+            }
+            found => return found,
+        }
+        self.admin.connector(self.caller.tenant.id, name)
+    }
+
+    fn alerts(&self, run: &Run) -> Result<Vec<pb::Alert>, Error> {
+        alerts::of_run(&self.admin.services().catalog, run)
+    }
+}

@@ -1,0 +1,218 @@
+//! Lists alerts by tenant or run.
+
+use std::collections::HashSet;
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::{Alerts, Conditions};
+use lakewright_catalog::records::{Alert, Run, CONDITIONS};
+use lakewright_catalog::{Catalog, Read as _};
+use lakewright_proto::{ConnectorId, Error, RunId};
+use lakewright_server::auth::Action;
+use tonic::Request;
+
+use crate::convert;
+use crate::pages::{limit, offset, page};
+use crate::service::AdminService;
+
+/// Maximum alerts in a run's final progress message.
+const MAX_RUN_ALERTS: usize = 100;
+/// How long an alert that is not a condition counts as open, in microseconds.
+const OPEN_FOR: i64 = 86_400_000_000;
+/// Maximum number of such alerts in a response.
+const MAX_OPEN: usize = 200;
+/// Kinds that the catalog does not track as conditions, and the kinds that resolve them.
+const RECOVERIES: [(&str, &str); 4] = [
+    ("index_late", "index_caught_up"),
+    ("index_recall", "index_recall_restored"),
+    ("metric_restated", "metric_restored"),
+    ("sink_failed", "sink_restored"),
+];
+
+/// An alert filter. Unset fields match all alerts.
+#[derive(Debug, Default)]
+struct AlertFilter {
+    kind: Option<String>,
+    connector: Option<ConnectorId>,
+    run: Option<RunId>,
+}
+
+impl AlertFilter {
+    fn takes(&self, a: &Alert) -> bool {
+        self.kind.as_ref().is_none_or(|k| *k == a.kind)
+            && self.connector.is_none_or(|c| a.connector == Some(c))
+            && self.run.is_none_or(|r| a.run == Some(r))
+    }
+}
+
+impl AdminService {
+    pub(crate) async fn list_open_alerts(
+        &self,
+        request: Request<pb::ListOpenAlertsRequest>,
+    ) -> Result<pb::ListAlertsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
+        let (tenant, catalog) = (caller.tenant.id, &self.services().catalog);
+        let oldest = lakewright_storage::clock::now_us() - OPEN_FOR;
+        let (mut seen, mut alerts) = (HashSet::new(), Vec::new());
+        catalog.back::<Alerts>(&tenant, None, |_, alert| {
+            let kind = alert.kind.as_str();
+            let resolves = RECOVERIES.iter().find(|pair| pair.1 == kind).map(|pair| pair.0);
+            let key = (resolves.unwrap_or(kind).to_owned(), alert.subject.clone());
+            let is_condition = CONDITIONS.iter().any(|pair| pair.0 == kind || pair.1 == kind);
+            if seen.insert(key) && resolves.is_none() && !is_condition && alert.at >= oldest {
+                alerts.push(convert::alert(&alert));
+            }
+            alert.at >= oldest && alerts.len() < MAX_OPEN
+        })?;
+        let view = catalog.view();
+        for ((_, kind, subject), since) in view.scan::<Conditions>(&tenant)? {
+            // The alert itself may have been deleted to make room for newer ones.
+            let raised = view.get::<Alerts>(&(tenant, since as u64))?;
+            let raised = raised.filter(|alert| alert.kind == kind && alert.subject == subject);
+            let message = raised.map(|alert| alert.message).unwrap_or_default();
+            let at = Some(convert::time(since));
+            alerts.push(pb::Alert { at, kind, subject, message, ..Default::default() });
+        }
+        Ok(pb::ListAlertsResponse { alerts, next_page_token: String::new() })
+    }
+
+    pub(crate) async fn list_alerts(
+        &self,
+        request: Request<pb::ListAlertsRequest>,
+    ) -> Result<pb::ListAlertsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
+        let r = request.into_inner();
+        let wanted = AlertFilter {
+            kind: (!r.kind.is_empty()).then_some(r.kind),
+            connector: if r.connector.is_empty() {
+                None
+            } else {
+                Some(self.past_connector(caller.tenant.id, &r.connector)?.id)
+            },
+            run: if r.run_id.is_empty() { None } else { Some(r.run_id.parse()?) },
+        };
+        let (needed, mut found) = (offset(&r.page_token)? + limit(r.page_size), Vec::new());
+        let catalog = &self.services().catalog;
+        if wanted.kind.is_none() && wanted.connector.is_none() && wanted.run.is_none() {
+            catalog.back::<Alerts>(&caller.tenant.id, None, |_, alert| {
+                found.push(alert);
+                found.len() <= needed
+            })?;
+        } else {
+            // A filter may have to read every alert, which is faster in key order.
+            catalog.each::<Alerts>(&caller.tenant.id, |_, alert| {
+                found.extend(wanted.takes(&alert).then_some(alert));
+            })?;
+            found.reverse();
+        }
+        let (rows, next_page_token) = page(found, r.page_size, &r.page_token)?;
+        Ok(pb::ListAlertsResponse {
+            alerts: rows.iter().map(convert::alert).collect(),
+            next_page_token,
+        })
+    }
+}
+
+/// Returns the alerts raised for a run or its connector since the run started, oldest first.
+pub(crate) fn of_run(catalog: &Catalog, run: &Run) -> Result<Vec<pb::Alert>, Error> {
+    let view = catalog.view();
+    let mut found = Vec::new();
+    let mut from = (run.tenant_id, run.started_at as u64);
+    while found.len() < MAX_RUN_ALERTS {
+        let Some(((tenant, at), alert)) =
+            view.next::<Alerts>(&run.tenant_id, &from).map_err(Error::from)?
+        else {
+            break;
+        };
+        if alert.run == Some(run.id) || alert.connector == Some(run.connector_id) {
+            found.push(convert::alert(&alert));
+        }
+        from = (tenant, at + 1);
+    }
+    Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests for alert selection.
+
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use std::sync::Arc;
+
+    use lakewright_catalog::command::Command;
+    use lakewright_catalog::records::{RunMode, RunStatus};
+    use lakewright_catalog::{CatalogStore, LocalProposer};
+    use lakewright_proto::{CommitSeq, TenantId};
+
+    use super::*;
+
+    fn run(tenant_id: TenantId, connector_id: ConnectorId, started_at: i64) -> Run {
+        Run {
+            id: RunId::generate(),
+            tenant_id,
+            connector_id,
+            entity: "s".into(),
+            mode: RunMode::Batch,
+            status: RunStatus::Failed,
+            trigger: "manual".into(),
+            replay_of: None,
+            started_at,
+            ended_at: None,
+            scan: 1,
+            commits: 0,
+            last_commit: CommitSeq(0),
+            counts: Default::default(),
+            ledger: Default::default(),
+            feeds: Vec::new(),
+            error: None,
+            scope: Default::default(),
+            awaits: Default::default(),
+            node: None,
+            waits: None,
+            gaps: Vec::new(),
+        }
+    }
+
+    #[tokio::test]
+    async fn run_alerts_include_connector_alerts_since_the_start() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = Arc::new(CatalogStore::open(dir.path(), 1 << 20).unwrap().0);
+        let catalog = Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(store)));
+        let (tenant, connector) = (TenantId::generate(), ConnectorId::generate());
+        let raise = |kind: &str, connector, run| {
+            let alert = Alert { connector, run, ..Alert::new(tenant, kind, "subject", "message") };
+            let catalog = catalog.clone();
+            async move { catalog.propose("node", Command::RaiseAlert(alert)).await.unwrap() }
+        };
+        raise("before", Some(connector), None).await;
+        let started = catalog.view().store().clock().unwrap().0 + 1;
+        let (run, other) = (run(tenant, connector, started), run(tenant, connector, started));
+        raise("of_the_run", Some(connector), Some(run.id)).await;
+        raise("of_another_run", Some(ConnectorId::generate()), Some(other.id)).await;
+        raise("of_the_connector", Some(connector), None).await;
+        raise("of_another_connector", Some(ConnectorId::generate()), None).await;
+        raise("of_a_table", None, None).await;
+        let kinds: Vec<String> =
+            of_run(&catalog, &run).unwrap().into_iter().map(|a| a.kind).collect();
+        assert_eq!(kinds, ["of_the_run", "of_the_connector"]);
+    }
+
+    #[test]
+    fn filter_matches_kind_connector_and_run() {
+        let (connector, run) = (ConnectorId::generate(), RunId::generate());
+        let alert = Alert {
+            connector: Some(connector),
+            run: Some(run),
+            ..Alert::new(TenantId::generate(), "freshness", "s", "m")
+        };
+        let takes = |kind: Option<&str>, connector, run| {
+            AlertFilter { kind: kind.map(str::to_owned), connector, run }.takes(&alert)
+        };
+        assert!(takes(None, None, None) && takes(Some("freshness"), Some(connector), Some(run)));
+        assert!(!takes(Some("anomaly_nulls"), None, None));
+        assert!(
+            !takes(None, Some(ConnectorId::generate()), None)
+                && !takes(None, None, Some(RunId::generate()))
+        );
+    }
+}

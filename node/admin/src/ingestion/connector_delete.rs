@@ -1,0 +1,254 @@
+//! Connector deletion and lookup of deleted connectors.
+
+use std::time::Duration;
+
+use lakewright_actors::pipeline::keys::reads_uploads;
+use lakewright_actors::runs::source::{build_source, configuration};
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, SwapSecret};
+use lakewright_catalog::keyspace::{Connectors, Secrets};
+use lakewright_catalog::records::{Alert, Connector, ConnectorStatus};
+use lakewright_catalog::Read as _;
+use lakewright_connector::{Connector as Source, SourceError};
+use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_server::auth::Action;
+use serde_json::Value;
+use sha2::{Digest as _, Sha256};
+use tonic::Request;
+
+use crate::access::not_found;
+use crate::service::AdminService;
+
+/// Timeout and retry delay for releasing resources at the source.
+const RELEASE: Duration = Duration::from_secs(15);
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// Releases the source's resources, retrying because a stopped reader may briefly still hold them.
+async fn release(source: &dyn Source) -> Result<(), String> {
+    let mut why = "timed out".to_owned();
+    let tries = async {
+        while let Err(e) = source.release().await {
+            why = e.to_string();
+            if matches!(e, SourceError::Fatal(_)) {
+                return false;
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        true
+    };
+    match tokio::time::timeout(RELEASE, tries).await {
+        Ok(true) => Ok(()),
+        _ => Err(format!(
+            "could not release resources at the source, such as replication slots: {why}"
+        )),
+    }
+}
+
+impl AdminService {
+    pub(crate) async fn delete_connector(
+        &self,
+        request: Request<pb::DeleteConnectorRequest>,
+    ) -> Result<pb::DeleteConnectorResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        // Include deleted connectors so that a retry succeeds. The catalog rejects other repeats.
+        let record = self.past_connector(caller.tenant.id, &r.connector)?;
+        let command = Command::DeleteConnector { tenant: record.tenant_id, connector: record.id };
+        // Build the source first, because deletion removes its secrets.
+        let source = build_source(self.services(), &record).ok();
+        self.remember_credentials(&record).await?;
+        self.propose(&caller.principal, &r.request_id, command).await?;
+        let warning = match source.filter(|_| deleted_at(&record).is_none()) {
+            Some(source) => release(source.as_ref()).await.err().unwrap_or_default(),
+            None => String::new(),
+        };
+        Ok(pb::DeleteConnectorResponse { warning })
+    }
+
+    /// Stores an encrypted digest of credentials that are the only sign of their account.
+    async fn remember_credentials(&self, record: &Connector) -> Result<(), Error> {
+        let (catalog, field) = (&self.services().catalog, Connector::CREDENTIALS_DIGEST);
+        let config = configuration(self.services(), record).ok();
+        let Some(digest) = config.as_ref().and_then(credentials_digest) else { return Ok(()) };
+        if deleted_at(record).is_none() && catalog.supports_level(13)? {
+            let key = (record.tenant_id, record.id, field.to_owned());
+            let old = catalog.view().get::<Secrets>(&key)?;
+            let new = Some(self.seal(record.tenant_id, record.id, field, 0, &digest)?);
+            catalog.propose("node", Command::SwapSecret(SwapSecret { key, old, new })).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the deleted connectors with the same name and source, most recent first.
+    fn predecessors(&self, new: &Connector) -> Result<Vec<Connector>, Error> {
+        let all = self.services().catalog.view().scan::<Connectors>(&new.tenant_id)?;
+        let mut all: Vec<Connector> = all.into_iter().map(|(_, old)| old).collect();
+        all.retain(|old| is_predecessor(old, new));
+        all.sort_by_key(|old| std::cmp::Reverse(deleted_at(old)));
+        Ok(all)
+    }
+
+    /// Gives a new connector the key scope of a deleted one with the same name, source and account,
+    /// so that it updates those rows instead of duplicating them. `config` includes the secrets.
+    /// Also returns an alert if the credentials differ or cannot be compared.
+    pub(crate) fn inherit_scope(
+        &self,
+        mut new: Connector,
+        config: &Value,
+    ) -> Result<(Connector, Option<Alert>), Error> {
+        let (earlier, field) = (self.predecessors(&new)?, Connector::CREDENTIALS_DIGEST);
+        let Some(last) = earlier.first().filter(|_| new.configured_scope().is_none()) else {
+            return Ok((new, None));
+        };
+        let mut advice = Some(format!(
+            "their rows are kept separate; if the account is the same, set key_scope to {:?}",
+            last.key_scope()
+        ));
+        let own = credentials_digest(config);
+        for old in &earlier {
+            let key = (old.tenant_id, old.id, field.to_owned());
+            let sealed = self.services().catalog.view().get::<Secrets>(&key)?;
+            let digest = sealed.map(|s| self.services().secrets.open(key.0, key.1, field, &s));
+            let digest = digest.transpose()?;
+            // Earlier releases stored no digest, and always passed the rows on.
+            let is_unknown = digest.is_none() && own.is_some() && old.id == last.id;
+            if (is_unknown || digest == own) && aws_account(old) == aws_account(&new) {
+                new.config_json = with_default_scope(new.config_json, old.key_scope());
+                let warning = "it takes over the rows; if the account differs, set a new key_scope";
+                advice = is_unknown.then(|| warning.to_owned());
+                break;
+            }
+        }
+        let alert = advice.map(|advice| {
+            let message = format!(
+                "connector {:?} may read another account than the deleted connector of that name: \
+                 {advice} before the first run",
+                new.name
+            );
+            let about = Alert::new(new.tenant_id, "key_scope_changed", new.name.as_str(), message);
+            Alert { connector: Some(new.id), ..about }
+        });
+        Ok((new, alert))
+    }
+
+    /// Finds a connector by name or ID, falling back to the most recently deleted match.
+    pub(crate) fn past_connector(&self, tenant: TenantId, name: &str) -> Result<Connector, Error> {
+        let view = self.services().catalog.view();
+        let found = match name.parse::<ConnectorId>() {
+            Ok(id) => view.get::<Connectors>(&(tenant, id)).map_err(Error::from)?,
+            Err(_) => match view.connector_by_name(tenant, name).map_err(Error::from)? {
+                Some(record) => Some(record),
+                None => {
+                    let all = view
+                        .scan::<Connectors>(&tenant)
+                        .map_err(Error::from)?
+                        .into_iter()
+                        .map(|(_, c)| c);
+                    all.filter(|c| c.name == name).max_by_key(deleted_at)
+                }
+            },
+        };
+        found.ok_or_else(|| not_found(format_args!("connector {name:?}")))
+    }
+}
+
+/// Returns a connector's new configuration, keeping its key scope unless another is given.
+pub(crate) fn keep_scope(old: &Connector, config_json: String) -> String {
+    match old.configured_scope() {
+        Some(scope) => with_default_scope(config_json, scope),
+        None => config_json,
+    }
+}
+
+/// Returns whether `old` is a deleted connector with the name and source of `new`.
+pub(crate) fn is_predecessor(old: &Connector, new: &Connector) -> bool {
+    deleted_at(old).is_some()
+        && old.name == new.name
+        && old.kind == new.kind
+        && (reads_uploads(old) && reads_uploads(new)
+            || is_same_source(&old.config_json, &new.config_json))
+}
+
+/// Hashes a tap's settings, except for those that cannot select an account.
+fn credentials_digest(config: &Value) -> Option<String> {
+    let mut settings = match &config["config"] {
+        Value::String(text) => serde_json::from_str(text).ok()?,
+        other => other.clone(),
+    };
+    settings.sort_all_objects();
+    let named = settings.as_object_mut()?;
+    named.retain(|name, _| !name.ends_with("_date") && !name.ends_with("_size"));
+    (!named.is_empty()).then(|| hex::encode(Sha256::digest(settings.to_string())))
+}
+
+/// Returns what selects the AWS account of a source whose address does not include it.
+fn aws_account(connector: &Connector) -> Option<String> {
+    let config: Value = serde_json::from_str(&connector.config_json).ok()?;
+    let is_named = config["kinesis_stream"].as_str().is_some_and(|name| !name.starts_with("arn:"));
+    let account = location(&config)[0].or(config["access_key_id"].as_str());
+    account.filter(|_| is_named || connector.kind == "marketplace").map(str::to_owned)
+}
+
+/// Returns whether two configurations have the same address and no conflicting location.
+fn is_same_source(old: &str, new: &str) -> bool {
+    let [old, new] = [old, new].map(|json| serde_json::from_str::<Value>(json).unwrap_or_default());
+    let (was, is) = (location(&old), location(&new));
+    address(&old) == address(&new)
+        && was.into_iter().zip(is).all(|(was, is)| was.is_none() || is.is_none() || was == is)
+}
+
+/// Returns the AWS account, region and endpoints. Omitted ones are unknown.
+fn location(config: &Value) -> [Option<&str>; 4] {
+    let [role, region, storage, service] =
+        ["role_arn", "region", "endpoint", "endpoint_url"].map(|setting| config[setting].as_str());
+    [role.and_then(|arn| arn.split(':').nth(4)), region, storage, service]
+}
+
+/// Returns the settings that identify a connector's source, without a URL's user and options.
+fn address(config: &Value) -> [String; 4] {
+    ["url", "queue_url", "kinesis_stream", "tap"].map(|setting| {
+        let text = config[setting].as_str().unwrap_or_default().trim_end_matches('/');
+        let url = reqwest::Url::from_file_path(text).or_else(|()| reqwest::Url::parse(text));
+        let Ok(url) = url else { return text.to_owned() };
+        let default_port = url.scheme().starts_with("postgres").then_some(5432);
+        format!("{:?}", (url.host_str(), url.port().or(default_port), url.path()))
+    })
+}
+
+fn with_default_scope(config_json: String, scope: String) -> String {
+    let Ok(Value::Object(mut config)) = serde_json::from_str(&config_json) else {
+        return config_json;
+    };
+    config.entry("key_scope").or_insert(Value::String(scope));
+    Value::Object(config).to_string()
+}
+
+/// Returns the deletion time of a deleted connector.
+pub(crate) fn deleted_at(connector: &Connector) -> Option<i64> {
+    match connector.status {
+        ConnectorStatus::Deleted { at } => Some(at),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests of source identity.
+
+    use super::is_same_source;
+
+    #[test]
+    fn sources_differ_by_location_but_not_by_spelling() {
+        for (setting, old, new, is_same) in [
+            ("url", "/data/in/", "file:///data/in", true),
+            ("url", "postgres://a@db/shop", "postgresql://b@db:5432/shop?sslmode=require", true),
+            ("url", "postgres://db/shop", "postgres://db:5433/shop", false),
+            ("role_arn", "arn:aws:iam::1:role/a", "arn:aws:iam::1:role/b", true),
+            ("role_arn", "arn:aws:iam::1:role/a", "arn:aws:iam::2:role/a", false),
+            ("region", "eu-west-1", "us-east-1", false),
+        ] {
+            let [old, new] = [old, new].map(|value| format!("{{{setting:?}: {value:?}}}"));
+            assert_eq!(is_same_source(&old, &new), is_same, "{old} and {new}");
+        }
+    }
+}

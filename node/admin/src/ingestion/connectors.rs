@@ -1,0 +1,391 @@
+//! Connector RPCs.
+
+use std::sync::Arc;
+
+use lakewright_actors::runs::source::build_source;
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Connectors, SourceShards};
+use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
+use lakewright_catalog::Read as _;
+use lakewright_connector::ConnectorKind;
+use lakewright_proto::ids::validate_slug;
+use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
+use lakewright_server::auth::{authorize, Action};
+use serde_json::Value;
+use tonic::Request;
+
+use super::connector_delete::{deleted_at, keep_scope};
+use super::connector_secrets::StoredSecrets;
+use crate::access::{not_found, Caller};
+use crate::convert;
+use crate::pages::page;
+use crate::run_index::RunFilter;
+use crate::service::AdminService;
+
+/// Maximum runs returned with each listed connector.
+const MAX_RECENT_RUNS: u32 = 20;
+
+fn parse(config_json: &str) -> Result<Value, Error> {
+    serde_json::from_str(config_json).map_err(|e| {
+        Error::new(ErrorCode::InvalidArgument, format!("the configuration is not valid JSON: {e}"))
+    })
+}
+
+impl AdminService {
+    pub(crate) fn connector(&self, tenant: TenantId, name: &str) -> Result<Connector, Error> {
+        let view = self.services().catalog.view();
+        let found = match name.parse::<ConnectorId>() {
+            Ok(id) => view.get::<Connectors>(&(tenant, id)).map_err(Error::from)?,
+            Err(_) => view.connector_by_name(tenant, name).map_err(Error::from)?,
+        };
+        found
+            .filter(|c| deleted_at(c).is_none())
+            .ok_or_else(|| not_found(format_args!("connector {name:?}")))
+    }
+
+    fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
+        let kinds = &self.services().kinds;
+        kinds.iter().find(|k| k.name() == name).ok_or_else(|| {
+            let known: Vec<_> = kinds.iter().map(|k| k.name()).collect();
+            Error::new(
+                ErrorCode::InvalidArgument,
+                format!("unknown connector kind {name:?}; available kinds: {}", known.join(", ")),
+            )
+        })
+    }
+
+    pub(crate) fn connector_message(
+        &self,
+        connector: &Connector,
+        with_shards: bool,
+    ) -> Result<pb::Connector, Error> {
+        let view = self.services().catalog.view();
+        let mut shards = Vec::new();
+        if with_shards {
+            for ((.., stream, _), _) in view
+                .scan::<SourceShards>(&(connector.tenant_id, connector.id))
+                .map_err(Error::from)?
+            {
+                for shard in
+                    view.shards(connector.tenant_id, connector.id, &stream).map_err(Error::from)?
+                {
+                    if !shards.iter().any(|s: &lakewright_catalog::records::Shard| s.id == shard.id)
+                    {
+                        shards.push(shard);
+                    }
+                }
+            }
+        }
+        Ok(convert::connector(connector, self.kind(&connector.kind)?.secret_keys(), shards))
+    }
+
+    /// Validates and completes a configuration, then extracts and encrypts its secrets.
+    async fn prepare_config(
+        &self,
+        kind: &Arc<dyn ConnectorKind>,
+        tenant: TenantId,
+        id: ConnectorId,
+        version: u64,
+        mut config: Value,
+        contacts_source: bool,
+    ) -> Result<(String, Vec<(String, SealedSecret)>), Error> {
+        let invalid = |m: String| Error::new(ErrorCode::InvalidArgument, m);
+        let faults = kind.check(&config);
+        if !faults.is_empty() {
+            return Err(invalid(format!(
+                "invalid configuration for a {} connector:\n- {}",
+                kind.name(),
+                faults.join("\n- ")
+            )));
+        }
+        let reach = self.services().reach_of(tenant)?;
+        let refused = kind.check_access(&config, tenant, &reach);
+        if !refused.is_empty() {
+            return Err(Error::new(
+                ErrorCode::PermissionDenied,
+                format!(
+                    "this node does not permit the connector configuration:\n- {}",
+                    refused.join("\n- ")
+                ),
+            ));
+        }
+        if contacts_source {
+            config = kind.complete(config, &reach).await?;
+        }
+        let mut secrets = Vec::new();
+        if let Some(object) = config.as_object_mut() {
+            for field in kind.secret_keys() {
+                let secret = match object.remove(*field) {
+                    None | Some(Value::Null) => None,
+                    Some(Value::String(secret)) => Some(secret),
+                    Some(other) => Some(other.to_string()),
+                };
+                if let Some(secret) = secret {
+                    let version = u32::try_from(version).unwrap_or(u32::MAX);
+                    secrets.push((
+                        (*field).to_owned(),
+                        self.seal(tenant, id, field, version, &secret)?,
+                    ));
+                }
+            }
+        }
+        Ok((config.to_string(), secrets))
+    }
+
+    pub(crate) async fn create_connector(
+        &self,
+        request: Request<pb::CreateConnectorRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        // A retry must succeed even if the source is now unavailable.
+        if let Some(created) = self.services().catalog.previous_result(&by)? {
+            return self
+                .connector_message(&self.past_connector(caller.tenant.id, &created.id)?, false);
+        }
+        // `load` names a connector after its table, which may have non-Latin letters.
+        if !lakewright_storage::paths::is_identifier(&r.name) {
+            validate_slug("connector name", &r.name)?;
+        }
+        let kind =
+            r.kind().as_str_name().trim_start_matches("CONNECTOR_KIND_").to_ascii_lowercase();
+        let kind = Arc::clone(self.kind(&kind)?);
+        let id = ConnectorId::generate();
+        // The catalog refuses a duplicate name, so do not spend a single-use token on it.
+        let is_new = self.connector(caller.tenant.id, &r.name).is_err();
+        let config = parse(&r.config_json)?;
+        let (config_json, secrets) =
+            self.prepare_config(&kind, caller.tenant.id, id, 1, config.clone(), is_new).await?;
+        let connector = Connector {
+            id,
+            tenant_id: caller.tenant.id,
+            name: r.name.clone(),
+            kind: kind.name().to_owned(),
+            config_json,
+            status: ConnectorStatus::Active,
+            created_at: 0,
+            version: 1,
+        };
+        let (connector, alert) = self.inherit_scope(connector, &config)?;
+        let created = self.make(&by, Command::CreateConnector { connector, secrets }).await?;
+        if let Some(alert) = alert {
+            self.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
+        self.connector_message(&self.past_connector(caller.tenant.id, &created.id)?, false)
+    }
+
+    pub(crate) async fn update_connector(
+        &self,
+        request: Request<pb::UpdateConnectorRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        let mut connector = self.connector(caller.tenant.id, &r.connector)?;
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        if self.services().catalog.previous_result(&by)?.is_some() {
+            return self.connector_message(&connector, false);
+        }
+        if r.if_version != 0 && r.if_version != connector.version {
+            let message = format!(
+                "connector {:?} is at version {}, not {}; fetch its current configuration",
+                connector.name, connector.version, r.if_version
+            );
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        let kind = Arc::clone(self.kind(&connector.kind)?);
+        let mut config = parse(&r.config_json)?;
+        let StoredSecrets { all: mut forget, kept, is_verified } =
+            self.keep_secrets(&*kind, &connector, &mut config, r.drop_secrets)?;
+        let version = connector.version + 1;
+        let (config_json, mut secrets) = self
+            .prepare_config(&kind, connector.tenant_id, connector.id, version, config, !is_verified)
+            .await?;
+        forget.retain(|had| secrets.iter().all(|(field, _)| field != had));
+        // The source may have rotated a kept secret since it was read.
+        secrets.retain(|(field, _)| !kept.contains(field));
+        connector.config_json = keep_scope(&connector, config_json);
+        let (tenant, id) = (connector.tenant_id, connector.id.to_string());
+        self.make(&by, Command::UpdateConnector { connector, secrets, forget }).await?;
+        self.connector_message(&self.connector(tenant, &id)?, false)
+    }
+
+    pub(crate) async fn list_connectors(
+        &self,
+        request: Request<pb::ListConnectorsRequest>,
+    ) -> Result<pb::ListConnectorsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let r = request.into_inner();
+        let all = self
+            .services()
+            .catalog
+            .view()
+            .scan::<Connectors>(&caller.tenant.id)
+            .map_err(Error::from)?;
+        let mut all: Vec<Connector> =
+            all.into_iter().map(|(_, c)| c).filter(|c| deleted_at(c).is_none()).collect();
+        all.sort_by(|a, b| a.name.cmp(&b.name));
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let mut connectors: Vec<pb::Connector> =
+            rows.iter().map(|c| self.connector_message(c, false)).collect::<Result<_, _>>()?;
+        if r.recent_runs > 0 {
+            authorize(&caller.principal, Action::ReadRuns, caller.tenant.id)?;
+            let limit = r.recent_runs.min(MAX_RECENT_RUNS) as usize;
+            let filters: Vec<RunFilter> = rows
+                .iter()
+                .map(|c| RunFilter { connector: Some(c.id), limit, ..RunFilter::default() })
+                .collect();
+            let found = self
+                .run_indexes()
+                .find(&self.services().catalog, caller.tenant.id, filters)
+                .await?;
+            for (connector, runs) in connectors.iter_mut().zip(found) {
+                connector.recent_runs = runs.iter().map(|run| self.run_message(run)).collect();
+            }
+        }
+        Ok(pb::ListConnectorsResponse { connectors, next_page_token })
+    }
+
+    pub(crate) async fn get_connector(
+        &self,
+        request: Request<pb::GetConnectorRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let name = &request.get_ref().connector;
+        let is_id = name.parse::<ConnectorId>().is_ok();
+        let record = if is_id {
+            self.past_connector(caller.tenant.id, name)
+        } else {
+            self.connector(caller.tenant.id, name)
+        };
+        self.connector_message(&record?, true)
+    }
+
+    pub(crate) async fn test_connector(
+        &self,
+        request: Request<pb::TestConnectorRequest>,
+    ) -> Result<pb::TestConnectorResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let record = self.connector(caller.tenant.id, &request.get_ref().connector)?;
+        let source = build_source(self.services(), &record)?;
+        Ok(match source.test().await {
+            Ok(message) => pb::TestConnectorResponse { ok: true, message },
+            Err(e) => pb::TestConnectorResponse { ok: false, message: e.to_string() },
+        })
+    }
+
+    pub(crate) async fn discover_connector(
+        &self,
+        request: Request<pb::DiscoverConnectorRequest>,
+    ) -> Result<pb::DiscoverConnectorResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let record = self.connector(caller.tenant.id, &request.get_ref().connector)?;
+        let source = build_source(self.services(), &record)?;
+        let streams = source
+            .discover()
+            .await
+            .map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
+        let stream = |s: lakewright_connector::StreamInfo| pb::Stream {
+            name: s.name,
+            description: s.description,
+            estimated_records: s.estimate.map(|e| e.0),
+            estimated_bytes: s.estimate.map(|e| e.1),
+        };
+        Ok(pb::DiscoverConnectorResponse { streams: streams.into_iter().map(stream).collect() })
+    }
+
+    /// Sets a connector's status, ending its active runs if the status stops it.
+    pub(crate) async fn set_connector_status(
+        &self,
+        caller: &Caller,
+        name: &str,
+        request_id: &str,
+        status: ConnectorStatus,
+    ) -> Result<pb::Connector, Error> {
+        let record = self.connector(caller.tenant.id, name)?;
+        let command =
+            Command::SetConnectorStatus { tenant: record.tenant_id, connector: record.id, status };
+        self.propose(&caller.principal, request_id, command).await?;
+        self.connector_message(&self.connector(caller.tenant.id, name)?, true)
+    }
+
+    pub(crate) async fn reset_connector(
+        &self,
+        request: Request<pb::ResetConnectorRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let mut streams: Vec<String> = {
+            let view = self.services().catalog.view();
+            let shards =
+                view.scan::<SourceShards>(&(record.tenant_id, record.id)).map_err(Error::from)?;
+            shards.into_iter().map(|((.., stream, _), _)| stream).collect()
+        };
+        streams.dedup();
+        streams.retain(|s| r.stream.is_empty() || *s == r.stream);
+        if streams.is_empty() && !r.stream.is_empty() {
+            return Err(not_found(format_args!(
+                "stream {:?} of connector {:?}",
+                r.stream, record.name
+            )));
+        }
+        for stream in streams {
+            let request_id = by.step(&stream).request_id();
+            let command =
+                Command::ResetStream { tenant: record.tenant_id, connector: record.id, stream };
+            self.propose(&caller.principal, &request_id, command).await?;
+        }
+        self.connector_message(&record, true)
+    }
+}
+
+impl AdminService {
+    pub(crate) async fn pause_connector(
+        &self,
+        request: Request<pb::PauseConnectorRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let r = request.into_inner();
+        self.set_connector_status(&caller, &r.connector, &r.request_id, ConnectorStatus::Paused)
+            .await
+    }
+
+    pub(crate) async fn resume_connector(
+        &self,
+        request: Request<pb::ResumeConnectorRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let r = request.into_inner();
+        let record = self.connector(caller.tenant.id, &r.connector)?;
+        if matches!(record.status, ConnectorStatus::Broken { .. }) {
+            let message = format!(
+                "connector {:?} is broken, not paused; fix the cause, then run `lakewright \
+                 connector clear-broken`",
+                record.name
+            );
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        self.set_connector_status(&caller, &r.connector, &r.request_id, ConnectorStatus::Active)
+            .await
+    }
+
+    pub(crate) async fn clear_broken(
+        &self,
+        request: Request<pb::ClearBrokenRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let r = request.into_inner();
+        let record = self.connector(caller.tenant.id, &r.connector)?;
+        if !matches!(record.status, ConnectorStatus::Broken { .. }) {
+            return Err(Error::new(
+                ErrorCode::Conflict,
+                format!("connector {:?} is not broken", record.name),
+            ));
+        }
+        self.set_connector_status(&caller, &r.connector, &r.request_id, ConnectorStatus::Active)
+            .await
+    }
+}

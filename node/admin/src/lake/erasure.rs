@@ -1,0 +1,126 @@
+//! RPCs that erase a person.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::SubjectErasures;
+use lakewright_catalog::records::SubjectErasure;
+use lakewright_catalog::Read as _;
+use lakewright_erasure::certificate;
+use lakewright_erasure::request::{self as erasures, Identifiers};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_server::auth::Action;
+use tokio_util::task::AbortOnDropHandle;
+use tonic::Request;
+
+use crate::convert::time;
+use crate::service::AdminService;
+
+/// Maximum erasures per page.
+const PAGE: usize = 1_000;
+
+impl AdminService {
+    pub(crate) async fn plan_subject_erasure(
+        &self,
+        request: Request<pb::PlanSubjectErasureRequest>,
+    ) -> Result<pb::SubjectErasurePlan, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let (r, tenant, services) =
+            (request.into_inner(), caller.tenant.id, self.services().clone());
+        let scan = Box::pin(async move {
+            erasures::plan(
+                &services,
+                tenant,
+                Identifiers { subjects: &r.subjects, mentions: &r.mentions },
+            )
+            .await
+        });
+        let work = &self.services().work;
+        let task = AbortOnDropHandle::new(work.spawn(work.clone().of_tenant(tenant, scan)));
+        let plan = task
+            .await
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("the scan failed: {e}")))??;
+        let tables = plan.tables.into_iter().map(|(table, t)| pb::SubjectErasureTable {
+            table,
+            rows: t.rows,
+            files: t.files,
+            mentions: t.mentions,
+        });
+        Ok(pb::SubjectErasurePlan { tables: tables.collect(), holds: plan.holds })
+    }
+
+    pub(crate) async fn start_subject_erasure(
+        &self,
+        request: Request<pb::StartSubjectErasureRequest>,
+    ) -> Result<pb::SubjectErasure, Error> {
+        let r = request.get_ref();
+        let caller = self.caller(&request, &r.tenant, Action::MaintainTables)?;
+        let who = Identifiers { subjects: &r.subjects, mentions: &r.mentions };
+        let user = &caller.principal.email;
+        Box::pin(erasures::start(self.services(), caller.tenant.id, who, user, &r.reference))
+            .await
+            .map(message)
+    }
+
+    pub(crate) async fn get_subject_erasure(
+        &self,
+        request: Request<pb::SubjectErasureRequest>,
+    ) -> Result<pb::SubjectErasure, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        erasures::get(self.services(), caller.tenant.id, request.get_ref().number).map(message)
+    }
+
+    pub(crate) async fn list_subject_erasures(
+        &self,
+        request: Request<pb::ListSubjectErasuresRequest>,
+    ) -> Result<pb::ListSubjectErasuresResponse, Error> {
+        let tenant =
+            self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?.tenant.id;
+        let from = (tenant, request.get_ref().after.saturating_add(1));
+        let page = self.services().catalog.view().between::<SubjectErasures>(
+            &from,
+            &(tenant, u32::MAX),
+            PAGE,
+        )?;
+        let public_key = match page.is_empty() {
+            true => String::new(),
+            false => certificate::public_key(self.services(), tenant)?,
+        };
+        let erasures = page.into_iter().map(|(_, erasure)| message(erasure)).collect();
+        Ok(pb::ListSubjectErasuresResponse { erasures, public_key })
+    }
+
+    pub(crate) async fn get_erasure_certificate(
+        &self,
+        request: Request<pb::GetErasureCertificateRequest>,
+    ) -> Result<pb::ErasureCertificate, Error> {
+        let r = request.get_ref();
+        let caller = self.caller(&request, &r.tenant, Action::ReadTables)?;
+        let erasure = erasures::get(self.services(), caller.tenant.id, r.number)?;
+        Ok(pb::ErasureCertificate {
+            json: certificate::read(self.services(), &erasure, r.latest).await?,
+        })
+    }
+
+    pub(crate) async fn lift_subject_erasure(
+        &self,
+        request: Request<pb::SubjectErasureRequest>,
+    ) -> Result<pb::SubjectErasure, Error> {
+        let r = request.get_ref();
+        let caller = self.caller(&request, &r.tenant, Action::MaintainTables)?;
+        erasures::lift(self.services(), caller.tenant.id, r.number, &caller.principal.email)
+            .await
+            .map(message)
+    }
+}
+
+fn message(erasure: SubjectErasure) -> pb::SubjectErasure {
+    pb::SubjectErasure {
+        number: erasure.number,
+        status: erasure.step.as_str().to_owned(),
+        waiting_for: erasure.waiting_for.unwrap_or_default(),
+        reference: erasure.reference,
+        requested_by: erasure.requested_by,
+        requested_at: Some(time(erasure.requested_at)),
+        completed_at: erasure.completed_at.map(time),
+        suppressed: !erasure.is_lifted,
+    }
+}

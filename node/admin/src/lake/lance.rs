@@ -1,0 +1,52 @@
+//! RPCs for the Lance datasets of vector indexes.
+
+use futures::FutureExt as _;
+use lakewright_api::admin as pb;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_server::auth::Action;
+use tonic::Request;
+
+use crate::convert::time;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn list_lance_datasets(
+        &self,
+        request: Request<pb::ListLanceDatasetsRequest>,
+    ) -> Result<pb::ListLanceDatasetsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        self.lance_datasets(caller.tenant.id).await
+    }
+
+    pub(crate) async fn publish_lance_datasets(
+        &self,
+        request: Request<pb::PublishLanceDatasetsRequest>,
+    ) -> Result<pb::ListLanceDatasetsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let (tenant, lance) = (caller.tenant.id, self.lance().clone());
+        if !lance.is_enabled {
+            let message = "Lance datasets are disabled; set `lance.enabled = true` on the node";
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        let publish = async move { lance.publish(tenant).await }.boxed();
+        self.services().work.clone().of_tenant(tenant, publish).await?;
+        self.lance_datasets(tenant).await
+    }
+
+    async fn lance_datasets(
+        &self,
+        tenant: TenantId,
+    ) -> Result<pb::ListLanceDatasetsResponse, Error> {
+        let datasets =
+            self.lance().list(tenant).boxed().await?.into_iter().map(|p| pb::LanceDataset {
+                index: p.index,
+                uri: p.uri,
+                version: p.version,
+                rows: p.rows,
+                dimensions: p.width as u64,
+                is_current: p.is_current,
+                published_at: Some(time(p.at)),
+            });
+        Ok(pb::ListLanceDatasetsResponse { datasets: datasets.collect() })
+    }
+}

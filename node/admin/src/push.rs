@@ -1,0 +1,307 @@
+//! The HTTP push endpoint, `POST /push/TENANT/CONNECTOR` on the admin API address. Requests are
+//! acknowledged only after they are durably stored.
+
+use std::collections::HashMap;
+use std::convert::Infallible;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::{Duration, Instant};
+
+use base64::Engine as _;
+use bytes::Bytes;
+use futures::future::{poll_fn, BoxFuture};
+use hmac::{Hmac, Mac as _};
+use lakewright_actors::runs::source::configuration;
+use lakewright_catalog::records::{Connector, Status};
+use lakewright_connector::config_error;
+use lakewright_connector::inbox::{Inbox, Request as StoredRequest, REQUEST_FORMAT_LEVEL};
+use lakewright_proto::{ConnectorId, Error, ErrorCode};
+use lakewright_raft::MetaLog as _;
+use lakewright_server::auth::{authorize, Action, Authenticator};
+use lakewright_server::cluster::log::ClusterLog;
+use lakewright_sources::push::body::{decompress, BadBody, MAX_BODY_BYTES};
+use lakewright_sources::push::headers::metadata;
+use lakewright_sources::push::{Config, KIND};
+use parking_lot::Mutex;
+use serde_json::json;
+use sha2::Sha256;
+use tokio::sync::Semaphore;
+use tonic::body::Body;
+use tonic::codegen::http::{header, HeaderMap, Method, Request, Response, StatusCode};
+use tonic::codegen::Body as _;
+use tonic::server::NamedService;
+
+use super::service::AdminService;
+
+/// Request timeout.
+const TIMEOUT: Duration = Duration::from_secs(60);
+/// Maximum request bodies buffered concurrently. Further requests wait.
+const MAX_BUFFERED: usize = 8;
+/// Maximum backlog per connector, in requests and bytes.
+const MAX_BACKLOG: (usize, u64) = (10_000, 1 << 30);
+/// Lifetime of a cached backlog count.
+const BACKLOG_TTL: Duration = Duration::from_secs(5);
+/// Value of the `Retry-After` header, in seconds.
+const RETRY_SECONDS: &str = "10";
+
+/// The time of the last backlog listing, and running totals of requests and bytes.
+type Count = (Instant, usize, u64);
+
+/// Handles HTTP push requests.
+#[derive(Clone)]
+pub struct PushEndpoint {
+    admin: AdminService,
+    authenticator: Authenticator,
+    log: ClusterLog,
+    /// Separate buffer permits for requests with and without a token, so that unauthenticated
+    /// requests cannot block authenticated ones.
+    turns: Arc<[Semaphore; 2]>,
+    counts: Arc<Mutex<HashMap<ConnectorId, Count>>>,
+}
+
+/// An HTTP error response.
+struct Refusal(StatusCode, String);
+
+impl From<Error> for Refusal {
+    fn from(e: Error) -> Self {
+        let status = match e.code {
+            ErrorCode::Unauthenticated => StatusCode::UNAUTHORIZED,
+            ErrorCode::PermissionDenied => StatusCode::FORBIDDEN,
+            ErrorCode::NotFound => StatusCode::NOT_FOUND,
+            ErrorCode::InvalidArgument => StatusCode::BAD_REQUEST,
+            ErrorCode::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
+            _ => StatusCode::SERVICE_UNAVAILABLE,
+        };
+        Self(status, e.message)
+    }
+}
+
+impl From<BadBody> for Refusal {
+    fn from(e: BadBody) -> Self {
+        let status = match e {
+            BadBody::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+            BadBody::Encoding => StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            BadBody::Broken(_) => StatusCode::BAD_REQUEST,
+        };
+        Self(status, e.to_string())
+    }
+}
+
+fn unauthenticated() -> Error {
+    let message =
+        "authentication required; send `authorization: Bearer lw_...` or sign the request with \
+         the connector's secret";
+    Error::new(ErrorCode::Unauthenticated, message)
+}
+
+fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+fn full(message: &str) -> Error {
+    Error::new(ErrorCode::ResourceExhausted, message)
+}
+
+/// Verifies a hex or Base64 HMAC-SHA256 signature of the body.
+fn is_signed(secret: &str, signature: &str, body: &[u8]) -> bool {
+    let provided = signature.trim();
+    let provided = provided.strip_prefix("sha256=").unwrap_or(provided);
+    let provided = hex::decode(provided)
+        .or_else(|_| base64::engine::general_purpose::STANDARD.decode(provided));
+    let mac = Hmac::<Sha256>::new_from_slice(secret.as_bytes());
+    let (Ok(provided), Ok(mut mac)) = (provided, mac) else { return false };
+    mac.update(body);
+    mac.verify_slice(&provided).is_ok()
+}
+
+fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    headers.get(name).and_then(|value| value.to_str().ok()).filter(|value| !value.is_empty())
+}
+
+async fn read(mut body: Body) -> Result<Vec<u8>, BadBody> {
+    let mut all = Vec::new();
+    while let Some(frame) = poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await {
+        let frame = frame.map_err(|e| BadBody::Broken(e.to_string()))?;
+        if let Ok(data) = frame.into_data() {
+            if all.len() + data.len() > MAX_BODY_BYTES {
+                return Err(BadBody::TooLarge);
+            }
+            all.extend_from_slice(&data);
+        }
+    }
+    Ok(all)
+}
+
+impl PushEndpoint {
+    /// Creates the endpoint.
+    pub fn new(admin: AdminService, authenticator: Authenticator, log: ClusterLog) -> Self {
+        let turns = Arc::new([Semaphore::new(MAX_BUFFERED), Semaphore::new(MAX_BUFFERED)]);
+        Self { admin, authenticator, log, turns, counts: Arc::default() }
+    }
+
+    /// Authorizes a token and returns the target connector.
+    fn authorize_token(
+        &self,
+        token: &str,
+        (tenant, name): (&str, &str),
+    ) -> Result<Connector, Error> {
+        let principal = self.authenticator.header(token)?;
+        let tenant = self.admin.tenant(&principal, tenant)?;
+        let allowed = authorize(&principal, Action::IngestData, tenant.id);
+        self.admin.denials().audit(&principal, "push", allowed)?;
+        let connector = self.admin.connector(tenant.id, name)?;
+        match connector.kind == KIND {
+            true => Ok(connector),
+            false => Err(invalid(format!("{name} is not a push connector"))),
+        }
+    }
+
+    /// Verifies a request's signature and returns the target connector.
+    fn authorize_signature(
+        &self,
+        headers: &HeaderMap,
+        (tenant, name): (&str, &str),
+        body: &[u8],
+    ) -> Result<(Config, Connector), Error> {
+        let tenant = self.admin.services().catalog.view().tenant_by_slug(tenant)?;
+        let tenant = tenant.filter(|t| t.status == Status::Active).ok_or_else(unauthenticated)?;
+        let connector = self.admin.connector(tenant.id, name)?;
+        let config = self.config(&connector)?;
+        let signature = text(headers, &config.signature_header).unwrap_or_default();
+        match &config.secret {
+            Some(secret) if connector.kind == KIND && is_signed(secret, signature, body) => {
+                Ok((config, connector))
+            }
+            _ => Err(unauthenticated()),
+        }
+    }
+
+    fn config(&self, connector: &Connector) -> Result<Config, Error> {
+        let config = configuration(self.admin.services(), connector)?;
+        Config::parse(&config).map_err(|faults| config_error(KIND, &faults))
+    }
+
+    /// Adds a request to the backlog count, or fails if the backlog is full.
+    async fn count(&self, connector: ConnectorId, inbox: &Inbox, bytes: u64) -> Result<(), Error> {
+        let known = self.counts.lock().get(&connector).copied();
+        let (at, requests, waiting) = match known.filter(|(at, ..)| at.elapsed() < BACKLOG_TTL) {
+            Some(known) => known,
+            None => {
+                let waiting = inbox.waiting().await?;
+                (Instant::now(), waiting.len(), waiting.iter().map(|w| w.size).sum())
+            }
+        };
+        let (requests, waiting) = (requests + 1, waiting + bytes);
+        if requests > MAX_BACKLOG.0 || waiting > MAX_BACKLOG.1 {
+            return Err(full("the connector's backlog is full; check that it has an active run"));
+        }
+        let mut counts = self.counts.lock();
+        counts.retain(|_, (at, ..)| at.elapsed() < BACKLOG_TTL);
+        counts.insert(connector, (at, requests, waiting));
+        Ok(())
+    }
+
+    async fn take(&self, request: Request<Body>) -> Result<bool, Refusal> {
+        let (parts, body) = request.into_parts();
+        if parts.method != Method::POST {
+            return Err(invalid("only POST is supported").into());
+        }
+        let to = parts.uri.path().strip_prefix("/push/").and_then(|rest| rest.split_once('/'));
+        let to = to.ok_or_else(|| invalid("the request path must be /push/TENANT/CONNECTOR"))?;
+        // Catch up with the leader so that recently revoked tokens are rejected.
+        if !self.log.is_alone() {
+            self.log.read_index().await?;
+        }
+        let token = text(&parts.headers, header::AUTHORIZATION.as_str());
+        let connector = token.map(|token| self.authorize_token(token, to)).transpose()?;
+        let _turn = self.turns[usize::from(token.is_none())].acquire().await;
+        let body = read(body).await?;
+        let (config, connector) = match connector {
+            Some(connector) => (self.config(&connector)?, connector),
+            // Always return the same error, so unauthenticated callers cannot discover connectors.
+            None => self
+                .authorize_signature(&parts.headers, to, &body)
+                .map_err(|_| unauthenticated())?,
+        };
+        let encoding = text(&parts.headers, header::CONTENT_ENCODING.as_str());
+        let body = tokio::task::block_in_place(|| decompress(body, encoding))?;
+        if body.trim_ascii().is_empty() {
+            return Err(invalid("the request has no records").into());
+        }
+        let store = &self.admin.services().store;
+        let inbox = Inbox::new(store, connector.tenant_id, connector.id).map_err(Error::from)?;
+        self.count(connector.id, &inbox, body.len() as u64).await?;
+        let key = text(&parts.headers, &config.key_header);
+        let object = self.encode(&config, &parts.headers, body.into())?;
+        Ok(inbox.add(key, object).await.map_err(Error::from)?)
+    }
+
+    /// Returns the object to store. During a rolling upgrade, that is the body alone.
+    fn encode(&self, config: &Config, headers: &HeaderMap, body: Bytes) -> Result<Bytes, Error> {
+        if !self.admin.services().catalog.view().supports_level(REQUEST_FORMAT_LEVEL)? {
+            return Ok(body);
+        }
+        let headers = headers.iter().map(|(name, value)| (name.as_str(), value.as_bytes()));
+        Ok(StoredRequest { metadata: metadata(config, headers), body }.encode())
+    }
+}
+
+fn respond(taken: Result<bool, Refusal>) -> Response<Body> {
+    let (status, text) = match taken {
+        Ok(is_new) => (StatusCode::OK, json!({ "stored": true, "repeated": !is_new })),
+        Err(Refusal(status, why)) => (status, json!({ "error": why })),
+    };
+    let mut response = Response::new(Body::new(format!("{text}\n")));
+    *response.status_mut() = status;
+    let headers = response.headers_mut();
+    headers.insert(header::CONTENT_TYPE, header::HeaderValue::from_static("application/json"));
+    if matches!(status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) {
+        headers.insert(header::RETRY_AFTER, header::HeaderValue::from_static(RETRY_SECONDS));
+    }
+    response
+}
+
+impl NamedService for PushEndpoint {
+    const NAME: &'static str = "push";
+}
+
+impl tower::Service<Request<Body>> for PushEndpoint {
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Response<Body>, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request<Body>) -> Self::Future {
+        let endpoint = self.clone();
+        Box::pin(async move {
+            let taken = tokio::time::timeout(TIMEOUT, endpoint.take(request)).await;
+            let late = || Error::new(ErrorCode::Unavailable, "the request timed out; try again");
+            Ok(respond(taken.unwrap_or_else(|_| Err(late().into()))))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests for signature verification.
+
+    use super::is_signed;
+
+    #[test]
+    fn signature_must_match_the_body_and_secret() {
+        let (secret, body) = ("It's a Secret to Everybody", b"Hello, World!");
+        // The test vector from GitHub's documentation, in hex and Base64.
+        let hex = "757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17";
+        let base64 = "dXEH6g6yUJ/CESIczphLijdXC211hsIsRvQ3nIsEPhc=";
+        for signature in [hex, &format!("sha256={hex}"), base64] {
+            assert!(is_signed(secret, signature, body), "{signature}");
+            assert!(!is_signed(secret, signature, b"Hello, world!"));
+            assert!(!is_signed("another", signature, body));
+        }
+        assert!(!is_signed(secret, "", body) && !is_signed(secret, "sha256=", body));
+    }
+}

@@ -1,0 +1,151 @@
+//! Tenant RPCs.
+
+use lakewright_actors::runs::system_tables;
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{PackPins, Tenants};
+use lakewright_catalog::records::{Status, Tenant};
+use lakewright_catalog::usage::Usage;
+use lakewright_catalog::Read as _;
+use lakewright_proto::ids::validate_slug;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_server::auth::{Action, Principal};
+use tonic::Request;
+
+use crate::access::{not_found, principal};
+use crate::convert;
+use crate::pages::page;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) async fn create_tenant(
+        &self,
+        request: Request<pb::CreateTenantRequest>,
+    ) -> Result<pb::Tenant, Error> {
+        let caller = self.caller(&request, "", Action::ManageTenants)?;
+        let r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        validate_slug("tenant slug", &r.slug)?;
+        let id = TenantId::generate();
+        let plan = convert::plan_name(r.plan()).to_owned();
+        let name = if r.name.is_empty() { r.slug.clone() } else { r.name };
+        let tenant = Tenant { id, slug: r.slug, name, plan, status: Status::Active, created_at: 0 };
+        let created =
+            self.make(&by, Command::CreateTenant { tables: system_tables(id)?, tenant }).await?;
+        let created = self
+            .services()
+            .catalog
+            .view()
+            .get::<Tenants>(&created.id.parse()?)
+            .map_err(Error::from)?;
+        Ok(self.tenant_message(&created.ok_or_else(|| not_found("the new tenant"))?))
+    }
+
+    pub(crate) fn tenant_message(&self, tenant: &Tenant) -> pb::Tenant {
+        let pins = self.services().catalog.view().scan::<PackPins>(&tenant.id).unwrap_or_default();
+        convert::tenant(tenant, pins.into_iter().map(|(_, hash)| hash).next().unwrap_or_default())
+    }
+
+    pub(crate) async fn get_tenant(
+        &self,
+        request: Request<pb::GetTenantRequest>,
+    ) -> Result<pb::Tenant, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        Ok(self.tenant_message(&caller.tenant))
+    }
+
+    pub(crate) async fn get_tenant_storage(
+        &self,
+        request: Request<pb::GetTenantStorageRequest>,
+    ) -> Result<pb::TenantStorage, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let counted = lakewright_actors::maintenance::count_storage::count_tenant(
+            self.services(),
+            caller.tenant.id,
+        )
+        .await;
+        let counted = counted.map_err(|e| {
+            Error::new(ErrorCode::Unavailable, format!("cannot list the object store: {e}"))
+        })?;
+        let layer = |u: Usage| pb::LayerStorage {
+            layer: u.layer,
+            objects: u.objects,
+            bytes: u.bytes,
+            replaced_bytes: u.replaced_bytes,
+        };
+        Ok(pb::TenantStorage { layers: counted.into_iter().map(layer).collect() })
+    }
+
+    pub(crate) async fn list_tenants(
+        &self,
+        request: Request<pb::ListTenantsRequest>,
+    ) -> Result<pb::ListTenantsResponse, Error> {
+        let principal = principal(&request)?;
+        let r = request.into_inner();
+        let mut all: Vec<Tenant> = self
+            .services()
+            .catalog
+            .view()
+            .all::<Tenants>()
+            .map_err(Error::from)?
+            .into_iter()
+            .map(|(_, t)| t)
+            .collect();
+        all.retain(|t| principal.is_system_admin || t.id == principal.tenant_id);
+        all.sort_by(|a, b| a.slug.cmp(&b.slug));
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        Ok(pb::ListTenantsResponse {
+            tenants: rows.iter().map(|t| self.tenant_message(t)).collect(),
+            next_page_token,
+        })
+    }
+
+    pub(crate) async fn update_tenant(
+        &self,
+        request: Request<pb::UpdateTenantRequest>,
+    ) -> Result<pb::Tenant, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
+        let r = request.into_inner();
+        let plan = (r.plan() != pb::TenantPlan::Unspecified)
+            .then(|| convert::plan_name(r.plan()).to_owned());
+        let id = caller.tenant.id;
+        self.change_tenant(
+            &caller.principal,
+            &r.request_id,
+            Command::UpdateTenant { tenant: id, name: r.name, plan, status: None },
+            id,
+        )
+        .await
+    }
+
+    pub(crate) async fn suspend_tenant(
+        &self,
+        request: Request<pb::SuspendTenantRequest>,
+    ) -> Result<pb::Tenant, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
+        let r = request.into_inner();
+        let status = Some(if r.suspended { Status::Suspended } else { Status::Active });
+        let id = caller.tenant.id;
+        self.change_tenant(
+            &caller.principal,
+            &r.request_id,
+            Command::UpdateTenant { tenant: id, name: None, plan: None, status },
+            id,
+        )
+        .await
+    }
+
+    async fn change_tenant(
+        &self,
+        principal: &Principal,
+        request: &str,
+        change: Command,
+        id: TenantId,
+    ) -> Result<pb::Tenant, Error> {
+        self.propose(principal, request, change).await?;
+        let tenant = self.services().catalog.view().get::<Tenants>(&id).map_err(Error::from)?;
+        tenant
+            .map(|t| self.tenant_message(&t))
+            .ok_or_else(|| not_found(format_args!("tenant {id}")))
+    }
+}

@@ -1,0 +1,301 @@
+//! Client connections: addresses, TLS, authentication and error conversion.
+
+pub(crate) mod args;
+pub(crate) mod confirm;
+pub(crate) mod suggestions;
+
+use std::error::Error as _;
+use std::future::Future;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use lakewright_api::admin::admin_client::AdminClient;
+use lakewright_api::admin::{GetNodeRequest, Node};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_server::config::admin_token_file;
+use tonic::metadata::{Ascii, MetadataValue};
+use tonic::service::interceptor::InterceptedService;
+use tonic::service::Interceptor;
+use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
+use tonic::{Code, Request, Status};
+use zeroize::Zeroizing;
+
+use super::Context;
+use args::{Globals, SERVER};
+
+/// Default Flight SQL address of a local node.
+const FLIGHT: &str = "http://127.0.0.1:7402";
+
+/// An authenticated admin API client.
+pub(crate) type Admin = AdminClient<InterceptedService<Channel, Bearer>>;
+
+/// Adds the bearer token to each request.
+#[derive(Clone)]
+pub(crate) struct Bearer(MetadataValue<Ascii>);
+
+impl Interceptor for Bearer {
+    fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
+        request.metadata_mut().insert("authorization", self.0.clone());
+        Ok(request)
+    }
+}
+
+impl Context {
+    /// Connects to the admin API.
+    pub(crate) async fn admin(&self) -> Result<Admin, Error> {
+        let token = find_token(&self.globals)?;
+        let mut value: MetadataValue<Ascii> =
+            format!("Bearer {}", token.trim()).parse().map_err(|_| {
+                invalid("the token contains invalid characters; check that it was copied correctly")
+            })?;
+        value.set_sensitive(true);
+        let channel =
+            connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER").await?;
+        Ok(AdminClient::with_interceptor(channel, Bearer(value))
+            .max_decoding_message_size(64 << 20))
+    }
+
+    /// Connects to Flight SQL and returns the channel and token.
+    pub(crate) async fn flight(&self) -> Result<(Channel, Zeroizing<String>), Error> {
+        let token = find_token(&self.globals)?;
+        let address = match &self.globals.flight {
+            Some(address) => address.clone(),
+            None => self.discover_flight_address().await?,
+        };
+        Ok((connect(&self.globals, &address, "--flight or LAKEWRIGHT_FLIGHT").await?, token))
+    }
+
+    /// Fetches the Flight SQL address from the node at `--server`.
+    async fn discover_flight_address(&self) -> Result<String, Error> {
+        let server = &self.globals.server;
+        let reported = match self.admin().await {
+            Ok(mut admin) => admin.get_node(GetNodeRequest {}).await.map_err(|s| explain(&s)),
+            Err(e) => Err(e),
+        };
+        match reported {
+            Ok(node) => Ok(flight_address(server, &node.into_inner())),
+            // No server was specified, and a local node may expose only Flight SQL.
+            Err(e) if server == SERVER && e.code == ErrorCode::Unavailable => Ok(FLIGHT.to_owned()),
+            Err(e) => Err(e),
+        }
+    }
+
+    /// Returns ` --tenant NAME` for suggested commands, or an empty string if no tenant was
+    /// specified.
+    pub(crate) fn tenant_flag(&self) -> String {
+        let tenant = self.tenant();
+        if tenant.is_empty() {
+            tenant
+        } else {
+            format!(" --tenant {tenant}")
+        }
+    }
+
+    /// Awaits a response, printing a status message if it takes more than two seconds.
+    pub(crate) async fn with_status<T>(&self, doing: &str, response: impl Future<Output = T>) -> T {
+        tokio::pin!(response);
+        match tokio::time::timeout(Duration::from_secs(2), &mut response).await {
+            Ok(response) => response,
+            Err(_) => {
+                self.out.remark(doing);
+                response.await
+            }
+        }
+    }
+
+    /// Returns the selected tenant. An empty string means the token's tenant.
+    pub(crate) fn tenant(&self) -> String {
+        self.globals.tenant.clone()
+    }
+}
+
+fn flight_address(server: &str, node: &Node) -> String {
+    listener_url(server, node, &node.flight_address)
+}
+
+/// Returns the URL of one of the node's listeners. Uses the host of `server` unless the listener
+/// has a different external IP address from the admin API.
+pub(crate) fn listener_url(server: &str, node: &Node, address: &str) -> String {
+    let (scheme, rest) = server.split_once("://").unwrap_or(("http", server));
+    let authority = rest.split('/').next().unwrap_or_default();
+    let host = authority
+        .rsplit_once(':')
+        .filter(|(_, port)| port.parse::<u16>().is_ok())
+        .map_or(authority, |(host, _)| host);
+    let Ok(bound) = address.parse::<SocketAddr>() else {
+        return format!("{scheme}://{address}");
+    };
+    let admin = node.admin_address.parse::<SocketAddr>().map(|a| a.ip());
+    let elsewhere = !bound.ip().is_unspecified()
+        && !bound.ip().is_loopback()
+        && admin.is_ok_and(|admin| admin != bound.ip());
+    if elsewhere {
+        return format!("{scheme}://{bound}");
+    }
+    format!("{scheme}://{host}:{}", bound.port())
+}
+
+async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Channel, Error> {
+    let url =
+        if address.contains("://") { address.to_owned() } else { format!("http://{address}") };
+    let wrong = |why: String| invalid(&format!("invalid address {address} in {option}: {why}"));
+    let mut endpoint = Endpoint::from_shared(url.clone())
+        .map_err(|e| wrong(e.to_string()))?
+        .connect_timeout(Duration::from_secs(5))
+        .tcp_nodelay(true)
+        // Some proxies close connections after 30 idle seconds.
+        .http2_keep_alive_interval(Duration::from_secs(10))
+        .keep_alive_while_idle(true);
+    if url.starts_with("https://") {
+        endpoint = endpoint.tls_config(client_tls(globals)?).map_err(|e| wrong(root_cause(&e)))?;
+    }
+    endpoint.connect().await.map_err(|e| {
+        Error::new(
+            ErrorCode::Unavailable,
+            format!(
+                "cannot connect to {url}: {}; start a node with `lakewright node`, or set another \
+                 address with {option}",
+                root_cause(&e)
+            ),
+        )
+    })
+}
+
+fn client_tls(globals: &Globals) -> Result<ClientTlsConfig, Error> {
+    let ca = globals.ca.as_ref().ok_or_else(|| {
+        invalid("an https address requires the node's CA certificate; set --ca or LAKEWRIGHT_CA")
+    })?;
+    let mut tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(read(ca)?));
+    if let (Some(cert), Some(key)) = (&globals.client_cert, &globals.client_key) {
+        tls = tls.identity(Identity::from_pem(read(cert)?, read(key)?));
+    }
+    Ok(tls)
+}
+
+fn read(path: &Path) -> Result<Vec<u8>, Error> {
+    std::fs::read(path).map_err(|e| invalid(&format!("cannot read {}: {e}", path.display())))
+}
+
+/// Finds the token in the options, the data directory or the user's configuration directory.
+pub(super) fn find_token(globals: &Globals) -> Result<Zeroizing<String>, Error> {
+    if let Some(token) = &globals.token {
+        return Ok(Zeroizing::new(token.clone()));
+    }
+    let file = match &globals.data_dir {
+        Some(dir) => admin_token_file(dir),
+        None => home_token_file().filter(|f| f.exists()).ok_or_else(|| {
+            Error::new(
+                ErrorCode::Unauthenticated,
+                "no token found; set --token or LAKEWRIGHT_TOKEN, save a token in \
+                 ~/.config/lakewright/token, or set --data-dir to a node's data directory",
+            )
+        })?,
+    };
+    std::fs::read_to_string(&file).map(Zeroizing::new).map_err(|e| {
+        Error::new(
+            ErrorCode::Unauthenticated,
+            format!("cannot read token file {}: {e}", file.display()),
+        )
+    })
+}
+
+fn home_token_file() -> Option<PathBuf> {
+    let config = std::env::var_os("XDG_CONFIG_HOME").map(PathBuf::from).filter(|p| p.is_absolute());
+    let config =
+        config.or_else(|| std::env::var_os("HOME").map(|h| PathBuf::from(h).join(".config")))?;
+    Some(config.join("lakewright/token"))
+}
+
+/// Converts a gRPC status to an error with a suggested remedy.
+pub(crate) fn explain(status: &Status) -> Error {
+    let detail = status.message();
+    let (code, next) = match status.code() {
+        Code::Unauthenticated => (
+            ErrorCode::Unauthenticated,
+            "check --token, LAKEWRIGHT_TOKEN or ~/.config/lakewright/token; administrators can \
+             create a new token by running `lakewright token recover` on the node",
+        ),
+        Code::PermissionDenied => (ErrorCode::PermissionDenied, ""),
+        Code::NotFound => (ErrorCode::NotFound, ""),
+        Code::AlreadyExists => (ErrorCode::AlreadyExists, ""),
+        Code::InvalidArgument => (ErrorCode::InvalidArgument, ""),
+        Code::Aborted => (ErrorCode::Conflict, "check the current state"),
+        Code::FailedPrecondition => (ErrorCode::Fenced, ""),
+        Code::ResourceExhausted => (ErrorCode::ResourceExhausted, "try again later"),
+        // A status without a source error came from the node, not the transport.
+        Code::Unavailable if status.source().is_none() => {
+            (ErrorCode::Unavailable, "nothing was changed")
+        }
+        Code::Unavailable => (
+            ErrorCode::Unavailable,
+            "nothing was changed; check that the node is running and review its log, then retry",
+        ),
+        Code::DeadlineExceeded | Code::Unknown => (
+            ErrorCode::UnknownOutcome,
+            "the outcome is unknown; check whether the command took effect before retrying",
+        ),
+        Code::Cancelled => (ErrorCode::Cancelled, ""),
+        Code::DataLoss => (ErrorCode::DataLoss, "do not retry; check the node's log"),
+        Code::Unimplemented => (
+            ErrorCode::InvalidArgument,
+            "the node does not support this call; check the port, and check the node's version \
+             with `lakewright status`",
+        ),
+        _ => (ErrorCode::Internal, "check the node's log"),
+    };
+    let detail = if detail.is_empty() { status.code().description() } else { detail };
+    let message = if next.is_empty() { detail.to_owned() } else { format!("{detail} ({next})") };
+    Error::new(code, message)
+}
+
+/// Fetches pages until the list ends or has `limit` entries.
+pub(crate) async fn all<T, F, R>(limit: usize, mut page: F) -> Result<Vec<T>, Status>
+where
+    F: FnMut(u32, String) -> R,
+    R: Future<Output = Result<(Vec<T>, String), Status>>,
+{
+    let mut found = Vec::new();
+    let mut token = String::new();
+    while found.len() < limit {
+        let size = u32::try_from((limit - found.len()).min(1000)).unwrap_or(1000);
+        let (entries, next) = page(size, token).await?;
+        found.extend(entries);
+        if next.is_empty() {
+            break;
+        }
+        token = next;
+    }
+    found.truncate(limit);
+    Ok(found)
+}
+
+/// Fetches all pages of a list RPC: `pages!(admin, limit, list_users, ListUsersRequest { tenant },
+/// users)`.
+macro_rules! pages {
+    ($admin:expr, $limit:expr, $call:ident, $Request:ident { $($field:ident: $value:expr),* $(,)? }, $entries:ident) => {
+        $crate::client::all($limit, |page_size, page_token| {
+            let mut admin = $admin.clone();
+            let request = $Request { $($field: $value.clone(),)* page_size, page_token };
+            async move { admin.$call(request).await.map(|r| { let r = r.into_inner(); (r.$entries, r.next_page_token) }) }
+        })
+        .await
+    };
+}
+pub(crate) use pages;
+
+fn invalid(message: &str) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Returns the root cause's message, because tonic itself reports only "transport error".
+fn root_cause(e: &dyn std::error::Error) -> String {
+    let mut last = e;
+    while let Some(cause) = last.source() {
+        last = cause;
+    }
+    last.to_string()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,69 @@
+//! `lakewright status` and `lakewright audit`.
+
+use clap::Args;
+use lakewright_api::admin::{GetNodeRequest, ListAuditRequest};
+use lakewright_proto::Error;
+use serde_json::Value;
+
+use crate::client::args::LimitArgs;
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::client::{explain, pages};
+use crate::output::views;
+use crate::output::Format;
+use crate::Context;
+
+#[derive(Debug, Args)]
+pub(crate) struct ListArgs {
+    #[command(flatten)]
+    limit: LimitArgs,
+}
+
+/// Prints the node's status.
+pub(crate) async fn status(ctx: &Context) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let node = admin.get_node(GetNodeRequest {}).await.map_err(|s| explain(&s))?.into_inner();
+    let mut shown = views::node(&node);
+    if ctx.out.format() != Format::Table {
+        return ctx.out.one(&shown);
+    }
+    shown["memory_bytes"] = Value::Null;
+    let layers = shown["layers"].take();
+    ctx.out.one(&shown)?;
+    let columns = [
+        ("LAYER", "layer"),
+        ("TABLES", "tables"),
+        ("FILES", "files"),
+        ("ROWS", "rows"),
+        ("BYTES", "bytes"),
+    ];
+    match layers.as_array() {
+        Some(rows) if !rows.is_empty() => ctx.out.list(rows, &columns, ""),
+        _ => Ok(()),
+    }
+}
+
+/// Prints the audit log.
+pub(crate) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
+    let admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    match pages!(admin, args.limit.limit, list_audit, ListAuditRequest { tenant: tenant }, entries)
+    {
+        Ok(found) => {
+            let rows: Vec<_> = found.iter().map(views::audit).collect();
+            ctx.out.list(
+                &rows,
+                &[
+                    ("AT", "at"),
+                    ("WHO", "principal"),
+                    ("TENANT", "tenant"),
+                    ("ACTION", "action"),
+                    ("REFUSED", "refused"),
+                ],
+                "no audit entries",
+            )
+        }
+        Err(status) => {
+            Err(explain_with_suggestions(&admin, What::Tenant, "", &tenant, status).await)
+        }
+    }
+}

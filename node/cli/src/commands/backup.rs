@@ -1,0 +1,335 @@
+//! `lakewright backup`: catalog backup and cluster restore.
+
+use std::fs::{File, OpenOptions};
+use std::io::{self, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use lakewright_api::admin::{
+    self as api, CreateBackupRequest, ExportBackupRequest, ListBackupsRequest, ReleaseBackupRequest,
+};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_server::backup::message as backup_message;
+use lakewright_server::backup::restore::report::{time, Report};
+use lakewright_server::backup::restore::Restore;
+use lakewright_server::backup::{archive, survivor, Backup};
+use lakewright_server::config::Config;
+use lakewright_server::options::store_config;
+use lakewright_server::platform::telemetry;
+use lakewright_server::threads;
+use lakewright_storage::object::Store;
+use serde_json::{json, Value};
+use sha2::{Digest as _, Sha256};
+
+use crate::client::args::ConfigArgs;
+use crate::client::explain;
+use crate::output::views;
+use crate::output::{bytes, Column};
+use crate::Context;
+
+const COLUMNS: [Column<'static>; 6] = [
+    ("ID", "id"),
+    ("OF", "catalog_time"),
+    ("VERSION", "version"),
+    ("INCARNATION", "incarnation"),
+    ("BYTES", "size"),
+    ("LAKEWRIGHT", "lakewright"),
+];
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// Back up the catalog to the object store while the cluster is running.
+    Create {
+        /// Write the backup to this file instead. The file must not exist.
+        #[arg(long, value_name = "FILE")]
+        to: Option<PathBuf>,
+        /// Back up from a stopped node's data directory. Use this if the remaining nodes cannot
+        /// elect a leader.
+        #[arg(long, requires = "to")]
+        offline: bool,
+        #[command(flatten)]
+        config: ConfigArgs,
+    },
+    /// List the backups in the object store, newest first.
+    List {
+        /// Read the object store directly instead of connecting to a node.
+        #[arg(long)]
+        offline: bool,
+        #[command(flatten)]
+        config: ConfigArgs,
+    },
+    /// Restore a cluster from its object store into an empty local data directory.
+    Restore(RestoreArgs),
+    /// Resume garbage collection, which is paused after a restore.
+    Release,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct RestoreArgs {
+    #[command(flatten)]
+    config: ConfigArgs,
+    /// Backup ID or file. Defaults to the newest valid backup in the object store.
+    #[arg(long, value_name = "BACKUP|FILE")]
+    from: Option<String>,
+    /// Skip the confirmation prompt.
+    #[arg(long)]
+    yes: bool,
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    match cmd {
+        Cmd::Create { to: None, .. } => {
+            let created = ctx
+                .admin()
+                .await?
+                .create_backup(CreateBackupRequest {})
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner();
+            ctx.out.summary(
+                &format!(
+                    "created backup {} of catalog version {} ({})",
+                    created.id,
+                    created.version,
+                    bytes(created.size)
+                ),
+                &backup_json(&created),
+            )
+        }
+        Cmd::Create { to: Some(file), offline: true, config } => {
+            save(ctx, &crate::load_config(&config)?, &file).await
+        }
+        Cmd::Create { to: Some(file), .. } => export(ctx, &file).await,
+        Cmd::List { offline: true, config } => {
+            let store = Store::open(&store_config(&crate::load_config(&config)?))
+                .await
+                .map_err(Error::from)?;
+            let found = archive::list(&store).await?;
+            let unreadable = found.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
+            list(ctx, &found.backups.iter().map(backup_message).collect::<Vec<_>>(), unreadable)
+        }
+        Cmd::List { .. } => {
+            let found = ctx
+                .admin()
+                .await?
+                .list_backups(ListBackupsRequest {})
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner();
+            if let Some(until) = views::time(&found.held_until).as_str() {
+                ctx.out.remark(&format!(
+                    "garbage collection is paused until {until} after the restore; resume it \
+                     with `lakewright backup release`"
+                ));
+            }
+            list(ctx, &found.backups, found.unreadable)
+        }
+        Cmd::Release => {
+            let response = ctx
+                .admin()
+                .await?
+                .release_backup(ReleaseBackupRequest {})
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner();
+            let summary = if response.released {
+                "garbage collection resumed; unreferenced objects are deleted once they are a \
+                 day old"
+            } else {
+                "garbage collection was not paused"
+            };
+            ctx.out.summary(summary, &json!({ "released": response.released }))
+        }
+        Cmd::Restore(_) => Ok(()),
+    }
+}
+
+fn list(ctx: &Context, backups: &[api::Backup], unreadable: Vec<String>) -> Result<(), Error> {
+    for backup in unreadable {
+        ctx.out.remark(&format!("damaged: {backup}"));
+    }
+    let rows: Vec<_> = backups.iter().map(backup_json).collect();
+    ctx.out.list(&rows, &COLUMNS, "no backups; create one with `lakewright backup create`")
+}
+
+fn backup_json(b: &api::Backup) -> Value {
+    json!({
+        "id": b.id, "cluster_id": b.cluster_id, "incarnation": b.incarnation, "version": b.version, "log_index": b.log_index,
+        "catalog_time": views::time(&b.catalog_time), "created_at": views::time(&b.created_at), "size": b.size,
+        "sha256": views::text(&b.sha256), "lakewright": b.lakewright, "key_fingerprint": b.key_fingerprint,
+    })
+}
+
+fn write_error(file: &Path) -> impl Fn(io::Error) -> Error + use<'_> {
+    |e| Error::new(ErrorCode::Unavailable, format!("cannot write {}: {e}", file.display()))
+}
+
+/// Creates a temporary file next to `file`, readable only by its owner.
+fn begin(file: &Path) -> Result<(PathBuf, File), Error> {
+    if file.exists() {
+        return Err(Error::new(
+            ErrorCode::AlreadyExists,
+            format!("{} already exists; choose another file name", file.display()),
+        ));
+    }
+    let mut draft = file.as_os_str().to_owned();
+    draft.push(".new");
+    let draft = PathBuf::from(draft);
+    let out = OpenOptions::new()
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(0o600)
+        .open(&draft)
+        .map_err(write_error(file))?;
+    Ok((draft, out))
+}
+
+/// Moves the completed file to its final name.
+fn finish(draft: &Path, file: &Path) -> Result<(), Error> {
+    let failed = write_error(file);
+    // Unlike a rename, a hard link cannot overwrite a file created in the meantime.
+    std::fs::hard_link(draft, file).and_then(|()| std::fs::remove_file(draft)).map_err(&failed)?;
+    let dir = file.parent().filter(|d| !d.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    File::open(dir).and_then(|d| d.sync_all()).map_err(failed)
+}
+
+/// Backs up the catalog of a stopped node.
+async fn save(ctx: &Context, config: &Config, file: &Path) -> Result<(), Error> {
+    let (draft, _) = begin(file)?;
+    let saved = survivor::save(config, &draft).await?;
+    finish(&draft, file)?;
+    let (created, left_out) = (backup_message(&saved.backup), saved.left_out);
+    if left_out > 0 {
+        ctx.out.remark(&format!(
+            "skipped the last {left_out} log entries because they may not have been replicated"
+        ));
+    }
+    let mut value = backup_json(&created);
+    value["file"] = file.display().to_string().into();
+    value["left_out"] = left_out.into();
+    let summary = format!(
+        "wrote {} with the catalog of node {} as of {} (version {}, {}). Later commits by \
+         other nodes are not included: a restore recovers their records from the object store, \
+         but not administrative changes",
+        file.display(),
+        config.node.id,
+        time(saved.backup.catalog_time),
+        created.version,
+        bytes(created.size)
+    );
+    ctx.out.summary(&summary, &value)
+}
+
+/// Downloads a backup to a new file.
+async fn export(ctx: &Context, file: &Path) -> Result<(), Error> {
+    let failed = write_error(file);
+    let mut chunks = ctx
+        .admin()
+        .await?
+        .export_backup(ExportBackupRequest {})
+        .await
+        .map_err(|s| explain(&s))?
+        .into_inner();
+    let (draft, mut out) = begin(file)?;
+    let (mut hasher, mut size, mut backup, mut sum) =
+        (Sha256::new(), 0u64, api::Backup::default(), String::new());
+    while let Some(chunk) = chunks.message().await.map_err(|s| explain(&s))? {
+        out.write_all(&chunk.data).map_err(&failed)?;
+        hasher.update(&chunk.data);
+        size += chunk.data.len() as u64;
+        backup = chunk.backup.unwrap_or(backup);
+        sum = chunk.sha256;
+    }
+    if hex::encode(hasher.finalize()) != sum {
+        return Err(Error::new(
+            ErrorCode::DataLoss,
+            format!("download of {} failed its checksum; try again", draft.display()),
+        ));
+    }
+    out.sync_all().map_err(failed)?;
+    finish(&draft, file)?;
+    let created = api::Backup { size, sha256: sum, ..backup };
+    let mut value = backup_json(&created);
+    value["file"] = file.display().to_string().into();
+    ctx.out.summary(
+        &format!(
+            "wrote {} with catalog version {} ({})",
+            file.display(),
+            created.version,
+            bytes(size)
+        ),
+        &value,
+    )
+}
+
+/// Runs a restore on the same multi-threaded runtime that a node uses.
+pub(crate) fn restore(ctx: &Context, args: &RestoreArgs) -> Result<(), Error> {
+    let mut config = crate::load_config(&args.config)?;
+    // Progress is printed separately, so log only problems.
+    config.log.filter = "warn,openraft=error,chunked_wal=error,raft_log=error".to_owned();
+    telemetry::init_logs(&config.log)?;
+    threads::serving()?.block_on(Box::pin(async {
+        let restore = Restore::prepare(config, args.from.as_deref()).await?;
+        for damaged in &restore.passed_over {
+            ctx.out.remark(&format!("damaged: {damaged}"));
+        }
+        if let Some(newer) = &restore.newer {
+            ctx.out.remark(&format!(
+                "the object store has a newer backup, {} (catalog as of {}); omit --from to \
+                 restore it",
+                newer.id,
+                time(newer.catalog_time)
+            ));
+        }
+        if !args.yes {
+            confirm(&restore.backup)?;
+        }
+        let report = Box::pin(restore.run(&|progress_line| ctx.out.remark(&progress_line))).await?;
+        let text = [report.lines(), vec![String::new(), "next:".to_owned()], report.next_steps()]
+            .concat()
+            .join("\n");
+        ctx.out.summary(&text, &outcome(&report))
+    }))
+}
+
+fn confirm(backup: &Backup) -> Result<(), Error> {
+    let what = format!(
+        "Backup {} contains the catalog as of {}.\nThe cluster will be restored on this \
+         machine, and later records will be recovered from the object store. Any nodes still \
+         running in the old cluster will stop permanently.",
+        backup.id,
+        time(backup.catalog_time)
+    );
+    crate::client::confirm::confirm(&what, "Restore it?")
+}
+
+fn outcome(r: &Report) -> Value {
+    let (files, records) =
+        r.adopted.values().fold((0, 0), |(f, n), a| (f + a.files, n + a.records));
+    let pairs = |all: &[(String, String)]| {
+        all.iter().map(|(what, why)| json!({ "what": what, "why": why })).collect::<Vec<_>>()
+    };
+    json!({
+        "backup": backup_json(&backup_message(&r.backup)),
+        "passed_over": r.passed_over,
+        "incarnation": r.incarnation,
+        "adopted": {
+            "files": files, "records": records, "in_doubt": r.in_doubt, "until": r.adopted_until.map(time),
+            "sources": r.adopted.iter().map(|(s, a)| json!({ "source": s, "files": a.files, "records": a.records })).collect::<Vec<_>>(),
+        },
+        "lost": r.lost.iter().map(|l| json!({ "path": l.path, "records": l.records, "why": l.why })).collect::<Vec<_>>(),
+        "rewritten_bronze_files": r.repaired.bronze_files,
+        "rewritten_other_files": r.repaired.appended_files,
+        "rebuilt": r.repaired.rebuilt,
+        "gone": pairs(&r.repaired.lost),
+        "gold_days": r.gold_days,
+        "gold_refused": pairs(&r.gold_refused),
+        "replaced_packs": r.replaced_packs,
+        "open_runs": r.runs.iter().map(|run| json!({ "id": run.id.to_string(), "stream": run.entity })).collect::<Vec<_>>(),
+        "held_until": r.held_until.map(time),
+        "next_backup": r.next_backup.map(|id| id.to_string()),
+        "next": r.next_steps(),
+    })
+}

@@ -1,0 +1,238 @@
+//! `lakewright cluster`.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use lakewright_api::admin::{
+    self as api, CreateJoinTokenRequest, GetClusterRequest, Member, MemberState,
+    SetMemberStateRequest,
+};
+use lakewright_proto::Error;
+use lakewright_server::config::parse_duration;
+use serde_json::{json, Value};
+
+use super::{ca, keys};
+use crate::client::args::ConfigArgs;
+use crate::client::explain;
+use crate::output::views::{time, word};
+use crate::Context;
+
+/// Poll interval while a node drains.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// List the nodes with their roles and assigned work.
+    Status,
+    /// Create a single-use token that lets a new node join the cluster.
+    Token {
+        /// Token lifetime, up to 7d.
+        #[arg(long, default_value = "1h", value_parser = parse_duration)]
+        ttl: Duration,
+    },
+    /// Run a new node and join it to a cluster. Use `lakewright node` for later starts.
+    Join(JoinArgs),
+    #[command(flatten)]
+    Ca(ca::Cmd),
+    #[command(flatten)]
+    Keys(keys::Cmd),
+    /// Move a node's work to the other nodes, and wait until it can be stopped.
+    Drain {
+        /// Node ID.
+        node: u64,
+        /// Return without waiting for the drain to finish.
+        #[arg(long)]
+        no_wait: bool,
+    },
+    /// Allow a drained node to accept work again.
+    Resume {
+        /// Node ID.
+        node: u64,
+    },
+    /// Permanently remove a failed or drained node. Its ID cannot be reused.
+    Remove {
+        /// Node ID.
+        node: u64,
+    },
+}
+
+#[derive(Clone, Debug, Args)]
+pub(crate) struct JoinArgs {
+    /// HOST:PORT of one or more existing nodes, as printed by `cluster token`.
+    #[arg(required = true, value_name = "MEMBER")]
+    members: Vec<String>,
+    /// Join token from `lakewright cluster token`.
+    #[arg(long, env = "LAKEWRIGHT_JOIN_TOKEN", hide_env_values = true)]
+    join_token: String,
+    #[command(flatten)]
+    config: ConfigArgs,
+}
+
+impl JoinArgs {
+    /// Converts the join options to node configuration.
+    pub fn into_config(self) -> ConfigArgs {
+        let mut config = self.config;
+        config.settings.push(("cluster.join".to_owned(), self.members.join(",")));
+        config.settings.push(("cluster.join_token".to_owned(), self.join_token));
+        config
+    }
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    match cmd {
+        Cmd::Status => status(ctx).await,
+        Cmd::Token { ttl } => token(ctx, ttl).await,
+        // Handled by the caller, because it runs a node.
+        Cmd::Join(_) => Ok(()),
+        Cmd::Ca(cmd) => ca::run(&ctx.out, cmd),
+        Cmd::Keys(cmd) => keys::run(ctx, cmd).await,
+        Cmd::Drain { node, no_wait } => {
+            set(ctx, node, MemberState::Draining).await?;
+            if !no_wait {
+                wait_until_drained(ctx, node).await?;
+                return ctx.out.summary(
+                    &format!("node {node} has no work left and can be stopped"),
+                    &json!({ "node": node, "drained": true }),
+                );
+            }
+            ctx.out.summary(
+                &format!(
+                    "node {node} is draining; check progress with `lakewright cluster status`"
+                ),
+                &json!({ "node": node }),
+            )
+        }
+        Cmd::Resume { node } => {
+            let now = set(ctx, node, MemberState::Active).await?;
+            ctx.out.summary(&format!("resumed node {node}"), &member(&now))
+        }
+        Cmd::Remove { node } => {
+            let now = set(ctx, node, MemberState::Left).await?;
+            let text = format!(
+                "removed node {node}; its work will move to other nodes and its process will exit"
+            );
+            ctx.out.summary(&text, &member(&now))
+        }
+    }
+}
+
+async fn cluster(ctx: &Context) -> Result<api::Cluster, Error> {
+    let mut admin = ctx.admin().await?;
+    Ok(admin.get_cluster(GetClusterRequest {}).await.map_err(|s| explain(&s))?.into_inner())
+}
+
+async fn set(ctx: &Context, node: u64, state: MemberState) -> Result<Member, Error> {
+    let request = SetMemberStateRequest { node, state: state as i32, ..Default::default() };
+    Ok(ctx.admin().await?.set_member_state(request).await.map_err(|s| explain(&s))?.into_inner())
+}
+
+async fn status(ctx: &Context) -> Result<(), Error> {
+    let found = cluster(ctx).await?;
+    let rows: Vec<Value> = found
+        .members
+        .iter()
+        .map(|m| {
+            let mut row = member(m);
+            row["leader"] = json!(m.id == found.leader);
+            row["part"] = json!(match (m.id == found.leader, m.voter) {
+                (true, _) => "leader",
+                (false, true) => "voter",
+                (false, false) => "learner",
+            });
+            row
+        })
+        .collect();
+    let columns = [
+        ("NODE", "id"),
+        ("NAME", "name"),
+        ("STATE", "state"),
+        ("SINCE", "since"),
+        ("PART", "part"),
+        ("BEHIND", "behind"),
+        ("SHARDS", "shards"),
+        ("BUCKETS", "buckets"),
+        ("ZONE", "zone"),
+        ("ADDRESS", "cluster_address"),
+        ("VERSION", "version"),
+    ];
+    ctx.out.list(&rows, &columns, "no nodes")?;
+    for m in found.members.iter().filter(|m| m.clock_ahead.abs() > 3.0) {
+        let way = if m.clock_ahead > 0.0 { "ahead of" } else { "behind" };
+        ctx.out.remark(&format!(
+            "The clock of node {} is {:.0} s {way} the leader's. Synchronize all machines \
+             with a time server.",
+            m.id,
+            m.clock_ahead.abs()
+        ));
+    }
+    for why in &found.unplaced {
+        ctx.out.remark(&format!("Unassigned work: {why}."));
+    }
+    if let Some(versions) = versions(&found.members) {
+        ctx.out.remark(&versions);
+    }
+    if found.leader == 0 {
+        ctx.out.remark(
+            "There is no leader. Writes are unavailable until a majority of voting nodes can \
+             reach each other.",
+        );
+    }
+    Ok(())
+}
+
+/// Describes which nodes run each version, or returns `None` if all run the same one.
+pub(crate) fn versions(members: &[Member]) -> Option<String> {
+    let mut by: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for m in members {
+        by.entry(&m.version).or_default().push(m.id.to_string());
+    }
+    let each: Vec<String> =
+        by.iter().map(|(version, nodes)| format!("{version} on {}", nodes.join(", "))).collect();
+    let what = "new features are unavailable until every node is upgraded";
+    (each.len() > 1)
+        .then(|| format!("The nodes run several versions ({}): {what}.", each.join("; ")))
+}
+
+async fn token(ctx: &Context, ttl: Duration) -> Result<(), Error> {
+    let seconds = i64::try_from(ttl.as_secs()).unwrap_or(i64::MAX);
+    let request = CreateJoinTokenRequest {
+        ttl: Some(prost_types::Duration { seconds, nanos: 0 }),
+        ..Default::default()
+    };
+    let created =
+        ctx.admin().await?.create_join_token(request).await.map_err(|s| explain(&s))?.into_inner();
+    ctx.out.one(
+        &json!({ "token": created.token, "expires_at": time(&created.expires_at), "join": created.join }),
+    )?;
+    let member = created.join.first().map_or("HOST:PORT", String::as_str);
+    ctx.out.remark(&format!("On the new machine: lakewright cluster join {member} --join-token TOKEN --node N --config cluster.toml"));
+    Ok(())
+}
+
+/// Waits until a node has no work.
+async fn wait_until_drained(ctx: &Context, node: u64) -> Result<(), Error> {
+    let mut reported = None;
+    loop {
+        let found = cluster(ctx).await?;
+        let left = found.members.iter().find(|m| m.id == node).map_or(0, |m| m.shards + m.buckets);
+        if left == 0 {
+            return Ok(());
+        }
+        if reported != Some(left) {
+            ctx.out.remark(&format!("node {node} has {left} shards and buckets left"));
+            reported = Some(left);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn member(m: &Member) -> Value {
+    let labels: serde_json::Map<_, _> =
+        m.labels.iter().map(|(k, v)| (k.clone(), Value::from(v.as_str()))).collect();
+    json!({
+        "id": m.id, "name": m.name, "state": word(m.state().as_str_name(), "MEMBER_STATE_"), "since": time(&m.since), "version": m.version,
+        "zone": m.zone, "labels": labels, "cluster_address": m.cluster_address, "admin_address": m.admin_address,
+        "flight_address": m.flight_address, "voter": m.voter, "behind": m.behind, "clock_ahead": m.clock_ahead, "shards": m.shards, "buckets": m.buckets,
+    })
+}

@@ -1,0 +1,64 @@
+//! `lakewright connector delete`.
+
+use lakewright_api::admin::{
+    self as api, DeleteConnectorRequest, GetConnectorRequest, ListRunsRequest,
+};
+use lakewright_proto::Error;
+use serde_json::json;
+
+use crate::client::confirm::confirm;
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::client::{explain, pages};
+use crate::Context;
+
+/// Maximum number of active runs to count.
+const MAX_COUNTED_RUNS: usize = 100;
+
+pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    let found = match admin
+        .get_connector(GetConnectorRequest { tenant: tenant.clone(), connector: name.to_owned() })
+        .await
+    {
+        Ok(found) => found.into_inner(),
+        Err(status) => {
+            return Err(
+                explain_with_suggestions(&admin, What::Connector, &tenant, name, status).await
+            )
+        }
+    };
+    // Use the ID from here on, because the name could be reused.
+    let api::Connector { id, name, .. } = found;
+    if !yes {
+        let status: i32 = api::RunStatus::Running.into();
+        let open = pages!(
+            admin,
+            MAX_COUNTED_RUNS,
+            list_runs,
+            ListRunsRequest { tenant: tenant, connector: id, status: status },
+            runs
+        );
+        let open = open.map_err(|s| explain(&s))?;
+        let ends = if open.is_empty() {
+            String::new()
+        } else {
+            format!(" Its active runs ({}) will be cancelled.", open.len())
+        };
+        let what = format!(
+            "Connector {name} ({id}) will be deleted with its secrets and schedule.{ends} \
+             Ingested data is kept."
+        );
+        confirm(&what, "Delete it?")?;
+    }
+    let request =
+        DeleteConnectorRequest { tenant, connector: id.clone(), request_id: String::new() };
+    let warning =
+        admin.delete_connector(request).await.map_err(|s| explain(&s))?.into_inner().warning;
+    let held = if warning.is_empty() { String::new() } else { format!("\nwarning: {warning}") };
+    let again = ", and a new connector of the same name and source will update it";
+    ctx.out.summary(
+        &format!("deleted connector {name} ({id}); ingested data is kept{again}{held}"),
+        &json!({ "id": id, "name": name, "deleted": true, "warning": warning }),
+    )
+}

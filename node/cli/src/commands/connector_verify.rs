@@ -1,0 +1,95 @@
+//! `lakewright connector verify`.
+
+use lakewright_api::admin::{SourceComparison, VerifyConnectorRequest};
+use lakewright_proto::{Error, ErrorCode};
+use serde_json::{json, Value};
+
+use crate::client::explain;
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::Context;
+
+pub(crate) async fn run(
+    ctx: &Context,
+    name: &str,
+    stream: String,
+    check_only: bool,
+) -> Result<(), Error> {
+    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let request = VerifyConnectorRequest {
+        tenant: tenant.clone(),
+        connector: name.to_owned(),
+        stream,
+        check_only,
+    };
+    let mut results = match admin.verify_connector(request).await {
+        Ok(results) => results.into_inner(),
+        Err(status) => {
+            return Err(
+                explain_with_suggestions(&admin, What::Connector, &tenant, name, status).await
+            )
+        }
+    };
+    let mut tables = Vec::new();
+    let receive = async {
+        while let Some(table) = results.message().await.map_err(|status| explain(&status))? {
+            tables.push(table);
+        }
+        Ok::<(), Error>(())
+    };
+    ctx.with_status("comparing the source with Silver", receive).await?;
+    let columns = [
+        ("STREAM", "stream"),
+        ("TABLE", "table"),
+        ("SOURCE", "source_rows"),
+        ("SILVER", "silver_rows"),
+        ("MISSING", "missing"),
+        ("CHANGED", "changed"),
+        ("SURPLUS", "surplus"),
+        ("REJECTED", "rejected"),
+        ("STATUS", "status"),
+    ];
+    ctx.out.list(
+        &tables.iter().map(row).collect::<Vec<_>>(),
+        &columns,
+        "no tables were compared",
+    )?;
+    let advice = match check_only {
+        true => "run the command without --check to repair it",
+        false => "copying them again did not help; see `lakewright quality alerts`",
+    };
+    let fault = |table: &SourceComparison| match table.remaining {
+        0 => (!table.error.is_empty()).then(|| table.error.clone()),
+        rows => {
+            Some(format!("silver.{} differs from its source in {rows} rows; {advice}", table.table))
+        }
+    };
+    let faults: Vec<String> = tables.iter().filter_map(fault).collect();
+    match faults.is_empty() {
+        true => Ok(()),
+        false => Err(Error::new(ErrorCode::Unmet, faults.join("\n"))),
+    }
+}
+
+fn row(table: &SourceComparison) -> Value {
+    if !table.error.is_empty() {
+        return json!({ "stream": table.stream, "status": "failed", "error": table.error });
+    }
+    let status = match (table.differing_ranges, table.remaining) {
+        (0, _) => "equal",
+        (_, 0) => "repaired",
+        _ => "differs",
+    };
+    json!({
+        "stream": table.stream,
+        "table": table.table,
+        "source_rows": table.source_rows,
+        "silver_rows": table.silver_rows,
+        "missing": table.missing,
+        "changed": table.changed,
+        "surplus": table.surplus,
+        "rejected": table.rejected,
+        "differing_ranges": table.differing_ranges,
+        "remaining": table.remaining,
+        "status": status,
+    })
+}

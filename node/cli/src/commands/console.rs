@@ -1,0 +1,58 @@
+//! `lakewright console`: prints a link that signs in to the web console once.
+
+use clap::Args;
+use lakewright_api::admin::{CreateTokenRequest, GetNodeRequest, GetTenantRequest};
+use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME};
+use lakewright_proto::{Error, ErrorCode};
+
+use crate::client::{explain, listener_url};
+use crate::{local, Context};
+
+#[derive(Debug, Args)]
+pub(crate) struct ConsoleArgs {
+    /// Address of the console, if it is reached through a proxy or a forwarded port.
+    #[arg(long, value_name = "URL")]
+    url: Option<String>,
+}
+
+pub(crate) async fn run(ctx: &Context, args: ConsoleArgs) -> Result<(), Error> {
+    let (ctx, _) = Box::pin(local::ready(ctx)).await?;
+    let link = match args.url {
+        Some(base) => link_at(&ctx, base.trim_end_matches('/')).await?,
+        None => link(&ctx).await?,
+    };
+    let minutes = LINK_LIFETIME.as_secs() / 60;
+    ctx.out.remark(&format!("open this link within {minutes} minutes; it works once"));
+    ctx.out.summary(&link, &serde_json::json!({ "url": link }))
+}
+
+/// Creates a one-time link to the console of the connected node.
+pub(crate) async fn link(ctx: &Context) -> Result<String, Error> {
+    let node = ctx.admin().await?.get_node(GetNodeRequest {}).await;
+    let node = node.map_err(|s| explain(&s))?.into_inner();
+    if node.console_address.is_empty() {
+        return Err(Error::new(
+            ErrorCode::Unavailable,
+            "this node does not serve the console; set console.enabled = true, or restart the \
+             node if it runs an older version",
+        ));
+    }
+    link_at(ctx, &listener_url(&ctx.globals.server, &node, &node.console_address)).await
+}
+
+async fn link_at(ctx: &Context, base: &str) -> Result<String, Error> {
+    let mut admin = ctx.admin().await?;
+    let mut selection = String::new();
+    if !ctx.tenant().is_empty() {
+        let tenant = admin.get_tenant(GetTenantRequest { tenant: ctx.tenant() }).await;
+        selection = format!("&tenant={}", tenant.map_err(|s| explain(&s))?.into_inner().slug);
+    }
+    let request = CreateTokenRequest {
+        name: LINK_TOKEN_NAME.to_owned(),
+        // The session cannot outlive this token. The name limits how long it is accepted.
+        ttl_seconds: SESSION_LIFETIME.as_secs(),
+        ..Default::default()
+    };
+    let created = admin.create_token(request).await.map_err(|s| explain(&s))?.into_inner();
+    Ok(format!("{base}/login?code={}{selection}", created.secret))
+}

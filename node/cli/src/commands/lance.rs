@@ -1,0 +1,39 @@
+//! `lakewright lance`.
+
+use clap::Subcommand;
+use lakewright_api::admin::{ListLanceDatasetsRequest, PublishLanceDatasetsRequest};
+use lakewright_proto::Error;
+
+use crate::client::explain;
+use crate::output::views;
+use crate::Context;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// List the published datasets and their locations.
+    List,
+    /// Publish changed vector indexes now, then list the datasets.
+    Publish,
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let response = match cmd {
+        Cmd::List => admin.list_lance_datasets(ListLanceDatasetsRequest { tenant }).await,
+        Cmd::Publish => admin.publish_lance_datasets(PublishLanceDatasetsRequest { tenant }).await,
+    };
+    let datasets = response.map_err(|s| explain(&s))?.into_inner().datasets;
+    let rows: Vec<_> = datasets.iter().map(views::lance_dataset).collect();
+    let columns = [
+        ("INDEX", "index"),
+        ("ROWS", "rows"),
+        ("VERSION", "version"),
+        ("CURRENT", "is_current"),
+        ("URI", "uri"),
+    ];
+    ctx.out.list(
+        &rows,
+        &columns,
+        "no datasets; a search index is published after its first texts are embedded",
+    )
+}

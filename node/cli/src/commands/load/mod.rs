@@ -1,0 +1,195 @@
+//! `lakewright load`: loads files into tables.
+
+mod call;
+mod progress;
+mod report;
+
+use std::io::IsTerminal as _;
+
+use clap::{Args, ValueEnum};
+use lakewright_api::admin::load_files_response::Event;
+use lakewright_api::admin::{LoadFilesResponse, LoadOptions, LoadResult};
+use lakewright_load::{Client, Found};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::paths::validate_table;
+
+use super::model;
+use crate::output::Format;
+use crate::{local, Context};
+use progress::Progress;
+
+#[derive(Debug, Args)]
+pub(crate) struct LoadArgs {
+    /// Files, directories, s3://bucket/prefix, or - for standard input. Without files, --name and
+    /// --key change a table's key and rebuild it from every record loaded so far.
+    #[arg(required_unless_present_all = ["name", "key"], value_name = "FILE")]
+    pub files: Vec<String>,
+    #[command(flatten)]
+    pub hints: Hints,
+    /// Add the records as new rows, without updating or deleting any row.
+    #[arg(long, conflicts_with_all = ["key", "replace"])]
+    pub append: bool,
+    /// Replace all rows of the table with these records.
+    #[arg(long, requires = "files")]
+    pub replace: bool,
+    /// Report what the load would do, without changing anything.
+    #[arg(long, requires = "files")]
+    pub dry_run: bool,
+    /// Reject records with values such as TBD, instead of changing their columns to text.
+    #[arg(long, requires = "files")]
+    pub reject_invalid: bool,
+    /// Also load files whose content the table has loaded before.
+    #[arg(long, requires = "files")]
+    pub reload: bool,
+    /// Text columns to make searchable, as the index TABLE_text. Documents are indexed by default.
+    #[arg(long = "search", value_name = "COLUMN", value_delimiter = ',')]
+    pub search_columns: Vec<String>,
+    /// Embedding model for semantic search: a model in the lake or the embedding service, or a
+    /// path or OWNER/NAME to add, such as sentence-transformers/all-MiniLM-L6-v2.
+    #[arg(long, value_name = "NAME")]
+    pub model: Option<String>,
+}
+
+/// Overrides for schema inference.
+#[derive(Clone, Debug, Args)]
+pub(crate) struct Hints {
+    /// Table name. Defaults to the file name.
+    #[arg(long, value_name = "TABLE")]
+    pub name: Option<String>,
+    /// Comma-separated columns that identify a row, or `none` to keep every record.
+    #[arg(long, value_name = "COLUMNS", value_delimiter = ',')]
+    pub key: Vec<String>,
+    /// Header line, such as 3, lines, such as 3-4, or `none`. Detected by default.
+    #[arg(long, value_name = "LINES")]
+    pub header: Option<String>,
+    /// Order of day and month in ambiguous dates such as 03/04/2026.
+    #[arg(long, value_enum)]
+    pub dates: Option<DateOrder>,
+    /// Decimal separator in ambiguous numbers such as 1,234.
+    #[arg(long, value_enum)]
+    pub decimals: Option<DecimalMark>,
+    /// Character encoding, such as windows-1252. Detected by default.
+    #[arg(long, value_name = "NAME")]
+    pub encoding: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum DateOrder {
+    /// Read 03/04 as 3 April.
+    DayFirst,
+    /// Read 03/04 as 4 March.
+    MonthFirst,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum DecimalMark {
+    /// 1,234.56
+    Point,
+    /// 1.234,56
+    Comma,
+}
+
+fn value_name(choice: Option<impl ValueEnum>) -> String {
+    let value = choice.and_then(|choice| choice.to_possible_value());
+    value.map(|value| value.get_name().to_owned()).unwrap_or_default()
+}
+
+impl Hints {
+    fn options(&self, found: &Found) -> LoadOptions {
+        LoadOptions {
+            name: self.name.clone().unwrap_or_default(),
+            key: self.key.clone(),
+            header: self.header.clone().unwrap_or_default(),
+            dates: value_name(self.dates),
+            decimals: value_name(self.decimals),
+            encoding: self.encoding.clone().unwrap_or_default(),
+            keep_order: found.keep_order,
+            ..LoadOptions::default()
+        }
+    }
+}
+
+pub(crate) fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+/// Prints an inferred pack without loading the files (`lakewright pack infer`).
+pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Result<(), Error> {
+    let found = lakewright_load::find(files, false)?;
+    found.unreadable.iter().for_each(|why| ctx.out.remark(why));
+    let (options, (client, mut events)) = (hints.options(&found), Client::local());
+    let print = async {
+        let mut progress = Progress::new(ctx.out);
+        while let Some(Ok(LoadFilesResponse { event: Some(event) })) = events.recv().await {
+            progress.follow(&event);
+            if let Event::Notice(notice) = event {
+                ctx.out.remark(&notice);
+            }
+        }
+    };
+    let (pack, ()) =
+        tokio::join!(Box::pin(lakewright_load::infer(client, &found.files, &options)), print);
+    ctx.out.bytes(pack?.as_bytes())
+}
+
+/// `lakewright load`.
+pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
+    args.hints.name.as_deref().map(validate_table).transpose()?;
+    let found = lakewright_load::find(&args.files, true)?;
+    if let Some(why) = found.unreadable.first().filter(|_| args.replace) {
+        return Err(invalid(format!("{why}; --replace needs records from every file")));
+    }
+    found.notices.iter().chain(&found.unreadable).for_each(|notice| ctx.out.remark(notice));
+    let (ctx, is_new) = local::ready(ctx).await?;
+    let (ctx, admin) = (&ctx, ctx.admin().await?);
+    let model = match args.model.as_ref().filter(|_| !args.dry_run) {
+        Some(model) => Box::pin(model::ensure(ctx, model)).await?,
+        None => String::new(),
+    };
+    let options = LoadOptions {
+        tenant: ctx.tenant(),
+        append: args.append,
+        replace: args.replace,
+        dry_run: args.dry_run,
+        reject_invalid: args.reject_invalid,
+        reload: args.reload,
+        search: args.search_columns,
+        model,
+        interactive: std::io::stdin().is_terminal() && ctx.out.format() == Format::Table,
+        ..args.hints.options(&found)
+    };
+    let mut is_planned = false;
+    let result =
+        Box::pin(call::load(ctx.out, admin.clone(), options, &found.files, &mut is_planned)).await;
+    let is_refused = result.as_ref().is_err_and(|e| e.code == ErrorCode::InvalidArgument);
+    if is_refused && is_new && !is_planned {
+        local::end(ctx).await?;
+    }
+    let LoadResult { tables, mut skipped } = result?;
+    skipped.extend(found.unreadable);
+    let failure = tables.iter().find(|table| !table.error.is_empty());
+    if !args.dry_run {
+        Box::pin(local::publish(ctx, admin)).await;
+        let search = tables.iter().find(|table| !table.index.is_empty()).map(|table| {
+            format!(
+                "SELECT _source_key, passage FROM search('{}', 'your question', 5)",
+                table.index
+            )
+        });
+        let first = tables.first().map(|first| format!("SELECT * FROM {} LIMIT 10", first.table));
+        if let Some(query) = search.or(first).filter(|_| failure.is_none()) {
+            ctx.out.remark(&format!("\nnext: lakewright sql \"{query}\""));
+        }
+    }
+    if is_new {
+        ctx.out.remark(
+            "the node is running in the background; stop it with `lakewright stop` and restart it \
+             with `lakewright start`",
+        );
+    }
+    if ctx.out.format() == Format::Json {
+        ctx.out
+            .json(&tables.iter().map(|t| report::to_json(t, &skipped, args.dry_run)).collect())?;
+    }
+    failure.map_or(Ok(()), |table| Err(invalid(&table.error)))
+}

@@ -1,0 +1,114 @@
+//! `lakewright metric close`, `closed` and `reopen`.
+
+use std::collections::BTreeMap;
+
+use lakewright_api::admin as pb;
+use lakewright_proto::{Error, ErrorCode};
+use serde_json::{json, Value};
+
+use super::why::{instant, or_null};
+use crate::client::explain;
+use crate::output::Format;
+use crate::Context;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// The month, such as 2026-03.
+    month: String,
+    /// A metric to store. Can be repeated. Defaults to all metrics that have months.
+    #[arg(long = "metric", value_name = "METRIC")]
+    metrics: Vec<String>,
+    /// Store a new revision if the month is already closed.
+    #[arg(long)]
+    again: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ListArgs {
+    /// The month whose figures to show, such as 2026-03.
+    month: Option<String>,
+    /// The revision to show. Defaults to the newest.
+    #[arg(long, requires = "month")]
+    revision: Option<u32>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ReopenArgs {
+    /// The month, such as 2026-03.
+    month: String,
+}
+
+pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
+    let Args { month, metrics, again } = args;
+    let request_id = uuid::Uuid::now_v7().to_string();
+    let request = pb::CloseMonthRequest { tenant: ctx.tenant(), month, metrics, again, request_id };
+    let closing = ctx.admin().await?.close_month(request).await.map_err(|s| explain(&s))?;
+    show(ctx, closing.get_ref())
+}
+
+pub(super) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
+    let month = args.month.unwrap_or_default();
+    let request = pb::ListClosingsRequest { tenant: ctx.tenant(), month: month.clone() };
+    let found = ctx.admin().await?.list_closings(request).await.map_err(|s| explain(&s))?;
+    let closings = found.into_inner().closings;
+    if month.is_empty() {
+        let columns = [
+            ("MONTH", "month"),
+            ("REVISION", "revision"),
+            ("KNOWN AT", "known_at"),
+            ("CLOSED BY", "closed_by"),
+            ("RESTATED", "restated"),
+        ];
+        let rows: Vec<Value> = closings.iter().map(heading).collect();
+        return ctx.out.list(&rows, &columns, "no closed months");
+    }
+    match closings.iter().rfind(|c| args.revision.is_none_or(|wanted| c.revision == wanted)) {
+        Some(closing) => show(ctx, closing),
+        None => {
+            let message = format!("{month} has no such revision; see `lakewright metric closed`");
+            Err(Error::new(ErrorCode::NotFound, message))
+        }
+    }
+}
+
+pub(super) async fn reopen(ctx: &Context, args: ReopenArgs) -> Result<(), Error> {
+    let (month, request_id) = (args.month, uuid::Uuid::now_v7().to_string());
+    let request = pb::ReopenMonthRequest { tenant: ctx.tenant(), month: month.clone(), request_id };
+    ctx.admin().await?.reopen_month(request).await.map_err(|s| explain(&s))?;
+    ctx.out.summary(&format!("reopened {month}"), &json!({ "reopened": month }))
+}
+
+fn heading(closing: &pb::Closing) -> Value {
+    json!({
+        "month": closing.month, "revision": closing.revision, "known_at": instant(closing.known_at),
+        "closed_by": closing.closed_by, "restated": closing.restated,
+        "packs": closing.packs.iter().collect::<BTreeMap<_, _>>(),
+    })
+}
+
+fn show(ctx: &Context, closing: &pb::Closing) -> Result<(), Error> {
+    let figure = |f: &pb::ClosedFigure| {
+        json!({
+            "metric": f.metric, "value": or_null(&f.value), "restated": f.restated,
+            "current": or_null(&f.current), "change": or_null(&f.change), "why": or_null(&f.why),
+        })
+    };
+    let figures: Vec<Value> = closing.figures.iter().map(figure).collect();
+    let mut heading = heading(closing);
+    if ctx.out.format() == Format::Json {
+        heading["figures"] = figures.into();
+        return ctx.out.json(&heading);
+    }
+    if ctx.out.format() == Format::Table {
+        ctx.out.one(&heading)?;
+        ctx.out.line("")?;
+    }
+    let columns = [
+        ("METRIC", "metric"),
+        ("CLOSED", "value"),
+        ("RESTATED TO", "current"),
+        ("CHANGE", "change"),
+        ("WHY", "why"),
+    ];
+    ctx.out.list(&figures, &columns, "no figures")
+}

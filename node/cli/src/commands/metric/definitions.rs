@@ -1,0 +1,67 @@
+//! `lakewright metric list` and `lakewright metric show`.
+
+use lakewright_api::admin::{GetMetricRequest, GetMetricResponse, ListMetricsRequest, Metric};
+use lakewright_metrics::{quote, SCHEMA};
+use lakewright_proto::Error;
+use serde_json::{json, Value};
+
+use crate::client::{explain, Admin};
+use crate::Context;
+
+pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
+    let request = ListMetricsRequest { tenant: ctx.tenant(), model };
+    let found =
+        ctx.admin().await?.list_metrics(request).await.map_err(|e| explain(&e))?.into_inner();
+    let rows: Vec<Value> = found.metrics.iter().map(view).collect();
+    let columns = [("METRIC", "name"), ("MODEL", "model"), ("DESCRIPTION", "description")];
+    ctx.out.list(&rows, &columns, "no metrics; define them in a pack's metrics.yaml")?;
+    for error in &found.errors {
+        ctx.out.remark(&format!("some metrics are omitted because of an error in {error}"));
+    }
+    Ok(())
+}
+
+pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
+    let found = get(ctx, &mut ctx.admin().await?, name).await?;
+    let (metric, model) = (found.metric.unwrap_or_default(), found.model.unwrap_or_default());
+    let sql =
+        format!("SELECT MEASURE({}) FROM {SCHEMA}.{}", quote(&metric.name), quote(&model.name));
+    let mut shown = view(&metric);
+    for (field, value) in [
+        ("parts", json!(found.parts)),
+        ("missing", json!(found.missing)),
+        ("table", json!(model.table)),
+        ("where", json!(model.filter)),
+        ("time", json!(model.time)),
+        ("step", json!(model.step)),
+        ("zone", json!(model.zone)),
+        ("fiscal_year_starts", json!(model.fiscal_year_starts)),
+        ("sql", json!(sql)),
+    ] {
+        shown[field] = value;
+    }
+    ctx.out.one(&shown)
+}
+
+pub(super) async fn get(
+    ctx: &Context,
+    admin: &mut Admin,
+    name: &str,
+) -> Result<GetMetricResponse, Error> {
+    let request = GetMetricRequest { tenant: ctx.tenant(), metric: name.to_owned() };
+    Ok(admin.get_metric(request).await.map_err(|e| explain(&e))?.into_inner())
+}
+
+fn view(metric: &Metric) -> Value {
+    json!({
+        "name": metric.name,
+        "model": metric.model,
+        "description": metric.description,
+        "expression": metric.expression,
+        "timing": metric.timing,
+        "dimensions": metric.dimensions,
+        "pack": metric.pack,
+        "file": metric.file,
+        "line": metric.line,
+    })
+}

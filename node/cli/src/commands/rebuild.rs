@@ -1,0 +1,88 @@
+//! `lakewright table rebuild`: starts a rebuild and shows its progress.
+
+use std::time::Duration;
+
+use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use lakewright_api::admin::{DescribeTableRequest, RebuildTableRequest, TableRebuild};
+use lakewright_proto::Error;
+use serde_json::{json, Value};
+use tonic::Status;
+
+use crate::client::{explain, Admin};
+use crate::output::views;
+use crate::Context;
+
+/// Progress poll interval.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
+
+/// Starts a rebuild and follows it. The outer error means that the node rejected the request.
+pub(crate) async fn run(
+    ctx: &Context,
+    admin: &mut Admin,
+    tenant: &str,
+    table: &str,
+    no_wait: bool,
+) -> Result<Result<(), Error>, Status> {
+    let request = RebuildTableRequest {
+        tenant: tenant.to_owned(),
+        table: table.to_owned(),
+        ..Default::default()
+    };
+    let response = admin.rebuild_table(request).await?.into_inner();
+    if no_wait {
+        return Ok(ctx.out.summary(
+            &format!(
+                "{table} is being rebuilt from Bronze; `lakewright table describe` shows the progress"
+            ),
+            &shown(table, &response),
+        ));
+    }
+    let bar = ProgressBar::new(0);
+    bar.set_draw_target(if ctx.out.draws_progress() {
+        ProgressDrawTarget::stderr()
+    } else {
+        ProgressDrawTarget::hidden()
+    });
+    let style = ProgressStyle::with_template("{prefix:20} [{elapsed}] {bar:30} {msg}");
+    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+    bar.set_prefix(table.to_owned());
+    let done = loop {
+        let response = admin
+            .describe_table(DescribeTableRequest {
+                tenant: tenant.to_owned(),
+                table: table.to_owned(),
+            })
+            .await;
+        let rebuild = match response {
+            Ok(found) => found.into_inner().rebuild.unwrap_or_default(),
+            Err(status) => {
+                bar.abandon();
+                return Ok(Err(explain(&status)));
+            }
+        };
+        if rebuild.reason.is_empty() {
+            break rebuild;
+        }
+        bar.set_length(rebuild.watermark);
+        bar.set_position(rebuild.commit);
+        let records = HumanCount(rebuild.records);
+        bar.set_message(format!(
+            "{records} records reprocessed, commit {} of {}",
+            rebuild.commit, rebuild.watermark
+        ));
+        tokio::time::sleep(POLL_INTERVAL).await;
+    };
+    bar.finish_and_clear();
+    Ok(ctx.out.summary(
+        &format!("rebuilt {table} from Bronze up to commit {}", done.upto),
+        &shown(table, &done),
+    ))
+}
+
+/// Converts a rebuild's status to JSON.
+pub(crate) fn shown(table: &str, r: &TableRebuild) -> Value {
+    json!({
+        "table": table, "reason": views::text(&r.reason), "requested_at": views::time(&r.requested_at), "commit": r.commit,
+        "watermark": r.watermark, "records": r.records, "done_at": views::time(&r.done_at), "pack": views::text(&r.pack), "upto": r.upto,
+    })
+}

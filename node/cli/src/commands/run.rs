@@ -1,0 +1,294 @@
+//! `lakewright run`.
+
+use std::time::Duration;
+
+use clap::{Subcommand, ValueEnum};
+use lakewright_api::admin::delete_request::What as DeleteTarget;
+use lakewright_api::admin::{
+    self as api, CancelRunRequest, GetRunRequest, ListRunsRequest, RunsToDelete, StartRunRequest,
+};
+use lakewright_proto::Error;
+use lakewright_server::config::parse_duration;
+use serde_json::Value;
+
+use crate::client::args::LimitArgs;
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::client::{explain, pages};
+use crate::output::Format;
+use crate::output::{progress, views};
+use crate::Context;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// Start an ingestion run for each of a connector's streams.
+    Start {
+        /// Connector name or ID.
+        connector: String,
+        /// Read only this stream. Defaults to all streams.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        stream: String,
+        /// Whether to stop at the end of the available data.
+        #[arg(long, value_enum, default_value_t = Mode::Batch)]
+        mode: Mode,
+        /// Read from the beginning instead of from the last checkpoint, and delete rows missing
+        /// from the source.
+        #[arg(long)]
+        full: bool,
+        /// Read from the beginning in parallel with other runs, at lower quota priority.
+        #[arg(long, conflicts_with = "full")]
+        backfill: bool,
+        /// Show progress until the runs finish. Exit with an error unless all succeed.
+        #[arg(long, short)]
+        follow: bool,
+    },
+    /// List runs, newest first.
+    List {
+        /// Filter by connector name or ID.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        connector: String,
+        /// Filter by status.
+        #[arg(long, value_enum)]
+        status: Option<Status>,
+        #[command(flatten)]
+        limit: LimitArgs,
+    },
+    /// Show one run with its ledger.
+    Show {
+        /// Run ID.
+        id: String,
+    },
+    /// Show a run's progress until it finishes.
+    Follow {
+        /// Run ID.
+        id: String,
+    },
+    /// Cancel a run. Committed data is kept.
+    Cancel {
+        /// Run ID.
+        id: String,
+    },
+    /// Delete finished runs and their ledgers. Ingested data is kept.
+    Delete {
+        /// Run IDs.
+        #[arg(required_unless_present = "before")]
+        ids: Vec<String>,
+        /// Delete runs that ended more than this long ago, such as 365d.
+        #[arg(long, value_parser = parse_duration)]
+        before: Option<Duration>,
+        /// Skip the confirmation prompt.
+        #[arg(long)]
+        yes: bool,
+    },
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Mode {
+    /// Stop after reading all available records.
+    Batch,
+    /// Keep reading until cancelled.
+    Streaming,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Status {
+    Running,
+    Settling,
+    Succeeded,
+    Failed,
+    Cancelled,
+}
+
+impl From<Status> for api::RunStatus {
+    fn from(s: Status) -> Self {
+        match s {
+            Status::Running => Self::Running,
+            Status::Settling => Self::Settling,
+            Status::Succeeded => Self::Succeeded,
+            Status::Failed => Self::Failed,
+            Status::Cancelled => Self::Cancelled,
+        }
+    }
+}
+
+/// Returns the run scope selected by the flags.
+pub(crate) fn scope(full: bool, backfill: bool) -> api::RunScope {
+    match (full, backfill) {
+        (true, _) => api::RunScope::Full,
+        (_, true) => api::RunScope::Backfill,
+        _ => api::RunScope::Incremental,
+    }
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    match cmd {
+        Cmd::Start { connector, stream, mode, full, backfill, follow } => {
+            let mode = match mode {
+                Mode::Batch => api::RunMode::Batch,
+                Mode::Streaming => api::RunMode::Streaming,
+            };
+            let scope = scope(full, backfill);
+            // The request ID prevents a transport retry from starting a second run.
+            let request_id = uuid::Uuid::now_v7().to_string();
+            let request = StartRunRequest {
+                tenant: tenant.clone(),
+                connector: connector.clone(),
+                stream,
+                mode: mode.into(),
+                scope: scope.into(),
+                request_id,
+            };
+            let runs = match ctx.with_status("discovering streams", admin.start_run(request)).await
+            {
+                Ok(started) => {
+                    let started = started.into_inner();
+                    started
+                        .still_read
+                        .iter()
+                        .for_each(|why| ctx.out.remark(&format!("not started: {why}")));
+                    started.runs
+                }
+                Err(status) => {
+                    return Err(explain_with_suggestions(
+                        &admin,
+                        What::Connector,
+                        &tenant,
+                        &connector,
+                        status,
+                    )
+                    .await)
+                }
+            };
+            if !follow {
+                return list(ctx, &runs, "nothing to run: the connector has no streams");
+            }
+            progress::follow(ctx, &admin, &tenant, runs.iter().map(|r| r.id.clone()).collect())
+                .await
+        }
+        Cmd::List { connector, status, limit } => {
+            let status = status.map_or(0, |s| api::RunStatus::from(s).into());
+            match pages!(
+                admin,
+                limit.limit,
+                list_runs,
+                ListRunsRequest { tenant: tenant, connector: connector, status: status },
+                runs
+            ) {
+                Ok(found) => list(
+                    ctx,
+                    &found,
+                    "no runs; start one with `lakewright run start CONNECTOR --follow`",
+                ),
+                Err(status) => Err(explain_with_suggestions(
+                    &admin,
+                    What::Connector,
+                    &tenant,
+                    &connector,
+                    status,
+                )
+                .await),
+            }
+        }
+        Cmd::Show { id } => show(
+            ctx,
+            &admin
+                .get_run(GetRunRequest { tenant, id })
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner(),
+        ),
+        Cmd::Cancel { id } => show(
+            ctx,
+            &admin
+                .cancel_run(CancelRunRequest { tenant, id, ..Default::default() })
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner(),
+        ),
+        Cmd::Delete { ids, before, yes } => {
+            let ended_before = before.map(|ago| (std::time::SystemTime::now() - ago).into());
+            super::delete::run(ctx, DeleteTarget::Runs(RunsToDelete { ids, ended_before }), yes)
+                .await
+        }
+        Cmd::Follow { id } => progress::follow(ctx, &admin, &tenant, vec![id]).await,
+    }
+}
+
+/// Prints a list of runs.
+pub(crate) fn list(ctx: &Context, runs: &[api::IngestionRun], nothing: &str) -> Result<(), Error> {
+    let rows: Vec<_> = runs.iter().map(views::run).collect();
+    let mut columns = vec![
+        ("ID", "id"),
+        ("CONNECTOR", "connector"),
+        ("STREAM", "entity"),
+        ("MODE", "mode"),
+        ("STATUS", "status"),
+        ("READ", "read"),
+        ("REJECTED", "rejected"),
+        ("STARTED", "started_at"),
+        ("ENDED", "ended_at"),
+    ];
+    if ctx.out.format() == Format::Table {
+        // Omit these columns to fit most terminals. `run show` includes them.
+        columns.retain(|(_, field)| !matches!(*field, "mode" | "ended_at"));
+    }
+    ctx.out.list(&rows, &columns, nothing)?;
+    for run in runs.iter().filter(|r| !r.waits_for.is_empty()) {
+        ctx.out.remark(&format!("{}/{} is waiting: {}", run.connector, run.entity, run.waits_for));
+    }
+    for run in runs {
+        warn_of_gaps(ctx, run);
+    }
+    Ok(())
+}
+
+fn warn_of_gaps(ctx: &Context, run: &api::IngestionRun) {
+    for gap in &run.gaps {
+        ctx.out.remark(&format!("warning: gap in {}/{}: {gap}", run.connector, run.entity));
+    }
+}
+
+/// Prints a run and its ledger.
+pub(crate) fn show(ctx: &Context, run: &api::IngestionRun) -> Result<(), Error> {
+    let mut shown = views::run(run);
+    if ctx.out.format() != Format::Table {
+        return ctx.out.one(&shown);
+    }
+    let ledger = shown["ledger"].take();
+    shown["stats_json"] = Value::Null;
+    shown["gaps"] = Value::Null;
+    ctx.out.one(&shown)?;
+    warn_of_gaps(ctx, run);
+    let columns = [
+        ("ENTITY", "entity"),
+        ("ACCEPTED", "accepted"),
+        ("INSERTED", "inserted"),
+        ("UPDATED", "updated"),
+        ("DELETED", "deleted"),
+        ("UNCHANGED", "unchanged"),
+        ("STALE", "stale"),
+        ("REJECTED", "rejected"),
+        ("FLAGGED", "flagged"),
+        ("WARNED", "warned"),
+        ("RESIDUE", "residue"),
+    ];
+    if let Some(rows) = ledger.as_array().filter(|rows| !rows.is_empty()) {
+        ctx.out.list(rows, &columns, "")?;
+        let some = |what: &str| rows.iter().any(|r| r[what].as_u64().is_some_and(|n| n > 0));
+        let t = ctx.tenant_flag();
+        if some("rejected") {
+            ctx.out.remark(&format!(
+                "rejected records: lakewright deadletter list{t} --run {}",
+                run.id
+            ));
+        }
+        if some("flagged") || some("warned") {
+            ctx.out.remark(&format!(
+                "flags and warnings: lakewright quality results{t} --failed --run {}",
+                run.id
+            ));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,198 @@
+//! `lakewright sql`: runs a query over Flight SQL.
+
+use std::io::{IsTerminal as _, Read as _, Write as _};
+
+use arrow::util::display::array_value_to_string;
+use arrow_array::RecordBatch;
+use arrow_flight::error::FlightError;
+use arrow_flight::sql::client::FlightSqlServiceClient;
+use arrow_flight::FlightInfo;
+use arrow_schema::ArrowError;
+use clap::Args;
+use futures::TryStreamExt as _;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::views::ViewStatement;
+use lakewright_server::platform::terminal::printable;
+
+use crate::client::explain;
+use crate::output::sql::Printer;
+use crate::output::{Format, Output};
+use crate::Context;
+
+#[derive(Debug, Args)]
+pub(crate) struct SqlArgs {
+    /// SQL query, or - for standard input. If omitted, opens a prompt on a terminal and otherwise
+    /// reads standard input.
+    query: Option<String>,
+    /// Maximum number of rows in table output. JSON and CSV output is not limited.
+    #[arg(long, default_value_t = 1000)]
+    max_rows: usize,
+    /// Set a session option first, such as timezone=Europe/Berlin. Can be repeated.
+    #[arg(long, value_name = "NAME=VALUE", value_parser = set_statement, requires = "query")]
+    set: Vec<String>,
+}
+
+fn set_statement(option: &str) -> Result<String, &'static str> {
+    let (name, value) = option.split_once('=').ok_or("expected NAME=VALUE")?;
+    Ok(format!("SET {name} = '{}'", value.replace('\'', "''")))
+}
+
+pub(crate) type Client = FlightSqlServiceClient<tonic::transport::Channel>;
+
+pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
+    let terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
+    let query = match args.query.as_deref() {
+        Some(q) if q != "-" => Some(q.to_owned()),
+        None if terminal => None,
+        _ => Some(read_stdin()?),
+    };
+    let mut client = connect_to_tenant(ctx).await?;
+    for statement in &args.set {
+        Box::pin(begin(&mut client, statement.clone())).await?;
+    }
+    match query {
+        Some(query) => {
+            let info = match args.set.is_empty() {
+                true => begin(&mut client, query).await?,
+                // A retry could use a new connection, which lacks the options.
+                false => client.execute(query, None).await.map_err(|e| explain_flight(&e))?,
+            };
+            show(&mut client, info, ctx.out, args.max_rows).await
+        }
+        None => Box::pin(super::prompt::run(client, ctx.out, args.max_rows)).await,
+    }
+}
+
+async fn connect(ctx: &Context) -> Result<Client, Error> {
+    let (channel, token) = Box::pin(ctx.flight()).await?;
+    let mut client = FlightSqlServiceClient::new(channel);
+    client.set_token(token.trim().to_owned());
+    Ok(client)
+}
+
+/// Connects, and fails if `--tenant` differs from the token's tenant, which queries always use.
+pub(super) async fn connect_to_tenant(ctx: &Context) -> Result<Client, Error> {
+    let mut client = connect(ctx).await?;
+    let wanted = ctx.tenant();
+    if wanted.is_empty() {
+        return Ok(client);
+    }
+    let name = wanted.parse::<uuid::Uuid>().map_or_else(|_| wanted.clone(), |id| id.to_string());
+    let query = "SELECT slug, tenant_id FROM system.tenants".to_owned();
+    let own = fetch_text(&mut client, query).await?.pop().unwrap_or_default();
+    if own.contains(&name) {
+        return Ok(client);
+    }
+    let message = format!(
+        "the token can only query tenant {:?}; use a token for {wanted:?} or omit --tenant",
+        own.first().map_or("", String::as_str)
+    );
+    Err(Error::new(ErrorCode::InvalidArgument, message))
+}
+
+/// Plans a statement, retrying once if the connection was closed. A change to a view takes effect
+/// in this call, so it is not repeated if its outcome is unknown.
+pub(crate) async fn begin(client: &mut Client, query: String) -> Result<FlightInfo, Error> {
+    match client.execute(query.clone(), None).await.map_err(|e| explain_flight(&e)) {
+        Err(e)
+            if e.code == ErrorCode::UnknownOutcome
+                && matches!(ViewStatement::parse(&query), Ok(Some(_))) =>
+        {
+            return Err(e)
+        }
+        Err(e) if matches!(e.code, ErrorCode::Unavailable | ErrorCode::UnknownOutcome) => {}
+        planned => return planned,
+    }
+    client.execute(query, None).await.map_err(|e| explain_flight(&e))
+}
+
+/// Fetches the rows of a planned statement and shows them.
+pub(crate) async fn show(
+    client: &mut Client,
+    info: FlightInfo,
+    out: Output,
+    max_rows: usize,
+) -> Result<(), Error> {
+    // Only queries have a passport.
+    if info.app_metadata.is_empty()
+        && info.clone().try_decode_schema().is_ok_and(|s| s.fields().is_empty())
+    {
+        out.remark("OK");
+        return Ok(());
+    }
+    let passport: serde_json::Value =
+        serde_json::from_slice(&info.app_metadata).unwrap_or_default();
+    for notice in passport["notices"].as_array().into_iter().flatten().filter_map(|n| n.as_str()) {
+        // Ignore a closed standard error.
+        let _ = writeln!(std::io::stderr(), "notice: {}", printable(notice));
+    }
+    let mut printer =
+        Printer::new(out, if out.format() == Format::Table { max_rows } else { usize::MAX });
+    for endpoint in info.endpoint {
+        let Some(ticket) = endpoint.ticket else { continue };
+        let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
+        while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {
+            if !printer.write(&batch)? {
+                return printer.finish();
+            }
+        }
+        if let Some(schema) = batches.schema() {
+            printer.schema(&RecordBatch::new_empty(schema.clone()))?;
+        }
+    }
+    printer.finish()
+}
+
+/// Runs a query and returns its values as text. Nulls become empty strings.
+pub(super) async fn text_rows(ctx: &Context, query: String) -> Result<Vec<Vec<String>>, Error> {
+    fetch_text(&mut connect(ctx).await?, query).await
+}
+
+async fn fetch_text(client: &mut Client, query: String) -> Result<Vec<Vec<String>>, Error> {
+    let mut rows = Vec::new();
+    for endpoint in begin(client, query).await?.endpoint {
+        let Some(ticket) = endpoint.ticket else { continue };
+        let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
+        while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {
+            for row in 0..batch.num_rows() {
+                let values = batch.columns().iter().map(|c| array_value_to_string(c, row));
+                let values: Result<Vec<String>, ArrowError> = values.collect();
+                rows.push(values.map_err(|e| explain_flight(&e.into()))?);
+            }
+        }
+    }
+    Ok(rows)
+}
+
+fn read_stdin() -> Result<String, Error> {
+    let mut stdin = std::io::stdin();
+    if stdin.is_terminal() {
+        return Err(Error::new(
+            ErrorCode::InvalidArgument,
+            "no query given; pass it as an argument or on standard input",
+        ));
+    }
+    let mut query = String::new();
+    stdin
+        .read_to_string(&mut query)
+        .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("standard input: {e}")))?;
+    Ok(query)
+}
+
+/// Converts a Flight error, extracting the server's status from its causes.
+pub(crate) fn explain_flight(e: &FlightError) -> Error {
+    let mut cause: Option<&(dyn std::error::Error + 'static)> = Some(e);
+    while let Some(at) = cause {
+        if let Some(status) = at.downcast_ref::<tonic::Status>() {
+            return explain(status);
+        }
+        if let Some(FlightError::Tonic(status)) = at.downcast_ref::<FlightError>() {
+            return explain(status);
+        }
+        cause = match at.downcast_ref::<ArrowError>() {
+            Some(ArrowError::ExternalError(inner)) => Some(inner.as_ref()),
+            _ => at.source(),
+        };
+    }
+    Error::new(ErrorCode::Internal, format!("cannot read the query result: {e}"))
+}

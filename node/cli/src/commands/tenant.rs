@@ -1,0 +1,205 @@
+//! `lakewright tenant`.
+
+use clap::{Subcommand, ValueEnum};
+use lakewright_api::admin::delete_request::What as DeleteTarget;
+use lakewright_api::admin::{
+    self as api, CreateTenantRequest, GetTenantRequest, GetTenantStorageRequest, LayerStorage,
+    ListTenantsRequest, SuspendTenantRequest, UpdateTenantRequest,
+};
+use lakewright_proto::Error;
+use serde_json::{json, Value};
+
+use crate::client::args::LimitArgs;
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::client::{explain, pages};
+use crate::output::views;
+use crate::output::{bytes, Format};
+use crate::Context;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// Create a tenant.
+    Create {
+        /// Permanent identifier, used in SQL and on the command line.
+        slug: String,
+        /// Display name. The slug is used if this is empty.
+        #[arg(long, default_value = "")]
+        name: String,
+        /// Plan label. It does not affect limits.
+        #[arg(long, value_enum, default_value_t = Plan::Standard)]
+        plan: Plan,
+    },
+    /// List tenants.
+    List(LimitArgs),
+    /// Show one tenant.
+    Show {
+        /// Tenant slug or ID.
+        slug: String,
+    },
+    /// Show a tenant's object store usage by layer.
+    Storage {
+        /// Tenant slug or ID. Defaults to the selected tenant.
+        slug: Option<String>,
+    },
+    /// Change a tenant's name or plan.
+    Update {
+        /// Tenant slug or ID.
+        slug: String,
+        /// New display name.
+        #[arg(long)]
+        name: Option<String>,
+        /// Plan label. It does not affect limits.
+        #[arg(long, value_enum)]
+        plan: Option<Plan>,
+    },
+    /// Suspend a tenant, disabling its tokens and connectors. Its data is kept.
+    Suspend {
+        /// Tenant slug or ID.
+        slug: String,
+    },
+    /// Resume a suspended tenant.
+    Resume {
+        /// Tenant slug or ID.
+        slug: String,
+    },
+    /// Delete a tenant and all its data. If already deleted, show cleanup progress.
+    Delete {
+        /// Tenant slug or ID.
+        slug: String,
+        /// Skip the confirmation prompt.
+        #[arg(long)]
+        yes: bool,
+    },
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Plan {
+    Standard,
+    Large,
+}
+
+impl From<Plan> for api::TenantPlan {
+    fn from(p: Plan) -> Self {
+        match p {
+            Plan::Standard => Self::Standard,
+            Plan::Large => Self::Large,
+        }
+    }
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let (slug, response) = match cmd {
+        Cmd::Create { slug, name, plan } => {
+            let plan = api::TenantPlan::from(plan).into();
+            let created = admin
+                .create_tenant(CreateTenantRequest { slug, name, plan, ..Default::default() })
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner();
+            return ctx.out.summary(
+                &format!(
+                    "created tenant {} ({}); next: lakewright user create --tenant {} --email ...",
+                    created.slug, created.id, created.slug
+                ),
+                &views::tenant(&created),
+            );
+        }
+        Cmd::List(args) => {
+            let found = pages!(admin, args.limit, list_tenants, ListTenantsRequest {}, tenants)
+                .map_err(|s| explain(&s))?;
+            let rows: Vec<_> = found.iter().map(views::tenant).collect();
+            let columns = [
+                ("SLUG", "slug"),
+                ("NAME", "name"),
+                ("PLAN", "plan"),
+                ("STATUS", "status"),
+                ("CREATED", "created_at"),
+                ("ID", "id"),
+            ];
+            return ctx.out.list(&rows, &columns, "no tenants");
+        }
+        Cmd::Storage { slug } => {
+            let tenant = slug.unwrap_or_else(|| ctx.tenant());
+            let response =
+                admin.get_tenant_storage(GetTenantStorageRequest { tenant: tenant.clone() });
+            return match ctx
+                .with_status("counting the tenant's objects in the store", response)
+                .await
+            {
+                Ok(counted) => storage(ctx, &counted.into_inner().layers),
+                Err(status) => {
+                    Err(explain_with_suggestions(&admin, What::Tenant, "", &tenant, status).await)
+                }
+            };
+        }
+        Cmd::Delete { slug, yes } => {
+            return super::delete::run(ctx, DeleteTarget::WholeTenant(slug), yes).await
+        }
+        Cmd::Show { slug } => {
+            let response = admin.get_tenant(GetTenantRequest { tenant: slug.clone() }).await;
+            (slug, response)
+        }
+        Cmd::Update { slug, name, plan } => {
+            let plan = plan.map_or(0, |p| api::TenantPlan::from(p).into());
+            let response = admin
+                .update_tenant(UpdateTenantRequest {
+                    tenant: slug.clone(),
+                    name,
+                    plan,
+                    ..Default::default()
+                })
+                .await;
+            (slug, response)
+        }
+        Cmd::Suspend { slug } => {
+            let response = admin
+                .suspend_tenant(SuspendTenantRequest {
+                    tenant: slug.clone(),
+                    suspended: true,
+                    ..Default::default()
+                })
+                .await;
+            (slug, response)
+        }
+        Cmd::Resume { slug } => {
+            let response = admin
+                .suspend_tenant(SuspendTenantRequest {
+                    tenant: slug.clone(),
+                    suspended: false,
+                    ..Default::default()
+                })
+                .await;
+            (slug, response)
+        }
+    };
+    match response {
+        Ok(t) => ctx.out.one(&views::tenant(&t.into_inner())),
+        Err(status) => Err(explain_with_suggestions(&admin, What::Tenant, "", &slug, status).await),
+    }
+}
+
+/// Prints usage by layer. Table output adds a total and uses human-readable sizes.
+fn storage(ctx: &Context, layers: &[LayerStorage]) -> Result<(), Error> {
+    let human_readable = ctx.out.format() == Format::Table;
+    let size = |n: u64| if human_readable { Value::from(bytes(n)) } else { n.into() };
+    let row = |l: &LayerStorage| json!({ "layer": l.layer, "objects": l.objects, "bytes": size(l.bytes), "replaced_bytes": size(l.replaced_bytes) });
+    let mut rows: Vec<Value> = layers.iter().map(row).collect();
+    if human_readable {
+        let sum = |of: fn(&LayerStorage) -> u64| layers.iter().map(of).sum();
+        let all = LayerStorage {
+            layer: "all".to_owned(),
+            objects: sum(|l| l.objects),
+            bytes: sum(|l| l.bytes),
+            replaced_bytes: sum(|l| l.replaced_bytes),
+        };
+        rows.push(row(&all));
+    }
+    let columns = [
+        ("LAYER", "layer"),
+        ("OBJECTS", "objects"),
+        ("SIZE", "bytes"),
+        ("PENDING DELETION", "replaced_bytes"),
+    ];
+    ctx.out.list(&rows, &columns, "no stored objects")
+}

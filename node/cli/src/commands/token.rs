@@ -1,0 +1,159 @@
+//! `lakewright token`.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::Subcommand;
+use lakewright_api::admin::delete_request::What as DeleteTarget;
+use lakewright_api::admin::{CreateTokenRequest, ListTokensRequest, RevokeTokenRequest, Token};
+use lakewright_proto::Error;
+use lakewright_server::config::{parse_duration, recover_socket};
+use serde_json::json;
+
+use crate::client::args::{ConfigArgs, LimitArgs};
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::client::{explain, pages};
+use crate::output::views;
+use crate::Context;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// Create an API token. Its secret is shown only once.
+    Create {
+        /// Email address of the token's user. Defaults to the current user.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        user: String,
+        /// Label that describes the token's purpose.
+        #[arg(long, default_value = "cli")]
+        name: String,
+        /// Token lifetime, such as 90d. Unlimited by default, but a token never outlives the token
+        /// used to create it.
+        #[arg(long, value_parser = parse_duration)]
+        ttl: Option<Duration>,
+    },
+    /// List tokens, without secrets.
+    List {
+        /// Filter by the user's email address.
+        #[arg(long, default_value = "", hide_default_value = true)]
+        user: String,
+        #[command(flatten)]
+        limit: LimitArgs,
+    },
+    /// Revoke a token.
+    Revoke {
+        /// Token ID, as shown by `token list`.
+        id: String,
+    },
+    /// Revoke a token and remove it from the list.
+    Delete {
+        /// Token ID, as shown by `token list`.
+        id: String,
+        /// Skip the confirmation prompt.
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Create a new administrator token. Run this on the node's machine, as the user that runs the
+    /// node.
+    Recover {
+        #[command(flatten)]
+        config: ConfigArgs,
+        /// Path of the recovery socket. Defaults to recover.sock in the data directory.
+        #[arg(long)]
+        socket: Option<PathBuf>,
+    },
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    if let Cmd::Recover { config, socket } = cmd {
+        return recover(ctx, &config, socket).await;
+    }
+    if let Cmd::Delete { id, yes } = cmd {
+        return super::delete::run(ctx, DeleteTarget::Token(id), yes).await;
+    }
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    match cmd {
+        Cmd::Create { user, name, ttl } => {
+            let request = CreateTokenRequest {
+                tenant: tenant.clone(),
+                user: user.clone(),
+                name,
+                ttl_seconds: ttl.map_or(0, |t| t.as_secs().max(1)),
+                ..Default::default()
+            };
+            match admin.create_token(request).await {
+                Ok(created) => {
+                    let created = created.into_inner();
+                    let mut shown = created.token.as_ref().map_or_else(|| json!({}), views::token);
+                    shown["secret"] = created.secret.as_str().into();
+                    ctx.out.remark("this token is shown only once; store it securely:");
+                    if created.token.as_ref().is_some_and(|t| ends_early(t, ttl)) {
+                        let end = shown["expires_at"].as_str().unwrap_or_default();
+                        ctx.out.remark(&format!(
+                            "(it expires at {end}, when the token used to create it expires)"
+                        ));
+                    }
+                    ctx.out.summary(&created.secret, &shown)
+                }
+                Err(status) => {
+                    Err(explain_with_suggestions(&admin, What::User, &tenant, &user, status).await)
+                }
+            }
+        }
+        Cmd::List { user, limit } => {
+            match pages!(
+                admin,
+                limit.limit,
+                list_tokens,
+                ListTokensRequest { tenant: tenant, user: user },
+                tokens
+            ) {
+                Ok(found) => {
+                    let rows: Vec<_> = found.iter().map(views::token).collect();
+                    let columns = [
+                        ("ID", "id"),
+                        ("NAME", "name"),
+                        ("STATE", "state"),
+                        ("USER", "user"),
+                        ("CREATED", "created_at"),
+                        ("EXPIRES", "expires_at"),
+                    ];
+                    ctx.out.list(&rows, &columns, "no tokens")
+                }
+                Err(status) => {
+                    Err(explain_with_suggestions(&admin, What::User, &tenant, &user, status).await)
+                }
+            }
+        }
+        Cmd::Revoke { id } => {
+            let revoked = admin
+                .revoke_token(RevokeTokenRequest { tenant, id, ..Default::default() })
+                .await
+                .map_err(|s| explain(&s))?
+                .into_inner();
+            ctx.out.summary(
+                &format!("revoked token {} ({})", revoked.name, revoked.id),
+                &views::token(&revoked),
+            )
+        }
+        Cmd::Recover { .. } | Cmd::Delete { .. } => Ok(()),
+    }
+}
+
+/// Returns whether the token expires earlier than requested.
+fn ends_early(token: &Token, ttl: Option<Duration>) -> bool {
+    let (Some(created), Some(end)) = (&token.created_at, &token.expires_at) else { return false };
+    // Allow one second for rounding.
+    ttl.is_none_or(|ttl| ttl.as_secs() > end.seconds.abs_diff(created.seconds) + 1)
+}
+
+async fn recover(ctx: &Context, config: &ConfigArgs, socket: Option<PathBuf>) -> Result<(), Error> {
+    let socket = match (socket, &config.data_dir) {
+        (Some(socket), _) => socket,
+        (None, Some(dir)) => recover_socket(dir),
+        (None, None) => crate::load_config(config)?.recover_socket(),
+    };
+    let token = lakewright_server::auth::recovery_socket::request(&socket).await?;
+    ctx.out.remark("created an administrator token; existing tokens remain valid until revoked:");
+    ctx.out.summary(token.expose(), &json!({ "secret": token.expose() }))
+}

@@ -1,0 +1,124 @@
+//! `lakewright undo`: shows the effect of taking back an operation, and then does so.
+
+use clap::Args;
+use lakewright_api::admin::{
+    ListOperationsRequest, TableOperation, UndoOperationRequest, UndoOperationResponse,
+};
+use lakewright_proto::{Error, ErrorCode};
+use serde_json::{json, Value};
+
+use crate::client::confirm::confirm;
+use crate::client::{explain, Admin};
+use crate::output::views;
+use crate::{local, Context};
+
+#[derive(Debug, Args)]
+pub(crate) struct UndoArgs {
+    /// Silver table.
+    table: String,
+    /// ID of the load, run or column change. Defaults to the last one.
+    #[arg(long, value_name = "ID")]
+    run: Option<String>,
+    /// Reverse an undo, by default the last one.
+    #[arg(long)]
+    redo: bool,
+    /// List the table's recent operations.
+    #[arg(long, conflicts_with_all = ["run", "redo", "dry_run", "yes"])]
+    list: bool,
+    /// Show the effect without changing the table.
+    #[arg(long)]
+    dry_run: bool,
+    /// Do not ask for confirmation.
+    #[arg(long, short)]
+    yes: bool,
+}
+
+fn view(of: &TableOperation) -> Value {
+    json!({
+        "id": of.id, "kind": of.kind, "state": of.state, "summary": of.summary,
+        "principal": views::text(&of.principal), "started_at": views::time(&of.started_at),
+        "records": of.records, "withdrawn": of.withdrawn, "runs": of.run_ids,
+    })
+}
+
+pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
+    let UndoArgs { table, run, redo, list, dry_run, yes } = args;
+    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    if list {
+        let found = admin
+            .list_operations(ListOperationsRequest { tenant, table })
+            .await
+            .map_err(|s| explain(&s))?;
+        let rows: Vec<Value> = found.get_ref().operations.iter().map(view).collect();
+        let columns = [
+            ("ID", "id"),
+            ("STARTED", "started_at"),
+            ("KIND", "kind"),
+            ("STATE", "state"),
+            ("RECORDS", "records"),
+            ("WITHDRAWN", "withdrawn"),
+            ("SUMMARY", "summary"),
+        ];
+        return ctx.out.list(&rows, &columns, "no operations");
+    }
+    let id = run.unwrap_or_default();
+    let mut request = UndoOperationRequest { tenant, table, id, redo, dry_run: dry_run || !yes };
+    let mut done = call(ctx, &mut admin, &request).await?;
+    if request.dry_run && !dry_run {
+        confirm(&describe(&request, &done), "Continue?")?;
+        // Another load may have become the last one.
+        (request.id, request.dry_run) = (done.operation.unwrap_or_default().id, false);
+        done = call(ctx, &mut admin, &request).await?;
+    }
+    let value = json!({
+        "table": request.table, "operation": done.operation.as_ref().map(view), "dry_run": dry_run,
+        "inserted": done.inserted, "updated": done.updated, "deleted": done.deleted,
+        "unchanged": done.unchanged, "notes": done.notes,
+    });
+    if !dry_run {
+        Box::pin(local::publish(ctx, admin)).await;
+    }
+    ctx.out.summary(&describe(&request, &done), &value)?;
+    if !dry_run && !redo {
+        ctx.out.remark(&format!("to reverse this: lakewright undo {} --redo", request.table));
+    }
+    Ok(())
+}
+
+async fn call(
+    ctx: &Context,
+    admin: &mut Admin,
+    request: &UndoOperationRequest,
+) -> Result<UndoOperationResponse, Error> {
+    let answer = async {
+        let mut stream =
+            admin.undo_operation(request.clone()).await.map_err(|s| explain(&s))?.into_inner();
+        let lost = || {
+            Error::new(
+                ErrorCode::UnknownOutcome,
+                "the node did not answer; check the outcome with --list",
+            )
+        };
+        stream.message().await.map_err(|s| explain(&s))?.ok_or_else(lost)
+    };
+    ctx.with_status(&format!("rebuilding {} from Bronze", request.table), Box::pin(answer)).await
+}
+
+fn describe(request: &UndoOperationRequest, done: &UndoOperationResponse) -> String {
+    let TableOperation { id, kind, summary, .. } = done.operation.clone().unwrap_or_default();
+    let verb = match (request.dry_run, request.redo) {
+        (true, false) => "would undo",
+        (true, true) => "would redo",
+        (false, false) => "undid",
+        (false, true) => "redid",
+    };
+    let UndoOperationResponse { inserted, updated, deleted, unchanged, notes, .. } = done;
+    let rows = format!(
+        "{inserted} rows inserted, {updated} updated, {deleted} deleted, {unchanged} unchanged"
+    );
+    format!(
+        "{}: {verb} {kind} {id} ({summary}): {}",
+        request.table,
+        [&[rows], &notes[..]].concat().join("; ")
+    )
+}

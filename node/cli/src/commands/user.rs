@@ -1,0 +1,178 @@
+//! `lakewright user`.
+
+use clap::{Subcommand, ValueEnum};
+use lakewright_api::admin::delete_request::What as DeleteTarget;
+use lakewright_api::admin::{
+    self as api, CreateUserRequest, GetUserRequest, ListUsersRequest, UpdateUserRequest,
+};
+use lakewright_proto::Error;
+
+use crate::client::args::LimitArgs;
+use crate::client::pages;
+use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::output::views;
+use crate::Context;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// Create a user.
+    Create {
+        /// The user's email address.
+        #[arg(long)]
+        email: String,
+        /// Display name. The part of the email address before @ is used if this is empty.
+        #[arg(long, default_value = "")]
+        name: String,
+        /// Roles to grant. Repeat the option or separate roles with commas.
+        #[arg(long = "role", value_enum, required = true, value_delimiter = ',')]
+        roles: Vec<Role>,
+    },
+    /// List users.
+    List(LimitArgs),
+    /// Show one user.
+    Show {
+        /// The user's email address.
+        email: String,
+    },
+    /// Delete a user and their tokens.
+    Delete {
+        /// The user's email address.
+        email: String,
+        /// Skip the confirmation prompt.
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Change a user's name, roles or status.
+    Update {
+        /// The user's email address.
+        email: String,
+        /// New display name.
+        #[arg(long)]
+        name: Option<String>,
+        /// Replace the user's roles. Repeat the option or separate roles with commas.
+        #[arg(long = "role", value_enum, value_delimiter = ',')]
+        roles: Vec<Role>,
+        /// New status. A suspended user's tokens are rejected.
+        #[arg(long, value_enum)]
+        status: Option<Status>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Role {
+    /// Manages users and tokens. In the system tenant, also manages tenants.
+    Admin,
+    /// Manages connectors and runs.
+    Operator,
+    /// Loads packs, replays dead letters, maintains tables and runs queries.
+    Engineer,
+    /// Runs queries and reads raw records in Bronze and dead letters.
+    Analyst,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Status {
+    Active,
+    Suspended,
+}
+
+fn roles(roles: &[Role]) -> Vec<i32> {
+    let wire = |r: &Role| match r {
+        Role::Admin => api::Role::Admin,
+        Role::Operator => api::Role::Operator,
+        Role::Engineer => api::Role::Engineer,
+        Role::Analyst => api::Role::Analyst,
+    };
+    roles.iter().map(|r| wire(r).into()).collect()
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    match cmd {
+        Cmd::Create { email, name, roles: r } => {
+            let request = CreateUserRequest {
+                tenant: tenant.clone(),
+                email,
+                display_name: name,
+                roles: roles(&r),
+                ..Default::default()
+            };
+            match admin.create_user(request).await {
+                Ok(u) => {
+                    let u = u.into_inner();
+                    ctx.out.summary(
+                        &format!(
+                            "created user {} ({}); next: lakewright token create{} --user {}",
+                            u.email,
+                            u.id,
+                            ctx.tenant_flag(),
+                            u.email
+                        ),
+                        &views::user(&u),
+                    )
+                }
+                Err(status) => {
+                    Err(explain_with_suggestions(&admin, What::Tenant, "", &tenant, status).await)
+                }
+            }
+        }
+        Cmd::List(args) => {
+            match pages!(admin, args.limit, list_users, ListUsersRequest { tenant: tenant }, users)
+            {
+                Ok(found) => {
+                    let rows: Vec<_> = found.iter().map(views::user).collect();
+                    let columns = [
+                        ("EMAIL", "email"),
+                        ("NAME", "display_name"),
+                        ("ROLES", "roles"),
+                        ("STATUS", "status"),
+                        ("CREATED", "created_at"),
+                        ("ID", "id"),
+                    ];
+                    ctx.out.list(&rows, &columns, "no users")
+                }
+                Err(status) => {
+                    Err(explain_with_suggestions(&admin, What::Tenant, "", &tenant, status).await)
+                }
+            }
+        }
+        Cmd::Delete { email, yes } => super::delete::run(ctx, DeleteTarget::User(email), yes).await,
+        Cmd::Show { email } => {
+            let response = admin
+                .get_user(GetUserRequest { tenant: tenant.clone(), user: email.clone() })
+                .await;
+            show(ctx, &admin, &email, response).await
+        }
+        Cmd::Update { email, name, roles: r, status } => {
+            let status = status.map_or(api::UserStatus::Unspecified, |s| match s {
+                Status::Active => api::UserStatus::Active,
+                Status::Suspended => api::UserStatus::Suspended,
+            });
+            let request = UpdateUserRequest {
+                tenant: tenant.clone(),
+                user: email.clone(),
+                display_name: name,
+                roles: roles(&r),
+                status: status.into(),
+                ..Default::default()
+            };
+            let response = admin.update_user(request).await;
+            show(ctx, &admin, &email, response).await
+        }
+    }
+}
+
+async fn show(
+    ctx: &Context,
+    admin: &crate::client::Admin,
+    email: &str,
+    response: Result<tonic::Response<api::User>, tonic::Status>,
+) -> Result<(), Error> {
+    match response {
+        Ok(u) => ctx.out.one(&views::user(&u.into_inner())),
+        Err(status) => {
+            Err(explain_with_suggestions(admin, What::User, &ctx.tenant(), email, status).await)
+        }
+    }
+}

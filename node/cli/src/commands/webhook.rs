@@ -1,0 +1,144 @@
+//! `lakewright webhook`.
+
+use std::path::PathBuf;
+
+use clap::{Subcommand, ValueEnum};
+use lakewright_api::admin::{
+    CreateWebhookRequest, DeleteWebhookRequest, ListWebhooksRequest, TestWebhookRequest,
+    WebhookFormat,
+};
+use lakewright_proto::Error;
+use serde_json::json;
+
+use super::sink::secret_in;
+use crate::client::args::LimitArgs;
+use crate::client::{explain, pages};
+use crate::output::views;
+use crate::Context;
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Format {
+    /// Signed alerts.
+    Alerts,
+    /// OpenLineage events for runs and mart builds.
+    Openlineage,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// Create a webhook for alerts or lineage events. The signing secret of alerts is shown only once.
+    Create {
+        /// Webhook name, unique within the tenant.
+        name: String,
+        /// HTTPS URL to post to.
+        url: String,
+        /// Send only alerts of this kind. Can be repeated. Defaults to all kinds.
+        #[arg(long = "kind")]
+        kinds: Vec<String>,
+        /// What to send.
+        #[arg(long, default_value = "alerts")]
+        format: Format,
+        /// File containing the API key of an OpenLineage server, which is sent as a bearer token.
+        #[arg(long)]
+        api_key_file: Option<PathBuf>,
+    },
+    /// List webhooks and their delivery status.
+    List {
+        #[command(flatten)]
+        limit: LimitArgs,
+    },
+    /// Delete a webhook.
+    Delete {
+        /// Webhook name.
+        name: String,
+    },
+    /// Send a test alert of kind webhook_test, or a test lineage event.
+    Test {
+        /// Webhook name.
+        name: String,
+    },
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    match cmd {
+        Cmd::Create { name, url, kinds, format, api_key_file } => {
+            let format = i32::from(match format {
+                Format::Alerts => WebhookFormat::Alerts,
+                Format::Openlineage => WebhookFormat::Openlineage,
+            });
+            let api_key = api_key_file.as_deref().map(secret_in).transpose()?.unwrap_or_default();
+            let done = format!("created webhook {name}");
+            let request = CreateWebhookRequest {
+                tenant,
+                name,
+                url,
+                kinds,
+                format,
+                api_key,
+                request_id: String::new(),
+            };
+            let created =
+                admin.create_webhook(request).await.map_err(|s| explain(&s))?.into_inner();
+            let mut shown = created.webhook.as_ref().map_or_else(|| json!({}), views::webhook);
+            if created.secret.is_empty() {
+                return ctx.out.summary(&done, &shown);
+            }
+            shown["secret"] = created.secret.as_str().into();
+            ctx.out.remark(
+                "use this secret to verify Standard Webhooks signatures; it is shown only once:",
+            );
+            ctx.out.summary(&created.secret, &shown)
+        }
+        Cmd::List { limit } => {
+            let found = pages!(
+                admin,
+                limit.limit,
+                list_webhooks,
+                ListWebhooksRequest { tenant: tenant },
+                webhooks
+            )
+            .map_err(|s| explain(&s))?;
+            let rows: Vec<_> = found.iter().map(views::webhook).collect();
+            let columns = [
+                ("NAME", "name"),
+                ("URL", "url"),
+                ("FORMAT", "format"),
+                ("KINDS", "kinds"),
+                ("DELIVERED", "delivered"),
+                ("FAILED", "given_up"),
+                ("ATTEMPTS", "attempts"),
+                ("RETRY", "retry_at"),
+                ("LAST ERROR", "last_error"),
+            ];
+            ctx.out.list(
+                &rows,
+                &columns,
+                "no webhooks; create one with `lakewright webhook create NAME https://...`",
+            )
+        }
+        Cmd::Delete { name } => {
+            admin
+                .delete_webhook(DeleteWebhookRequest {
+                    tenant,
+                    name: name.clone(),
+                    ..Default::default()
+                })
+                .await
+                .map_err(|s| explain(&s))?;
+            ctx.out.summary(
+                &format!("deleted webhook {name}"),
+                &json!({ "name": name, "deleted": true }),
+            )
+        }
+        Cmd::Test { name } => {
+            admin
+                .test_webhook(TestWebhookRequest { tenant, name: name.clone() })
+                .await
+                .map_err(|s| explain(&s))?;
+            let text = "queued a test message; check its delivery with `lakewright webhook list`";
+            ctx.out.summary(text, &json!({ "name": name, "raised": "webhook_test" }))
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! Raft: the catalog's replicated write-ahead log.
+//!
+//! openraft 0.9 and `raft-log` are confined to this crate. The rest of the node uses [`MetaLog`]
+//! and [`RaftRuntime`]. Networking is external: a [`RaftTransport`] sends calls and a [`RaftPort`]
+//! handles them.
+//!
+//! # Command path
+//! The [`proposer`] batches queued commands into one entry. The [`log_store`] appends and fsyncs
+//! it, Raft commits it, and [`state`] applies it to the [`ReplicatedState`], producing one reply
+//! per command. Acknowledged commands are therefore durable even if the state is not.
+//!
+//! # Files
+//! `log/` holds the log, bound to the node ID. `snapshots/` holds the last two verified snapshots;
+//! corrupt ones are renamed to `*.damaged`. The log is purged only up to the older snapshot, so
+//! losing one loses no data.
+//!
+//! # Invariants
+//! - Entries and votes are fsynced before they are acknowledged. A failed flush stops the node.
+//! - A torn tail is truncated, but corrupt acknowledged entries are an error ([`log_store`]).
+//! - A snapshot is used only after it is fsynced, verified and renamed.
+//! - Raft starts only if there is no gap between the state and the log ([`startup`]).
+//! - The state stores each entry's position with its effects and takes the time from the entry.
+
+pub mod codec;
+pub mod election;
+pub mod log_store;
+pub mod members;
+pub mod meta_log;
+pub mod proposer;
+pub mod rescue;
+pub mod rpc;
+pub mod runtime;
+pub mod snapshot;
+pub mod startup;
+pub mod state;
+pub mod status;
+pub mod testing;
+pub mod types;
+
+#[cfg(test)]
+mod tests;
+
+pub use election::vote_guard::{HardState, HardStateReader, VoteGuard};
+pub use log_store::{LogOptions, LogStore};
+pub use members::Members;
+pub use meta_log::{Member, MetaLog, Outcome, Proposed};
+pub use proposer::RaftMetaLog;
+pub use rpc::codec::Call;
+pub use rpc::network::{RaftPort, RaftTransport, TransportError};
+pub use runtime::{RaftOptions, RaftRuntime};
+pub use startup::Recovery;
+pub use state::{Applied, ApplyMark, ReplicatedState};
+pub use status::RaftStatus;
+pub use types::{Proposal, ProposalReply, RaftNode};

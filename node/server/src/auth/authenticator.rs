@@ -1,0 +1,186 @@
+//! Resolves credentials to a principal.
+
+use std::sync::Arc;
+
+use base64::Engine as _;
+use lakewright_catalog::records::{Role, Status, Tenant, Token, User};
+use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME};
+use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, UserId};
+use subtle::ConstantTimeEq as _;
+use zeroize::Zeroizing;
+
+use super::token::TokenSecret;
+
+/// An authenticated caller.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Principal {
+    /// Their tenant.
+    pub tenant_id: TenantId,
+    /// Their tenant's slug, which is their catalog in SQL.
+    pub tenant_slug: String,
+    /// The user.
+    pub user_id: UserId,
+    /// The user's e-mail, as in the audit log.
+    pub email: String,
+    /// The token used to authenticate.
+    pub token_id: TokenId,
+    /// The token's expiry, if any, in microseconds since the Unix epoch.
+    pub token_ends: Option<i64>,
+    /// Their roles in their own tenant.
+    pub roles: Vec<Role>,
+    /// An administrator of the reserved tenant `system`.
+    pub is_system_admin: bool,
+}
+
+impl Principal {
+    /// Caps a new token's expiry at that of the caller's token, so that expiry cannot be bypassed.
+    pub fn cap_expiry(&self, end: Option<i64>) -> Option<i64> {
+        [end, self.token_ends].into_iter().flatten().min()
+    }
+}
+
+/// A token and its owner.
+#[derive(Clone, Debug)]
+pub struct TokenRecord {
+    /// The stored hash.
+    pub hash: [u8; 32],
+    /// The token.
+    pub token: Token,
+    /// Its user.
+    pub user: User,
+    /// Their tenant.
+    pub tenant: Tenant,
+}
+
+/// Looks up tokens in this node's applied catalog state.
+pub trait Directory: Send + Sync + 'static {
+    /// Returns the token with this hash, even if it is revoked or expired.
+    fn token(&self, hash: &[u8; 32]) -> Result<Option<TokenRecord>, Error>;
+    /// Returns the ID of the `system` tenant.
+    fn system_tenant(&self) -> Result<TenantId, Error>;
+    /// Returns the time in microseconds since the Unix epoch.
+    fn now(&self) -> i64;
+}
+
+/// Checks tokens.
+#[derive(Clone)]
+pub struct Authenticator {
+    directory: Arc<dyn Directory>,
+}
+
+impl std::fmt::Debug for Authenticator {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Authenticator")
+    }
+}
+
+impl Authenticator {
+    /// Creates an authenticator backed by `directory`.
+    pub fn new(directory: Arc<dyn Directory>) -> Self {
+        Self { directory }
+    }
+
+    /// Authenticates an `authorization` header: `Bearer TOKEN`, or `Basic` with an e-mail and a
+    /// token.
+    pub fn header(&self, value: &str) -> Result<Principal, Error> {
+        let (scheme, rest) = value.trim().split_once(' ').ok_or_else(invalid_credentials)?;
+        if scheme.eq_ignore_ascii_case("bearer") {
+            self.bearer(rest)
+        } else if scheme.eq_ignore_ascii_case("basic") {
+            let bytes = base64::engine::general_purpose::STANDARD_NO_PAD
+                .decode(rest.trim().trim_end_matches('='))
+                .map_err(|_| invalid_credentials())?;
+            let text = Zeroizing::new(String::from_utf8(bytes).map_err(|_| invalid_credentials())?);
+            let (user, password) = text.split_once(':').ok_or_else(invalid_credentials)?;
+            self.basic(user, password)
+        } else {
+            Err(invalid_credentials())
+        }
+    }
+
+    /// Authenticates a bearer token.
+    pub fn bearer(&self, token: &str) -> Result<Principal, Error> {
+        self.principal(&self.find(token)?)
+    }
+
+    /// Authenticates `email` or `tenant/email` with a token. The token disambiguates users who
+    /// share an e-mail address.
+    pub fn basic(&self, user: &str, password: &str) -> Result<Principal, Error> {
+        let record = self.find(password)?;
+        let (slug, email) = match user.split_once('/') {
+            Some((slug, email)) => (Some(slug), email),
+            None => (None, user),
+        };
+        let same = email.eq_ignore_ascii_case(&record.user.email)
+            && slug.is_none_or(|s| s == record.tenant.slug);
+        if !same {
+            return Err(invalid_credentials());
+        }
+        self.principal(&record)
+    }
+
+    fn find(&self, token: &str) -> Result<TokenRecord, Error> {
+        let hash = TokenSecret::parse(token).ok_or_else(invalid_credentials)?.hash();
+        let record = self.directory.token(&hash)?.ok_or_else(invalid_credentials)?;
+        if bool::from(record.hash.ct_eq(&hash)) {
+            Ok(record)
+        } else {
+            Err(invalid_credentials())
+        }
+    }
+
+    fn principal(&self, r: &TokenRecord) -> Result<Principal, Error> {
+        // The token was once valid, so it is safe to report why it is rejected.
+        if r.token.revoked_at.is_some() {
+            return Err(unauthenticated(format!(
+                "token {:?} was revoked; create a new one with `lakewright token create`",
+                r.token.name
+            )));
+        }
+        // A link's stored expiry limits the session that it opens. The link itself ends sooner.
+        let link_ends = (r.token.name == LINK_TOKEN_NAME)
+            .then(|| r.token.created_at + LINK_LIFETIME.as_micros() as i64);
+        if r.token.expires_at.into_iter().chain(link_ends).any(|at| at <= self.directory.now()) {
+            return Err(unauthenticated(format!(
+                "token {:?} has expired; create a new one with `lakewright token create`",
+                r.token.name
+            )));
+        }
+        if r.user.status == Status::Suspended {
+            return Err(unauthenticated(format!(
+                "user {} is suspended; contact an administrator of tenant {}",
+                r.user.email, r.tenant.slug
+            )));
+        }
+        if r.tenant.status == Status::Suspended {
+            return Err(unauthenticated(format!(
+                "tenant {} is suspended; contact a system administrator",
+                r.tenant.slug
+            )));
+        }
+        Ok(Principal {
+            tenant_id: r.tenant.id,
+            tenant_slug: r.tenant.slug.clone(),
+            user_id: r.user.id,
+            email: r.user.email.clone(),
+            token_id: r.token.id,
+            token_ends: r.token.expires_at,
+            is_system_admin: r.tenant.id == self.directory.system_tenant()?
+                && r.user.roles.contains(&Role::Admin),
+            roles: r.user.roles.clone(),
+        })
+    }
+}
+
+/// Returns the same error for all unknown credentials, to avoid leaking information.
+fn invalid_credentials() -> Error {
+    unauthenticated(
+        "invalid token or user name; send `authorization: Bearer lw_...` (see `lakewright token \
+         create`)"
+            .to_owned(),
+    )
+}
+
+fn unauthenticated(message: String) -> Error {
+    Error::new(ErrorCode::Unauthenticated, message)
+}

@@ -1,0 +1,194 @@
+//! Finds unreferenced and missing objects by comparing the store with the restored catalog.
+
+use std::collections::{HashMap, HashSet};
+
+use futures::stream::{self, StreamExt as _, TryStreamExt as _};
+use lakewright_catalog::keyspace::{DeletionVectors, EndedFiles, Files, IndexRuns, Manifests};
+use lakewright_catalog::reads::manifests;
+use lakewright_catalog::records::FileEntry;
+use lakewright_catalog::{written_at, Catalog, Read as _};
+use lakewright_proto::{ClusterId, Error, ErrorCode, FileId, TableId};
+use lakewright_storage::object::Store;
+use lakewright_storage::parquet::FileReader;
+use lakewright_storage::paths::{Key, SilverPart, TABLE_ROOTS};
+
+use super::restore::plan::UnreferencedFile;
+
+/// Number of footers read concurrently.
+const READ_CONCURRENCY: usize = 16;
+/// A commit accepts files up to 12 hours old. The extra hour allows for clock skew.
+const OLDEST_COMMITTED: i64 = 13 * 3_600 * 1_000_000;
+
+/// An object that the catalog references but the store lacks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Missing {
+    /// The table that references it.
+    pub table: TableId,
+    /// Its key.
+    pub path: String,
+    /// Its catalog entry, if it is a data file.
+    pub entry: Option<FileEntry>,
+}
+
+/// The differences between the store and the catalog.
+#[derive(Clone, Debug, Default)]
+pub struct Inventory {
+    /// Unreferenced Bronze files written after the backup or shortly before it.
+    pub bronze: Vec<UnreferencedFile>,
+    /// Unreferenced mart files from the same period.
+    pub gold: Vec<UnreferencedFile>,
+    /// Unreferenced append-only table files from the same period, in directories with missing
+    /// files.
+    pub appended: Vec<UnreferencedFile>,
+    /// Unreadable or foreign files, with the reason.
+    pub unreadable: Vec<(String, String)>,
+    /// Missing objects.
+    pub missing: Vec<Missing>,
+}
+
+/// Compares the store with the catalog. `backup_us` is the time of the backup's last command.
+pub async fn take(
+    catalog: &Catalog,
+    store: &Store,
+    cluster: ClusterId,
+    backup_us: i64,
+) -> Result<Inventory, Error> {
+    let since = backup_us - OLDEST_COMMITTED;
+    let (mut named, known) = names(catalog, store, since).await?;
+    let (mut new, mut grown) = (Vec::new(), Vec::new());
+    for root in TABLE_ROOTS {
+        let mut objects = store.list(root);
+        while let Some(object) = objects.try_next().await.map_err(Error::from)? {
+            let path = object.location.to_string();
+            named.remove(&path);
+            let Ok(key) = path.parse::<Key>() else { continue };
+            let files = match &key {
+                Key::Bronze { .. } | Key::Gold { .. } => &mut new,
+                Key::System { .. } | Key::Silver { part: SilverPart::Changes(_), .. } => &mut grown,
+                _ => continue,
+            };
+            let is_new =
+                written_at(&path).is_some_and(|at| at >= since) && !known.contains(&key.file());
+            if is_new {
+                files.push((key, object.size, object.last_modified.timestamp_micros()));
+            }
+        }
+    }
+    // Every commit writes these files, so open them only in directories with missing files.
+    let holes: HashSet<&str> = named.keys().map(|path| directory(path)).collect();
+    grown.retain(|(key, ..)| holes.contains(directory(&key.to_string())));
+    new.append(&mut grown);
+    let mut out = Inventory { missing: named.into_values().collect(), ..Inventory::default() };
+    out.missing.sort_by(|a, b| a.path.cmp(&b.path));
+    let opened = stream::iter(new).map(|(key, size, at)| open(store, cluster, key, size, at));
+    let mut opened = opened.buffer_unordered(READ_CONCURRENCY);
+    while let Some(found) = opened.next().await {
+        match found? {
+            Ok((Key::Gold { .. }, found)) => out.gold.push(found),
+            Ok((Key::Bronze { .. }, found)) => out.bronze.push(found),
+            Ok((_, found)) => out.appended.push(found),
+            Err(unreadable) => out.unreadable.push(unreadable),
+        }
+    }
+    // Sort so that the restore does not depend on completion order.
+    out.bronze.sort_by(|a, b| a.path.cmp(&b.path));
+    out.gold.sort_by(|a, b| a.path.cmp(&b.path));
+    out.appended.sort_by(|a, b| a.path.cmp(&b.path));
+    out.unreadable.sort();
+    Ok(out)
+}
+
+/// Returns an object's parent directory.
+pub fn directory(path: &str) -> &str {
+    path.rsplit_once('/').map_or("", |(directory, _)| directory)
+}
+
+type Unreadable = (String, String);
+
+async fn open(
+    store: &Store,
+    cluster: ClusterId,
+    key: Key,
+    size: u64,
+    written_at: i64,
+) -> Result<Result<(Key, UnreferencedFile), Unreadable>, Error> {
+    let path = key.to_string();
+    let reader = FileReader::open(store, &path, size).await;
+    match reader.and_then(|r| Ok((r.rows(), r.footer()?))) {
+        Ok((_, footer)) if footer.cluster != cluster => {
+            Ok(Err((path, format!("it belongs to cluster {}", footer.cluster))))
+        }
+        Ok((rows, footer)) => {
+            Ok(Ok((key, UnreferencedFile { path, size, rows, written_at, footer })))
+        }
+        Err(e) if matches!(e.code(), ErrorCode::DataLoss | ErrorCode::NotFound) => {
+            Ok(Err((path, e.to_string())))
+        }
+        Err(e) => Err(e.into()),
+    }
+}
+
+/// Returns the objects referenced by the current version and the IDs of all known data files. Files
+/// in manifests are included only if written after `since`.
+async fn names(
+    catalog: &Catalog,
+    store: &Store,
+    since: i64,
+) -> Result<(HashMap<String, Missing>, HashSet<FileId>), Error> {
+    let (mut named, mut known) = (HashMap::new(), HashSet::new());
+    let folded = {
+        let view = catalog.view();
+        for ((table, _, id), entry) in view.all::<Files>().map_err(Error::from)? {
+            known.insert(id);
+            if entry.removed.is_none() {
+                named.insert(
+                    entry.file.path.clone(),
+                    Missing { table, path: entry.file.path.clone(), entry: Some(entry) },
+                );
+            }
+        }
+        known.extend(
+            view.all::<EndedFiles>().map_err(Error::from)?.into_iter().map(|((.., id), _)| id),
+        );
+        let vectors = view
+            .all::<DeletionVectors>()
+            .map_err(Error::from)?
+            .into_iter()
+            .filter(|(_, v)| v.removed.is_none());
+        let runs = view.all::<IndexRuns>().map_err(Error::from)?;
+        let folded: Vec<_> = view
+            .all::<Manifests>()
+            .map_err(Error::from)?
+            .into_iter()
+            .map(|(_, m)| m)
+            .filter(|m| m.ended.is_none())
+            .collect();
+        let others = (vectors.map(|((table, ..), v)| (table, v.vector.path)))
+            .chain(runs.into_iter().map(|((table, ..), r)| (table, r.run.path)))
+            .chain(folded.iter().map(|m| (m.table, m.path.clone())));
+        named.extend(
+            others.map(|(table, path)| (path.clone(), Missing { table, path, entry: None })),
+        );
+        folded
+    };
+    for manifest in folded {
+        match manifests::load(store.inner().as_ref(), &manifest).await {
+            Ok(entries) => {
+                for entry in entries {
+                    let (table, path) = (manifest.table, entry.file.path.clone());
+                    if written_at(&path).is_some_and(|at| at >= since) {
+                        known.insert(entry.file.id);
+                    }
+                    // Erasure and retention also delete folded files.
+                    if entry.removed.is_none() {
+                        named.insert(path.clone(), Missing { table, path, entry: Some(entry) });
+                    }
+                }
+            }
+            // This is reported later, as a missing object or when the table is read.
+            Err(e) if matches!(e.code(), ErrorCode::DataLoss | ErrorCode::NotFound) => {}
+            Err(e) => return Err(e.into()),
+        }
+    }
+    Ok((named, known))
+}

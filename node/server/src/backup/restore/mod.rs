@@ -1,0 +1,448 @@
+//! Restores a backup as a single-node cluster with the next incarnation number.
+//!
+//! - [`chain`] and [`plan`] find Bronze files written after the backup, and [`adopt`] commits them.
+//! - [`repair`] recreates objects deleted since the backup; [`appended`] handles append-only
+//!   tables.
+//! - [`gold`] recovers later mart builds.
+//! - [`report`] summarizes the result.
+
+pub mod adopt;
+pub mod appended;
+pub mod chain;
+pub(crate) mod draft;
+pub mod gold;
+pub mod plan;
+pub mod repair;
+pub mod report;
+
+use std::collections::HashSet;
+use std::fs::File;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, Restored};
+use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards, Tenants};
+use lakewright_catalog::records::{Run, RunStatus};
+use lakewright_catalog::{Catalog, CatalogStore, Read as _};
+use lakewright_proto::{Error, ErrorCode, FileId, ShardId};
+use lakewright_raft::rescue::copy::{bootstrap_from_copy, verify_copy};
+use lakewright_raft::{RaftNode, RaftRuntime};
+use lakewright_storage::clock::now_us;
+use lakewright_storage::object::{ClusterMarker, Store};
+use lakewright_storage::parquet::Footer;
+
+use super::inventory::{self, Inventory};
+use super::record::Backup;
+use super::{archive, Backups};
+use crate::cluster::catalog_state::{CatalogState, RaftProposer};
+use crate::cluster::membership::incarnation::Incarnation;
+use crate::config::Config;
+use crate::options::{raft_options, services, store_config};
+use crate::platform::lock::lock;
+use crate::platform::own_user::refuse_root;
+use crate::platform::startup_error;
+use crate::secrets::{load_key_ring, KeyRing};
+use adopt::{Adopter, Failure};
+use chain::Base;
+use plan::{plan, shard_of, Plan};
+use report::{Lost, Report};
+
+/// Marks a data directory whose restore is incomplete.
+const UNFINISHED: &str = "RESTORING";
+/// The temporary local copy of the backup.
+const COPY: &str = "restore.copy";
+/// How long object deletion is suspended unless released, in microseconds.
+const HOLD: i64 = 7 * 24 * 3_600 * 1_000_000;
+/// An upper bound on the command rate, used to skip all numbers issued since the backup.
+const MAX_COMMANDS_PER_SECOND: u64 = 10_000;
+/// Skips are rounded up to a multiple of this to make restores recognizable.
+const ROUND: u64 = 1_000_000;
+
+/// Fails if the data directory contains an incomplete restore.
+pub fn refuse_half_restored(data: &Path) -> Result<(), Error> {
+    if !data.join(UNFINISHED).exists() {
+        return Ok(());
+    }
+    let why = format!(
+        "the restore into {} did not finish; run `lakewright backup restore` again",
+        data.display()
+    );
+    Err(Error::new(ErrorCode::DataLoss, why))
+}
+
+/// A verified backup that is ready to restore. Nothing has been modified yet.
+pub struct Restore {
+    /// The backup.
+    pub backup: Backup,
+    /// Newer backups that were skipped as corrupt, with reasons.
+    pub passed_over: Vec<String>,
+    /// A newer backup in the object store, when restoring from a file.
+    pub newer: Option<Backup>,
+    config: Config,
+    keys: Arc<KeyRing>,
+    store: Store,
+    copy: Copy,
+    _lock: File,
+}
+
+/// The local copy of the backup, deleted on drop.
+struct Copy(PathBuf);
+
+impl Drop for Copy {
+    fn drop(&mut self) {
+        // The file may not exist.
+        let _ = std::fs::remove_file(&self.0);
+    }
+}
+
+impl Restore {
+    /// Loads the backup given by ID or file path, or else the newest valid one in the store.
+    pub async fn prepare(config: Config, from: Option<&str>) -> Result<Self, Error> {
+        let data = &config.node.data_dir;
+        std::fs::create_dir_all(data).map_err(|e| {
+            startup_error(&format!("creating the data directory {}", data.display()), e)
+        })?;
+        refuse_root(data, data)?;
+        let lock = lock(data)?;
+        let taken = ["catalog", "raft"].iter().any(|d| data.join(d).exists())
+            && !data.join(UNFINISHED).exists();
+        if taken {
+            let why = format!(
+                "{} already contains a catalog. If a majority of the voting nodes survive, \
+                 start them; no restore is needed. Otherwise, save this node's catalog with \
+                 `lakewright backup create --offline --to FILE` and restore it into an empty \
+                 data directory",
+                data.display()
+            );
+            return Err(Error::new(ErrorCode::AlreadyExists, why));
+        }
+        let keys = Arc::new(load_key_ring(&config, false)?);
+        let store = Store::open(&store_config(&config)).await.map_err(Error::from)?;
+        let copy = Copy(data.join(COPY));
+        let mut newer = None;
+        let (backup, passed_over) = match from.map(|from| (from, from.parse::<FileId>())) {
+            Some((file, Err(_))) => {
+                let backup = from_file(Path::new(file), &copy.0).await?;
+                newer = archive::list(&store)
+                    .await?
+                    .backups
+                    .into_iter()
+                    .find(|b| b.is_newer_than(&backup));
+                (backup, Vec::new())
+            }
+            Some((_, Ok(id))) => from_store(&store, &copy.0, Some(id)).await?,
+            None => from_store(&store, &copy.0, None).await?,
+        };
+        keys.check(&backup.key_fingerprint)?;
+        Ok(Self { backup, passed_over, newer, config, keys, store, copy, _lock: lock })
+    }
+
+    /// Runs the restore, reporting progress to the callback. It is safe to retry after a failure.
+    pub async fn run(self, progress: &(dyn Fn(String) + Sync)) -> Result<Report, Error> {
+        let data = self.config.node.data_dir.clone();
+        begin(&data).map_err(|e| startup_error(&format!("preparing {}", data.display()), e))?;
+        let found = ClusterMarker::read(&self.store).await.map_err(Error::from)?;
+        let before = found.map_or(0, |m| m.incarnation).max(u64::from(self.backup.incarnation));
+        let incarnation = u32::try_from(before + 1)
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("incarnation {before}: {e}")))?;
+        // Fence old nodes first so that they stop and delete nothing.
+        let marker = ClusterMarker::new(self.backup.cluster_id, u64::from(incarnation));
+        ClusterMarker::raise(&self.store, &marker).await.map_err(Error::from)?;
+        progress(format!(
+            "{} now belongs to cluster incarnation {incarnation}; loading the backup",
+            self.store
+        ));
+
+        let (state, _) =
+            CatalogStore::open(&data.join("catalog"), self.config.caches().catalog_state.0)
+                .map_err(Error::from)?;
+        let state = Arc::new(state);
+        let replicated = Arc::new(CatalogState(Arc::clone(&state)));
+        let (home, id) = (data.join("raft"), self.config.node.id);
+        // The node registers its addresses at startup.
+        let node = RaftNode {
+            zone: self.config.node.zone.clone().unwrap_or_default(),
+            ..RaftNode::default()
+        };
+        let founded =
+            bootstrap_from_copy(&home, id, node.clone(), &self.copy.0, replicated.as_ref()).await;
+        founded.map_err(|e| startup_error("loading the backup", e))?;
+        let raft =
+            RaftRuntime::start(&home, id, node, replicated, raft_options(&self.config, true))
+                .await?;
+        let catalog =
+            Catalog::new(Arc::clone(&state), Arc::new(RaftProposer(Arc::new(raft.meta_log()))));
+
+        let report = Box::pin(self.recover_data(&raft, catalog, incarnation, progress)).await?;
+        raft.shutdown().await?;
+        state.close().map_err(Error::from)?;
+        // Nodes of the old incarnation may connect as soon as this one starts.
+        Incarnation::open(&data)?.set(incarnation)?;
+        end(&data).map_err(|e| startup_error(&format!("finishing {}", data.display()), e))?;
+        Ok(report)
+    }
+
+    async fn recover_data(
+        &self,
+        raft: &RaftRuntime,
+        catalog: Catalog,
+        incarnation: u32,
+        progress: &(dyn Fn(String) + Sync),
+    ) -> Result<Report, Error> {
+        progress("comparing the object store with the catalog".to_owned());
+        let inventory = inventory::take(
+            &catalog,
+            &self.store,
+            self.backup.cluster_id,
+            self.backup.catalog_time,
+        )
+        .await?;
+        let version = catalog.view().version()?;
+        let restored = restored(&self.backup, incarnation, &inventory, now_us());
+        catalog.propose("restore", Command::Restored(restored)).await.map_err(Error::from)?;
+        let cluster = catalog.view().cluster().map_err(Error::from)?;
+        let cluster = cluster
+            .ok_or_else(|| Error::new(ErrorCode::DataLoss, "the backup has no cluster record"))?;
+        let services =
+            Arc::new(services(&self.config, &self.keys, cluster, catalog, self.store.clone()));
+
+        let mut report = Report::new(self.backup.clone(), self.passed_over.clone(), incarnation);
+        let plan = plan(&inventory.bronze, |footer| {
+            shard_base(&services, self.backup.incarnation, footer)
+        });
+        if !inventory.missing.is_empty() {
+            progress(format!(
+                "{} objects referenced by the backup are missing; attempting repair",
+                inventory.missing.len()
+            ));
+        }
+        let erased = lakewright_erasure::journal::reinstate(&services).await?;
+        report.repaired = Box::pin(repair::repair(&services, &inventory, &erased)).await?;
+        (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
+        adopt(&services, &inventory, plan, &mut report, progress).await?;
+        let packs =
+            Box::pin(lakewright_actors::transaction::journal::reinstate(&services, version))
+                .await?;
+        report.replaced_packs.retain(|hash, _| !packs.contains(hash));
+        report.runs = end_runs(&services).await?;
+        report.held_until =
+            services.catalog.view().cluster().map_err(Error::from)?.and_then(|c| c.held_until);
+        // Any later restore must start from this state.
+        progress("backing up the restored catalog".to_owned());
+        report.next_backup = Some(
+            Backups::new(Arc::clone(&services), raft.status(), self.config.catalog.backups_kept)
+                .create()
+                .await?
+                .id,
+        );
+        Ok(report)
+    }
+}
+
+/// Marks the restore as incomplete and removes any earlier attempt.
+fn begin(data: &Path) -> std::io::Result<()> {
+    let mut mark = File::create(data.join(UNFINISHED))?;
+    mark.write_all(b"A restore is in progress. The node cannot start until it finishes.\n")?;
+    mark.sync_all()?;
+    File::open(data)?.sync_all()?;
+    for dir in ["catalog", "raft"].map(|d| data.join(d)).into_iter().filter(|d| d.exists()) {
+        std::fs::remove_dir_all(dir)?;
+    }
+    Ok(())
+}
+
+fn end(data: &Path) -> std::io::Result<()> {
+    std::fs::remove_file(data.join(UNFINISHED))?;
+    File::open(data)?.sync_all()
+}
+
+async fn from_file(file: &Path, copy: &Path) -> Result<Backup, Error> {
+    std::fs::copy(file, copy)
+        .map_err(|e| startup_error(&format!("reading the backup {}", file.display()), e))?;
+    let damaged = |e| {
+        Error::new(ErrorCode::DataLoss, format!("{} is not a valid backup: {e}", file.display()))
+    };
+    let at = verify_copy(copy).map_err(damaged)?;
+    let opened = File::open(copy).map_err(damaged)?;
+    let (_, backup) = archive::describe(opened, at, 0).await?;
+    Ok(Backup { created_at: backup.catalog_time, ..backup })
+}
+
+async fn from_store(
+    store: &Store,
+    copy: &Path,
+    wanted: Option<FileId>,
+) -> Result<(Backup, Vec<String>), Error> {
+    let owner = ClusterMarker::read(store).await.map_err(Error::from)?.map(|m| m.cluster_id);
+    let listing = archive::list(store).await?;
+    let mut passed_over: Vec<String> =
+        listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
+    let mine =
+        |b: &Backup| owner.is_none_or(|o| o == b.cluster_id) && wanted.is_none_or(|w| w == b.id);
+    for backup in listing.backups.into_iter().filter(mine) {
+        let fetched = archive::fetch(store, &backup, copy).await;
+        let good = fetched.and_then(|()| {
+            verify_copy(copy).map_err(|e| Error::new(ErrorCode::DataLoss, e.to_string()))
+        });
+        match good {
+            Ok(_) => return Ok((backup, passed_over)),
+            Err(e) if matches!(e.code, ErrorCode::DataLoss | ErrorCode::NotFound) => {
+                passed_over.push(format!("{}: {e}", backup.id))
+            }
+            Err(e) => return Err(e),
+        }
+    }
+    let which = wanted.map_or_else(
+        || "no valid catalog backup".to_owned(),
+        |id| format!("no valid catalog backup {id}"),
+    );
+    let why = if passed_over.is_empty() {
+        String::new()
+    } else {
+        format!(" ({})", passed_over.join("; "))
+    };
+    Err(Error::new(
+        ErrorCode::NotFound,
+        format!(
+            "found {which} in {store}{why}; check that storage.url points to the lost \
+             cluster's lake"
+        ),
+    ))
+}
+
+/// Builds the command that advances all counters past any value issued after the backup.
+fn restored(backup: &Backup, incarnation: u32, inventory: &Inventory, now: i64) -> Restored {
+    let seconds = u64::try_from(now.saturating_sub(backup.catalog_time)).unwrap_or(0) / 1_000_000;
+    let scans = inventory
+        .bronze
+        .iter()
+        .filter_map(|f| f.footer.origin.as_ref())
+        .flat_map(|o| &o.runs)
+        .map(|r| r.scan);
+    Restored {
+        backup: backup.id.to_string(),
+        incarnation,
+        skip: (seconds + 1).saturating_mul(MAX_COMMANDS_PER_SECOND).next_multiple_of(ROUND),
+        last_shard: inventory
+            .bronze
+            .iter()
+            .filter_map(|f| shard_of(&f.footer))
+            .map(|s| s.0)
+            .max()
+            .unwrap_or(0),
+        last_scan: scans.max().unwrap_or(0),
+        hold_us: HOLD,
+    }
+}
+
+/// Returns the backup position of a file's shard, or why the shard cannot be adopted.
+fn shard_base(services: &Services, incarnation: u32, footer: &Footer) -> Result<Base, String> {
+    let describe = |e: lakewright_storage::StorageError| e.to_string();
+    let view = services.catalog.view();
+    if view.get::<Tenants>(&footer.tenant).map_err(describe)?.is_none() {
+        return Err(format!("tenant {} is not in the backup", footer.tenant));
+    }
+    let least = u64::from(incarnation) << 40;
+    let shard =
+        shard_of(footer).map(|id| view.get::<Shards>(&id)).transpose().map_err(describe)?.flatten();
+    if let Some(shard) = shard {
+        if shard.tenant_id != footer.tenant {
+            return Err(format!("shard {} belongs to another tenant in the backup", shard.id));
+        }
+        return Ok(Base { next: shard.next_offset, epoch: shard.epoch.0.max(least) });
+    }
+    let Some(origin) = &footer.origin else {
+        return Err("its shard is in neither the backup nor its footer".to_owned());
+    };
+    if view.get::<Connectors>(&(footer.tenant, origin.connector)).map_err(describe)?.is_none() {
+        return Err(format!("connector {} is not in the backup", origin.connector));
+    }
+    Ok(Base { next: 0, epoch: least })
+}
+
+async fn adopt(
+    services: &Arc<Services>,
+    inventory: &Inventory,
+    plan: Plan,
+    report: &mut Report,
+    progress: &(dyn Fn(String) + Sync),
+) -> Result<(), Error> {
+    let files = &inventory.bronze;
+    report.lost.extend(inventory.unreadable.iter().map(|(path, why)| Lost {
+        path: path.clone(),
+        records: 0,
+        why: why.clone(),
+    }));
+    let lost = |file: usize, why: String| Lost {
+        path: files[file].path.clone(),
+        records: files[file].rows,
+        why,
+    };
+    report.lost.extend(plan.refused.into_iter().map(|r| lost(r.file, r.why)));
+    let (mut adopter, mut stopped) =
+        (Adopter::new(Arc::clone(services)), HashSet::<ShardId>::new());
+    let (total, mut last_report) = (plan.steps.len(), tokio::time::Instant::now());
+    for (done, step) in plan.steps.iter().enumerate() {
+        let found = &files[step.file];
+        let Some(shard) = shard_of(&found.footer) else { continue };
+        if stopped.contains(&shard) {
+            report.lost.push(lost(
+                step.file,
+                format!("earlier records of shard {shard} could not be recovered"),
+            ));
+            continue;
+        }
+        match adopter.adopt(found, step).await {
+            Ok(()) => report.adopted(services, found, step)?,
+            Err(Failure::Refused(why)) => {
+                stopped.insert(shard);
+                report.lost.push(lost(step.file, why));
+            }
+            Err(Failure::Fatal(e)) => return Err(e),
+        }
+        if last_report.elapsed().as_secs() >= 5 {
+            last_report = tokio::time::Instant::now();
+            progress(format!("recovered {} of {total} Bronze files", done + 1));
+        }
+    }
+    report.replaced_packs = adopter.replaced_packs;
+    Ok(())
+}
+
+/// Finishes superseded runs and returns the runs that will resume.
+async fn end_runs(services: &Services) -> Result<Vec<Run>, Error> {
+    let (mut over, mut open) = (Vec::new(), Vec::new());
+    {
+        let view = services.catalog.view();
+        let running = view.all::<Runs>().map_err(Error::from)?.into_iter().map(|(_, r)| r);
+        for run in running.filter(|r| r.status == RunStatus::Running) {
+            if run.replay_of.is_some() {
+                // The replay's node no longer exists. Its dead letters stay open for another
+                // replay.
+                over.push(run);
+                continue;
+            }
+            let newest = view
+                .get::<OpenRuns>(&(run.tenant_id, run.connector_id, run.open_name()))
+                .map_err(Error::from)?;
+            if newest == Some(run.id) { &mut open } else { &mut over }.push(run);
+        }
+    }
+    for run in over {
+        let error = run
+            .replay_of
+            .map(|_| "the cluster was restored from a backup; start a new replay".to_owned());
+        let finish = Command::FinishRun {
+            tenant: run.tenant_id,
+            run: run.id,
+            status: if error.is_some() { RunStatus::Failed } else { RunStatus::Settling },
+            error,
+            breaks: false,
+            read_by: None,
+        };
+        services.catalog.propose("restore", finish).await.map_err(Error::from)?;
+    }
+    Ok(open)
+}

@@ -1,0 +1,228 @@
+//! The restore report: recovered data, losses and next steps.
+
+use std::collections::BTreeMap;
+
+use chrono::{DateTime, SecondsFormat};
+use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::{Connectors, Tenants};
+use lakewright_catalog::records::Run;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, FileId};
+
+use super::plan::{Step, UnreferencedFile};
+use super::repair::Repaired;
+use crate::backup::record::Backup;
+
+/// A file whose records were not adopted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lost {
+    /// Its key.
+    pub path: String,
+    /// The record count, or 0 if unknown.
+    pub records: u64,
+    /// The reason.
+    pub why: String,
+}
+
+/// Recovery totals for one source.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Adopted {
+    /// The number of Bronze files.
+    pub files: u64,
+    /// The number of records.
+    pub records: u64,
+}
+
+/// The outcome of a restore.
+#[derive(Clone, Debug)]
+pub struct Report {
+    /// The backup that was loaded.
+    pub backup: Backup,
+    /// Newer backups that are damaged.
+    pub passed_over: Vec<String>,
+    /// The cluster's incarnation now.
+    pub incarnation: u32,
+    /// Data recovered from after the backup, by `tenant/connector/stream`.
+    pub adopted: BTreeMap<String, Adopted>,
+    /// The upload time of the last adopted file, in microseconds since the Unix epoch.
+    pub adopted_until: Option<i64>,
+    /// Adopted records that were received but may not have been committed.
+    pub in_doubt: u64,
+    /// Files that were not adopted.
+    pub lost: Vec<Lost>,
+    /// Repairs of objects deleted since the backup.
+    pub repaired: Repaired,
+    /// The number of recovered daily mart builds.
+    pub gold_days: u64,
+    /// Rejected mart builds, with reasons.
+    pub gold_refused: Vec<(String, String)>,
+    /// Maps pack versions missing from the backup to the versions used instead.
+    pub replaced_packs: BTreeMap<String, String>,
+    /// Runs that resume at startup.
+    pub runs: Vec<Run>,
+    /// The end of the deletion hold, in microseconds since the Unix epoch.
+    pub held_until: Option<i64>,
+    /// The backup that was written at the end.
+    pub next_backup: Option<FileId>,
+}
+
+impl Report {
+    /// Creates an empty report.
+    pub fn new(backup: Backup, passed_over: Vec<String>, incarnation: u32) -> Self {
+        Self {
+            backup,
+            passed_over,
+            incarnation,
+            adopted: BTreeMap::new(),
+            adopted_until: None,
+            in_doubt: 0,
+            lost: Vec::new(),
+            repaired: Repaired::default(),
+            gold_days: 0,
+            gold_refused: Vec::new(),
+            replaced_packs: BTreeMap::new(),
+            runs: Vec::new(),
+            held_until: None,
+            next_backup: None,
+        }
+    }
+
+    /// Counts an adopted step.
+    pub(crate) fn adopted(
+        &mut self,
+        services: &Services,
+        found: &UnreferencedFile,
+        step: &Step,
+    ) -> Result<(), Error> {
+        let source = source(services, found)?;
+        let sum = self.adopted.entry(source).or_default();
+        sum.files += 1;
+        sum.records += step.to - step.from;
+        self.adopted_until = self.adopted_until.max(Some(found.written_at));
+        if step.in_doubt {
+            self.in_doubt += step.to - step.from;
+        }
+        Ok(())
+    }
+
+    /// Formats the report for display.
+    pub fn lines(&self) -> Vec<String> {
+        let backup = &self.backup;
+        let mut out = vec![format!(
+            "restored the catalog as of {} from backup {}; the cluster incarnation is now {}",
+            time(backup.catalog_time),
+            backup.id,
+            self.incarnation
+        )];
+        out.extend(self.passed_over.iter().map(|b| format!("  skipped backup {b}")));
+        let (files, records) =
+            self.adopted.values().fold((0, 0), |(f, r), a| (f + a.files, r + a.records));
+        match self.adopted_until {
+            Some(until) => out.push(format!(
+                "recovered {records} records in {files} files written after the backup, up to {}:",
+                time(until)
+            )),
+            None => out.push("no records were recovered from after the backup".to_owned()),
+        }
+        out.extend(
+            self.adopted.iter().map(|(source, a)| {
+                format!("  {source}: {} records in {} files", a.records, a.files)
+            }),
+        );
+        if self.in_doubt > 0 {
+            out.push(format!(
+                "  {} of these may have been uncommitted; their sources resume after them",
+                self.in_doubt
+            ));
+        }
+        out.extend(self.replaced_packs.iter().map(|(old, new)| {
+            format!("  pack version {old} is not in the backup, so {new} validated its records; load and pin it again")
+        }));
+        if self.repaired.bronze_files > 0 {
+            out.push(format!(
+                "recovered {} Bronze files from repacked files",
+                self.repaired.bronze_files
+            ));
+        }
+        if self.repaired.appended_files > 0 {
+            let n = self.repaired.appended_files;
+            out.push(format!(
+                "recovered {n} change, quality result and dead letter files from repacked files"
+            ));
+        }
+        out.extend(self.repaired.rebuilt.iter().map(|t| {
+            format!("{t} was rebuilt from Bronze because its files were deleted after the backup")
+        }));
+        if self.gold_days > 0 {
+            out.push(format!("recovered {} daily mart builds", self.gold_days));
+        }
+        let lost =
+            self.lost.iter().map(|l| (format!("{} ({} records)", l.path, l.records), &l.why));
+        let others = self
+            .repaired
+            .lost
+            .iter()
+            .chain(&self.gold_refused)
+            .map(|(what, why)| (what.clone(), why));
+        let lost: Vec<_> =
+            lost.chain(others).map(|(what, why)| format!("  {what}: {why}")).collect();
+        if lost.is_empty() {
+            out.push("all data in the object store was recovered".to_owned());
+        } else {
+            out.push(format!(
+                "{} objects could not be recovered; sources resume from their first missing \
+                 record:",
+                lost.len()
+            ));
+            out.extend(lost);
+        }
+        out
+    }
+
+    /// Returns the operator's next steps.
+    pub fn next_steps(&self) -> Vec<String> {
+        let since = time(self.backup.catalog_time);
+        let mut out = vec![
+            "start this node (`lakewright node`) to merge the recovered records into Silver \
+             and resume open runs"
+                .to_owned(),
+            format!(
+                "repeat any changes made after {since} to tenants, users, roles, connectors, \
+                 packs and schedules, and any dead letter replays. Tokens revoked since then are \
+                 valid again; revoke them"
+            ),
+            "only tokens in the backup are valid; if you have no administrator token, run \
+             `lakewright token recover` on this node"
+                .to_owned(),
+            "the old nodes cannot restart; join each one again with an empty data directory"
+                .to_owned(),
+        ];
+        if let Some(until) = self.held_until {
+            out.push(format!(
+                "object deletion is suspended until {}; after verifying the restore, run \
+                 `lakewright backup release`",
+                time(until)
+            ));
+        }
+        out
+    }
+}
+
+fn source(services: &Services, found: &UnreferencedFile) -> Result<String, Error> {
+    let view = services.catalog.view();
+    let tenant = view
+        .get::<Tenants>(&found.footer.tenant)
+        .map_err(Error::from)?
+        .map_or_else(|| found.footer.tenant.to_string(), |t| t.slug);
+    let Some(origin) = &found.footer.origin else { return Ok(tenant) };
+    let connector =
+        view.get::<Connectors>(&(found.footer.tenant, origin.connector)).map_err(Error::from)?;
+    let connector = connector.map_or_else(|| origin.connector.to_string(), |c| c.name);
+    Ok(format!("{tenant}/{connector}/{}", origin.stream))
+}
+
+/// Formats a microsecond timestamp as RFC 3339.
+pub fn time(micros: i64) -> String {
+    DateTime::from_timestamp_micros(micros)
+        .map_or_else(|| micros.to_string(), |t| t.to_rfc3339_opts(SecondsFormat::Secs, true))
+}

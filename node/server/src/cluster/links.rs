@@ -1,0 +1,270 @@
+//! Starts Raft and peer networking, then joins the cluster and catches up.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::Arc;
+use std::time::Duration;
+
+use lakewright_api::cluster::JoinRequest;
+use lakewright_catalog::{levels, Catalog, CatalogStore};
+use lakewright_flight::exchange::ExchangeService;
+use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_raft::{Members, MetaLog, RaftMetaLog, RaftNode, RaftOptions, RaftRuntime};
+use lakewright_storage::crash;
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+use super::catalog_state::{CatalogState, RaftProposer};
+use super::heartbeat::HeartbeatTracker;
+use super::log::ClusterLog;
+use super::membership::incarnation::Incarnation;
+use super::membership::{join, resync, witness};
+use super::peer_status::PeerStatus;
+use super::peers::{Peers, SharedPeers};
+use super::query_workers::WorkerEndpoint;
+use super::server::PeerService;
+use super::startup_retry::wait_for;
+use crate::config::Config;
+use crate::secrets::KeyRing;
+use crate::tls::peers::{PeerFiles, PeerTls};
+
+/// Delay between attempts to announce this node.
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+
+/// This node's handles to the cluster.
+#[derive(Clone)]
+pub struct Links {
+    /// Commands and linearizable reads, routed to the leader.
+    pub log: ClusterLog,
+    /// The local Raft instance.
+    pub here: RaftMetaLog,
+    /// The membership.
+    pub members: Members,
+    /// Peer connections.
+    pub peers: SharedPeers,
+    /// Heartbeats received as the leader.
+    pub beats: Arc<HeartbeatTracker>,
+    /// Receives batches from peers after startup.
+    pub exchange: ExchangeService,
+    /// Runs query stages for peers after startup.
+    pub worker: WorkerEndpoint,
+    /// The advertised cluster address.
+    pub address: String,
+    /// The data directory's unique ID.
+    pub instance: String,
+    /// An ID generated at each process start.
+    pub process: String,
+    /// The cluster incarnation.
+    pub incarnation: Incarnation,
+    /// Peer status that is not in the catalog.
+    pub news: Arc<PeerStatus>,
+    /// The data directory.
+    pub data: PathBuf,
+    /// The reason for a requested shutdown.
+    ends: Arc<watch::Sender<Option<Error>>>,
+    /// Stops the peer listener.
+    pub stop: CancellationToken,
+}
+
+impl Links {
+    /// Requests that this process stop.
+    pub fn end(&self, why: Error) {
+        self.ends.send_replace(Some(why));
+    }
+
+    /// Waits for a shutdown request and returns its reason.
+    pub async fn shutdown_requested(&self) -> Error {
+        let mut ends = self.ends.subscribe();
+        let why = ends.wait_for(Option::is_some).await.ok().and_then(|why| why.clone());
+        match why {
+            Some(why) => why,
+            None => std::future::pending().await,
+        }
+    }
+}
+
+/// Returns the advertised address of a listener.
+pub fn advertised(config: &Config, listener: SocketAddr) -> String {
+    match &config.cluster.advertise {
+        Some(host) => format!("{host}:{}", listener.port()),
+        None => listener.to_string(),
+    }
+}
+
+/// Loads the peer TLS certificates, if configured. Blocks on disk.
+///
+/// # Errors
+/// Fails if they are unreadable or invalid.
+pub fn certificates(config: &Config) -> Result<Option<PeerTls>, Error> {
+    let c = &config.cluster;
+    let (Some(cert), Some(key), Some(ca)) = (c.cert.clone(), c.key.clone(), c.ca.clone()) else {
+        return Ok(None);
+    };
+    PeerTls::new(config.node.id, PeerFiles { cert, key, ca }).map(Some)
+}
+
+/// Announces this node's address. Otherwise a node that moved or was removed while down would wait
+/// forever to be contacted. The leader also checks for a duplicate node ID.
+async fn announce(
+    id: u64,
+    here: &RaftMetaLog,
+    peers: &Peers,
+    request: &JoinRequest,
+) -> Result<(), Error> {
+    let mut last_logged = None;
+    loop {
+        let leader = here.leader_id();
+        let mut others: Vec<_> = here.members().into_iter().filter(|m| m.id != id).collect();
+        // Try the leader first, since other nodes may be down.
+        others.sort_by_key(|m| Some(m.id) != leader);
+        let others: Vec<String> = others.into_iter().map(|m| m.node.rpc_addr).collect();
+        if leader == Some(id) || others.is_empty() {
+            return Ok(());
+        }
+        {
+            match join::request_admission(&others, peers, request).await {
+                Ok(()) => return Ok(()),
+                Err(e) if e.code == ErrorCode::Conflict => return Err(e),
+                // This can be transient, for example during key rotation.
+                Err(e) if e.code != ErrorCode::Unavailable && last_logged != Some(e.code) => {
+                    tracing::warn!(error = %e, "the cluster rejected this node");
+                    last_logged = Some(e.code);
+                }
+                Err(_) => {}
+            }
+        }
+        tokio::time::sleep(RETRY_INTERVAL).await;
+    }
+}
+
+/// Starts Raft and the peer server, creates or joins the cluster, and waits for all acknowledged
+/// commits.
+///
+/// # Errors
+/// Fails if the log or state cannot be opened, or a new node is not admitted in time.
+pub async fn open(
+    config: &Config,
+    state: &Arc<CatalogStore>,
+    options: RaftOptions,
+    keys: &Arc<KeyRing>,
+    listener: TcpListener,
+    flight: SocketAddr,
+    renews: bool,
+) -> Result<(RaftRuntime, Catalog, Links), Error> {
+    let data: &Path = &config.node.data_dir;
+    let (id, ready_within) = (config.node.id, options.lead_within);
+    let at = listener
+        .local_addr()
+        .map_err(|e| crate::platform::startup_error("reading a listener's address", e))?;
+    let tls = certificates(config)?;
+    let (address, instance, process) =
+        (advertised(config, at), join::instance(data)?, Uuid::new_v4().to_string());
+    let incarnation = Incarnation::open(data)?;
+    let peers = Arc::new(Peers::new(
+        &keys.current.proof(),
+        incarnation.clone(),
+        config.cluster.routes.clone(),
+        tls.clone(),
+    )?);
+    let replicated = Arc::new(CatalogState(Arc::clone(state)));
+    let transport = Arc::clone(&peers) as Arc<dyn lakewright_raft::RaftTransport>;
+    let raft = RaftRuntime::open(&data.join("raft"), id, replicated, options, transport).await?;
+    let (here, members, beats) =
+        (raft.meta_log(), raft.members(), Arc::new(HeartbeatTracker::default()));
+    let log = ClusterLog::new(id, here.clone(), Arc::clone(&peers));
+    let catalog = Catalog::new(Arc::clone(state), Arc::new(RaftProposer(Arc::new(log.clone()))));
+    let (stop, exchange) = (CancellationToken::new(), ExchangeService::default());
+    let worker = WorkerEndpoint::default();
+    // A resyncing node is already a member and receives the catalog from the leader.
+    let admitted = Arc::new(AtomicBool::new(renews));
+    let service = PeerService {
+        node: id,
+        admitted: Arc::clone(&admitted),
+        port: raft.port(),
+        log: here.clone(),
+        members: members.clone(),
+        catalog: catalog.clone(),
+        keys: Arc::clone(keys),
+        incarnation: incarnation.clone(),
+        beats: Arc::clone(&beats),
+        exchange: exchange.clone(),
+        worker: worker.clone(),
+    };
+    service.serve(listener, tls, stop.clone());
+
+    let zone = config.node.zone.clone().unwrap_or_default();
+    let flight_address = advertised(config, flight);
+    let request = JoinRequest {
+        node: id,
+        instance: instance.clone(),
+        cluster_address: address.clone(),
+        flight_address,
+        zone,
+        is_new: false,
+        level: levels::level(),
+        process: process.clone(),
+    };
+    if !renews && !raft.is_member().await? {
+        if config.cluster.join.is_empty() {
+            join::may_found(data)?;
+            let me = RaftNode {
+                rpc_addr: address.clone(),
+                flight_addr: request.flight_address.clone(),
+                zone: request.zone.clone(),
+            };
+            raft.found(me).await?;
+        } else {
+            join::request_admission(
+                &config.cluster.join,
+                &peers,
+                &JoinRequest { is_new: true, ..request.clone() },
+            )
+            .await?;
+            admitted.store(true, Ordering::Release);
+            tracing::info!(node = id, "admitted to the cluster");
+        }
+    }
+    let catch_up = || async {
+        if !members.votes(id) {
+            super::refuse_removed(&catalog, NodeId(id))?;
+        }
+        raft.ready(ready_within).await?;
+        // The local log may lack entries acknowledged elsewhere.
+        log.read_index().await
+    };
+    tokio::select! {
+        ready = async { tokio::try_join!(wait_for(&raft, "its cluster", catch_up), announce(id, &here, &peers, &request)) } => drop(ready?),
+        old = witness::verify_disk(config, &instance, &raft) => return Err(old),
+        over = incarnation.wait_until_fenced() => return Err(over),
+    };
+    // The node has caught up with a leader elected by others, so it can safely vote.
+    raft.vote_guard().end();
+    crash::point("cluster.caught_up");
+    join::mark_joined(data);
+    resync::done(data);
+    let (data, news, ends) = (data.to_owned(), Arc::default(), Arc::default());
+    Ok((
+        raft,
+        catalog,
+        Links {
+            log,
+            here,
+            members,
+            peers,
+            beats,
+            exchange,
+            worker,
+            address,
+            instance,
+            process,
+            incarnation,
+            news,
+            data,
+            ends,
+            stop,
+        },
+    ))
+}

@@ -1,0 +1,76 @@
+//! Clustering: peer connections, leader routing, membership and leader duties.
+//!
+//! - [`peers`] and [`server`] make and serve calls authenticated by the cluster key.
+//! - [`log`] routes commands to the leader, and [`fresh`] makes admin reads linearizable.
+//! - [`heartbeat`] reports liveness and load, and [`peer_status`] caches peer status.
+//! - [`membership`] handles joins, rolled-back disks, cloned machines and diverged catalogs.
+//! - [`leader`] detects failures, selects voters, assigns work and checks consistency.
+//! - [`query_workers`] sends and receives the stages of distributed queries.
+//! - [`links`] connects these at startup, and [`startup_retry`] waits for dependencies.
+
+pub mod catalog_state;
+pub mod fresh;
+pub mod heartbeat;
+pub mod leader;
+pub mod links;
+pub mod log;
+pub mod membership;
+pub mod peer_status;
+pub mod peers;
+pub mod query_workers;
+pub mod server;
+pub mod startup_retry;
+
+use std::time::Duration;
+
+use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::Nodes;
+use lakewright_catalog::records::NodeState;
+use lakewright_catalog::{Catalog, Read as _};
+use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_raft::MetaLog as _;
+
+/// Maximum heartbeat age of a leadership transfer target.
+const MAX_HEARTBEAT_AGE: Duration = Duration::from_millis(1_500);
+
+/// Interval between checks of whether a removed node is still a voter.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Transfers leadership, if held, to a live node so that shutdown does not delay commands.
+pub async fn hand_over(links: &links::Links) {
+    let heard = links.beats.all().beats;
+    let lives =
+        |id: u64| heard.get(&id).is_some_and(|b| !b.leaving && b.at.elapsed() < MAX_HEARTBEAT_AGE);
+    if links.here.hand_over(links.peers.as_ref(), &lives).await {
+        tracing::info!(leader = links.here.leader_id(), "leadership transferred");
+    }
+}
+
+/// Fails if the local catalog marks the node as removed.
+fn refuse_removed(catalog: &Catalog, node: NodeId) -> Result<(), Error> {
+    let known = catalog.view().get::<Nodes>(&node);
+    if !known.is_ok_and(|n| n.is_some_and(|n| n.state == NodeState::Left)) {
+        return Ok(());
+    }
+    let message = format!(
+        "node {node} was removed from the cluster; join with an empty data directory and a new \
+         node.id"
+    );
+    Err(Error::new(ErrorCode::Conflict, message))
+}
+
+/// Resolves when this node has been removed and is no longer a voter.
+pub async fn removed(services: &Services, links: &links::Links) {
+    let mut changed = services.catalog.store().subscribe();
+    while refuse_removed(&services.catalog, services.node).is_ok() {
+        if changed.changed().await.is_err() {
+            return std::future::pending().await;
+        }
+    }
+    // This node may miss the membership change, so also check with the leader.
+    while links.members.votes(services.node.0)
+        && !matches!(links.log.read_index().await, Err(e) if e.code == ErrorCode::Conflict)
+    {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}

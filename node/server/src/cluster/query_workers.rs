@@ -1,0 +1,115 @@
+//! Connects the query engine to the other nodes, as a coordinator and as a worker.
+
+use std::convert::Infallible;
+use std::sync::{Arc, OnceLock};
+use std::task::{Context, Poll};
+
+use futures::future::BoxFuture;
+use lakewright_actors::placement::labelled;
+use lakewright_catalog::records::{NodeRecord, NodeState};
+use lakewright_catalog::Catalog;
+use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_query::{QueryEngine, WorkerService, Workers};
+use lakewright_raft::RaftMetaLog;
+use tokio::runtime::Handle;
+use tonic::body::Body;
+use tonic::codegen::http::{Request, Response};
+use tonic::metadata::MetadataMap;
+use tonic::server::NamedService;
+use tonic::transport::Channel;
+use tonic::Status;
+use tower::ServiceExt as _;
+
+use super::peers::SharedPeers;
+
+/// The catalog level from which nodes run query stages.
+const LEVEL: u32 = 12;
+
+/// Runs query stages for other nodes. It trusts the plans, so only the peer listener may serve it.
+#[derive(Clone, Default)]
+pub struct WorkerEndpoint(Arc<OnceLock<WorkerService>>);
+
+impl WorkerEndpoint {
+    /// Starts accepting stages, and lets `engine` send its own to the members of `log`.
+    pub fn open(&self, engine: &QueryEngine, peers: SharedPeers, log: RaftMetaLog) {
+        let catalog = engine.catalog().clone();
+        engine.set_workers(Arc::new(ClusterWorkers {
+            catalog,
+            peers,
+            log,
+            network: Handle::current(),
+        }));
+        self.0.get_or_init(|| engine.worker_service());
+    }
+}
+
+impl NamedService for WorkerEndpoint {
+    const NAME: &'static str = WorkerService::NAME;
+}
+
+impl tower::Service<Request<Body>> for WorkerEndpoint {
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Response<Body>, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request<Body>) -> Self::Future {
+        match self.0.get() {
+            Some(service) => Box::pin(service.clone().oneshot(request)),
+            None => {
+                let refusal = Status::unavailable("this node is still starting");
+                Box::pin(std::future::ready(Ok(refusal.into_http())))
+            }
+        }
+    }
+}
+
+struct ClusterWorkers {
+    catalog: Catalog,
+    peers: SharedPeers,
+    log: RaftMetaLog,
+    /// Drives the connections, so that busy query threads do not delay keepalives.
+    network: Handle,
+}
+
+impl ClusterWorkers {
+    fn eligible(&self) -> Result<Vec<NodeId>, Error> {
+        if !self.catalog.supports_level(LEVEL)? {
+            return Ok(Vec::new());
+        }
+        let members = self.catalog.view().members()?;
+        Ok(members.into_iter().filter(is_worker).map(|node| node.id).collect())
+    }
+}
+
+fn is_worker(node: &NodeRecord) -> bool {
+    let has = |label: &str| labelled(&node.labels, label);
+    // Another release may decode plans or hash rows differently.
+    node.version == env!("CARGO_PKG_VERSION")
+        && node.state == NodeState::Active
+        && (has("query") || !has("ingest"))
+}
+
+impl Workers for ClusterWorkers {
+    fn nodes(&self) -> Vec<NodeId> {
+        self.eligible().unwrap_or_else(|e| {
+            tracing::warn!(error = %e, "cannot list the query workers");
+            Vec::new()
+        })
+    }
+
+    fn channel(&self, node: NodeId) -> Result<Channel, Error> {
+        let address = self.log.address_of(node.0).ok_or_else(|| {
+            Error::new(ErrorCode::Unavailable, format!("node {node} has left the cluster"))
+        })?;
+        let _runtime = self.network.enter();
+        self.peers.for_queries(&address)
+    }
+
+    fn stamp(&self, metadata: &mut MetadataMap) {
+        self.peers.stamp(metadata);
+    }
+}

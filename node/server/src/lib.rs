@@ -1,0 +1,13 @@
+//! A node without its client listeners: configuration, keys, clustering, backups and startup.
+
+pub mod auth;
+pub mod backup;
+pub mod cluster;
+pub mod config;
+pub mod options;
+pub mod packs;
+pub mod platform;
+pub mod secrets;
+pub mod startup;
+pub mod threads;
+pub mod tls;

@@ -1,0 +1,145 @@
+//! The startup sequence: keys, catalog, Raft, cluster, store, actors and listeners. Each step
+//! depends on the previous ones, and clients are served only after the last.
+
+pub mod first_start;
+pub mod lake;
+pub mod register;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use lakewright_actors::alerts::webhooks::Sender;
+use lakewright_actors::runtime::workers::{Lanes, Workers};
+use lakewright_actors::services::Services;
+use lakewright_actors::supervision::root::RootHandle;
+use lakewright_catalog::CatalogStore;
+use lakewright_flight::exchange::FlightHandover;
+use lakewright_proto::{Error, NodeId};
+use lakewright_raft::{RaftOptions, RaftRuntime};
+use lakewright_storage::clock::cluster_us;
+use lakewright_storage::shares::Shares;
+
+use crate::backup::restore::refuse_half_restored;
+use crate::cluster::links::{self, Links};
+use crate::cluster::membership::{join, resync};
+use crate::cluster::peers::ExchangeChannels;
+use crate::cluster::server;
+use crate::cluster::startup_retry::wait_for;
+use crate::config::Config;
+use crate::options::{raft_options, reach, services};
+use crate::platform::lock::lock;
+use crate::platform::startup_error;
+use crate::secrets::{load_key_ring, KeyRing};
+
+/// A started node that is not yet serving clients.
+pub struct RunningNode {
+    /// The configuration.
+    pub config: Config,
+    /// Services shared by the actors.
+    pub services: Arc<Services>,
+    /// The root actor.
+    pub root: RootHandle,
+    /// The cluster keys.
+    pub keys: Arc<KeyRing>,
+    /// Raft.
+    pub raft: RaftRuntime,
+    /// Handles to the cluster.
+    pub links: Links,
+    /// The catalog's state.
+    pub state: Arc<CatalogStore>,
+    /// The exclusive lock on the data directory.
+    _lock: std::fs::File,
+}
+
+/// Starts the node. `flight` is its Flight SQL address, and `threads` runs background work.
+pub async fn start(
+    config: Config,
+    flight: SocketAddr,
+    threads: Lanes,
+) -> Result<RunningNode, Error> {
+    let data = &config.node.data_dir;
+    std::fs::create_dir_all(data).map_err(|e| {
+        startup_error(&format!("creating the data directory {}", data.display()), e)
+    })?;
+    let lock = lock(data)?;
+    refuse_half_restored(data)?;
+    let catalog_dir = data.join("catalog");
+    let renews = resync::begin(&config)?;
+    let first_start = !renews && !catalog_dir.exists();
+    let listener = server::bind(config.cluster.listen).await?;
+    let joins = first_start && !config.cluster.join.is_empty();
+    if first_start && !joins {
+        lake::refuse_taken(&config).await?;
+    }
+    if joins {
+        join::fetch_key(&config, &join::instance(data)?).await?;
+    }
+    let keys = Arc::new(load_key_ring(&config, first_start && !joins)?);
+
+    let (state, trusted) =
+        CatalogStore::open(&catalog_dir, config.caches().catalog_state.0).map_err(Error::from)?;
+    let state = Arc::new(state);
+    // Never drop the store. sled would sync on drop, and panic or hang on a failed disk.
+    std::mem::forget(Arc::clone(&state));
+    if let Some(known) = state.view().cluster().map_err(Error::from)? {
+        // The local catalog may be stale, so only warn. Peers reject a wrong key.
+        if let Err(e) = keys.check(&known.key_fingerprint) {
+            tracing::warn!(error = %e, "the cluster may reject this node");
+        }
+    }
+    let options = RaftOptions { abstains: !first_start, ..raft_options(&config, trusted) };
+    let (raft, catalog, links) =
+        links::open(&config, &state, options, &keys, listener, flight, renews).await?;
+    let cluster = first_start::cluster(&config, &catalog, &keys).await?;
+    links.incarnation.set(cluster.incarnation)?;
+
+    let store = lake::open(&config, &raft, &cluster, first_start).await?;
+
+    // This must run before any table verification starts.
+    lakewright_actors::reprocess::verify::clear_left_behind(&store, NodeId(config.node.id)).await;
+
+    let work = Workers::new(Some(threads), Shares::of_machine(config.node.pause_busy_tenants));
+    let channels =
+        Arc::new(ExchangeChannels { peers: Arc::clone(&links.peers), log: links.here.clone() });
+    let remote_handover = Arc::new(FlightHandover::new(channels, work.clone()));
+    let services =
+        Services { remote_handover, work, ..services(&config, &keys, cluster, catalog, store) };
+    let services = Arc::new(services);
+    links.exchange.open(Arc::clone(&services));
+    wait_for(&raft, "its cluster", || {
+        lakewright_actors::reprocess::replay::end_interrupted(&services, services.node)
+    })
+    .await?;
+    wait_for(&raft, "its cluster", || lakewright_actors::transaction::fail_interrupted(&services))
+        .await?;
+    let root = RootHandle::start(Arc::clone(&services))
+        .await
+        .map_err(|e| startup_error("starting the actors", e))?;
+    services.work.spawn(lakewright_actors::maintenance::maintain_files(Arc::clone(&services)));
+    services
+        .work
+        .spawn(lakewright_actors::maintenance::delete_orphans::sweep(Arc::clone(&services)));
+    services
+        .work
+        .spawn(lakewright_actors::maintenance::delete_dropped::sweep(Arc::clone(&services)));
+    services
+        .work
+        .spawn(lakewright_actors::maintenance::erase_deleted::erase(Arc::clone(&services)));
+    services.work.spawn(lakewright_actors::services::outages::watch(Arc::clone(&services)));
+    services
+        .work
+        .spawn(lakewright_actors::maintenance::count_storage::watch(Arc::clone(&services)));
+    services
+        .work
+        .spawn(lakewright_actors::alerts::freshness::watch(Arc::clone(&services), cluster_us));
+    services.work.spawn(lakewright_actors::transaction::watch(Arc::clone(&services)));
+    services.work.spawn(lakewright_actors::reprocess::rebuild::watch(Arc::clone(&services)));
+    services
+        .work
+        .spawn(lakewright_actors::runs::schedule::watch(Arc::clone(&services), cluster_us));
+    services.work.spawn(lakewright_actors::alerts::webhooks::deliver(
+        Arc::clone(&services),
+        Sender::new(reach(&config))?,
+    ));
+    Ok(RunningNode { config, services, root, keys, raft, links, state, _lock: lock })
+}

@@ -1,0 +1,54 @@
+//! Registers this node in the catalog.
+
+use std::net::SocketAddr;
+
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Nodes;
+use lakewright_catalog::records::{NodeRecord, NodeState};
+use lakewright_catalog::{levels, Read as _};
+use lakewright_proto::{Error, NodeId};
+
+use super::RunningNode;
+use crate::cluster::{links, startup_retry};
+
+/// Updates this node's record if it has changed.
+///
+/// # Errors
+/// Returns `Conflict` if the node was removed or its ID belongs to another node.
+pub async fn register(
+    parts: &RunningNode,
+    admin: SocketAddr,
+    flight: SocketAddr,
+) -> Result<(), Error> {
+    let (config, links) = (&parts.config, &parts.links);
+    let id = NodeId(config.node.id);
+    let known = parts.services.catalog.view().get::<Nodes>(&id).map_err(Error::from)?;
+    let node = NodeRecord {
+        id,
+        instance: links.instance.clone(),
+        name: config.node_name(),
+        cluster_address: links.address.clone(),
+        admin_address: links::advertised(config, admin),
+        flight_address: links::advertised(config, flight),
+        zone: config.node.zone.clone().unwrap_or_default(),
+        labels: config.node.labels.clone(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        level: levels::level(),
+        state: known.as_ref().map_or(NodeState::Active, |k| k.state),
+        since: known.as_ref().map_or(0, |k| k.since),
+        joined_at: known.as_ref().map_or(0, |k| k.joined_at),
+        was_draining: false,
+    };
+    if known.as_ref().is_some_and(|k| k.state == NodeState::Left) {
+        // A removed node runs only until it is no longer needed as a voter.
+        return Ok(());
+    }
+    let is_news = known.as_ref() != Some(&node) || node.state != NodeState::Active;
+    if is_news {
+        let put = || async {
+            Ok(parts.services.catalog.propose("node", Command::PutNode(node.clone())).await?)
+        };
+        startup_retry::wait_for(&parts.raft, "its cluster", put).await?;
+    }
+    Ok(())
+}

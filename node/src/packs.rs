@@ -1,6 +1,0 @@
-//! Built-in packs, embedded in the executable.
-
-use lakewright_query::BuiltinPacks;
-
-/// The name and files of each directory in `packs`, collected by `build.rs`.
-pub(crate) const BUILTIN: BuiltinPacks = include!(concat!(env!("OUT_DIR"), "/packs.rs"));

@@ -1,0 +1,61 @@
+//! Closed months. Only a changed figure raises an alert, so duplicate checks raise one.
+
+use std::collections::BTreeMap;
+
+use lakewright_proto::{ErrorCode, TenantId};
+
+use super::alerts::raise;
+use crate::command::Reply;
+use crate::keyspace::{Closings, Tenants};
+use crate::records::{Alert, Closing, ClosingCheck, Restatement};
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read as _;
+
+type Done = Result<Reply, ApplyError>;
+
+pub(super) fn close(tx: &mut Tx<'_>, closing: &Closing) -> Done {
+    let Closing { tenant, month, revision, .. } = closing;
+    tx.need::<Tenants>(tenant, || format!("tenant {tenant}"))?;
+    let keys: Vec<_> = tx.scan::<Closings>(tenant)?.into_iter().map(|(key, _)| key).collect();
+    let last = keys.iter().rfind(|key| key.1 == *month);
+    if *revision != last.map_or(0, |key| key.2) + 1 {
+        let why = format!("month {month} was closed or reopened by another request");
+        return refuse(ErrorCode::Conflict, why);
+    }
+    if keys.len() >= Closing::MAX {
+        let superseded = keys.iter().zip(keys.iter().skip(1)).find(|(a, b)| a.1 == b.1);
+        let Some(oldest) = superseded.map(|(key, _)| key).or(last) else {
+            let why = format!("a tenant can have {} closed months; reopen one", Closing::MAX);
+            return refuse(ErrorCode::ResourceExhausted, why);
+        };
+        tx.remove::<Closings>(oldest);
+    }
+    tx.put::<Closings>(&(*tenant, month.clone(), *revision), closing)?;
+    Ok(Reply::Done)
+}
+
+pub(super) fn reopen(tx: &mut Tx<'_>, tenant: TenantId, month: &str) -> Done {
+    let revisions = tx.scan::<Closings>(&(tenant, month.to_owned()))?;
+    if revisions.is_empty() {
+        return refuse(ErrorCode::NotFound, format!("month {month} is not closed"));
+    }
+    for (key, _) in revisions {
+        tx.remove::<Closings>(&key);
+    }
+    Ok(Reply::Done)
+}
+
+pub(super) fn note_check(tx: &mut Tx<'_>, check: &ClosingCheck) -> Done {
+    let ClosingCheck { tenant, month, known_at, restated, message } = check;
+    tx.need::<Tenants>(tenant, || format!("tenant {tenant}"))?;
+    let values = |figures: &BTreeMap<String, Restatement>| -> Vec<_> {
+        figures.iter().map(|(name, figure)| (name.clone(), figure.value.clone())).collect()
+    };
+    let last = tx.scan::<Closings>(&(*tenant, month.clone()))?.pop();
+    let changed =
+        last.filter(|(_, c)| c.known_at == *known_at && values(&c.restated) != values(restated));
+    let Some((key, closing)) = changed else { return Ok(Reply::Done) };
+    tx.put::<Closings>(&key, &Closing { restated: restated.clone(), ..closing })?;
+    let kind = if restated.is_empty() { "metric_restored" } else { "metric_restated" };
+    raise(tx, &Alert::new(*tenant, kind, month, message))
+}

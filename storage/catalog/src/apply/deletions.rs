@@ -1,0 +1,147 @@
+//! Deletes objects and their dependents at a user's request.
+
+use lakewright_proto::{CommitSeq, ErrorCode, Layer, RunId, TenantId, TokenId, UserId};
+use lakewright_storage::error::Result as Stored;
+use lakewright_storage::table::StreamCounts;
+
+use super::limits::{decrement, PACKS, RUNS, TOKENS, USERS};
+use crate::command::{Deletion, Reply};
+use crate::keyspace::*;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read;
+
+pub(super) fn delete(
+    tx: &mut Tx<'_>,
+    tenant: TenantId,
+    what: &Deletion,
+) -> Result<Reply, ApplyError> {
+    match what {
+        Deletion::Token(id) => token(tx, (tenant, *id))?,
+        Deletion::User(id) => user(tx, (tenant, *id))?,
+        Deletion::Pack(hash) => pack(tx, tenant, hash)?,
+        Deletion::Table(id) => super::erasures::begin_table(tx, tenant, *id)?,
+        Deletion::Tenant => super::erasures::begin(tx, tenant)?,
+        Deletion::Runs(ids) => ids.iter().try_for_each(|id| run(tx, (tenant, *id)))?,
+    }
+    Ok(Reply::Done)
+}
+
+fn token(tx: &mut Tx<'_>, key: (TenantId, TokenId)) -> Result<(), ApplyError> {
+    let hash = tx.need::<TokenIds>(&key, || format!("token {}", key.1))?;
+    tx.remove::<Tokens>(&hash);
+    tx.remove::<TokenIds>(&key);
+    Ok(decrement(tx, key.0, &TOKENS, 1)?)
+}
+
+fn user(tx: &mut Tx<'_>, key: (TenantId, UserId)) -> Result<(), ApplyError> {
+    let user = tx.need::<Users>(&key, || format!("user {}", key.1))?;
+    let administrates = |u: &User| u.roles.contains(&Role::Admin) && u.status == Status::Active;
+    if tx.cluster()?.system_tenant == key.0 && administrates(&user) {
+        let others = tx.scan::<Users>(&key.0)?;
+        if !others.iter().any(|(_, other)| other.id != user.id && administrates(other)) {
+            let message = format!(
+                "{} is the last administrator of this installation: nobody could make another one",
+                user.email
+            );
+            return refuse(ErrorCode::InvalidArgument, message);
+        }
+    }
+    for (id, hash) in tx.scan::<TokenIds>(&key.0)? {
+        if tx.get::<Tokens>(&hash)?.is_some_and(|t| t.user_id == user.id) {
+            token(tx, id)?;
+        }
+    }
+    tx.remove::<UserEmails>(&(user.email, key.0));
+    tx.remove::<Users>(&key);
+    Ok(decrement(tx, key.0, &USERS, 1)?)
+}
+
+/// Returns the reason that a run cannot be deleted yet, if any.
+pub fn run_deletion_blocker(catalog: &impl Read, run: &Run) -> Stored<Option<&'static str>> {
+    if !run.is_over() {
+        return Ok(Some("it is going on: wait for it or cancel it"));
+    }
+    for table in &run.feeds {
+        if !catalog
+            .between::<Queue>(&(*table, CommitSeq(0)), &(*table, run.last_commit), 1)?
+            .is_empty()
+        {
+            return Ok(Some("what it brought is still being merged"));
+        }
+        let Some(named) = catalog.get::<TableIds>(table)? else { continue };
+        if catalog
+            .get::<TableQuality>(&(run.tenant_id, named.name))?
+            .is_some_and(|standing| standing.run == run.id)
+        {
+            return Ok(Some("it is the last one of a table, whose quality is told by it"));
+        }
+    }
+    Ok(None)
+}
+
+/// Deletes a run, keeping its data and the metadata that rebuilds and replays need.
+fn run(tx: &mut Tx<'_>, key: (TenantId, RunId)) -> Result<(), ApplyError> {
+    let run = tx.need::<Runs>(&key, || format!("run {}", key.1))?;
+    if let Some(why) = run_deletion_blocker(tx, &run)? {
+        return refuse(ErrorCode::Conflict, format!("run {} stays: {why}", run.id));
+    }
+    for (quiet, ()) in tx.scan::<QuietRuns>(&(key.0, run.connector_id))? {
+        if quiet.4 == run.id {
+            tx.remove::<QuietRuns>(&quiet);
+        }
+    }
+    tx.remove::<Runs>(&key);
+    if run.commits > 0 {
+        let counts = StreamCounts::default();
+        tx.put::<PastRuns>(
+            &key,
+            &Run {
+                ledger: Default::default(),
+                feeds: Vec::new(),
+                awaits: Default::default(),
+                error: None,
+                gaps: Vec::new(),
+                counts,
+                ..run
+            },
+        )?;
+    }
+    Ok(decrement(tx, key.0, &RUNS, 1)?)
+}
+
+/// Deletes a pack version for one tenant. The caller must check that no record depends on it.
+pub(super) fn pack(tx: &mut Tx<'_>, tenant: TenantId, hash: &String) -> Result<(), ApplyError> {
+    let mut pack = tx.need::<Packs>(hash, || format!("pack {hash}"))?;
+    if !pack.tenants.remove(&tenant) {
+        return refuse(ErrorCode::NotFound, format!("pack {hash} is none that the tenant loaded"));
+    }
+    // All tenants can use the system tenant's packs.
+    let is_shared = tx.cluster()?.system_tenant == tenant;
+    let pins = if is_shared { tx.all::<PackPins>()? } else { tx.scan::<PackPins>(&tenant)? };
+    if pins.iter().any(|(_, pinned)| pinned == hash) {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("this version of {} is in use: pin another one first", pack.name),
+        );
+    }
+    let tables =
+        if is_shared { tx.all::<Tables>()? } else { tx.scan::<Tables>(&(tenant, Layer::Silver))? };
+    if let Some((_, table)) = tables.iter().find(|(_, table)| table.pack.as_ref() == Some(hash)) {
+        let which = if table.tenant_id == tenant {
+            format!("table silver.{}", table.name)
+        } else {
+            "a table of another tenant".to_owned()
+        };
+        return refuse(
+            ErrorCode::Conflict,
+            format!("{which} is of this version of {}, and of no later one", pack.name),
+        );
+    }
+    if pack.tenants.is_empty() {
+        tx.remove::<Packs>(hash);
+    } else {
+        tx.put::<Packs>(hash, &pack)?;
+    }
+    Ok(decrement(tx, tenant, &PACKS, 1)?)
+}

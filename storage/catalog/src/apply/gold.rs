@@ -1,0 +1,175 @@
+//! Atomically replaces one day of a mart. Incremental builds and Platinum search indexes list
+//! their unchanged files again.
+
+use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer};
+use lakewright_storage::paths::Month;
+use lakewright_storage::table::SilverDelta;
+
+use super::silver::apply_delta;
+use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
+use crate::command::{CommitGold, Reply};
+use crate::keyspace::*;
+use crate::reads::lake::lifecycle::hold_on;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read;
+
+/// Maximum files per mart build and segments per index.
+const MAX_FILES: usize = 64;
+const MAX_SEGMENTS: usize = 1_024;
+/// Days that a mart with `days: latest` keeps, in addition to the last build of each month.
+const DAYS_KEPT: u32 = 35;
+
+/// Commits a build unless the table already has a later day or a newer snapshot.
+pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyError> {
+    let is_platinum = c.spec.layer == Layer::Platinum;
+    if !is_platinum && c.spec.layer != Layer::Gold || c.spec.changes.is_some() {
+        return refuse(
+            ErrorCode::InvalidArgument,
+            format!("table {} is not of Gold or Platinum", c.spec.name),
+        );
+    }
+    let max_files = if is_platinum { MAX_SEGMENTS } else { MAX_FILES };
+    let base = c.build.refresh.as_ref().and_then(|refresh| refresh.base);
+    let keeps_files = is_platinum || base.is_some();
+    if !keeps_files && c.build.files.len() != c.files.len() || c.build.files.len() > max_files {
+        return refuse(
+            ErrorCode::InvalidArgument,
+            format!("a build has at most {max_files} files, each named once"),
+        );
+    }
+    // A build without inputs is constant or comes from a restore.
+    let floor = tx.get::<ErasureCounters>(&c.tenant)?.map_or(0, |counter| counter.floor);
+    if c.build.snapshot < floor && !c.build.inputs.is_empty() {
+        let why = format!("a person was erased during the build of {}", c.spec.name);
+        return refuse(ErrorCode::Conflict, why);
+    }
+    let id = ensure_table(tx, c.tenant, &c.spec, Some(&c.build.pack))?;
+    let mut table = table_by_id(tx, id)?;
+    if let Some((later, _)) =
+        tx.between::<GoldBuilds>(&(id, c.build.date + 1), &(id, u32::MAX), 1)?.pop()
+    {
+        return refuse(
+            ErrorCode::Conflict,
+            format!(
+                "gold.{} has rows of day {} already, and this build is of {}",
+                table.name, later.1, c.build.date
+            ),
+        );
+    }
+    let last = tx.get::<GoldBuilds>(&(id, c.build.date))?;
+    if base.is_some_and(|base| base != table.version || last.is_none()) {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("gold.{} changed during its incremental build", table.name),
+        );
+    }
+    if last.is_none() && c.build.is_latest_only() && hold_on(tx, &table, true)?.is_none() {
+        expire_days(tx, &mut table, c.build.date)?;
+    }
+    let before = last.as_ref().map(|last| last.files.clone()).unwrap_or_default();
+    let is_given = |file: &FileId| c.files.iter().any(|f| f.id == *file);
+    if let Some(gone) = c.build.files.iter().find(|f| !is_given(f) && !before.contains(f)) {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("{}.{} has no file {gone} now: build it again", table.layer, table.name),
+        );
+    }
+    if let Some(last) = last {
+        if last.snapshot > c.build.snapshot {
+            return refuse(
+                ErrorCode::Conflict,
+                format!(
+                    "gold.{} was built of snapshot {} meanwhile, and this one is of {}",
+                    table.name, last.snapshot, c.build.snapshot
+                ),
+            );
+        }
+        if base.is_some() {
+            replace_keys(tx, &mut table, c, &last)?;
+            return record(tx, table, &c.build);
+        }
+        retire(tx, &mut table, &last, &c.build.files)?;
+    }
+    let to = watermark(&c.build);
+    for file in &c.files {
+        if !c.build.files.contains(&file.id) {
+            return refuse(
+                ErrorCode::InvalidArgument,
+                format!("file {} is not one of the build's", file.path),
+            );
+        }
+        add_file(tx, &mut table, 0, file, FileRange::Watermark(to))?;
+    }
+    if is_platinum {
+        table.rows = c.build.rows;
+    }
+    record(tx, table, &c.build)
+}
+
+pub(super) fn watermark(build: &GoldBuild) -> CommitSeq {
+    build.inputs.iter().map(|i| i.watermark).max().unwrap_or_default()
+}
+
+fn record(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, ApplyError> {
+    let id = table.id;
+    tx.put::<GoldBuilds>(&(id, build.date), &GoldBuild { built_at: tx.now, ..build.clone() })?;
+    touch(tx, table)?;
+    Ok(Reply::Gold(id))
+}
+
+/// Removes a build's rows, and its files except for `kept`.
+pub(super) fn retire(
+    tx: &mut Tx<'_>,
+    table: &mut Table,
+    build: &GoldBuild,
+    kept: &[FileId],
+) -> Result<(), ApplyError> {
+    for file in build.files.iter().filter(|file| !kept.contains(file)) {
+        remove_file(tx, table, 0, *file)?;
+        end_vector(tx, table.id, 0, *file)?;
+    }
+    table.rows = table.rows.saturating_sub(build.rows);
+    Ok(())
+}
+
+/// Applies an incremental build to the files of `last`.
+fn replace_keys(
+    tx: &mut Tx<'_>,
+    table: &mut Table,
+    c: &CommitGold,
+    last: &GoldBuild,
+) -> Result<(), ApplyError> {
+    let is_listed = |file: &FileId| c.build.files.contains(file);
+    let delta = SilverDelta {
+        added: c.files.clone(),
+        removed: last.files.iter().copied().filter(|file| !is_listed(file)).collect(),
+        deletion_vectors: c.vectors.clone(),
+        ..SilverDelta::default()
+    };
+    let other_days = table.rows.saturating_sub(last.rows);
+    let rows = i128::from(last.rows) + apply_delta(tx, table, 0, &delta, watermark(&c.build))?;
+    let mut changed = c.files.iter().map(|f| &f.id).chain(c.vectors.iter().map(|v| &v.data_file));
+    if rows != i128::from(c.build.rows) || !changed.all(is_listed) {
+        return refuse(
+            ErrorCode::InvalidArgument,
+            format!("the incremental build of gold.{} does not match its files", table.name),
+        );
+    }
+    table.rows = other_days.saturating_add(c.build.rows);
+    Ok(())
+}
+
+/// Removes the builds that are too old on day `today`, except for the last of each month.
+fn expire_days(tx: &mut Tx<'_>, table: &mut Table, today: u32) -> Result<(), ApplyError> {
+    let month = |day: u32| Month::of_micros(i64::from(day).saturating_mul(86_400_000_000));
+    let mut next = today;
+    for (key, build) in tx.scan::<GoldBuilds>(&table.id)?.into_iter().rev() {
+        if today.saturating_sub(build.date) >= DAYS_KEPT && month(build.date) == month(next) {
+            retire(tx, table, &build, &[])?;
+            tx.remove::<GoldBuilds>(&key);
+        }
+        next = build.date;
+    }
+    Ok(())
+}

@@ -1,0 +1,55 @@
+//! Replaces secrets when a credential or the cluster key is rotated.
+
+use lakewright_proto::ErrorCode;
+
+use crate::command::{Reply, Reseal, SwapSecret};
+use crate::keyspace::*;
+use crate::records::sealed::find_stale_secrets;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read;
+
+pub(super) fn swap_secret(tx: &mut Tx<'_>, swap: &SwapSecret) -> Result<Reply, ApplyError> {
+    super::deleted::existing(tx, &(swap.key.0, swap.key.1))?;
+    if tx.get::<Secrets>(&swap.key)? != swap.old {
+        return refuse(ErrorCode::Conflict, "the secret was changed concurrently");
+    }
+    if let Some(new) = &swap.new {
+        tx.put::<Secrets>(&swap.key, new)?;
+    } else {
+        tx.remove::<Secrets>(&swap.key);
+    }
+    Ok(Reply::Done)
+}
+
+pub(super) fn reseal(tx: &mut Tx<'_>, r: &Reseal) -> Result<Reply, ApplyError> {
+    for (key, old, new) in &r.secrets {
+        if tx.get::<Secrets>(key)?.as_ref() == Some(old) {
+            tx.put::<Secrets>(key, new)?;
+        }
+    }
+    for (key, old, new) in &r.webhooks {
+        if let Some(webhook) = tx.get::<Webhooks>(key)?.filter(|w| w.secret == *old) {
+            tx.put::<Webhooks>(key, &Webhook { secret: new.clone(), ..webhook })?;
+        }
+    }
+    let mut cluster = tx.cluster()?;
+    for (old, new) in &r.ticket_keys {
+        if let Some(key) = cluster.ticket_keys.iter_mut().find(|k| *k == old) {
+            key.clone_from(new);
+        }
+    }
+    tx.put_cluster(&cluster)?;
+    if let Some(fingerprint) = &r.fingerprint {
+        let left = find_stale_secrets(tx, fingerprint)?.len();
+        if left > 0 {
+            return refuse(
+                ErrorCode::Conflict,
+                format!("{left} secrets are sealed with another key than {fingerprint}"),
+            );
+        }
+        cluster.key_fingerprint.clone_from(fingerprint);
+        tx.put_cluster(&cluster)?;
+    }
+    Ok(Reply::Done)
+}

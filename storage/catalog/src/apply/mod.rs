@@ -1,0 +1,299 @@
+//! The deterministic state machine. `apply` computes the next state and the responses from the
+//! current state and a log entry, without a clock, randomness or other I/O.
+//!
+//! The text of rejections, alerts and audit entries is stored in the state, whose checksum nodes
+//! compare. Changing it makes replicas diverge during a rolling upgrade, so reword messages in
+//! `catalog::wording` instead.
+
+mod alerts;
+mod alter;
+mod anomalies;
+mod appended;
+pub(super) mod audit;
+mod closings;
+mod control;
+mod deleted;
+mod deletions;
+mod dismissals;
+mod erasures;
+mod fold;
+mod gold;
+mod index;
+mod ingest;
+mod keys;
+mod lifecycle;
+pub(super) mod limits;
+pub(super) mod lineage;
+mod lookups;
+mod nodes;
+mod operations;
+mod publish;
+pub(super) mod quiet;
+mod quotas;
+mod rebuilds;
+mod repack;
+mod restore;
+mod revisions;
+mod rewrite;
+mod runs;
+mod schedules;
+mod search;
+mod silver;
+mod streams;
+mod subject;
+mod table_events;
+mod tables;
+mod views;
+mod webhooks;
+
+pub use deletions::run_deletion_blocker;
+use lakewright_proto::ErrorCode;
+use lakewright_storage::error::{Result, StorageError};
+use sha2::{Digest, Sha256};
+
+use super::command::{Command, CommandResult, Envelope, Reply};
+use super::keyspace::{AnswerExpiry, Answers};
+use super::records::{Answer, CreatedObject};
+use super::state::store::{CatalogStore, Change, APPLIED_KEY, MEMBERSHIP_KEY};
+use super::state::transaction::{refuse, ApplyError, Tx};
+use super::state::view::Read;
+
+/// How long a retried command returns its original response, in microseconds.
+const RESPONSE_TTL_US: i64 = 24 * 3_600 * 1_000_000;
+/// Maximum expired responses deleted per log entry.
+const FORGET_PER_ENTRY: usize = 1_024;
+
+/// Encodes a command for the log.
+pub fn encode_command(envelope: &Envelope) -> Result<Vec<u8>> {
+    super::state::codec::encode_value(envelope)
+}
+
+/// Decodes a command. Commands from other nodes must pass this check before they enter the log.
+///
+/// # Errors
+/// Fails on an unknown command or field, because ignoring it would make replicas diverge.
+pub fn decode_command(bytes: &[u8]) -> Result<Envelope> {
+    super::state::codec::decode_strict(
+        "a catalog command (if a newer lakewright wrote it, upgrade this node)",
+        bytes,
+    )
+}
+
+/// Decodes a command's response.
+pub fn decode_response(bytes: &[u8]) -> Result<CommandResult> {
+    super::state::codec::decode_value("a catalog response", bytes)
+}
+
+impl CatalogStore {
+    /// Applies one log entry and returns a response for each command, in order. Raft's `applied`
+    /// and `membership` records are written in the same batch.
+    pub fn apply_entry(
+        &self,
+        applied: &[u8],
+        membership: Option<&[u8]>,
+        proposed_at: i64,
+        commands: &[Vec<u8>],
+    ) -> Result<Vec<Vec<u8>>> {
+        lakewright_storage::crash::point("catalog.apply.before");
+        let mut tx = Tx::new(self)?;
+        let mut answers = Vec::with_capacity(commands.len());
+        for bytes in commands {
+            tx.advance(proposed_at);
+            answers.push(apply_one(&mut tx, bytes)?);
+        }
+        expire_responses(&mut tx)?;
+        let mut bookkeeping: Vec<Change> = vec![(APPLIED_KEY.to_vec(), Some(applied.to_vec()))];
+        if let Some(m) = membership {
+            bookkeeping.push((MEMBERSHIP_KEY.to_vec(), Some(m.to_vec())));
+        }
+        let (version, now) = (tx.version, tx.now);
+        let changes = tx.into_changes(bookkeeping)?;
+        self.write(changes, version)?;
+        lakewright_proto::ids::observe_cluster_time(now);
+        lakewright_storage::crash::point("catalog.apply.after");
+        Ok(answers)
+    }
+}
+
+fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
+    // An unknown command is fatal, because other nodes may have applied it.
+    let envelope = decode_command(bytes)?;
+    let content_hash = match envelope.request {
+        Some(mark) => mark,
+        None => Sha256::digest(super::state::codec::encode_value(&envelope.command)?).into(),
+    };
+    if let Some(first) = tx.get::<Answers>(&envelope.id)? {
+        if first.content_hash == content_hash {
+            return Ok(first.reply);
+        }
+        return super::state::codec::encode_value(&CommandResult::Err(
+            super::propose::reused_id_error(envelope.id),
+        ));
+    }
+    let result: CommandResult = match apply_command(tx, &envelope.command) {
+        Ok(reply) => {
+            tx.accept();
+            Ok(reply)
+        }
+        Err(ApplyError::Refused(e)) => {
+            tx.reject();
+            Err(e)
+        }
+        Err(ApplyError::Failed(e)) => return Err(e),
+    };
+    let reply = super::state::codec::encode_value(&result)?;
+    // Store rejections too, so that a delayed duplicate cannot succeed later.
+    let made = (envelope.request.is_some() && result.is_ok())
+        .then(|| CreatedObject { id: envelope.command.created_id(), at: tx.now });
+    tx.put::<Answers>(&envelope.id, &Answer { content_hash, reply: reply.clone(), made })?;
+    tx.put::<AnswerExpiry>(&((tx.now + RESPONSE_TTL_US) as u64, envelope.id), &())?;
+    if envelope.command.is_audited() {
+        audit::record(tx, &envelope, result.err())?;
+    }
+    tx.accept();
+    Ok(reply)
+}
+
+fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError> {
+    limits::admit(tx, command)?;
+    match command {
+        Command::InitCluster { .. } | Command::RotateTicketKey { .. } => {
+            control::cluster(tx, command)
+        }
+        Command::CreateTenant { tenant, tables } => control::create_tenant(tx, tenant, tables),
+        Command::UpdateTenant { tenant, name, plan, status } => {
+            control::update_tenant(tx, *tenant, name, plan, *status)
+        }
+        Command::CreateUser(u) => control::create_user(tx, u),
+        Command::UpdateUser { tenant, user, display_name, roles, status } => {
+            control::update_user(tx, (*tenant, *user), display_name, roles, *status)
+        }
+        Command::CreateToken { token, hash } => control::create_token(tx, token, hash),
+        Command::RevokeToken { tenant, token } => control::revoke_token(tx, *tenant, *token),
+        Command::CreateConnector { connector, secrets } => {
+            control::create_connector(tx, connector, secrets)
+        }
+        Command::UpdateConnector { connector, secrets, forget } => {
+            control::update_connector(tx, connector, secrets, forget)
+        }
+        Command::SetConnectorStatus { tenant, connector, status } => {
+            control::set_connector_status(tx, *tenant, *connector, status)
+        }
+        Command::DeleteConnector { tenant, connector } => deleted::delete(tx, *tenant, *connector),
+        Command::ResetStream { tenant, connector, stream } => {
+            runs::reset_stream(tx, *tenant, *connector, stream)
+        }
+        Command::PutPack(p) => tables::put_pack(tx, p),
+        Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
+        Command::PinViews(c) => views::pin(tx, c),
+        Command::Index(c) => index::apply(tx, c),
+        Command::Lifecycle(c) => lifecycle::apply(tx, c),
+        Command::Publish(c) => publish::apply(tx, c),
+        Command::Rewrite(c) => rewrite::apply(tx, c),
+        Command::Subject(c) => subject::apply(tx, c),
+        Command::StartRun { .. } => runs::start(tx, command),
+        Command::FinishRun { tenant, run, status, error, breaks, read_by } => {
+            if let Some((shard, node)) = read_by {
+                let assigned = tx.get::<super::keyspace::Shards>(shard)?.and_then(|s| s.assigned);
+                nodes::may_claim(assigned, *node, || format!("shard {shard}"))?;
+            }
+            runs::finish(tx, *tenant, *run, *status, error.as_deref())?;
+            // A load's failure belongs to its files, so it must not block the next load.
+            if *breaks && !tx.has::<super::keyspace::OperationRuns>(&(*tenant, *run))? {
+                control::break_connector(tx, *tenant, *run, error.as_deref().unwrap_or_default())?;
+            }
+            Ok(Reply::Done)
+        }
+        Command::ClaimShard { shard, node } => ingest::claim_shard(tx, *shard, *node),
+        Command::ClaimBucket { table, bucket, node } => {
+            silver::claim_bucket(tx, *table, *bucket, *node)
+        }
+        Command::EndShard { shard, epoch, next } => ingest::end_shard(tx, *shard, *epoch, next),
+        Command::CommitBronze(c) => ingest::commit_bronze(tx, c),
+        Command::CommitReplay(c) => ingest::commit_replay(tx, c),
+        Command::CommitSilver(c) => silver::commit(tx, c),
+        Command::CommitCompaction(c) => silver::commit_compaction(tx, c),
+        Command::ForgetFiles { files } => tables::forget_files(tx, files),
+        Command::FoldFiles { table, bucket, manifest, files } => {
+            fold::fold(tx, *table, *bucket, manifest, files)
+        }
+        Command::RaiseAlert(alert) => alerts::raise(tx, alert),
+        Command::SetSchedule(schedule) => schedules::set(tx, schedule),
+        Command::ClearSchedule { tenant, connector } => schedules::clear(tx, *tenant, *connector),
+        Command::MoveSchedule { tenant, connector, due, fired } => {
+            schedules::advance(tx, *tenant, *connector, *due, fired)
+        }
+        Command::CreateSink(sink, secret) => search::create_sink(tx, sink, secret.as_ref()),
+        Command::DeleteSink(tenant, name) => search::delete_sink(tx, *tenant, name),
+        Command::SettleSink(settled) => search::settle_sink(tx, settled),
+        Command::NoteProbe(table, probe) => search::note_probe(tx, *table, probe),
+        Command::Dismiss(tenant, all) => dismissals::dismiss(tx, *tenant, all),
+        Command::NoteResolved(table, count) => ingest::note_resolved(tx, *table, *count),
+        Command::NoteDenial { why, .. } => refuse(ErrorCode::PermissionDenied, why.clone()),
+        Command::CreateWebhook(webhook) => webhooks::create(tx, webhook),
+        Command::DeleteWebhook { tenant, name } => webhooks::delete(tx, *tenant, name),
+        Command::SettleAlerts { tenant, webhook, from, to, delivery } => {
+            webhooks::settle(tx, *tenant, webhook, *from, *to, delivery)
+        }
+        Command::CommitGold(c) => views::check_build(tx, c)
+            .and_then(|()| gold::commit(tx, c))
+            .and_then(|reply| lineage::note_build(tx, c).map(|()| reply)),
+        Command::NoteLineage(tenant, fact) => lineage::note(tx, *tenant, fact.clone()),
+        Command::CommitLookups(c) => lookups::commit(tx, c),
+        Command::RequestRebuild { tenant, table, reason } => {
+            rebuilds::request(tx, *tenant, *table, reason)
+        }
+        Command::CommitRebuild(c) => rebuilds::commit(tx, c),
+        Command::Rebuild(c) => rebuilds::staged(tx, c),
+        Command::Operation(c) => operations::apply(tx, c),
+        Command::AlterTable(c) => alter::apply(tx, c),
+        Command::NoteStream(key, change) => streams::note(tx, key, change),
+        Command::TakeQuota(ask) => quotas::take(tx, ask),
+        Command::PutNode(node) => nodes::put(tx, node),
+        Command::SetNodeState { node, state } => nodes::set_state(tx, *node, *state),
+        Command::CreateJoinToken { hash, token } => nodes::create_join_token(tx, hash, token),
+        Command::UseJoinToken { hash, node, instance } => {
+            nodes::use_join_token(tx, hash, *node, instance)
+        }
+        Command::Assign { shards, buckets } => nodes::assign(tx, shards, buckets),
+        Command::ShardRead { run, shard, epoch } => nodes::shard_read(tx, *run, *shard, *epoch),
+        Command::RunWaits { run, shard, epoch, why } => {
+            runs::set_wait_reason(tx, *run, *shard, *epoch, why.as_deref())
+        }
+        Command::ReplaceBronze(c) => repack::replace_bronze(tx, c),
+        Command::ReplaceAppended(c) => appended::replace(tx, c),
+        Command::Restored(r) => restore::begin_incarnation(tx, r),
+        Command::AdoptRun(a) => restore::adopt_run(tx, a),
+        Command::HoldObjects { until } => restore::hold(tx, *until),
+        Command::SwapSecret(s) => keys::swap_secret(tx, s),
+        Command::Reseal(r) => keys::reseal(tx, r),
+        Command::NoteRead { .. } | Command::Tick => Ok(Reply::Done),
+        Command::CloseMonth(closing) => closings::close(tx, closing),
+        Command::ReopenMonth(tenant, month) => closings::reopen(tx, *tenant, month),
+        Command::NoteClosingCheck(check) => closings::note_check(tx, check),
+        Command::Delete { tenant, what } => deletions::delete(tx, *tenant, what),
+        Command::Erase(tenant) => erasures::erase(tx, *tenant),
+        Command::EraseTable { table, is_gone } => erasures::erase_table(tx, *table, *is_gone),
+        Command::Erased { tenant, found, objects, bytes } => {
+            erasures::record_cleanup(tx, *tenant, *found, *objects, *bytes)
+        }
+    }
+}
+
+fn expire_responses(tx: &mut Tx<'_>) -> Result<(), StorageError> {
+    let now = tx.now as u64;
+    let mut due = Vec::new();
+    // Keys are ordered by expiry time.
+    for (key, ()) in tx.expired_answers(FORGET_PER_ENTRY)? {
+        if key.0 > now {
+            break;
+        }
+        due.push(key);
+    }
+    for key in due {
+        tx.remove::<Answers>(&key.1);
+        tx.remove::<AnswerExpiry>(&key);
+    }
+    tx.accept();
+    Ok(())
+}

@@ -1,0 +1,195 @@
+//! Node registration, state changes and work assignment.
+
+use lakewright_proto::{ErrorCode, NodeId, ShardEpoch, ShardId, TableId, TenantId};
+
+use super::ingest::next_epoch;
+use crate::command::Reply;
+use crate::keyspace::*;
+use crate::levels::check_build;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read as _;
+
+type Done = Result<Reply, ApplyError>;
+
+/// Registers a starting node and activates it, even if it was dead or draining.
+pub(super) fn put(tx: &mut Tx<'_>, registration: &NodeRecord) -> Done {
+    let mut node = NodeRecord {
+        state: NodeState::Active,
+        since: tx.now,
+        joined_at: tx.now,
+        was_draining: false,
+        ..registration.clone()
+    };
+    let members: Vec<NodeRecord> = tx
+        .all::<Nodes>()?
+        .into_iter()
+        .map(|(_, n)| n)
+        .filter(|n| n.state != NodeState::Left)
+        .collect();
+    if let Some(known) = tx.get::<Nodes>(&registration.id)? {
+        if known.state == NodeState::Left {
+            let message = format!(
+                "node {} was removed, and its number is not used again; join with an empty data directory and another node.id",
+                registration.id
+            );
+            return refuse(ErrorCode::Conflict, message);
+        }
+        if known.instance != registration.instance {
+            let message = format!(
+                "node {} is a member with another disk; if that is lost, `lakewright cluster remove {}` and join with another node.id",
+                registration.id, registration.id
+            );
+            return refuse(ErrorCode::Conflict, message);
+        }
+        node.joined_at = known.joined_at;
+        if known.state == NodeState::Active {
+            node.since = known.since;
+        }
+    }
+    check_build(registration.level, &members).map_err(ApplyError::Refused)?;
+    tx.put::<Nodes>(&registration.id, &node)?;
+    Ok(Reply::Done)
+}
+
+pub(super) fn set_state(tx: &mut Tx<'_>, id: NodeId, state: NodeState) -> Done {
+    let mut node = tx.need::<Nodes>(&id, || format!("node {id}"))?;
+    if node.state == NodeState::Left {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("node {id} was removed; it can only join anew, with another node.id"),
+        );
+    }
+    let others = tx
+        .all::<Nodes>()?
+        .into_iter()
+        .filter(|(other, n)| *other != id && n.state == NodeState::Active)
+        .count();
+    // `Dead` is an observation, so it is allowed even for the last active node.
+    if others == 0 && matches!(state, NodeState::Draining | NodeState::Left) {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("node {id} is the only one that works: nobody could take over what it does"),
+        );
+    }
+    if node.state != state {
+        node.was_draining = state == NodeState::Dead && node.state == NodeState::Draining;
+        (node.state, node.since) = (state, tx.now);
+        tx.put::<Nodes>(&id, &node)?;
+    }
+    Ok(Reply::Done)
+}
+
+pub(super) fn create_join_token(tx: &mut Tx<'_>, hash: &[u8; 32], token: &JoinToken) -> Done {
+    for (old, t) in tx.all::<JoinTokens>()? {
+        if t.expires_at < tx.now {
+            tx.remove::<JoinTokens>(&old);
+        }
+    }
+    tx.put::<JoinTokens>(hash, token)?;
+    Ok(Reply::Done)
+}
+
+pub(super) fn use_join_token(
+    tx: &mut Tx<'_>,
+    hash: &[u8; 32],
+    node: NodeId,
+    instance: &str,
+) -> Done {
+    let who = (node, instance.to_owned());
+    match tx.get::<JoinTokens>(hash)? {
+        Some(t) if t.expires_at >= tx.now && t.used_by.as_ref().is_none_or(|by| *by == who) => {
+            tx.put::<JoinTokens>(hash, &JoinToken { used_by: Some(who), ..t })?;
+            Ok(Reply::Done)
+        }
+        _ => refuse(
+            ErrorCode::Unauthenticated,
+            "the join token is not known, was used or has expired; `lakewright cluster token` makes another",
+        ),
+    }
+}
+
+/// Assigns work to nodes and fences the previous owners.
+pub(super) fn assign(
+    tx: &mut Tx<'_>,
+    shards: &[(ShardId, NodeId)],
+    buckets: &[(TableId, u32, NodeId)],
+) -> Done {
+    for (id, node) in shards {
+        require_active(tx, *node)?;
+        // The connector may have been deleted in the meantime.
+        let Some(mut shard) = tx.get::<Shards>(id)? else { continue };
+        shard.assigned = Some(*node);
+        if shard.owner.is_some_and(|owner| owner != *node) {
+            (shard.owner, shard.epoch) = (None, next_epoch(tx)?);
+        }
+        tx.put::<Shards>(id, &shard)?;
+        touch_tenant(tx, shard.tenant_id)?;
+    }
+    for (table, number, node) in buckets {
+        require_active(tx, *node)?;
+        let key = (*table, *number);
+        let Some(mut bucket) = tx.get::<Buckets>(&key)? else { continue };
+        bucket.assigned = Some(*node);
+        if bucket.owner.is_some_and(|owner| owner != *node) {
+            (bucket.owner, bucket.epoch) = (None, next_epoch(tx)?);
+        }
+        tx.put::<Buckets>(&key, &bucket)?;
+        touch_tenant(tx, super::tables::table_by_id(tx, *table)?.tenant_id)?;
+    }
+    Ok(Reply::Done)
+}
+
+/// Marks a tenant as changed so that supervisors reconcile it.
+pub(super) fn touch_tenant(tx: &mut Tx<'_>, id: TenantId) -> Result<(), ApplyError> {
+    if let Some(tenant) = tx.get::<Tenants>(&id)? {
+        tx.put::<Tenants>(&id, &tenant)?;
+    }
+    Ok(())
+}
+
+fn require_active(tx: &Tx<'_>, node: NodeId) -> Result<(), ApplyError> {
+    match tx.get::<Nodes>(&node)? {
+        Some(n) if n.state == NodeState::Active => Ok(()),
+        _ => refuse(ErrorCode::Conflict, format!("node {node} takes no work now")),
+    }
+}
+
+/// Rejects a claim on work that is assigned to another node.
+pub(super) fn may_claim(
+    assigned: Option<NodeId>,
+    node: NodeId,
+    what: impl FnOnce() -> String,
+) -> Result<(), ApplyError> {
+    match assigned {
+        Some(other) if other != node => refuse(
+            ErrorCode::Fenced,
+            format!("{} is assigned to node {other}, not to node {node}", what()),
+        ),
+        _ => Ok(()),
+    }
+}
+
+/// Records that a run has finished a shard, for the nodes that read its other shards.
+pub(super) fn shard_read(
+    tx: &mut Tx<'_>,
+    run: lakewright_proto::RunId,
+    id: ShardId,
+    epoch: ShardEpoch,
+) -> Done {
+    let shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
+    super::ingest::fence(&shard, epoch)?;
+    if tx.get::<Runs>(&(shard.tenant_id, run))?.is_some_and(|r| !r.is_over()) {
+        tx.put::<ShardsRead>(&(run, id), &())?;
+        touch_tenant(tx, shard.tenant_id)?;
+    }
+    Ok(Reply::Done)
+}
+
+/// Deletes the shard completion markers of a finished run.
+pub(super) fn forget_read(tx: &mut Tx<'_>, run: lakewright_proto::RunId) -> Result<(), ApplyError> {
+    for (key, ()) in tx.scan::<ShardsRead>(&run)? {
+        tx.remove::<ShardsRead>(&key);
+    }
+    Ok(())
+}

@@ -1,0 +1,285 @@
+//! Transactions on Silver tables. One at a time holds a table's name, and its ID fences its steps.
+
+use lakewright_proto::{ConnectorId, ErrorCode, Layer, RunId, TenantId};
+
+use super::revisions;
+use super::tables::pin_pack;
+use crate::command::{OperationCommand, OperationStep as Step, Reply, TableSpec};
+use crate::keyspace::*;
+use crate::reads::lake::operations::{records_of, transaction_of};
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read as _;
+
+type Done = Result<(), ApplyError>;
+
+pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, ApplyError> {
+    let key = (c.tenant, c.table.clone());
+    match (&c.step, tx.get::<OpenOperations>(&key)?) {
+        (Step::Follow(old, new, tables), _) => follow(tx, c, (old, new), tables)?,
+        (Step::Reinstate(operation, hidden), open) => reinstate(tx, c, operation, hidden, open)?,
+        (Step::Begin(..), Some(open)) => {
+            let why = format!("operation {} is changing table {}", open.id, c.table);
+            return refuse(ErrorCode::AlreadyExists, why);
+        }
+        (Step::Begin(node, operation), None) => {
+            tx.need::<Tenants>(&c.tenant, || "the tenant".into())?;
+            let pack = find_table(tx, c)?.and_then(|table| table.pack);
+            let operation = Operation {
+                number: tx.version,
+                started_at: tx.now,
+                pack_before: pack.clone(),
+                pack_after: pack,
+                ..Operation::clone(operation)
+            };
+            let open = OpenOperation {
+                id: c.id,
+                number: tx.version,
+                node: *node,
+                operation,
+                config: None,
+                revision: None,
+                failure: None,
+                effect: None,
+            };
+            tx.put::<OpenOperations>(&key, &open)?;
+        }
+        (Step::Release, open) => {
+            if open.is_some_and(|open| open.id == c.id) {
+                tx.remove::<OpenOperations>(&key);
+            }
+        }
+        (_, Some(mut open)) if open.id == c.id && open.operation.state == OperationState::Open => {
+            advance(tx, c, &mut open)?;
+            if open.operation.state != OperationState::Open {
+                log(tx, c, &open.operation)?;
+            }
+            tx.put::<OpenOperations>(&key, &open)?;
+        }
+        _ => return ended(c.id),
+    }
+    Ok(Reply::Done)
+}
+
+fn ended<T>(id: RunId) -> Result<T, ApplyError> {
+    refuse(ErrorCode::Fenced, format!("operation {id} has ended or is being rolled back"))
+}
+
+fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> Done {
+    let (is_failing, is_revising) = (open.failure.is_some(), open.revision.is_some());
+    let operation = &mut open.operation;
+    match &c.step {
+        Step::Fail(_) if is_failing => {}
+        Step::Fail(why) => {
+            end_runs(tx, c.tenant, operation, RunStatus::Cancelled)?;
+            open.failure = Some(why.clone());
+            revisions::cancel(tx, c, open)?;
+        }
+        Step::Swap(swap, effect) => revisions::swap(tx, c, open, swap, *effect)?,
+        Step::Settle(state) if is_failing => {
+            operation.state = *state;
+            if *state == OperationState::Failed {
+                withdraw(tx, &operation.records, &RecordSet::default())?;
+            }
+            if let Some(revision) = open.revision.take() {
+                withdraw(tx, &revision.withdraw, &revision.release)?;
+                let id = table(tx, c)?.id;
+                super::rebuilds::request(tx, c.tenant, id, "a load was rolled back")?;
+            }
+        }
+        _ if is_revising && !is_failing => return ended(c.id),
+        Step::Revise(revision)
+            if is_failing == (revision.operation.state == OperationState::Failed) =>
+        {
+            revisions::request(tx, c, open, revision)?
+        }
+        _ if is_failing => return ended(c.id),
+        Step::Pin(hash, tables, connector) => {
+            let before = find_table(tx, c)?;
+            check_pack(c, before.as_ref(), operation.pack_after.as_ref())?;
+            pin_pack(tx, c.tenant, hash, tables)?;
+            operation.pack_after = Some(hash.clone());
+            if before.is_none() {
+                let table = table(tx, c)?;
+                withdraw_connector(tx, &table, *connector)?;
+            }
+        }
+        Step::Stage(hash, connector) => {
+            let table = table(tx, c)?;
+            check_pack(c, Some(&table), operation.pack_before.as_ref())?;
+            tx.need::<Packs>(hash, || format!("pack {hash}"))?;
+            (operation.kind, operation.pack_after) = (OperationKind::Replace, Some(hash.clone()));
+            operation.boundary = records_of(tx, &table, *connector)?;
+        }
+        Step::Run(run, config) => {
+            if operation.kind == OperationKind::Load {
+                check_pack(c, find_table(tx, c)?.as_ref(), operation.pack_after.as_ref())?;
+            }
+            let settings: serde_json::Value = serde_json::from_str(config).unwrap_or_default();
+            let row_keys = settings["row_keys"] == true;
+            operation.row_keys = Some(row_keys);
+            operation.rewrites_files = row_keys && settings["mode"] == "snapshot";
+            operation.runs.push(*run);
+            open.config = Some(config.clone());
+            let of = OperationRun { table: c.table.clone(), operation: c.id, row_keys };
+            tx.put::<OperationRuns>(&(c.tenant, *run), &of)?;
+        }
+        Step::Commit(files) if operation.kind == OperationKind::Load => {
+            operation.files.clone_from(files);
+            operation.state = OperationState::Committed;
+        }
+        _ => return refuse(ErrorCode::InvalidArgument, "the operation does not allow this step"),
+    }
+    Ok(())
+}
+
+pub(super) fn find_table(tx: &Tx<'_>, c: &OperationCommand) -> Result<Option<Table>, ApplyError> {
+    Ok(tx.get::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()))?)
+}
+
+pub(super) fn table(tx: &Tx<'_>, c: &OperationCommand) -> Result<Table, ApplyError> {
+    tx.need::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), || format!("table {}", c.table))
+}
+
+/// Refuses a step that was planned for another pack version. Pinning needs no transaction.
+pub(super) fn check_pack(
+    c: &OperationCommand,
+    table: Option<&Table>,
+    expected: Option<&String>,
+) -> Done {
+    if table.and_then(|table| table.pack.as_ref()) == expected {
+        return Ok(());
+    }
+    refuse(
+        ErrorCode::Conflict,
+        format!("the pack of table {} changed during the operation; retry", c.table),
+    )
+}
+
+fn log(tx: &mut Tx<'_>, c: &OperationCommand, operation: &Operation) -> Done {
+    let has_changes =
+        !operation.records.is_empty() || operation.pack_before != operation.pack_after;
+    let is_logged = has_changes || operation.is_boundary() || !operation.files.is_empty();
+    if let Some(table) =
+        find_table(tx, c)?.filter(|_| is_logged && operation.kind != OperationKind::Undo)
+    {
+        tx.put::<Operations>(&(table.id, operation.number), operation)?;
+    }
+    Ok(())
+}
+
+fn end_runs(tx: &mut Tx<'_>, tenant: TenantId, operation: &Operation, status: RunStatus) -> Done {
+    for id in &operation.runs {
+        if tx.get::<Runs>(&(tenant, *id))?.is_some_and(|run| !run.is_over()) {
+            super::runs::finish(tx, tenant, *id, status, None)?;
+        }
+    }
+    Ok(())
+}
+
+/// Withdraws some records and puts others back into effect.
+pub(super) fn withdraw(tx: &mut Tx<'_>, records: &RecordSet, released: &RecordSet) -> Done {
+    let none = OffsetSet::default();
+    for shard in records.shards().keys().chain(released.shards().keys()) {
+        let current = tx.get::<Withdrawals>(shard)?.unwrap_or_default();
+        let mut offsets = current.without(released.shards().get(shard).unwrap_or(&none));
+        offsets.add(records.shards().get(shard).unwrap_or(&none));
+        tx.put::<Withdrawals>(shard, &offsets)?;
+    }
+    Ok(())
+}
+
+/// Withdraws a connector's records from those of a table's streams that no other table reads.
+pub(super) fn withdraw_connector(tx: &mut Tx<'_>, table: &Table, connector: ConnectorId) -> Done {
+    let mut own = table.clone();
+    for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
+        if other.buckets > 0 && other.id != table.id {
+            own.streams.retain(|stream| !other.streams.contains(stream));
+        }
+    }
+    let records = records_of(tx, &own, connector)?;
+    withdraw(tx, &records, &RecordSet::default())
+}
+
+/// Refuses to start the run of a load that has ended.
+pub(super) fn admit_run(tx: &Tx<'_>, tenant: TenantId, run: RunId) -> Done {
+    let Some(of) = tx.get::<OperationRuns>(&(tenant, run))? else { return Ok(()) };
+    match transaction_of(tx, tenant, run)? {
+        Some((_, open)) if open.failure.is_none() => Ok(()),
+        _ => ended(of.operation),
+    }
+}
+
+/// Adds a commit's records to their load, if any. Returns whether they stay hidden until it commits.
+pub(super) fn add_records(
+    tx: &mut Tx<'_>,
+    shard: &Shard,
+    run: RunId,
+    source: &BronzeSource,
+) -> Result<bool, ApplyError> {
+    let BronzeSource::Read { first_offset, count, .. } = *source else { return Ok(false) };
+    let Some((table, mut open)) = transaction_of(tx, shard.tenant_id, run)? else {
+        return Ok(false);
+    };
+    open.operation.records.insert(shard.id, &(first_offset..first_offset + count).into());
+    let is_staged = open.operation.kind == OperationKind::Replace;
+    if is_staged {
+        withdraw(tx, &open.operation.records, &RecordSet::default())?;
+    }
+    tx.put::<OpenOperations>(&(shard.tenant_id, table), &open)?;
+    Ok(is_staged)
+}
+
+fn follow(
+    tx: &mut Tx<'_>,
+    c: &OperationCommand,
+    (old, new): (&String, &String),
+    tables: &[TableSpec],
+) -> Done {
+    let table = table(tx, c)?;
+    check_pack(c, Some(&table), Some(old))?;
+    let run = tx.need::<Runs>(&(c.tenant, c.id), || format!("run {}", c.id))?;
+    pin_pack(tx, c.tenant, new, tables)?;
+    let mut logged = tx.scan::<Operations>(&table.id)?.into_iter().map(|(_, entry)| entry);
+    let first = logged.rfind(|entry| entry.id == run.id).unwrap_or_else(|| Operation {
+        number: tx.version,
+        state: OperationState::Committed,
+        started_at: run.started_at,
+        runs: vec![run.id],
+        pack_before: Some(old.clone()),
+        ..Operation::new(run.id, OperationKind::Run, "", String::new())
+    });
+    log(tx, c, &Operation { pack_after: Some(new.clone()), ..first })
+}
+
+fn reinstate(
+    tx: &mut Tx<'_>,
+    c: &OperationCommand,
+    operation: &Operation,
+    hidden: &RecordSet,
+    open: Option<OpenOperation>,
+) -> Done {
+    if !tx.cluster()?.holds_objects(tx.now) {
+        return refuse(ErrorCode::Conflict, "only a restore reinstates operations");
+    }
+    if let Some(mut open) = open {
+        revisions::cancel(tx, c, &mut open)?;
+        tx.remove::<OpenOperations>(&(c.tenant, c.table.clone()));
+    }
+    if operation.kind != OperationKind::Run {
+        let row_keys = operation.row_keys == Some(true);
+        let of = OperationRun { table: c.table.clone(), operation: operation.id, row_keys };
+        for run in &operation.runs {
+            tx.put::<OperationRuns>(&(c.tenant, *run), &of)?;
+        }
+    }
+    let has_failed = operation.state == OperationState::Failed;
+    end_runs(
+        tx,
+        c.tenant,
+        operation,
+        if has_failed { RunStatus::Cancelled } else { RunStatus::Settling },
+    )?;
+    withdraw(tx, hidden, &RecordSet::default())?;
+    log(tx, c, operation)
+}

@@ -1,0 +1,213 @@
+//! Requests rebuilds from Bronze and swaps in the results under the bucket's epoch.
+
+use lakewright_proto::{CommitSeq, ErrorCode, TableId, TenantId};
+use lakewright_storage::table::SilverDelta;
+use uuid::Uuid;
+
+use super::silver::{add_changes, apply_delta, fence};
+use super::tables::{table_by_id, touch};
+use crate::command::{CommitRebuild, RebuildCommand, RebuildStage, Reply, TableSpec};
+use crate::keyspace::*;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read as _;
+
+/// Queued commits to check for an older pack version. Readers switch at their next batch.
+const QUEUE_LOOKAHEAD: usize = 64;
+
+pub(super) fn request(
+    tx: &mut Tx<'_>,
+    tenant: TenantId,
+    table: TableId,
+    reason: &str,
+) -> Result<Reply, ApplyError> {
+    let mut table = table_by_id(tx, table)?;
+    let Some(pack) = table.pack.clone().filter(|_| table.buckets > 0 && table.tenant_id == tenant)
+    else {
+        return refuse(
+            ErrorCode::InvalidArgument,
+            format!("{}.{} is not made from Bronze by a pack", table.layer, table.name),
+        );
+    };
+    table.pending_rebuild =
+        Some(RebuildRequest { pack, reason: reason.to_owned(), requested_at: tx.now });
+    tx.put::<Tables>(&(table.tenant_id, table.layer, table.name.clone()), &table)?;
+    Ok(Reply::Done)
+}
+
+/// Requests a rebuild if `spec` needs one, and moves a pending rebuild to the current pack.
+pub(super) fn request_if_needed(table: &mut Table, spec: &TableSpec, now: i64) {
+    let Some(pack) = table.pack.clone() else { return };
+    if let Some(wanted) = &mut table.pending_rebuild {
+        wanted.pack.clone_from(&pack);
+    }
+    if let Some(reason) = &spec.rebuild {
+        table.pending_rebuild =
+            Some(RebuildRequest { pack, reason: reason.clone(), requested_at: now });
+    }
+}
+
+/// Requests another rebuild if a rebuilt table receives records validated by an older pack version.
+/// This happens when a batch was in flight while the new version was pinned.
+pub(super) fn request_if_late(
+    tx: &mut Tx<'_>,
+    table: &Table,
+    pack: &str,
+) -> Result<(), ApplyError> {
+    let is_late = table.pending_rebuild.is_none()
+        && table
+            .last_rebuild
+            .as_ref()
+            .is_some_and(|r| r.pack != pack && table.pack.as_deref() == Some(r.pack.as_str()));
+    if is_late {
+        let table = Table {
+            pending_rebuild: table.pack.clone().map(|pack| follow_up_rebuild(pack, tx.now)),
+            ..table.clone()
+        };
+        tx.put::<Tables>(&(table.tenant_id, table.layer, table.name.clone()), &table)?;
+    }
+    Ok(())
+}
+
+fn follow_up_rebuild(pack: String, now: i64) -> RebuildRequest {
+    RebuildRequest {
+        pack,
+        reason: "records were checked by an earlier pack version meanwhile".to_owned(),
+        requested_at: now,
+    }
+}
+
+pub(super) fn staged(tx: &mut Tx<'_>, command: &RebuildCommand) -> Result<Reply, ApplyError> {
+    let (attempt, stages, mut whole) = match command {
+        RebuildCommand::Stage(stage) => return store_stage(tx, stage),
+        RebuildCommand::Swap { attempt, stages, commit } => (*attempt, *stages, commit.clone()),
+    };
+    for number in 0..stages {
+        let delta = stage_of(tx, (whole.table, number), attempt)?;
+        whole.made.files.extend(delta.added);
+        whole.made.deletion_vectors.extend(delta.deletion_vectors);
+        whole.made.index.extend(delta.index_added);
+        whole.changes.extend(delta.changes);
+    }
+    commit(tx, &whole)
+}
+
+/// Stages exist only while a rebuild is pending, which keeps the orphan sweep and erasure away
+/// from their objects. The swap validates them.
+fn store_stage(tx: &mut Tx<'_>, stage: &RebuildStage) -> Result<Reply, ApplyError> {
+    let table = table_by_id(tx, stage.table)?;
+    if table.pending_rebuild.is_none() {
+        return refuse(ErrorCode::Conflict, format!("{} has no pending rebuild", table.name));
+    }
+    match stage.number.checked_sub(1) {
+        Some(previous) => drop(stage_of(tx, (table.id, previous), stage.attempt)?),
+        None => discard_stages(tx, table.id)?,
+    }
+    tx.put::<RebuildStages>(&(table.id, stage.number), &(stage.attempt, stage.delta.clone()))?;
+    Ok(Reply::Done)
+}
+
+fn stage_of(tx: &Tx<'_>, key: (TableId, u32), attempt: Uuid) -> Result<SilverDelta, ApplyError> {
+    match tx.get::<RebuildStages>(&key)? {
+        Some((of, delta)) if of == attempt => Ok(delta),
+        _ => refuse(ErrorCode::Conflict, format!("stage {} of the rebuild is missing", key.1)),
+    }
+}
+
+/// Forgets a table's stages. Objects that no swap has committed become orphans.
+pub(super) fn discard_stages(tx: &mut Tx<'_>, table: TableId) -> Result<(), ApplyError> {
+    let mut number = 0;
+    while tx.has::<RebuildStages>(&(table, number))? {
+        tx.remove::<RebuildStages>(&(table, number));
+        number += 1;
+    }
+    Ok(())
+}
+
+pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyError> {
+    let mut table = table_by_id(tx, c.table)?;
+    let key = (c.table, c.bucket);
+    let mut state =
+        tx.need::<Buckets>(&key, || format!("bucket {} of table {}", c.bucket, table.name))?;
+    fence(&state, &table, c.bucket, c.epoch)?;
+    if state.watermark != c.watermark || table.version != c.version || table.buckets != 1 {
+        let why = format!(
+            "{} is at watermark {} and version {}, and what was made takes the place of {} and {}; make it up to there",
+            table.name, state.watermark, table.version, c.watermark, c.version
+        );
+        return refuse(ErrorCode::Conflict, why);
+    }
+    let Some(wanted) = table.pending_rebuild.clone().filter(|w| w.pack == c.pack) else {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("{} is not to be made again by pack {} any more", table.name, c.pack),
+        );
+    };
+    let open = tx.get::<OpenOperations>(&(table.tenant_id, table.name.clone()))?;
+    if open.is_some_and(|open| open.revision.is_some()) {
+        return refuse(ErrorCode::Conflict, format!("{} is being revised", table.name));
+    }
+    if c.made.watermark != c.watermark {
+        return refuse(
+            ErrorCode::InvalidArgument,
+            format!("what was made of {} ends at commit {}", table.name, c.made.watermark),
+        );
+    }
+    let live = tx
+        .scan::<Files>(&key)?
+        .into_iter()
+        .filter(|(_, f)| f.removed.is_none())
+        .map(|((.., id), _)| id)
+        .collect();
+    let runs = tx.scan::<IndexRuns>(&key)?.into_iter().map(|((.., id), _)| id).collect();
+    let delta = SilverDelta {
+        added: c.made.files.clone(),
+        removed: live,
+        deletion_vectors: c.made.deletion_vectors.clone(),
+        index_added: c.made.index.clone(),
+        index_removed: runs,
+        changes: c.changes.clone(),
+        outcomes: Vec::new(),
+    };
+    let moved = apply_delta(tx, &mut table, c.bucket, &delta, c.watermark)?;
+    if i128::from(state.live_rows) + moved != i128::from(c.made.live_rows) {
+        let why = format!(
+            "what was made of {} counts {} live rows, and its files hold others",
+            table.name, c.made.live_rows
+        );
+        return refuse(ErrorCode::InvalidArgument, why);
+    }
+    add_changes(tx, &table, &delta, c.watermark)?;
+    super::ingest::add_system_files(tx, table.tenant_id, c.watermark, &c.quality, &c.dead_letters)?;
+    table.pending_rebuild = None;
+    discard_stages(tx, c.table)?;
+    state.live_rows = c.made.live_rows;
+    state.removed_rows = 0;
+    let queue = tx.between::<Queue>(
+        &(c.table, CommitSeq(c.watermark.0 + 1)),
+        &(c.table, CommitSeq(u64::MAX)),
+        QUEUE_LOOKAHEAD,
+    )?;
+    for ((_, seq), ()) in queue {
+        let commit = tx.need::<BronzeCommits>(&seq, || format!("Bronze commit {seq}"))?;
+        if commit.pack != wanted.pack {
+            table.pending_rebuild = Some(follow_up_rebuild(wanted.pack.clone(), tx.now));
+        }
+    }
+    // Lookups may have become stale during the rebuild.
+    state.looked_up.clear();
+    table.rows = c.made.live_rows;
+    let previous = table.last_rebuild.as_ref().map(|rebuilt| rebuilt.at);
+    let event = TableEvent::Rebuilt { version: tx.version, previous };
+    super::table_events::record(tx, &table, &event)?;
+    table.last_rebuild = Some(Rebuilt {
+        pack: wanted.pack,
+        upto: c.watermark,
+        revised: c.revised,
+        live_rows: c.made.live_rows,
+        at: tx.now,
+    });
+    tx.put::<Buckets>(&key, &state)?;
+    touch(tx, table)?;
+    Ok(Reply::Silver(tx.version))
+}

@@ -1,0 +1,184 @@
+//! Revisions, which change a table's records, pack, columns and rows in one command.
+
+use lakewright_proto::{ErrorCode, Layer};
+use lakewright_storage::table::adapt::{is_lossless, preserves, source_of};
+use lakewright_storage::table::evolve::largest_id;
+use lakewright_storage::table::OutcomeCounts;
+
+use super::lifecycle::check_hold;
+use super::operations::{check_pack, find_table, table, withdraw};
+use super::rebuilds;
+use super::tables::{columns, pin_pack, table_by_id, touch};
+use crate::command::{OperationCommand, RebuildCommand};
+use crate::keyspace::*;
+use crate::reads::lake::lifecycle::hold_on;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read as _;
+
+type Done = Result<(), ApplyError>;
+
+fn reason(open: &OpenOperation) -> String {
+    format!("operation {}", open.id)
+}
+
+/// Checks a revision against the table's pack and legal holds.
+fn check(
+    tx: &Tx<'_>,
+    c: &OperationCommand,
+    open: &OpenOperation,
+    revision: &Revision,
+) -> Result<Table, ApplyError> {
+    let table = table(tx, c)?;
+    check_pack(c, Some(&table), Some(&revision.from_pack))?;
+    // A replacement of rows alone keeps their history, like any other load.
+    let mut is_guarded = open.operation.kind != OperationKind::Replace;
+    if let Some(spec) = revision.tables.iter().find(|spec| spec.name == table.name) {
+        let (old, new) =
+            (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
+        is_guarded |= !preserves(&old, &new);
+    }
+    if is_guarded && open.failure.is_none() {
+        for id in table.changes.into_iter().chain([table.id]) {
+            check_hold(hold_on(tx, &table_by_id(tx, id)?, true)?)?;
+        }
+    }
+    Ok(table)
+}
+
+pub(super) fn request(
+    tx: &mut Tx<'_>,
+    c: &OperationCommand,
+    open: &mut OpenOperation,
+    revision: &Revision,
+) -> Done {
+    let table = check(tx, c, open, revision)?;
+    // An earlier request keeps its reason, so that it outlives a cancelled revision.
+    let reason = table.pending_rebuild.map_or_else(|| reason(open), |earlier| earlier.reason);
+    rebuilds::request(tx, c.tenant, table.id, &reason)?;
+    open.revision = Some(revision.clone());
+    Ok(())
+}
+
+pub(super) fn cancel(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> Done {
+    let (Some(_), Some(mut table)) = (open.revision.take(), find_table(tx, c)?) else {
+        return Ok(());
+    };
+    let other = table.pending_rebuild.take().filter(|request| request.reason != reason(open));
+    table.pending_rebuild = other.map(|request| RebuildRequest { requested_at: tx.now, ..request });
+    rebuilds::discard_stages(tx, table.id)?;
+    Ok(tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?)
+}
+
+pub(super) fn swap(
+    tx: &mut Tx<'_>,
+    c: &OperationCommand,
+    open: &mut OpenOperation,
+    swap: &RebuildCommand,
+    effect: Effect,
+) -> Done {
+    let (Some(revision), RebuildCommand::Swap { commit, .. }) = (open.revision.take(), swap) else {
+        return refuse(ErrorCode::Fenced, format!("the revision of {} was cancelled", c.table));
+    };
+    let table = check(tx, c, open, &revision)?;
+    if commit.table != table.id || commit.pack != revision.pack {
+        return refuse(ErrorCode::Conflict, "the rebuild belongs to another revision");
+    }
+    tx.put::<OpenOperations>(&(c.tenant, c.table.clone()), open)?;
+    if !revision.tables.is_empty() {
+        for id in table.changes.into_iter().chain([table.id]) {
+            let stored = table_by_id(tx, id)?;
+            replace_columns(tx, stored, &revision)?;
+        }
+        pin_pack(tx, c.tenant, &revision.pack, &revision.tables)?;
+    }
+    withdraw(tx, &revision.withdraw, &revision.release)?;
+    rebuilds::staged(tx, swap)?;
+    rebuild_other_readers(tx, &table, &revision)?;
+    if open.operation.kind == OperationKind::Replace {
+        count_outcomes(tx, &table, &revision.operation, effect)?;
+    }
+    (open.operation, open.effect) = (revision.operation, Some(effect));
+    Ok(())
+}
+
+/// Sets a table's columns without the restrictions of schema evolution.
+fn replace_columns(tx: &mut Tx<'_>, mut table: Table, revision: &Revision) -> Done {
+    let spec = revision.tables.iter().find(|spec| spec.name == table.name);
+    let Some(spec) = spec.filter(|spec| spec.schema_ipc != table.schema_ipc) else { return Ok(()) };
+    let (old, new) =
+        (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
+    let (mut unknown, mut has_added) = (Vec::new(), false);
+    for field in new.fields() {
+        let was = source_of(&old, &new, field).map(|at| old.field(at));
+        has_added |= was.is_none();
+        if was.is_none_or(|was| !is_lossless(was.data_type(), field.data_type())) {
+            unknown.push(field.name().clone());
+        } else if let Some(was) = was.filter(|was| was.name() != field.name()) {
+            rename_in_events(tx, &table, was.name(), field.name())?;
+        }
+    }
+    // The values from before a withdrawn load already had the types that are now restored.
+    let of = &revision.operation;
+    let restores = of.state != OperationState::Committed
+        && !has_added
+        && matches!(of.kind, OperationKind::Load | OperationKind::Run);
+    let since = if restores { of.started_at } else { 0 };
+    let schema_ipc = std::mem::replace(&mut table.schema_ipc, spec.schema_ipc.clone());
+    let event = TableEvent::Altered { version: tx.version, schema_ipc, unknown, since };
+    // The rebuild's event has the command's own time.
+    tx.put::<TableEvents>(&(table.id, tx.now as u64 - 1), &event)?;
+    table.last_field_id = table.last_field_id.max(largest_id(&old)).max(largest_id(&new));
+    if table.buckets == 0 {
+        return touch(tx, table);
+    }
+    Ok(tx.put::<Tables>(&(table.tenant_id, table.layer, table.name.clone()), &table)?)
+}
+
+/// Keeps a renamed column unknown in the periods in which it was unknown under its old name.
+fn rename_in_events(tx: &mut Tx<'_>, table: &Table, old: &String, new: &str) -> Done {
+    for (key, mut event) in tx.scan::<TableEvents>(&table.id)? {
+        if let TableEvent::Added { columns, .. } | TableEvent::Altered { unknown: columns, .. } =
+            &mut event
+        {
+            if columns.contains(old) {
+                columns.push(new.to_owned());
+                tx.put::<TableEvents>(&key, &event)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn rebuild_other_readers(tx: &mut Tx<'_>, table: &Table, revision: &Revision) -> Done {
+    let mut streams = Vec::new();
+    for shard in revision.withdraw.shards().keys().chain(revision.release.shards().keys()) {
+        streams.extend(tx.get::<Shards>(shard)?.map(|shard| shard.stream));
+    }
+    for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
+        let reads = other.streams.iter().any(|stream| streams.contains(stream));
+        if reads && other.buckets > 0 && other.id != table.id {
+            rebuilds::request(tx, table.tenant_id, other.id, "records were withdrawn or restored")?;
+        }
+    }
+    Ok(())
+}
+
+/// Attributes a replacement's rows to its runs. Records that a later one overrides stay stale.
+fn count_outcomes(tx: &mut Tx<'_>, table: &Table, operation: &Operation, mut left: Effect) -> Done {
+    for id in operation.runs.iter().rev() {
+        let Some(mut run) = tx.get::<Runs>(&(table.tenant_id, *id))? else { continue };
+        let ledger = run.ledger.entry(table.subject.clone()).or_default();
+        let mut stale = ledger.checked.accepted;
+        let [inserted, updated, unchanged] =
+            [&mut left.inserted, &mut left.updated, &mut left.unchanged].map(|rows| {
+                let taken = stale.min(*rows);
+                *rows -= taken;
+                stale -= taken;
+                taken
+            });
+        ledger.outcomes = OutcomeCounts { inserted, updated, unchanged, stale, deleted: 0 };
+        tx.put::<Runs>(&(table.tenant_id, *id), &run)?;
+    }
+    Ok(())
+}

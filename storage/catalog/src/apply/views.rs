@@ -1,0 +1,67 @@
+//! Versions of the pack that holds a tenant's views.
+
+use lakewright_proto::{ErrorCode, Layer, TenantId};
+
+use super::{deletions, erasures, tables};
+use crate::command::{CommitGold, PinViews, Reply};
+use crate::keyspace::{PackPins, Packs, Tables, ViewVersions};
+use crate::records::Pack;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read;
+
+/// Versions retained per tenant. Each holds all views, so keeping all would take quadratic space.
+const KEPT_VERSIONS: usize = 10;
+
+pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
+    if tx.get::<PackPins>(&(c.tenant, c.pack.name.clone()))? != c.replaces {
+        return refuse(ErrorCode::Conflict, "the views were changed concurrently; try again");
+    }
+    tables::put_pack(tx, &c.pack)?;
+    tables::pin_pack(tx, c.tenant, &c.pack.hash, &[])?;
+    for name in &c.drops {
+        if let Some(table) = tx.get::<Tables>(&(c.tenant, Layer::Gold, name.clone()))? {
+            erasures::begin_table(tx, c.tenant, table.id)?;
+        }
+    }
+    retain_recent(tx, c.tenant, &c.pack.hash)?;
+    Ok(Reply::Done)
+}
+
+/// Records a new version and deletes old ones, except those that built a table's current rows.
+fn retain_recent(tx: &mut Tx<'_>, tenant: TenantId, newest: &str) -> Result<(), ApplyError> {
+    let mut versions = tx.get::<ViewVersions>(&tenant)?.unwrap_or_default();
+    versions.retain(|hash| hash != newest);
+    versions.push(newest.to_owned());
+    let recent = versions.split_off(versions.len().saturating_sub(KEPT_VERSIONS));
+    let marts = tx.scan::<Tables>(&(tenant, Layer::Gold))?;
+    let mut kept = Vec::new();
+    for hash in versions {
+        if marts.iter().any(|(_, table)| table.pack.as_ref() == Some(&hash)) {
+            kept.push(hash);
+        } else if let Err(e @ ApplyError::Failed(_)) = deletions::pack(tx, tenant, &hash) {
+            // A refusal is ignored, because a user may have deleted the version already.
+            return Err(e);
+        }
+    }
+    kept.extend(recent);
+    Ok(tx.put::<ViewVersions>(&tenant, &kept)?)
+}
+
+/// Rejects the build of a materialized view that was dropped or replaced while it ran.
+pub(super) fn check_build(tx: &Tx<'_>, c: &CommitGold) -> Result<(), ApplyError> {
+    let versions = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
+    let Some(pinned) = versions.last().filter(|pinned| **pinned != c.build.pack) else {
+        return Ok(());
+    };
+    if !versions.contains(&c.build.pack) && tx.has::<Packs>(&c.build.pack)? {
+        return Ok(());
+    }
+    let path = PinViews::query_path(&c.spec.name);
+    let query = |pack: Pack| pack.files.into_iter().find(|file| file.path == path);
+    let built = tx.get::<Packs>(&c.build.pack)?.and_then(query);
+    if built.is_some() && built == tx.get::<Packs>(pinned)?.and_then(query) {
+        return Ok(());
+    }
+    let message = format!("the definition of {} changed during its build", c.spec.name);
+    refuse(ErrorCode::Conflict, message)
+}

@@ -1,0 +1,94 @@
+//! Creates and deletes webhooks and tracks their deliveries.
+
+use lakewright_proto::{ErrorCode, TenantId};
+
+use crate::command::Reply;
+use crate::keyspace::*;
+use crate::records::*;
+use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::view::Read;
+
+type Done = Result<Reply, ApplyError>;
+
+/// Maximum webhooks per tenant.
+pub(crate) const MAX_WEBHOOKS: usize = 8;
+
+pub(super) fn create(tx: &mut Tx<'_>, webhook: &Webhook) -> Done {
+    tx.need::<Tenants>(&webhook.tenant_id, || format!("tenant {}", webhook.tenant_id))?;
+    let key = (webhook.tenant_id, webhook.name.clone());
+    let existing = tx.scan::<Webhooks>(&webhook.tenant_id)?;
+    if existing.iter().any(|(k, _)| *k == key) {
+        return refuse(
+            ErrorCode::AlreadyExists,
+            format!("there is a webhook {:?} already", webhook.name),
+        );
+    }
+    if existing.len() >= MAX_WEBHOOKS {
+        return refuse(
+            ErrorCode::ResourceExhausted,
+            format!("a tenant has at most {MAX_WEBHOOKS} webhooks; delete one"),
+        );
+    }
+    // Earlier alerts and events are not delivered.
+    let next = match webhook.format {
+        WebhookFormat::Alerts => tx.now as u64,
+        WebhookFormat::OpenLineage => super::lineage::enable(tx, webhook.tenant_id)?,
+    };
+    let new = Webhook { created_at: tx.now, next, ..webhook.clone() };
+    tx.put::<Webhooks>(&key, &new)?;
+    Ok(Reply::Done)
+}
+
+pub(super) fn delete(tx: &mut Tx<'_>, tenant: TenantId, name: &str) -> Done {
+    let key = (tenant, name.to_owned());
+    tx.need::<Webhooks>(&key, || format!("webhook {name:?}"))?;
+    tx.remove::<Webhooks>(&key);
+    super::lineage::trim(tx, tenant)?;
+    Ok(Reply::Done)
+}
+
+pub(super) fn settle(
+    tx: &mut Tx<'_>,
+    tenant: TenantId,
+    name: &str,
+    from: u64,
+    to: u64,
+    delivery: &Delivery,
+) -> Done {
+    let key = (tenant, name.to_owned());
+    let mut webhook = tx.need::<Webhooks>(&key, || format!("webhook {name:?}"))?;
+    if webhook.next != from || to < from {
+        return refuse(
+            ErrorCode::Conflict,
+            format!("webhook {name:?} is at alert {}, not {from}", webhook.next),
+        );
+    }
+    match delivery {
+        Delivery::Failed { error, retry_at } => {
+            webhook.attempts = webhook.attempts.saturating_add(1);
+            webhook.retry_at = *retry_at;
+            webhook.last_error = Some(error.clone());
+        }
+        settled => {
+            (webhook.next, webhook.attempts, webhook.retry_at) = (to, 0, 0);
+            if !webhook.format.is_alerts() {
+                // Events are numbered consecutively, so the others were dropped from a full queue.
+                webhook.given_up += (to - from).saturating_sub(1);
+            }
+            match settled {
+                Delivery::Delivered => {
+                    webhook.delivered += 1;
+                    webhook.last_error = None;
+                }
+                Delivery::GivenUp { error } => {
+                    webhook.given_up += 1;
+                    webhook.last_error = Some(error.clone());
+                }
+                Delivery::Passed | Delivery::Failed { .. } => {}
+            }
+        }
+    }
+    tx.put::<Webhooks>(&key, &webhook)?;
+    super::lineage::trim(tx, tenant)?;
+    Ok(Reply::Done)
+}

@@ -1,0 +1,70 @@
+//! The command that drops or renames a table of a pinned pack.
+
+use std::fmt;
+
+use lakewright_proto::{ConnectorId, TableId, TenantId};
+use serde::{Deserialize, Serialize};
+
+use crate::command::TableSpec;
+
+/// Changes a Silver table and its pack in one step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AlterTable {
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The table.
+    pub table: TableId,
+    /// The name that it must still have.
+    pub name: String,
+    /// The change.
+    pub change: TableChange,
+}
+
+impl AlterTable {
+    /// The catalog level that introduced the command.
+    pub const LEVEL: u32 = 13;
+}
+
+/// A change to a table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TableChange {
+    /// Drops the table.
+    Drop(PackSwap),
+    /// Gives the table this name.
+    Rename(String, PackSwap),
+    /// Makes earlier erasures also apply to the name that a column is about to get.
+    ExtendErasures {
+        /// The column.
+        column: String,
+        /// Its new name.
+        to: String,
+    },
+}
+
+/// The changes that accompany the drop or renaming of a table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PackSwap {
+    /// The pack version to unpin, which must still be pinned.
+    pub old: String,
+    /// The stored version to pin, unless nothing is left of the pack.
+    pub new: Option<String>,
+    /// The tables of that version.
+    pub tables: Vec<TableSpec>,
+    /// The search indexes that the pack no longer defines.
+    pub indexes: Vec<String>,
+    /// The connector of `load`, which is deleted or renamed with the table.
+    pub connector: Option<ConnectorId>,
+}
+
+impl fmt::Display for AlterTable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { table, name, .. } = self;
+        match &self.change {
+            TableChange::Drop(_) => write!(f, "delete table {table} (silver.{name})"),
+            TableChange::Rename(to, _) => write!(f, "rename table {name} to {to}"),
+            TableChange::ExtendErasures { column, to } => {
+                write!(f, "extend erasures from {name}.{column} to {name}.{to}")
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The steps of a transaction on a Silver table.
+
+use std::fmt;
+
+use lakewright_proto::{ConnectorId, NodeId, RunId, TenantId};
+use serde::{Deserialize, Serialize};
+
+use super::RebuildCommand;
+use crate::command::TableSpec;
+use crate::records::{Effect, LoadedFile, Operation, OperationState, RecordSet, Revision};
+
+/// The catalog level of table transactions.
+pub const OPERATION_LEVEL: u32 = 13;
+
+/// A step of the transaction `id`. It is refused unless that transaction holds the table.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct OperationCommand {
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The Silver table's name.
+    pub table: String,
+    /// The transaction.
+    pub id: RunId,
+    /// What to do.
+    pub step: OperationStep,
+}
+
+/// What a transaction does.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum OperationStep {
+    /// Takes the table for a node.
+    Begin(NodeId, Box<Operation>),
+    /// Pins a pack version for a load through this connector.
+    Pin(String, Vec<TableSpec>, ConnectorId),
+    /// Makes the load a replacement of this connector's records, validated by this pack version.
+    Stage(String, ConnectorId),
+    /// Admits a run with its own configuration.
+    Run(RunId, String),
+    /// Commits a load whose records are merged.
+    Commit(Vec<LoadedFile>),
+    /// Requests the rebuild for a revision.
+    Revise(Box<Revision>),
+    /// Swaps in that rebuild and puts the revision into effect.
+    Swap(RebuildCommand, Effect),
+    /// Starts the rollback, which cancels the runs and the revision.
+    Fail(String),
+    /// Ends a rollback that needs no rebuild as `Failed`, or one that is impossible as `Committed`.
+    /// A revision whose rebuild keeps failing is left to an ordinary rebuild.
+    Settle(OperationState),
+    /// Frees the table.
+    Release,
+    /// Pins a pack version that the run `id` needs, in place of another. It needs no transaction.
+    Follow(String, String, Vec<TableSpec>),
+    /// During a restore, logs an operation that is newer than the backup and withdraws records.
+    Reinstate(Box<Operation>, RecordSet),
+}
+
+impl OperationCommand {
+    pub(crate) fn is_audited(&self) -> bool {
+        use OperationStep::{Commit, Fail, Follow, Pin, Revise};
+        match &self.step {
+            Revise(revision) => revision.operation.state != OperationState::Failed,
+            step => matches!(step, Pin(..) | Commit(_) | Fail(_) | Follow(..)),
+        }
+    }
+}
+
+impl fmt::Display for OperationCommand {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        use crate::records::OperationKind::Replace;
+        let Self { table, id, .. } = self;
+        match &self.step {
+            OperationStep::Pin(hash, ..) | OperationStep::Follow(_, hash, _) => {
+                write!(f, "use pack {hash}")
+            }
+            OperationStep::Commit(_) => write!(f, "load table {table} as operation {id}"),
+            OperationStep::Fail(_) => write!(f, "roll back operation {id} on table {table}"),
+            OperationStep::Revise(revision) => match &revision.operation {
+                of if of.state != OperationState::Committed => {
+                    write!(f, "undo operation {} on table {table}", of.id)
+                }
+                of if of.id != *id => write!(f, "redo operation {} on table {table}", of.id),
+                of if of.kind == Replace => write!(f, "replace table {table} as operation {id}"),
+                of => write!(f, "alter table {table}: {}", of.summary),
+            },
+            _ => write!(f, "advance operation {id} on table {table}"),
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The catalog level that each command requires.
+
+use lakewright_proto::Layer;
+use lakewright_storage::table::IndexRun;
+
+use super::{Command, CommitRebuild, Expired, LifecycleCommand, RewriteCommand};
+use crate::records::CONDITIONS;
+
+impl Command {
+    /// Returns the level that every node needs for this command, or 0 if it predates levels. A
+    /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
+    pub fn level(&self) -> u32 {
+        match self {
+            Self::Dismiss(..) => 13,
+            Self::AlterTable(_) | Self::Operation(_) => 13,
+            Self::NoteStream(..) => 13,
+            Self::Index(_) | Self::Rebuild(_) => 12,
+            _ if self.added_runs().iter().any(|run| run.keys.is_some()) => 12,
+            Self::Publish(_) | Self::Lifecycle(_) | Self::Subject(_) | Self::Rewrite(_) => 11,
+            Self::NoteLineage(..) => 11,
+            Self::CreateWebhook(w) if !w.format.is_alerts() => 11,
+            Self::PinViews(_) => 10,
+            Self::CommitRebuild(CommitRebuild { revised: true, .. })
+            | Self::NoteResolved(..)
+            | Self::NoteDenial { .. } => 9,
+            Self::Tick
+            | Self::CloseMonth(_)
+            | Self::ReopenMonth(..)
+            | Self::NoteClosingCheck(_) => 10,
+            Self::DeleteConnector { .. } => 1,
+            Self::Reseal(_) => 2,
+            Self::SwapSecret(_) => 9,
+            Self::RunWaits { .. } => 3,
+            Self::CommitRebuild(c) if !c.dead_letters.is_empty() || !c.quality.is_empty() => 3,
+            Self::NoteRead { .. }
+            | Self::Delete { .. }
+            | Self::Erase(_)
+            | Self::EraseTable { .. }
+            | Self::Erased { .. } => 5,
+            Self::UpdateConnector { forget, .. } if !forget.is_empty() => 5,
+            Self::EndShard { next, .. } if !next.is_empty() => 5,
+            Self::CommitGold(c) if c.build.refresh.is_some() || !c.vectors.is_empty() => 10,
+            Self::CommitGold(c) if c.spec.layer == Layer::Platinum => 5,
+            // Older nodes deduplicate only the first condition.
+            Self::RaiseAlert(a)
+                if CONDITIONS[1..]
+                    .iter()
+                    .any(|(begin, end)| a.kind == *begin || a.kind == *end) =>
+            {
+                5
+            }
+            Self::CreateSink(..) | Self::DeleteSink(..) | Self::SettleSink(_) => 6,
+            Self::NoteProbe(..) => 6,
+            _ => 0,
+        }
+    }
+
+    /// Returns the index runs in a command that predates level 12.
+    fn added_runs(&self) -> &[IndexRun] {
+        match self {
+            Self::CommitSilver(c) => &c.delta.index_added,
+            Self::CommitCompaction(c) => &c.delta.index_added,
+            Self::CommitLookups(c) => &c.delta.index_added,
+            Self::CommitRebuild(c) => &c.made.index,
+            Self::Rewrite(RewriteCommand::Silver(c)) => &c.delta.index_added,
+            Self::Lifecycle(LifecycleCommand::Expire(step)) => match &step.what {
+                Expired::Rows(c) => &c.delta.index_added,
+                _ => &[],
+            },
+            _ => &[],
+        }
+    }
+}

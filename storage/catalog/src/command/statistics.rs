@@ -1,0 +1,30 @@
+//! Limits the column statistics in a command. They are optional, so they never make it fail.
+
+use lakewright_storage::table::DataFile;
+
+use super::Command;
+
+/// The level at which files can have column statistics.
+pub(crate) const STATISTICS_LEVEL: u32 = 11;
+/// Maximum column summaries in one command, which is about 256 KiB.
+const MAX_SUMMARIES: usize = 4_096;
+
+impl Command {
+    /// Removes the statistics that exceed the limit, or all of them if they are not supported.
+    pub(crate) fn limit_statistics(&mut self, is_supported: impl FnOnce() -> bool) {
+        let files: &mut [DataFile] = match self {
+            Self::CommitSilver(c) => &mut c.delta.added,
+            Self::CommitCompaction(c) => &mut c.delta.added,
+            Self::CommitLookups(c) => &mut c.delta.added,
+            Self::CommitRebuild(c) => &mut c.made.files,
+            Self::CommitGold(c) => &mut c.files,
+            _ => return,
+        };
+        let is_kept = files.iter().any(|f| !f.statistics.is_empty()) && is_supported();
+        let mut room = if is_kept { MAX_SUMMARIES } else { 0 };
+        for file in files {
+            file.statistics.truncate(room);
+            room -= file.statistics.len();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! The command that changes a tenant's views.
+
+use lakewright_proto::TenantId;
+use serde::{Deserialize, Serialize};
+
+use crate::records::Pack;
+
+/// Stores and pins a version of the pack that holds a tenant's views.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PinViews {
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The new version.
+    pub pack: Pack,
+    /// The hash that must still be pinned, or `None` if no version may be.
+    pub replaces: Option<String>,
+    /// The text for the audit log, such as `create view deals`.
+    pub action: String,
+    /// The materialized views whose tables are dropped, each before those that it reads.
+    pub drops: Vec<String>,
+}
+
+impl PinViews {
+    /// The name of the pack.
+    pub const PACK: &str = "views";
+
+    /// Returns the path of a materialized view's query within the pack.
+    pub fn query_path(view: &str) -> String {
+        format!("materialized/{view}.sql")
+    }
+}

@@ -1,0 +1,86 @@
+//! Compatibility levels for rolling upgrades. Every node must understand every command in the log,
+//! so each node registers its build's level and the cluster uses the lowest. The cluster's level
+//! never decreases, which lets a node check it against local state.
+
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::error::Result;
+
+use super::keyspace::Nodes;
+use super::records::{NodeRecord, NodeState};
+use super::state::store::CatalogStore;
+use super::state::view::{Read, View};
+
+/// The level of this build's commands and `apply` behaviour. See
+/// [`Command`](super::command::Command) for when to increment it.
+pub const LEVEL: u32 = 13;
+
+/// Returns this build's level. With debug assertions, `LAKEWRIGHT_CATALOG_LEVEL` overrides it so
+/// that tests can simulate an upgrade with one binary.
+pub fn level() -> u32 {
+    #[cfg(debug_assertions)]
+    if let Some(pretended) =
+        std::env::var("LAKEWRIGHT_CATALOG_LEVEL").ok().and_then(|level| level.parse().ok())
+    {
+        return pretended;
+    }
+    LEVEL
+}
+
+/// Returns whether every member supports `level`. `apply` uses this to switch behaviour on all
+/// nodes at the same log entry.
+pub(super) fn all_support_level(catalog: &impl Read, level: u32) -> Result<bool> {
+    Ok(catalog.all::<Nodes>()?.iter().all(|(_, n)| n.state == NodeState::Left || n.level >= level))
+}
+
+/// Rejects a command that would stop a member with a lower level.
+///
+/// # Errors
+/// Returns `Unavailable` and lists the nodes to upgrade.
+pub fn check_command(level: u32, members: &[NodeRecord]) -> Result<(), Error> {
+    let old: Vec<String> = members
+        .iter()
+        .filter(|n| n.level < level)
+        .map(|n| format!("node {} ({})", n.id, n.version))
+        .collect();
+    if old.is_empty() {
+        return Ok(());
+    }
+    let message = format!(
+        "this operation needs a newer lakewright on every node; upgrade {}, or remove \
+         permanently lost nodes, and retry",
+        old.join(", ")
+    );
+    Err(Error::new(ErrorCode::Unavailable, message))
+}
+
+/// Rejects a build below the cluster's level. `apply` stores the message in the replicated state.
+///
+/// # Errors
+/// Returns `Conflict` and lists the members' versions.
+pub fn check_build(level: u32, members: &[NodeRecord]) -> Result<(), Error> {
+    if members.iter().map(|n| n.level).min().is_none_or(|lowest| lowest <= level) {
+        return Ok(());
+    }
+    let mut versions: Vec<&str> = members.iter().map(|n| n.version.as_str()).collect();
+    versions.sort_unstable();
+    versions.dedup();
+    let message = format!(
+        "this lakewright is older than the cluster, which was upgraded to {}: start the node with the version of the others",
+        versions.join(" and ")
+    );
+    Err(Error::new(ErrorCode::Conflict, message))
+}
+
+impl View<'_> {
+    /// Returns whether every member supports `level`.
+    pub fn supports_level(&self, level: u32) -> Result<bool> {
+        all_support_level(self, level)
+    }
+}
+
+impl CatalogStore {
+    /// Rejects state from a newer cluster, whose unknown fields this build would lose.
+    pub(super) fn check_level(&self) -> Result<()> {
+        Ok(check_build(level(), &self.view().members()?)?)
+    }
+}

@@ -1,0 +1,40 @@
+//! The catalog holds the desired and committed state. Commands pass through the log, only `apply`
+//! changes the state, and reads use typed key spaces in a consistent view.
+
+pub mod anomaly;
+pub mod appended;
+pub mod command;
+pub mod invariants;
+pub mod keyspace;
+pub mod quota;
+pub mod records;
+pub mod state;
+pub mod usage;
+
+mod apply;
+pub mod levels;
+mod propose;
+pub mod reads;
+mod wording;
+
+pub use apply::{decode_command, decode_response, encode_command, run_deletion_blocker};
+pub use propose::{Catalog, LocalProposer, Outcome, ProposeError, Proposer};
+pub use reads::census::{Census, Count};
+pub use reads::deletable::{is_orphan, written_at, ReferencedFiles, ORPHAN_AGE_US};
+pub use reads::erasable::LATE_US;
+pub use reads::lineage::{Cursor, Direction, EdgePage, LineageEdge, LineageNode};
+pub use reads::lookups::LookupSource;
+pub use reads::manifests::{fold_due, FoldPlan, ManifestCache};
+pub use reads::repack_due::{repack_due, RepackPlan};
+pub use reads::waits::WaitReason;
+pub use reads::work_owners::NodeAssignments;
+pub use reads::{BronzeLookup, SilverFile, TableSnapshot};
+pub use state::copy::snapshot::{read_head, ExportHead};
+pub use state::digests::Digest;
+pub use state::read_cache::ReadCache;
+pub use state::store::{CatalogStore, Exported, APPLIED_KEY, CACHE_BYTES, MEMBERSHIP_KEY};
+pub use state::transaction::ApplyError;
+pub use state::view::{Read, View};
+
+#[cfg(test)]
+mod tests;

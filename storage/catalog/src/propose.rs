@@ -1,0 +1,239 @@
+//! Proposes commands to the log and reports their outcomes.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use lakewright_proto::{CommandId, Error, ErrorCode};
+use parking_lot::Mutex;
+
+use super::command::statistics::STATISTICS_LEVEL;
+use super::command::{Command, Envelope, Reply, Requester, REQUEST_LEVEL};
+use super::keyspace::Answers;
+use super::levels::{all_support_level, check_command};
+use super::records::CreatedObject;
+use super::wording::display_rejection;
+use super::{decode_response, encode_command, CatalogStore, Read as _, View};
+
+/// The outcome of a proposal.
+#[derive(Debug)]
+pub enum Outcome {
+    /// The command was applied, with this encoded response.
+    Done(Vec<u8>),
+    /// The command was not applied and never will be.
+    NotDone(Error),
+    /// The response was lost. The command may have been applied or may be applied later.
+    Unknown(Error),
+}
+
+/// Appends encoded commands to the log.
+#[async_trait]
+pub trait Proposer: Send + Sync + 'static {
+    /// Proposes a command and waits until it is applied locally.
+    async fn propose(&self, command: Vec<u8>) -> Outcome;
+}
+
+/// A failed proposal.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum ProposeError {
+    /// The catalog refused it, or it never reached the log: nothing changed.
+    #[error("{0}")]
+    NotDone(Error),
+    /// The command may have been applied. Check the catalog before retrying.
+    #[error("{0}; the outcome is unknown")]
+    Unknown(Error),
+}
+
+impl ProposeError {
+    /// Converts to a client-facing error.
+    pub fn into_error(self) -> Error {
+        match self {
+            Self::NotDone(e) => e,
+            Self::Unknown(e) => Error::new(
+                ErrorCode::UnknownOutcome,
+                format!(
+                    "{}; the outcome is unknown, so check whether the change was applied \
+                     before retrying",
+                    e.message
+                ),
+            ),
+        }
+    }
+}
+
+impl From<ProposeError> for Error {
+    fn from(e: ProposeError) -> Self {
+        e.into_error()
+    }
+}
+
+/// Retries with the same command ID before an unknown outcome is reported.
+const MAX_RETRIES: u32 = 3;
+
+/// A handle that reads the local catalog state and writes through the log.
+#[derive(Clone)]
+pub struct Catalog {
+    store: Arc<CatalogStore>,
+    proposer: Arc<dyn Proposer>,
+}
+
+impl Catalog {
+    /// Creates a handle from the state and a proposer.
+    pub fn new(store: Arc<CatalogStore>, proposer: Arc<dyn Proposer>) -> Self {
+        Self { store, proposer }
+    }
+
+    /// A consistent read; hold it briefly, never across an await.
+    pub fn view(&self) -> View<'_> {
+        self.store.view()
+    }
+
+    /// The state.
+    pub fn store(&self) -> &Arc<CatalogStore> {
+        &self.store
+    }
+
+    /// Returns whether every node supports `level`.
+    pub fn supports_level(&self, level: u32) -> Result<bool, Error> {
+        Ok(all_support_level(&self.view(), level)?)
+    }
+
+    /// Checks that every node supports `level`.
+    ///
+    /// # Errors
+    /// Returns `Unavailable` and lists the nodes to upgrade.
+    pub fn require_level(&self, level: u32) -> Result<(), Error> {
+        match level {
+            0 => Ok(()),
+            _ => check_command(level, &self.view().members()?),
+        }
+    }
+
+    /// Proposes a command. If the response is lost, retries idempotently with the same ID. The
+    /// outcome is unknown only if the retries also fail.
+    pub async fn propose(
+        &self,
+        principal: &str,
+        mut command: Command,
+    ) -> Result<Reply, ProposeError> {
+        command.limit_statistics(|| self.supports_level(STATISTICS_LEVEL).unwrap_or(false));
+        self.propose_envelope(&Envelope::new(principal, command)).await
+    }
+
+    /// Proposes a command that already has an ID.
+    pub async fn propose_envelope(&self, envelope: &Envelope) -> Result<Reply, ProposeError> {
+        self.propose_at(envelope.level(), envelope).await
+    }
+
+    /// Proposes a command for a request and returns the created object, or the original on retry.
+    pub async fn make(
+        &self,
+        by: &Requester,
+        command: Command,
+    ) -> Result<CreatedObject, ProposeError> {
+        let own = CreatedObject { id: command.created_id(), at: 0 };
+        let mut envelope = Envelope::new(by.principal.as_str(), command);
+        if let Some((id, mark)) = by.request {
+            envelope.id = id;
+            envelope.request =
+                self.supports_level(REQUEST_LEVEL).map_err(ProposeError::NotDone)?.then_some(mark);
+        }
+        self.propose_envelope(&envelope).await?;
+        let first = self
+            .view()
+            .get::<Answers>(&envelope.id)
+            .map_err(|e| ProposeError::Unknown(e.into()))?;
+        Ok(first.and_then(|first| first.made).unwrap_or(own))
+    }
+
+    /// Returns the result of an earlier attempt of the request, if any.
+    ///
+    /// # Errors
+    /// Returns the original rejection, or `Conflict` if a different request used the ID.
+    pub fn previous_result(&self, by: &Requester) -> Result<Option<CreatedObject>, Error> {
+        let Some((id, mark)) = by.request else { return Ok(None) };
+        let Some(first) = self.view().get::<Answers>(&id).map_err(Error::from)? else {
+            return Ok(None);
+        };
+        if first.content_hash != mark {
+            return Err(display_rejection(reused_id_error(id)));
+        }
+        decode_response(&first.reply).map_err(Error::from)?.map_err(display_rejection)?;
+        Ok(first.made)
+    }
+
+    /// Proposes a command only if every node supports `level`.
+    pub(super) async fn propose_at(
+        &self,
+        level: u32,
+        envelope: &Envelope,
+    ) -> Result<Reply, ProposeError> {
+        let fault = |e: lakewright_storage::StorageError| ProposeError::NotDone(e.into());
+        self.require_level(level).map_err(ProposeError::NotDone)?;
+        let bytes = encode_command(envelope).map_err(fault)?;
+        // In the log, a command that cannot be decoded would stop every node.
+        super::decode_command(&bytes).map_err(fault)?;
+        let mut lost = None;
+        for attempt in 0..=MAX_RETRIES {
+            if attempt > 0 {
+                tokio::time::sleep(Duration::from_millis(100 << attempt)).await;
+            }
+            match self.proposer.propose(bytes.clone()).await {
+                Outcome::Done(answer) => {
+                    let result =
+                        decode_response(&answer).map_err(|e| ProposeError::Unknown(e.into()))?;
+                    return result.map_err(|e| ProposeError::NotDone(display_rejection(e)));
+                }
+                Outcome::NotDone(e) => {
+                    return Err(match lost {
+                        None => ProposeError::NotDone(e),
+                        Some(first) => ProposeError::Unknown(first),
+                    })
+                }
+                Outcome::Unknown(e) => lost = Some(e),
+            }
+        }
+        Err(ProposeError::Unknown(
+            lost.unwrap_or_else(|| Error::new(ErrorCode::Internal, "no attempt was made")),
+        ))
+    }
+}
+
+/// Returns the error for a reused command ID.
+pub(super) fn reused_id_error(id: CommandId) -> Error {
+    Error::new(
+        ErrorCode::Conflict,
+        format!("command {id} was used for something else; propose with a new id"),
+    )
+}
+
+/// Applies commands directly, without a log or durability. For tests.
+pub struct LocalProposer {
+    store: Arc<CatalogStore>,
+    applied: Mutex<u64>,
+}
+
+impl LocalProposer {
+    /// Creates a proposer that is the only writer of `store`.
+    pub fn new(store: Arc<CatalogStore>) -> Self {
+        Self { store, applied: Mutex::new(0) }
+    }
+}
+
+#[async_trait]
+impl Proposer for LocalProposer {
+    async fn propose(&self, command: Vec<u8>) -> Outcome {
+        let mut applied = self.applied.lock();
+        *applied += 1;
+        let now = std::time::SystemTime::now()
+            .duration_since(std::time::UNIX_EPOCH)
+            .map_or(0, |d| d.as_micros() as i64);
+        match self.store.apply_entry(&applied.to_be_bytes(), None, now, &[command]) {
+            Ok(mut answers) => match answers.pop() {
+                Some(answer) => Outcome::Done(answer),
+                None => Outcome::Unknown(Error::new(ErrorCode::Internal, "no response")),
+            },
+            Err(e) => Outcome::Unknown(e.into()),
+        }
+    }
+}

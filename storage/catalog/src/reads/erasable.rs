@@ -1,0 +1,184 @@
+//! Lists the remaining keys of a deleted tenant or table. Children precede their parents, so the
+//! keys can be erased in batches.
+
+use lakewright_proto::{ShardId, TableId, TenantId};
+use lakewright_storage::error::Result;
+
+use super::slices::end_of;
+use crate::keyspace::*;
+use crate::records::Erasure;
+use crate::state::codec::KeyPart;
+use crate::state::view::{Read, View};
+
+/// How long a partitioned node may keep writing a deleted tenant's objects, in microseconds.
+pub const LATE_US: i64 = 3_600 * 1_000_000;
+
+/// Collects keys to erase until there are at least `limit`.
+pub(crate) struct KeyCollector<'a, R> {
+    catalog: &'a R,
+    limit: usize,
+    keys: Vec<Vec<u8>>,
+}
+
+/// Returns the next keys to erase for a deleted tenant.
+pub(crate) fn remaining_keys(
+    catalog: &impl Read,
+    tenant: TenantId,
+    limit: usize,
+) -> Result<Vec<Vec<u8>>> {
+    let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
+    for (key, hash) in found.under::<TokenIds>(&tenant)? {
+        found.keys.extend([Tokens::key(&hash), TokenIds::key(&key)]);
+    }
+    for (key, user) in found.under::<Users>(&tenant)? {
+        found.keys.extend([UserEmails::key(&(user.email, tenant)), Users::key(&key)]);
+    }
+    for (key, shard) in found.under::<SourceShards>(&tenant)? {
+        found.shard(shard)?;
+        found.last([Shards::key(&shard), SourceShards::key(&key)]);
+    }
+    for (key, table) in found.under::<Tables>(&tenant)? {
+        found.table(table.id)?;
+        found.last([TableIds::key(&table.id), Tables::key(&key)]);
+    }
+    for (key, run) in found.under::<Runs>(&tenant)? {
+        found.all::<ShardsRead>(&run.id)?;
+        found.last([Runs::key(&key)]);
+    }
+    macro_rules! all {
+        ($($space:ident),*) => { $(found.all::<$space>(&tenant)?;)* };
+    }
+    all!(
+        Connectors,
+        ConnectorNames,
+        Secrets,
+        Schedules,
+        Webhooks,
+        LineageQueues,
+        LineageEvents,
+        Sinks,
+        LifecyclePolicies,
+        Holds,
+        Closings,
+        PackPins,
+        OpenRuns,
+        QuietRuns,
+        PastRuns,
+        RunProfiles
+    );
+    all!(
+        StreamStates,
+        Histories,
+        TableFreshness,
+        TableQuality,
+        Alerts,
+        AlertCounts,
+        Conditions,
+        Counts
+    );
+    all!(Dismissals, ViewVersions, AuditDays, AuditTallies, OpenOperations, OperationRuns);
+    all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);
+    Ok(found.keys)
+}
+
+/// Returns the next keys to erase for a deleted table.
+pub(crate) fn remaining_table_keys(
+    catalog: &impl Read,
+    table: TableId,
+    limit: usize,
+) -> Result<Vec<Vec<u8>>> {
+    let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
+    found.table(table)?;
+    Ok(found.keys)
+}
+
+impl<R: Read> KeyCollector<'_, R> {
+    fn is_full(&self) -> bool {
+        self.keys.len() >= self.limit
+    }
+
+    /// Returns the first pairs with a prefix, up to the remaining limit.
+    fn under<S: KeySpace>(&self, parts: &impl KeyPart) -> Result<Vec<(S::Key, S::Value)>> {
+        let from = prefix_key::<S>(parts);
+        let pairs = self.catalog.raw_range(
+            &from,
+            &end_of(&from),
+            self.limit.saturating_sub(self.keys.len()),
+        )?;
+        pairs
+            .into_iter()
+            .map(|(key, value)| Ok((S::decode_key(&key)?, S::decode(&value)?)))
+            .collect()
+    }
+
+    fn all<S: KeySpace>(&mut self, parts: &impl KeyPart) -> Result<()> {
+        let keys = self.under::<S>(parts)?.into_iter().map(|(key, _)| S::key(&key));
+        self.keys.extend(keys);
+        Ok(())
+    }
+
+    /// Adds parent keys if all their children have been collected.
+    fn last<const N: usize>(&mut self, keys: [Vec<u8>; N]) {
+        if !self.is_full() {
+            self.keys.extend(keys);
+        }
+    }
+
+    fn shard(&mut self, shard: ShardId) -> Result<()> {
+        for (key, seq) in self.under::<Offsets>(&shard)? {
+            self.keys.extend([BronzeCommits::key(&seq), Offsets::key(&key)]);
+        }
+        for (key, ()) in self.under::<Replays>(&shard)? {
+            self.keys.extend([BronzeCommits::key(&key.1), Replays::key(&key)]);
+        }
+        self.all::<ExpiredRanges>(&shard)?;
+        self.all::<Withdrawals>(&shard)?;
+        self.all::<Packed>(&shard)
+    }
+
+    fn table(&mut self, table: TableId) -> Result<()> {
+        macro_rules! all {
+            ($($space:ident),*) => { $(self.all::<$space>(&table)?;)* };
+        }
+        all!(
+            Files,
+            DeletionVectors,
+            IndexRuns,
+            RebuildStages,
+            Manifests,
+            EndedFiles,
+            EndedVectors,
+            Buckets,
+            Queue,
+            SilverCommits,
+            GoldBuilds,
+            IndexProbes,
+            TableEvents,
+            Operations,
+            Expiries,
+            FileTiers,
+            LookupCommits
+        );
+        Ok(())
+    }
+}
+
+impl Erasure {
+    /// Returns whether the object store is due for another cleanup pass.
+    pub fn is_due(&self, now_us: i64) -> bool {
+        self.gone_at.is_none()
+            && self.looked_at.is_none_or(|at| now_us.saturating_sub(at) >= LATE_US)
+    }
+}
+
+impl View<'_> {
+    /// Returns whether a deleted tenant still has catalog records.
+    pub fn has_tenant_records(&self, tenant: TenantId) -> Result<bool> {
+        Ok(!remaining_keys(self, tenant, 1)?.is_empty())
+    }
+
+    /// Returns whether a deleted table still has catalog records.
+    pub fn has_table_records(&self, table: TableId) -> Result<bool> {
+        Ok(!remaining_table_keys(self, table, 1)?.is_empty())
+    }
+}

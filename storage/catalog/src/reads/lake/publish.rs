@@ -1,0 +1,120 @@
+//! Lists the tables that are published as Iceberg, and selects the files that each name shows.
+
+use lakewright_proto::{Layer, TableId, TenantId};
+use lakewright_storage::error::Result;
+use lakewright_storage::paths::Key;
+use lakewright_storage::table::stored_schema::decode_schema;
+
+use crate::keyspace::{GoldBuilds, Publications, TableIds, Tenants};
+use crate::reads::{SilverFile, TableSnapshot};
+use crate::records::{IcebergMetadata, Publication, Table, TableName};
+use crate::state::view::{Read, View};
+
+/// The suffix of the table that has all stored days of a mart.
+pub const DAYS_SUFFIX: &str = "__days";
+
+/// A table that can be published.
+#[derive(Clone, Debug)]
+pub struct Publishable {
+    /// The name in SQL.
+    pub name: TableName,
+    /// The stored table.
+    pub table: Table,
+    /// Its publication, if one was attempted.
+    pub publication: Option<Publication>,
+}
+
+impl Publishable {
+    /// Returns the current metadata.
+    pub fn metadata(&self) -> Option<&IcebergMetadata> {
+        self.publication.as_ref()?.current.as_ref()
+    }
+
+    /// Returns the URL from which the table can be read without a catalog.
+    pub fn path(&self) -> Option<String> {
+        Some(format!("{}{}", self.metadata()?.store, self.publication.as_ref()?.directory))
+    }
+
+    /// Returns the reason that publishing fails.
+    pub fn error(&self) -> Option<&str> {
+        Some(&self.publication.as_ref()?.failure.as_ref()?.message)
+    }
+
+    /// Returns `unpublished`, `pending`, `current` or `failing`.
+    pub fn status(&self) -> &'static str {
+        let is_announced =
+            |p: &Publication| p.announced.as_ref().is_some_and(|a| a.revision == p.revision);
+        match self.publication.as_ref().zip(self.metadata()) {
+            _ if self.error().is_some() => "failing",
+            None => "unpublished",
+            Some((p, metadata)) if is_announced(p) && metadata.describes(&self.table) => "current",
+            Some(_) => "pending",
+        }
+    }
+}
+
+impl View<'_> {
+    /// Returns whether a table is a mart that was built with `days: latest`.
+    pub fn is_latest_only(&self, table: &Table) -> Result<bool> {
+        let last = || self.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX));
+        Ok(table.layer == Layer::Gold && last()?.is_some_and(|(_, build)| build.is_latest_only()))
+    }
+
+    /// Returns all of a tenant's tables that can be published.
+    pub fn publishable_tables(&self, tenant: TenantId) -> Result<Vec<Publishable>> {
+        let mut all = Vec::new();
+        if self.get::<Tenants>(&tenant)?.is_some() {
+            for table in self.tables(tenant)? {
+                all.extend(self.published_names(&table)?);
+            }
+        }
+        Ok(all)
+    }
+
+    /// Looks up a table that can be published.
+    pub fn publishable(&self, name: &TableName) -> Result<Option<Publishable>> {
+        let mart = name.name.strip_suffix(DAYS_SUFFIX).filter(|_| name.layer == Layer::Gold);
+        let table = self.table_by_name(name.tenant_id, name.layer, mart.unwrap_or(&name.name))?;
+        let (Some(table), Some(_)) = (table, self.get::<Tenants>(&name.tenant_id)?) else {
+            return Ok(None);
+        };
+        Ok(self.published_names(&table)?.into_iter().find(|found| found.name == *name))
+    }
+
+    /// Returns the publications that can name a table's files.
+    pub fn publications_of(&self, table: TableId) -> Result<Vec<Publication>> {
+        let Some(n) = self.get::<TableIds>(&table)? else { return Ok(Vec::new()) };
+        let days = (n.tenant_id, n.layer, format!("{}{DAYS_SUFFIX}", n.name));
+        let both = [self.get::<Publications>(&n.key())?, self.get::<Publications>(&days)?];
+        Ok(both.into_iter().flatten().filter(|p| p.table == table).collect())
+    }
+
+    fn published_names(&self, table: &Table) -> Result<Vec<Publishable>> {
+        // Search indexes, which are not Parquet, are the only Platinum tables without this column.
+        if table.layer == Layer::Platinum
+            && decode_schema(&table.name, &table.schema_ipc)?.index_of("_built_at").is_err()
+        {
+            return Ok(Vec::new());
+        }
+        let days = self.is_latest_only(table)?.then(|| format!("{}{DAYS_SUFFIX}", table.name));
+        let named = |name: String| -> Result<Publishable> {
+            let name = TableName { tenant_id: table.tenant_id, layer: table.layer, name };
+            let publication =
+                self.get::<Publications>(&name.key())?.filter(|p| p.table == table.id);
+            Ok(Publishable { name, table: table.clone(), publication })
+        };
+        [table.name.clone()].into_iter().chain(days).map(named).collect()
+    }
+}
+
+impl TableSnapshot {
+    /// Removes the files of a mart's earlier days. Even a build without rows has a file.
+    pub fn keep_newest_day(&mut self) {
+        let day = |f: &SilverFile| match f.file.path.parse() {
+            Ok(Key::Gold { date, .. }) => Some(date),
+            _ => None,
+        };
+        let newest = self.files.iter().filter_map(day).max();
+        self.files.retain(|file| day(file) == newest);
+    }
+}

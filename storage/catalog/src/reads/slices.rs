@@ -1,0 +1,155 @@
+//! Batched catalog scans. A view blocks `apply`, so these scans release it between batches and may
+//! or may not see concurrent writes.
+
+use lakewright_proto::TenantId;
+use lakewright_storage::error::Result;
+
+use crate::keyspace::{prefix_key, KeySpace, Tenants};
+use crate::propose::Catalog;
+use crate::state::codec::KeyPart;
+use crate::state::store::Pair;
+use crate::state::view::Read as _;
+
+/// Pairs read per view.
+const BATCH_SIZE: usize = 500;
+/// A suffix that sorts after every real key suffix.
+const MAX_SUFFIX: [u8; 64] = [0xff; 64];
+
+impl Catalog {
+    /// Every tenant.
+    pub fn tenants(&self) -> Result<Vec<TenantId>> {
+        let mut all = Vec::new();
+        self.each::<Tenants>(&(), |id, _| all.push(id))?;
+        Ok(all)
+    }
+
+    /// Visits every pair whose key starts with `parts`.
+    pub fn each<S: KeySpace>(
+        &self,
+        parts: &impl KeyPart,
+        mut visit: impl FnMut(S::Key, S::Value),
+    ) -> Result<()> {
+        let mut from = prefix_key::<S>(parts);
+        let to = end_of(&from);
+        loop {
+            let pairs = self.view().raw_range(&from, &to, BATCH_SIZE)?;
+            let Some((last, _)) = pairs.last() else { return Ok(()) };
+            // The smallest key after `last`.
+            from = [last.as_slice(), &[0]].concat();
+            for (key, value) in pairs {
+                visit(S::decode_key(&key)?, S::decode(&value)?);
+            }
+        }
+    }
+
+    /// Visits pairs whose key starts with `parts` in reverse order, starting below `before` if
+    /// given, until `visit` returns false.
+    pub fn back<S: KeySpace>(
+        &self,
+        parts: &impl KeyPart,
+        before: Option<&S::Key>,
+        mut visit: impl FnMut(S::Key, S::Value) -> bool,
+    ) -> Result<()> {
+        let prefix = prefix_key::<S>(parts);
+        let mut to = before.map_or_else(|| end_of(&prefix), |key| below(S::key(key)));
+        loop {
+            let mut pairs: Vec<Pair> = Vec::new();
+            {
+                let view = self.view();
+                while pairs.len() < BATCH_SIZE {
+                    let Some(pair) = view.store().logical_previous(&prefix, &to)? else { break };
+                    to = below(pair.0.clone());
+                    pairs.push(pair);
+                }
+            }
+            let is_all = pairs.len() < BATCH_SIZE;
+            for (key, value) in pairs {
+                if !visit(S::decode_key(&key)?, S::decode(&value)?) {
+                    return Ok(());
+                }
+            }
+            if is_all {
+                return Ok(());
+            }
+        }
+    }
+}
+
+/// Returns an upper bound for all keys with this prefix.
+pub(crate) fn end_of(prefix: &[u8]) -> Vec<u8> {
+    [prefix, &MAX_SUFFIX].concat()
+}
+
+/// Returns a bound between this key and its predecessor.
+fn below(mut key: Vec<u8>) -> Vec<u8> {
+    if let Some(last) = key.pop().filter(|last| *last > 0) {
+        key.push(last - 1);
+        key.extend(MAX_SUFFIX);
+    }
+    key
+}
+
+#[cfg(test)]
+mod tests {
+    //! Batched scans are complete and do not block commits.
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use std::collections::BTreeMap;
+    use std::sync::Arc;
+
+    use uuid::Uuid;
+
+    use super::*;
+    use crate::keyspace::Counts;
+    use crate::state::store::put_changes;
+    use crate::{CatalogStore, LocalProposer};
+
+    #[test]
+    fn scans_in_either_direction_do_not_block_commits() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = Arc::new(CatalogStore::open(dir.path(), 8 << 20).unwrap().0);
+        let catalog =
+            Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(Arc::clone(&store))));
+        let [a, b, c] = [1, 2, 3].map(|n| TenantId(Uuid::from_u128(n << 64)));
+        let put = |tenant: TenantId, names: &[String]| {
+            let mut changes = BTreeMap::new();
+            for (n, name) in (0..).zip(names) {
+                put_changes(
+                    &Counts::key(&(tenant, name.clone())),
+                    Counts::encode(&n).unwrap(),
+                    &mut changes,
+                );
+            }
+            store.write(changes.into_iter().collect(), 1).unwrap();
+        };
+        let names: Vec<String> = (0..BATCH_SIZE * 2 + 7).map(|n| format!("{n:06}")).collect();
+        put(a, &["before".to_owned()]);
+        put(b, &names);
+        put(c, &["behind".to_owned()]);
+        let mut seen = Vec::new();
+        // This would deadlock if the scan still held its view.
+        let commit = || put(a, &["again".to_owned()]);
+        catalog
+            .each::<Counts>(&b, |(_, name), _| {
+                commit();
+                seen.push(name);
+            })
+            .unwrap();
+        assert_eq!(seen, names);
+        let back = |before: Option<usize>, max_items: usize| {
+            let (mut seen, before) = (Vec::new(), before.map(|n| (b, names[n].clone())));
+            let visit = |(_, name): (TenantId, String), _| {
+                put(a, &["again".to_owned()]);
+                seen.push(name);
+                seen.len() < max_items
+            };
+            catalog.back::<Counts>(&b, before.as_ref(), visit).unwrap();
+            seen.reverse();
+            seen
+        };
+        assert_eq!(back(None, usize::MAX), names);
+        assert_eq!(back(Some(BATCH_SIZE + 3), usize::MAX), names[..BATCH_SIZE + 3]);
+        assert_eq!(back(Some(40), 5), names[35..40]);
+        assert_eq!(back(Some(0), usize::MAX), [""; 0]);
+    }
+}

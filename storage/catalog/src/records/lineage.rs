@@ -1,0 +1,136 @@
+//! Facts about runs and builds that await delivery as OpenLineage events.
+
+use lakewright_proto::{Layer, TableId};
+use lakewright_storage::error::Result;
+use serde::{Deserialize, Serialize};
+
+use super::ingest::Run;
+use super::tables::Table;
+use crate::keyspace::{Connectors, Shards, SourceShards, TableIds, Tables};
+use crate::state::view::Read;
+
+/// The numbers of a tenant's queued events. It exists while the tenant has an OpenLineage webhook.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LineageQueue {
+    /// The oldest event that is kept.
+    pub first: u64,
+    /// The number that the next event gets.
+    pub next: u64,
+}
+
+/// A queued event.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LineageEvent {
+    /// Catalog time in microseconds since 1970.
+    pub at: i64,
+    /// What happened.
+    pub fact: LineageFact,
+}
+
+/// A table at the time of an event.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LineageTable {
+    /// Its layer.
+    pub layer: Layer,
+    /// Its name.
+    pub name: String,
+    /// The catalog version of its rows.
+    pub version: u64,
+    /// The pack version that defines it.
+    pub pack: Option<String>,
+}
+
+impl From<Table> for LineageTable {
+    fn from(table: Table) -> Self {
+        Self { layer: table.layer, name: table.name, version: table.version, pack: table.pack }
+    }
+}
+
+/// The subject of an event.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LineageFact {
+    /// A run has started, is still running or has ended.
+    Run(Box<RunFact>),
+    /// A build of a mart has ended.
+    Build(Box<BuildFact>),
+    /// An operator tests the delivery.
+    Test,
+}
+
+/// The state of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunFact {
+    /// The run, with its counts so far.
+    pub run: Run,
+    /// The name of its connector.
+    pub connector: String,
+    /// Its Bronze table, unless the stream has no shards.
+    pub bronze: Option<LineageTable>,
+    /// The Silver tables that its stream feeds.
+    pub silver: Vec<LineageTable>,
+}
+
+/// The outcome of a build.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BuildFact {
+    /// The mart.
+    pub table: LineageTable,
+    /// The tables that were read.
+    pub inputs: Vec<LineageTable>,
+    /// The duration in microseconds.
+    pub took_us: i64,
+    /// The output, or the error.
+    pub outcome: std::result::Result<BuildOutput, String>,
+}
+
+/// What a build wrote.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BuildOutput {
+    /// The UTC day of a Gold build, in days since 1970.
+    pub date: u32,
+    /// Rows written.
+    pub rows: u64,
+    /// Bytes written.
+    pub bytes: u64,
+    /// Files written.
+    pub files: u64,
+    /// Whether the build created the table.
+    pub is_first: bool,
+    /// Whether only changed keys were recomputed.
+    pub is_incremental: bool,
+}
+
+impl LineageTable {
+    /// Returns a table's present state, unless it was deleted.
+    pub(crate) fn read(catalog: &impl Read, id: TableId) -> Result<Option<Self>> {
+        let Some(name) = catalog.get::<TableIds>(&id)? else { return Ok(None) };
+        Ok(catalog.get::<Tables>(&(name.tenant_id, name.layer, name.name))?.map(Self::from))
+    }
+}
+
+impl LineageFact {
+    /// Describes the present state of a run.
+    pub fn of_run(catalog: &impl Read, run: &Run) -> Result<Self> {
+        let tenant = run.tenant_id;
+        let connector = catalog.get::<Connectors>(&(tenant, run.connector_id))?;
+        let key = |shard: String| (tenant, run.connector_id, run.entity.clone(), shard);
+        let mut bronze = None;
+        for (_, id) in
+            catalog.between::<SourceShards>(&key(String::new()), &key(char::MAX.into()), 1)?
+        {
+            if let Some(shard) = catalog.get::<Shards>(&id)? {
+                bronze = LineageTable::read(catalog, shard.bronze_table)?;
+            }
+        }
+        let silver = catalog.scan::<Tables>(&(tenant, Layer::Silver))?.into_iter().map(|(_, t)| t);
+        let silver = silver.filter(|t| {
+            t.buckets > 0 && (t.streams.contains(&run.entity) || run.feeds.contains(&t.id))
+        });
+        Ok(Self::Run(Box::new(RunFact {
+            run: run.clone(),
+            connector: connector.map_or_else(|| run.connector_id.to_string(), |c| c.name),
+            bronze,
+            silver: silver.map(LineageTable::from).collect(),
+        })))
+    }
+}

@@ -1,0 +1,65 @@
+//! Catalog record types. New fields need a serde default to keep older values readable.
+
+mod audit_days;
+mod cluster;
+mod control;
+mod gold;
+mod history;
+mod index;
+mod ingest;
+mod lifecycle;
+mod lineage;
+mod nodes;
+mod operation;
+mod profile;
+mod publish;
+mod quality;
+mod quota;
+mod schedule;
+pub mod sealed;
+mod search;
+mod streams;
+mod subject;
+mod tables;
+mod webhook;
+
+pub use audit_days::{AuditDay, AuditTally};
+pub(crate) use cluster::serde_bytes_vec as bytes;
+pub use cluster::{
+    Alert, Answer, AuditEntry, ClusterRecord, CreatedObject, RingKey, SealedSecret, BACKUP_NEW,
+    BACKUP_OLD, CLOCK_AGREES, CLOCK_DIFFERS, CONDITIONS, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE,
+    SOURCE_GAP,
+};
+pub use control::{
+    Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, Status, Tenant, Token, User,
+};
+pub use gold::{GoldBuild, GoldInput, Refresh};
+pub use history::{Closing, ClosingCheck, Restatement, TableEvent};
+pub use index::{BackupPin, ReplacedRun};
+pub use ingest::{
+    Arrival, BronzeCommit, BronzeSource, EntityCounts, EntityLedger, LookupCommit, Run, RunStatus,
+    RunWaits, Shard, ShardStatus, SilverCommit,
+};
+pub use lakewright_storage::table::{
+    Effect, OffsetSet, RecordSet, RunMode, RunScope, BACKFILL_SHARD,
+};
+pub use lifecycle::*;
+pub use lineage::*;
+pub use nodes::{JoinToken, NodeRecord, NodeState};
+pub use operation::*;
+pub use profile::{
+    Distinct, EntityProfile, History, KnownValues, MAX_COLUMNS, MAX_ENUMS, MAX_VALUES,
+    MAX_VALUE_BYTES,
+};
+pub use publish::*;
+pub use quality::{valid_counts, Dismissal, QualitySummary};
+pub use quota::{Quota, QuotaClass, QuotaGrant, QuotaLimit, QuotaRequest, QuotaSlot};
+pub use schedule::{Fired, Schedule};
+pub use search::{IndexProbe, Sink, SinkKind};
+pub use streams::*;
+pub use subject::*;
+pub use tables::{
+    Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,
+    PackedFile, Pause, RebuildRequest, Rebuilt, Table, TableLookups, TableName,
+};
+pub use webhook::{Delivery, Webhook, WebhookFormat};

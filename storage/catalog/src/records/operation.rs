@@ -1,0 +1,170 @@
+//! Operations on a Silver table: the log that `undo` reads, and the transaction in progress.
+
+use lakewright_proto::{CommitSeq, NodeId, RunId};
+use serde::{Deserialize, Serialize};
+
+use super::{Effect, RecordSet};
+use crate::command::TableSpec;
+
+/// What an operation does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OperationKind {
+    /// Adds the records of files.
+    Load,
+    /// Replaces the records of earlier loads.
+    Replace,
+    /// A connector's run. It is logged only if it changes the pack or is undone.
+    Run,
+    /// Changes columns or the key.
+    Alter,
+    /// Changes the state of another operation, and is not logged itself.
+    Undo,
+    /// Drops the table.
+    Drop,
+}
+
+/// Whether an operation is in effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OperationState {
+    /// It has not ended.
+    Open,
+    /// It is in effect, unless a replacement followed.
+    Committed,
+    /// A user withdrew it.
+    Undone,
+    /// It was rolled back.
+    Failed,
+}
+
+/// A file that a load has read.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoadedFile {
+    /// Identifies its location on the client.
+    pub path: String,
+    /// Its name in the upload, which identifies rows without a key.
+    pub name: String,
+    /// A hash of its content.
+    pub digest: String,
+}
+
+/// An entry in a table's log.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Operation {
+    /// Its ID, which for a connector's run is the run's.
+    pub id: RunId,
+    /// The catalog version that orders it in the log.
+    pub number: u64,
+    /// What it does.
+    pub kind: OperationKind,
+    /// Whether it is in effect.
+    pub state: OperationState,
+    /// Who started it.
+    pub principal: String,
+    /// A description for users.
+    pub summary: String,
+    /// Microseconds since 1970.
+    pub started_at: i64,
+    /// Its runs, in order.
+    pub runs: Vec<RunId>,
+    /// Its files, in order.
+    pub files: Vec<LoadedFile>,
+    /// Whether its last run identified rows by their position in a file.
+    pub row_keys: Option<bool>,
+    /// Whether each of its files replaced the earlier rows of that file.
+    pub rewrites_files: bool,
+    /// The records that it added to Bronze.
+    pub records: RecordSet,
+    /// For a replacement, all earlier records of its connector.
+    pub boundary: RecordSet,
+    /// Those of them that were in effect, which undoing it restores.
+    pub replaced: RecordSet,
+    /// The table's pack version before it, unless it created the table.
+    pub pack_before: Option<String>,
+    /// The table's pack version after it.
+    pub pack_after: Option<String>,
+    /// The catalog version of its last undo or redo, or 0.
+    pub reversed: u64,
+}
+
+impl Operation {
+    /// Creates an open operation that has changed nothing.
+    pub fn new(id: RunId, kind: OperationKind, principal: &str, summary: String) -> Self {
+        Self {
+            id,
+            number: 0,
+            kind,
+            state: OperationState::Open,
+            principal: principal.to_owned(),
+            summary,
+            started_at: 0,
+            runs: Vec::new(),
+            files: Vec::new(),
+            row_keys: None,
+            rewrites_files: false,
+            records: RecordSet::default(),
+            boundary: RecordSet::default(),
+            replaced: RecordSet::default(),
+            pack_before: None,
+            pack_after: None,
+            reversed: 0,
+        }
+    }
+
+    /// Returns whether it is a replacement that is in effect.
+    pub fn is_boundary(&self) -> bool {
+        self.kind == OperationKind::Replace && self.state == OperationState::Committed
+    }
+}
+
+/// A change of a table's pack and records, which takes effect when its rebuild is swapped in.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Revision {
+    /// The log entry to store.
+    pub operation: Operation,
+    /// The pack version that the table must still have.
+    pub from_pack: String,
+    /// The new pack version.
+    pub pack: String,
+    /// Its tables. Empty if the version does not change.
+    pub tables: Vec<TableSpec>,
+    /// The records to withdraw.
+    pub withdraw: RecordSet,
+    /// The withdrawn records to put into effect.
+    pub release: RecordSet,
+    /// The last commit that the rebuild must include.
+    pub upto: CommitSeq,
+}
+
+/// The transaction that holds a table's name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenOperation {
+    /// The fencing token of its commands.
+    pub id: RunId,
+    /// The catalog version at which it began.
+    pub number: u64,
+    /// The node that runs it.
+    pub node: NodeId,
+    /// What it has done. Once that is no longer open, only the release remains.
+    pub operation: Operation,
+    /// The configuration of its last run, as JSON.
+    pub config: Option<String>,
+    /// The revision that is being built.
+    pub revision: Option<Revision>,
+    /// Why it is being rolled back.
+    pub failure: Option<String>,
+    /// The result of its revision.
+    pub effect: Option<Effect>,
+}
+
+/// A run that belongs to a load.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OperationRun {
+    /// The table's name at the time.
+    pub table: String,
+    /// The load.
+    pub operation: RunId,
+    /// Whether rows are identified by their position in a file.
+    pub row_keys: bool,
+}

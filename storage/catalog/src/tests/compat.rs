@@ -1,0 +1,496 @@
+//! Checks that data from earlier versions stays readable. `storage/tests/compat` holds a frozen
+//! sample of every key space, every command and a manifest.
+//!
+//! Never edit these files. After adding a record, command or field, run this test with
+//! `LAKEWRIGHT_FREEZE=vNNN` (the next free number) to write the changed encodings to a new
+//! directory, and add it to `VERSIONS`. All older directories must still decode. New or changed
+//! commands also require a new catalog level.
+
+use std::path::PathBuf;
+
+use lakewright_proto::*;
+use lakewright_storage::table::*;
+
+use super::world::*;
+use crate::command::*;
+use crate::keyspace::*;
+use crate::levels::LEVEL;
+use crate::reads::manifests;
+use crate::records::*;
+use crate::state::codec::decode_value;
+use crate::{decode_command, encode_command, Read};
+
+/// Frozen versions and the levels that their commands require. The current encoding must equal the
+/// newest sample of each value.
+const VERSIONS: &[(&str, u32)] = &[
+    ("v001", 0),
+    ("v002", 1),
+    ("v003", 2),
+    ("v004", 3),
+    ("v005", 5),
+    ("v006", 6),
+    ("v007", 9),
+    ("v008", 10),
+    ("v009", 11),
+    ("v010", 12),
+    ("v011", 13),
+];
+
+fn dir(version: &str) -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../tests/compat").join(version)
+}
+
+/// A cluster in which every space has a value.
+fn everything() -> (World, Vec<(String, Vec<u8>)>) {
+    let mut w = World::new();
+    let (run, shard) = w.start_run();
+    let merged = run;
+    let epoch = w.claim(shard);
+    let c = w.bronze(shard, epoch, run, 0, 10, 2);
+    w.done(Command::CommitBronze(c));
+    let bucket = w.claim_bucket();
+    let m = w.merge(bucket).unwrap();
+    let first = m.delta.added[0].id;
+    let (old_run, base) = (m.delta.index_added[0].id, w.now);
+    w.done(Command::CommitSilver(m));
+    let c = w.bronze(shard, epoch, run, 12, 1, 0);
+    w.done(Command::CommitBronze(c));
+    let mut m = w.merge(bucket).unwrap();
+    m.delta.added.clear();
+    m.delta.outcomes[0].1 = OutcomeCounts { deleted: 1, ..Default::default() };
+    m.delta.index_removed = vec![old_run];
+    let path = format!("{}v.puffin", root(0x31));
+    m.delta.deletion_vectors = vec![DeletionVectorRef {
+        data_file: first,
+        version: 1,
+        path,
+        size: 1,
+        offset: 0,
+        length: 1,
+        cardinality: 1,
+    }];
+    w.done(Command::CommitSilver(m));
+    w.finish(run, RunStatus::Settling);
+    let (run, shard) = w.start_run();
+    let epoch = w.claim(shard);
+    let mut c = w.bronze(shard, epoch, run, 13, 1, 0);
+    let values = Distinct { seen: ["won".to_owned()].into(), many: false };
+    c.profiles = vec![(
+        silver(),
+        EntityProfile {
+            rows: 1,
+            nulls: [("c".to_owned(), 1)].into(),
+            values: [("e".to_owned(), values)].into(),
+        },
+    )];
+    w.done(Command::CommitBronze(c));
+    let (replay, _) = w.start(Some(run));
+    w.done(Command::CommitReplay(CommitReplay {
+        shard,
+        run: replay,
+        offsets: vec![1, 2],
+        quality: vec![],
+        dead_letters: vec![],
+        counts: StreamCounts { read: 2, accepted: 2, ..Default::default() },
+        entities: vec![(silver(), EntityCounts { accepted: 2, ..Default::default() })],
+        pack: "p1".into(),
+        ingested_at: 1,
+    }));
+    w.done(Command::SetSchedule(a_schedule()));
+    w.done(Command::PutNode(a_node(1)));
+    w.done(Command::CreateJoinToken {
+        hash: [5; 32],
+        token: JoinToken { created_at: 1, expires_at: i64::MAX, used_by: None },
+    });
+    w.done(Command::ShardRead { run, shard, epoch });
+    let fired = Fired::Started { next_at: 11, missed: 1 };
+    w.done(Command::MoveSchedule { tenant: tenant(), connector: connector(), due: 10, fired });
+    w.done(Command::TakeQuota(a_quota_request()));
+    let lookups = w.lookups(bucket, first);
+    w.done(Command::CommitLookups(lookups));
+    let gold = w.gold(20_000, 1, 7);
+    w.done(Command::CommitGold(gold));
+    w.done(Command::CreateWebhook(a_webhook("ops")));
+    w.done(Command::SettleAlerts {
+        tenant: tenant(),
+        webhook: "ops".into(),
+        from: w.webhook("ops").next,
+        to: 7 << 50,
+        delivery: Delivery::Delivered,
+    });
+    let alert = Alert::new(tenant(), "k", "s", "m");
+    w.done(Command::RaiseAlert(alert));
+    w.done(Command::RaiseAlert(Alert::new(tenant(), "freshness", "thing", "m")));
+    let entries: Vec<FileEntry> = w
+        .store
+        .view()
+        .scan::<Files>(&bronze())
+        .unwrap()
+        .into_iter()
+        .map(|(_, f)| f)
+        .take(1)
+        .collect();
+    let path = format!("_lakewright/manifests/tenant_id={}/m", tenant());
+    let (manifest, bytes) =
+        manifests::encode(FileId(id(0x77)), path, bronze(), 0, &entries).unwrap();
+    w.done(Command::FoldFiles {
+        table: bronze(),
+        bucket: 0,
+        manifest,
+        files: vec![entries[0].file.id],
+    });
+    let files: Vec<FileId> = [14, 15]
+        .map(|first| {
+            let c = w.bronze(shard, epoch, run, first, 1, 0);
+            let file = c.files[0].id;
+            w.done(Command::CommitBronze(c));
+            file
+        })
+        .to_vec();
+    let output = w.file(0x30, 2);
+    w.done(Command::ReplaceBronze(ReplaceBronze { table: bronze(), inputs: files, output }));
+    // Add new commands here, where they do not shift the frozen IDs that follow.
+    let next_id = w.next_id;
+    for _ in 0..2 {
+        let gold = w.gold(20_001, 9, 7);
+        w.done(Command::CommitGold(gold));
+    }
+    w.done(Command::PutNode(NodeRecord { level: 2, ..a_node(1) }));
+    let (quiet, _) = w.start(Some(run));
+    w.finish(quiet, RunStatus::Cancelled);
+    // The first one, whose records were merged.
+    w.done(Command::Delete { tenant: tenant(), what: Deletion::Runs(vec![merged]) });
+    w.done(Command::CreateTenant { tenant: a_tenant(0x99, "gone"), tables: vec![] });
+    let mart = w.store.view().table_by_name(tenant(), Layer::Gold, "funnel").unwrap().unwrap().id;
+    w.done(Command::PutPack(Pack { hash: "p2".into(), ..pack() }));
+    w.done(Command::PinPack { tenant: tenant(), hash: "p2".into(), tables: silver_specs() });
+    w.done(Command::Delete { tenant: tenant(), what: Deletion::Table(mart) });
+    w.done(Command::Delete { tenant: TenantId(id(0x99)), what: Deletion::Tenant });
+    let sink = Sink {
+        tenant_id: tenant(),
+        id: ConnectorId(id(0x51)),
+        name: "copy".into(),
+        index: "i".into(),
+        kind: SinkKind::Pgvector,
+        url: "u".into(),
+        target: "t".into(),
+        created_at: 0,
+        synced: None,
+        last_error: None,
+    };
+    let (name, outcome) = (sink.name.clone(), Ok(3));
+    let settled = SettleSink { tenant: tenant(), name, id: sink.id, outcome };
+    w.done(Command::CreateSink(sink, None));
+    w.done(Command::SettleSink(settled));
+    let probe = IndexProbe { snapshot: 9, found: 199, wanted: 200, ..IndexProbe::default() };
+    w.done(Command::NoteProbe(silver(), probe));
+    w.next_id = next_id;
+    assert!(w.now > base);
+    (w, vec![("manifest".to_owned(), bytes)])
+}
+
+/// Commands that `everything` does not need.
+fn further_commands() -> Vec<Command> {
+    let (t, c) = (tenant(), connector());
+    let user = |w: Command| match w {
+        Command::InitCluster { admin, token, .. } => (admin, token),
+        _ => unreachable!(),
+    };
+    let (admin, token) = user(init());
+    let file = FileId(id(8));
+    vec![
+        Command::RotateTicketKey {
+            key: RingKey { id: 2, sealed: vec![1], created_at: 1 },
+            keep_after: 1,
+        },
+        Command::UpdateTenant {
+            tenant: t,
+            name: Some("n".into()),
+            plan: Some("large".into()),
+            status: Some(Status::Suspended),
+        },
+        Command::CreateUser(admin.clone()),
+        Command::UpdateUser {
+            tenant: t,
+            user: admin.id,
+            display_name: Some("n".into()),
+            roles: Some(vec![Role::Analyst]),
+            status: Some(Status::Suspended),
+        },
+        Command::CreateToken { token, hash: [3; 32] },
+        Command::RevokeToken { tenant: t, token: TokenId(id(3)) },
+        Command::UpdateConnector {
+            connector: a_connector(),
+            secrets: vec![("f".into(), secret())],
+            forget: vec![],
+        },
+        Command::SetConnectorStatus {
+            tenant: t,
+            connector: c,
+            status: ConnectorStatus::Broken { reason: "r".into(), since: 1 },
+        },
+        Command::ResetStream { tenant: t, connector: c, stream: "s".into() },
+        Command::ClearSchedule { tenant: t, connector: c },
+        Command::DeleteWebhook { tenant: t, name: "ops".into() },
+        Command::EndShard { shard: ShardId(1), epoch: ShardEpoch(2), next: Vec::new() },
+        Command::CommitCompaction(CommitCompaction {
+            table: silver(),
+            bucket: 0,
+            epoch: ShardEpoch(1),
+            inputs: vec![(file, 1)],
+            delta: SilverDelta::default(),
+        }),
+        Command::ForgetFiles { files: vec![(1, file)] },
+        Command::SetNodeState { node: NodeId(2), state: NodeState::Draining },
+        Command::UseJoinToken { hash: [5; 32], node: NodeId(2), instance: "i".into() },
+        Command::Assign {
+            shards: vec![(ShardId(1), NodeId(2))],
+            buckets: vec![(silver(), 0, NodeId(2))],
+        },
+        Command::RequestRebuild { tenant: t, table: silver(), reason: "r".into() },
+        Command::CommitRebuild(CommitRebuild {
+            table: silver(),
+            bucket: 0,
+            epoch: ShardEpoch(1),
+            watermark: CommitSeq(3),
+            version: 9,
+            pack: "p1".into(),
+            made: BucketState::default(),
+            changes: vec![],
+            quality: vec![],
+            dead_letters: vec![],
+            revised: false,
+        }),
+        Command::ReplaceAppended(ReplaceAppended {
+            table: silver(),
+            inputs: vec![file],
+            output: a_file(),
+        }),
+        Command::Restored(Restored {
+            backup: "b".into(),
+            incarnation: 2,
+            skip: 1_000,
+            last_shard: 3,
+            last_scan: 4,
+            hold_us: 5,
+        }),
+        Command::AdoptRun(AdoptRun {
+            tenant: t,
+            connector: c,
+            stream: "s".into(),
+            shard: ShardId(9),
+            key: "k".into(),
+            parents: vec!["p".into()],
+            bronze: spec(0x30, Layer::Bronze, "files_s", None),
+            run: RunId(id(5)),
+            scan: 6,
+            mode: RunMode::Batch,
+            scope: RunScope::Full,
+            started_at: 7,
+        }),
+        Command::HoldObjects { until: Some(8) },
+        Command::DeleteConnector { tenant: t, connector: c },
+        Command::Reseal(Reseal {
+            fingerprint: Some("f2".into()),
+            secrets: vec![((t, c, "f".into()), secret(), secret())],
+            webhooks: vec![((t, "ops".into()), secret(), secret())],
+            ticket_keys: vec![(
+                RingKey { id: 1, sealed: vec![1], created_at: 1 },
+                RingKey { id: 1, sealed: vec![2], created_at: 1 },
+            )],
+        }),
+        Command::RunWaits {
+            run: RunId(id(5)),
+            shard: ShardId(1),
+            epoch: ShardEpoch(2),
+            why: Some("w".into()),
+        },
+        Command::NoteRead { what: "w".into() },
+        Command::Erase(t),
+        Command::EraseTable { table: silver(), is_gone: true },
+        Command::Erased { tenant: t, found: 2, objects: 1, bytes: 3 },
+        Command::DeleteSink(t, "copy".into()),
+        Command::NoteResolved(silver(), 2),
+        Command::SwapSecret(SwapSecret {
+            key: (t, connector(), "key".into()),
+            old: None,
+            new: Some(secret()),
+        }),
+        Command::NoteDenial { tenant: t, call: "c".into(), why: "w".into() },
+    ]
+}
+
+fn a_file() -> DataFile {
+    let partition = "year=2026/month=11".to_owned();
+    DataFile {
+        id: FileId(id(9)),
+        path: "p/9.parquet".into(),
+        size: 3,
+        rows: 2,
+        partition,
+        time_range: (1, 2),
+        created_at: 3,
+        hidden: None,
+        statistics: Vec::new(),
+    }
+}
+
+fn kind(command: &Command) -> String {
+    // The variant's name is the first string of its encoding.
+    let value: serde_json::Value = serde_json::to_value(command).unwrap();
+    value.as_object().and_then(|o| o.keys().next().cloned()).unwrap()
+}
+
+/// Name and bytes of everything that is persisted today.
+fn today() -> Vec<(String, Vec<u8>)> {
+    let (mut w, mut out) = everything();
+    out.extend(super::compat_samples::of_level_10());
+    out.extend(super::compat_samples::of_level_11());
+    out.extend(super::compat_samples::of_level_12());
+    out.extend(super::compat_samples::of_level_13());
+    for (prefix, name) in ALL {
+        if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
+            continue;
+        }
+        let pairs = w.store.view().raw_scan(&[*prefix]).unwrap();
+        let (_, value) = pairs.into_iter().next().unwrap_or_else(|| panic!("no value of {name}"));
+        // The original sample was a retired vector, and those now have a separate key space.
+        let variant = if *name == "deletion_vectors" { "-current" } else { "" };
+        out.push((format!("space-{name}{variant}"), value));
+    }
+    let envelopes: Vec<Envelope> = w
+        .log
+        .iter()
+        .flat_map(|(_, batch)| batch)
+        .map(|b| decode_value("a command", b).unwrap())
+        .collect();
+    for e in envelopes {
+        let name = format!("command-{}", kind(&e.command));
+        if out.iter().all(|(n, _)| *n != name) {
+            out.push((name, encode_command(&e).unwrap()));
+        }
+    }
+    for command in further_commands() {
+        let name = format!("command-{}", kind(&command));
+        let e = w.envelope(command);
+        out.push((name, encode_command(&e).unwrap()));
+    }
+    let range = FileRange::Versions { first: 3, last: 7 };
+    let repacked = FileEntry { file: a_file(), range, added: 9, removed: None };
+    out.push(("space-files-repacked".to_owned(), Files::encode(&repacked).unwrap()));
+    let upgraded = NodeRecord { level: 1, was_draining: true, ..a_node(1) };
+    out.push(("space-nodes-upgraded".to_owned(), Nodes::encode(&upgraded).unwrap()));
+    let deleted = Connector { status: ConnectorStatus::Deleted { at: 1 }, ..a_connector() };
+    out.push(("space-connectors-deleted".to_owned(), Connectors::encode(&deleted).unwrap()));
+    let waits = Some(RunWaits { shard: ShardId(1), why: "w".into(), since: 1 });
+    let (_, run) = w.store.view().all::<Runs>().unwrap().remove(0);
+    out.push(("space-runs-waiting".to_owned(), Runs::encode(&Run { waits, ..run }).unwrap()));
+    let made = Some(CreatedObject { id: "i".into(), at: 1 });
+    out.push((
+        "space-answers-made".to_owned(),
+        Answers::encode(&Answer { content_hash: [7; 32], reply: vec![1], made }).unwrap(),
+    ));
+    let mut export = Vec::new();
+    w.store.export(&mut export).unwrap();
+    out.push(("export".to_owned(), zstd::bulk::compress(&export, 19).unwrap()));
+    out
+}
+
+/// Decodes and re-encodes a frozen value to check that nothing is lost.
+macro_rules! round_trip {
+    ($name:expr, $bytes:expr; $($space:ident),*) => {
+        match $name {
+            $(n if n == <$space as KeySpace>::NAME => <$space as KeySpace>::encode(&<$space as KeySpace>::decode($bytes).unwrap()).unwrap(),)*
+            n => panic!("space {n} is not known"),
+        }
+    };
+}
+
+fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
+    if name == "manifest" {
+        let entries = manifests::decode(name, bytes).unwrap();
+        assert_eq!(entries.len(), 1);
+        return bytes.to_vec();
+    }
+    if name == "export" {
+        let copy = World::empty();
+        let stream = zstd::bulk::decompress(bytes, 1 << 22).unwrap();
+        copy.store.import(&mut stream.as_slice()).unwrap();
+        crate::invariants::check_all(&copy.store.view()).unwrap();
+        return bytes.to_vec();
+    }
+    match name.split_once('-') {
+        Some(("command", _)) => encode_command(&decode_command(bytes).unwrap()).unwrap(),
+        Some(("space", space)) => round_trip!(space.split('-').next().unwrap(), bytes;
+            Cluster, Nodes, JoinTokens, ShardsRead, QuietRuns, PastRuns, Tenants, TenantSlugs, Users, UserEmails, Tokens, TokenIds, Connectors, ConnectorNames, Secrets, Packs, PackPins,
+            Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
+            BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
+            ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
+            LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers,
+            ReplacedRuns, ReaderPins, BackupPins, RebuildStages,
+            Operations, OpenOperations, OperationRuns, Withdrawals, Dismissals, Renamings, StreamStates,
+            SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
+        _ => panic!("{name} is not known"),
+    }
+}
+
+#[test]
+fn frozen_bytes_stay_readable_and_are_still_written() {
+    let now = today();
+    if let Ok(version) = std::env::var("LAKEWRIGHT_FREEZE") {
+        assert!(!dir(&version).exists(), "a frozen version is never edited");
+        std::fs::create_dir_all(dir(&version)).unwrap();
+        for (name, bytes) in now.iter().filter(|(name, bytes)| !is_same(name, bytes)) {
+            std::fs::write(dir(&version).join(format!("{name}.hex")), hex::encode(bytes)).unwrap();
+        }
+    }
+    for (version, _) in VERSIONS {
+        for file in std::fs::read_dir(dir(version)).unwrap() {
+            let path = file.unwrap().path();
+            let name = path.file_stem().unwrap().to_str().unwrap().to_owned();
+            let frozen = hex::decode(std::fs::read_to_string(&path).unwrap().trim()).unwrap();
+            let again = decode_again(&name, &frozen);
+            if newest(&name).as_deref() == Some(hex::encode(&frozen).as_str()) {
+                assert_eq!(again, frozen, "{name} of {version}");
+            }
+        }
+    }
+    for (name, bytes) in now {
+        assert!(newest(&name).is_some(), "{name} is not frozen");
+        assert!(is_same(&name, &bytes), "the encoding of {name} differs from the frozen sample");
+    }
+}
+
+#[test]
+fn newer_commands_require_their_level() {
+    for (version, level) in VERSIONS {
+        let files = std::fs::read_dir(dir(version)).unwrap().map(|file| file.unwrap().path());
+        let commands: Vec<PathBuf> =
+            files.filter(|path| path.to_string_lossy().contains("/command-")).collect();
+        for path in commands {
+            let frozen = hex::decode(std::fs::read_to_string(&path).unwrap().trim()).unwrap();
+            assert_eq!(
+                decode_command(&frozen).unwrap().command.level(),
+                *level,
+                "{}: see `Command`",
+                path.display()
+            );
+        }
+    }
+    assert!(VERSIONS.iter().all(|(_, level)| *level <= LEVEL), "see `Command`");
+}
+
+/// The last frozen bytes of a value.
+fn newest(name: &str) -> Option<String> {
+    let read = |(version, _): &(&str, u32)| {
+        std::fs::read_to_string(dir(version).join(format!("{name}.hex"))).ok()
+    };
+    VERSIONS.iter().rev().find_map(read).map(|text| text.trim().to_owned())
+}
+
+/// Compares a value with its frozen sample, exempting those that contain times and checksums.
+fn is_same(name: &str, bytes: &[u8]) -> bool {
+    newest(name).is_some_and(|frozen| {
+        ["manifest", "export"].contains(&name) || hex::encode(bytes) == frozen
+    })
+}

@@ -1,0 +1,88 @@
+//! Rolling upgrades reject unsupported commands and outdated nodes.
+
+use std::sync::Arc;
+
+use lakewright_proto::{ErrorCode, NodeId};
+
+use super::world::*;
+use crate::command::*;
+use crate::levels::LEVEL;
+use crate::records::{NodeRecord, NodeState, Status};
+use crate::{Catalog, CatalogStore, LocalProposer, ProposeError};
+
+/// A node after it was upgraded to a build of this level.
+fn at(level: u32, n: u64) -> Command {
+    Command::PutNode(NodeRecord { level, version: format!("0.{level}.0"), ..a_node(n) })
+}
+
+#[tokio::test]
+async fn a_command_is_rejected_until_every_node_supports_it() {
+    let World { store, dir: _dir, .. } = World::new();
+    let store = Arc::new(store);
+    let catalog =
+        Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(Arc::clone(&store))));
+    for n in 1..=3 {
+        catalog.propose("node", at(0, n)).await.unwrap();
+    }
+    let newer = Envelope::new(
+        "ana",
+        Command::UpdateTenant {
+            tenant: tenant(),
+            name: None,
+            plan: None,
+            status: Some(Status::Active),
+        },
+    );
+    for (upgraded, left) in [(2, "node 1 (0.0.0), node 3 (0.0.0)"), (1, "node 3 (0.0.0)")] {
+        catalog.propose("node", at(1, upgraded)).await.unwrap();
+        let before = store.clock().unwrap();
+        let Err(ProposeError::NotDone(refusal)) = catalog.propose_at(1, &newer).await else {
+            panic!("the command would stop node 3")
+        };
+        assert!(
+            refusal.code == ErrorCode::Unavailable
+                && refusal.message.contains(&format!("upgrade {left}, or")),
+            "{refusal}"
+        );
+        assert_eq!(store.clock().unwrap(), before, "the command reached the log");
+        catalog.propose_at(0, &Envelope::new("ana", newer.command.clone())).await.unwrap();
+    }
+    catalog.propose("node", at(1, 3)).await.unwrap();
+    catalog.propose_at(1, &newer).await.unwrap();
+}
+
+#[test]
+fn removed_nodes_do_not_lower_the_cluster_level() {
+    let mut w = World::new();
+    for n in 1..=2 {
+        w.done(at(1, n));
+    }
+    assert_eq!(w.refused(at(0, 3)), ErrorCode::Conflict, "the cluster has been upgraded");
+    assert_eq!(w.refused(at(0, 2)), ErrorCode::Conflict, "downgrades are rejected");
+    w.done(at(2, 2));
+    w.done(at(1, 2));
+    w.done(at(2, 2));
+    w.done(Command::SetNodeState { node: NodeId(1), state: NodeState::Left });
+    assert_eq!(w.refused(at(1, 2)), ErrorCode::Conflict);
+}
+
+#[test]
+fn an_outdated_build_rejects_the_state_without_changing_it() {
+    let mut w = World::new();
+    w.done(at(LEVEL + 1, 1));
+    let mut exported = Vec::new();
+    w.store.export(&mut exported).unwrap();
+    let refusal = World::empty().store.import(&mut exported.as_slice()).unwrap_err().to_string();
+    assert!(
+        refusal
+            .contains(&format!("older than the cluster, which was upgraded to 0.{}.0", LEVEL + 1)),
+        "{refusal}"
+    );
+    let World { store, dir, .. } = w;
+    store.close().unwrap();
+    drop(store);
+    for _ in 0..2 {
+        let refusal = CatalogStore::open(dir.path(), 1 << 20).map(drop).unwrap_err();
+        assert_eq!(refusal.code(), ErrorCode::Conflict, "{refusal}");
+    }
+}

@@ -1,0 +1,193 @@
+//! Silver rebuilds and lookup refreshes.
+
+use lakewright_proto::*;
+use lakewright_storage::table::*;
+
+use super::commits::merged;
+use super::world::*;
+use crate::command::*;
+use crate::invariants;
+use crate::keyspace::RebuildStages;
+use crate::records::*;
+use crate::state::codec::encode_value;
+use crate::Read as _;
+
+#[test]
+fn a_lookup_refresh_preserves_the_row_count_and_watermark() {
+    let mut w = World::new();
+    let (_, _, _, bucket) = merged(&mut w);
+    let before = w.store.view().bucket_state(silver(), 0).unwrap();
+    let looked_up = |w: &World| w.store.view().looked_up(silver(), 0).unwrap();
+    let good = w.lookups(bucket, before.files[0].id);
+    let wrong = |change: &dyn Fn(&mut CommitLookups)| {
+        let mut c = good.clone();
+        change(&mut c);
+        Command::CommitLookups(c)
+    };
+    assert_eq!(w.refused(wrong(&|c| c.epoch = ShardEpoch(0))), ErrorCode::Fenced);
+    assert_eq!(w.refused(wrong(&|c| c.watermark = CommitSeq(0))), ErrorCode::Conflict);
+    assert_eq!(
+        w.refused(wrong(&|c| c.delta.added[0].rows += 1)),
+        ErrorCode::InvalidArgument,
+        "one extra row"
+    );
+    assert_eq!(
+        w.refused(wrong(&|c| c.delta.outcomes.push((CommitSeq(1), OutcomeCounts::default())))),
+        ErrorCode::InvalidArgument
+    );
+    assert_eq!(
+        w.refused(wrong(&|c| c.sources[0].1 = u64::MAX)),
+        ErrorCode::Conflict,
+        "a future version"
+    );
+    w.done(Command::CommitLookups(good.clone()));
+    let at = w.store.view().version().unwrap();
+    assert_eq!(
+        w.refused(Command::CommitLookups(good.clone())),
+        ErrorCode::Conflict,
+        "the file is there already"
+    );
+    let view = w.store.view();
+    let after = view.bucket_state(silver(), 0).unwrap();
+    assert_eq!((after.watermark, after.live_rows), (before.watermark, before.live_rows));
+    assert_eq!(view.last_lookup(&view.table(silver()).unwrap()).unwrap(), at);
+    invariants::check_all(&view).unwrap();
+    drop(view);
+    assert_eq!(looked_up(&w).get(&good.sources[0].0), Some(&good.sources[0].1));
+    // Only a changed definition resets the lookup checkpoints.
+    w.pin_with_lookups("a");
+    assert!(looked_up(&w).is_empty(), "the definition is new");
+    let position =
+        CommitLookups { delta: SilverDelta::default(), sources: good.sources.clone(), ..good };
+    w.done(Command::CommitLookups(position));
+    w.pin_with_lookups("a");
+    assert!(!looked_up(&w).is_empty());
+    w.pin_with_lookups("b");
+    assert!(looked_up(&w).is_empty());
+}
+
+#[test]
+fn a_rebuild_replaces_the_table_and_its_row_count() {
+    let mut w = World::new();
+    let (run, shard, epoch, bucket) = merged(&mut w);
+    let table = |w: &World| w.store.view().table(silver()).unwrap();
+    let state = w.store.view().bucket_state(silver(), 0).unwrap();
+    let watermark = state.watermark;
+    let mut made = BucketState {
+        files: vec![w.file(0x31, 11)],
+        index: vec![],
+        deletion_vectors: vec![],
+        live_rows: 11,
+        ..state
+    };
+    let command = |w: &World, made: &BucketState| CommitRebuild {
+        table: silver(),
+        bucket: 0,
+        epoch: bucket,
+        watermark,
+        version: table(w).version,
+        pack: "p1".into(),
+        made: made.clone(),
+        changes: vec![],
+        quality: vec![],
+        dead_letters: vec![],
+        revised: true,
+    };
+    let c = command(&w, &made);
+    assert_eq!(
+        w.refused(Command::CommitRebuild(c)),
+        ErrorCode::Conflict,
+        "no rebuild was requested"
+    );
+    let bronze =
+        Command::RequestRebuild { tenant: tenant(), table: TableId(id(0x30)), reason: "r".into() };
+    assert_eq!(w.refused(bronze), ErrorCode::InvalidArgument);
+    w.done(Command::RequestRebuild { tenant: tenant(), table: silver(), reason: "r".into() });
+    // During a long rebuild, only files written after the request are protected.
+    let early = std::mem::replace(&mut made.files, vec![w.file(0x31, 11)]);
+    w.now += 13 * 3_600_000_000;
+    let good = command(&w, &made);
+    let wrong = |change: &dyn Fn(&mut CommitRebuild)| {
+        let mut c = good.clone();
+        change(&mut c);
+        Command::CommitRebuild(c)
+    };
+    assert_eq!(w.refused(wrong(&|c| c.epoch = ShardEpoch(0))), ErrorCode::Fenced);
+    assert_eq!(w.refused(wrong(&|c| c.version -= 1)), ErrorCode::Conflict);
+    assert_eq!(w.refused(wrong(&|c| c.pack = "p0".into())), ErrorCode::Conflict);
+    assert_eq!(w.refused(wrong(&|c| c.made.live_rows = 12)), ErrorCode::InvalidArgument);
+    assert_eq!(w.refused(wrong(&|c| c.made.files.clone_from(&early))), ErrorCode::Conflict);
+    w.done(Command::CommitRebuild(good));
+    let view = w.store.view();
+    let after = view.bucket_state(silver(), 0).unwrap();
+    made.epoch = after.epoch;
+    assert_eq!((after.files, after.live_rows, after.watermark), (made.files, 11, watermark));
+    let rebuilt = view.table(silver()).unwrap().last_rebuild.unwrap();
+    assert_eq!((rebuilt.upto, rebuilt.live_rows), (watermark, 11));
+    invariants::check_all(&view).unwrap();
+    drop(view);
+    let c = w.bronze(shard, epoch, run, 12, 5, 0);
+    w.done(Command::CommitBronze(c));
+    let m = w.merge(bucket).unwrap();
+    w.done(Command::CommitSilver(m));
+    assert_eq!(table(&w).rows, 16);
+    assert_eq!(table(&w).pending_rebuild, None);
+    // A commit with an older pack version triggers another rebuild.
+    w.done(Command::PutPack(Pack { hash: "p0".into(), ..pack() }));
+    let late = CommitBronze { pack: "p0".into(), ..w.bronze(shard, epoch, run, 17, 1, 0) };
+    w.done(Command::CommitBronze(late));
+    assert_eq!(table(&w).pending_rebuild.unwrap().pack, "p1");
+    invariants::check_all(&w.store.view()).unwrap();
+}
+
+#[test]
+fn a_large_rebuild_is_staged_and_swapped_atomically() {
+    let mut w = World::new();
+    let (_, _, _, epoch) = merged(&mut w);
+    w.done(Command::RequestRebuild { tenant: tenant(), table: silver(), reason: "r".into() });
+    let state = |w: &World| w.store.view().bucket_state(silver(), 0).unwrap();
+    let stored = |w: &World| w.store.view().all::<RebuildStages>().unwrap().len();
+    let before = state(&w);
+    // Long entries exceed the limit for a command with few files.
+    let mut files: Vec<DataFile> =
+        (0..600).map(|_| DataFile { partition: "p".repeat(8_000), ..w.file(0x31, 2) }).collect();
+    files.sort_by_key(|file| file.id);
+    let watermark = before.watermark;
+    let whole = CommitRebuild {
+        table: silver(),
+        bucket: 0,
+        epoch,
+        watermark,
+        version: w.store.view().table(silver()).unwrap().version,
+        pack: "p1".into(),
+        made: BucketState { files, live_rows: 1_200, watermark, ..BucketState::default() },
+        changes: vec![],
+        quality: vec![],
+        dead_letters: vec![],
+        revised: true,
+    };
+    assert!(encode_value(&whole).unwrap().len() > 4 << 20);
+    let attempt = || -> Vec<Command> {
+        whole.clone().into_stages().unwrap().into_iter().map(Command::Rebuild).collect()
+    };
+    let (abandoned, mut stages) = (attempt(), attempt());
+    assert!(stages.iter().all(|command| encode_value(command).unwrap().len() < 1 << 20));
+    for stage in &abandoned[..3] {
+        w.done(stage.clone());
+    }
+    let swap = stages.pop().unwrap();
+    for (number, stage) in stages.into_iter().enumerate() {
+        assert_eq!(w.refused(swap.clone()), ErrorCode::Conflict, "a stage is missing");
+        w.done(stage);
+        assert_eq!(stored(&w), number + 1);
+        assert_eq!(state(&w).files, before.files);
+    }
+    for late in [&abandoned[3], abandoned.last().unwrap()] {
+        assert_eq!(w.refused(late.clone()), ErrorCode::Conflict);
+    }
+    w.done(swap);
+    assert!(state(&w).files == whole.made.files);
+    assert_eq!(w.refused(abandoned[0].clone()), ErrorCode::Conflict, "no rebuild is pending");
+    assert_eq!(stored(&w), 0);
+    invariants::check_all(&w.store.view()).unwrap();
+}
