@@ -3,7 +3,7 @@ import gzip, hashlib, json, os, shutil, subprocess
 
 import pytest
 
-from lake import Node, generate, run_id, wait_until
+from lake import INGEST_PACK, Node, generate, run_id, wait_until
 
 RUN = "SELECT reason, rule, detail, payload_bytes, payload_sha256, payload FROM system.dead_letters WHERE ingestion_run_id = '{}' ORDER BY address_offset"
 
@@ -15,10 +15,10 @@ def lake(tmp_path_factory):
     node = Node(directory, settings=["ingest.silver_commit_interval=200ms"])
     node.start()
     truth = generate(node.source / "calm.ndjson", 300, seed=2)
-    node.setup("calm")
+    node.setup("calm", pack=INGEST_PACK)
     calm = node.token
     assert node.settled(node.run("calm"), "calm")["status"] == "succeeded"
-    node.setup("acme")
+    node.setup("acme", pack=INGEST_PACK)
     yield node
     # Whatever happened to acme, calm has what it had, and can go on.
     assert node.sql("SELECT COUNT(*) FROM partner_central_opportunity", token=calm)[0][0] == truth["live"]
@@ -200,7 +200,7 @@ def test_a_full_disk(tmp_path):
     node = Node(tmp_path, settings=[f"storage.url=file://{disk}/lake", "ingest.silver_commit_interval=200ms", "ingest.batch_rows=500"])
     try:
         node.start()
-        node.setup()
+        node.setup(pack=INGEST_PACK)
         truth = generate(node.source / "opps.ndjson", 3000, seed=9)
         filler = disk / "filler"
         with open(filler, "wb") as f:
@@ -228,7 +228,7 @@ def test_a_full_disk(tmp_path):
 def test_a_corrupted_sled(tmp_path, clean):
     node = Node(tmp_path, settings=["catalog.snapshot_entries=100"])
     node.start()
-    node.setup()
+    node.setup(pack=INGEST_PACK)
     truth = generate(node.source / "opps.ndjson", 500, seed=6)
     assert node.settled(node.run())["status"] == "succeeded"
     before = node.sql("SELECT * FROM system.files ORDER BY path"), node.json("tenant", "list")

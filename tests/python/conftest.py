@@ -4,7 +4,7 @@ import pytest
 import lake
 import servers
 from embeddings import Meanings
-from lake import ROOT, Node
+from lake import INGEST_PACK, Node
 from stores import Moto
 
 # Most polls start a process or plan a query, so tests trade precision for CPU time.
@@ -22,9 +22,9 @@ def node(tmp_path):
 
 @pytest.fixture
 def acme(node):
-    """A node whose tenant uses the pack aws-partner."""
+    """A node whose tenant has the tables of the pack aws-partner."""
     node.token = node.tenant("acme")
-    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+    node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
     return node
 
 

@@ -1,13 +1,13 @@
 """`connector delete`: nothing reads for it any more, its name is free, and what it brought is queried, explained and replayed as before."""
 import json
 
-from lake import generate, wait_until
+from lake import INGEST_PACK, generate, wait_until
 
 TABLE = "silver.partner_central_opportunity"
 
 
 def test_what_a_deleted_connector_brought_stays(node):
-    node.setup()
+    node.setup(pack=INGEST_PACK)
     # Each record once: read again, every one of them is unchanged.
     truth = generate(node.source / "1.ndjson", 300, bad=0.05, dup=0, upd=0)["outcomes"]
     node.cli("schedule", "set", "opps", "0 3 * * *", "--tenant", "acme")

@@ -4,6 +4,8 @@ import json, os, pathlib, random, shutil, signal, socket, subprocess, time
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug" / "lakewright"
 GENERATOR = ROOT / "tests" / "tools" / "gen_opportunities.py"
+# aws-partner without its marts and search indexes, which take more CPU time than ingestion. For tests that do not read them.
+INGEST_PACK = ROOT / "tests" / "python" / "entities" / "aws-partner"
 PYTHON = ROOT / ".venv" / "bin" / "python"
 # The longest pause between polls, as a fraction of the time waited so far. Benchmarks need this precision.
 POLL_PRECISION = 1 / 8
@@ -71,11 +73,13 @@ class Node:
         self.process = None
         self.token = None
         self.starts = 0
+        self.idle = {}  # connections that `sql` can reuse
         self.host, self.wrap, self.env = "127.0.0.1", [], {}  # where it listens, a command that runs it, and more of its environment
 
     def start(self, crash_at=None, wait=True):
         addresses = self.data / "addresses.json"
         addresses.unlink(missing_ok=True)
+        self.disconnect()
         self.starts += 1
         env = dict(os.environ, **self.env)
         env.pop("LAKEWRIGHT_CRASH_AT", None)
@@ -102,18 +106,28 @@ class Node:
         wait_until("the node comes up", lambda: addresses.exists() or not self.alive(), seconds)
         return self.alive()
 
+    def logged(self) -> str:
+        return (self.dir / "node.log").read_text(errors="replace")
+
     def tail(self, n=30):
-        return "\n".join((self.dir / "node.log").read_text(errors="replace").splitlines()[-n:])[:20_000]
+        return "\n".join(self.logged().splitlines()[-n:])[:20_000]
 
     def alive(self):
         return self.process is not None and self.process.poll() is None
 
+    def disconnect(self) -> None:
+        idle, self.idle = self.idle, {}
+        while idle:
+            idle.popitem()[1].close()
+
     def kill(self):
+        self.disconnect()
         if self.alive():
             self.process.send_signal(signal.SIGKILL)
         self.process.wait()
 
     def stop(self, seconds=12):
+        self.disconnect()
         self.process.send_signal(signal.SIGTERM)
         begun = time.monotonic()
         self.process.wait(seconds)
@@ -184,10 +198,20 @@ class Node:
         return {"host": host, "port": int(port), "user": user or "token", "password": token or self.token, "dbname": "postgres", **options}
 
     def sql(self, query, token=None, seconds=None):
-        """Rows of a query, as tuples."""
-        with self.connect(token, seconds) as c, c.cursor() as cursor:
-            cursor.execute(query)
-            return cursor.fetchall()
+        """Rows of a query, as tuples. A connection is reused only after a successful SELECT, which sets no session options."""
+        idle, key = self.idle, (self.addresses()["flight"], token or self.token, seconds)
+        connection = idle.pop(key, None) or self.connect(token, seconds)
+        is_kept = False
+        try:
+            with connection.cursor() as cursor:
+                cursor.execute(query)
+                table = cursor.fetch_arrow_table()
+            if self.alive() and len(idle) < 8 and query.lstrip().upper().startswith(("SELECT", "WITH")):
+                is_kept = idle.setdefault(key, connection) is connection
+        finally:
+            if not is_kept:
+                connection.close()
+        return list(zip(*(column.to_pylist() for column in table.columns)))
 
 
 def run_id(text):

@@ -6,7 +6,7 @@ from datetime import datetime, timezone
 
 import pytest
 
-from lake import ROOT, wait_until
+from lake import INGEST_PACK, wait_until
 from partner import FIXTURES
 from partner_central_test import connect, run, standin
 
@@ -23,7 +23,7 @@ class Streams:
     def __init__(self, node):
         self.node, self.count, self.connectors = node, 0, set()
         node.token = node.tenant("acme")
-        node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+        node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
 
     def put(self, stream, *records):
         """Records that the next run of their stream's connector reads; answers its name."""
@@ -227,7 +227,7 @@ def test_a_kill_while_rows_are_looked_up_loses_nothing(node):
 @pytest.mark.parametrize("seed", [3])
 def test_all_streams_of_the_connector_agree_with_the_source(node, seed):
     node.token = node.tenant("acme")
-    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+    node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
     with standin(generate=150, seed=seed) as source:
         every = ["opportunity", "aws_opportunity_summary", "solution", "engagement", "engagement_invitation", "resource_association"]
         connect(node, source, streams=every)

@@ -1,6 +1,6 @@
 """A cluster gets another key while it works, as docs/operations/security.md says: nobody is shut out on the way, and the old key opens nothing."""
 from cluster import Cluster
-from lake import wait_until
+from lake import INGEST_PACK, wait_until
 
 
 def restart(cluster, **keys):
@@ -26,7 +26,7 @@ def test_a_cluster_gets_another_key(tmp_path):
     new, old = tmp_path / "new.key", lambda node: node.data / "cluster.key"
     try:
         cluster.start()
-        cluster.setup()
+        cluster.setup(pack=INGEST_PACK)
         one, two, _ = cluster.nodes
         one.cli("webhook", "create", "--tenant", "acme", "ops", "https://example.com/alerts")
         made = one.json("cluster", "new-key", str(new))

@@ -11,7 +11,7 @@ import polars
 import pyarrow
 import pyarrow.parquet
 import pytest
-from lake import Node
+from lake import INGEST_PACK, Node
 
 DEAL = "id: string, account: string, amount: decimal(20,2)"
 ACME = ("D-1", "Acme", "1200.00")
@@ -210,7 +210,7 @@ def read(tmp_path_factory):
     """What became of each case: its run, its rows, and all that was told of it."""
     node = Node(tmp_path_factory.mktemp("files"), settings=["ingest.silver_commit_interval=200ms"])
     node.start()
-    node.setup()
+    node.setup(pack=INGEST_PACK)
     for case in CASES:
         place = node.dir / "source" / case.name
         place.mkdir()

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from lake import ROOT, Node, wait_until
+from lake import INGEST_PACK, Node, wait_until
 from partner import Standin
 
 ACCOUNT = "111111111111"
@@ -263,7 +263,7 @@ def test_twenty_kills_over_a_run_with_a_bad_api_leave_the_truth(tmp_path):
     node = Node(tmp_path)
     node.start()
     node.token = node.tenant("acme")
-    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+    node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
     chance = random.Random(11)
     with standin(generate=1500) as source:
         connect(node, source, role=True, reads_per_second=400)

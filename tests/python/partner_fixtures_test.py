@@ -12,7 +12,7 @@ from decimal import Decimal
 import pytest
 import yaml
 
-from lake import ROOT, Node
+from lake import INGEST_PACK, ROOT, Node
 from partner import FIXTURES, SHAPES
 
 EXPORTS = ROOT / "packs" / "ace-exports"
@@ -130,7 +130,7 @@ def land(node, slug, stream, records):
     (node.source / slug).mkdir()
     (node.source / slug / "records.ndjson").write_text("".join(json.dumps(r) + "\n" for r in records))
     node.token = None
-    node.setup(slug, url=str(node.source / slug), stream=stream)
+    node.setup(slug, url=str(node.source / slug), stream=stream, pack=INGEST_PACK)
     if stream.startswith("ace_"):
         node.cli("pack", "load", str(EXPORTS), "--pin", "--tenant", slug)
     return node.settled(node.run(slug), slug)

@@ -1,14 +1,14 @@
 """A schedule seen from outside: an instant that passes while the node is dead is made good once."""
 from datetime import datetime, timezone
 
-from lake import Node, clock, generate, wait_until
+from lake import INGEST_PACK, Node, clock, generate, wait_until
 
 
 def test_an_instant_that_passed_while_the_node_was_dead_starts_one_run(tmp_path):
     node = Node(tmp_path)
     node.start()
     try:
-        node.setup(settle_ms=50)
+        node.setup(settle_ms=50, pack=INGEST_PACK)
         generate(node.source / "a.ndjson", 50, bad=0, dup=0, upd=0)
         refused = node.cli("schedule", "set", "--tenant", "acme", "opps", "* * * * * *", check=False)
         assert refused.returncode and "MON-FRI" in refused.stderr

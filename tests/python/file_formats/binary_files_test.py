@@ -13,7 +13,7 @@ import polars
 import pyarrow
 import pyarrow.parquet
 import pytest
-from lake import Node
+from lake import INGEST_PACK, Node
 
 Rows = list[tuple[Any, ...]]
 
@@ -22,7 +22,7 @@ Rows = list[tuple[Any, ...]]
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     node = Node(tmp_path_factory.mktemp("binary"), settings=["ingest.silver_commit_interval=100ms"])
     node.start()
-    node.setup()
+    node.setup(pack=INGEST_PACK)
     yield node
     node.kill()
 

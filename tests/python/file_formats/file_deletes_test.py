@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from lake import Node
+from lake import INGEST_PACK, Node
 
 PARTS = """pack: parts
 entities:
@@ -23,7 +23,7 @@ entities:
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     node = Node(tmp_path_factory.mktemp("absent"), settings=["ingest.silver_commit_interval=100ms"])
     node.start()
-    node.setup()
+    node.setup(pack=INGEST_PACK)
     yield node
     node.kill()
 

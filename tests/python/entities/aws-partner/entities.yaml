@@ -1,0 +1,1 @@
+../../../../packs/aws-partner/entities.yaml
