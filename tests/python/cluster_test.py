@@ -4,7 +4,7 @@ import json, re, shutil, signal, threading, time
 import pytest
 
 from cluster import Cluster
-from lake import ROOT, cut, free_ports, generate, run_id, wait_until
+from lake import INGEST_PACK, ROOT, cut, free_ports, generate, run_id, wait_until
 from oracle import compare
 
 FAST = ["ingest.silver_commit_interval=200ms", "ingest.commit_interval=100ms", "ingest.batch_rows=200"]
@@ -35,7 +35,7 @@ def ask(session, query):
 
 
 def test_any_node_answers_any_client_and_work_spreads(cluster):
-    cluster.setup(shards=6)
+    cluster.setup(shards=6, pack=INGEST_PACK)
     one, two, three = cluster.nodes
     truth = generate(cluster.source / "a.ndjson", 3_000, seed=3, truth=cluster.dir / "truth.ndjson")
     # What one node acknowledged the next one knows: in the admin API always, in SQL if the session asks for it.
@@ -65,17 +65,16 @@ def test_any_node_answers_any_client_and_work_spreads(cluster):
     # A leader that is stopped hands the lead over first: nobody waits for the lease and the election timeout, 3.6 s at least.
     leader = cluster.leader()
     other = next(n for n in cluster.nodes if n is not leader)
+    timeouts = lambda: sum(n.logged().count("no leader made contact; starting an election") for n in cluster.nodes)
+    before, stopped = timeouts(), False
     leader.process.send_signal(signal.SIGTERM)
-    took, stopped = [], False
     while not stopped:
         stopped = not leader.alive()
-        begun = time.monotonic()
-        other.cli("tenant", "update", "acme", "--name", f"name at {begun}", token=cluster.admin())
-        took.append(time.monotonic() - begun)
-    print(f"{len(took)} commits while the leader stopped, the slowest in {max(took):.2f} s")
-    assert "leadership transferred" in (leader.dir / "node.log").read_text(), leader.tail()
-    # The fastest commit measures the load on the machine.
-    assert max(took) < 3 + 5 * min(took), took
+        other.cli("tenant", "update", "acme", "--name", f"name at {time.monotonic()}", token=cluster.admin())
+    assert "leadership transferred" in leader.logged(), leader.tail()
+    assert timeouts() == before
+    cluster.leader().kill()
+    wait_until("a killed leader causes an election timeout", lambda: timeouts() > before)
 
 
 def test_nothing_is_lost_or_doubled_when_nodes_die_and_their_work_goes_on(cluster):
@@ -102,7 +101,7 @@ def test_nothing_is_lost_or_doubled_when_nodes_die_and_their_work_goes_on(cluste
 
 
 def test_a_cluster_grows_drains_and_shrinks(cluster):
-    cluster.setup(shards=4)
+    cluster.setup(shards=4, pack=INGEST_PACK)
     one, two, three = cluster.nodes
     one.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming")
     four, five = cluster.add(), cluster.add()
@@ -201,7 +200,7 @@ def test_a_rolling_upgrade_under_load(tmp_path):
 
 
 def test_labels_say_who_works_and_a_node_that_slept_says_that_others_do_now(cluster):
-    cluster.setup(shards=8, poll_ms=100)
+    cluster.setup(shards=8, poll_ms=100, pack=INGEST_PACK)
     one = cluster.nodes[0]
     four = cluster.add(["node.labels=query="])
     cluster.ready(4)
@@ -237,7 +236,7 @@ def test_labels_say_who_works_and_a_node_that_slept_says_that_others_do_now(clus
 
 
 def test_a_node_that_moved_or_lost_its_disk_and_a_founder_that_leaves(cluster):
-    cluster.setup(shards=2)
+    cluster.setup(shards=2, pack=INGEST_PACK)
     one, two, three = cluster.nodes
     # At another address it is found again.
     three.stop()

@@ -212,7 +212,7 @@ def test_cancel(connection):
         cursor.execute("SELECT a.value FROM generate_series(1, 1000000) a, generate_series(1, 1000000) b")
         assert cursor.fetchone()
         cursor.adbc_cancel()
-        with pytest.raises(Exception):
+        with pytest.raises(Exception, match="(?i)cancel"):
             while cursor.fetchmany(100_000):
                 pass
     assert table(connection, "SELECT 1 AS one").num_rows == 1

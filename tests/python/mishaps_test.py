@@ -1,11 +1,11 @@
 """Plain mishaps of operators: a lake that is not mounted, an old disk, a cloned machine, most nodes gone. None loses data, and each is told."""
-import json, os, pathlib, shutil, subprocess, time, urllib.request
+import json, os, pathlib, re, shutil, socket, subprocess, time, urllib.request
 
 import pytest
 
 from cluster import Cluster
 from faultproxy import FaultProxy
-from lake import Node, clock, generate, run_id, wait_until
+from lake import INGEST_PACK, Node, clock, generate, run_id, wait_until
 
 FAST = ["ingest.silver_commit_interval=200ms", "ingest.commit_interval=100ms"]
 SPOILED = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", pathlib.Path(__file__).resolve().parents[2] / "target")) / "debug" / "spoiled"
@@ -38,7 +38,7 @@ def rows(node):
 
 
 def test_a_node_waits_for_a_lake_that_is_not_mounted_and_writes_nothing(cluster):
-    cluster.setup(shards=4)
+    cluster.setup(shards=4, pack=INGEST_PACK)
     one, _, three = cluster.nodes
     one.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming")
     three.stop()
@@ -120,6 +120,8 @@ def test_most_nodes_gone_is_told_within_seconds(cluster):
     assert told["health"] == "degraded" and "a majority of the voting nodes" in told["problems"][0], told
     assert [m["state"] for m in cluster.status(leader)].count("dead") == 2
     wait_until("the log says it", lambda: "has no leader" in leader.tail(), 10)
+    # The node counts this in timer ticks, which a slow machine does not inflate.
+    assert int(re.findall(r"has no leader.*missing_seconds=(\d+)", leader.logged())[-1]) < 6
     wait_until("changes are refused at once", lambda: quick(leader, admin), 20)
     for node in cluster.nodes:
         if not node.alive():
@@ -188,7 +190,7 @@ def test_a_lake_that_goes_away_breaks_nothing_and_is_told_twice(tmp_path):
     node = Node(tmp_path, lake=lake, settings=FAST)
     try:
         node.start()
-        node.setup()
+        node.setup(pack=INGEST_PACK)
         run = run_id(node.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
         generate(node.source / "a.ndjson", 200, seed=1)
         wait_until("records come", lambda: rows(node) == 200)
@@ -212,7 +214,7 @@ def test_a_lake_that_goes_away_breaks_nothing_and_is_told_twice(tmp_path):
 
 
 def test_a_run_says_why_it_does_not_go_on(cluster):
-    cluster.setup(shards=2)
+    cluster.setup(shards=2, pack=INGEST_PACK)
     one, two, three = cluster.nodes
     run = run_id(one.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
     paused = one.cli("connector", "pause", "opps", "--tenant", "acme", as_json=False)
@@ -260,13 +262,18 @@ def test_a_wrong_clock_is_told(cluster):
 
 
 def test_a_join_says_whom_it_cannot_reach(tmp_path):
-    node = Node(tmp_path, settings=["node.id=2", "cluster.join=127.0.0.1:9", "cluster.join_token=lwj_0"])
-    try:
-        node.start(wait=False)
-        wait_until("it says whom", lambda: "no cluster member is reachable yet" in node.tail() and "127.0.0.1:9" in node.tail(), 30)
-        assert node.alive(), "the warning must appear while the node is still retrying"
-    finally:
-        node.kill()
+    with socket.create_server(("127.0.0.1", 0)) as member:
+        member.settimeout(60)
+        address = f"127.0.0.1:{member.getsockname()[1]}"
+        node = Node(tmp_path, settings=["node.id=2", f"cluster.join={address}", "cluster.join_token=lwj_0"])
+        try:
+            node.start(wait=False)
+            member.accept()[0].close()
+            # The warning precedes the second attempt.
+            with member.accept()[0]:
+                assert re.search(f"no cluster member is reachable yet.*{address}", node.logged()), node.tail()
+        finally:
+            node.kill()
 
 
 def test_who_follows_a_run_goes_on_after_a_break(tmp_path):
@@ -274,7 +281,7 @@ def test_who_follows_a_run_goes_on_after_a_break(tmp_path):
     proxy = None
     try:
         node.start()
-        node.setup()
+        node.setup(pack=INGEST_PACK)
         run = run_id(node.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
         admin = node.addresses()["admin"]
         proxy = FaultProxy({"admin": admin})
@@ -299,7 +306,7 @@ def test_what_a_tenant_takes_is_what_lies_on_the_disk(tmp_path):
     node = Node(tmp_path, settings=FAST)
     try:
         node.start()
-        node.setup()
+        node.setup(pack=INGEST_PACK)
         # Compaction starts at nine files in one month. The same seed gives the same months.
         for i in range(9):
             generate(node.source / f"{i}.ndjson", 20, start_id=10_000 * i)

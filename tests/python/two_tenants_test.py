@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import grpc
 import pytest
+from adbc_driver_manager import ProgrammingError
 from google.protobuf import duration_pb2, json_format, message_factory, timestamp_pb2
 from google.protobuf.descriptor_pb2 import FieldDescriptorProto, FileDescriptorProto
 
@@ -202,6 +203,11 @@ def test_no_query_tells_anything_of_another_tenant(tenants, role):
         node.sql("SELECT * FROM search('pimento', 'saffron')", token)
     root = pathlib.Path(node.lake)
     stored = next(root.glob(f"silver/tenant_id={tenant[1]}/**/*.parquet"))
-    for query in (f"SELECT * FROM '{stored}'", f"SELECT * FROM read_parquet('{stored}')", f"COPY (SELECT 1) TO '{root}/x.parquet'"):
-        with pytest.raises(Exception):
+    for query, cause in (
+        (f"SELECT * FROM '{stored}'", "table .* not found"),
+        (f"SELECT * FROM read_parquet('{stored}')", "table function 'read_parquet' not found"),
+        (f"COPY (SELECT 1) TO '{root}/x.parquet'", "read-only"),
+    ):
+        with pytest.raises(ProgrammingError, match=cause):
             node.sql(query, token)
+    assert not (root / "x.parquet").exists()

@@ -100,8 +100,11 @@ pub(crate) async fn elections(
             && may_lead
             && !restraint.holds()
             && handed_over.try_read().is_ok_and(|is_over| !*is_over);
-        if should_campaign && raft.trigger().elect().await.is_err() {
-            return;
+        if should_campaign {
+            tracing::info!("no leader made contact; starting an election");
+            if raft.trigger().elect().await.is_err() {
+                return;
+            }
         }
     }
 }
