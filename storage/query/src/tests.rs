@@ -11,6 +11,7 @@ use arrow_schema::{DataType, Field, Schema, SchemaRef, TimeUnit};
 use lakewright_catalog::command::Command;
 use lakewright_proto::ErrorCode;
 
+mod answers;
 mod clients;
 mod distributed;
 mod elsewhere;

@@ -1,6 +1,5 @@
 """Literals, windows, names and functions, compared with PostgreSQL."""
 
-import re
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
 from pathlib import Path
@@ -9,6 +8,7 @@ import adbc_driver_flightsql.dbapi as flight
 import pyarrow as pa
 import pytest
 from lake import Node
+from sql_compare.answers import is_ordered
 from sql_compare.dataset import Dataset
 from sql_compare.postgres import postgres
 from sql_compare.sides import Sides
@@ -81,18 +81,13 @@ def statements(subject: str) -> list[str]:
     return [line for line in lines if not line.startswith("--")]
 
 
-def is_ordered(sql: str) -> bool:
-    outer = re.sub(r"\([^()]*\)", "", sql)
-    return "ORDER BY" in sql if outer == sql else is_ordered(outer)
-
-
 def assert_same(sides: Sides, queries: Iterable[str]) -> None:
     verdicts = ((sql, sides.compare(sql, is_ordered(sql))) for sql in queries)
     if faults := [f"{sql}\n  {verdict}" for sql, verdict in verdicts if verdict.kind != "same"]:
         pytest.fail("\n".join(faults), pytrace=False)
 
 
-@pytest.mark.parametrize("subject", ["numbers", "windows", "names", "functions", "joins"])
+@pytest.mark.parametrize("subject", ["joins", "lists"])
 def test_results_match_postgresql(sides: Sides, subject: str) -> None:
     assert_same(sides, statements(subject))
 

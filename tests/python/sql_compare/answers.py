@@ -3,6 +3,7 @@ import datetime as dt
 import decimal
 import json
 import math
+import re
 
 UTC = dt.timezone.utc
 MIDNIGHT = dt.time()
@@ -52,6 +53,11 @@ def same(got, want):
 def place(value):
     """Sorts rows whose fractions may differ in their last digits."""
     return f"{float(value):.6g}" if is_number(value) else repr(value)
+
+
+def is_ordered(sql: str) -> bool:
+    outer = re.sub(r"\([^()]*\)", "", sql)
+    return "ORDER BY" in sql if outer == sql else is_ordered(outer)
 
 
 def same_rows(got, want, is_ordered):

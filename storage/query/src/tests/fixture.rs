@@ -192,6 +192,10 @@ impl Lake {
 
     /// Creates a tenant with a Silver table `opportunity` of this schema and a quality table.
     pub async fn tenant(&self, slug: &str, schema: SchemaRef) -> TenantLake {
+        self.tenant_with_table(slug, "opportunity", schema).await
+    }
+
+    pub async fn tenant_with_table(&self, slug: &str, name: &str, schema: SchemaRef) -> TenantLake {
         let id = TenantId::generate();
         let tables = vec![
             spec(id, Layer::System, "data_quality_results", &quality_schema(), None),
@@ -228,13 +232,12 @@ impl Lake {
             tenants: Default::default(),
         };
         self.propose(Command::PutPack(pack)).await;
-        let change = Schema::new(vec![arrow_schema::Field::new(
-            "_change",
-            arrow_schema::DataType::Utf8,
-            false,
-        )]);
-        let silver = spec(id, Layer::Silver, "opportunity", &schema, Some("opportunity__changes"));
-        let tables = vec![spec(id, Layer::Silver, "opportunity__changes", &change, None), silver];
+        let change = arrow_schema::Field::new("_change", arrow_schema::DataType::Utf8, false);
+        let change = Schema::new(vec![change]);
+        let changes = format!("{name}__changes");
+        let mut silver = spec(id, Layer::Silver, "opportunity", &schema, Some(&changes));
+        silver.name = name.into();
+        let tables = vec![spec(id, Layer::Silver, &changes, &change, None), silver];
         let Reply::Tables(silver) =
             self.propose(Command::PinPack { tenant: id, hash, tables }).await
         else {
@@ -464,10 +467,6 @@ impl Lake {
 impl TenantLake {
     pub fn schema(&self) -> SchemaRef {
         self.schema.clone()
-    }
-
-    pub fn connector(&self) -> ConnectorId {
-        self.connector
     }
 }
 

@@ -108,7 +108,6 @@ async fn a_column_that_older_files_lack_is_null_in_their_rows() {
         [1, 2]
     );
     assert_eq!(super::ints(&lake, &t, "SELECT sum(id) FROM opportunity").await, [6]);
-    assert!(!t.connector().to_string().is_empty());
 }
 
 #[tokio::test]
