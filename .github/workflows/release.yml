@@ -11,8 +11,13 @@ permissions:
 
 jobs:
   packages:
-    runs-on: ubuntu-24.04
-    # The packages need the glibc that they were built with, so build on the oldest supported one.
+    strategy:
+      matrix: &machines
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    # A build on a newer system would need more than glibc 2.34, which `make dist` rejects.
     container: rust:1.95-bookworm
     timeout-minutes: 240
     steps:
@@ -22,18 +27,24 @@ jobs:
       - name: Check that the tag matches the version
         if: github.ref_type == 'tag'
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - run: make dist
+      - name: Let jemalloc run on kernels with 64 KiB pages
+        if: matrix.arch == 'arm64'
+        run: echo JEMALLOC_SYS_WITH_LG_PAGE=16 >>"$GITHUB_ENV"
+      - name: Build the packages, the third-party notices and the SBOM
+        run: make dist
       - run: make test-dist
       - uses: actions/upload-artifact@v5
         with:
-          name: packages
+          name: packages-${{ matrix.arch }}
           path: dist/
           if-no-files-found: error
           compression-level: 0
 
   deployment:
     needs: packages
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix: *machines
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
@@ -41,7 +52,7 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v5
         with:
-          name: packages
+          name: packages-${{ matrix.arch }}
           path: dist
       - name: Build the container image
         run: |
@@ -49,6 +60,8 @@ jobs:
           tar -xzf dist/*.tar.gz -C binary --strip-components 1
           docker build -f packaging/Containerfile --build-context build=binary -t localhost/lakewright .
           docker save -o deployment/lakewright-image.tar localhost/lakewright
+      - name: Start the binary on Amazon Linux 2023
+        run: docker run --rm -v "$PWD/binary:/binary:ro" amazonlinux:2023 /binary/lakewright --version
       - name: Start the Compose stack
         run: docker compose -f packaging/compose.yaml up --no-build --wait
       - name: Package the Helm chart
@@ -57,6 +70,6 @@ jobs:
           helm package packaging/helm/lakewright --destination deployment
       - uses: actions/upload-artifact@v5
         with:
-          name: deployment
+          name: deployment-${{ matrix.arch }}
           path: deployment/
           if-no-files-found: error

@@ -64,9 +64,20 @@ def test_other_files_are_not_packaged(root: Path, file: str, cause: str) -> None
     assert not os.listdir(root)
 
 
+def check_documents(folder: Path) -> None:
+    for name in ("docs/README.md", "docs/images/console.png"):
+        assert (folder / name).read_bytes() == (ROOT / name).read_bytes()
+    crates = {c["name"] for c in json.loads((folder / "sbom.cdx.json").read_text())["components"]}
+    assert {"datafusion", "zstd-sys"} <= crates and not {"proptest", "protox"} & crates
+    notices = (folder / "THIRD-PARTY-NOTICES.txt").read_text()
+    assert all(f"\n{name} " in notices for name in crates)
+    assert "Jason Evans" in notices, "the licence of the bundled jemalloc is missing"
+
+
 def test_tarball(dist: Path, root: Path) -> None:
     run("tar", "-xzf", package(dist, ".tar.gz"), "--strip-components=1", cwd=root)
     run(root / "lakewright", "check-config", "--config", root / "cluster.toml")
+    check_documents(root)
     check_first_steps(root / "lakewright")
 
 
@@ -86,6 +97,7 @@ def test_wheel(dist: Path, root: Path) -> None:
             encoded = base64.urlsafe_b64encode(digest).decode().rstrip("=")
             assert listed.pop(name) == [f"sha256={encoded}", str(archive.getinfo(name).file_size)]
         assert listed == {record: ["", ""]}
+    check_documents(root / "share/doc/lakewright")
     check_first_steps(binary)
     run(*pip, "uninstall", "--yes", "lakewright")
     assert not binary.exists()
@@ -94,7 +106,7 @@ def test_wheel(dist: Path, root: Path) -> None:
 def dpkg(root: Path, *arguments: str | Path) -> None:
     # The root has no other packages, so the host provides the libraries and the scripts' shell.
     options = [f"--root={root}", f"--log={root}/dpkg.log"]
-    options += ["--force-depends,not-root,script-chrootless"]
+    options += ["--force-depends,not-root,script-chrootless", "--path-include=*"]
     run("dpkg", *options, *arguments, env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"})
 
 
@@ -142,6 +154,7 @@ def test_deb(dist: Path, root: Path) -> None:
     assert "edited" in settings.read_text()
     with service(root) as client:
         assert "acme" in run(*client, "tenant", "list", env={})
+    check_documents(root / "usr/share/doc/lakewright")
     check_first_steps(root / "usr/bin/lakewright")
 
     dpkg(root, "--purge", "lakewright")
