@@ -20,3 +20,4 @@ def test_the_demo_shows_streams_that_land_and_a_mart_that_moves(tmp_path):
     gold = done.stdout.partition("8/8")[2]
     for row in (r"\d{4}-\d\d-01 +┆ +\d+\.\d\d ┆", r"events +┆ +[1-9]", r"audit +┆ +[1-9]", r"-01-01 +┆ +0\.\d", r"metric why mrr.*subscription"):
         assert re.search(row, gold, re.S), (row, gold)
+    assert re.search(r"http://127\.0\.0\.1:\d+/\S+$", done.stdout), done.stdout[-500:]

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Starts mock Partner Central, Marketplace and Salesforce servers and one node that ingests from them
 # with the real connectors. Then changes the source data, and fails unless the pipeline mart is updated.
-# Ends with the four marts and their metrics.
+# Ends with the four marts, their metrics and a link to the console.
 # The node keeps running until Ctrl-C, unless `--exit` is given.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -164,7 +164,6 @@ show "SELECT year, round(MEASURE(win_rate)::numeric, 3) AS win_rate FROM metrics
 printf '\n  lakewright metric why mrr --since %s\n' "$since"
 "$lakewright" metric why mrr --tenant acme --since "$since"
 
-if [ "$stay" = 0 ]; then exit; fi
 cat <<EOF
 
 Connect with any Arrow Flight SQL client (ADBC, JDBC, DBeaver, Superset):
@@ -177,6 +176,8 @@ Or use the command line:
   $lakewright sql "SELECT pc_opportunity_id, lifecycle_stage, expected_revenue_usd FROM partner_central_opportunity LIMIT 3"
   $lakewright explain cell silver.partner_central_opportunity lifecycle_stage $("$lakewright" sql -o csv "SELECT pc_opportunity_id FROM partner_central_opportunity LIMIT 1" 2>/dev/null | tail -1) --tenant acme
 
-The node is still running and ingesting changes. Press Ctrl-C to stop the demo.
+The node keeps ingesting changes until you press Ctrl-C.
 EOF
-wait "$node"
+heading "Open the console"
+"$lakewright" console
+if [ "$stay" = 1 ]; then wait "$node"; fi
