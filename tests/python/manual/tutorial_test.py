@@ -15,6 +15,7 @@ from lake import BINARY, ROOT, Node
 PAGE = ROOT / "docs/getting-started/tutorial.md"
 STEP = re.compile(r"```sh\n(?P<commands>[^`]*)```\n\n```text\n(?P<output>.*?)^```", re.M | re.S)
 MASKS = [
+    (r":\d+/login\?code=lw_\S+", "LINK"),
     (r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{8,}\b", "ID"),
     (r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?", "TIME"),
     (r"\b\d+(\.\d+)? ?(ms|s)\b", "DURATION"),
