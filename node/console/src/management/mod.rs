@@ -3,6 +3,7 @@
 mod attention;
 mod cluster;
 mod find;
+mod help;
 mod home;
 mod lists;
 mod logs;
@@ -17,6 +18,7 @@ pub(crate) fn routes() -> Router {
     Router::new()
         .route("/", get(home::show))
         .route("/find", get(find::show))
+        .route("/help", get(help::show))
         .route("/alerts", get(logs::alerts))
         .route("/audit", get(logs::audit))
         .route("/cluster", get(cluster::show))

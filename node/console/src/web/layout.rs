@@ -57,6 +57,7 @@ const MENU: [(&str, &[Screen]); 4] = [
             screen("users", "Users", "users", &["ReadUsers"]),
             screen("tokens", "Tokens", "key", &[]),
             screen("audit", "Audit log", "scroll", &["ReadAudit"]),
+            screen("help", "Help", "info", &[]),
         ],
     ),
 ];
