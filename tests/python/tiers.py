@@ -8,6 +8,7 @@ start of a test's name after `test_`, where `*` matches any text. A pattern that
 is an error.
 """
 
+import gc
 import os
 import random
 import re
@@ -149,6 +150,13 @@ SLOWEST = [
     "snapshot",
     "demo",
     "recovery/crash_sample",
+    "transactions/model",
+    "transactions/undo",
+    "sql_compare",
+    "streams",
+    "tenants",
+    "two_tenants",
+    "views/views",
     "partner_central",
     "search",
     "mishaps",
@@ -210,6 +218,18 @@ def long_tier(tests: set[str]) -> set[str]:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=["short", "long"], help="run one tier of tests/python")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    # Linux divides CPU time among sessions before it applies nice values. In a shared session, a
+    # node's low-priority threads get a thirtieth of the time of another test's, and miss deadlines.
+    if config.getoption("tier") and hasattr(config, "workerinput"):
+        os.setsid()
+
+
+def pytest_collection_finish() -> None:
+    # The garbage collector need not scan the imported libraries again.
+    gc.freeze()
 
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> Scheduler:
