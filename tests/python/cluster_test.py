@@ -28,6 +28,10 @@ def spread(cluster):
     return {m["id"]: m["shards"] for m in cluster.status()}
 
 
+def election_timeouts(cluster: Cluster) -> int:
+    return sum(node.logged().count("no leader made contact; starting an election") for node in cluster.nodes)
+
+
 def ask(session, query):
     with session.cursor() as cursor:
         cursor.execute(query)
@@ -65,16 +69,15 @@ def test_any_node_answers_any_client_and_work_spreads(cluster):
     # A leader that is stopped hands the lead over first: nobody waits for the lease and the election timeout, 3.6 s at least.
     leader = cluster.leader()
     other = next(n for n in cluster.nodes if n is not leader)
-    timeouts = lambda: sum(n.logged().count("no leader made contact; starting an election") for n in cluster.nodes)
-    before, stopped = timeouts(), False
+    before, stopped = election_timeouts(cluster), False
     leader.process.send_signal(signal.SIGTERM)
     while not stopped:
         stopped = not leader.alive()
         other.cli("tenant", "update", "acme", "--name", f"name at {time.monotonic()}", token=cluster.admin())
     assert "leadership transferred" in leader.logged(), leader.tail()
-    assert timeouts() == before
+    assert election_timeouts(cluster) == before
     cluster.leader().kill()
-    wait_until("a killed leader causes an election timeout", lambda: timeouts() > before)
+    wait_until("a killed leader causes an election timeout", lambda: election_timeouts(cluster) > before)
 
 
 def test_nothing_is_lost_or_doubled_when_nodes_die_and_their_work_goes_on(cluster):
@@ -166,11 +169,15 @@ def test_a_rolling_upgrade_under_load(tmp_path):
 
         def load_floats():
             return cluster.any().cli("pack", "load", str(floats), "--tenant", "acme", check=False)
+        timeouts = election_timeouts(cluster)
         for node in cluster.nodes:
             for refused in (delete(), load_floats()):
                 named = [n.id for n in cluster.nodes if f"node {n.id} (" in refused.stderr]
                 assert refused.returncode and named == [n.id for n in cluster.nodes if n.env], refused.stderr
             one.cli("cluster", "drain", str(node.id), token=cluster.admin())
+            # Ingestion waits neither for failure detection nor for an election.
+            shards = spread(cluster)
+            assert shards[node.id] == 0 and sum(shards.values()) == 3, shards
             node.stop()
             node.env = {}
             node.start()
@@ -180,10 +187,7 @@ def test_a_rolling_upgrade_under_load(tmp_path):
         feeding.join()
         every = "SELECT COUNT(*) FROM partner_central_opportunity"
         wait_until("all records are there", lambda: one.sql(every) == [(truth["live"],)], 30)
-        times = sorted(t for (t,) in one.sql("SELECT DISTINCT _ingested_at FROM bronze.files_opportunity"))
-        pause = max((b - a).total_seconds() for a, b in zip(times, times[1:]))
-        print(f"records came for {(times[-1] - times[0]).total_seconds():.0f} s; the longest pause was {pause:.1f} s")
-        assert pause < 5
+        assert election_timeouts(cluster) == timeouts
         one.cli("run", "cancel", "--tenant", "acme", run)
         wait_until("the run is over", lambda: one.get_run(run)["status"] in ("cancelled", "succeeded"))
         compare(one, truth, truth_file, ended=("cancelled", "succeeded"))
