@@ -149,6 +149,11 @@ class Node:
     def json(self, *args, **kw):
         return json.loads(self.cli(*args, **kw).stdout)
 
+    def accept_clock(self) -> None:
+        """Confirms a jump of the clock, so that data expires again."""
+        admin = (self.data / "admin.token").read_text().strip()
+        self.cli("cluster", "clock", "--accept", "--yes", token=admin)
+
     def tenant(self, slug, roles=("operator", "engineer", "analyst")):
         """Makes a tenant with a user that has these roles; answers its token."""
         admin = (self.data / "admin.token").read_text().strip()
