@@ -25,6 +25,12 @@ pub(crate) struct Entry {
     pub(crate) added: i64,
 }
 
+impl Entry {
+    pub(crate) fn is_data(&self) -> bool {
+        self.file.content_type() == DataContentType::Data
+    }
+}
+
 pub(crate) async fn read_list(
     store: &Store,
     directory: &str,
@@ -35,6 +41,7 @@ pub(crate) async fn read_list(
     Ok(list.map_err(|e| StorageError::corrupt(key, e.to_string()))?.entries().to_vec())
 }
 
+/// Returns the live files of a manifest.
 pub(crate) async fn read_manifest(
     store: &Store,
     directory: &str,
@@ -47,7 +54,7 @@ pub(crate) async fn read_manifest(
         file: entry.data_file().clone(),
         added: entry.snapshot_id().unwrap_or(manifest.added_snapshot_id),
     };
-    Ok(parsed.entries().iter().map(entry).collect())
+    Ok(parsed.entries().iter().filter(|entry| entry.is_alive()).map(entry).collect())
 }
 
 impl Writer<'_> {
@@ -56,6 +63,7 @@ impl Writer<'_> {
         &self,
         tag: &str,
         entries: Vec<Entry>,
+        removed: Vec<Entry>,
     ) -> Result<ManifestFile> {
         let memory = FileIO::new_with_memory();
         let builder = ManifestWriterBuilder::new(
@@ -64,7 +72,7 @@ impl Writer<'_> {
             Arc::clone(&self.schema),
             PartitionSpec::unpartition_spec(),
         );
-        let is_data = entries.iter().all(|e| e.file.content_type() == DataContentType::Data);
+        let is_data = entries.iter().chain(&removed).all(Entry::is_data);
         let mut writer = if is_data { builder.build_v2_data() } else { builder.build_v2_deletes() };
         for Entry { file, added } in entries {
             let result = match added == self.snapshot {
@@ -72,6 +80,9 @@ impl Writer<'_> {
                 false => writer.add_existing_file(file, added, added, Some(added)),
             };
             result.map_err(invalid)?;
+        }
+        for Entry { file, added } in removed {
+            writer.add_delete_file(file, added, Some(added)).map_err(invalid)?;
         }
         let mut manifest = writer.write_manifest_file().await.map_err(invalid)?;
         manifest.manifest_path = self.upload(&memory, &format!(".{tag}.avro")).await?;

@@ -2,6 +2,9 @@
 //!
 //! Trino requires the number and the UUID in the name of a metadata file. The first half of the
 //! UUID is the catalog version that the writer read, and the tag is a digest of the object's inputs.
+//!
+//! ClickHouse ignores the version hint and reads the file with the highest number. The number
+//! follows the clock, so that it also exceeds those left by a failed attempt or before a restore.
 
 use std::fmt::Write as _;
 
@@ -14,6 +17,8 @@ use xxhash_rust::xxh3::xxh3_128;
 
 pub(crate) const METADATA: &str = ".metadata.json";
 pub(crate) const MANIFEST_LIST: &str = ".list.avro";
+/// The start of 2020, in seconds since 1970. Readers limit numbers to 31 bits.
+const NUMBER_EPOCH: i64 = 1_577_836_800;
 
 /// Generates the keys of one attempt to publish.
 pub(crate) struct Names {
@@ -26,7 +31,8 @@ impl Names {
     /// `previous` is the key of the last metadata file.
     pub(crate) fn new(directory: &str, previous: Option<&str>, version: u64) -> Self {
         let last = previous.and_then(|key| file_name(key).split('-').next()?.parse::<i32>().ok());
-        let number = last.map_or(0, |last| last.saturating_add(1));
+        let by_clock = i32::try_from(cluster_us() / 1_000_000 - NUMBER_EPOCH).unwrap_or(0);
+        let number = last.map_or(0, |last| last.saturating_add(1)).max(by_clock);
         let id = Uuid::from_u64_pair(version, Uuid::new_v4().as_u64_pair().1);
         Self { directory: directory.to_owned(), number, id }
     }

@@ -1,12 +1,13 @@
 //! Groups a table's files into manifests and rewrites only the groups that changed.
 //!
 //! Files are sorted by age, and a file's ID decides whether it ends a group. Adding or removing a
-//! file therefore leaves the other groups as they were.
+//! file therefore leaves the other groups as they were. Removed files are listed in the last
+//! manifest of their kind that a snapshot writes, which saves a request.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use futures::future::try_join_all;
-use iceberg::spec::{ManifestContentType, ManifestFile};
+use iceberg::spec::ManifestFile;
 use lakewright_catalog::SilverFile;
 use lakewright_storage::error::Result;
 use xxhash_rust::xxh3::xxh3_64;
@@ -38,40 +39,32 @@ fn groups(files: &mut [SilverFile]) -> Vec<Group<'_>> {
     all
 }
 
-/// The sums over the manifests of one kind.
-#[derive(Default, PartialEq, Eq)]
-pub(crate) struct Totals {
-    pub(crate) files: u64,
-    pub(crate) rows: u64,
-    /// The files that the given snapshot added.
-    pub(crate) added: u64,
+/// Returns whether a manifest lists more than removed files.
+pub(crate) fn has_live_files(manifest: &ManifestFile) -> bool {
+    manifest.has_added_files() || manifest.has_existing_files()
 }
 
-pub(crate) fn totals(all: &[ManifestFile], content: ManifestContentType, snapshot: i64) -> Totals {
-    let mut sum = Totals::default();
-    for m in all.iter().filter(|m| m.content == content) {
-        let added = u64::from(m.added_files_count.unwrap_or(0));
-        sum.files += added + u64::from(m.existing_files_count.unwrap_or(0));
-        sum.rows += m.added_rows_count.unwrap_or(0) + m.existing_rows_count.unwrap_or(0);
-        sum.added += if m.added_snapshot_id == snapshot { added } else { 0 };
-    }
-    sum
-}
+/// The tag and entries of a manifest that is not written yet.
+type Pending = Option<(String, Vec<Entry>)>;
 
 impl Writer<'_> {
-    /// Returns the manifests of `files`, reusing what it can of the previous snapshot.
+    /// Returns the manifests of `files`, reusing what it can of the previous snapshot. With
+    /// `purge`, none lists a removed file, because its column bounds may be erased values.
     pub(crate) async fn manifests(
         &self,
         files: &mut [SilverFile],
         previous: &[ManifestFile],
+        purge: bool,
     ) -> Result<Vec<ManifestFile>> {
         let mut old: HashMap<&str, &ManifestFile> =
             previous.iter().filter_map(|m| Some((tag_of(&m.manifest_path)?, m))).collect();
+        let is_reusable = |manifest: &&ManifestFile| !(purge && manifest.has_deleted_files());
         let (mut manifests, mut changed) = (Vec::new(), Vec::new());
         for group in groups(files) {
-            let has_deletes = old.contains_key(group.deletes_tag.as_str());
             let needs_deletes = group.files.iter().any(|f| f.vector.is_some());
-            if old.contains_key(group.data_tag.as_str()) && (has_deletes || !needs_deletes) {
+            if old.get(group.data_tag.as_str()).is_some_and(is_reusable)
+                && old.get(group.deletes_tag.as_str()).map_or(!needs_deletes, is_reusable)
+            {
                 manifests.extend(old.remove(group.data_tag.as_str()).cloned());
                 manifests.extend(old.remove(group.deletes_tag.as_str()).cloned());
             } else {
@@ -86,6 +79,8 @@ impl Writer<'_> {
                 known.insert(tag, entry);
             }
         }
+        let mut live = HashSet::new();
+        let (mut last_data, mut last_deletes): (Pending, Pending) = (None, None);
         for group in changed {
             let (mut data, mut deletes) = (Vec::new(), Vec::new());
             for files in group.files.chunks(CONCURRENCY) {
@@ -95,12 +90,27 @@ impl Writer<'_> {
                     deletes.extend(deleted);
                 }
             }
-            manifests.push(match old.get(group.data_tag.as_str()) {
-                Some(unchanged) => (*unchanged).clone(),
-                None => self.write_manifest(&group.data_tag, data).await?,
-            });
+            live.extend(data.iter().chain(&deletes).map(|e| e.file.file_path().to_owned()));
+            let mut ready = Vec::new();
+            match old.get(group.data_tag.as_str()).copied().filter(is_reusable) {
+                Some(unchanged) => manifests.push(unchanged.clone()),
+                None => ready.extend(last_data.replace((group.data_tag, data))),
+            }
             if !deletes.is_empty() {
-                manifests.push(self.write_manifest(&group.deletes_tag, deletes).await?);
+                ready.extend(last_deletes.replace((group.deletes_tag, deletes)));
+            }
+            for (tag, entries) in ready {
+                manifests.push(self.write_manifest(&tag, entries, Vec::new()).await?);
+            }
+        }
+        known.retain(|_, entry| !purge && !live.contains(entry.file.file_path()));
+        let (data, deletes): (Vec<_>, Vec<_>) = known.into_values().partition(Entry::is_data);
+        for (last, removed, kind) in [(last_data, data, "data"), (last_deletes, deletes, "deletes")]
+        {
+            if last.is_some() || !removed.is_empty() {
+                let (tag, entries) =
+                    last.unwrap_or_else(|| (format!("removed-{kind}"), Vec::new()));
+                manifests.push(self.write_manifest(&tag, entries, removed).await?);
             }
         }
         manifests.sort_by(|a, b| a.manifest_path.cmp(&b.manifest_path));

@@ -17,7 +17,7 @@ pub struct Published {
     pub root: String,
     /// The URL of the metadata file.
     pub metadata_location: String,
-    /// The contents of the metadata file.
+    /// The contents of the metadata file, with the table's root as `location`.
     pub metadata: serde_json::Value,
 }
 

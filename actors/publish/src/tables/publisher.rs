@@ -12,7 +12,7 @@ use lakewright_catalog::keyspace::Publications;
 use lakewright_catalog::reads::lake::publish::Publishable;
 use lakewright_catalog::records::{IcebergMetadata, Publication, TableName, SNAPSHOT_GRACE_US};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::clock::cluster_us;
 use tokio::sync::{Mutex, Semaphore};
 
@@ -24,6 +24,11 @@ pub(super) const LEVEL: u32 = 11;
 const MAX_WRITERS: usize = 8;
 /// Concurrent calls to the external catalog.
 const MAX_MIRROR_CALLS: usize = 8;
+/// How far in the future a snapshot may be dated before it is replaced, in microseconds.
+pub(super) const MAX_SKEW_US: i64 = 60 * 1_000_000;
+/// The intervals between two scheduled snapshots of a history table in a remote store.
+const HISTORY_INTERVALS: u32 = 10;
+const MAX_HISTORY_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The settings of the publisher.
 #[derive(Clone, Copy, Debug)]
@@ -136,6 +141,12 @@ impl Publisher {
     /// Returns when a table needs new metadata, either for a change or to expire snapshots.
     pub(super) fn write_due(&self, target: &Publishable, interval: Duration) -> Option<i64> {
         let Some(metadata) = self.usable(target) else { return Some(0) };
+        // Readers ignore a snapshot that a wrong clock has dated in the future.
+        if self.options.enabled
+            && metadata.published_at - cluster_us().max(metadata.snapshot.at) > MAX_SKEW_US
+        {
+            return Some(0);
+        }
         if !metadata.describes(&target.table) {
             // The clock may have been set back.
             let is_future = metadata.published_at > after(cluster_us(), interval);
@@ -155,9 +166,25 @@ impl Publisher {
             .is_some_and(|a| a.revision == p.revision && a.mirror == self.mirror_id())
     }
 
+    /// Returns the interval between a table's scheduled snapshots. Each takes at least four PUTs,
+    /// and half of the tables that one changed row reaches only record history.
+    fn interval_of(&self, target: &Publishable) -> Duration {
+        let Publishable { name, table, .. } = target;
+        let interval = self.options.interval;
+        let is_history = match table.layer {
+            Layer::Silver => table.is_append_only(),
+            Layer::Gold | Layer::Platinum => name.name != table.name,
+            _ => true,
+        };
+        if !is_history || !self.services.store.is_remote() {
+            return interval;
+        }
+        interval.saturating_mul(HISTORY_INTERVALS).min(MAX_HISTORY_INTERVAL).max(interval)
+    }
+
     /// Returns when a table next needs any work.
     pub(super) fn due(&self, target: &Publishable, now: i64) -> Option<i64> {
-        let write = self.write_due(target, self.options.interval);
+        let write = self.write_due(target, self.interval_of(target));
         let Some(p) = &target.publication else { return write };
         let has_garbage = p.oldest_pin(now).is_some_and(|pin| pin.version > p.cleaned);
         if has_garbage || p.failure.is_some() || !self.is_announced(p) {

@@ -6,13 +6,15 @@ use std::time::Duration;
 use lakewright_catalog::command::{PublishCommand, PublishStep};
 use lakewright_catalog::reads::lake::publish::Publishable;
 use lakewright_catalog::records::{Publication, SnapshotPin, TableName, MAX_PIN_US};
+use lakewright_catalog::{TableSnapshot, View};
 use lakewright_iceberg::{delete_all, delete_unused, write, write_hint, Request};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::{crash, StorageError};
+use serde_json::{json, Value};
 
 use super::mirror::Published;
-use super::publisher::Publisher;
+use super::publisher::{Publisher, MAX_SKEW_US};
 
 /// How long publishing may fail before an alert is raised, in microseconds.
 const ALERT_AFTER_US: i64 = 3_600 * 1_000_000;
@@ -34,6 +36,18 @@ pub(super) fn disabled() -> Error {
 fn command(target: &Publishable, step: PublishStep) -> PublishCommand {
     let revision = target.publication.as_ref().map_or(0, |p| p.revision);
     PublishCommand { name: target.name.clone(), table: target.table.id, revision, step }
+}
+
+/// Identifies a table's rows, given their number. In Bronze and Silver, compaction also changes the
+/// table's version.
+fn content(view: &View<'_>, snapshot: &TableSnapshot) -> Result<String, Error> {
+    let TableSnapshot { table, files, .. } = snapshot;
+    let state = match table.layer {
+        Layer::Bronze => json!(files.iter().map(|f| f.file.time_range.1).max()),
+        _ if table.changes.is_some() => json!(view.gold_input(table)?),
+        _ => json!(table.version),
+    };
+    Ok(state.to_string())
 }
 
 impl Publisher {
@@ -69,7 +83,7 @@ impl Publisher {
         }
         let Some(target) = target else { return Ok(()) };
         let is_due = self.write_due(&target, interval).is_some_and(|at| at <= cluster_us());
-        if is_due || self.is_missing(&target).await? {
+        if is_due || self.needs_repair(&target).await? {
             if let Err(e) = Box::pin(self.commit(name, false)).await {
                 if let Some(withdrawn) = self.record(name)?.filter(Publication::is_withdrawn) {
                     self.unlist(&withdrawn).await?;
@@ -81,11 +95,14 @@ impl Publisher {
         Box::pin(self.announce(name)).await
     }
 
-    /// Returns whether someone has deleted the current metadata file.
-    async fn is_missing(&self, target: &Publishable) -> Result<bool, Error> {
+    /// Returns whether the metadata file is missing, damaged or does not name the table's path.
+    async fn needs_repair(&self, target: &Publishable) -> Result<bool, Error> {
         let Some(metadata) = target.metadata() else { return Ok(true) };
-        match self.services.store.head(&metadata.key).await {
-            Ok(_) => Ok(false),
+        match self.services.store.get(&metadata.key).await {
+            Ok(bytes) => {
+                let stored: Value = serde_json::from_slice(&bytes).unwrap_or_default();
+                Ok(self.options.enabled && stored["location"].as_str() != target.path().as_deref())
+            }
             Err(StorageError::ObjectStore(object_store::Error::NotFound { .. })) => Ok(true),
             Err(e) => Err(e.into()),
         }
@@ -98,25 +115,27 @@ impl Publisher {
         }
         let _permit = self.writers.acquire().await;
         let services = &self.services;
-        let (target, snapshot, read, is_newest_day) = {
+        let (target, snapshot, read, is_newest_day, content) = {
             let view = services.catalog.view();
             let target = view.publishable(name)?.ok_or_else(|| not_found(name))?;
             let (at, version) = view.store().clock()?;
             let snapshot = view.table_snapshot(&target.table, Some(version))?;
             let is_newest_day =
                 name.name == target.table.name && view.is_latest_only(&target.table)?;
-            (target, snapshot, SnapshotPin { version, at }, is_newest_day)
+            let content = content(&view, &snapshot)?;
+            (target, snapshot, SnapshotPin { version, at }, is_newest_day, content)
         };
-        // Catalog time never decreases, and Iceberg rejects snapshots that are out of order.
+        // Iceberg rejects snapshots that are out of order, and clocks differ slightly.
         let last = target.metadata().map_or(0, |metadata| metadata.published_at);
-        let now = cluster_us().max(read.at).max(last);
+        let now = cluster_us();
+        let now = if last - now <= MAX_SKEW_US { now.max(last) } else { now };
         let (store, incarnation) = (&services.store, services.cluster.incarnation);
         let mut snapshot =
             snapshot.with_folded(store.inner().as_ref(), &services.manifests).await?;
         if is_newest_day {
             snapshot.keep_newest_day();
         }
-        let request = Request { store, target: &target, read, incarnation, now, purge };
+        let request = Request { store, target: &target, read, content, incarnation, now, purge };
         let metadata = Box::new(write(&request, snapshot.files).await?);
         crash::point("publish.files.written");
         self.propose(command(&target, PublishStep::Commit { metadata, purge })).await?;
@@ -160,8 +179,13 @@ impl Publisher {
     pub(super) async fn load(&self, target: &Publishable) -> Result<Published, Error> {
         let found = target.publication.as_ref().zip(self.usable(target));
         let (p, current) = found.ok_or_else(|| not_found(&target.name))?;
-        let metadata = serde_json::from_slice(&self.services.store.get(&current.key).await?)
-            .map_err(|e| StorageError::corrupt(&current.key, e.to_string()))?;
+        let mut metadata: Value =
+            serde_json::from_slice(&self.services.store.get(&current.key).await?)
+                .map_err(|e| StorageError::corrupt(&current.key, e.to_string()))?;
+        // DuckDB and Lake Formation confine credentials to the location, so it must hold the data.
+        if let Some(location) = metadata.get_mut("location") {
+            *location = self.services.store.location(&target.table.root).into();
+        }
         Ok(Published {
             name: p.name.clone(),
             tenant_slug: p.tenant_slug.clone(),

@@ -1,11 +1,11 @@
 //! Writes a snapshot and the metadata file that makes it current.
 
 mod history;
+mod summary;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use iceberg::spec::{ManifestContentType, ManifestFile, Schema, TableMetadata};
+use iceberg::spec::{Schema, TableMetadata};
 use lakewright_catalog::reads::lake::publish::Publishable;
 use lakewright_catalog::records::{IcebergMetadata, SnapshotPin};
 use lakewright_catalog::SilverFile;
@@ -21,9 +21,10 @@ use crate::avro::read_list;
 use crate::data::Writer;
 use crate::error::{invalid, is_lost};
 use crate::layout::{Names, METADATA};
-use crate::manifests::totals;
+use crate::manifests::has_live_files;
 use crate::schema;
-use history::{History, Snapshot, CATALOG_TIME};
+use history::{History, Snapshot};
+use summary::summary;
 
 /// A table version to publish.
 pub struct Request<'a> {
@@ -33,6 +34,8 @@ pub struct Request<'a> {
     pub target: &'a Publishable,
     /// The catalog version and time at which the table was read.
     pub read: SnapshotPin,
+    /// Changes whenever rows change, but not when their files are compacted.
+    pub content: String,
     /// The cluster's incarnation.
     pub incarnation: u32,
     /// The current time in microseconds since 1970.
@@ -65,6 +68,10 @@ async fn write_after(
     if previous.store != request.store.location("") || previous.incarnation != request.incarnation {
         history.snapshots.clear();
     }
+    // Snapshots must be in time order, which is impossible after a wrong clock has been set back.
+    if previous.published_at > request.now {
+        history.snapshots.clear();
+    }
     write_with(request, history, files).await
 }
 
@@ -86,11 +93,12 @@ async fn write_with(
         revision: target.publication.as_ref().map_or(0, |p| p.revision),
         leftovers: OnceCell::new(),
     };
-    let previous = match history.snapshots.last() {
+    let mut previous = match history.snapshots.last() {
         Some(last) => read_list(store, &directory, &last.manifest_list).await?,
         None => Vec::new(),
     };
-    let manifests = writer.manifests(files, &previous).await?;
+    previous.retain(has_live_files);
+    let manifests = writer.manifests(files, &previous, request.purge).await?;
     if request.purge {
         history.snapshots.clear();
     }
@@ -106,7 +114,7 @@ async fn write_with(
             parent_snapshot_id,
             sequence_number: writer.snapshot,
             timestamp_ms: valid_from / 1_000,
-            summary: summary(&previous, &manifests, writer.snapshot, read.at),
+            summary: summary(request, parent, &manifests),
             manifest_list: writer.write_list(parent_snapshot_id, manifests).await?,
             schema_id,
         };
@@ -129,29 +137,6 @@ async fn write_with(
     })
 }
 
-fn summary(
-    old: &[ManifestFile],
-    new: &[ManifestFile],
-    id: i64,
-    at: i64,
-) -> BTreeMap<String, String> {
-    use ManifestContentType::{Data, Deletes};
-    let (data, deletes) = (totals(new, Data, id), totals(new, Deletes, id));
-    let removed = (totals(old, Data, id).files + data.added).saturating_sub(data.files);
-    let is_append = removed == 0 && deletes == totals(old, Deletes, id);
-    let pairs = [
-        ("operation", if is_append { "append" } else { "overwrite" }.to_owned()),
-        ("added-data-files", data.added.to_string()),
-        ("total-data-files", data.files.to_string()),
-        ("total-records", data.rows.to_string()),
-        ("total-delete-files", deletes.files.to_string()),
-        ("total-position-deletes", deletes.rows.to_string()),
-        ("total-equality-deletes", "0".to_owned()),
-        (CATALOG_TIME, at.to_string()),
-    ];
-    pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
-}
-
 /// Encodes the metadata file. The library's builder would renumber the columns, so the library
 /// only validates the result.
 fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) -> Result<Vec<u8>> {
@@ -163,7 +148,8 @@ fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) ->
     let metadata = json!({
         "format-version": 2,
         "table-uuid": Uuid::new_v5(&table.id.0, identity.as_bytes()),
-        "location": request.store.location(&table.root),
+        // ClickHouse assumes that this is the path that it was given.
+        "location": request.store.location(&name.iceberg_directory(table)),
         "last-sequence-number": request.read.version,
         "last-updated-ms": request.now / 1_000,
         "last-column-id": schema.highest_field_id(),
