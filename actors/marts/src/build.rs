@@ -95,7 +95,9 @@ async fn in_full(
     partitions: Option<usize>,
 ) -> Result<Built, Error> {
     let job = Job::plan(services, engine, task, partitions).await?;
-    commit(services, &task.mart, full::build(&job, reason).await?).await
+    let last = Stored::last(&services.catalog.view(), task.tenant, &task.mart)?;
+    let last = last.filter(|_| task.mode != Mode::Full);
+    commit(services, &task.mart, full::build(&job, reason, last.as_ref()).await?).await
 }
 
 /// Replaces a day's last incremental build with a full build of the same snapshot, and alerts if
@@ -107,7 +109,7 @@ async fn end_day(
     ended: &Stored,
 ) -> Result<(), Error> {
     let Some(job) = Job::repeat(services, engine, task, &ended.build).await? else { return Ok(()) };
-    let whole = full::build(&job, "the daily verification").await?;
+    let whole = full::build(&job, "the daily verification", None).await?;
     if let Some(alert) = verify::compare(&job, ended, &whole).await? {
         services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
     }

@@ -145,6 +145,11 @@ impl FileWriter {
         .await
     }
 
+    /// Discards the file and any parts that were uploaded.
+    pub async fn abort(mut self) {
+        self.parts.abort().await;
+    }
+
     /// Hides the rows at these file positions from readers.
     pub fn hide(&mut self, rows: impl IntoIterator<Item = u64>) {
         self.hidden.extend(rows);

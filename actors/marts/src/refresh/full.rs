@@ -4,15 +4,33 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::records::Refresh;
 use lakewright_proto::Error;
+use lakewright_storage::table::DataFile;
+use roaring::RoaringTreemap;
 
 use super::job::Job;
 use super::output::Output;
-use super::stored::{check_grain, Part};
+use super::stored::{check_grain, Part, Stored};
 use crate::clusters;
 use crate::grain::Grain;
 
-/// Runs the query and writes its rows to one file.
-pub(crate) async fn build(job: &Job<'_>, reason: &str) -> Result<CommitGold, Error> {
+/// The catalog level from which a full build can keep the previous file.
+const KEEP_LEVEL: u32 = 14;
+
+/// Returns the file of `last` if it has the form of the one that this build writes.
+fn reusable<'a>(job: &Job<'_>, last: &'a Stored) -> Option<&'a DataFile> {
+    let [only] = last.files.as_slice() else { return None };
+    let is_alike =
+        only.vector.is_none() && last.build.date == job.date() && last.build.pack == job.pack;
+    (is_alike && job.services.catalog.supports_level(KEEP_LEVEL).ok()?).then_some(&only.file)
+}
+
+/// Runs the query and writes its rows to one file, unless `last` has the same rows.
+pub(crate) async fn build(
+    job: &Job<'_>,
+    reason: &str,
+    last: Option<&Stored>,
+) -> Result<CommitGold, Error> {
+    let previous = last.and_then(|last| reusable(job, last));
     let (session, mart) = (&job.session, job.mart);
     let result = session.run(job.planned.clone()).await?;
     let (schema, mut rows) = match &mart.clustering {
@@ -25,7 +43,8 @@ pub(crate) async fn build(job: &Job<'_>, reason: &str) -> Result<CommitGold, Err
             )
         }
     };
-    let (mut output, mut grain) = (Output::new(job, &schema)?, Grain::default());
+    let (mut output, mut grain) =
+        (Output::new(job, &schema, previous.is_some())?, Grain::default());
     // A mart with a key may be too large to check in one pass, so it is checked from its file.
     let is_keyed = !mart.by.is_empty();
     while let Some(batch) = rows.try_next().await? {
@@ -36,15 +55,25 @@ pub(crate) async fn build(job: &Job<'_>, reason: &str) -> Result<CommitGold, Err
     }
     drop(rows);
     grain.check(mart)?;
-    let (spec, file) = output.finish(None).await?;
-    let keys = match &file {
+    let mut kept = None;
+    if let Some(file) = previous {
+        let mut all = RoaringTreemap::new();
+        all.insert_range(0..file.rows);
+        kept = output.repeats(&[(file, all)]).await.then_some(file);
+    }
+    let (spec, written) = match kept {
+        Some(_) => (output.discard().await, None),
+        None => output.finish(None).await?,
+    };
+    let file = kept.or(written.as_ref());
+    let keys = match file {
         Some(file) if is_keyed => {
             check_grain(&job.services.store, mart, &[Part::whole(file)]).await?
         }
         _ => 0,
     };
     let refresh = Refresh { reason: reason.to_owned(), keys, ..Refresh::default() };
-    let build = job.record(file.iter(), file.as_ref().map_or(0, |file| file.rows), refresh)?;
-    let files = Vec::from_iter(file);
+    let build = job.record(file.into_iter(), file.map_or(0, |file| file.rows), refresh)?;
+    let files = Vec::from_iter(written);
     Ok(CommitGold { tenant: session.tenant(), spec, build, files, vectors: Vec::new() })
 }

@@ -19,6 +19,7 @@ use super::changes;
 use super::job::{Fallback, Job};
 use super::output::{check_size, Output};
 use super::stored::{check_grain, conform, Part, Stored};
+use super::unchanged::Replaced;
 use crate::grain::select;
 
 /// Maximum files of a mart's current day.
@@ -28,7 +29,7 @@ const MAX_FILES: usize = 16;
 pub(crate) async fn build(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fallback> {
     let (store, mart) = (&job.services.store, job.mart);
     let (query, all_keys) = continued(job, last)?;
-    let mut output = Output::new(job, &job.session.schema(&job.planned).await?)?;
+    let mut output = Output::new(job, &job.session.schema(&job.planned).await?, true)?;
     let mut types = Vec::new();
     for name in &mart.by {
         types.push(output.schema.field_with_name(name)?.data_type().clone());
@@ -42,8 +43,15 @@ pub(crate) async fn build(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fa
         )));
     }
 
-    let ((), parts) =
+    let ((), (parts, replaced)) =
         try_join(recompute(job, query, &keys, &mut output), delete(job, last, &keys)).await?;
+    let (tenant, base) = (last.table.tenant_id, Some(last.table.version));
+    let refresh = Refresh { base, changed_keys, keys: all_keys, ..Refresh::default() };
+    if output.repeats(&replaced).await {
+        let build = job.record(last.files.iter().map(|f| &f.file), last.build.rows, refresh)?;
+        let spec = output.discard().await;
+        return Ok(CommitGold { tenant, spec, build, files: Vec::new(), vectors: Vec::new() });
+    }
     let (mut parts, merged) = compaction(parts);
     for part in merged {
         let mut rows = part.read(store, None).await?;
@@ -62,16 +70,8 @@ pub(crate) async fn build(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fa
     }
     let rows = parts.iter().map(Part::rows).sum();
     check_size(mart, rows)?;
-    let base = Some(last.table.version);
-    let refresh = Refresh { base, changed_keys, keys: all_keys, ..Refresh::default() };
     let build = job.record(parts.iter().map(|part| &part.file), rows, refresh)?;
-    Ok(CommitGold {
-        tenant: last.table.tenant_id,
-        spec,
-        build,
-        files: Vec::from_iter(file),
-        vectors,
-    })
+    Ok(CommitGold { tenant, spec, build, files: Vec::from_iter(file), vectors })
 }
 
 /// Returns the query and the mart's number of keys if only input rows have changed since `last`.
@@ -110,12 +110,17 @@ async fn recompute(
     Ok(())
 }
 
-/// Returns the files of `last` with the rows of `keys` deleted.
-async fn delete(job: &Job<'_>, last: &Stored, keys: &KeySet) -> Result<Vec<Part>, Fallback> {
+/// Returns the files of `last` with the rows of `keys` deleted, and those rows.
+async fn delete<'a>(
+    job: &Job<'_>,
+    last: &'a Stored,
+    keys: &KeySet,
+) -> Result<(Vec<Part>, Vec<Replaced<'a>>), Fallback> {
     let (store, by) = (&job.services.store, job.mart.by.as_slice());
-    let mut parts = Vec::new();
+    let (mut parts, mut replaced) = (Vec::new(), Vec::new());
     for file in &last.files {
         let mut part = Part::open(store, file).await?;
+        let before = part.deleted.clone();
         if keys.count() > 0 {
             let (mut rows, mut first) = (Part::whole(&file.file).read(store, Some(by)).await?, 0);
             while let Some(batch) = rows.try_next().await? {
@@ -125,9 +130,10 @@ async fn delete(job: &Job<'_>, last: &Stored, keys: &KeySet) -> Result<Vec<Part>
                 tokio::task::yield_now().await;
             }
         }
+        replaced.push((&file.file, &part.deleted - &before));
         parts.push(part);
     }
-    Ok(parts)
+    Ok((parts, replaced))
 }
 
 /// Splits files into those to keep and those to merge into the new file. Merges files that are

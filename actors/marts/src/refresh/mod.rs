@@ -3,6 +3,7 @@
 //! - [`job`] plans the query, and [`full`] runs it for all rows.
 //! - [`incremental`] runs it for the keys that [`changes`] finds, and deletes their previous rows.
 //! - [`schema`] and [`output`] write the rows, and [`stored`] reads them.
+//! - [`unchanged`] detects that the computed rows are already stored.
 //! - [`verify`] compares a day's incremental builds with a full build.
 
 mod changes;
@@ -12,6 +13,7 @@ pub(crate) mod job;
 mod output;
 pub(crate) mod schema;
 pub(crate) mod stored;
+mod unchanged;
 pub(crate) mod verify;
 
 pub(crate) use job::check_key;

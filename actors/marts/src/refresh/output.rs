@@ -12,6 +12,7 @@ use lakewright_storage::table::DataFile;
 
 use super::job::Job;
 use super::schema::{columns, keep_numeric_types, spec, with_own_columns};
+use super::unchanged::{Replaced, RowSum};
 
 /// Maximum rows of a mart that every change rewrites.
 const MAX_ROWS: u64 = 10_000_000;
@@ -36,14 +37,17 @@ pub(super) struct Output<'a> {
     pub schema: SchemaRef,
     file: FileId,
     writer: FileWriter,
+    /// The sum of the query's rows, if they are to be compared and can be hashed.
+    sum: Option<RowSum>,
 }
 
 impl<'a> Output<'a> {
-    /// Opens a file for a query with these columns.
-    pub fn new(job: &'a Job<'a>, query: &SchemaRef) -> Result<Self, Error> {
+    /// Opens a file for a query with these columns. `compares` enables [`Self::repeats`].
+    pub fn new(job: &'a Job<'a>, query: &SchemaRef, compares: bool) -> Result<Self, Error> {
         let (services, tenant, mart) = (job.services, job.session.tenant(), job.mart);
-        let wanted = keep_numeric_types(services, tenant, mart, columns(mart, query)?)?;
-        let spec = spec(services, tenant, mart, &wanted)?;
+        let table = job.table()?;
+        let wanted = keep_numeric_types(table.as_ref(), columns(mart, query)?)?;
+        let spec = spec(table.as_ref(), tenant, mart, &wanted)?;
         let schema = decode_schema(&spec.name, &spec.schema_ipc)?;
         let (file, name) = (FileId::generate(), mart.name.clone());
         let key = match mart.layer {
@@ -56,14 +60,28 @@ impl<'a> Output<'a> {
             _ => Key::Gold { tenant, mart: name, date: Day::of_micros(job.now), file },
         };
         let writer = FileWriter::start(&services.store, key, &schema, &Profile::Gold)?;
-        Ok(Self { job, spec, schema, file, writer })
+        Ok(Self { job, spec, schema, file, writer, sum: compares.then(RowSum::default) })
     }
 
     /// Writes rows of the query.
     pub async fn write(&mut self, batch: &RecordBatch) -> Result<(), Error> {
         let job = self.job;
         let rows = with_own_columns(&self.schema, batch, job.now, job.snapshot, job.date())?;
+        self.sum.take_if(|sum| sum.add(&rows).is_err());
         self.copy(rows).await
+    }
+
+    /// Returns whether the query's rows equal those that they replace. Unreadable rows differ.
+    pub async fn repeats(&mut self, replaced: &[Replaced<'_>]) -> bool {
+        let Some(sum) = self.sum.take() else { return false };
+        let compared = sum.matches(&self.job.services.store, &self.schema, replaced);
+        Box::pin(compared).await.unwrap_or(false)
+    }
+
+    /// Discards the file.
+    pub async fn discard(self) -> TableSpec {
+        self.writer.abort().await;
+        self.spec
     }
 
     /// Writes rows that already have the table's columns.
@@ -83,7 +101,7 @@ impl<'a> Output<'a> {
             return Ok((spec, None));
         }
         let tenant = job.session.tenant();
-        let table = job.services.catalog.view().table_by_name(tenant, spec.layer, &spec.name)?;
+        let table = job.table()?;
         let table = table.map_or(spec.id, |table| table.id);
         let span =
             Span::Watermark { from: CommitSeq(extends.unwrap_or(0)), to: CommitSeq(job.snapshot) };

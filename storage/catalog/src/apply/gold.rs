@@ -1,5 +1,4 @@
-//! Atomically replaces one day of a mart. Incremental builds and Platinum search indexes list
-//! their unchanged files again.
+//! Atomically replaces one day of a mart. A build lists the files that it keeps again.
 
 use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer};
 use lakewright_storage::paths::Month;
@@ -9,7 +8,9 @@ use super::silver::apply_delta;
 use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
 use crate::command::{CommitGold, Reply};
 use crate::keyspace::*;
+use crate::levels::all_support_level;
 use crate::reads::lake::lifecycle::hold_on;
+use crate::reads::lake::publish::DAYS_SUFFIX;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
@@ -31,7 +32,8 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
     }
     let max_files = if is_platinum { MAX_SEGMENTS } else { MAX_FILES };
     let base = c.build.refresh.as_ref().and_then(|refresh| refresh.base);
-    let keeps_files = is_platinum || base.is_some();
+    let writes_nothing = c.files.is_empty() && c.vectors.is_empty() && all_support_level(tx, 14)?;
+    let keeps_files = is_platinum || base.is_some() || writes_nothing;
     if !keeps_files && c.build.files.len() != c.files.len() || c.build.files.len() > max_files {
         return refuse(
             ErrorCode::InvalidArgument,
@@ -85,6 +87,13 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
                 ),
             );
         }
+        let keeps_all = last.files.iter().all(|file| c.build.files.contains(file));
+        if writes_nothing && keeps_all && (last.rows, &last.pack) == (c.build.rows, &c.build.pack) {
+            return record_unchanged(tx, table, &c.build);
+        }
+        if writes_nothing && !is_platinum && base.is_none() && !c.build.files.is_empty() {
+            return crate::Rejection::MartChanged.refuse(&[&table.name]);
+        }
         if base.is_some() {
             replace_keys(tx, &mut table, c, &last)?;
             return record(tx, table, &c.build);
@@ -116,6 +125,20 @@ fn record(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, App
     tx.put::<GoldBuilds>(&(id, build.date), &GoldBuild { built_at: tx.now, ..build.clone() })?;
     touch(tx, table)?;
     Ok(Reply::Gold(id))
+}
+
+/// Records a build that changed no row. The Iceberg tables that were current remain so.
+fn record_unchanged(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, ApplyError> {
+    let fingerprint = Table { version: tx.version, ..table.clone() }.fingerprint();
+    for suffix in ["", DAYS_SUFFIX] {
+        let key = (table.tenant_id, table.layer, format!("{}{suffix}", table.name));
+        let Some(mut publication) = tx.get::<Publications>(&key)? else { continue };
+        if let Some(current) = publication.current.as_mut().filter(|m| m.describes(&table)) {
+            current.fingerprint = fingerprint;
+            tx.put::<Publications>(&key, &publication)?;
+        }
+    }
+    record(tx, table, build)
 }
 
 /// Removes a build's rows, and its files except for `kept`.
@@ -162,6 +185,9 @@ fn replace_keys(
 
 /// Removes the builds that are too old on day `today`, except for the last of each month.
 fn expire_days(tx: &mut Tx<'_>, table: &mut Table, today: u32) -> Result<(), ApplyError> {
+    if super::clock::is_in_doubt(tx)? {
+        return Ok(());
+    }
     let month = |day: u32| Month::of_micros(i64::from(day).saturating_mul(86_400_000_000));
     let mut next = today;
     for (key, build) in tx.scan::<GoldBuilds>(&table.id)?.into_iter().rev() {

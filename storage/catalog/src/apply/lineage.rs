@@ -6,6 +6,7 @@ use lakewright_storage::error::Result;
 
 use crate::command::{CommitGold, Reply};
 use crate::keyspace::{LineageEvents, LineageQueues, Runs, Tables, Webhooks};
+use crate::levels::all_support_level;
 use crate::records::{
     BuildFact, BuildOutput, LineageEvent, LineageFact, LineageQueue, LineageTable, Run,
 };
@@ -66,13 +67,15 @@ pub(super) fn note_build(tx: &mut Tx<'_>, c: &CommitGold) -> Result<(), ApplyErr
         inputs
             .extend(table.map(|table| LineageTable { version: table.version.min(read), ..table }));
     }
+    // A full build that keeps its file overwrites nothing.
+    let is_kept = c.files.is_empty() && !c.build.files.is_empty() && all_support_level(tx, 14)?;
     let output = BuildOutput {
         date: c.build.date,
         rows: c.files.iter().map(|file| file.rows).sum(),
         bytes: c.files.iter().map(|file| file.size).sum(),
         files: c.files.len() as u64,
         is_first: table.created_at == tx.now,
-        is_incremental: c.build.is_incremental(),
+        is_incremental: c.build.is_incremental() || is_kept,
     };
     let table = LineageTable { pack: Some(c.build.pack.clone()), ..LineageTable::from(table) };
     let fact = BuildFact { table, inputs, took_us: c.build.took_us, outcome: Ok(output) };

@@ -6,7 +6,7 @@ use lakewright_storage::table::DeletionVectorRef;
 use super::world::*;
 use crate::command::{Command, CommitGold, Reply};
 use crate::keyspace::{DeletionVectors, Files, GoldBuilds};
-use crate::records::Refresh;
+use crate::records::{NodeRecord, Refresh};
 use crate::{Direction, LineageNode, Read as _};
 
 fn live(w: &World, table: TableId) -> Vec<u64> {
@@ -100,6 +100,26 @@ fn incremental(w: &mut World, full: &CommitGold, base: u64) -> CommitGold {
         cardinality: 3,
     });
     next
+}
+
+#[test]
+fn a_full_build_keeps_a_file_only_if_no_other_build_has_changed_it() {
+    let mut w = World::new();
+    let node = |level| Command::PutNode(NodeRecord { level, ..a_node(1) });
+    w.done(node(13));
+    let full = w.gold(100, 9, 10);
+    let Reply::Gold(table) = w.done(Command::CommitGold(full.clone())) else { panic!("no table") };
+    let kept = || Command::CommitGold(CommitGold { files: Vec::new(), ..full.clone() });
+    assert_eq!(w.refused(kept()), ErrorCode::InvalidArgument);
+    w.done(node(14));
+    w.done(kept());
+    assert_eq!((live(&w, table), rows(&w)), (vec![10], 10));
+
+    let base = w.store.view().table(table).unwrap().version;
+    let rival = incremental(&mut w, &full, base);
+    w.done(Command::CommitGold(rival));
+    assert_eq!(w.refused(kept()), ErrorCode::Conflict);
+    crate::invariants::check_all(&w.store.view()).unwrap();
 }
 
 #[test]
