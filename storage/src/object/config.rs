@@ -27,6 +27,8 @@ pub struct StoreConfig {
     pub allow_http: bool,
     /// S3 only: use virtual-hosted requests. `endpoint` may include or omit the bucket name.
     pub virtual_hosted: bool,
+    /// S3 only: send a checksum with each upload, which Object Lock requires.
+    pub checksums: bool,
     /// S3 only: the network policy for `endpoint`. Set by the caller, never by the configuration.
     #[serde(skip)]
     pub reach: NetworkPolicy,
@@ -48,6 +50,7 @@ impl Default for StoreConfig {
             secret_access_key: None,
             allow_http: false,
             virtual_hosted: false,
+            checksums: true,
             reach: NetworkPolicy::Private,
             connect_timeout_s: 5,
             request_timeout_s: 30,

@@ -9,13 +9,14 @@ use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
 use lakewright_proto::Error;
 use lakewright_proto::ErrorCode;
+use object_store::memory::InMemory;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
-use object_store::{MultipartUpload, ObjectMeta, ObjectStore, ObjectStoreExt, PutMode, PutPayload};
+use object_store::{MultipartUpload, ObjectMeta, ObjectStore, ObjectStoreExt, PutMode};
 
 use super::bucket::classes::Classes;
 use super::bucket::uploads::Uploads;
-use super::bucket::{probe, s3};
+use super::bucket::{lifecycle, probe, s3};
 use super::config::{StoreConfig, StoreUrl};
 use super::local::DurableLocal;
 use super::metered::MeteredStore;
@@ -168,12 +169,6 @@ impl Store {
         Ok(())
     }
 
-    /// Like `put`, but takes several buffers.
-    pub async fn put_payload(&self, key: &str, payload: PutPayload) -> Result<()> {
-        self.inner.put(&path(key)?, payload).await?;
-        Ok(())
-    }
-
     /// Writes an object and returns true, unless the key exists. A retry after a lost response also
     /// returns false, so compare the contents if that matters.
     pub async fn put_if_absent(&self, key: &str, bytes: Bytes) -> Result<bool> {
@@ -209,6 +204,19 @@ impl Store {
         }
     }
 
+    /// Returns whether each request has a price and a network round trip.
+    pub fn is_remote(&self) -> bool {
+        self.label.starts_with("s3://")
+    }
+
+    /// Returns whether deleted objects may remain as old versions, as they do even after versioning
+    /// is suspended.
+    pub async fn keeps_versions(&self) -> Result<bool, Error> {
+        let Some(at) = &self.uploads else { return Ok(false) };
+        let client = s3::client(&at.config, &at.bucket, &at.s3).await?;
+        Ok(Box::pin(lifecycle::versioning(&client, &at.bucket)).await?.is_some())
+    }
+
     /// Returns whether the store has storage classes, which a local directory does not.
     pub fn has_classes(&self) -> bool {
         self.uploads.is_some()
@@ -223,6 +231,13 @@ impl Store {
     /// Reads a whole object into memory. Use only for small objects.
     pub async fn get(&self, key: &str) -> Result<Bytes> {
         Ok(self.inner.get(&path(key)?).await?.bytes().await?)
+    }
+
+    /// Reads a small object and returns a store that serves it from memory.
+    pub(crate) async fn buffered(&self, key: &str) -> Result<Self> {
+        let memory = InMemory::new();
+        memory.put(&path(key)?, self.get(key).await?.into()).await?;
+        Ok(Self { inner: Arc::new(memory), ..self.clone() })
     }
 
     /// Reads a byte range.

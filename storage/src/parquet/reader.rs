@@ -31,6 +31,8 @@ const OFFSET: &str = "_offset";
 const BATCH_ROWS: usize = 8192;
 /// Approximate bytes decoded per batch, since payloads can be large.
 const BATCH_BYTES: usize = 16 << 20;
+/// The size up to which a remote file is fetched in one request when it is opened.
+const WHOLE_BYTES: u64 = 128 << 10;
 
 /// An opened data file: its metadata is read, its rows are not. Cheap to keep.
 #[derive(Clone)]
@@ -44,12 +46,16 @@ pub struct FileReader {
 impl FileReader {
     /// Opens a file of known size (the catalog knows it).
     pub async fn open(store: &Store, path: &str, size: u64) -> Result<Self> {
-        let mut input = input(store, path, size)?;
+        let store = match store.is_remote() && size <= WHOLE_BYTES {
+            true => store.buffered(path).await?,
+            false => store.clone(),
+        };
+        let mut input = input(&store, path, size)?;
         let options = ArrowReaderOptions::new().with_page_index_policy(PageIndexPolicy::Optional);
         let metadata = ArrowReaderMetadata::load_async(&mut input, options)
             .await
             .map_err(|e| damaged(path, e))?;
-        Ok(Self { store: store.clone(), path: path.to_owned(), size, metadata })
+        Ok(Self { store, path: path.to_owned(), size, metadata })
     }
 
     /// Returns Lakewright's footer metadata.

@@ -30,7 +30,7 @@ use uuid::Uuid;
 /// The unit of caching, in bytes.
 const BLOCK: u64 = 256 << 10;
 /// The least that a block counts against the budget, which bounds the number of entries.
-const MIN_WEIGHT: u32 = 64 << 10;
+pub(super) const MIN_WEIGHT: u32 = 64 << 10;
 /// Blocks of deleted files are no longer read, so they expire after this time.
 const IDLE: Duration = Duration::from_secs(24 * 3_600);
 
@@ -65,6 +65,16 @@ impl DiskCache {
     /// Returns the bytes in use.
     pub fn used(&self) -> u64 {
         self.blocks.weighted_size()
+    }
+
+    /// Returns the bytes that the cache can hold.
+    pub fn budget(&self) -> u64 {
+        self.blocks.policy().max_capacity().unwrap_or_default()
+    }
+
+    /// Returns whether all of a file is cached.
+    pub fn has(&self, path: &Path, size: u64) -> bool {
+        blocks_of(&(0..size)).all(|number| self.blocks.contains_key(&(path.clone(), number)))
     }
 
     fn owner(&self, tenant: TenantId) -> Owner {

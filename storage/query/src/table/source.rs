@@ -39,8 +39,12 @@ use object_store::ObjectStore;
 use parquet::file::metadata::ParquetMetaData;
 
 use super::disk_cache::CachingReaders;
+use super::read_ahead::{Loader, ReadAhead};
 use super::row_selection::{part_of_file, selection_bytes, without_deleted};
 use super::scan::STORE_URL;
+
+/// The bytes at the end of a file that usually include its footer and page index.
+const FOOTER_BYTES: usize = 64 << 10;
 
 /// A session extension that gives every scan all partitions, however small its table is.
 pub(crate) struct SplitScans;
@@ -88,6 +92,7 @@ pub(super) async fn read_footer(
     let store = runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?;
     DFParquetMetadata::new(store.as_ref(), &file.object_meta)
         .with_file_metadata_cache(Some(runtime.cache_manager.get_file_metadata_cache()))
+        .with_metadata_size_hint(Some(FOOTER_BYTES))
         .fetch_metadata()
         .await
 }
@@ -108,6 +113,8 @@ pub(crate) struct LakeSource {
     parquet: Arc<dyn FileSource>,
     deletes: Arc<dyn DeletedRows>,
     runtime: Arc<RuntimeEnv>,
+    /// Set if the node caches the lake on disk.
+    read_ahead: Option<Arc<ReadAhead>>,
 }
 
 impl LakeSource {
@@ -124,11 +131,20 @@ impl LakeSource {
                 runtime.object_store(ObjectStoreUrl::parse(STORE_URL)?)?,
                 runtime.cache_manager.get_file_metadata_cache(),
             ));
+        let mut read_ahead = None;
         if let Some(cache) = state.config().get_extension() {
-            readers = Arc::new(CachingReaders { inner: readers, cache, tenant });
+            let caching = Arc::new(CachingReaders { inner: readers, cache, tenant });
+            read_ahead = Some(Arc::new(ReadAhead::new(Loader {
+                readers: Arc::clone(&caching),
+                footers: runtime.cache_manager.get_file_metadata_cache(),
+                deletes: Arc::clone(deletes),
+                metrics: parquet.metrics().clone(),
+            })));
+            readers = caching;
         }
+        let parquet = parquet.with_metadata_size_hint(FOOTER_BYTES);
         let parquet = Arc::new(parquet.with_parquet_file_reader_factory(readers));
-        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime })
+        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime, read_ahead })
     }
 
     fn with(&self, parquet: Arc<dyn FileSource>) -> Arc<dyn FileSource> {
@@ -185,6 +201,9 @@ impl FileSource for LakeSource {
         config: &FileScanConfig,
         partition: usize,
     ) -> DfResult<Box<dyn Morselizer>> {
+        if let Some(read_ahead) = &self.read_ahead {
+            read_ahead.plan(&config.file_groups);
+        }
         let parquet = self.parquet.create_morselizer(store, config, partition)?.into();
         Ok(Box::new(Opener { source: self.clone(), parquet }))
     }
@@ -256,13 +275,15 @@ struct Opener {
 
 impl Morselizer for Opener {
     fn plan_file(&self, file: PartitionedFile) -> DfResult<Box<dyn MorselPlanner>> {
-        if file.extension::<DeletionVectorRef>().is_none()
-            && file.extension::<SplitRows>().is_none()
-        {
+        if self.source.read_ahead.is_none() && selects_all(&file) {
             return self.parquet.plan_file(file);
         }
         Ok(Box::new(Unopened { opener: self.clone(), file }))
     }
+}
+
+fn selects_all(file: &PartitionedFile) -> bool {
+    file.extension::<DeletionVectorRef>().is_none() && file.extension::<SplitRows>().is_none()
 }
 
 /// A file whose rows have not been selected yet.
@@ -276,6 +297,12 @@ impl MorselPlanner for Unopened {
     fn plan(self: Box<Self>) -> DfResult<Option<MorselPlan>> {
         let Self { opener: Opener { source, parquet }, mut file } = *self;
         Ok(Some(MorselPlan::new().with_pending_planner(async move {
+            if let Some(window) = source.read_ahead.as_ref().and_then(|ahead| ahead.window(&file)) {
+                window.await;
+            }
+            if selects_all(&file) {
+                return parquet.plan_file(file);
+            }
             let live = source.live_rows(&file).await?;
             // The selection replaces the range.
             file.range = None;

@@ -22,7 +22,8 @@ impl Classes {
     pub(crate) async fn open(at: &Uploads) -> Result<Self, Error> {
         let client = s3::client(&at.config, &at.bucket, &at.s3).await?;
         let lake = Lake { bucket: &at.bucket, prefix: &at.prefix };
-        match versioning_warning(&client, &lake).await {
+        // A denied check is reported at startup, and does not stop tiering.
+        match versioning_warning(&client, &lake).await.unwrap_or_default() {
             Some(warning) => Err(Error::new(ErrorCode::InvalidArgument, warning)),
             None => Ok(Self { client, bucket: at.bucket.clone(), root: lake.root() }),
         }

@@ -39,7 +39,8 @@ impl RestrictedConnector {
             .client()
             .connect_timeout(config.connect_timeout())
             .timeout(config.request_timeout());
-        let client = client.user_agent(concat!("lakewright/", env!("CARGO_PKG_VERSION"))).build();
+        // Objects are read as stored. Decoding would discard their length and break byte ranges.
+        let client = client.no_gzip().no_brotli().no_zstd().no_deflate().build();
         Ok(Self(client.map_err(|e| {
             Error::new(
                 ErrorCode::Internal,
@@ -111,6 +112,7 @@ mod tests {
 
     use hyper_util::rt::TokioIo;
     use object_store::client::HttpRequestBody;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
     use super::*;
     use crate::object::bucket::mock_s3::{fault, MockS3};
@@ -152,6 +154,22 @@ mod tests {
         };
         assert_eq!(kind(HttpClient::new(HangsUp)).await, HttpErrorKind::Request);
         assert_eq!(kind(HttpClient::new(Garbles)).await, HttpErrorKind::Unknown);
+    }
+
+    #[tokio::test]
+    async fn an_encoded_object_is_read_as_stored() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        tokio::spawn(async move {
+            let (mut connection, _) = listener.accept().await.unwrap();
+            assert!(connection.read(&mut [0; 1024]).await.unwrap() > 0);
+            let answer =
+                "HTTP/1.1 200 OK\r\ncontent-encoding: gzip\r\ncontent-length: 3\r\n\r\nraw";
+            connection.write_all(answer.as_bytes()).await.unwrap();
+        });
+        let RestrictedConnector(client) =
+            RestrictedConnector::new(&StoreConfig::default()).unwrap();
+        assert_eq!(client.get(url).send().await.unwrap().bytes().await.unwrap(), "raw");
     }
 
     #[tokio::test]

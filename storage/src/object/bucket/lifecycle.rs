@@ -84,10 +84,37 @@ pub(crate) async fn check(client: &Client, lake: &Lake<'_>) -> Result<Vec<String
     Ok(warnings)
 }
 
-/// Returns a warning if the bucket is known to keep deleted and replaced objects indefinitely.
-pub(crate) async fn versioning_warning(client: &Client, lake: &Lake<'_>) -> Option<String> {
-    let versioning = client.get_bucket_versioning().bucket(lake.bucket).send().await.ok()?;
-    versioning.status.filter(|status| *status == BucketVersioningStatus::Enabled)?;
+/// Returns the state of versioning, or `None` if it was never enabled.
+pub(crate) async fn versioning(
+    client: &Client,
+    bucket: &str,
+) -> Result<Option<BucketVersioningStatus>, Error> {
+    let e = match client.get_bucket_versioning().bucket(bucket).send().await {
+        Ok(response) => return Ok(response.status),
+        Err(e) => e,
+    };
+    let code = match e.raw_response().map(|response| response.status().as_u16()) {
+        // The server does not implement versioning.
+        Some(501) => return Ok(None),
+        Some(401 | 403) => ErrorCode::PermissionDenied,
+        _ => ErrorCode::Unavailable,
+    };
+    let cause = e.code().map_or_else(|| root_cause(&e), str::to_owned);
+    let message = format!(
+        "cannot check the versioning of bucket {bucket} ({cause}), so it may keep expired and \
+         erased data; the check needs s3:GetBucketVersioning"
+    );
+    Err(Error::new(code, message))
+}
+
+/// Returns a warning if the bucket keeps deleted and replaced objects indefinitely.
+pub(crate) async fn versioning_warning(
+    client: &Client,
+    lake: &Lake<'_>,
+) -> Result<Option<String>, Error> {
+    if versioning(client, lake.bucket).await? != Some(BucketVersioningStatus::Enabled) {
+        return Ok(None);
+    }
     let rules = client.get_bucket_lifecycle_configuration().bucket(lake.bucket).send().await;
     let expires = rules.ok().and_then(|found| found.rules).unwrap_or_default().iter().any(|rule| {
         let scope = scope_of(rule);
@@ -96,7 +123,7 @@ pub(crate) async fn versioning_warning(client: &Client, lake: &Lake<'_>) -> Opti
             && !scope.tagged
             && lake.root().starts_with(scope.prefix)
     });
-    (!expires).then(|| {
+    Ok((!expires).then(|| {
         format!(
             "bucket {} has versioning enabled, so it keeps expired and erased data, and files \
              are not moved to cheaper storage classes; add a lifecycle rule with \
@@ -104,7 +131,7 @@ pub(crate) async fn versioning_warning(client: &Client, lake: &Lake<'_>) -> Opti
             lake.bucket,
             lake.root()
         )
-    })
+    }))
 }
 
 /// Returns a warning if rules cannot be read, for example because the store does not support them

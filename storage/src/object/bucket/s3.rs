@@ -7,7 +7,7 @@ use aws_sdk_s3::config::timeout::TimeoutConfig;
 use aws_sdk_s3::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use lakewright_proto::{Error, ErrorCode};
-use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, S3ConditionalPut};
+use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, Checksum, S3ConditionalPut};
 use object_store::{BackoffConfig, ClientOptions, RetryConfig};
 
 use super::address::Address;
@@ -45,9 +45,6 @@ pub fn build(config: &StoreConfig, bucket: &str) -> Result<Arc<AmazonS3>> {
         .with_connect_timeout(config.connect_timeout())
         .with_timeout(config.request_timeout())
         .with_allow_http(config.allow_http);
-    // Omit `with_checksum_algorithm`, which has broken multipart uploads on AWS
-    // (apache/arrow-rs-object-store#709). The server verifies each payload against the signed hash,
-    // and S3 stores its own checksum.
     let address = Address::of(config, bucket);
     let mut b = base
         .with_bucket_name(bucket)
@@ -58,6 +55,10 @@ pub fn build(config: &StoreConfig, bucket: &str) -> Result<Arc<AmazonS3>> {
         .with_http_connector(Connector::default())
         .with_retry(retries(config))
         .with_conditional_put(S3ConditionalPut::ETagMatch);
+    if config.checksums {
+        // The signature already needs this hash, so the checksum costs nothing.
+        b = b.with_checksum_algorithm(Checksum::SHA256);
+    }
     if config.is_confined() {
         // The network policy does not apply to fetching the node's credentials.
         let credentials = b.clone().build()?.credentials().clone();
@@ -132,7 +133,8 @@ pub async fn check_bucket(
     check_reachable(config, store, bucket).await?;
     let (client, lake) = (client(config, bucket, store).await?, Lake { bucket, prefix });
     let mut warnings = lifecycle::check(&client, &lake).await?;
-    warnings.extend(lifecycle::versioning_warning(&client, &lake).await);
+    let versioning = lifecycle::versioning_warning(&client, &lake).await;
+    warnings.extend(versioning.unwrap_or_else(|e| Some(e.message)));
     Ok(warnings)
 }
 
