@@ -86,6 +86,10 @@ pub trait SourceHost: Send + Sync + 'static {
     fn stored_shards(&self, _stream: &str) -> Result<Vec<Shard>, SourceError> {
         Ok(Vec::new())
     }
+    /// Returns whether every node supports a catalog level.
+    fn supports_level(&self, _level: u32) -> Result<bool, SourceError> {
+        Ok(true)
+    }
     /// Returns the store of the tenant's file ledgers, or `None` if some node cannot read them.
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {
         Ok(None)
@@ -101,6 +105,10 @@ pub trait SourceHost: Send + Sync + 'static {
     /// Returns the inbox of requests pushed to the connector.
     fn inbox(&self) -> Result<Inbox, SourceError> {
         Err(SourceError::Fatal("this connector does not accept pushed records".to_owned()))
+    }
+    /// Returns whether the inbox's reader should wait for notifications instead of polling.
+    fn notifies_arrivals(&self) -> bool {
+        false
     }
     /// Returns the state of the connector's streams, for sources whose streams share one log.
     fn streams(&self) -> Result<Streams, SourceError> {

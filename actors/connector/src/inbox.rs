@@ -1,6 +1,8 @@
 //! A connector's pushed requests that await ingestion, stored as one object each.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, LazyLock, Weak};
 
 use bytes::Bytes;
 use futures::future::try_join_all;
@@ -10,6 +12,7 @@ use lakewright_storage::object::Store;
 use lakewright_storage::{paths, StorageError};
 use object_store::path::Path;
 use object_store::{ObjectMeta, ObjectStoreExt as _};
+use parking_lot::Mutex;
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
@@ -22,6 +25,41 @@ const MARK: &[u8] = b"\0lw1";
 const PREFIX: usize = MARK.len() + 16;
 /// The catalog level from which all nodes can decode a [`Request`].
 pub const REQUEST_FORMAT_LEVEL: u32 = 9;
+/// The catalog level from which all nodes notify [`Arrivals`].
+pub const ARRIVALS_LEVEL: u32 = 14;
+
+/// The connectors that have a reader in this process.
+static WATCHED: LazyLock<Mutex<HashMap<ConnectorId, Weak<Arrivals>>>> =
+    LazyLock::new(Mutex::default);
+
+/// Counts a connector's new requests, so that its reader need not list an empty inbox. The count
+/// is only a hint, because a notification from another node can be lost.
+#[derive(Debug, Default)]
+pub struct Arrivals(AtomicU64);
+
+impl Arrivals {
+    /// Starts counting, until the result is dropped.
+    pub fn watch(connector: ConnectorId) -> Arc<Self> {
+        let mut watched = WATCHED.lock();
+        watched.retain(|_, arrivals| arrivals.strong_count() > 0);
+        let slot = watched.entry(connector).or_default();
+        let arrivals = slot.upgrade().unwrap_or_default();
+        *slot = Arc::downgrade(&arrivals);
+        arrivals
+    }
+
+    /// Counts a request that has been stored.
+    pub fn notify(connector: ConnectorId) {
+        if let Some(arrivals) = WATCHED.lock().get(&connector).and_then(Weak::upgrade) {
+            arrivals.0.fetch_add(1, Ordering::Release);
+        }
+    }
+
+    /// Returns the count so far.
+    pub fn count(&self) -> u64 {
+        self.0.load(Ordering::Acquire)
+    }
+}
 
 /// The content of a request.
 #[derive(Debug, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
-use lakewright_connector::inbox::Inbox;
+use lakewright_connector::inbox::{Inbox, ARRIVALS_LEVEL};
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
 use lakewright_proto::{ConnectorId, SourcePosition, TenantId};
 use lakewright_storage::clock::now_us;
@@ -102,8 +102,12 @@ impl SourceHost for NodeHost {
         self.catalog.view().shards(self.tenant, self.connector, stream).map_err(read_error)
     }
 
+    fn supports_level(&self, level: u32) -> Result<bool, SourceError> {
+        self.catalog.view().supports_level(level).map_err(read_error)
+    }
+
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {
-        let is_supported = self.catalog.view().supports_level(LEDGER_LEVEL).map_err(read_error)?;
+        let is_supported = self.supports_level(LEDGER_LEVEL)?;
         let place = lakewright_storage::paths::ledgers(self.tenant);
         is_supported.then(|| self.store.below(&place)).transpose().map_err(read_error)
     }
@@ -124,6 +128,10 @@ impl SourceHost for NodeHost {
     fn inbox(&self) -> Result<Inbox, SourceError> {
         Inbox::new(&self.store, self.tenant, self.connector)
             .map_err(|e| SourceError::Fatal(e.to_string()))
+    }
+
+    fn notifies_arrivals(&self) -> bool {
+        self.store.is_remote() && self.catalog.supports_level(ARRIVALS_LEVEL).unwrap_or(false)
     }
 
     fn streams(&self) -> Result<Streams, SourceError> {

@@ -13,9 +13,12 @@ use bytes::Bytes;
 use futures::future::{poll_fn, BoxFuture};
 use hmac::{Hmac, Mac as _};
 use lakewright_actors::runs::source::configuration;
+use lakewright_api::cluster::PushedRequest;
 use lakewright_catalog::records::{Connector, Status};
 use lakewright_connector::config_error;
-use lakewright_connector::inbox::{Inbox, Request as StoredRequest, REQUEST_FORMAT_LEVEL};
+use lakewright_connector::inbox::{
+    Arrivals, Inbox, Request as StoredRequest, REQUEST_FORMAT_LEVEL,
+};
 use lakewright_proto::{ConnectorId, Error, ErrorCode};
 use lakewright_raft::MetaLog as _;
 use lakewright_server::auth::{authorize, Action, Authenticator};
@@ -42,11 +45,20 @@ const MAX_BUFFERED: usize = 8;
 const MAX_BACKLOG: (usize, u64) = (10_000, 1 << 30);
 /// Lifetime of a cached backlog count.
 const BACKLOG_TTL: Duration = Duration::from_secs(5);
+/// Lifetime of a count below a hundredth of the maximum, since each listing has a price.
+const SMALL_BACKLOG_TTL: Duration = Duration::from_secs(600);
+/// Timeout for notifying the node that reads a connector.
+const NOTIFY_TIMEOUT: Duration = Duration::from_secs(5);
 /// Value of the `Retry-After` header, in seconds.
 const RETRY_SECONDS: &str = "10";
 
 /// The time of the last backlog listing, and running totals of requests and bytes.
 type Count = (Instant, usize, u64);
+
+fn is_current((at, requests, bytes): &Count) -> bool {
+    let is_small = *requests < MAX_BACKLOG.0 / 100 && *bytes < MAX_BACKLOG.1 / 100;
+    at.elapsed() < if is_small { SMALL_BACKLOG_TTL } else { BACKLOG_TTL }
+}
 
 /// Handles HTTP push requests.
 #[derive(Clone)]
@@ -185,7 +197,7 @@ impl PushEndpoint {
     /// Adds a request to the backlog count, or fails if the backlog is full.
     async fn count(&self, connector: ConnectorId, inbox: &Inbox, bytes: u64) -> Result<(), Error> {
         let known = self.counts.lock().get(&connector).copied();
-        let (at, requests, waiting) = match known.filter(|(at, ..)| at.elapsed() < BACKLOG_TTL) {
+        let (at, requests, waiting) = match known.filter(is_current) {
             Some(known) => known,
             None => {
                 let waiting = inbox.waiting().await?;
@@ -197,7 +209,7 @@ impl PushEndpoint {
             return Err(full("the connector's backlog is full; check that it has an active run"));
         }
         let mut counts = self.counts.lock();
-        counts.retain(|_, (at, ..)| at.elapsed() < BACKLOG_TTL);
+        counts.retain(|_, count| is_current(count));
         counts.insert(connector, (at, requests, waiting));
         Ok(())
     }
@@ -234,7 +246,27 @@ impl PushEndpoint {
         self.count(connector.id, &inbox, body.len() as u64).await?;
         let key = text(&parts.headers, &config.key_header);
         let object = self.encode(&config, &parts.headers, body.into())?;
-        Ok(inbox.add(key, object).await.map_err(Error::from)?)
+        let is_new = inbox.add(key, object).await.map_err(Error::from)?;
+        if let Err(e) = self.notify(&connector, &config.stream) {
+            tracing::debug!(error = %e, "cannot notify the reader of a pushed request");
+        }
+        Ok(is_new)
+    }
+
+    /// Notifies the connector's reader. If that fails, it finds the request in its next listing.
+    fn notify(&self, connector: &Connector, stream: &str) -> Result<(), Error> {
+        Arrivals::notify(connector.id);
+        let (services, links) = (self.admin.services(), self.admin.links());
+        let shards = services.catalog.view().shards(connector.tenant_id, connector.id, stream)?;
+        let owners = shards.iter().filter_map(|s| s.assigned).filter(|node| *node != services.node);
+        for address in owners.filter_map(|node| links.here.address_of(node.0)) {
+            let mut peer = links.peers.to(&address)?;
+            let request = PushedRequest { connector: connector.id.to_string() };
+            tokio::spawn(async move {
+                tokio::time::timeout(NOTIFY_TIMEOUT, peer.pushed(request)).await
+            });
+        }
+        Ok(())
     }
 
     /// Returns the object to store. During a rolling upgrade, that is the body alone.

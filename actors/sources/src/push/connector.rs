@@ -78,9 +78,8 @@ impl Connector for Push {
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
         self.check_stream(&open.stream)?;
-        let (inbox, config) = (self.host.inbox()?, Arc::clone(&self.config));
-        let record_bytes = self.host.reach().record_bytes;
-        let reader = PushReader::new(inbox, config, record_bytes, open.position.as_ref()).await?;
+        let (host, config) = (Arc::clone(&self.host), Arc::clone(&self.config));
+        let reader = PushReader::new(host, config, open.position.as_ref()).await?;
         Ok(Box::new(reader))
     }
 

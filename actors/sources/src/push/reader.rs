@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use futures::future::try_join_all;
-use lakewright_connector::inbox::{name, Inbox, Waiting};
-use lakewright_connector::{Fetch, ShardReader, SourceError};
+use lakewright_connector::inbox::{name, Arrivals, Inbox, Waiting};
+use lakewright_connector::{Fetch, ShardReader, SourceError, SourceHost};
 use lakewright_proto::SourcePosition;
 use lakewright_storage::StorageError;
 use serde::{Deserialize, Serialize};
@@ -23,6 +23,8 @@ const CONCURRENCY: usize = 8;
 
 /// How long deleted requests are remembered.
 const DELETED_TTL: Duration = Duration::from_secs(600);
+/// The interval between listings without a notification, in case one was lost.
+const RELIST: Duration = Duration::from_secs(60);
 
 /// The requests committed to Bronze with this position. A resumed reader deletes them first.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -34,7 +36,10 @@ struct Position {
 pub struct PushReader {
     inbox: Inbox,
     config: Arc<Config>,
-    record_bytes: usize,
+    host: Arc<dyn SourceHost>,
+    arrivals: Arc<Arrivals>,
+    /// The time of the last listing, and the count of arrivals before it.
+    last_listing: Option<(Instant, u64)>,
     /// Requests in unacknowledged batches.
     held: Vec<String>,
     /// Recently deleted requests and their deletion times. A retried write can recreate one.
@@ -57,15 +62,16 @@ impl PushReader {
     /// # Errors
     /// Returns `Retry` if the lake is unavailable.
     pub async fn new(
-        inbox: Inbox,
+        host: Arc<dyn SourceHost>,
         config: Arc<Config>,
-        record_bytes: usize,
         position: Option<&SourcePosition>,
     ) -> Result<Self, SourceError> {
         let mut reader = Self {
-            inbox,
+            inbox: host.inbox()?,
             config,
-            record_bytes,
+            arrivals: Arrivals::watch(host.connector()),
+            host,
+            last_listing: None,
             held: Vec::new(),
             past: HashMap::new(),
             queue: VecDeque::new(),
@@ -85,7 +91,11 @@ impl PushReader {
 impl ShardReader for PushReader {
     async fn ready(&mut self) -> Result<Option<Fetch>, SourceError> {
         if self.queue.is_empty() {
-            if std::mem::take(&mut self.is_listed) {
+            let arrivals = self.arrivals.count();
+            let is_quiet = self
+                .last_listing
+                .is_some_and(|(at, seen)| seen == arrivals && at.elapsed() < RELIST);
+            if std::mem::take(&mut self.is_listed) || is_quiet && self.host.notifies_arrivals() {
                 return Ok(Some(Fetch::Idle(self.config.poll)));
             }
             self.queue = self.inbox.ordered().await.map_err(inbox_error)?.into();
@@ -93,6 +103,7 @@ impl ShardReader for PushReader {
             let (past, held) = (&self.past, &self.held);
             self.queue.retain(|w| !held.contains(&w.id) && !past.contains_key(name(&w.id)));
             self.is_listed = true;
+            self.last_listing = Some((Instant::now(), arrivals));
             if self.queue.is_empty() {
                 return Ok(Some(Fetch::Again));
             }
@@ -110,7 +121,7 @@ impl ShardReader for PushReader {
             }
             ids.push(waiting.id.clone());
         }
-        let mut batch = MessageBatch::new(self.record_bytes);
+        let mut batch = MessageBatch::new(self.host.reach().record_bytes);
         'batch: for some in ids.chunks(CONCURRENCY) {
             let requests: Vec<_> = some.iter().map(|id| self.inbox.get(id)).collect();
             let requests = try_join_all(requests).await.map_err(inbox_error)?;

@@ -112,6 +112,8 @@ impl PeerService {
             .add_service(exchange)
             .add_service(worker);
         tokio::spawn(async move {
+            // The node stops if this task fails.
+            let _running = stop.clone().drop_guard();
             let served = match tls {
                 None => {
                     server
@@ -240,6 +242,14 @@ impl Peer for PeerService {
         Ok(Response::new(answer))
     }
 
+    async fn clock(
+        &self,
+        request: Request<pb::ClockRequest>,
+    ) -> Result<Response<pb::ClockAnswer>, Status> {
+        self.check(&request)?;
+        Ok(Response::new(pb::ClockAnswer { clock: lakewright_storage::clock::machine_us() }))
+    }
+
     async fn compact(
         &self,
         request: Request<pb::CompactRequest>,
@@ -256,6 +266,15 @@ impl Peer for PeerService {
         .await;
         done.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
         Ok(Response::new(pb::CompactAnswer {}))
+    }
+
+    async fn pushed(
+        &self,
+        request: Request<pb::PushedRequest>,
+    ) -> Result<Response<pb::PushedAnswer>, Status> {
+        self.check(&request)?;
+        lakewright_connector::inbox::Arrivals::notify(request.get_ref().connector.parse()?);
+        Ok(Response::new(pb::PushedAnswer {}))
     }
 
     async fn welcome(

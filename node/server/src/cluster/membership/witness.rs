@@ -20,6 +20,8 @@ use crate::platform::log_throttle::LogThrottle;
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Minimum interval between reads and between writes, since object stores charge per request.
 const EVERY: Duration = Duration::from_secs(10);
+/// Minimum interval between writes to a remote store while the vote is unchanged.
+const LOG_POSITION_EVERY: Duration = Duration::from_secs(60);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between warnings that the lake is unreadable.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
@@ -193,7 +195,9 @@ impl Witness {
                     }
                 }
                 if self.written.elapsed() >= EVERY {
-                    self.catch_up().await?;
+                    let is_early =
+                        self.store.is_remote() && self.written.elapsed() < LOG_POSITION_EVERY;
+                    self.update(is_early).await?;
                 }
                 Ok::<_, Error>(None)
             };
@@ -213,12 +217,18 @@ impl Witness {
     /// # Errors
     /// Fails on a lake or disk error.
     pub async fn catch_up(&mut self) -> Result<(), Error> {
+        self.update(false).await
+    }
+
+    async fn update(&mut self, only_for_vote: bool) -> Result<(), Error> {
         let promised = self
             .promises
             .now()
             .await
             .map_err(|e| crate::platform::startup_error("syncing Raft's log", e))?;
-        if promised == self.record.promised {
+        let stored = &self.record.promised;
+        let is_same_vote = (promised.term, promised.voted_for) == (stored.term, stored.voted_for);
+        if promised == *stored || only_for_vote && is_same_vote {
             return Ok(());
         }
         self.record.promised = promised;
