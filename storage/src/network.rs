@@ -6,6 +6,7 @@ use std::env;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::time::Duration;
 
 use aws_smithy_http_client::tls::{rustls_provider::CryptoMode, Provider};
 use aws_smithy_runtime_api::client::dns::{DnsFuture, ResolveDns, ResolveDnsError};
@@ -15,6 +16,7 @@ use reqwest::{redirect, ClientBuilder, Url};
 
 /// Maximum consecutive redirects.
 const MAX_REDIRECTS: usize = 10;
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The allowed destinations of outbound requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -53,7 +55,7 @@ impl NetworkPolicy {
         Ok(allowed)
     }
 
-    /// Returns an HTTP client builder that enforces this policy, including on redirects.
+    /// Returns the builder of every HTTP client. It enforces this policy, including on redirects.
     pub fn client(self) -> ClientBuilder {
         let redirects = redirect::Policy::custom(move |attempt| {
             if attempt.previous().len() > MAX_REDIRECTS {
@@ -68,7 +70,16 @@ impl NetworkPolicy {
             );
             attempt.error(why)
         });
-        reqwest::Client::builder().dns_resolver(Arc::new(self)).redirect(redirects)
+        reqwest::Client::builder()
+            .dns_resolver(Arc::new(self))
+            .redirect(redirects)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .user_agent(concat!("lakewright/", env!("CARGO_PKG_VERSION")))
+    }
+
+    /// Like [`Self::client`], for requests whose key or data must not reach another host.
+    pub fn client_without_redirects(self) -> ClientBuilder {
+        self.client().redirect(redirect::Policy::none())
     }
 
     /// Returns an AWS SDK client that enforces this policy. It follows no redirects.

@@ -18,7 +18,6 @@ use tokio::time::Instant;
 
 use crate::SourceError;
 
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 /// Maximum response size in bytes, enough for a page of the widest records.
 const MAX_RESPONSE_BYTES: usize = 128 << 20;
@@ -79,6 +78,16 @@ impl Response {
         String::from_utf8_lossy(&self.body).chars().take(300).collect()
     }
 
+    /// Returns the delay that the server requested.
+    pub fn retry_after(&self) -> Option<Duration> {
+        lakewright_storage::retry::retry_after(self.header("retry-after")?)
+    }
+
+    /// Returns whether the status reports a timeout, throttling or a server failure.
+    pub fn is_transient(&self) -> bool {
+        matches!(self.status.as_u16(), 408 | 429 | 500..)
+    }
+
     /// Returns a header's value as a string.
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name)?.to_str().ok()
@@ -87,7 +96,7 @@ impl Response {
 
 /// Builds a client that connects only to the allowed networks.
 pub fn client(network: NetworkPolicy) -> Result<Client, Error> {
-    let client = network.client().connect_timeout(CONNECT_TIMEOUT).timeout(REQUEST_TIMEOUT).build();
+    let client = network.client().timeout(REQUEST_TIMEOUT).build();
     client
         .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot create the HTTP client: {e}")))
 }

@@ -4,6 +4,7 @@
 //! shard has an opaque position and yields batches of raw records.
 
 pub mod access;
+pub mod aws;
 pub mod bulk;
 pub mod csv;
 pub mod gap;
@@ -15,6 +16,7 @@ pub mod names;
 pub mod postgres;
 pub mod python;
 pub mod schema;
+pub mod settings;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -326,6 +328,12 @@ pub trait Connector: Send + Sync + 'static {
     fn streams_share_fate(&self) -> bool {
         true
     }
+
+    /// Returns whether permanent errors are reported as [`SourceError::Fatal`]. If they cannot be
+    /// recognized, a batch run fails at the restart limit instead of retrying indefinitely.
+    fn classifies_errors(&self) -> bool {
+        true
+    }
 }
 
 /// Reads one shard, in order.
@@ -388,6 +396,11 @@ pub trait ShardReader: Send {
     fn awaits_commit(&self) -> bool {
         false
     }
+
+    /// Returns whether the last [`Fetch::Wait`] was caused by a failure rather than a quota.
+    fn is_retrying(&self) -> bool {
+        false
+    }
     /// Returns the keys that the finished snapshot listed but could not read. Their rows are kept.
     fn unread_keys(&self) -> Vec<String> {
         Vec::new()
@@ -407,6 +420,10 @@ pub trait ConnectorKind: Send + Sync + 'static {
     }
     /// Returns all errors in a configuration. Each message names the setting.
     fn check(&self, config: &serde_json::Value) -> Vec<String>;
+    /// Returns the catalog level from which all nodes understand a configuration.
+    fn level(&self, _config: &serde_json::Value) -> u32 {
+        0
+    }
     /// Returns the access policy violations of a validated configuration with decrypted secrets.
     fn check_access(
         &self,

@@ -3,7 +3,6 @@
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::http::send;
 use lakewright_proto::{Error, ErrorCode};
-use reqwest::redirect::Policy;
 use reqwest::{Client, Method, RequestBuilder, StatusCode, Url};
 use serde::de::DeserializeOwned;
 
@@ -30,8 +29,7 @@ impl Endpoint {
         if let Some(why) = reach.check_endpoint("url", url.as_str()) {
             return Err(invalid(why));
         }
-        // A redirect could send the API key and data to another host.
-        let client = reach.network().client().redirect(Policy::none()).build();
+        let client = reach.network().client_without_redirects().build();
         let client =
             client.map_err(|e| unavailable(format!("cannot create the HTTP client: {e}")))?;
         Ok(Self { client, url: url.as_str().trim_end_matches('/').to_owned(), user })
@@ -49,12 +47,21 @@ pub async fn call<T: DeserializeOwned>(request: RequestBuilder) -> Result<T, Err
     let response = send(request).await.map_err(|e| unavailable(e.source_error().to_string()))?;
     let refusal = || format!("the vector store returned {}: {}", response.status, response.text());
     match response.status {
-        StatusCode::NOT_FOUND => Err(Error::new(ErrorCode::NotFound, refusal())),
+        StatusCode::NOT_FOUND => {
+            // OpenSearch names the cause.
+            let body: serde_json::Value = response.json().unwrap_or_default();
+            let cause = body["error"]["type"].as_str().unwrap_or_default();
+            let error = Error::new(ErrorCode::NotFound, refusal());
+            Err(if cause == NO_INDEX { error.because(NO_INDEX, &[]) } else { error })
+        }
         StatusCode::BAD_REQUEST => Err(invalid(refusal())),
         status if status.is_success() => response.json().map_err(|_| unavailable(refusal())),
         _ => Err(unavailable(refusal())),
     }
 }
+
+/// The reason of the error for a missing index.
+pub const NO_INDEX: &str = "index_not_found_exception";
 
 pub fn json(value: &impl serde::Serialize) -> Result<String, Error> {
     serde_json::to_string(value).map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))

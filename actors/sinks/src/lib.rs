@@ -12,7 +12,6 @@ mod http;
 mod opensearch;
 mod pgvector;
 mod pinecone;
-mod signing;
 
 use std::time::Duration;
 

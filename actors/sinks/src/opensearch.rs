@@ -3,12 +3,12 @@
 use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
+use lakewright_connector::aws::signing::Signer;
 use lakewright_proto::{Error, ErrorCode};
 use reqwest::Method;
 use serde_json::{json, Value};
 
 use super::http::{call, json, Endpoint};
-use super::signing::Signer;
 use super::{invalid, unavailable, Page, Row, Store};
 
 /// IDs per page, within the default `index.max_result_window`.
@@ -38,7 +38,7 @@ impl Index {
         let auth = if !endpoint.user.is_empty() {
             Auth::Password(secret.to_owned())
         } else if secret.trim_start().starts_with('{') {
-            Auth::Aws(Box::pin(Signer::new(secret, sink.tenant_id, reach)).await?)
+            Auth::Aws(Box::pin(Signer::from_secret(secret, sink.tenant_id, reach)).await?)
         } else {
             Auth::None
         };
@@ -50,7 +50,7 @@ impl Index {
         let request = match &self.auth {
             Auth::None => request,
             Auth::Password(password) => request.basic_auth(&self.endpoint.user, Some(password)),
-            Auth::Aws(signer) => signer.sign(request)?,
+            Auth::Aws(signer) => signer.sign("es", request)?,
         };
         call(request).await
     }
@@ -58,9 +58,7 @@ impl Index {
     /// Makes all writes searchable. Returns whether the index exists.
     async fn refresh(&self) -> Result<bool, Error> {
         match self.call(Method::POST, "/_refresh", String::new()).await {
-            Err(e) if e.code == ErrorCode::NotFound && e.message.contains("index_not_found") => {
-                Ok(false)
-            }
+            Err(e) if e.is(crate::http::NO_INDEX) => Ok(false),
             other => other.map(|_| true),
         }
     }

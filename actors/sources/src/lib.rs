@@ -14,6 +14,5 @@ pub mod sitemap;
 pub mod sqs;
 pub mod taps;
 
-pub use common::aws::Access as AwsAccess;
 pub use common::cells::CellsBuilder;
 pub use common::document;

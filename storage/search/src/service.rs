@@ -7,8 +7,9 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::network::NetworkPolicy;
 use lakewright_storage::pack::Model;
-use reqwest::redirect::Policy;
+use lakewright_storage::retry::retry_after;
 use serde::Deserialize;
 
 use super::vectors::{add, unit};
@@ -17,6 +18,8 @@ use super::vectors::{add, unit};
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// The timeout for embedding a query, after which hybrid search falls back to keywords.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often a request for passages is repeated after the delay that the service requested.
+const MAX_REPEATS: usize = 3;
 /// Texts per request.
 const BATCH_SIZE: usize = 32;
 /// A text of this many bytes fits any model, so it is never split.
@@ -77,7 +80,7 @@ impl Service {
     pub fn new(url: &str, key: &str) -> Result<Self, Error> {
         // Following a redirect could leak the key and the texts to another host.
         let client =
-            reqwest::Client::builder().redirect(Policy::none()).timeout(REQUEST_TIMEOUT).build();
+            NetworkPolicy::Private.client_without_redirects().timeout(REQUEST_TIMEOUT).build();
         let client = client.map_err(|e| service_error(e.to_string()))?;
         Ok(Self { client, url: url.trim_end_matches('/').to_owned(), key: key.to_owned() })
     }
@@ -176,7 +179,7 @@ impl Service {
         if !self.key.is_empty() {
             request = request.bearer_auth(&self.key);
         }
-        let response = request.send().await.map_err(|e| {
+        let response = send(request, purpose).await.map_err(|e| {
             service_error(e.source().map_or_else(|| e.to_string(), |cause| format!("{e}: {cause}")))
         })?;
         let (status, bytes) = (response.status(), response.bytes().await);
@@ -193,6 +196,23 @@ impl Service {
             .map_err(|e| service_error(format!("cannot parse the response: {e}")))?;
         in_order(response, texts.len())
     }
+}
+
+/// Sends a request, honouring a short `Retry-After`. A query falls back to keywords instead.
+async fn send(
+    request: reqwest::RequestBuilder,
+    purpose: Purpose,
+) -> reqwest::Result<reqwest::Response> {
+    for _ in 0..MAX_REPEATS {
+        let Some(copy) = request.try_clone().filter(|_| purpose == Purpose::Passage) else { break };
+        let response = copy.send().await?;
+        let header = response.headers().get("retry-after").and_then(|value| value.to_str().ok());
+        match (response.status().as_u16(), header.and_then(retry_after)) {
+            (429 | 503, Some(delay)) if delay <= REQUEST_TIMEOUT => tokio::time::sleep(delay).await,
+            _ => return Ok(response),
+        }
+    }
+    request.send().await
 }
 
 /// Orders the vectors by input, and checks that all are present and have the same dimensions.

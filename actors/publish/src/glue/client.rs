@@ -3,14 +3,14 @@
 use std::fmt::Display;
 use std::time::Duration;
 
+use lakewright_connector::aws::signing::Signer;
 use lakewright_connector::http::{self, Response};
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::network::NetworkPolicy;
 use lakewright_storage::object::bucket::s3;
 use lakewright_storage::object::StoreConfig;
-use object_store::aws::{AwsAuthorizer, AwsCredentialProvider};
-use object_store::client::HttpRequest;
-use reqwest::header::{HeaderValue, CONTENT_TYPE, HOST};
-use reqwest::{redirect, Method, Url};
+use object_store::aws::AwsCredentialProvider;
+use reqwest::Url;
 use serde_json::Value;
 
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -45,7 +45,7 @@ impl Client {
         let region = options.access.region.clone();
         let country = if region.starts_with("cn-") { ".cn" } else { "" };
         let regional = format!("https://glue.{region}.amazonaws.com{country}");
-        let http = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none());
+        let http = NetworkPolicy::Private.client_without_redirects().timeout(TIMEOUT);
         Ok(Self {
             http: http.build().map_err(unavailable)?,
             // Credentials do not depend on the bucket.
@@ -101,19 +101,13 @@ impl Client {
 
     async fn send_once(&self, action: &str, input: &Value) -> Result<Value, Error> {
         let credential = self.credentials.get_credential().await.map_err(unavailable)?;
-        let body = input.to_string();
-        let mut signed = HttpRequest::new(body.clone().into());
-        *signed.method_mut() = Method::POST;
-        *signed.uri_mut() = self.endpoint.as_str().parse().map_err(unavailable)?;
-        let target = HeaderValue::from_str(&format!("AWSGlue.{action}")).map_err(unavailable)?;
-        let headers = signed.headers_mut();
-        headers.insert("x-amz-target", target);
-        headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-amz-json-1.1"));
-        AwsAuthorizer::new(&credential, "glue", &self.region).authorize(&mut signed, None);
-        let mut headers = signed.into_parts().0.headers;
-        // The client sends the host in the form that the negotiated HTTP version requires.
-        headers.remove(HOST);
-        let request = self.http.post(self.endpoint.clone()).headers(headers).body(body);
+        let request = self
+            .http
+            .post(self.endpoint.clone())
+            .header("x-amz-target", format!("AWSGlue.{action}"))
+            .header("content-type", "application/x-amz-json-1.1")
+            .body(input.to_string());
+        let request = Signer::of_node(&credential, &self.region).sign("glue", request)?;
         let response = http::send(request).await.map_err(|e| unavailable(e.source_error()))?;
         if !response.status.is_success() {
             return Err(refusal(action, &response));

@@ -6,16 +6,15 @@ use chrono::DateTime;
 use lakewright_catalog::records::Alert;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::network::NetworkPolicy;
+use lakewright_storage::retry::retry_after_at;
 use reqwest::header::RETRY_AFTER;
-use reqwest::{redirect, Client, RequestBuilder, StatusCode, Url};
+use reqwest::{Client, RequestBuilder, StatusCode, Url};
 use serde_json::json;
 
 use super::sign::sign;
 
 /// The request timeout. The specification recommends 15 to 30 s.
 const TIMEOUT: Duration = Duration::from_secs(20);
-/// The cap on `Retry-After`, about the length of the whole retry schedule.
-const MAX_RETRY_AFTER: Duration = Duration::from_secs(86_400);
 
 /// A failed delivery.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -79,14 +78,8 @@ pub struct Sender {
 impl Sender {
     /// Creates a sender that does not follow redirects.
     pub fn new(reach: NetworkPolicy) -> Result<Self, Error> {
-        let client = reach
-            .client()
-            .timeout(TIMEOUT)
-            .redirect(redirect::Policy::none())
-            .user_agent(concat!("lakewright/", env!("CARGO_PKG_VERSION")))
-            .no_proxy()
-            .build()
-            .map_err(|e| {
+        let client =
+            reach.client_without_redirects().timeout(TIMEOUT).no_proxy().build().map_err(|e| {
                 Error::new(
                     ErrorCode::Internal,
                     format!("cannot create the webhook HTTP client: {e}"),
@@ -148,24 +141,12 @@ impl Sender {
                 after: response
                     .headers()
                     .get(RETRY_AFTER)
-                    .and_then(|v| parse_retry_after(v.to_str().ok()?, now_us))
+                    .and_then(|v| retry_after_at(v.to_str().ok()?, now_us))
                     .unwrap_or_default(),
             }),
             Err(e) => Err(cause(&e).into()),
         }
     }
-}
-
-/// Parses `Retry-After`, which is a number of seconds or a date.
-fn parse_retry_after(value: &str, now_us: i64) -> Option<Duration> {
-    let seconds = match value.trim().parse() {
-        Ok(seconds) => seconds,
-        Err(_) => DateTime::parse_from_rfc2822(value)
-            .ok()?
-            .timestamp()
-            .saturating_sub(now_us.div_euclid(1_000_000)),
-    };
-    Some(Duration::from_secs(u64::try_from(seconds).ok()?).min(MAX_RETRY_AFTER))
 }
 
 /// Builds the request body.
@@ -201,7 +182,7 @@ fn cause(e: &reqwest::Error) -> String {
 
 #[cfg(test)]
 mod tests {
-    //! Tests of URL validation, signatures and `Retry-After`.
+    //! Tests of URL validation and signatures.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
@@ -268,19 +249,5 @@ mod tests {
         assert_eq!(made, "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
         assert!(sign("whsec_not base64", "m", 1, body).is_err());
         assert_ne!(new_secret(&[1; 32]), new_secret(&[2; 32]));
-    }
-
-    #[test]
-    fn parses_retry_after_as_seconds_or_date() {
-        let now = 1_445_412_420_000_000; // Wed, 21 Oct 2015 07:27:00 GMT
-        let of = |value: &str| parse_retry_after(value, now).map(|d| d.as_secs());
-        assert_eq!(
-            (of("120"), of(" 0 "), of("Wed, 21 Oct 2015 07:28:00 GMT")),
-            (Some(120), Some(0), Some(60))
-        );
-        assert_eq!(of("99999999"), Some(86_400), "the delay is capped");
-        for invalid_value in ["", "soon", "-5", "Wed, 21 Oct 2015 07:26:00 GMT"] {
-            assert_eq!(of(invalid_value), None, "{invalid_value}");
-        }
     }
 }

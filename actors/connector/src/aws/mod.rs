@@ -1,6 +1,9 @@
 //! AWS authentication: static keys or the default credential chain, an optional role, and account
 //! lookup.
 
+pub mod clock;
+pub mod signing;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,10 +15,8 @@ use aws_sdk_sts::config::interceptors::AfterDeserializationInterceptorContextRef
 use aws_sdk_sts::config::{
     ConfigBag, Credentials, Intercept, RuntimeComponents, SharedCredentialsProvider,
 };
-use aws_sdk_sts::error::{BoxError, SdkError};
+use aws_sdk_sts::error::{BoxError, ProvideErrorMetadata, SdkError};
 use bytes::Bytes;
-use lakewright_connector::access::{external_id, SourceReach};
-use lakewright_connector::SourceError;
 use lakewright_proto::TenantId;
 use lakewright_storage::network::NetworkPolicy;
 use parking_lot::Mutex;
@@ -23,7 +24,8 @@ use reqwest::Url;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use super::{clock, settings};
+use crate::access::{external_id, SourceReach};
+use crate::{settings, SourceError};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Leaves room for a 20 s SQS long poll.
@@ -201,9 +203,12 @@ impl Access {
         let identity = response.map_err(|e| {
             let why = describe_error(&e);
             let why = if clock::is_skew_error(&why) { clock::explain(&why) } else { why };
-            SourceError::Fatal(format!(
-                "cannot determine the AWS account because sts:GetCallerIdentity failed: {why}"
-            ))
+            source_error(
+                &e,
+                format!(
+                    "cannot determine the AWS account because sts:GetCallerIdentity failed: {why}"
+                ),
+            )
         })?;
         let account = identity.account().filter(|a| !a.is_empty());
         account
@@ -222,6 +227,17 @@ impl Access {
             None => sdk.clone(),
         }
     }
+}
+
+/// Classifies a failed call. It is fatal only if the service rejected the request itself.
+pub fn source_error<E: ProvideErrorMetadata>(e: &SdkError<E>, message: String) -> SourceError {
+    let status = e.raw_response().map(|response| response.status().as_u16());
+    // AWS reports throttling and expired sessions with status 400 or 403.
+    let passes = |code: &str| code.contains("Throttl") || code.contains("Expired");
+    if matches!(status, None | Some(..400 | 408 | 429 | 500..)) || e.code().is_some_and(passes) {
+        return SourceError::Retry { message, after: None };
+    }
+    SourceError::Fatal(message)
 }
 
 /// An unparsed response.

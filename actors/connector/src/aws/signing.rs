@@ -1,28 +1,41 @@
-//! Signs requests to Amazon OpenSearch Service with AWS Signature Version 4.
+//! AWS Signature Version 4 for the services that are called without an SDK.
 
 use std::time::SystemTime;
 
 use aws_credential_types::provider::ProvideCredentials as _;
 use aws_credential_types::Credentials;
-use aws_sigv4::http_request::{sign, SignableBody, SignableRequest, SigningSettings};
+use aws_sigv4::http_request::{
+    sign, PayloadChecksumKind, SignableBody, SignableRequest, SigningSettings,
+};
 use aws_sigv4::sign::v4;
-use lakewright_connector::access::SourceReach;
-use lakewright_proto::{Error, TenantId};
-use lakewright_sources::AwsAccess;
+use lakewright_proto::{Error, ErrorCode, TenantId};
+use object_store::aws::AwsCredential;
 use reqwest::RequestBuilder;
 use serde_json::{Map, Value};
 
-use super::{invalid, unavailable};
+use super::Access;
+use crate::access::SourceReach;
 
-/// Credentials for one time slice of a sink.
+/// Signs requests. Its credentials are not renewed, so it must be short-lived.
 pub struct Signer {
     credentials: Credentials,
     region: String,
 }
 
 impl Signer {
+    /// Uses the node's own credentials.
+    pub fn of_node(own: &AwsCredential, region: &str) -> Self {
+        let credentials =
+            Credentials::new(&own.key_id, &own.secret_key, own.token.clone(), None, "node");
+        Self { credentials, region: region.to_owned() }
+    }
+
     /// Resolves the credentials of a secret that holds a connector's AWS settings as JSON.
-    pub async fn new(secret: &str, tenant: TenantId, reach: &SourceReach) -> Result<Self, Error> {
+    pub async fn from_secret(
+        secret: &str,
+        tenant: TenantId,
+        reach: &SourceReach,
+    ) -> Result<Self, Error> {
         // The parser's message could quote the secret.
         let mut settings: Map<String, Value> = serde_json::from_str(secret)
             .map_err(|_| invalid("secret: AWS settings must be a JSON object"))?;
@@ -30,7 +43,7 @@ impl Signer {
         if !settings.contains_key("region") {
             errors.push("region: required, because it is part of the signature".to_owned());
         }
-        let access = AwsAccess::take(&mut settings, &mut errors);
+        let access = Access::take(&mut settings, &mut errors);
         errors.extend(settings.keys().map(|key| format!("{key}: unknown setting")));
         errors.extend(access.check_access(tenant, reach, false));
         if !errors.is_empty() {
@@ -43,29 +56,41 @@ impl Signer {
     }
 
     /// Adds the signature headers to a complete request.
-    pub fn sign(&self, request: RequestBuilder) -> Result<RequestBuilder, Error> {
+    pub fn sign(&self, service: &str, request: RequestBuilder) -> Result<RequestBuilder, Error> {
         let (client, request) = request.build_split();
         let request = request.map_err(|e| failed(&e))?;
         let identity = self.credentials.clone().into();
+        let mut settings = SigningSettings::default();
+        settings.payload_checksum_kind = PayloadChecksumKind::XAmzSha256;
         let params = v4::SigningParams::builder()
             .identity(&identity)
             .region(&self.region)
-            .name("es")
+            .name(service)
             .time(SystemTime::now())
-            .settings(SigningSettings::default())
+            .settings(settings)
             .build()
             .map_err(|e| failed(&e))?;
         let body = request.body().and_then(reqwest::Body::as_bytes).unwrap_or_default();
         let (method, url) = (request.method().as_str(), request.url().as_str());
-        let signed =
-            SignableRequest::new(method, url, std::iter::empty(), SignableBody::Bytes(body))
-                .and_then(|signable| sign(signable, &params.into()))
-                .map_err(|e| failed(&e))?;
+        let headers = request
+            .headers()
+            .iter()
+            .filter_map(|(name, value)| Some((name.as_str(), value.to_str().ok()?)));
+        let signed = SignableRequest::new(method, url, headers, SignableBody::Bytes(body))
+            .and_then(|signable| sign(signable, &params.into()))
+            .map_err(|e| failed(&e))?;
         let request = RequestBuilder::from_parts(client, request);
         Ok(signed.output().headers().fold(request, |r, (name, value)| r.header(name, value)))
     }
 }
 
 fn failed(e: &(dyn std::error::Error + 'static)) -> Error {
-    unavailable(format!("cannot sign the request: {}", lakewright_connector::http::causes(e)))
+    Error::new(
+        ErrorCode::Unavailable,
+        format!("cannot sign the request: {}", crate::http::causes(e)),
+    )
+}
+
+fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
 }
