@@ -3,8 +3,8 @@
 use arrow_schema::DataType;
 use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
 use datafusion::common::DFSchema;
-use datafusion::logical_expr::utils::grouping_set_to_exprlist;
-use datafusion::logical_expr::{Aggregate, Distinct, Expr, GroupingSet, LogicalPlan};
+use datafusion::logical_expr::{Aggregate, Expr, GroupingSet, LogicalPlan};
+use lakewright_sql::walk::columns::{sources, Source};
 
 fn is_text(of: &DataType) -> bool {
     matches!(of, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View)
@@ -69,35 +69,22 @@ pub(super) fn below(plan: &LogicalPlan, expr: &Expr) -> Option<Expr> {
     let inputs = plan.inputs();
     let [input] = inputs.as_slice() else { return None };
     let input = input.schema();
-    substitute(expr, plan.schema(), &|at| match plan {
-        LogicalPlan::Projection(node) => normalize(node.expr.get(at)?, input),
-        LogicalPlan::Distinct(Distinct::On(node)) => normalize(node.select_expr.get(at)?, input),
-        LogicalPlan::Aggregate(node) => normalize(grouped(node, at)?, input),
-        LogicalPlan::Unnest(node) => {
-            let from = *node.dependency_indices.get(at)?;
-            let is_unnested = node.struct_type_columns.contains(&from)
-                || node.list_type_columns.iter().any(|(list, _)| *list == from);
-            column(input, from).filter(|_| !is_unnested)
-        }
-        LogicalPlan::Filter(_)
-        | LogicalPlan::Window(_)
-        | LogicalPlan::Sort(_)
-        | LogicalPlan::Limit(_)
-        | LogicalPlan::Subquery(_)
-        | LogicalPlan::SubqueryAlias(_)
-        | LogicalPlan::Distinct(Distinct::All(_)) => column(input, at),
-        _ => None,
+    substitute(expr, plan.schema(), &|at| match (plan, sources(plan, at).pop()?) {
+        (LogicalPlan::Extension(_), _)
+        | (LogicalPlan::Window(_), Source::Computed(_))
+        | (_, Source::Unnested(_)) => None,
+        (LogicalPlan::Aggregate(node), Source::Computed(expr)) if !is_key(node, expr) => None,
+        (_, Source::Computed(expr)) => normalize(expr, input),
+        (_, Source::Input(_, at)) => column(input, at),
     })
 }
 
-/// Returns an aggregate's output expression if it is in every grouping set.
-fn grouped(node: &Aggregate, at: usize) -> Option<&Expr> {
-    let expr = *grouping_set_to_exprlist(&node.group_expr).ok()?.get(at)?;
-    match node.group_expr.first()? {
-        Expr::GroupingSet(GroupingSet::GroupingSets(sets)) => {
-            sets.iter().all(|set| set.contains(expr)).then_some(expr)
+/// Returns whether an expression is in every grouping set.
+fn is_key(node: &Aggregate, expr: &Expr) -> bool {
+    match node.group_expr.as_slice() {
+        [Expr::GroupingSet(GroupingSet::GroupingSets(sets))] => {
+            sets.iter().all(|set| set.contains(expr))
         }
-        Expr::GroupingSet(_) => None,
-        _ => Some(expr),
+        keys => keys.contains(expr),
     }
 }

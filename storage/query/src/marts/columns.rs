@@ -8,10 +8,9 @@ use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
 use datafusion::common::{Column, DFSchemaRef};
 use datafusion::error::Result;
 use datafusion::logical_expr::utils::grouping_set_to_exprlist;
-use datafusion::logical_expr::{
-    Aggregate, Distinct, Expr, LogicalPlan, RecursiveQuery, Subquery, TableScan,
-};
+use datafusion::logical_expr::{Distinct, Expr, LogicalPlan, RecursiveQuery, Subquery, TableScan};
 use lakewright_proto::{Error, Layer};
+use lakewright_sql::walk::columns::{sources, Source};
 
 use super::{table_of, Computed};
 use crate::failure::query_error;
@@ -110,30 +109,12 @@ impl Walk {
     /// Computes the columns of a node from `inputs[depth..]`.
     fn node(&mut self, plan: &LogicalPlan, depth: usize) -> Result<Vec<Origins>> {
         match plan {
-            LogicalPlan::Projection(projection) => return self.each(&projection.expr),
-            LogicalPlan::Aggregate(aggregate) => return self.aggregate(aggregate),
-            LogicalPlan::Window(window) => {
-                let computed = self.each(&window.window_expr)?;
-                return Ok([self.inputs[depth].1.clone(), computed].concat());
+            LogicalPlan::Aggregate(all) => {
+                self.determine_rows(grouping_set_to_exprlist(&all.group_expr)?, Role::GroupBy)?
             }
             LogicalPlan::Distinct(Distinct::On(on)) => {
                 self.determine_rows(&on.on_expr, Role::GroupBy)?;
                 self.determine_rows(on.sort_expr.iter().flatten().map(|s| &s.expr), Role::Sort)?;
-                return self.each(&on.select_expr);
-            }
-            LogicalPlan::Union(_) | LogicalPlan::SubqueryAlias(_) => {
-                return Ok((0..plan.schema().fields().len())
-                    .map(|at| self.at(depth, at))
-                    .collect());
-            }
-            LogicalPlan::Unnest(unnest) => {
-                let column = |at: &usize| {
-                    let is_unnested = unnest.struct_type_columns.contains(at)
-                        || unnest.list_type_columns.iter().any(|(list, _)| list == at);
-                    let role = if is_unnested { Role::Transformation } else { Role::Identity };
-                    in_role(self.at(depth, *at), role).collect::<Origins>()
-                };
-                return Ok(unnest.dependency_indices.iter().map(column).collect());
             }
             LogicalPlan::Filter(filter) => {
                 self.determine_rows([&filter.predicate], Role::Filter)?
@@ -143,38 +124,40 @@ impl Walk {
             }
             LogicalPlan::Join(join) => {
                 // The sides of EXCEPT and INTERSECT may have equal names, so each is made innermost
-                // in turn. The left side remains so, for the output.
+                // in turn.
                 self.determine_rows(
                     join.on.iter().map(|on| &on.1).chain(&join.filter),
                     Role::Join,
                 )?;
                 self.inputs.swap(depth, depth + 1);
                 self.determine_rows(join.on.iter().map(|on| &on.0), Role::Join)?;
+                self.inputs.swap(depth, depth + 1);
             }
             _ => {}
         }
-        Ok(plan.schema().columns().iter().map(|column| self.named(column)).collect())
+        let mut columns = vec![Origins::new(); plan.schema().fields().len()];
+        for (at, column) in columns.iter_mut().enumerate() {
+            for source in sources(plan, at) {
+                column.extend(match source {
+                    Source::Computed(expr) => self.origins(expr, Role::Identity)?,
+                    Source::Input(input, at) => self.at(depth + input, at),
+                    Source::Unnested(at) => {
+                        in_role(self.at(depth, at), Role::Transformation).collect()
+                    }
+                });
+            }
+        }
+        Ok(columns)
     }
 
-    fn at(&self, depth: usize, at: usize) -> Origins {
-        self.inputs[depth..].iter().filter_map(|input| input.1.get(at)).flatten().cloned().collect()
+    fn at(&self, input: usize, at: usize) -> Origins {
+        self.inputs[input].1.get(at).cloned().unwrap_or_default()
     }
 
     fn named(&self, column: &Column) -> Origins {
         let mut inputs = self.inputs.iter().rev();
         let found = inputs.find_map(|(schema, all)| all.get(schema.maybe_index_of_column(column)?));
         found.cloned().unwrap_or_default()
-    }
-
-    fn aggregate(&mut self, aggregate: &Aggregate) -> Result<Vec<Origins>> {
-        let keys = grouping_set_to_exprlist(&aggregate.group_expr)?;
-        self.determine_rows(keys.iter().copied(), Role::GroupBy)?;
-        let mut columns = self.each(keys)?;
-        // Grouping sets add an ID column after the keys.
-        let count = aggregate.schema.fields().len().saturating_sub(aggregate.aggr_expr.len());
-        columns.resize(count, Origins::new());
-        columns.extend(self.each(&aggregate.aggr_expr)?);
-        Ok(columns)
     }
 
     fn scan(&mut self, scan: &TableScan) -> Result<Vec<Origins>> {
@@ -209,10 +192,6 @@ impl Walk {
                 return Ok(known);
             }
         }
-    }
-
-    fn each<'a>(&mut self, exprs: impl IntoIterator<Item = &'a Expr>) -> Result<Vec<Origins>> {
-        exprs.into_iter().map(|expr| self.origins(expr, Role::Identity)).collect()
     }
 
     fn determine_rows<'a>(

@@ -12,9 +12,10 @@ use datafusion::common::ScalarValue;
 use datafusion::error::Result;
 use datafusion::logical_expr::utils::{conjunction, grouping_set_to_exprlist};
 use datafusion::logical_expr::{
-    lit, Aggregate, Distinct, Expr, ExprSchemable as _, Filter, Join, JoinType, LogicalPlan,
-    Projection, Window,
+    lit, Aggregate, Distinct, DistinctOn, Expr, ExprSchemable as _, Filter, Join, JoinType,
+    LogicalPlan, Projection, Window,
 };
+use lakewright_sql::walk::columns::{sources, Source};
 
 use crate::Planned;
 
@@ -161,34 +162,53 @@ fn known(input: &LogicalPlan, rows: Rows) -> Step {
 /// Returns the steps to the inputs of a node.
 pub(super) fn steps(node: &LogicalPlan, rows: &Rows, used: &HashSet<String>) -> Result<Vec<Step>> {
     match node {
-        LogicalPlan::Projection(p) => projected(&p.input, &p.expr, rows, used),
-        LogicalPlan::Distinct(Distinct::On(on)) => {
-            projected(&on.input, &on.select_expr, rows, used)
+        LogicalPlan::Projection(Projection { input, .. })
+        | LogicalPlan::Distinct(Distinct::On(DistinctOn { input, .. })) => {
+            projected(input, computed(node, rows), used)
         }
         LogicalPlan::Aggregate(aggregate) => grouped(aggregate, rows, used),
-        LogicalPlan::Join(join) => joined(join, rows),
-        LogicalPlan::Window(window) => windowed(window, rows, used),
-        LogicalPlan::Unnest(unnest) => {
-            let (outer, inner) = (node.schema(), unnest.input.schema());
-            let kept = rows.iter().filter_map(|(at, values)| {
-                let (table, field) = outer.qualified_field(*at);
-                let at = inner.index_of_column_by_name(table, field.name())?;
-                (inner.field(at).data_type() == field.data_type()).then(|| (at, Arc::clone(values)))
-            });
-            Ok(vec![known(&unnest.input, kept.collect())])
+        LogicalPlan::Join(join) => joined(node, join, rows),
+        LogicalPlan::Window(window) => windowed(window, passed_on(node, rows, 0), used),
+        _ => {
+            let inputs = node.inputs().into_iter().enumerate();
+            Ok(inputs.map(|(at, input)| known(input, passed_on(node, rows, at))).collect())
         }
-        // The other nodes select or rename rows without changing them.
-        _ => Ok(node.inputs().into_iter().map(|input| known(input, rows.clone())).collect()),
     }
+}
+
+/// Pairs each producer of the columns of `rows` with its values.
+fn produced<'a>(
+    node: &'a LogicalPlan,
+    rows: &'a Rows,
+) -> impl Iterator<Item = (Source<'a>, ArrayRef)> {
+    rows.range(..node.schema().fields().len()).flat_map(move |(at, values)| {
+        sources(node, *at).into_iter().map(move |source| (source, Arc::clone(values)))
+    })
+}
+
+/// Returns the columns that come unchanged from one input, at their positions in it.
+fn passed_on(node: &LogicalPlan, rows: &Rows, input: usize) -> Rows {
+    let kept = produced(node, rows).filter_map(|(source, values)| match source {
+        Source::Input(from, at) if from == input => Some((at, values)),
+        _ => None,
+    });
+    kept.collect()
+}
+
+/// Returns the columns that the node computes, with their expressions.
+fn computed(node: &LogicalPlan, rows: &Rows) -> Vec<(Expr, ArrayRef)> {
+    let kept = produced(node, rows).filter_map(|(source, values)| match source {
+        Source::Computed(expr) => Some((expr.clone(), values)),
+        _ => None,
+    });
+    kept.collect()
 }
 
 fn projected(
     input: &LogicalPlan,
-    exprs: &[Expr],
-    rows: &Rows,
+    mut conditions: Vec<(Expr, ArrayRef)>,
     used: &HashSet<String>,
 ) -> Result<Vec<Step>> {
-    let mut conditions = paired(exprs, rows);
     // A sum of floats or a concatenation can differ between two runs.
     if input.exists(|node| Ok(matches!(node, LogicalPlan::Aggregate(_))))? {
         conditions.retain(|(expr, values)| {
@@ -217,10 +237,10 @@ fn grouped(aggregate: &Aggregate, rows: &Rows, used: &HashSet<String>) -> Result
     sets.into_iter().map(search).collect()
 }
 
-fn joined(join: &Join, rows: &Rows) -> Result<Vec<Step>> {
-    let side = |input: &LogicalPlan, first: usize, is_optional: bool| -> Result<Step> {
-        let own = rows.range(first..first + input.schema().fields().len());
-        let own: Rows = own.map(|(at, values)| (at - first, Arc::clone(values))).collect();
+fn joined(node: &LogicalPlan, join: &Join, rows: &Rows) -> Result<Vec<Step>> {
+    let side = |at: usize, is_optional: bool| -> Result<Step> {
+        let input = node.inputs()[at];
+        let own = passed_on(node, rows, at);
         let Some(any) = own.values().next().filter(|_| is_optional) else {
             return Ok(known(input, own));
         };
@@ -230,30 +250,24 @@ fn joined(join: &Join, rows: &Rows) -> Result<Vec<Step>> {
     };
     // The generated periods of a metric scan its whole model, but contribute no rows.
     if join.left.schema().has_column_with_unqualified_name("__source") {
-        return Ok(vec![side(&join.right, join.left.schema().fields().len(), true)?]);
+        return Ok(vec![side(1, true)?]);
     }
     Ok(match join.join_type {
         JoinType::LeftSemi | JoinType::LeftAnti | JoinType::LeftMark => {
-            vec![side(&join.left, 0, false)?]
+            vec![side(0, false)?]
         }
         JoinType::RightSemi | JoinType::RightAnti | JoinType::RightMark => {
-            vec![side(&join.right, 0, false)?]
+            vec![side(1, false)?]
         }
         kind => vec![
-            side(&join.left, 0, matches!(kind, JoinType::Right | JoinType::Full))?,
-            side(
-                &join.right,
-                join.left.schema().fields().len(),
-                matches!(kind, JoinType::Left | JoinType::Full),
-            )?,
+            side(0, matches!(kind, JoinType::Right | JoinType::Full))?,
+            side(1, matches!(kind, JoinType::Left | JoinType::Full))?,
         ],
     })
 }
 
-fn windowed(window: &Window, rows: &Rows, used: &HashSet<String>) -> Result<Vec<Step>> {
+fn windowed(window: &Window, mut rows: Rows, used: &HashSet<String>) -> Result<Vec<Step>> {
     let columns = window.input.schema().columns();
-    let mut rows = rows.clone();
-    rows.retain(|at, _| *at < columns.len());
     let mut reads_peers = false;
     for expr in &window.window_expr {
         let Expr::WindowFunction(call) = expr.clone().unalias() else { continue };

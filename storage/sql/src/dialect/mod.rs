@@ -12,7 +12,6 @@ mod patterns;
 mod precision;
 mod quoted;
 mod row_count;
-mod sources;
 mod tokens;
 pub(crate) mod windows;
 

@@ -3,6 +3,7 @@
 //! The traversals of `sqlparser` and DataFusion are generic over the visitor, so each direct call
 //! compiles another copy: about 6,000 functions for a statement.
 
+pub mod columns;
 mod plans;
 mod syntax;
 

@@ -15,6 +15,7 @@ use datafusion::logical_expr::utils::{grouping_set_to_exprlist, merge_schema, sp
 use datafusion::logical_expr::{
     ident, Aggregate, BinaryExpr, Distinct, Expr, LogicalPlan, Operator,
 };
+use lakewright_sql::walk::columns::{sources, Source};
 
 use super::formula::Measure;
 use super::functions::{MEASURE, NOT_A_METRIC};
@@ -118,9 +119,7 @@ impl Guard {
                     return Ok(self.scan(table));
                 }
             }
-            LogicalPlan::SubqueryAlias(_) | LogicalPlan::Explain(_) | LogicalPlan::Analyze(_) => {
-                return Ok(below.concat())
-            }
+            LogicalPlan::Explain(_) | LogicalPlan::Analyze(_) => return Ok(below.concat()),
             LogicalPlan::Projection(projection) => return self.values(&projection.expr, &inputs),
             LogicalPlan::Aggregate(aggregate) => return self.aggregate(plan, aggregate, &inputs),
             LogicalPlan::Union(_) | LogicalPlan::RecursiveQuery(_) => return Ok(self.union(below)),
@@ -155,10 +154,14 @@ impl Guard {
         for expr in plan.expressions() {
             self.forbid_metrics(&expr, &inputs, &[])?;
         }
-        let columns = plan.schema().columns().into_iter();
-        Ok(columns
-            .map(|c| inputs.get(&c).cloned().unwrap_or_else(|| self.column(Origin::Other)))
-            .collect())
+        let columns = (0..plan.schema().fields().len()).map(|at| {
+            let passed_on = match sources(plan, at).pop() {
+                Some(Source::Input(input, at)) => below[input].get(at),
+                Some(Source::Computed(_) | Source::Unnested(_)) | None => None,
+            };
+            passed_on.cloned().unwrap_or_else(|| self.column(Origin::Other))
+        });
+        Ok(columns.collect())
     }
 
     fn scan(&mut self, table: ModelTable) -> Vec<Traced> {

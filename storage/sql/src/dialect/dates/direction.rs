@@ -2,6 +2,11 @@
 //!
 //! `day + interval '1 day'` is a date here and a local timestamp there, and the two convert in
 //! opposite directions. Result types are kept, so a second conversion needs the same correction.
+//!
+//! ```text
+//! Before: (day + interval '1 day') AT TIME ZONE z
+//! After:  local_to_utc(z, day + interval '1 day')
+//! ```
 
 use std::collections::HashMap;
 
@@ -11,8 +16,8 @@ use datafusion::common::DFSchema;
 use datafusion::logical_expr::utils::merge_schema;
 use datafusion::logical_expr::{Expr, ExprSchemable as _, LogicalPlan};
 
-use crate::dialect::sources::{locate, sources, Source};
 use crate::functions::time::zones;
+use crate::walk::columns::{locate, sources, Source};
 
 /// A PostgreSQL type. The common type of several values is the greatest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,6 +33,7 @@ impl Kind {
             DataType::Date32 | DataType::Date64 => Some(Self::Date),
             DataType::Timestamp(_, None) => Some(Self::Local),
             DataType::Timestamp(_, Some(_)) => Some(Self::Absolute),
+            DataType::List(item) => Self::of(item.data_type()),
             _ => None,
         }
     }
@@ -87,7 +93,9 @@ impl Search {
             Expr::ScalarFunction(call) => match call.name() {
                 zones::LOCAL_TO_UTC => return Some(Kind::Absolute),
                 zones::UTC_TO_LOCAL => return Some(Kind::Local),
-                "coalesce" | "greatest" | "least" => (Kind::Date, call.args.iter().collect()),
+                "coalesce" | "greatest" | "least" | "make_array" => {
+                    (Kind::Date, call.args.iter().collect())
+                }
                 "nullif" | "only_row" => (Kind::Date, call.args.iter().take(1).collect()),
                 "date_trunc" | "date_bin" => (Kind::Local, call.args.iter().take(2).collect()),
                 _ => return Some(declared),
@@ -111,7 +119,8 @@ impl Search {
         let inputs = plan.inputs();
         let kinds = sources(plan, at).into_iter().filter_map(|source| match source {
             Source::Computed(expr) => self.expression(expr, &merge_schema(&inputs), &inputs),
-            Source::Input(input, at) => self.output(input, at),
+            Source::Input(input, at) => self.output(inputs[input], at),
+            Source::Unnested(at) => self.output(inputs[0], at),
         });
         let kind = kinds.max().unwrap_or(declared);
         self.known.insert(key, kind);

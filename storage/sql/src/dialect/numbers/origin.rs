@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use arrow_schema::DataType;
 use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
-use datafusion::common::Column;
-use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, LogicalPlan, TableType};
+use datafusion::logical_expr::{Expr, ExprSchemable as _, LogicalPlan, TableType};
 
 use crate::functions::scalar::Scalar;
+use crate::walk::columns::{locate, sources, Source};
 
 /// An identity function that distinguishes written casts from those that type coercion adds.
 const MARK: &str = "binary_float";
@@ -83,7 +83,9 @@ impl Search {
                 }
                 Expr::ScalarFunction(_) if is_integer(part) => return Ok(TreeNodeRecursion::Jump),
                 Expr::ScalarFunction(call) => [MARK, "json_get_float"].contains(&call.func.name()),
-                Expr::Column(column) => self.input(column, inputs),
+                Expr::Column(column) => {
+                    locate(column, inputs).is_none_or(|(plan, at)| self.output(plan, at))
+                }
                 Expr::OuterReferenceColumn(field, _) => field.data_type().is_floating(),
                 Expr::ScalarSubquery(query) => self.output(&query.subquery, 0),
                 _ => false,
@@ -93,47 +95,22 @@ impl Search {
         matches!(walk, Ok(TreeNodeRecursion::Stop))
     }
 
-    fn input(&mut self, column: &Column, inputs: &[&LogicalPlan]) -> bool {
-        let found =
-            inputs.iter().find_map(|p| Some((*p, p.schema().maybe_index_of_column(column)?)));
-        found.is_none_or(|(plan, at)| self.output(plan, at))
-    }
-
     fn output(&mut self, plan: &LogicalPlan, at: usize) -> bool {
         let Some(own) = plan.schema().fields().get(at).map(|f| f.data_type()) else { return true };
         if !has_floats(own) || !self.visited.insert((std::ptr::from_ref(plan), at)) {
             return false;
         }
-        let inputs = plan.inputs();
-        let from_end = plan.schema().fields().len() - 1 - at;
-        let computed = match plan {
-            LogicalPlan::Projection(select) => select.expr.get(at),
-            LogicalPlan::Distinct(Distinct::On(select)) => select.select_expr.get(at),
-            LogicalPlan::Window(window) => window.window_expr.iter().nth_back(from_end),
-            LogicalPlan::Aggregate(all) => {
-                all.aggr_expr.iter().nth_back(from_end).or(all.group_expr.get(at))
-            }
-            LogicalPlan::Values(rows) => {
-                return rows.values.iter().any(|row| self.expression(&row[at], &[]))
-            }
-            LogicalPlan::Unnest(unnest) => {
-                let source = unnest.dependency_indices.get(at);
-                return source.is_none_or(|at| self.output(&unnest.input, *at));
-            }
+        if let LogicalPlan::TableScan(scan) = plan {
             // The work table of a recursive query holds computed values.
-            LogicalPlan::TableScan(scan) => {
-                return scan.source.table_type() != TableType::Temporary
-            }
-            LogicalPlan::SubqueryAlias(_)
-            | LogicalPlan::Union(_)
-            | LogicalPlan::RecursiveQuery(_) => {
-                return inputs.iter().any(|input| self.output(input, at))
-            }
-            _ => None,
-        };
-        match computed {
-            Some(expr) => self.expression(expr, &inputs),
-            None => self.input(&Column::from(plan.schema().qualified_field(at)), &inputs),
+            return scan.source.table_type() != TableType::Temporary;
         }
+        let inputs = plan.inputs();
+        let sources = sources(plan, at);
+        sources.is_empty()
+            || sources.into_iter().any(|source| match source {
+                Source::Computed(expr) => self.expression(expr, &inputs),
+                Source::Input(input, at) => self.output(inputs[input], at),
+                Source::Unnested(at) => self.output(inputs[0], at),
+            })
     }
 }

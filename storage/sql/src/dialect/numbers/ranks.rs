@@ -2,6 +2,11 @@
 //!
 //! Ranks and array lengths are unsigned. Arithmetic, `coalesce`, `CASE` and `UNION` combine them with
 //! signed integers as decimals, whose quotient would have a fraction.
+//!
+//! ```text
+//! Before: (rank() OVER w - 1) / 2
+//! After:  (rank() OVER w - 1)::bigint / 2::bigint
+//! ```
 
 use std::collections::HashMap;
 
@@ -11,7 +16,7 @@ use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::logical_expr::utils::merge_schema;
 use datafusion::logical_expr::{cast, Expr, ExprSchemable as _, LogicalPlan, Operator};
 
-use crate::dialect::sources::{locate, sources, Source};
+use crate::walk::columns::{locate, sources, Source};
 
 /// Functions whose result is one of their arguments, apart from its sign.
 const SELECTING: [&str; 6] = ["abs", "coalesce", "greatest", "least", "nullif", "only_row"];
@@ -92,7 +97,9 @@ impl Search {
                 let results = case.when_then_expr.iter().map(|(_, result)| &**result);
                 results.chain(case.else_expr.as_deref()).collect()
             }
-            Expr::ScalarFunction(call) if SELECTING.contains(&call.name()) => {
+            Expr::ScalarFunction(call)
+                if SELECTING.contains(&call.name()) || call.name() == "make_array" =>
+            {
                 call.args.iter().collect()
             }
             Expr::AggregateFunction(call) if matches!(call.func.name(), "min" | "max") => {
@@ -116,7 +123,8 @@ impl Search {
         }
         let found = Integers::combine(sources.into_iter().map(|source| match source {
             Source::Computed(expr) => self.expression(expr, &merge_schema(&inputs), &inputs),
-            Source::Input(input, at) => self.output(input, at),
+            Source::Input(input, at) => self.output(inputs[input], at),
+            Source::Unnested(at) => self.output(inputs[0], at).or(Integers::of(declared)),
         }))?;
         self.known.insert(key, found);
         Some(found)
