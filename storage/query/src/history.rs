@@ -1,5 +1,10 @@
 //! Expands `TABLE__history` and `TABLE__versions` to subqueries over the table's changes. The
 //! first lists the states of each row as the lake knew them, the second its versions at the source.
+//!
+//! ```text
+//! Before: FROM sale__history
+//! After:  FROM (SELECT …, known_from, known_to FROM <the changes of sale>) AS sale__history
+//! ```
 
 use std::collections::HashSet;
 use std::ops::ControlFlow;

@@ -8,6 +8,8 @@
 //! 4. [`rules`] adds analyzer and optimizer rules, and [`upstream`] guards DataFusion's own.
 //! 5. [`cancel`] makes long-running joins cancellable.
 //! 6. [`codec`] encodes the parts of the plan that run on other nodes.
+//!
+//! The examples in the headers of rewrites are simplified, and `<…>` describes a generated part.
 
 pub mod cancel;
 pub mod codec;

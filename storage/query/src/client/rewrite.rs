@@ -1,6 +1,11 @@
 //! Rewrites syntax that PostgreSQL clients send but DataFusion cannot plan: `pg_catalog.` prefixes
 //! on functions and types, casts to OID types such as `regclass`, and `current_schema` without
 //! parentheses.
+//!
+//! ```text
+//! Before: pg_catalog.lower(name), 'sale'::regclass, current_schema
+//! After:  lower(name), regclass('sale'), current_schema()
+//! ```
 
 mod catalog_types;
 pub(super) mod result;

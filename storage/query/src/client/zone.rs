@@ -3,6 +3,11 @@
 //! The session's zone applies when timestamps are displayed or truncated, and when dates and local
 //! timestamps are converted to `timestamptz`. Tables store UTC, and DataFusion interprets each
 //! timestamp in the zone of its type.
+//!
+//! ```text
+//! Before: date_trunc('day', at)
+//! After:  date_trunc('day', <at, cast to the session's zone>)
+//! ```
 
 use std::sync::Arc;
 

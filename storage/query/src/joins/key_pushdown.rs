@@ -3,6 +3,11 @@
 //!
 //! DataFusion's dynamic filters remove single rows only inside the Parquet decoder, which most
 //! scans avoid.
+//!
+//! ```text
+//! Before: customer JOIN Aggregate(Scan sale)
+//! After:  customer JOIN Aggregate(<filter by the customers' keys>(Scan sale))
+//! ```
 
 use std::sync::Arc;
 

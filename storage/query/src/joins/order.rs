@@ -1,4 +1,9 @@
 //! Reorders adjacent inner joins, by repeatedly joining the two inputs with the smallest result.
+//!
+//! ```text
+//! Before: (line JOIN sale) JOIN <one customer>
+//! After:  (<one customer> JOIN sale) JOIN line
+//! ```
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

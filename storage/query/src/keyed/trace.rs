@@ -2,6 +2,11 @@
 //!
 //! At each node, the output rows of a key must depend only on the input rows of that key and on
 //! lookups, which are read in full. The filtered plan may return incomplete rows for other keys.
+//!
+//! ```text
+//! Before: SELECT account, sum(v) FROM sale GROUP BY account
+//! After:  SELECT account, sum(v) FROM sale WHERE account IN <changed keys> GROUP BY account
+//! ```
 
 use std::any::Any;
 use std::sync::Arc;

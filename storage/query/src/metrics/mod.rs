@@ -4,6 +4,11 @@
 //! [`guard`] then rejects any use of a metric that would return a wrong number. Finally, each read
 //! of a model ([`selection`]) is replaced by a plan over the model's tables ([`rows`]) that
 //! aggregates the parts of each metric ([`aggregate`], [`time`]) and combines them ([`formula`]).
+//!
+//! ```text
+//! Before: SELECT region, MEASURE(margin) FROM metrics.sales GROUP BY region
+//! After:  SELECT region, sum(profit) / sum(amount) FROM silver.sale GROUP BY region
+//! ```
 
 mod aggregate;
 mod cell;

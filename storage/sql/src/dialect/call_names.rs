@@ -1,5 +1,10 @@
 //! Lets a query refer to an unnamed call by its function, as in `SELECT count(*) … ORDER BY count`.
 //! DataFusion names such a column after the whole expression, and results keep that name.
+//!
+//! ```text
+//! Before: SELECT count(*) FROM t GROUP BY a ORDER BY count
+//! After:  SELECT count(*) FROM t GROUP BY a ORDER BY count(*)
+//! ```
 
 use std::collections::HashSet;
 use std::ops::ControlFlow;

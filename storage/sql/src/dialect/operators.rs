@@ -1,5 +1,10 @@
 //! Gives `||` and the bitwise operators one precedence below arithmetic, as in PostgreSQL. The
 //! parser reads `'Q' || n + 1` as `('Q' || n) + 1`.
+//!
+//! ```text
+//! Before: ('Q' || n) + 1      -- as parsed
+//! After:  'Q' || (n + 1)
+//! ```
 
 use datafusion::sql::sqlparser::ast::BinaryOperator::{
     self, BitwiseAnd, BitwiseOr, Divide, Minus, Modulo, Multiply, PGBitwiseShiftLeft,

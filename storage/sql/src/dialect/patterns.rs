@@ -1,5 +1,10 @@
 //! Adapts constant regular expressions: `.` matches a line break, and `\y`, `\m` and `\M` match word
 //! boundaries.
+//!
+//! ```text
+//! Before: note ~ '\ya.b'
+//! After:  note ~ '(?s)\ba.b'
+//! ```
 
 use datafusion::common::tree_node::Transformed;
 use datafusion::logical_expr::Operator::{RegexIMatch, RegexMatch, RegexNotIMatch, RegexNotMatch};

@@ -1,5 +1,10 @@
 //! Combines timestamps of different precisions in the finest one. DataFusion truncates them to
 //! the coarsest unit, so that `at = at::timestamp(0)` ignores the fraction.
+//!
+//! ```text
+//! Before: at = at::timestamp(0)
+//! After:  at = at::timestamp(0)::timestamp(6)
+//! ```
 
 use std::sync::Arc;
 

@@ -1,5 +1,10 @@
 //! Gives a quoted literal the type of the values that it is combined with, as in `won = 'true'` and
 //! `CASE WHEN won THEN qty ELSE '0' END`. A literal that is invalid for that type remains a string.
+//!
+//! ```text
+//! Before: won = 'true'
+//! After:  won = true
+//! ```
 
 use std::sync::Arc;
 

@@ -1,5 +1,10 @@
 //! `count(t.*)`, which omits the rows that an outer join fills with NULLs for `t`. A row of `t` may
 //! itself be all NULL, so the count reads a constant column that is added below the join.
+//!
+//! ```text
+//! Before: SELECT count(t.*) FROM s LEFT JOIN t ON …
+//! After:  SELECT count(__row_of_t) FROM s LEFT JOIN <t with the constant __row_of_t> ON …
+//! ```
 
 use std::ops::ControlFlow;
 use std::sync::Arc;

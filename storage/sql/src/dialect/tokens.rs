@@ -1,4 +1,9 @@
 //! Parses a statement after replacing the PostgreSQL syntax that the parser does not accept.
+//!
+//! ```text
+//! Before: WITH q AS MATERIALIZED (…) … RANGE '1 day'::interval PRECEDING
+//! After:  WITH q AS (…) … RANGE '1 day' PRECEDING
+//! ```
 
 use datafusion::common::{not_impl_err, plan_err};
 use datafusion::error::Result as DfResult;

@@ -5,6 +5,11 @@
 //! - `iff(c, a, b)` and `decode(x, 1, 'one', 'more')` become CASE expressions.
 //! - `t AT TIME ZONE z` becomes `timezone(z, t)`, because DataFusion's version always returns a
 //!   nanosecond timestamp with a time zone.
+//!
+//! ```text
+//! Before: iff(won, amount, 0)
+//! After:  CASE WHEN won THEN amount ELSE 0 END
+//! ```
 
 use std::ops::ControlFlow;
 

@@ -8,6 +8,11 @@
 //! - Adding hours to a date returns a timestamp. Intervals can be multiplied, divided and compared
 //!   with strings.
 //! - `^` is rejected, because DataFusion treats it as XOR instead of exponentiation.
+//!
+//! ```text
+//! Before: price * 0.19
+//! After:  price * <0.19 as a decimal>
+//! ```
 
 use std::sync::Arc;
 

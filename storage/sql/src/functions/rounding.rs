@@ -2,6 +2,11 @@
 //!
 //! Ties round away from zero for exact values and to even for floats. Other databases treat `qty *
 //! 1.5` as exact, so only values explicitly cast to a float type count as floats.
+//!
+//! ```text
+//! Before: CAST(price AS integer)
+//! After:  CAST(<price, rounded> AS integer)
+//! ```
 
 use std::sync::Arc;
 

@@ -3,6 +3,11 @@
 //!
 //! A DataFusion schema cannot hold an input and an output column of one name, and its DISTINCT ON
 //! supports neither groups nor windows. A subquery therefore computes the outputs and the keys.
+//!
+//! ```text
+//! Before: SELECT -a AS a FROM t ORDER BY a + 1
+//! After:  SELECT a FROM (SELECT -a AS a, a + 1 AS <key> FROM t) ORDER BY <key>
+//! ```
 
 use std::ops::ControlFlow;
 

@@ -1,4 +1,9 @@
 //! Plans FROM items: applies column alias lists and corrects what the enclosing query relies on.
+//!
+//! ```text
+//! Before: FROM sale AS s (a)
+//! After:  FROM (SELECT id AS a, <the other columns> FROM sale) AS s
+//! ```
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;

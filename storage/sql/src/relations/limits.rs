@@ -1,4 +1,9 @@
 //! LIMIT and OFFSET with subqueries or outer references, which DataFusion cannot evaluate.
+//!
+//! ```text
+//! Before: SELECT a FROM t ORDER BY a LIMIT (SELECT n FROM u)
+//! After:  SELECT a FROM t WHERE <row number by a> <= (SELECT n FROM u) ORDER BY a
+//! ```
 
 use std::sync::Arc;
 

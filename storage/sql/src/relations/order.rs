@@ -3,6 +3,11 @@
 //! PostgreSQL keeps that order through projections and filters, so it determines the rows of an
 //! outer LIMIT, the order of the result, `array_agg(x)` and `row_number() OVER ()`. DataFusion
 //! processes rows in parallel, so each of these gets the sort keys explicitly.
+//!
+//! ```text
+//! Before: SELECT array_agg(x) FROM (SELECT x FROM t ORDER BY y)
+//! After:  SELECT array_agg(x ORDER BY y) FROM (SELECT x, y FROM t)
+//! ```
 
 use std::sync::Arc;
 

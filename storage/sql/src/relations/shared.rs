@@ -2,6 +2,11 @@
 //!
 //! Each reference to a WITH query copies its plan, and so does decorrelation with the outer rows.
 //! The copies return different rows if they call `random()` or have a LIMIT that leaves a choice.
+//!
+//! ```text
+//! Before: WITH q AS (SELECT random()) SELECT * FROM q a, q b
+//! After:  SELECT * FROM <Shared q> a, <Shared q> b
+//! ```
 
 use std::collections::HashMap;
 use std::fmt;

@@ -2,6 +2,11 @@
 //!
 //! Covers `ORDER BY 2` on a constant column, `array_agg(name ORDER BY 1.5)`, `HAVING true` and
 //! `SELECT DISTINCT upper(name) ... ORDER BY upper(name)`.
+//!
+//! ```text
+//! Before: array_agg(name ORDER BY 1.5)
+//! After:  array_agg(name)
+//! ```
 
 use std::ops::ControlFlow;
 

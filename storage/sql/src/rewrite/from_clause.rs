@@ -1,5 +1,10 @@
 //! Lets a function in FROM reference preceding tables with or without LATERAL, as in
 //! `FROM sale, unnest(tags) AS tag`.
+//!
+//! ```text
+//! Before: FROM sale, unnest(tags) AS tag
+//! After:  FROM sale, LATERAL (SELECT unnest(tags) AS tag) AS tag
+//! ```
 
 use std::ops::ControlFlow;
 

@@ -1,5 +1,10 @@
 //! Gives `->` and `->>` their PostgreSQL precedence. The parser ranks them below comparisons, so it
 //! reads `extra ->> 'a' = 'b'` as `extra ->> ('a' = 'b')`.
+//!
+//! ```text
+//! Before: extra ->> ('a' = 'b')      -- as parsed
+//! After:  (extra ->> 'a') = 'b'
+//! ```
 
 use std::ops::ControlFlow;
 

@@ -5,6 +5,11 @@
 //! - `TIMESTAMP` and BETWEEN bounds default to microseconds, because nanoseconds overflow in 2262.
 //!   A number cast to a timestamp still means seconds.
 //! - `FLOAT` means `DOUBLE PRECISION`, and `FETCH FIRST 5 ROWS ONLY` means `LIMIT 5`.
+//!
+//! ```text
+//! Before: a IS DISTINCT FROM (b AND c)      -- as parsed
+//! After:  (a IS DISTINCT FROM b) AND c
+//! ```
 
 use std::iter::Peekable;
 use std::ops::ControlFlow;

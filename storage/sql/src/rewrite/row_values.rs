@@ -1,5 +1,10 @@
 //! Row comparisons such as `(a, b) < (c, d)`, `(a, b) IS NULL` and `(a, b) IN (...)`. DataFusion
 //! compares only single values.
+//!
+//! ```text
+//! Before: (a, b) < (c, d)
+//! After:  a < c OR (a = c AND b < d)
+//! ```
 
 use std::ops::ControlFlow;
 

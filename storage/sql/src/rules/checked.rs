@@ -1,4 +1,9 @@
 //! Makes integer arithmetic and date-to-timestamp casts fail on overflow. DataFusion wraps around.
+//!
+//! ```text
+//! Before: qty + 1
+//! After:  <checked addition>(qty, 1)
+//! ```
 
 use std::cell::Cell;
 use std::sync::Arc;

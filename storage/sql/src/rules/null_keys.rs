@@ -3,6 +3,11 @@
 //!
 //! DataFusion uses one flag for the whole join instead. Conditions that it adds later then become
 //! null-safe too, and its dynamic filters drop rows with NULL keys.
+//!
+//! ```text
+//! Before: ON a IS NOT DISTINCT FROM b
+//! After:  ON (a IS NULL) = (b IS NULL) AND coalesce(a, 0) = coalesce(b, 0)
+//! ```
 
 use std::sync::{Arc, LazyLock};
 

@@ -1,5 +1,12 @@
 //! Multiset semantics for `INTERSECT ALL` and `EXCEPT ALL`. Removing one row from three equal rows
 //! leaves two, whereas DataFusion keeps all or none.
+//!
+//! ```text
+//! Before: SELECT x FROM a EXCEPT ALL SELECT x FROM b
+//! After:  Anti join on x and n
+//!           SELECT x, row_number() OVER (PARTITION BY x) AS n FROM a
+//!           SELECT x, row_number() OVER (PARTITION BY x) AS n FROM b
+//! ```
 
 use std::sync::Arc;
 

@@ -3,6 +3,11 @@
 //! The distinct outer values become a table that is joined in where the plan first references them.
 //! Every row above that join carries its outer values as keys, so one execution serves all outer
 //! rows.
+//!
+//! ```text
+//! Before: SELECT v FROM t WHERE t.a < outer.a
+//! After:  SELECT v, keys.a FROM t, (SELECT DISTINCT a FROM outer) keys WHERE t.a < keys.a
+//! ```
 
 use std::sync::Arc;
 

@@ -1,4 +1,9 @@
 //! Decorrelation of aggregates, limits, unions and joins.
+//!
+//! ```text
+//! Before: ORDER BY v LIMIT 3
+//! After:  row_number() OVER (PARTITION BY <outer values> ORDER BY v) <= 3
+//! ```
 
 use std::sync::Arc;
 

@@ -2,6 +2,11 @@
 //!
 //! `a NOT IN (SELECT b ...)` is true only if `a = b` is false for every row. Without a match, it is
 //! NULL if any `b` is NULL, or if `a` is NULL and the subquery has rows.
+//!
+//! ```text
+//! Before: FROM a WHERE EXISTS (SELECT 1 FROM b WHERE b.id = a.id)
+//! After:  FROM a LEFT SEMI JOIN b ON b.id = a.id
+//! ```
 
 use std::sync::Arc;
 

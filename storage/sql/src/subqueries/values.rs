@@ -1,4 +1,9 @@
 //! Converts scalar and `LATERAL` subqueries to joins.
+//!
+//! ```text
+//! Before: SELECT (SELECT max(v) FROM b WHERE b.id = a.id) FROM a
+//! After:  SELECT m FROM a LEFT JOIN (SELECT id, max(v) AS m FROM b GROUP BY id) USING (id)
+//! ```
 
 use std::sync::Arc;
 

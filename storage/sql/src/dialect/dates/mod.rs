@@ -1,5 +1,10 @@
 //! `date + integer`, which DataFusion limits to 292 years, and casts to `timestamp(0)` and
 //! `timestamp(3)`, which it truncates instead of rounding.
+//!
+//! ```text
+//! Before: at::timestamp(0)
+//! After:  <at, rounded to seconds>::timestamp(0)
+//! ```
 
 pub(super) mod direction;
 

@@ -1,4 +1,9 @@
 //! Keeps the digits of numeric literals that a float cannot represent.
+//!
+//! ```text
+//! Before: 1234567890123456.78
+//! After:  CAST('1234567890123456.78' AS DECIMAL(18, 2))
+//! ```
 
 use std::ops::ControlFlow;
 

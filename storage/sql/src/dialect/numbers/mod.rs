@@ -2,6 +2,11 @@
 //!
 //! `0.1` and `qty * 0.1` are `numeric` in PostgreSQL and floats here. [`origin`] distinguishes them
 //! from true floats, and [`exact`] computes them in decimal, so that `3 * 0.1` is the float `0.3`.
+//!
+//! ```text
+//! Before: qty * 0.1, qty::float * 0.1
+//! After:  <decimal product>(qty, 0.1), qty::float * 0.1
+//! ```
 
 pub(crate) mod aggregates;
 mod exact;

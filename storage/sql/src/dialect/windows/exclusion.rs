@@ -1,4 +1,9 @@
 //! The EXCLUDE clause of a window frame. It passes through the planner as a constant partition key.
+//!
+//! ```text
+//! Before: OVER (ORDER BY a ROWS 2 PRECEDING EXCLUDE TIES)
+//! After:  OVER (PARTITION BY 'EXCLUDE TIES' ORDER BY a ROWS 2 PRECEDING)
+//! ```
 
 use std::ops::Range;
 

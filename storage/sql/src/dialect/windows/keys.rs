@@ -1,4 +1,9 @@
 //! RANGE frames over all sortable types. DataFusion supports numbers, strings, dates and timestamps.
+//!
+//! ```text
+//! Before: OVER (ORDER BY tags RANGE UNBOUNDED PRECEDING)
+//! After:  OVER (ORDER BY tags GROUPS UNBOUNDED PRECEDING)
+//! ```
 
 use arrow::compute::kernels::cast_utils::parse_interval_month_day_nano;
 use arrow_schema::{DataType, TimeUnit};

@@ -4,6 +4,11 @@
 //! floats lose their precision, `min` keeps a stale value (apache/datafusion#23874), and RANGE frames
 //! that omit the current row lose rows (#24185, #25860). Such calls, frames with EXCLUDE, and offsets
 //! that vary by row use the functions in [`evaluator`].
+//!
+//! ```text
+//! Before: min(x) OVER (ORDER BY a ROWS 2 PRECEDING)
+//! After:  <min of each whole frame>(x) OVER (ORDER BY a ROWS 2 PRECEDING)
+//! ```
 
 pub(crate) mod evaluator;
 pub(crate) mod exclusion;

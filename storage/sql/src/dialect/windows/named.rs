@@ -1,5 +1,10 @@
 //! Copies the definitions of a WINDOW clause into the calls that use them. DataFusion ignores the
 //! name in `OVER (w ORDER BY x)` and resolves `OVER w` only in the select list.
+//!
+//! ```text
+//! Before: sum(v) OVER (w ORDER BY x) … WINDOW w AS (PARTITION BY a)
+//! After:  sum(v) OVER (PARTITION BY a ORDER BY x)
+//! ```
 
 use std::collections::HashMap;
 use std::ops::ControlFlow;

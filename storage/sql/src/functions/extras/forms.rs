@@ -1,4 +1,9 @@
 //! Expresses PostgreSQL functions, array literals and forms of LIKE with other functions.
+//!
+//! ```text
+//! Before: any_value(x), gen_random_uuid()
+//! After:  min(x), uuid()
+//! ```
 
 use std::ops::ControlFlow;
 

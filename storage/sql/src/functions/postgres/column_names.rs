@@ -3,6 +3,11 @@
 //! - In `SELECT status, sum(amount) * 2 … GROUP BY 1 ORDER BY 2`, DataFusion can resolve a column
 //!   of the grouped query only by name.
 //! - In `GROUP BY ROLLUP (1, 2)`, DataFusion takes the positions for constants.
+//!
+//! ```text
+//! Before: SELECT a, b, count(*) FROM t GROUP BY ROLLUP (1, 2)
+//! After:  SELECT a, b, count(*) FROM t GROUP BY ROLLUP (a, b)
+//! ```
 
 use std::ops::ControlFlow;
 

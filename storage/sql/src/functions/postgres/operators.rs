@@ -2,6 +2,11 @@
 //!
 //! `100 * count(*) / sum(count(*)) OVER ()` keeps its fractional part, because PostgreSQL sums
 //! bigints as `numeric`.
+//!
+//! ```text
+//! Before: tags && wanted
+//! After:  array_has_any(tags, wanted)
+//! ```
 
 use arrow_schema::DataType;
 use datafusion::common::{plan_err, DFSchema, ScalarValue};

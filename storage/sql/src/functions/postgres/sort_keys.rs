@@ -3,6 +3,12 @@
 //! DataFusion sorts by a computed key, but loses track of the ordering if it cannot derive the key's
 //! range, and then rejects the query. Keys that use only string operations are not affected and are
 //! left unchanged, because sorting them along with their inputs would double memory use.
+//!
+//! ```text
+//! Before: Sort: abs(qty - 3)
+//! After:  Sort: <key>
+//!           Projection: *, abs(qty - 3) AS <key>
+//! ```
 
 use std::sync::Arc;
 

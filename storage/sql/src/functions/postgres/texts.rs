@@ -1,5 +1,10 @@
 //! PostgreSQL output formats for casts to string: `2026-01-31 22:30:00+00`, `1 day 02:00:00`, and
 //! `5` for the float 5.0.
+//!
+//! ```text
+//! Before: CAST(at AS text)
+//! After:  <PostgreSQL's output format>(at)
+//! ```
 
 use std::sync::{Arc, LazyLock};
 

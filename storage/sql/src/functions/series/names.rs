@@ -6,6 +6,11 @@
 //!   functions accept only constants.
 //! - `SELECT generate_series(…)::date` returns rows. Without the cast it returns a list, as in
 //!   DuckDB.
+//!
+//! ```text
+//! Before: FROM generate_series(1, (SELECT max(n) FROM t)) AS d
+//! After:  FROM (SELECT unnest(generate_series(1, (SELECT max(n) FROM t))) …) AS d
+//! ```
 
 use std::ops::ControlFlow;
 

@@ -1,5 +1,10 @@
 //! Compares, sorts and groups intervals as PostgreSQL does, where `1 month` equals `30 days` and `1
 //! day` equals `24 hours`. Arrow compares field by field, so 40 days would be less than a month.
+//!
+//! ```text
+//! Before: term > interval '1 month'
+//! After:  <length>(term) > <length>(interval '1 month')
+//! ```
 
 use std::sync::Arc;
 

@@ -1,5 +1,10 @@
 //! Disambiguates aggregates such as `sum(v), sum(v::int)`. DataFusion omits casts from aggregate
 //! names and rejects duplicates, so conflicting arguments are wrapped in a no-op `coalesce`.
+//!
+//! ```text
+//! Before: sum(v), sum(v::int)
+//! After:  sum(v), sum(coalesce(v::int))
+//! ```
 
 use std::collections::{HashMap, HashSet};
 use std::ops::ControlFlow;

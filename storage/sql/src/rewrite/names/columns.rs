@@ -2,6 +2,11 @@
 //! columns keep their names, and expressions are named after their SQL text.
 //!
 //! DataFusion omits casts from names, so `since, since::date` also counts as a duplicate.
+//!
+//! ```text
+//! Before: SELECT since, since::date
+//! After:  SELECT since, since::date AS "since::DATE"
+//! ```
 
 use std::collections::HashMap;
 use std::ops::ControlFlow;

@@ -1,5 +1,10 @@
 //! Output columns that share a name, as in `SELECT a AS x, b AS x`. DataFusion requires unique names,
 //! so later columns get a suffix, which is removed from the result.
+//!
+//! ```text
+//! Before: SELECT a AS x, b AS x
+//! After:  SELECT a AS x, b AS "x__duplicate:1"
+//! ```
 
 use std::collections::HashMap;
 use std::ops::ControlFlow;

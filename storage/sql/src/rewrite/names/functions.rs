@@ -4,6 +4,11 @@
 //!   patterns.
 //! - `power` returns a float. A decimal result would be limited to the scale of the base.
 //! - `encode(x, 'base64')` pads with `=`, and `variance` is the sample variance.
+//!
+//! ```text
+//! Before: to_date(day, 'YYYY-MM-DD')
+//! After:  to_date(day, '%Y-%m-%d')
+//! ```
 
 use datafusion::sql::sqlparser::ast::{
     BinaryOperator, CastKind, DataType, Expr, Function, FunctionArg, FunctionArgExpr,

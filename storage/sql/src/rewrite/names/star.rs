@@ -1,5 +1,10 @@
 //! Excludes the system columns of Silver, Gold and Platinum tables from `SELECT *`, and converts
 //! `?` to `$n`. Both are AST rewrites, so system columns can still be selected by name.
+//!
+//! ```text
+//! Before: SELECT * FROM sale WHERE id = ?
+//! After:  SELECT <* without _source_key, _version, …> FROM sale WHERE id = $1
+//! ```
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;

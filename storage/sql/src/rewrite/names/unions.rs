@@ -2,6 +2,11 @@
 //!
 //! DataFusion applies the first branch's names to the other branches and can then confuse two
 //! columns. The first branch therefore gets unique names, and the others get generated ones.
+//!
+//! ```text
+//! Before: SELECT a.id, b.id … UNION SELECT x, y …
+//! After:  SELECT a.id, b.id AS id_1 … UNION SELECT x AS __0, y AS __1 …
+//! ```
 
 use std::collections::HashMap;
 use std::ops::ControlFlow;

@@ -1,4 +1,9 @@
 //! Expresses `ARRAY(query)`, the column lists of WITH queries and aliased joins as subqueries.
+//!
+//! ```text
+//! Before: WITH t (a) AS (SELECT 1)
+//! After:  WITH t AS (SELECT * FROM (SELECT 1) t (a))
+//! ```
 
 use std::ops::ControlFlow;
 

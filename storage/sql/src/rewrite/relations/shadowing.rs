@@ -1,4 +1,9 @@
 //! Renames a WITH query that has the name of an enclosing one, which DataFusion rejects.
+//!
+//! ```text
+//! Before: WITH q AS (…) SELECT (WITH q AS (…) SELECT a FROM q)
+//! After:  WITH q AS (…) SELECT (WITH <new name> AS (…) SELECT a FROM <new name> AS q)
+//! ```
 
 use std::ops::ControlFlow;
 

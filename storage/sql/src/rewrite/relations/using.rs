@@ -2,6 +2,11 @@
 //!
 //! In `a FULL JOIN b USING (id)`, `id` is whichever side is present. DataFusion has no such column:
 //! it picks one side or, in a subquery, an outer column of that name.
+//!
+//! ```text
+//! Before: SELECT id FROM a FULL JOIN b USING (id)
+//! After:  SELECT coalesce(a.id, b.id) AS id FROM a FULL JOIN b ON a.id = b.id
+//! ```
 
 use std::ops::ControlFlow;
 

@@ -2,6 +2,11 @@
 //!
 //! The scale of `round(x, 2)` depends on the literal, which coercion hides in a cast. Once that cast
 //! is folded, the operands of `round(x, 2) = x` no longer have the same type.
+//!
+//! ```text
+//! Before: round(x, 2) = x
+//! After:  CAST(round(x, 2) AS <common type>) = CAST(x AS <common type>)
+//! ```
 
 use arrow_schema::DataType;
 use datafusion::common::config::ConfigOptions;

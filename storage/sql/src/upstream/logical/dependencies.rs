@@ -4,6 +4,11 @@
 //! DataFusion maps dependencies through a projection by position but skips computed columns. In
 //! `SELECT count(*), customer ... GROUP BY customer`, the count would then determine the customer.
 //! This module recomputes the dependencies before they are used.
+//!
+//! ```text
+//! Before: Projection: count(*), customer      -- count(*) determines the row
+//! After:  Projection: count(*), customer      -- customer determines the row
+//! ```
 
 use std::sync::Arc;
 

@@ -1,4 +1,9 @@
 //! Rewrites expressions to equivalent forms that DataFusion optimizes and evaluates correctly.
+//!
+//! ```text
+//! Before: x IN (1, 2, abs(y))
+//! After:  x IN (1, 2) OR x = abs(y)
+//! ```
 
 use std::cell::LazyCell;
 

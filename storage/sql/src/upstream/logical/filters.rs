@@ -1,4 +1,9 @@
 //! Keeps conditions above the nodes below which they would mean something else.
+//!
+//! ```text
+//! Before: SELECT count(*) FROM t HAVING 1 = 2
+//! After:  unchanged; as WHERE 1 = 2, it would return a row
+//! ```
 
 use std::sync::Arc;
 

@@ -2,6 +2,11 @@
 //!
 //! Rules that rewrite an expression add an alias to preserve its name. An alias around a grouping
 //! set would hide it from the planner (#25891).
+//!
+//! ```text
+//! Before: FROM t GROUP BY ROLLUP (qty + 1, region)
+//! After:  FROM (SELECT *, qty + 1 AS <key> FROM t) GROUP BY ROLLUP (<key>, region)
+//! ```
 
 use std::sync::Arc;
 

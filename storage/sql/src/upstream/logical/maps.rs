@@ -1,4 +1,9 @@
 //! `map` with constant keys and variable values, or the reverse, for which DataFusion panics.
+//!
+//! ```text
+//! Before: map(['a'], [qty])
+//! After:  map(<['a'], repeated for each row>, [qty])
+//! ```
 
 use std::sync::Arc;
 

@@ -2,6 +2,11 @@
 //!
 //! DataFusion removes those that the outer query does not use, even if the recursion reads them or
 //! `UNION` compares them. It leaves a recursive query alone if it contains an aliased subquery.
+//!
+//! ```text
+//! Before: WITH RECURSIVE r AS (SELECT a, b FROM t UNION …)
+//! After:  WITH RECURSIVE r AS (SELECT * FROM (SELECT a, b FROM t) AS <alias> UNION …)
+//! ```
 
 use std::sync::Arc;
 

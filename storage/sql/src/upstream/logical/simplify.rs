@@ -1,4 +1,9 @@
 //! Hides the expressions that DataFusion simplifies wrongly while its simplifier runs.
+//!
+//! ```text
+//! Before: power(x, 0) + (1 + 2)
+//! After:  power(x, 0) + 3      -- not 4, because x can be NULL
+//! ```
 
 use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
 use datafusion::error::Result as DfResult;

@@ -2,6 +2,11 @@
 //!
 //! DataFusion renames only the inputs that are projections. When it then removes an empty input or
 //! flattens nested unions, it selects columns by name, which swaps them or fails.
+//!
+//! ```text
+//! Before: Union(a, b) of Scan(a, b) and Scan(b, a)
+//! After:  Union(a, b) of Scan(a, b) and Projection(b AS a, a AS b)
+//! ```
 
 use std::sync::Arc;
 

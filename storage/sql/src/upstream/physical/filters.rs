@@ -1,4 +1,9 @@
 //! Blocks physical filter pushdown where DataFusion would filter the wrong column or input.
+//!
+//! ```text
+//! Before: Filter <- Aggregate
+//! After:  Filter <- Barrier <- Aggregate
+//! ```
 
 use std::collections::HashSet;
 use std::sync::Arc;

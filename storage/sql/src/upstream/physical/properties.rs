@@ -1,4 +1,9 @@
 //! Isolates the operators about which the optimizer would draw wrong conclusions.
+//!
+//! ```text
+//! Before: Sort <- Limit
+//! After:  Sort <- Barrier <- Limit
+//! ```
 
 use std::collections::HashSet;
 use std::sync::Arc;

@@ -1,4 +1,9 @@
 //! Guards the rules that skip reading data.
+//!
+//! ```text
+//! Before: Parquet scan with a filter and a limit
+//! After:  the same scan, marked to preserve its order
+//! ```
 
 use datafusion::common::config::ConfigOptions;
 use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNode as _};

@@ -1,5 +1,10 @@
 //! Preserves `ORDER BY` in queries with scalar subqueries. DataFusion looks for the output ordering
 //! only below single-input operators, and a scalar subquery adds a second input (#23677).
+//!
+//! ```text
+//! Before: Scalar subqueries <- Sort
+//! After:  Scalar subqueries <- Required output order <- Sort
+//! ```
 
 use std::sync::Arc;
 
