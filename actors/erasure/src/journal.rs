@@ -9,7 +9,7 @@ use lakewright_catalog::command::SubjectCommand;
 use lakewright_catalog::keyspace::{Secrets, SubjectErasures, Tenants};
 use lakewright_catalog::records::{ErasureStep, SealedSecret, SubjectErasure, SubjectTerm};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 use crate::commands::{add_keys, propose};
@@ -37,7 +37,22 @@ pub(crate) struct Findings {
     pub keys: BTreeSet<[u8; 32]>,
     /// The values that occurred only in their rows.
     pub traces: Vec<SubjectTerm>,
+    /// The qualified names of the tables that had their rows. Older entries have no list.
+    #[serde(default)]
+    pub tables: Option<BTreeSet<String>>,
+    /// The Silver tables in which their records described something else, such as a product.
+    #[serde(default)]
+    pub shared: BTreeSet<String>,
+    /// The days of marts that their queries reproduced before anything was erased.
+    #[serde(default)]
+    pub days: BTreeSet<DayId>,
+    /// The marts with days that could only be searched for values.
+    #[serde(default)]
+    pub untraced: BTreeSet<String>,
 }
+
+/// A table, a day and the catalog version that its build read.
+pub(crate) type DayId = (TableId, u32, u64);
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Entry {

@@ -10,7 +10,7 @@ use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::pack::Pack;
 
 use super::Services;
-use crate::pipeline::subject::{ErasureKey, Subject};
+use crate::pipeline::subject::{ErasureKey, Generations, Subject};
 
 /// Returns the packs that a tenant uses.
 pub fn pinned_packs(services: &Services, tenant: TenantId) -> Result<Vec<Arc<Pack>>, Error> {
@@ -72,7 +72,9 @@ pub fn people(services: &Services, tenant: TenantId) -> Result<Option<Arc<Subjec
         keys.extend(active.contains(&number).then_some(key));
     })?;
     let subject = Arc::new(
-        Subject::new(services, tenant, &terms)?.with_keys(keys).with_renamings(&renamings),
+        Subject::new(services, tenant, &terms)?
+            .with_keys(keys, Generations::new(&services.catalog, tenant))
+            .with_renamings(&renamings),
     );
     services.packs.erased.force_put(tenant, (version, Arc::clone(&subject)), subject.bytes());
     Ok(Some(subject))

@@ -44,7 +44,10 @@ def restore(node: Node, backup: str) -> None:
     shutil.rmtree(node.data)
     command = [node.binary, "--output", "json", "backup", "restore", "--yes", "--from", backup]
     done = subprocess.run(
-        [*command, *node.configured()], capture_output=True, text=True, env=node.env
+        [*command, "--skip-journal", *node.configured()],
+        capture_output=True,
+        text=True,
+        env=node.env,
     )
     assert done.returncode == 0, done.stdout + done.stderr
     report = json.loads(done.stdout)
@@ -333,3 +336,33 @@ def test_past_days_keep_the_rows_that_are_not_about_the_person(node: Node) -> No
     club.certificate()
     days = node.sql("SELECT city, count(as_of_date) FROM gold.offers GROUP BY 1 ORDER BY 1")
     assert days == [("Bergen", 2), ("Oslo", 3)]
+
+
+def test_the_certificate_admits_old_object_versions(tmp_path: pathlib.Path) -> None:
+    with servers.ministack() as address:
+        s3 = servers.client("s3", address)
+        s3.create_bucket(Bucket="lake")
+        store = {"url": "s3://lake/a", "endpoint": address, "allow_http": "true"}
+        store |= {"access_key_id": "test", "secret_access_key": "test"}
+        node = Node(tmp_path, [f"storage.{key}={value}" for key, value in store.items()])
+        node.start()
+        try:
+            club = Club(node)
+            assert club.erase()["exceptions"] == []
+            for status in ("Enabled", "Suspended"):
+                s3.put_bucket_versioning(Bucket="lake", VersioningConfiguration={"Status": status})
+                assert [e["kind"] for e in club.erase()["exceptions"]] == ["versions"]
+        finally:
+            node.kill()
+
+
+def test_the_next_owner_of_a_key_can_be_deleted(node: Node) -> None:
+    club = Club(node)
+    club.pin({"entities.yaml": ENTITIES + "    operation: {path: $.op, delete: [delete]}\n"})
+    club.connect("members", "files", url=str(club.source))
+    club.read([member(1), member(7, email=club.email, name=club.marker)])
+    club.erase()
+    club.read([{"id": 7, "v": 2, "op": "delete", "name": club.marker}, member(7, v=3)])
+    assert club.members() == [1, 7]
+    club.read([{"id": 7, "v": 4, "op": "delete"}])
+    assert (club.members(), club.holders()) == ([1], [])

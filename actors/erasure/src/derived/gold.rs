@@ -1,17 +1,24 @@
-//! Removes a person's rows from the days of marts that cannot be rebuilt.
+//! Removes a person's rows from the days of marts that are not rebuilt.
+//!
+//! A day is [recomputed](super::recompute) if its query reproduced it before the erasure. Any other
+//! day is searched for the person's values, in the columns that can have come from their tables.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 
-use arrow::array::BooleanArray;
+use arrow::array::{BooleanArray, RecordBatch};
 use arrow::compute::{filter_record_batch, not};
-use futures::TryStreamExt as _;
+use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{ReplaceDay, SubjectCommand};
 use lakewright_catalog::keyspace::GoldBuilds;
-use lakewright_catalog::records::{GoldBuild, SubjectErasure, Table};
+use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_catalog::{Read as _, SilverFile};
-use lakewright_proto::{CommitSeq, FileId, Layer, ShardEpoch, TenantId};
+use lakewright_proto::{CommitSeq, FileId, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_query::marts::stored_table;
+use lakewright_query::QueryEngine;
+use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{FileReader, FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::Key;
 use lakewright_storage::silver::{conform, live_rows};
@@ -19,7 +26,9 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::DataFile;
 use lakewright_storage::Result;
 
+use super::recompute::{self, if_possible, Batches, Difference, Lineage};
 use crate::commands::propose;
+use crate::journal::{DayId, Findings};
 use crate::rewrite::{deleted, describe, Hits};
 
 /// One day of a table.
@@ -28,10 +37,97 @@ struct Day {
     files: Vec<SilverFile>,
 }
 
-fn tables(services: &Services, tenant: TenantId) -> Result<Vec<Table>> {
-    let mut tables = services.catalog.view().tables(tenant)?;
-    tables.retain(|table| matches!(table.layer, Layer::Gold | Layer::Platinum));
-    Ok(tables)
+impl Day {
+    fn id(&self, table: &Table) -> DayId {
+        (table.id, self.build.date, self.build.snapshot)
+    }
+
+    fn is_index(&self) -> bool {
+        self.files.iter().any(|f| matches!(f.file.path.parse::<Key>(), Ok(Key::Segment { .. })))
+    }
+
+    fn live_rows(&self, store: &Store) -> Batches {
+        let store = store.clone();
+        let files = futures::stream::iter(self.files.clone()).then(move |stored| {
+            let store = store.clone();
+            async move {
+                let gone = deleted(&store, stored.vector.as_ref()).await?;
+                live_rows(&store, &stored.file, &gone, None).await
+            }
+        });
+        files.try_flatten().boxed()
+    }
+
+    /// Counts the selected rows of each file, including deleted ones.
+    async fn count(&self, store: &Store, select: Select<'_>) -> Result<Vec<u64>> {
+        let mut counts = Vec::new();
+        for SilverFile { file, .. } in &self.files {
+            counts.push(hits(store, select, &file.path, file.size).await?);
+        }
+        Ok(counts)
+    }
+}
+
+/// Marks the rows to remove.
+type Select<'a> = &'a (dyn Fn(&RecordBatch) -> Result<Vec<bool>> + Sync);
+
+/// A person's values.
+pub(crate) struct Values {
+    /// Those in the request.
+    pub identifiers: Subject,
+    /// Those that only the person's rows had.
+    pub traces: Subject,
+}
+
+impl Values {
+    /// Marks the rows with an identifier, or with a trace in a column that `can_show` one.
+    fn rows(&self, rows: &RecordBatch, can_show: impl Fn(&str) -> bool) -> Result<Vec<bool>> {
+        let mut hits = self.identifiers.rows("", rows)?;
+        let shown =
+            (0..rows.num_columns()).filter(|at| can_show(rows.schema_ref().field(*at).name()));
+        let shown = rows.project(&shown.collect::<Vec<_>>())?;
+        self.traces.visit_rows("", &shown, &mut |row, _| hits[row] = true)?;
+        Ok(hits)
+    }
+}
+
+/// Returns the qualified name of a table, which its change table shares.
+pub fn input_name(layer: Layer, name: &str) -> String {
+    format!("{layer}.{}", stored_table(layer, name))
+}
+
+fn has_rows(findings: &Findings, (layer, name): &(Layer, String)) -> bool {
+    findings.tables.as_ref().is_none_or(|tables| tables.contains(&input_name(*layer, name)))
+}
+
+/// Returns the Gold and Platinum tables, each after those that it has read, and whether it has
+/// read a table that had the person's rows or that no longer exists.
+fn tables(services: &Services, tenant: TenantId, of: &Findings) -> Result<Vec<(Table, bool)>> {
+    let all = services.catalog.view().tables(tenant)?;
+    let mut unaffected = BTreeSet::new();
+    let mut pending: Vec<(Table, BTreeSet<TableId>)> = Vec::new();
+    for table in all {
+        if matches!(table.layer, Layer::Gold | Layer::Platinum) {
+            let mut inputs = BTreeSet::new();
+            services.catalog.each::<GoldBuilds>(&table.id, |_, build| {
+                inputs.extend(build.inputs.iter().filter(|i| i.is_table()).map(|i| i.table));
+            })?;
+            pending.push((table, inputs));
+        } else if !has_rows(of, &(table.layer, table.name)) {
+            unaffected.insert(table.id);
+        }
+    }
+    let mut ordered = Vec::new();
+    while !pending.is_empty() {
+        let is_pending = |id: &TableId| pending.iter().any(|(table, _)| table.id == *id);
+        let ready = pending.iter().position(|(_, inputs)| !inputs.iter().any(is_pending));
+        let (table, inputs) = pending.remove(ready.unwrap_or(0));
+        // A build that a restore has adopted may have no record of its inputs.
+        let is_affected = inputs.is_empty() || !inputs.is_subset(&unaffected);
+        unaffected.extend((!is_affected).then_some(table.id));
+        ordered.push((table, is_affected));
+    }
+    Ok(ordered)
 }
 
 fn days(services: &Services, table: &Table) -> Result<Vec<Day>> {
@@ -45,115 +141,263 @@ fn days(services: &Services, table: &Table) -> Result<Vec<Day>> {
     Ok(builds.collect())
 }
 
-fn is_segment(file: &DataFile) -> bool {
-    matches!(file.path.parse::<Key>(), Ok(Key::Segment { .. }))
-}
-
-/// Counts the matching rows of a Parquet file, including deleted ones.
-pub async fn hits(services: &Services, subject: &Subject, path: &str, size: u64) -> Result<u64> {
-    let mut batches = FileReader::open(&services.store, path, size).await?.stream(None)?;
+/// Counts the selected rows of a Parquet file, including deleted ones.
+pub async fn hits(store: &Store, select: Select<'_>, path: &str, size: u64) -> Result<u64> {
+    let mut batches = FileReader::open(store, path, size).await?.stream(None)?;
     let mut count = 0;
     while let Some(batch) = batches.try_next().await? {
-        count += subject.rows("", &batch)?.into_iter().map(u64::from).sum::<u64>();
+        count += select(&batch)?.into_iter().map(u64::from).sum::<u64>();
         tokio::task::yield_now().await;
     }
     Ok(count)
 }
 
-/// Counts the matching rows in the builds of catalog versions below `before`.
-pub async fn count(
+/// Estimates the person's rows in marts from their values, without running a query.
+pub(crate) async fn count(
     services: &Services,
     tenant: TenantId,
-    subject: &Subject,
-    before: u64,
+    values: &Values,
+    findings: &Findings,
 ) -> Result<BTreeMap<(Layer, String), Hits>> {
     let mut found = BTreeMap::<_, Hits>::new();
-    for table in tables(services, tenant)? {
+    for (table, is_affected) in tables(services, tenant, findings)? {
+        let select = |rows: &RecordBatch| values.rows(rows, |_| is_affected);
         for day in days(services, &table)? {
-            for SilverFile { file, .. } in &day.files {
-                if day.build.snapshot >= before || is_segment(file) {
-                    continue;
-                }
-                let rows = hits(services, subject, &file.path, file.size).await?;
-                if rows > 0 {
-                    let sum = found.entry((table.layer, table.name.clone())).or_default();
-                    sum.rows += rows;
-                    sum.files += 1;
-                }
+            if day.is_index() {
+                continue;
+            }
+            for rows in day.count(&services.store, &select).await?.into_iter().filter(|n| *n > 0) {
+                let sum = found.entry((table.layer, table.name.clone())).or_default();
+                sum.rows += rows;
+                sum.files += 1;
             }
         }
     }
     Ok(found)
 }
 
-/// Rewrites every day with matching rows, except the newest day of the `rebuilt` tables. A search
-/// index that was not rebuilt is no longer defined, so it is emptied.
-pub async fn erase(
-    services: &Services,
-    request: &SubjectErasure,
-    subject: &Subject,
-    rebuilt: &[(Layer, String)],
-) -> Result<()> {
-    let floor = services.catalog.view().erasure_floor(&request.tenant)?;
-    for table in tables(services, request.tenant)? {
-        let mut days = days(services, &table)?;
-        if rebuilt.contains(&(table.layer, table.name.clone())) {
-            days.pop();
-        }
-        for day in days {
-            let is_index = day.files.iter().any(|stored| is_segment(&stored.file));
-            let mut counts = Vec::new();
-            for SilverFile { file, .. } in &day.files {
-                counts.push(match is_index {
-                    true if day.build.snapshot >= floor => 0,
-                    true => file.rows,
-                    false => hits(services, subject, &file.path, file.size).await?,
-                });
-            }
-            if counts.iter().sum::<u64>() == 0 {
-                continue;
-            }
-            let file =
-                if is_index { None } else { Some(copy(services, &table, &day, subject).await?) };
-            let mut evidence = Vec::new();
-            for (old, rows) in day.files.iter().zip(counts) {
-                evidence.push(
-                    describe(&services.store, &table, (&old.file, file.as_ref()), rows).await?,
-                );
-            }
-            let evidence = Some((request.number, evidence));
-            let command = ReplaceDay { table: table.id, build: day.build, file, evidence };
-            propose(services, SubjectCommand::ReplaceDay(request.tenant, Box::new(command)))
-                .await?;
-        }
-    }
-    Ok(())
+/// A part of the stored builds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Days {
+    /// The Gold days that no build will replace.
+    Past,
+    /// All others.
+    Current,
 }
 
-/// Writes the other live rows of a non-empty day as a full build, which a restore can adopt.
-async fn copy(
-    services: &Services,
-    table: &Table,
-    day: &Day,
-    subject: &Subject,
-) -> Result<DataFile> {
-    let (store, id, first) = (&services.store, FileId::generate(), &day.files[0].file);
-    let schema = decode_schema(&table.name, &table.schema_ipc)?;
-    let key = first.path.parse::<Key>()?.with_file(id);
-    let mut writer = FileWriter::start(store, key, &schema, &Profile::Gold)?;
-    for old in &day.files {
-        let gone = deleted(store, old.vector.as_ref()).await?;
-        let mut batches = live_rows(store, &old.file, &gone, None).await?;
-        while let Some(batch) = batches.try_next().await? {
-            let others = not(&BooleanArray::from(subject.rows("", &batch)?))?;
+/// The lineage of one mart by pack version, or `None` if its query can no longer be planned.
+type Lineages = HashMap<String, Option<Arc<Lineage>>>;
+
+/// A tenant's marts during an erasure.
+pub(crate) struct Marts<'a> {
+    pub services: &'a Services,
+    pub engine: &'a QueryEngine,
+    pub tenant: TenantId,
+    pub findings: &'a Findings,
+    pub values: Values,
+    /// In days since 1970.
+    pub today: u32,
+}
+
+impl Marts<'_> {
+    fn part(&self, table: &Table, day: &Day) -> Days {
+        match table.layer == Layer::Gold && day.build.date < self.today {
+            true => Days::Past,
+            false => Days::Current,
+        }
+    }
+
+    async fn lineage(
+        &self,
+        known: &mut Lineages,
+        table: &Table,
+        build: &GoldBuild,
+    ) -> Result<Option<Arc<Lineage>>> {
+        if let Some(lineage) = known.get(&build.pack) {
+            return Ok(lineage.clone());
+        }
+        let lineage = if_possible(Lineage::of(self.engine, table, build).boxed().await)?;
+        Ok(known.entry(build.pack.clone()).or_insert(lineage.map(Arc::new)).clone())
+    }
+
+    async fn computed(&self, table: &Table, day: &Day) -> Result<Batches> {
+        let mut stored = day.live_rows(&self.services.store);
+        while let Some(sample) = stored.try_next().await? {
+            if sample.num_rows() > 0 {
+                return recompute::run(self.engine, table, &day.build, sample).boxed().await;
+            }
+        }
+        Ok(futures::stream::empty().boxed())
+    }
+
+    async fn compare<'a>(
+        &self,
+        of: &'a Lineage,
+        table: &Table,
+        day: &Day,
+    ) -> Result<Difference<'a>> {
+        let computed = self.computed(table, day).await?;
+        Difference::of(of, day.live_rows(&self.services.store), computed).await
+    }
+
+    /// Returns the days that may show the person and that their queries reproduce. Call this before
+    /// any row is erased.
+    pub async fn reproducible(&self) -> Result<BTreeSet<DayId>> {
+        let mut reproduced = BTreeSet::new();
+        let named = |rows: &RecordBatch| self.values.rows(rows, |_| false);
+        for (table, is_affected) in tables(self.services, self.tenant, self.findings)? {
+            let is_defined =
+                self.engine.session(self.tenant, None)?.mart(table.layer, &table.name)?.is_some();
+            let mut lineages = Lineages::new();
+            for day in days(self.services, &table)? {
+                let is_rebuilt = is_defined && self.part(&table, &day) == Days::Current;
+                if is_rebuilt || day.is_index() || day.files.is_empty() {
+                    continue;
+                }
+                if !is_affected
+                    && day.count(&self.services.store, &named).await?.iter().all(|n| *n == 0)
+                {
+                    continue;
+                }
+                let lineage = self.lineage(&mut lineages, &table, &day.build).await?;
+                let Some(lineage) = lineage else { continue };
+                // The history of a shared row gets a gap, in which other people's rows lose a join.
+                let shared = &self.findings.shared;
+                if lineage.reads.iter().any(|(l, name)| shared.contains(stored_table(*l, name))) {
+                    continue;
+                }
+                let difference = if_possible(self.compare(&lineage, &table, &day).boxed().await)?;
+                reproduced.extend(difference.filter(Difference::is_empty).map(|_| day.id(&table)));
+            }
+        }
+        Ok(reproduced)
+    }
+
+    /// Rewrites the days that were built before the erasure, except the newest of a `rebuilt` table.
+    /// Returns the marts that have read the person's tables but could not be recomputed.
+    pub async fn erase(
+        &self,
+        request: u32,
+        part: Days,
+        rebuilt: &[(Layer, String)],
+    ) -> Result<BTreeSet<String>> {
+        let floor = self.services.catalog.view().erasure_floor(&self.tenant)?;
+        let mut untraced = BTreeSet::new();
+        for (table, is_affected) in tables(self.services, self.tenant, self.findings)? {
+            let mut lineages = Lineages::new();
+            let mut days = days(self.services, &table)?;
+            if rebuilt.contains(&(table.layer, table.name.clone())) {
+                days.pop();
+            }
+            for day in days {
+                if self.part(&table, &day) != part
+                    || day.build.snapshot >= floor
+                    || day.files.is_empty()
+                {
+                    continue;
+                }
+                if day.is_index() {
+                    // It was not rebuilt, so no pack defines it.
+                    let counts = day.files.iter().map(|stored| stored.file.rows).collect();
+                    self.commit(request, (&table, &day), None, counts).await?;
+                    continue;
+                }
+                let mut lineage = None;
+                if is_affected || self.findings.days.contains(&day.id(&table)) {
+                    lineage = self.lineage(&mut lineages, &table, &day.build).await?;
+                }
+                let erased =
+                    self.erase_day(request, (&table, &day), lineage.as_deref(), is_affected);
+                if !erased.boxed().await? {
+                    untraced.insert(input_name(table.layer, &table.name));
+                }
+            }
+        }
+        Ok(untraced)
+    }
+
+    /// Returns false if values that were computed from the person's may remain.
+    async fn erase_day(
+        &self,
+        request: u32,
+        (table, day): (&Table, &Day),
+        lineage: Option<&Lineage>,
+        is_affected: bool,
+    ) -> Result<bool> {
+        let (services, store) = (self.services, &self.services.store);
+        let mut difference = None;
+        if let Some(lineage) = lineage.filter(|_| self.findings.days.contains(&day.id(table))) {
+            difference = if_possible(self.compare(lineage, table, day).boxed().await)?;
+        }
+        let can_show = |column: &str| {
+            lineage.map_or(is_affected, |of| {
+                of.shows.iter().any(|(name, from)| name == column && has_rows(self.findings, from))
+            })
+        };
+        let select = |rows: &RecordBatch| match &difference {
+            Some(difference) => difference.rows(rows),
+            None => self.values.rows(rows, can_show),
+        };
+        let counts = day.count(store, &select).await?;
+        let has_hits = counts.iter().any(|count| *count > 0);
+        let is_traced = difference.is_some() || !is_affected && !has_hits;
+        // No query gives the deleted rows of an incremental build.
+        let has_deleted = is_affected && day.files.iter().any(|stored| stored.vector.is_some());
+        if !has_hits && !has_deleted {
+            return Ok(is_traced);
+        }
+
+        // The day becomes a full build, which a restore can adopt.
+        let id = FileId::generate();
+        let schema = decode_schema(&table.name, &table.schema_ipc)?;
+        let key = day.files[0].file.path.parse::<Key>()?.with_file(id);
+        let mut writer = FileWriter::start(store, key, &schema, &Profile::Gold)?;
+        let mut stored = day.live_rows(store);
+        while let Some(batch) = stored.try_next().await? {
+            let others = not(&BooleanArray::from(select(&batch)?))?;
             if others.true_count() > 0 {
                 writer.write(conform(&filter_record_batch(&batch, &others)?, &schema)?).await?;
             }
         }
+        if let Some(difference) = difference.as_ref().filter(|of| of.has_replacements()) {
+            let mut computed = self.computed(table, day).await?;
+            while let Some(batch) = computed.try_next().await? {
+                let rows = difference.select(&batch)?;
+                if rows.num_rows() > 0 {
+                    writer.write(conform(&rows, &schema)?).await?;
+                }
+            }
+        }
+        let span = Span::Watermark { from: CommitSeq(0), to: CommitSeq(day.build.snapshot) };
+        let mut footer =
+            services.footer(table.tenant_id, table.id, id, Owner::Bucket(0), ShardEpoch(0), span);
+        footer.pack = Some(day.build.pack.clone());
+        let file = writer.finish(&footer).await?;
+        self.commit(request, (table, day), Some(file), counts).await?;
+        Ok(is_traced)
     }
-    let span = Span::Watermark { from: CommitSeq(0), to: CommitSeq(day.build.snapshot) };
-    let mut footer =
-        services.footer(table.tenant_id, table.id, id, Owner::Bucket(0), ShardEpoch(0), span);
-    footer.pack = Some(day.build.pack.clone());
-    writer.finish(&footer).await
+
+    async fn commit(
+        &self,
+        request: u32,
+        (table, day): (&Table, &Day),
+        file: Option<DataFile>,
+        counts: Vec<u64>,
+    ) -> Result<()> {
+        let services = self.services;
+        let mut evidence = Vec::new();
+        for (old, rows) in day.files.iter().zip(counts) {
+            evidence
+                .push(describe(&services.store, table, (&old.file, file.as_ref()), rows).await?);
+        }
+        let evidence = Some((request, evidence));
+        let command = ReplaceDay { table: table.id, build: day.build.clone(), file, evidence };
+        Ok(propose(services, SubjectCommand::ReplaceDay(self.tenant, Box::new(command))).await?)
+    }
+}
+
+/// Returns the marts that may have rows that were computed from the person's.
+pub(crate) fn affected(services: &Services, tenant: TenantId, of: &Findings) -> Result<Vec<Table>> {
+    let tables = tables(services, tenant, of)?.into_iter();
+    Ok(tables.filter_map(|(table, is_affected)| is_affected.then_some(table)).collect())
 }

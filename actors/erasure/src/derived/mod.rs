@@ -3,6 +3,7 @@
 pub mod gold;
 pub mod objects;
 pub mod quotes;
+mod recompute;
 pub mod staged;
 pub mod traces;
 

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use arrow::array::RecordBatch;
 use futures::future::try_join_all;
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::Subject;
@@ -13,6 +14,7 @@ use lakewright_catalog::reads::manifests;
 use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::{belongs_to, tenant_roots, Key};
+use lakewright_storage::StorageError;
 
 use crate::commands::{propose, BATCH};
 
@@ -50,9 +52,10 @@ pub async fn obsolete(
     keep_unreferenced(services, tenant, &mut orphans).await?;
     if services.catalog.view().holds_objects(cluster_us())? {
         // After a restore, these can be the only copy of records that were not recovered.
+        let select = |rows: &RecordBatch| subject.rows("", rows).map_err(StorageError::from);
         for (path, (_, size)) in orphans.clone() {
             if extension(&path) == "parquet"
-                && super::gold::hits(services, subject, &path, size).await? == 0
+                && super::gold::hits(&services.store, &select, &path, size).await? == 0
             {
                 orphans.remove(&path);
             }

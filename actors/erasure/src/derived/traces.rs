@@ -1,6 +1,6 @@
 //! Finds the values that occur only in a person's rows.
 //!
-//! Past days of a mart cannot be recomputed, and they may show the person by a name or ID that the
+//! A day of a mart that cannot be recomputed may show the person by a name or ID that the
 //! request does not mention. A value that no other row has ever had identifies such rows.
 
 use std::collections::BTreeSet;
@@ -47,7 +47,7 @@ pub async fn find(
 ) -> Result<BTreeSet<SubjectTerm>> {
     let mut tables = services.catalog.view().tables(tenant)?;
     tables.retain(|table| table.layer == Layer::Silver);
-    let keys: BTreeSet<&str> = found.keys.iter().map(|(.., key)| key.as_str()).collect();
+    let keys: BTreeSet<&str> = found.keys.keys().map(|of| of.key.as_str()).collect();
     let mut terms: BTreeSet<SubjectTerm> = known.iter().cloned().collect();
     for table in &tables {
         if found.tables.contains_key(&(table.layer, table.name.clone())) {
@@ -137,7 +137,7 @@ fn candidates(
 }
 
 /// Visits the subject's rows of a table, or all others, without the columns copied by lookups.
-async fn scan(
+pub async fn scan(
     services: &Services,
     table: &Table,
     subject: &Subject,

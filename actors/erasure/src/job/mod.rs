@@ -1,6 +1,7 @@
 //! Runs the steps of a tenant's unfinished erasures on its home node.
 
 mod report;
+mod rescan;
 
 use std::collections::HashMap;
 use std::future::Future;
@@ -19,14 +20,14 @@ use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_sinks::Follower;
 use lakewright_storage::clock::cluster_us;
+use lakewright_storage::retry::Backoff;
 
 use crate::commands::{add_keys, propose, rewritten};
 use crate::derived::{gold, objects, quotes, staged};
-use crate::journal::{self, Entry};
+use crate::journal::Entry;
 use crate::request::{self, Person};
 use crate::{certificate, rewrite};
 
-const SECOND: i64 = 1_000_000;
 /// Maximum characters of the reason for a delay.
 const MAX_REASON: usize = 500;
 /// How often a node checks whether it holds copies of erased texts.
@@ -91,7 +92,8 @@ impl<H: Host> TenantJob for Eraser<H> {
             let begun = cluster_us();
             if due <= begun && !self.finish(tenant, number).boxed().await? {
                 // A step that fails after a long scan must not occupy the node.
-                let pause = (SECOND << failures.min(5)).max(cluster_us() - begun);
+                let backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(32));
+                let pause = backoff.delay_us(failures).max(cluster_us() - begun);
                 retries.insert(number, (failures.saturating_add(1), cluster_us() + pause));
             }
         }
@@ -144,6 +146,8 @@ impl<H: Host> Eraser<H> {
                     rewrite::wait_for_silver(services, tenant, &person.subject()).boxed().await?;
                 }
                 person.survey().boxed().await?;
+                let days = person.marts(&self.engine).reproducible().boxed().await?;
+                person.findings.days = days;
                 if request::get(services, tenant, number)?.step != ErasureStep::Find {
                     return Ok(());
                 }
@@ -157,10 +161,15 @@ impl<H: Host> Eraser<H> {
                 ErasureStep::Rebuild
             }
             ErasureStep::Rebuild => {
+                // Past days come first, because the current day of another mart can read them.
+                let marts = person.marts(&self.engine);
+                let mut untraced = marts.erase(number, gold::Days::Past, &[]).boxed().await?;
                 let rebuilt = lakewright_marts::erase::rebuild(services, &self.engine, tenant)
                     .boxed()
                     .await?;
-                gold::erase(services, request, &person.traces(), &rebuilt).boxed().await?;
+                untraced.extend(marts.erase(number, gold::Days::Current, &rebuilt).boxed().await?);
+                entry.findings.untraced = untraced;
+                entry.write(services, true).await?;
                 ErasureStep::Purge
             }
             ErasureStep::Purge => {
@@ -182,6 +191,7 @@ impl<H: Host> Eraser<H> {
     async fn purge(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
         let (services, tenant) = (&self.services, request.tenant);
         quotes::clear(services, request, &person.quotes()).await?;
+        Box::pin(lakewright_catalog::archive::purge(&services.catalog)).await?;
         // The list comes first, so that the new snapshots and the backup need none of its files.
         let obsolete = objects::obsolete(services, tenant, &person.quotes()).await?;
         self.host.republish(tenant).await?;
@@ -206,9 +216,8 @@ impl<H: Host> Eraser<H> {
         staged::check_inboxes(services, request, &mentions).await?;
         let kept_uploads = staged::delete_uploads(services, request).await?;
 
-        let floor = services.catalog.view().erasure_floor(&tenant)?;
-        let mut found = rewrite::find(services, tenant, &person.subject()).await?;
-        found.tables.extend(gold::count(services, tenant, &person.traces(), floor).await?);
+        let subject = person.subject();
+        let found = rewrite::find(services, tenant, &subject).await?;
         if let Some((layer, name)) = found.tables.keys().next() {
             let (from, to) = (ErasureStep::Verify, ErasureStep::Rewrite);
             propose(services, SubjectCommand::Advance { tenant, request: number, from, to })
@@ -217,11 +226,17 @@ impl<H: Host> Eraser<H> {
                 format!("the rescan found rows in {layer}.{name}, so the erasure is repeated");
             return Err(Error::new(ErrorCode::Conflict, why));
         }
-        let mut rescan = rewrite::rescan(services, tenant, &mentions).await?;
-        rescan.hits.retain(|path| !journal::contains(path));
-        let checks =
-            report::Checks { found, rescan, kept_uploads, backups: self.host.backups().await? };
-        let content = report::certificate(services, request, &mentions, &checks)?;
+        let detector = Arc::new(rescan::Detector::new(&person.key, &request.terms));
+        let checks = report::Checks {
+            found,
+            rescan: rescan::rescan(services, tenant, &detector).boxed().await?,
+            kept_uploads,
+            backups: self.host.backups().await?,
+            keeps_versions: services.store.keeps_versions().await.ok(),
+            spared: subject.spared_tables(),
+            untraced: person.findings.untraced.clone(),
+        };
+        let content = report::certificate(services, request, &detector, &checks)?;
         let signature = certificate::issue(services, request, &person.key, content).await?;
         lakewright_storage::crash::point("erasure.step.done");
         propose(services, SubjectCommand::Certify(tenant, number, signature)).await

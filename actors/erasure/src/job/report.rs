@@ -1,9 +1,8 @@
 //! The content of a certificate.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, SecondsFormat};
-use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::{GoldBuilds, Sinks, Tenants};
 use lakewright_catalog::records::{RewrittenFile, SubjectErasure, TermScope};
@@ -13,8 +12,20 @@ use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::Key;
 use serde_json::{json, Value};
 
+use super::rescan::{is_searchable, Detector, Rescan};
 use super::KeptBackup;
-use crate::rewrite::{Found, Rescan};
+use crate::rewrite::Found;
+
+/// The places that no erasure searches, and what they can hold.
+const NEVER_CHECKED: [(&str, &str); 7] = [
+    ("object_versions", "earlier versions, replicas and snapshots of the lake's storage"),
+    ("backups", "catalog backups with their journal and archive files, which can quote values"),
+    ("catalog_history", "the audit log, positions in commit records and earlier pack versions"),
+    ("node_files", "the Raft log, the catalog's files and log files on each node"),
+    ("sinks", "vector stores are synchronized but not searched"),
+    ("external", "sources, exports, query results, and delivered alerts and lineage events"),
+    ("encodings", "values that a source hashed, encrypted, compressed or spelled differently"),
+];
 
 /// The results of the last step.
 pub(super) struct Checks {
@@ -22,6 +33,12 @@ pub(super) struct Checks {
     pub rescan: Rescan,
     pub kept_uploads: u64,
     pub backups: Vec<KeptBackup>,
+    /// Whether the bucket keeps deleted objects, if it could be asked.
+    pub keeps_versions: Option<bool>,
+    /// The Silver tables with records that were kept despite one of the subject's keys.
+    pub spared: BTreeSet<String>,
+    /// The marts with days that could not be recomputed.
+    pub untraced: BTreeSet<String>,
 }
 
 fn time(us: i64) -> String {
@@ -41,11 +58,11 @@ pub(super) fn rows_by_table(files: &[RewrittenFile]) -> BTreeMap<String, u64> {
 pub(super) fn certificate(
     services: &Services,
     request: &SubjectErasure,
-    mentions: &Subject,
+    detector: &Detector,
     checks: &Checks,
 ) -> Result<Value, Error> {
     let files = crate::commands::rewritten(services, request)?;
-    let exceptions = exceptions(services, request, mentions, checks)?;
+    let exceptions = exceptions(services, request, detector, checks)?;
     let (view, tenant) = (services.catalog.view(), request.tenant);
     let (floor, mut rebuilt) = (view.erasure_floor(&tenant)?, Vec::new());
     for table in view.tables(tenant)? {
@@ -69,7 +86,7 @@ pub(super) fn certificate(
             "id": backup.id,
             "created_at": time(backup.created_at),
             "expires_at": backup.expires_at.map(time),
-            "holds": "no rows; alerts and profiles in it may quote single values",
+            "holds": "no rows; alerts, profiles and archived runs in it may quote single values",
         })
     });
     let sinks = view.scan::<Sinks>(&tenant)?.into_iter().map(|(_, sink)| sink.name);
@@ -100,13 +117,28 @@ pub(super) fn certificate(
         },
         "backups": backups.collect::<Vec<_>>(),
         "exceptions": exceptions,
+        "not_checked": not_checked(request, &checks.rescan),
     }))
+}
+
+fn not_checked(request: &SubjectErasure, rescan: &Rescan) -> Vec<Value> {
+    let ids =
+        ("other_columns", "an ID that was given with a column is searched only in that column");
+    let ids = (!request.terms.iter().all(is_searchable)).then_some(ids);
+    let places = NEVER_CHECKED.into_iter().chain(ids);
+    let objects = rescan.opaque.iter().map(
+        |((place, detail), count)| json!({ "place": place, "detail": detail, "objects": count }),
+    );
+    places
+        .map(|(place, detail)| json!({ "place": place, "detail": detail }))
+        .chain(objects)
+        .collect()
 }
 
 fn exceptions(
     services: &Services,
     request: &SubjectErasure,
-    mentions: &Subject,
+    detector: &Detector,
     checks: &Checks,
 ) -> Result<Vec<Value>, Error> {
     let (view, mut all) = (services.catalog.view(), Vec::new());
@@ -119,9 +151,34 @@ fn exceptions(
         all.push(json!({
             "kind": "mentions",
             "reason": "an identifier occurs in records that the request does not select; \
-                       `erase run --mention` erases those too",
+                       `erase run --mention` erases those that have it as whole words",
             "objects": objects.collect::<Vec<_>>(),
         }));
+    }
+    if checks.keeps_versions != Some(false) {
+        let reason = match checks.keeps_versions {
+            Some(_) => {
+                "the bucket keeps old versions of the deleted objects; expire or delete them"
+            }
+            None => "the bucket's versioning cannot be read, so it may keep the deleted objects",
+        };
+        all.push(json!({ "kind": "versions", "reason": reason }));
+    }
+    if !checks.rescan.records.is_empty() {
+        let reason =
+            "an identifier occurs in the catalog, such as in a file name or a user account";
+        all.push(json!({ "kind": "catalog", "reason": reason, "records": checks.rescan.records }));
+    }
+    if !checks.spared.is_empty() {
+        let reason = "records that have one of the subject's keys but no identifier were kept, \
+                      because the key may have been someone else's";
+        let tables: Vec<_> = checks.spared.iter().map(|name| format!("silver.{name}")).collect();
+        all.push(json!({ "kind": "keys", "reason": reason, "tables": tables }));
+    }
+    if !checks.untraced.is_empty() {
+        let reason = "some days cannot be recomputed, so they were searched for the subject's \
+                      values, and values computed from those may remain";
+        all.push(json!({ "kind": "derived", "reason": reason, "tables": checks.untraced }));
     }
     if checks.kept_uploads > 0 {
         all.push(json!({
@@ -132,7 +189,7 @@ fn exceptions(
         }));
     }
     for pack in view.pinned_packs(request.tenant)? {
-        if pack.files.iter().any(|file| mentions.text(&file.content)) {
+        if pack.files.iter().any(|file| detector.bytes(&file.content)) {
             let reason = "an identifier occurs in the text of a pack; load a version without it";
             all.push(json!({ "kind": "pack", "reason": reason, "pack": pack.name }));
         }
@@ -145,7 +202,7 @@ fn exceptions(
         }
     }
     if !marts.is_empty() {
-        let reason = "past days cannot be recomputed, so their totals may include the subject";
+        let reason = "the totals of past days are kept, and may include the subject";
         all.push(json!({ "kind": "aggregates", "reason": reason, "tables": marts }));
     }
     Ok(all)

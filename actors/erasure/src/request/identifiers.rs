@@ -1,6 +1,6 @@
 //! Validates and hashes the identifiers that a user gives. Errors never repeat a value.
 
-use lakewright_actors::pipeline::subject::{can_identify, holds_values, ErasureKey};
+use lakewright_actors::pipeline::subject::{can_identify, compose, holds_values, ErasureKey};
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::{SubjectTerm, Table, TermScope};
 use lakewright_proto::{Error, ErrorCode, TenantId};
@@ -47,6 +47,8 @@ impl Identifiers<'_> {
                      name its column, as in TABLE.COLUMN=VALUE",
                 ));
             }
+            // Texts are also compared in this form.
+            terms.extend(key.term(scope.clone(), &compose(value)).filter(|t| t.shape.ignores_case));
             terms.push(key.term(scope, value).filter(|_| value.len() <= MAX_BYTES).ok_or_else(
                 || {
                     invalid(format!(

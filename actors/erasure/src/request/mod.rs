@@ -1,6 +1,7 @@
 //! Plans, starts and lifts erasures.
 
 mod identifiers;
+mod keys;
 mod survey;
 
 use std::collections::BTreeMap;

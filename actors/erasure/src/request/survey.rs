@@ -1,22 +1,20 @@
 //! Determines what an erasure would remove and whether a legal hold forbids it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lakewright_actors::pipeline::subject::{ErasureKey, Subject};
+use lakewright_actors::pipeline::subject::{ErasureKey, Generations, Subject};
 use lakewright_actors::services::erased::pinned_packs;
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::records::{HoldScope, SubjectTerm, TermScope};
-use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::QueryEngine;
 use lakewright_storage::pack::Pack;
 
+use super::keys::Keys;
 use crate::derived::{gold, traces};
 use crate::journal::Findings;
 use crate::rewrite::{self, Found};
-
-/// Maximum keys of Silver rows per request.
-const MAX_KEYS: usize = 250_000;
 
 /// A person within a tenant.
 pub(crate) struct Person<'a> {
@@ -41,7 +39,8 @@ impl<'a> Person<'a> {
 
     fn matcher(&self, terms: &[SubjectTerm]) -> Arc<Subject> {
         let subject = Subject::of(&self.key, terms, self.packs.iter().map(|pack| &**pack));
-        Arc::new(subject.with_keys(self.findings.keys.iter().copied()))
+        let generations = Generations::new(&self.services.catalog, self.tenant);
+        Arc::new(subject.with_keys(self.findings.keys.iter().copied(), generations))
     }
 
     /// Matches the records that are erased.
@@ -61,9 +60,23 @@ impl<'a> Person<'a> {
         self.matcher(&self.widened().collect::<Vec<_>>())
     }
 
-    /// Matches the rows of marts that were derived from the person's rows.
-    pub fn traces(&self) -> Arc<Subject> {
-        self.matcher(&[self.terms, self.findings.traces.as_slice()].concat())
+    fn values(&self) -> gold::Values {
+        gold::Values {
+            identifiers: Subject::of(&self.key, self.terms, []),
+            traces: Subject::of(&self.key, &self.findings.traces, []),
+        }
+    }
+
+    /// Returns the tenant's marts, for the removal of the person's rows.
+    pub fn marts<'b>(&'b self, engine: &'b QueryEngine) -> gold::Marts<'b> {
+        gold::Marts {
+            services: self.services,
+            engine,
+            tenant: self.tenant,
+            findings: &self.findings,
+            values: self.values(),
+            today: (lakewright_storage::clock::cluster_us() / 86_400_000_000) as u32,
+        }
     }
 
     /// Matches messages that quote any of the person's values.
@@ -77,57 +90,32 @@ impl<'a> Person<'a> {
     pub async fn survey(&mut self) -> Result<Found, Error> {
         let (services, tenant) = (self.services, self.tenant);
         let mut found = rewrite::find(services, tenant, &self.subject()).await?;
-        if self.add_keys(&found)? {
+        let keys = Keys::new(services, tenant, &self.key)?;
+        let recorded = self.findings.keys.clone();
+        self.findings.keys.extend(keys.claims(&found, &BTreeSet::new())?);
+        if self.findings.keys != recorded {
             found = rewrite::find(services, tenant, &self.subject()).await?;
+            let contested = Box::pin(keys.contested(&found, &self.subject())).await?;
+            if !contested.is_empty() {
+                self.findings.keys = recorded;
+                self.findings.keys.extend(keys.claims(&found, &contested)?);
+                found = rewrite::find(services, tenant, &self.subject()).await?;
+            }
         }
         let (subject, known) = (self.subject(), &self.findings.traces);
         let traces = traces::find(services, tenant, &self.key, &subject, &found, known).await?;
-        self.findings.traces = traces.into_iter().collect();
-        found.tables.extend(gold::count(services, tenant, &self.traces(), u64::MAX).await?);
+        let findings = &mut self.findings;
+        let reusable = keys.reusable(&found);
+        if !reusable.is_empty() {
+            let texts = traces.iter().filter(|term| term.scope == TermScope::Mention);
+            findings.keys.extend(texts.map(|term| term.hmac).chain(reusable));
+        }
+        findings.traces = traces.into_iter().collect();
+        findings.shared.extend(found.shared.iter().cloned());
+        let tables = found.tables.keys().map(|(layer, name)| gold::input_name(*layer, name));
+        findings.tables.get_or_insert_default().extend(tables);
+        found.tables.extend(gold::count(services, tenant, &self.values(), &self.findings).await?);
         Ok(found)
-    }
-
-    /// Returns whether any key was new.
-    fn add_keys(&mut self, found: &Found) -> Result<bool, Error> {
-        let mut positional = Vec::new();
-        for (_, connector) in self.services.catalog.view().scan::<Connectors>(&self.tenant)? {
-            let config: serde_json::Value =
-                serde_json::from_str(&connector.config_json).unwrap_or_default();
-            if config["row_keys"] == true {
-                positional.push(
-                    config["key_scope"]
-                        .as_str()
-                        .map_or_else(|| connector.id.to_string(), str::to_owned),
-                );
-            }
-        }
-        // A load's settings belong to its run instead of its connector.
-        let (tables, mut keyless) = (self.services.catalog.view().tables(self.tenant)?, Vec::new());
-        for table in tables {
-            let view = self.services.catalog.view();
-            for operation in view.operations(table.id) {
-                if operation?.row_keys == Some(true) {
-                    keyless.push(table.name.clone());
-                    break;
-                }
-            }
-        }
-        let before = self.findings.keys.len();
-        for (table, scope, key) in &found.keys {
-            // A later version of the file has someone else at the same position.
-            let is_position = key.rsplit_once('#').is_some_and(|(_, n)| n.parse::<u64>().is_ok());
-            if !(is_position && (positional.contains(scope) || keyless.contains(table))) {
-                self.findings.keys.insert(self.key.row(table, scope, key));
-            }
-        }
-        if self.findings.keys.len() > MAX_KEYS {
-            let why = format!(
-                "the subject matches more than {MAX_KEYS} rows; erase it table by table with \
-                 TABLE.COLUMN=VALUE"
-            );
-            return Err(Error::new(ErrorCode::InvalidArgument, why));
-        }
-        Ok(self.findings.keys.len() > before)
     }
 
     /// Returns the names of the legal holds that cover any of the found rows.
@@ -147,7 +135,11 @@ impl<'a> Person<'a> {
             };
             names.extend(covers.then_some(hold.name));
         }
+        let marts = gold::affected(services, tenant, &self.findings)?;
         let view = services.catalog.view();
+        for table in &marts {
+            names.extend(view.hold_on(table)?.map(|hold| hold.name));
+        }
         for (layer, name) in found.tables.keys() {
             if let Some(table) = view.table_by_name(tenant, *layer, name)? {
                 names.extend(view.hold_on(&table)?.map(|hold| hold.name));
@@ -166,8 +158,9 @@ impl<'a> Person<'a> {
         // Every step must work with the findings in the journal.
         let recorded = self.findings.clone();
         let found = self.survey().await?;
+        let mut holds = self.holds(&found).await?;
         self.findings = recorded;
-        let Some(name) = self.holds(&found).await?.pop() else { return Ok(()) };
+        let Some(name) = holds.pop() else { return Ok(()) };
         let why = format!("legal hold {name:?} covers the subject's data; release the hold first");
         Err(Error::new(ErrorCode::Unmet, why))
     }

@@ -29,8 +29,6 @@ use super::target::Target;
 #[derive(Default)]
 struct Records {
     offsets: RoaringTreemap,
-    /// Those whose keys may be the subject's.
-    keyed: RoaringTreemap,
     /// The tables in which they have keys that other people's records may share.
     shared: BTreeSet<TableId>,
 }
@@ -109,7 +107,8 @@ async fn scan(
         let (hits, output) = matched.await?;
         let operations = column::<StringArray>(&batch, "_operation")?;
         let formats = column::<StringArray>(&batch, "_payload_format")?;
-        for (row, address) in addresses(&batch, "")?.into_iter().enumerate() {
+        let places = addresses(&batch, "")?;
+        for (row, &address) in places.iter().enumerate() {
             if formats.value(row) == ERASED {
                 search.records.insert(address);
                 if operations.value(row) == RecordOperation::Absent.as_str() {
@@ -119,13 +118,10 @@ async fn scan(
                 search.records.insert(address);
                 search.found.records.insert(address);
                 records.offsets.insert(address.1);
-                if !search.is_revoked(address) {
-                    records.keyed.insert(address.1);
-                }
             }
         }
         if hits.contains(&true) {
-            collect_keys(search, &output, targets, &mut records)?;
+            collect_keys(search, (places[0].0, &output), targets, &mut records)?;
         }
     }
     Ok(records)
@@ -135,7 +131,7 @@ async fn scan(
 /// both a customer and a product, for example, the product's key does not.
 fn collect_keys(
     search: &mut Search,
-    output: &PipelineOutput,
+    (shard, output): (u64, &PipelineOutput),
     targets: &[Target],
     records: &mut Records,
 ) -> Result<()> {
@@ -146,24 +142,30 @@ fn collect_keys(
             // A delete reaches every entity of its stream, so it identifies none of them.
             let is_specific =
                 batch.operations[row] == RecordOperation::Upsert || output.entities.len() == 1;
-            if is_specific && records.keyed.contains(offset) {
+            if is_specific && records.offsets.contains(offset) {
                 by_record.entry(offset).or_default().push((target, Outcome::Row(&batch.rows, row)));
             }
         }
-        for record in batch.rejected.iter().filter(|r| records.keyed.contains(r.offset)) {
+        for record in batch.rejected.iter().filter(|r| records.offsets.contains(r.offset)) {
             let outcomes = by_record.entry(record.offset).or_default();
             outcomes.push((target, Outcome::Rejected(record.key)));
         }
     }
-    for outcomes in by_record.values() {
+    for (offset, outcomes) in &by_record {
         for (target, outcome) in outcomes {
             let is_only_key = outcomes.iter().all(|(other, _)| other.key == target.key);
             let name = &target.table.name;
+            let Some(generation) = search.generation(name, (shard, *offset))? else { continue };
             match *outcome {
-                Outcome::Rejected(key) => search.rejected.extend(is_only_key.then_some(key)),
+                Outcome::Rejected(key) if is_only_key => {
+                    search.rejected.entry(key).or_default().insert(generation);
+                }
+                Outcome::Rejected(_) => {}
                 Outcome::Row(rows, row) => {
                     if is_only_key || search.matches(name, (rows, row), |c| target.is_mapped(c))? {
-                        search.add_key(name, rows, row)?;
+                        search.add_key(name, (rows, row), generation)?;
+                    } else {
+                        search.found.shared.insert(name.clone());
                     }
                     if !search.owns_key(name, rows, row)? {
                         records.shared.insert(target.table.id);

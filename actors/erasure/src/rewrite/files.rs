@@ -19,7 +19,7 @@ use roaring::RoaringTreemap;
 use sha2::{Digest as _, Sha256};
 
 /// Bytes of an object that are read at a time.
-pub(super) const CHUNK_BYTES: u64 = 8 << 20;
+pub(crate) const CHUNK_BYTES: u64 = 8 << 20;
 
 /// Returns the live files of an append-only table in row order, including folded ones.
 pub(super) async fn live(services: &Services, table: TableId) -> Result<Vec<FileEntry>> {
@@ -148,7 +148,7 @@ pub(super) fn column<'a, T: Array + 'static>(rows: &'a RecordBatch, name: &str) 
 }
 
 /// Runs CPU-bound work on the blocking pool.
-pub(super) async fn blocking<T: Send + 'static>(
+pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T> + Send + 'static,
 ) -> Result<T> {
     let joined = tokio::task::spawn_blocking(work).await;

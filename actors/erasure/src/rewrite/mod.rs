@@ -13,7 +13,6 @@ mod bronze;
 mod bucket;
 mod files;
 mod former;
-mod rescan;
 mod scan;
 mod search;
 mod silver;
@@ -27,11 +26,10 @@ use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::error::Result;
 
 pub use self::bucket::{paused, BucketRewrite};
-pub(crate) use self::files::{deleted, describe};
+pub(crate) use self::files::{blocking, deleted, describe, CHUNK_BYTES};
 pub use self::files::{unfold, unfold_entry};
-pub use self::rescan::{rescan, Rescan};
 use self::search::Search;
-pub use self::search::{Found, Hits};
+pub use self::search::{Found, Hits, RowKey};
 use self::target::Target;
 
 /// The maximum passes of one erasure attempt. Later passes read only new files.

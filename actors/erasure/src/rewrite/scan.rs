@@ -3,9 +3,10 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use arrow::array::{Array as _, BooleanArray, Int64Array, RecordBatch, StringArray};
+use arrow::array::{BooleanArray, Int64Array, RecordBatch, StringArray};
 use arrow::compute::filter_record_batch;
 use futures::TryStreamExt as _;
+use lakewright_actors::pipeline::subject::{cells, Subject};
 use lakewright_catalog::records::Table;
 use lakewright_proto::ShardId;
 use lakewright_storage::error::Result;
@@ -17,7 +18,6 @@ use lakewright_storage::table::{DataFile, DeletionVectorRef};
 use roaring::RoaringTreemap;
 
 use super::files::{self, blocking, column};
-use super::rescan::has_text;
 use super::search::{addresses, key_of, project, Address, Addresses, Search};
 use super::target::Target;
 
@@ -36,7 +36,7 @@ pub(super) struct FileHits {
     pub has_fillers: bool,
     /// The IDs of the subject's keys.
     pub keys: HashSet<Key>,
-    /// The updates that lose an image, if their key is shared with other people.
+    /// The updates that lose an image while the other may be someone else's.
     pub updates: HashSet<Update>,
 }
 
@@ -100,16 +100,16 @@ pub(super) async fn entity_file(
             if hits[row] && search.bronze_file(address).is_none() {
                 search.expired.insert(address);
             }
-            if !search.is_revoked(address) {
-                collect_key(search, target, (&batch, row), hits[row])?;
-            }
+            collect_key(search, target, (&batch, row, address), hits[row])?;
             hits[row] = found.rows.contains(position);
             if hits[row] && search.owns_key(&target.table.name, &batch, row)? {
                 found.keys.insert(id_of(target, &batch, row)?);
                 let key = key_of(&batch, row)?.1.to_owned();
                 search.entity_keys.insert((target.table.subject.clone(), key));
-            } else if hits[row] && table.buckets == 0 {
-                found.updates.extend(update_of(&batch, row)?);
+            }
+            if hits[row] && table.buckets == 0 {
+                let single = update_of(&batch, row)?.filter(|of| !found.updates.remove(of));
+                found.updates.extend(single);
             }
         }
         if target.is_source && hits.contains(&true) {
@@ -134,21 +134,22 @@ fn id_of(target: &Target, rows: &RecordBatch, row: usize) -> Result<Key> {
 fn collect_key(
     search: &mut Search,
     target: &Target,
-    (rows, row): (&RecordBatch, usize),
+    (rows, row, address): (&RecordBatch, usize, Address),
     is_match: bool,
 ) -> Result<()> {
-    if search.request.is_some() {
+    if search.request.is_some() || !is_match && search.rejected.is_empty() {
         return Ok(());
     }
     let name = &target.table.name;
+    let id = id_of(target, rows, row)?;
     let is_own = match is_match {
         true => !target.is_shared || search.matches(name, (rows, row), |c| target.is_mapped(c))?,
-        false => {
-            !search.rejected.is_empty() && search.rejected.contains(&id_of(target, rows, row)?)
-        }
+        false => search.rejected.contains_key(&id),
     };
-    if is_own {
-        search.add_key(name, rows, row)?;
+    let generation = if is_own { search.generation(name, address)? } else { None };
+    if let Some(generation) = generation.filter(|of| is_match || search.rejected[&id].contains(of))
+    {
+        search.add_key(name, (rows, row), generation)?;
     }
     Ok(())
 }
@@ -167,16 +168,15 @@ pub(super) async fn system_file(
     let columns = ["address_shard", "address_offset", "entity", "source_key", "payload", "detail"];
     let mut batches = files::open(&search.services.store, file).await?.stream(Some(&columns))?;
     while let Some(batch) = batches.try_next().await? {
-        let texts = project(&batch, |name| name != "entity")?;
+        let texts = project(&batch, |name| name != "entity" && !name.starts_with("address"))?;
         for (row, address) in addresses(&batch, "address")?.into_iter().enumerate() {
             let is_hit = match search.bronze_file(address) {
                 Some(_) if is_quality && search.markers.contains(address) => false,
                 Some(_) => search.records.contains(address),
                 None => {
-                    let mut cells = texts.columns().iter().map(|column| column.slice(row, 1));
                     search.expired.contains(address)
                         || is_expired_version(search, (&batch, row), address)?
-                        || cells.any(|cell| has_text(&search.subject, &cell))
+                        || has_text(&search.subject, &texts.slice(row, 1))?
                 }
             };
             if is_hit {
@@ -186,6 +186,14 @@ pub(super) async fn system_file(
         first += batch.num_rows() as u64;
     }
     Ok(finish(search, table, file, found))
+}
+
+fn has_text(subject: &Subject, rows: &RecordBatch) -> Result<bool> {
+    let mut is_hit = false;
+    for column in rows.columns() {
+        cells(column, &mut |_, text| is_hit |= subject.text(text.as_bytes()))?;
+    }
+    Ok(is_hit)
 }
 
 /// Returns whether a result has outlived its Bronze record and has one of the subject's keys. Its

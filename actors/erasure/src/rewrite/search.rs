@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arrow::array::{Int64Array, RecordBatch, StringArray};
-use lakewright_actors::pipeline::subject::Subject;
+use lakewright_actors::pipeline::subject::{emails, Generation, Generations, Place, Subject};
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::View;
@@ -30,13 +30,28 @@ pub struct Hits {
     pub files: u64,
 }
 
+/// The key of a Silver row.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct RowKey {
+    /// The table.
+    pub table: String,
+    /// The key scope.
+    pub scope: String,
+    /// The source key.
+    pub key: String,
+    /// The generation of the table in which the key was found.
+    pub generation: Generation,
+}
+
 /// The result of a search.
 #[derive(Clone, Debug, Default)]
 pub struct Found {
     /// The tables that have hits.
     pub tables: BTreeMap<(Layer, String), Hits>,
-    /// The subject's keys as Silver table, key scope and source key.
-    pub keys: BTreeSet<(String, String, String)>,
+    /// The subject's keys, each with the columns and values of the email addresses in its rows.
+    pub keys: BTreeMap<RowKey, BTreeSet<(String, String)>>,
+    /// The Silver tables in which the subject's records describe something else, such as a product.
+    pub shared: BTreeSet<String>,
     /// The subject's records in Bronze, of which some may have no key.
     pub(super) records: Addresses,
     /// Files read.
@@ -53,7 +68,7 @@ impl Found {
 
     /// Returns whether two subjects share a key or a record.
     pub fn overlaps(&self, other: &Self) -> bool {
-        !self.keys.is_disjoint(&other.keys)
+        self.keys.keys().any(|key| other.keys.contains_key(key))
             || self.records.0.iter().any(|(shard, offsets)| {
                 other.records.0.get(shard).is_some_and(|theirs| !offsets.is_disjoint(theirs))
             })
@@ -113,6 +128,7 @@ pub(super) struct Search {
     pub request: Option<u32>,
     pub found: Found,
     pub former: Former,
+    generations: Generations,
     /// The subject's records in Bronze and all stubs. Stubs let an interrupted erasure continue.
     pub records: Addresses,
     /// The stubs that mark a positional key as absent. They have quality results of their own.
@@ -124,7 +140,7 @@ pub(super) struct Search {
     /// The first address and last offset of each Bronze file.
     pub stored: BTreeMap<Address, u64>,
     /// The IDs of the keys of the subject's rejected records.
-    pub rejected: HashSet<Key>,
+    pub rejected: HashMap<Key, BTreeSet<Generation>>,
     /// The subject's rows in the tables that lookups read.
     pub origins: BTreeMap<String, Vec<RecordBatch>>,
     /// Bronze files without hits.
@@ -149,12 +165,13 @@ impl Search {
             request,
             found: Found::default(),
             former: Former::default(),
+            generations: Generations::new(&services.catalog, tenant),
             records: Addresses::default(),
             markers: Addresses::default(),
             expired: Addresses::default(),
             entity_keys: HashSet::new(),
             stored: BTreeMap::new(),
-            rejected: HashSet::new(),
+            rejected: HashMap::new(),
             origins: BTreeMap::new(),
             clean_bronze: HashSet::new(),
             clean: HashSet::new(),
@@ -173,14 +190,23 @@ impl Search {
         }
     }
 
-    /// Returns whether a record was taken back, so that its key identifies nobody.
-    pub fn is_revoked(&self, (shard, offset): Address) -> bool {
-        self.former.revoked.contains(RecordAddress { shard: ShardId(shard), offset })
+    /// Returns a record's generation. If it has none, its key identifies nobody.
+    pub fn generation(&self, table: &str, (shard, offset): Address) -> Result<Option<Generation>> {
+        self.generations.of(table, Place::Stored(RecordAddress { shard: ShardId(shard), offset }))
     }
 
-    pub fn add_key(&mut self, table: &str, rows: &RecordBatch, row: usize) -> Result<()> {
+    pub fn add_key(
+        &mut self,
+        table: &str,
+        (rows, row): (&RecordBatch, usize),
+        generation: Generation,
+    ) -> Result<()> {
         let (scope, key) = key_of(rows, row)?;
-        self.found.keys.insert((table.to_owned(), scope.to_owned(), key.to_owned()));
+        let key = RowKey { table: table.into(), scope: scope.into(), key: key.into(), generation };
+        let known = self.found.keys.entry(key).or_default();
+        emails(rows, row, &mut |column, email| {
+            known.insert((column.to_owned(), email.to_owned()));
+        })?;
         Ok(())
     }
 
@@ -194,9 +220,11 @@ impl Search {
         Ok(self.subject.rows(table, &project(&rows.slice(row, 1), keep)?)?.contains(&true))
     }
 
-    /// Returns whether every version of a row's key belongs to the subject.
+    /// Returns whether every version of a row's key in its generation belongs to the subject.
     pub fn owns_key(&self, table: &str, rows: &RecordBatch, row: usize) -> Result<bool> {
-        self.matches(table, (rows, row), |name| matches!(name, "_key_scope" | "_source_key"))
+        self.matches(table, (rows, row), |name| {
+            matches!(name, "_key_scope" | "_source_key" | "_address_shard" | "_address_offset")
+        })
     }
 
     /// Returns the bounds of the Bronze file that holds a record, unless the record has expired.

@@ -6,6 +6,7 @@ use lakewright_catalog::records::{SubjectTerm, TermScope, TermShape};
 use sha2::{Digest, Sha256, Sha512};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
+use super::generations::Generation;
 use super::text::{fold, words};
 
 /// The secret from which a tenant's HMACs and its signing key are derived.
@@ -35,6 +36,28 @@ impl ErasureKey {
     /// Hashes the key of a Silver row.
     pub fn row(&self, table: &str, scope: &str, key: &str) -> [u8; 32] {
         self.hmac(&["row", table, scope, key])
+    }
+
+    /// Returns the mark of a hashed key that a person has had in some generation.
+    pub fn seen(row: [u8; 32]) -> [u8; 32] {
+        row.map(|byte| !byte)
+    }
+
+    /// Binds a hashed key to one generation of its table.
+    pub fn claim(&self, row: [u8; 32], generation: Generation) -> [u8; 32] {
+        self.hmac(&["claim", &hex::encode(row), &generation.to_string()])
+    }
+
+    /// Returns the mark of a claim on a key that the source may give to someone else.
+    pub fn reusable(&self, claim: [u8; 32]) -> [u8; 32] {
+        self.hmac(&["reusable", &hex::encode(claim)])
+    }
+
+    /// Returns whether a text is the value from which a term was hashed.
+    pub fn is_value(&self, term: &SubjectTerm, text: &str) -> bool {
+        let word = words(text).next();
+        word.is_some_and(|(_, word)| self.tag(&fold(word)) == term.shape.tag)
+            && (self.value(text) == term.hmac || self.value(&fold(text)) == term.hmac)
     }
 
     /// Hashes an identifier. Returns `None` if it has neither a letter nor a digit.

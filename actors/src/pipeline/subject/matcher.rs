@@ -1,14 +1,20 @@
 //! Matches hashed identifiers against texts and rows.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
 use arrow::compute::cast;
 use arrow_array::cast::AsArray;
-use arrow_array::RecordBatch;
+use arrow_array::types::Int64Type;
+use arrow_array::{ArrayRef, RecordBatch};
 use arrow_schema::{ArrowError, DataType};
 use lakewright_catalog::records::{Renaming, SubjectTerm, TermScope, TermShape};
+use lakewright_proto::{RecordAddress, ShardId};
 use lakewright_storage::pack::{Pack, OF_RECORD};
 
+use super::claims::Claims;
+use super::encodings::{normalize, separate_scripts};
+use super::generations::{Generations, Place};
 use super::key::ErasureKey;
 use super::text::{cells, fields, fold, words, Fit};
 
@@ -19,15 +25,28 @@ pub fn holds_values(column: &str) -> bool {
         || ["_source_key", "_extra"].contains(&column)
 }
 
+pub(super) fn column<'a>(rows: &'a RecordBatch, name: &str) -> Result<&'a ArrayRef, ArrowError> {
+    Ok(rows.column(rows.schema_ref().index_of(name)?))
+}
+
+/// Reads the places of rows from the columns `PREFIX_shard` and `PREFIX_offset`.
+pub(super) fn stored(rows: &RecordBatch, prefix: &str) -> Result<Vec<Place>, ArrowError> {
+    let shards = column(rows, &format!("{prefix}_shard"))?.as_primitive::<Int64Type>();
+    let offsets = column(rows, &format!("{prefix}_offset"))?.as_primitive::<Int64Type>();
+    let places = shards.values().iter().zip(offsets.values().iter()).map(|(shard, offset)| {
+        Place::Stored(RecordAddress { shard: ShardId(*shard as u64), offset: *offset as u64 })
+    });
+    Ok(places.collect())
+}
+
 /// The identifiers and row keys of one or more people.
+#[derive(Clone)]
 pub struct Subject {
     key: ErasureKey,
     shapes: HashMap<u16, BTreeSet<TermShape>>,
     terms: HashMap<[u8; 32], Vec<SubjectTerm>>,
     scopes: BTreeSet<TermScope>,
-    keys: HashSet<[u8; 32]>,
-    /// The earlier names of renamed tables, with which keys may have been hashed.
-    former_names: HashMap<String, BTreeSet<String>>,
+    pub(super) claims: Claims,
     /// The `personal` columns of the tables that have any.
     personal: HashMap<String, Vec<String>>,
 }
@@ -44,8 +63,7 @@ impl Subject {
             shapes: HashMap::new(),
             terms: HashMap::new(),
             scopes: terms.iter().map(|term| term.scope.clone()).collect(),
-            keys: HashSet::new(),
-            former_names: HashMap::new(),
+            claims: Claims::new(key),
             personal: HashMap::new(),
         };
         for term in terms {
@@ -63,18 +81,36 @@ impl Subject {
 
     /// Also matches every version of the rows with these [hashed keys](ErasureKey::row).
     #[must_use]
-    pub fn with_keys(mut self, keys: impl IntoIterator<Item = [u8; 32]>) -> Self {
-        self.keys.extend(keys);
+    pub fn with_keys(
+        mut self,
+        keys: impl IntoIterator<Item = [u8; 32]>,
+        generations: Generations,
+    ) -> Self {
+        self.claims.hashes.extend(keys);
+        self.claims.generations = Some(Arc::new(generations));
         self
+    }
+
+    /// Returns the matcher for a replacement that the catalog does not know, such as a dry run.
+    #[must_use]
+    pub fn in_new_generation(&self) -> Self {
+        let mut subject = self.clone();
+        subject.claims.generations = None;
+        subject
+    }
+
+    /// Returns the tables in which it has passed over a key that was once the subject's.
+    pub fn spared_tables(&self) -> BTreeSet<String> {
+        self.claims.spared.lock().clone()
     }
 
     /// Also matches the keys that were hashed before their tables were renamed.
     #[must_use]
     pub fn with_renamings(mut self, renamings: &[Renaming]) -> Self {
         for renaming in renamings.iter().filter(|renaming| renaming.column.is_none()) {
-            let mut names = self.former_names.remove(&renaming.table).unwrap_or_default();
+            let mut names = self.claims.former_names.remove(&renaming.table).unwrap_or_default();
             names.insert(renaming.table.clone());
-            self.former_names.insert(renaming.to.clone(), names);
+            self.claims.former_names.insert(renaming.to.clone(), names);
         }
         self
     }
@@ -84,11 +120,17 @@ impl Subject {
         let table = table.strip_suffix("__changes").unwrap_or(table);
         let mut hits = vec![false; rows.num_rows()];
         self.visit_rows(table, rows, &mut |row, _| hits[row] = true)?;
-        let both = rows.column_by_name("_key_scope").zip(rows.column_by_name("_source_key"));
-        if let Some((scopes, keys)) = both.filter(|_| !self.keys.is_empty()) {
-            let scopes = cast(scopes, &DataType::Utf8)?;
-            let scopes = scopes.as_string::<i32>();
-            cells(keys, &mut |row, key| hits[row] |= self.has_key(table, scopes.value(row), key))?;
+        let has_keys = ["_key_scope", "_source_key", "_address_shard", "_address_offset"]
+            .iter()
+            .all(|name| rows.column_by_name(name).is_some());
+        if has_keys && !self.claims.hashes.is_empty() {
+            let scopes = cast(column(rows, "_key_scope")?, &DataType::Utf8)?;
+            let keys = cast(column(rows, "_source_key")?, &DataType::Utf8)?;
+            for (row, place) in stored(rows, "_address")?.into_iter().enumerate() {
+                let key =
+                    (scopes.as_string::<i32>().value(row), keys.as_string::<i32>().value(row));
+                hits[row] |= self.claims.holds(self.claims.on(table, key, place)?, rows, row)?;
+            }
         }
         Ok(hits)
     }
@@ -137,11 +179,6 @@ impl Subject {
         is_hit
     }
 
-    pub(super) fn has_key(&self, table: &str, scope: &str, key: &str) -> bool {
-        let former = self.former_names.get(table).into_iter().flatten().map(String::as_str);
-        former.chain([table]).any(|table| self.keys.contains(&self.key.row(table, scope, key)))
-    }
-
     /// Returns whether any term can match in a column.
     pub(super) fn reads(&self, table: &str, column: &str) -> bool {
         self.scopes.iter().any(|scope| self.covers(scope, table, column))
@@ -149,7 +186,7 @@ impl Subject {
 
     /// Returns the approximate memory use in bytes.
     pub(crate) fn bytes(&self) -> usize {
-        1_024 + self.terms.len() * 512 + self.keys.len() * 48
+        1_024 + self.terms.len() * 512 + self.claims.hashes.len() * 48
     }
 
     fn covers(&self, scope: &TermScope, table: &str, column: &str) -> bool {
@@ -186,6 +223,20 @@ impl Subject {
 
     /// Visits the terms that equal a text or, with `in_words`, any whole words in it.
     fn occurrences(&self, text: &str, in_words: bool, visit: &mut dyn FnMut(&SubjectTerm, Fit)) {
+        self.literal(text, in_words, visit);
+        let normal = normalize(text);
+        let separated = if in_words { separate_scripts(&normal) } else { None };
+        for other in separated.as_deref().into_iter().chain([&*normal]).filter(|t| *t != text) {
+            self.literal(other, in_words, &mut |term, fit| {
+                // IDs that differ only in their encoding can belong to different people.
+                if term.shape.ignores_case {
+                    visit(term, fit);
+                }
+            });
+        }
+    }
+
+    fn literal(&self, text: &str, in_words: bool, visit: &mut dyn FnMut(&SubjectTerm, Fit)) {
         let text = text.trim();
         let folded = fold(text);
         let (count, least) = if in_words { (usize::MAX, Fit::Words) } else { (1, Fit::Whole) };

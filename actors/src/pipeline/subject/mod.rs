@@ -1,15 +1,21 @@
 //! Recognizes an erased person in records and rows, knowing only HMACs of their identifiers.
 
+mod claims;
+mod encodings;
 mod former;
+mod generations;
 mod key;
 mod matcher;
 mod records;
 mod text;
 
+pub use claims::emails;
+pub use encodings::{any_decoding, compose};
 pub use former::FormerColumn;
+pub use generations::{Generation, Generations, Place};
 pub use key::ErasureKey;
 pub use matcher::{holds_values, Subject};
-pub use text::{can_identify, cells, fields};
+pub use text::{can_identify, cells, fields, is_email};
 
 #[cfg(test)]
 mod tests;

@@ -8,15 +8,15 @@ use arrow::compute::cast;
 use arrow::compute::kernels::zip::zip;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
-use arrow_array::{
-    new_null_array, Array, ArrayRef, BooleanArray, RecordBatch, Scalar, StringArray,
-};
+use arrow_array::{new_null_array, Array, BooleanArray, RecordBatch, Scalar, StringArray};
 use arrow_schema::ArrowError;
 use lakewright_catalog::records::TermScope;
 use lakewright_proto::{Error, RecordOperation};
 use lakewright_storage::pack::{Entity, FieldSource, Path};
 
-use super::matcher::Subject;
+use super::claims::Claim;
+use super::generations::Place;
+use super::matcher::{column, stored, Subject};
 use super::text::scalars;
 use crate::pipeline::batch::{internal_error, Pipeline, PipelineOutput};
 use crate::pipeline::scan::json_text;
@@ -24,10 +24,6 @@ use crate::pipeline::{bronze, EntityBatch};
 
 /// Stands for the fields of a record that are not read as a particular column.
 const ANY_FIELD: &str = "_extra";
-
-fn column<'a>(rows: &'a RecordBatch, name: &str) -> Result<&'a ArrayRef, ArrowError> {
-    Ok(rows.column(rows.schema_ref().index_of(name)?))
-}
 
 fn leads_to(path: &Path, names: &[Cow<'_, str>]) -> bool {
     path.alternatives().any(|way| way.field_names().eq(names.iter().map(|name| &**name)))
@@ -57,7 +53,7 @@ impl Pipeline {
         rows: &RecordBatch,
     ) -> Result<(Vec<bool>, PipelineOutput), Error> {
         let output = self.normalise_bronze(rows)?;
-        Ok((self.hits(subject, &output).map_err(internal_error)?, output))
+        Ok((self.hits(subject, &output, None).map_err(internal_error)?, output))
     }
 
     /// Replaces the subject's records in a source batch with stubs, so that offsets stay dense.
@@ -66,7 +62,8 @@ impl Pipeline {
         subject: &Subject,
         output: PipelineOutput,
     ) -> Result<PipelineOutput, Error> {
-        let hits = self.hits(subject, &output).map_err(internal_error)?;
+        let incoming = Some(Place::Incoming(self.context.connector));
+        let hits = self.hits(subject, &output, incoming).map_err(internal_error)?;
         if !hits.contains(&true) {
             return Ok(output);
         }
@@ -99,26 +96,42 @@ impl Pipeline {
         RecordBatch::try_new(rows.schema(), columns)
     }
 
-    /// An erasure before a key repair knows a row only by its former spelling and scope.
-    fn row_hits(&self, subject: &Subject, batch: &EntityBatch) -> Result<Vec<bool>, ArrowError> {
-        let mut hits = subject.rows(&batch.table, &batch.rows)?;
+    /// Returns what each row's key says about it. An erasure before a key repair knows a row only by
+    /// its former spelling and scope.
+    fn claims(
+        &self,
+        subject: &Subject,
+        batch: &EntityBatch,
+        incoming: Option<Place>,
+    ) -> Result<Vec<Claim>, ArrowError> {
         let entity = self.entities().find(|entity| entity.name() == batch.entity);
-        let repair = entity.and_then(Entity::key_repair);
-        let (Some(repair), Some(former)) = (repair, &batch.former_keys) else { return Ok(hits) };
+        let repair = entity.and_then(Entity::key_repair).zip(batch.former_keys.as_ref());
         let scopes = column(&batch.rows, "_key_scope")?.as_string::<i32>();
         let keys = column(&batch.rows, "_source_key")?.as_string::<i32>();
-        for (row, hit) in hits.iter_mut().enumerate() {
-            let (own, spellings) = (scopes.value(row), [keys, former.as_string::<i32>()]);
-            let merged = repair.scopes.iter().filter(|(_, new)| new.as_str() == own);
-            for scope in merged.map(|(old, _)| old.as_str()).chain([own]) {
-                *hit |=
-                    spellings.iter().any(|k| subject.has_key(&batch.table, scope, k.value(row)));
+        let mut claims = Vec::with_capacity(keys.len());
+        for (row, place) in stored(&batch.rows, "_address")?.into_iter().enumerate() {
+            let place = incoming.unwrap_or(place);
+            let own = scopes.value(row);
+            let mut claim = subject.claims.on(&batch.table, (own, keys.value(row)), place)?;
+            if let Some((repair, former)) = repair {
+                let merged = repair.scopes.iter().filter(|(_, new)| new.as_str() == own);
+                for scope in merged.map(|(old, _)| old.as_str()).chain([own]) {
+                    for key in [keys.value(row), former.as_string::<i32>().value(row)] {
+                        claim = claim.max(subject.claims.on(&batch.table, (scope, key), place)?);
+                    }
+                }
             }
+            claims.push(claim);
         }
-        Ok(hits)
+        Ok(claims)
     }
 
-    fn hits(&self, subject: &Subject, output: &PipelineOutput) -> Result<Vec<bool>, ArrowError> {
+    fn hits(
+        &self,
+        subject: &Subject,
+        output: &PipelineOutput,
+        incoming: Option<Place>,
+    ) -> Result<Vec<bool>, ArrowError> {
         let input = bronze::from_rows(&output.bronze)?;
         let json = json_text::records(&input, &mut BTreeMap::new()).json;
         let places: HashMap<i64, usize> = input.offsets.values().iter().copied().zip(0..).collect();
@@ -139,14 +152,23 @@ impl Pipeline {
         let mut is_mapped = vec![false; json.len()];
         for entity in &output.entities {
             let offsets = column(&entity.rows, "_address_offset")?.as_primitive::<Int64Type>();
-            for (offset, hit) in offsets.values().iter().zip(self.row_hits(subject, entity)?) {
-                if let Some(row) = places.get(offset) {
-                    hits[*row] |= hit;
-                    is_mapped[*row] = true;
+            let mut is_named = vec![false; offsets.len()];
+            subject.visit_rows(&entity.table, &entity.rows, &mut |at, _| is_named[at] = true)?;
+            for (at, claim) in self.claims(subject, entity, incoming)?.into_iter().enumerate() {
+                let Some(&row) = places.get(&offsets.value(at)) else { continue };
+                is_mapped[row] = true;
+                hits[row] |= is_named[at];
+                let is_delete = entity.operations[at] != RecordOperation::Upsert;
+                if is_delete && incoming.is_some() && claim == Claim::Reusable {
+                    // The key's next owner must be deletable.
+                    scalars(json.value(row), &mut |_, v| hits[row] |= subject.claims.knows(v));
+                } else {
+                    hits[row] |= subject.claims.holds(claim, &entity.rows, at)?;
                 }
             }
         }
 
+        let addresses = stored(&output.bronze, "")?;
         let letters = &output.dead_letters;
         let offsets = column(letters, "address_offset")?.as_primitive::<Int64Type>();
         let names = column(letters, "entity")?.as_string::<i32>();
@@ -160,7 +182,8 @@ impl Pipeline {
             hits[row] |= !is_object && subject.text(raw);
             if let Some(entity) = self.entities().find(|entity| Some(entity.name()) == name) {
                 let text = if is_object { text.into() } else { String::from_utf8_lossy(raw) };
-                hits[row] |= self.is_rejected_hit(subject, entity, key, &text);
+                let place = incoming.unwrap_or(addresses[row]);
+                hits[row] |= self.is_rejected_hit(subject, entity, (key, place), &text)?;
             }
         }
         for entity in self.entities().filter(|entity| entity.only().is_some()) {
@@ -179,25 +202,30 @@ impl Pipeline {
         &self,
         subject: &Subject,
         entity: &Entity,
-        key: Option<&str>,
+        (key, place): (Option<&str>, Place),
         json: &str,
-    ) -> bool {
+    ) -> Result<bool, ArrowError> {
         let table = entity.table();
-        let is_key = |key: &str| {
-            subject.has_key(table, self.key_scope(), key) || subject.cell(table, "_source_key", key)
-        };
-        let mut is_hit = key.is_some_and(is_key);
+        let mut keys = Vec::from_iter(key.map(str::to_owned));
+        let mut is_hit = false;
         scalars(json, &mut |names, value| {
             // The last value of a truncated record may be the start of another person's value.
             if json.trim_end().ends_with(value) {
                 return;
             }
-            is_hit |= key.is_none() && leads_to(entity.key(), names) && is_key(value);
+            if key.is_none() && leads_to(entity.key(), names) {
+                keys.push(value.to_owned());
+            }
             is_hit |= entity.fields().iter().any(|field| {
                 matches!(&field.source, FieldSource::Path(path, _) if leads_to(path, names))
                     && subject.cell(table, &field.name, value)
             });
         });
-        is_hit
+        for key in &keys {
+            is_hit |= subject.cell(table, "_source_key", key)
+                || subject.claims.on(table, (self.key_scope(), key.as_str()), place)?
+                    != Claim::None;
+        }
+        Ok(is_hit)
     }
 }

@@ -49,3 +49,22 @@ fn a_name_in_a_malformed_record_needs_delimiters() {
     assert!(!name.text(b"7,First Second Third,\xff"));
     assert!(!name.text("{\"a\":\"\\ü\\".as_bytes()));
 }
+
+#[test]
+fn a_mention_is_found_in_other_encodings() {
+    let email = subject(TermScope::Mention, "ab@x.test");
+    for cell in [
+        "?to=ab%40x.test&n=1",
+        "%3Dab%2540x.test",
+        "ab&#64;x.test",
+        "请写ab@x.test吧",
+        "ａｂ＠x.test",
+    ] {
+        assert!(email.cell("t", "c", cell), "{cell}");
+    }
+    for cell in ["c%2Eab%40x.test", "éab@x.test", "100%é &é; \\ué &#x;"] {
+        assert!(!email.cell("t", "c", cell), "{cell}");
+    }
+    assert!(subject(TermScope::Field, "José Roa").cell("t", "c", "Jose\u{301} Roa"));
+    assert!(!subject(TermScope::Field, "a-bc").cell("t", "c", "a%2Dbc"));
+}

@@ -1,6 +1,7 @@
 //! Splits texts into words, JSON into scalars and columns into texts.
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
 use arrow::compute::cast;
 use arrow_array::cast::AsArray;
@@ -19,6 +20,12 @@ pub(super) fn fold(text: &str) -> Cow<'_, str> {
     }
     let lower = |c: char| c.to_lowercase().next().filter(|l| l.len_utf8() == c.len_utf8());
     text.chars().map(|c| lower(c).unwrap_or(c)).collect::<String>().into()
+}
+
+/// Returns whether a text has the form of one email address.
+pub fn is_email(text: &str) -> bool {
+    text.split_once('@').is_some_and(|(user, host)| !user.is_empty() && host.contains('.'))
+        && !text.contains([' ', '"', ',', '/'])
 }
 
 /// Returns the runs of letters and digits with their offsets.
@@ -131,7 +138,7 @@ pub fn fields(text: &str, visit: &mut dyn FnMut(&str)) {
     descend(text, 3, visit);
 }
 
-/// Returns whether [`cells`] reads columns of this type.
+/// Returns whether a Silver column of this type can hold an identifier.
 pub fn can_identify(kind: &DataType) -> bool {
     use DataType::{Binary, BinaryView, Decimal128, LargeUtf8, List, Utf8, Utf8View};
     kind.is_integer()
@@ -141,17 +148,24 @@ pub fn can_identify(kind: &DataType) -> bool {
         )
 }
 
-/// Visits the non-null texts and whole numbers of a column with their row numbers.
+/// Visits the non-null texts and whole numbers of a column, at any depth, with their row numbers.
 pub fn cells(column: &ArrayRef, visit: &mut dyn FnMut(usize, &str)) -> Result<(), ArrowError> {
+    let mut items = |of: &dyn Fn(usize) -> ArrayRef| {
+        let mut rows = (0..column.len()).filter(|row| column.is_valid(*row));
+        rows.try_for_each(|row| cells(&of(row), &mut |_, text| visit(row, text)))
+    };
     match column.data_type() {
-        DataType::List(_) => {
-            for (row, list) in column.as_list::<i32>().iter().enumerate() {
-                if let Some(list) = list {
-                    cells(&list, &mut |_, text| visit(row, text))?;
-                }
+        DataType::List(_) => items(&|row| column.as_list::<i32>().value(row))?,
+        DataType::LargeList(_) => items(&|row| column.as_list::<i64>().value(row))?,
+        DataType::FixedSizeList(..) => items(&|row| column.as_fixed_size_list().value(row))?,
+        DataType::Map(..) => items(&|row| Arc::new(column.as_map().value(row)) as ArrayRef)?,
+        DataType::Struct(_) => {
+            for field in column.as_struct().columns() {
+                cells(field, visit)?;
             }
         }
-        DataType::Binary | DataType::BinaryView => {
+        DataType::Dictionary(_, values) => cells(&cast(column, values)?, visit)?,
+        DataType::Binary | DataType::LargeBinary | DataType::BinaryView => {
             let all = cast(column, &DataType::BinaryView)?;
             for row in (0..all.len()).filter(|row| all.is_valid(*row)) {
                 visit(row, &String::from_utf8_lossy(all.as_binary_view().value(row)));

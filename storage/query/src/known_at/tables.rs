@@ -122,7 +122,7 @@ impl PastTables {
     fn version(&self, table: &Table, at: i64, cut: Cut) -> Result<u64, Error> {
         let name = format!("{}.{}", table.layer, table.name);
         let version = cut.map_err(|Unknown { why, first }| unknown(&name, at, why, first))?;
-        Ok(version.min(self.session.version()))
+        Ok(version.min(self.session.scope.overlay.known_version.unwrap_or(self.session.version())))
     }
 
     /// Gives the rows the table's columns.

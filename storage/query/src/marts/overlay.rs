@@ -44,6 +44,8 @@ pub(crate) struct Overlay {
     pub(crate) now_us: i64,
     /// The instant at which the tables are read, if `known_at` selected one.
     pub(crate) known_at: Option<i64>,
+    /// The last catalog version whose commits are known, if the instant is not precise enough.
+    pub(crate) known_version: Option<u64>,
     pub(crate) partitions: Option<usize>,
     pub(super) packs: Arc<OnceLock<Arc<[Arc<LoadedPack>]>>>,
     /// The pack whose SQL is being planned.
@@ -51,6 +53,8 @@ pub(crate) struct Overlay {
     /// The marts being planned. Each reads the next.
     pub(super) chain: Vec<(Layer, String)>,
     pub(super) rows: MartRows,
+    /// Gold marts whose stored rows belong to another definition.
+    pub(super) redefined: Vec<String>,
     pub(super) substitutes: Vec<Arc<dyn Substitute>>,
     inputs: Vec<GoldInput>,
     /// The rows of computed marts, by pack version and qualified name.
@@ -153,9 +157,20 @@ impl QuerySession {
         self.derive(|overlay| overlay.inputs = inputs.to_vec())
     }
 
+    /// Returns a session that reconstructs the rows that a build read from their history.
+    pub fn known_to(&self, build: &GoldBuild) -> Result<Self, Error> {
+        self.derive(|overlay| overlay.known_version = Some(build.snapshot))?
+            .known_at_with_clock(build.built_at, self.scope.overlay.now_us)
+    }
+
     /// Returns a session that computes each mart from its query, once.
     pub fn with_inline_marts(&self) -> Result<Self, Error> {
         self.derive(|overlay| overlay.rows = MartRows::Computed)
+    }
+
+    /// Returns a session that computes these Gold marts, without their earlier days.
+    pub fn with_redefined(&self, marts: &[String]) -> Result<Self, Error> {
+        self.derive(|overlay| overlay.redefined = marts.to_vec())
     }
 
     /// Returns a session in which each mart is an empty table with the columns of its query.

@@ -1,0 +1,180 @@
+//! Finds the rows of a mart's past day that depend on a person, by running its query again.
+//!
+//! Rows are compared by their **label**, which is every column but the totals. If the query gives
+//! the stored labels before an erasure, then those that differ afterwards are due to the person.
+
+use std::collections::{BTreeSet, HashMap};
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+
+use arrow::array::{Array as _, BooleanArray, RecordBatch, UInt32Array};
+use arrow::compute::{cast, filter_record_batch, take};
+use arrow::util::display::{ArrayFormatter, FormatOptions};
+use futures::stream::BoxStream;
+use futures::{StreamExt as _, TryStreamExt as _};
+use lakewright_actors::pipeline::subject::can_identify;
+use lakewright_catalog::records::{GoldBuild, Table};
+use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_query::marts::{stored_table, Role};
+use lakewright_query::QueryEngine;
+use lakewright_storage::{Result, StorageError};
+
+/// Maximum distinct labels of a day, which take about 70 MiB.
+const MAX_LABELS: usize = 3_000_000;
+
+pub(super) type Batches = BoxStream<'static, Result<RecordBatch>>;
+
+/// Returns `None` for the failure of a query that a retry would not cure.
+pub(super) fn if_possible<T>(result: Result<T>) -> Result<Option<T>> {
+    match result {
+        Err(e) if matches!(e.code(), ErrorCode::Conflict | ErrorCode::Unavailable) => Err(e),
+        Err(e) => {
+            // The message can quote a value.
+            tracing::debug!(code = ?e.code(), "cannot recompute a day of a mart");
+            Ok(None)
+        }
+        Ok(value) => Ok(Some(value)),
+    }
+}
+
+/// What a mart's query reads, through any other marts.
+pub(super) struct Lineage {
+    /// The tables.
+    pub reads: Vec<(Layer, String)>,
+    /// Each column with a table whose texts or IDs it can show.
+    pub shows: BTreeSet<(String, (Layer, String))>,
+    /// The columns of the label, and whether each is collected from rows in no particular order.
+    label: Vec<(String, bool)>,
+}
+
+impl Lineage {
+    /// Traces the definition that a build used.
+    pub async fn of(engine: &QueryEngine, table: &Table, build: &GoldBuild) -> Result<Self> {
+        let (session, mart) = engine.session_of_build(table, build, true)?;
+        if mart.clustering.is_some() {
+            return Err(Error::new(ErrorCode::InvalidArgument, "clusters have no query").into());
+        }
+        let session = session.with_inline_marts()?;
+        let planned = session.plan(&mart.sql).await?;
+        let schema = session.schema(&planned).await?;
+        let columns = session.column_lineage(&planned).await?.columns;
+        let reads = session.tables_of(&planned)?;
+        let mut lineage = Self { reads, shows: BTreeSet::new(), label: Vec::new() };
+        for (field, (name, origins)) in schema.fields().iter().zip(columns) {
+            let has = |role: Role| origins.iter().any(|origin| origin.role == role);
+            let is_total = field.data_type().is_numeric()
+                && !has(Role::Identity)
+                && (has(Role::Aggregation) || has(Role::Window));
+            if !is_total && !origins.is_empty() {
+                lineage.label.push((name.clone(), has(Role::Aggregation)));
+            }
+            for origin in origins.iter().filter(|origin| origin.role <= Role::Aggregation) {
+                let (layer, source) = &origin.table;
+                let stored = session.table_schema(*layer, stored_table(*layer, source)).ok();
+                let read = stored.as_ref().and_then(|all| all.field_with_name(&origin.column).ok());
+                if read.is_none_or(|field| can_identify(field.data_type())) {
+                    lineage.shows.insert((name.clone(), origin.table.clone()));
+                }
+            }
+        }
+        Ok(lineage)
+    }
+
+    fn labels(&self, rows: &RecordBatch) -> Result<Vec<u64>> {
+        let mut hashes = vec![DefaultHasher::new(); rows.num_rows()];
+        let options = FormatOptions::default().with_null("\0");
+        for (name, is_unordered) in &self.label {
+            let column = rows.column(rows.schema_ref().index_of(name)?);
+            let values = ArrayFormatter::try_new(column.as_ref(), &options)?;
+            for (row, hash) in hashes.iter_mut().enumerate() {
+                let mut text = values.value(row).try_to_string()?.into_bytes();
+                if *is_unordered && !column.data_type().is_primitive() {
+                    text.sort_unstable();
+                }
+                text.hash(hash);
+            }
+        }
+        Ok(hashes.iter().map(DefaultHasher::finish).collect())
+    }
+}
+
+/// The labels whose number of rows differs between a stored day and its query.
+pub(super) struct Difference<'a> {
+    lineage: &'a Lineage,
+    /// The stored and the computed rows of each.
+    counts: HashMap<u64, [u32; 2]>,
+}
+
+impl<'a> Difference<'a> {
+    pub async fn of(lineage: &'a Lineage, stored: Batches, new: Batches) -> Result<Self> {
+        let mut difference = Self { lineage, counts: HashMap::new() };
+        difference.add(1, new).await?;
+        difference.add(0, stored).await?;
+        difference.counts.retain(|_, [stored, computed]| stored != computed);
+        Ok(difference)
+    }
+
+    async fn add(&mut self, side: usize, mut batches: Batches) -> Result<()> {
+        while let Some(batch) = batches.try_next().await? {
+            for label in self.lineage.labels(&batch)? {
+                self.counts.entry(label).or_default()[side] += 1;
+            }
+            if self.counts.len() > MAX_LABELS {
+                let why = format!("the day has more than {MAX_LABELS} rows");
+                return Err(Error::new(ErrorCode::ResourceExhausted, why).into());
+            }
+            tokio::task::yield_now().await;
+        }
+        Ok(())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.counts.is_empty()
+    }
+
+    /// Returns whether any computed rows replace the stored ones.
+    pub fn has_replacements(&self) -> bool {
+        self.counts.values().any(|[_, computed]| *computed > 0)
+    }
+
+    /// Returns which rows have one of the labels.
+    pub fn rows(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+        Ok(self.lineage.labels(rows)?.iter().map(|label| self.counts.contains_key(label)).collect())
+    }
+
+    /// Keeps the rows that have one of the labels.
+    pub fn select(&self, rows: &RecordBatch) -> Result<RecordBatch> {
+        Ok(filter_record_batch(rows, &BooleanArray::from(self.rows(rows)?))?)
+    }
+}
+
+/// Runs a build's query on what remains of the rows that it read. The result has the columns of
+/// `sample`, which is a stored batch and also supplies the columns that a build adds.
+pub(super) async fn run(
+    engine: &QueryEngine,
+    table: &Table,
+    build: &GoldBuild,
+    sample: RecordBatch,
+) -> Result<Batches> {
+    let (session, mart) = engine.session_of_build(table, build, true)?;
+    let session = session.known_to(build)?;
+    let rows = session.run(session.plan(&mart.sql).await?).await?;
+    let convert = move |rows: RecordBatch| -> Result<RecordBatch> {
+        let first = UInt32Array::from_value(0, rows.num_rows());
+        let mut columns = Vec::new();
+        for (field, stored) in sample.schema_ref().fields().iter().zip(sample.columns()) {
+            let name = field.name();
+            columns.push(match rows.column_by_name(name) {
+                Some(column) => cast(column, field.data_type())?,
+                None if name.starts_with('_') || name == "as_of_date" || stored.is_null(0) => {
+                    take(stored, &first, None)?
+                }
+                None => {
+                    let why = format!("the query no longer has the column {name}");
+                    return Err(Error::new(ErrorCode::InvalidArgument, why).into());
+                }
+            });
+        }
+        Ok(RecordBatch::try_new(sample.schema(), columns)?)
+    };
+    Ok(rows.map(move |rows| convert(rows.map_err(StorageError::from)?)).boxed())
+}

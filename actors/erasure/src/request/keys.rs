@@ -1,0 +1,157 @@
+//! Decides which keys of a person's records identify the person, and hashes them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use arrow::array::RecordBatch;
+use lakewright_actors::pipeline::subject::{cells, is_email, ErasureKey, Generation, Subject};
+use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::Connectors;
+use lakewright_catalog::records::TermScope;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_storage::Result;
+
+use crate::derived::traces;
+use crate::rewrite::{Found, RowKey};
+
+/// Maximum keys of Silver rows per request.
+const MAX_KEYS: usize = 250_000;
+/// The catalog level from which every node understands claims on keys.
+const CLAIM_LEVEL: u32 = 14;
+
+/// Hashes the keys of one tenant.
+pub(super) struct Keys<'a> {
+    services: &'a Services,
+    tenant: TenantId,
+    key: ErasureKey,
+    has_claims: bool,
+    /// The key scopes that use positions in files.
+    positional: Vec<String>,
+    /// The tables whose loads have used them.
+    keyless: Vec<String>,
+}
+
+impl<'a> Keys<'a> {
+    pub fn new(services: &'a Services, tenant: TenantId, key: &ErasureKey) -> Result<Self> {
+        let mut positional = Vec::new();
+        for (_, connector) in services.catalog.view().scan::<Connectors>(&tenant)? {
+            let config: serde_json::Value =
+                serde_json::from_str(&connector.config_json).unwrap_or_default();
+            if config["row_keys"] == true {
+                positional.push(
+                    config["key_scope"]
+                        .as_str()
+                        .map_or_else(|| connector.id.to_string(), str::to_owned),
+                );
+            }
+        }
+        // A load's settings belong to its run instead of its connector.
+        let (tables, mut keyless) = (services.catalog.view().tables(tenant)?, Vec::new());
+        for table in tables {
+            let view = services.catalog.view();
+            for operation in view.operations(table.id) {
+                if operation?.row_keys == Some(true) {
+                    keyless.push(table.name.clone());
+                    break;
+                }
+            }
+        }
+        let has_claims = services.catalog.supports_level(CLAIM_LEVEL)?;
+        Ok(Self { services, tenant, key: key.clone(), has_claims, positional, keyless })
+    }
+
+    /// A later version of the file has someone else at the same position.
+    fn is_position(&self, of: &RowKey) -> bool {
+        of.key.rsplit_once('#').is_some_and(|(_, n)| n.parse::<u64>().is_ok())
+            && (self.positional.contains(&of.scope) || self.keyless.contains(&of.table))
+    }
+
+    /// No export renumbers UUIDs or email addresses.
+    fn is_permanent(&self, of: &RowKey) -> bool {
+        !self.has_claims || is_email(&of.key) || of.key.parse::<Generation>().is_ok()
+    }
+
+    /// Returns the hashes that select every version of the keys, except those that are `contested`.
+    pub fn claims(&self, found: &Found, contested: &BTreeSet<RowKey>) -> Result<Vec<[u8; 32]>> {
+        let keys = found.keys.keys().filter(|of| !self.is_position(of));
+        if keys.clone().count() > MAX_KEYS {
+            let why = format!(
+                "the subject matches more than {MAX_KEYS} rows; erase it table by table with \
+                 TABLE.COLUMN=VALUE"
+            );
+            return Err(Error::new(ErrorCode::InvalidArgument, why).into());
+        }
+        let mut hashes = Vec::new();
+        for of in keys {
+            let row = self.key.row(&of.table, &of.scope, &of.key);
+            if self.is_permanent(of) {
+                hashes.push(row);
+            } else {
+                hashes.push(ErasureKey::seen(row));
+                hashes
+                    .extend((!contested.contains(of)).then(|| self.key.claim(row, of.generation)));
+            }
+        }
+        Ok(hashes)
+    }
+
+    /// Returns the hashes that let a source give the person's serial numbers to people with other
+    /// email addresses. `found` must have all versions of the keys.
+    pub fn reusable(&self, found: &Found) -> Vec<[u8; 32]> {
+        let mut hashes = Vec::new();
+        for (of, emails) in &found.keys {
+            if self.has_claims && of.key.parse::<u64>().is_ok() && !emails.is_empty() {
+                let row = self.key.row(&of.table, &of.scope, &of.key);
+                hashes.push(self.key.reusable(self.key.claim(row, of.generation)));
+                let terms = emails.iter().filter_map(|(_, e)| self.key.term(TermScope::Mention, e));
+                hashes.extend(terms.map(|term| term.hmac));
+            }
+        }
+        hashes
+    }
+
+    /// Returns the keys that have also been someone else's: in the column of the subject's email
+    /// address, one of their versions has the address of a row that is not the subject's.
+    pub async fn contested(&self, found: &Found, subject: &Subject) -> Result<BTreeSet<RowKey>> {
+        let mut others = BTreeMap::<(String, String), BTreeMap<String, Vec<RowKey>>>::new();
+        for (of, emails) in &found.keys {
+            let (own, rest): (Vec<_>, Vec<_>) =
+                emails.iter().partition(|(column, email)| subject.cell(&of.table, column, email));
+            for (column, email) in rest {
+                if own.iter().any(|(identifying, _)| identifying == column) {
+                    let by_email = others.entry((of.table.clone(), column.clone())).or_default();
+                    by_email.entry(email.to_lowercase()).or_default().push(of.clone());
+                }
+            }
+        }
+        let mut contested = BTreeSet::new();
+        for ((name, column), by_email) in others {
+            let mut visit = |rows: &RecordBatch| -> Result<()> {
+                let Some(emails) = rows.column_by_name(&column) else { return Ok(()) };
+                let keys = rows.column(rows.schema_ref().index_of("_source_key")?);
+                let mut hits = Vec::new();
+                cells(emails, &mut |row, email| {
+                    hits.extend(by_email.get(&email.trim().to_lowercase()).map(|all| (row, all)));
+                })?;
+                for (row, all) in hits {
+                    // The same key in another generation is no evidence of a second person.
+                    cells(&keys.slice(row, 1), &mut |_, key| {
+                        contested.extend(all.iter().filter(|of| of.key != key).cloned());
+                    })?;
+                }
+                Ok(())
+            };
+            for name in [format!("{name}__changes"), name] {
+                let table = self.services.catalog.view().table_by_name(
+                    self.tenant,
+                    Layer::Silver,
+                    &name,
+                )?;
+                if let Some(table) = table {
+                    traces::scan(self.services, &table, subject, false, &mut visit).await?;
+                }
+            }
+        }
+        Ok(contested)
+    }
+}
