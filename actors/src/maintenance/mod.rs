@@ -4,8 +4,10 @@
 //!
 //! Other tasks delete dropped files, orphans and deleted tenants, and measure storage usage.
 
+pub mod archive_records;
 pub mod count_storage;
 pub mod delete_dropped;
+mod delete_ledgers;
 pub mod delete_orphans;
 pub mod erase_deleted;
 pub mod fold_manifests;

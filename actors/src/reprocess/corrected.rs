@@ -322,7 +322,7 @@ fn same_source(view: &View<'_>, shard: ShardId) -> Result<(Vec<Shard>, bool), Wo
         // Dead letters outlive a deleted Bronze table.
         let last = RecordAddress { shard: other.id, offset: other.next_offset.saturating_sub(1) };
         let is_same = connector(&other)?.is_some_and(|c| c.key_scope() == own.key_scope());
-        if is_same && view.commit_of(last).is_ok() {
+        if is_same && view.find_commit(last)?.is_some() {
             found.push(other);
         }
     }

@@ -83,7 +83,7 @@ async fn by_key(
     let mut groups = HashMap::new();
     for address in addresses {
         // Dead letters outlive a deleted Bronze table.
-        let Ok(commit) = services.catalog.view().commit_of(*address) else { continue };
+        let Some(commit) = services.catalog.view().find_commit(*address)? else { continue };
         let seq = commit.seq;
         let group = groups.entry((commit.shard, commit.run)).or_insert((commit, BTreeMap::new()));
         group.1.insert(address.offset, seq);

@@ -185,6 +185,7 @@ impl Services {
         secrets: Arc<dyn SecretOpener>,
         reach: SourceReach,
     ) -> Self {
+        catalog.store().attach_lake(store.clone());
         Self {
             node: NodeId(1),
             cluster,
@@ -219,8 +220,10 @@ impl Services {
     /// a catalog view.
     pub fn homes(&self) -> impl Fn(TenantId) -> bool + Send + Sync + 'static {
         let (me, members) = (self.node, self.catalog.view().members());
+        let avoided = self.outages.avoided();
         let active = members.map(|all| {
-            all.into_iter().filter(|n| n.state == NodeState::Active || n.id == me).map(|n| n.id)
+            let active = all.into_iter().filter(|n| n.state == NodeState::Active || n.id == me);
+            active.map(|n| n.id).filter(|id| !avoided.contains(id))
         });
         let active = active.map(Iterator::collect::<Vec<_>>);
         // If in doubt, run the job: a duplicate is safer than an omission.

@@ -1,10 +1,11 @@
-//! Finds runs by connector, status or original run. The catalog orders runs only by ID, so a long
-//! history is indexed in memory.
+//! Finds runs by connector, status or original run. The catalog orders runs only by ID, so those
+//! that are not archived are indexed in memory.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+pub(crate) use lakewright_catalog::archive::RunFilter;
 use lakewright_catalog::keyspace::{OpenRuns, Runs};
 use lakewright_catalog::records::{Run, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
@@ -24,16 +25,6 @@ const OVERLAP_MS: i64 = 60_000;
 const LIFETIME: Duration = Duration::from_secs(900);
 /// Runs read from one catalog view.
 const BATCH: usize = 500;
-
-/// Selects the newest runs that match. Unset fields match all runs.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct RunFilter {
-    pub connector: Option<ConnectorId>,
-    pub status: Option<RunStatus>,
-    pub replay_of: Option<RunId>,
-    pub before: Option<RunId>,
-    pub limit: usize,
-}
 
 /// One tenant's runs. It may list deleted runs, so results are read from the catalog.
 #[derive(Default)]
@@ -70,7 +61,11 @@ impl Index {
             let mut from = u128::try_from(self.updated_ms - OVERLAP_MS).unwrap_or(0) << 80;
             let key = |id: u128| (tenant, RunId(Uuid::from_u128(id)));
             loop {
-                let runs = catalog.view().between::<Runs>(&key(from), &key(u128::MAX), BATCH)?;
+                let runs = catalog.view().resident().between::<Runs>(
+                    &key(from),
+                    &key(u128::MAX),
+                    BATCH,
+                )?;
                 let Some((_, last)) = runs.last() else { break };
                 from = last.id.0.as_u128() + 1;
                 runs.iter().for_each(|(_, run)| self.insert(run));
@@ -114,20 +109,18 @@ impl Index {
                     .map(|(id, _)| id),
             ),
         };
-        let matches = |run: &Run| {
-            filter.connector.is_none_or(|id| id == run.connector_id)
-                && filter.status.is_none_or(|status| status == run.status)
-        };
         let mut runs = Vec::new();
         for id in candidates.rev() {
             if runs.len() == filter.limit {
                 break;
             }
             if filter.status.is_none_or(|status| self.statuses.get(id) == Some(&status)) {
-                runs.extend(catalog.view().get::<Runs>(&(tenant, *id))?.filter(matches));
+                runs.extend(
+                    catalog.view().get::<Runs>(&(tenant, *id))?.filter(|run| filter.matches(run)),
+                );
             }
         }
-        Ok(runs)
+        Ok(catalog.with_archived_runs(tenant, filter, runs)?)
     }
 }
 

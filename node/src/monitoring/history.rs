@@ -105,14 +105,18 @@ impl History {
     fn read_runs(&mut self, services: &Services, tenant: TenantId) -> Result<()> {
         let catalog = &services.catalog;
         let now = catalog.view().store().clock()?.0;
-        let oldest = self.read_at.map_or(i64::MIN, |at| at - MAX_DISORDER_US);
         let mut unfinished = std::mem::take(&mut self.unfinished);
         self.connectors.values_mut().for_each(|runs| runs.waiting_since = None);
-        catalog.back::<Runs>(&tenant, None, |_, run| {
-            unfinished.remove(&run.id);
-            self.add_run(&run, now);
-            run.started_at >= oldest && !services.stop_fetching.is_cancelled()
-        })?;
+        if let Some(oldest) = self.read_at.map(|at| at - MAX_DISORDER_US) {
+            catalog.back::<Runs>(&tenant, None, |_, run| {
+                unfinished.remove(&run.id);
+                self.add_run(&run, now);
+                run.started_at >= oldest && !services.stop_fetching.is_cancelled()
+            })?;
+        } else {
+            // Each stream's last run of each outcome is never archived.
+            catalog.each_resident::<Runs>(&tenant, |_, run| self.add_run(&run, now))?;
+        }
         for id in unfinished {
             if let Some(run) = catalog.view().get::<Runs>(&(tenant, id))? {
                 self.add_run(&run, now);

@@ -80,11 +80,13 @@ pub async fn count(catalog: Catalog, stop: CancellationToken) {
     }
 }
 
-fn catalog_budgets(services: &Services, log: &LogStore, caches: &Caches) -> [Budget; 2] {
+fn catalog_budgets(services: &Services, log: &LogStore, caches: &Caches) -> [Budget; 3] {
+    let archive = services.catalog.store().archive_budget();
     let ((used, limit), pages) = (log.cached(), caches.catalog_state.0);
     // sled does not report its cache usage, so estimate it from the size on disk.
     let stored = services.catalog.store().bytes_on_disk().unwrap_or(pages);
     [
+        Budget { name: "catalog_archive", used: archive.0, limit: archive.1 },
         Budget { name: "cache_catalog_log", used, limit },
         Budget { name: "cache_catalog_state", used: stored.min(pages), limit: pages },
     ]

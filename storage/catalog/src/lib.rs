@@ -3,8 +3,10 @@
 
 pub mod anomaly;
 pub mod appended;
+pub mod archive;
 pub mod command;
 pub mod invariants;
+pub mod journal;
 pub mod keyspace;
 pub mod quota;
 pub mod records;
@@ -35,6 +37,7 @@ pub use state::read_cache::ReadCache;
 pub use state::store::{CatalogStore, Exported, APPLIED_KEY, CACHE_BYTES, MEMBERSHIP_KEY};
 pub use state::transaction::ApplyError;
 pub use state::view::{Read, View};
+pub use wording::rejections::Rejection;
 
 #[cfg(test)]
 mod tests;

@@ -4,8 +4,10 @@
 mod alerts;
 mod anomalies;
 mod appended;
+mod archive;
 mod audit;
 mod budget;
+mod clock;
 mod closings;
 mod commits;
 mod compat;

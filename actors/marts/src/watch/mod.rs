@@ -111,7 +111,7 @@ impl TenantJob for Builder {
     /// Returns whether a tenant is active, has had a run and uses a pack.
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
         let view = self.services.catalog.view();
-        Ok(view.next::<Runs>(&tenant, &(tenant, RunId(uuid::Uuid::nil())))?.is_some()
+        Ok(view.previous::<Runs>(&tenant, &(tenant, RunId(uuid::Uuid::max())))?.is_some()
             && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active)
             && view.next::<PackPins>(&tenant, &(tenant, String::new()))?.is_some())
     }

@@ -91,6 +91,8 @@ fn run(tx: &mut Tx<'_>, key: (TenantId, RunId)) -> Result<(), ApplyError> {
             tx.remove::<QuietRuns>(&quiet);
         }
     }
+    // An archived run is no longer counted.
+    let counted = u64::from(tx.has::<Runs>(&key)?);
     tx.remove::<Runs>(&key);
     if run.commits > 0 {
         let counts = StreamCounts::default();
@@ -107,7 +109,7 @@ fn run(tx: &mut Tx<'_>, key: (TenantId, RunId)) -> Result<(), ApplyError> {
             },
         )?;
     }
-    Ok(decrement(tx, key.0, &RUNS, 1)?)
+    Ok(decrement(tx, key.0, &RUNS, counted)?)
 }
 
 /// Deletes a pack version for one tenant. The caller must check that no record depends on it.

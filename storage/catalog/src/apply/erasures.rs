@@ -5,6 +5,7 @@ use lakewright_proto::{CommitSeq, ErrorCode, Layer, TableId, TenantId};
 use super::lifecycle::check_hold;
 use super::limits::{decrement, installation, TENANTS};
 use super::tables::table_by_id;
+use crate::archive::Recalled;
 use crate::command::Reply;
 use crate::keyspace::*;
 use crate::reads::erasable::{remaining_keys, remaining_table_keys, LATE_US};
@@ -16,7 +17,7 @@ use crate::state::view::Read as _;
 type Done = Result<Reply, ApplyError>;
 
 /// Keys that one command removes.
-const STEP: usize = 1_000;
+const STEP: usize = Recalled::ERASE_STEP;
 /// Retention of a tenant's deletion record in microseconds, equal to that of the audit log.
 const KEEP: i64 = super::audit::KEEP;
 
@@ -56,8 +57,19 @@ pub(super) fn begin(tx: &mut Tx<'_>, id: TenantId) -> Result<(), ApplyError> {
     Ok(decrement(tx, installation(), &TENANTS, 1)?)
 }
 
+/// Removes the keys that the proposer listed, which include archived ones. Returns whether more
+/// archived keys may follow, whose parents must then be kept.
+fn erase_recalled(tx: &mut Tx<'_>) -> bool {
+    let keys = std::mem::take(&mut tx.recalled.erasable);
+    keys.iter().for_each(|key| tx.remove_key(key.to_vec()));
+    keys.len() >= STEP
+}
+
 pub(super) fn erase(tx: &mut Tx<'_>, tenant: TenantId) -> Done {
     tx.need::<Erasures>(&tenant, || format!("a deleted tenant {tenant}"))?;
+    if erase_recalled(tx) {
+        return Ok(Reply::Done);
+    }
     for key in remaining_keys(tx, tenant, STEP)? {
         tx.remove_key(key);
     }
@@ -127,6 +139,9 @@ pub(super) fn begin_table(
 
 pub(super) fn erase_table(tx: &mut Tx<'_>, table: TableId, is_gone: bool) -> Done {
     tx.need::<DroppedTables>(&table, || format!("a deleted table {table}"))?;
+    if erase_recalled(tx) {
+        return Ok(Reply::Done);
+    }
     let keys = remaining_table_keys(tx, table, STEP)?;
     if keys.is_empty() && is_gone {
         tx.remove::<DroppedTables>(&table);

@@ -39,7 +39,7 @@ pub(crate) const TOKENS: Limit = Limit {
     max_count: 10_000,
     remedy: "delete those that have ended (`lakewright token delete`)",
 };
-/// Runs per tenant. A stream that ingests every minute produces half a million a year.
+/// Runs per tenant that are not archived.
 pub(crate) const RUNS: Limit = Limit {
     name: "runs",
     max_count: 1_000_000,
@@ -119,7 +119,7 @@ fn is_of(tx: &Tx<'_>, pack: &Pack, tenant: TenantId) -> Result<bool> {
 }
 
 /// Decrements a counter.
-pub(super) fn decrement(tx: &mut Tx<'_>, of: TenantId, limit: &Limit, by: u64) -> Result<()> {
+pub(crate) fn decrement(tx: &mut Tx<'_>, of: TenantId, limit: &Limit, by: u64) -> Result<()> {
     let key = (of, limit.name.to_owned());
     if let Some(count) = tx.get::<Counts>(&key)?.filter(|_| by > 0) {
         tx.put::<Counts>(&key, &count.saturating_sub(by))?;

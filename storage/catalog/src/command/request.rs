@@ -6,6 +6,7 @@ use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
 use super::Command;
+use crate::archive::Recalled;
 
 /// The first level that deduplicates commands by request fingerprint.
 pub(crate) const REQUEST_LEVEL: u32 = 5;
@@ -23,12 +24,21 @@ pub struct Envelope {
     pub request: Option<[u8; 32]>,
     /// The command.
     pub command: Command,
+    /// The old records that the command needs, from level 14 on. They are added when it is proposed.
+    #[serde(default, skip_serializing_if = "Recalled::is_empty")]
+    pub recalled: Recalled,
 }
 
 impl Envelope {
     /// Wraps a command with a new ID.
     pub fn new(principal: impl Into<String>, command: Command) -> Self {
-        Self { id: CommandId::generate(), principal: principal.into(), request: None, command }
+        Self {
+            id: CommandId::generate(),
+            principal: principal.into(),
+            request: None,
+            command,
+            recalled: Recalled::default(),
+        }
     }
 
     /// The level that every node must have before this may be proposed.

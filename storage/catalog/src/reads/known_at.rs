@@ -113,9 +113,12 @@ impl View<'_> {
                 return Ok(Err(Unknown::expired(kept_from)));
             }
         }
-        let old = self.bisect::<BronzeCommits>(CommitSeq, |seq| seq.0, |c| c.version.is_some())?;
-        let mut first = old.before.map(|(_, commit)| commit.committed_at);
         let commits = self.bisect::<BronzeCommits>(CommitSeq, |s| s.0, |c| c.committed_at > at)?;
+        let mut first = None;
+        if commits.after.as_ref().is_some_and(|(_, commit)| commit.version.is_none()) {
+            let old = self.bisect::<BronzeCommits>(CommitSeq, |s| s.0, |c| c.version.is_some())?;
+            first = old.before.map(|(_, commit)| commit.committed_at);
+        }
         let mut next: Vec<u64> = commits.after.iter().filter_map(|(_, c)| c.version).collect();
         for silver in self.tables(table.tenant_id)?.iter().filter(|t| t.last_rebuild.is_some()) {
             let events = self.events(silver)?;
@@ -200,8 +203,10 @@ impl View<'_> {
     ) -> Result<Boundary<S::Value>> {
         let mut found = Boundary { before: None, after: None };
         let (mut low, mut high) = (0, u64::MAX);
+        // Starting just after the archive keeps a search for a recent instant out of it.
+        let mut start = self.last_archived::<S>(&key(0))?.map(|last| number(&last) + 1);
         while low < high {
-            let middle = u64::midpoint(low, high);
+            let middle = start.take().unwrap_or(u64::midpoint(low, high));
             let entry = self.between::<S>(&key(middle), &key(high - 1), 1)?.pop();
             match entry.map(|(key, value)| (number(&key), value)) {
                 Some(entry) if !is_after(&entry.1) => {

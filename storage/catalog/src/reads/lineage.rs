@@ -181,8 +181,11 @@ impl View<'_> {
         let mut lowest = self.gold_input(table)?.watermark;
         for bucket in 0..table.buckets {
             let (mut low, mut high, mut found) = (0, lowest.0, CommitSeq(0));
+            // Most snapshots are recent, so the steps back from the newest commit start small.
+            let mut step = 1u64;
             while low < high {
-                let middle = low + (high - low).div_ceil(2);
+                let middle = (low + (high - low).div_ceil(2)).max(high.saturating_sub(step));
+                step = step.saturating_mul(2);
                 let key = (table.id, bucket, CommitSeq(middle));
                 match self.previous::<SilverCommits>(&(table.id, bucket), &key)? {
                     Some((_, commit)) if commit.version > version => high = middle - 1,

@@ -295,17 +295,17 @@ impl View<'_> {
 
     /// Returns the commit that ingested a record.
     pub fn commit_of(&self, address: RecordAddress) -> Result<BronzeCommit> {
+        self.find_commit(address)?.ok_or_else(|| missing(format!("record {address}")))
+    }
+
+    /// Returns the commit that ingested a record, unless the record has expired or never existed.
+    pub fn find_commit(&self, address: RecordAddress) -> Result<Option<BronzeCommit>> {
         let found = self.previous::<Offsets>(&address.shard, &(address.shard, address.offset))?;
-        let (_, seq) = found.ok_or_else(|| missing(format!("record {address}")))?;
-        let commit = self.bronze_commit(seq)?;
-        match &commit.source {
-            BronzeSource::Read { first_offset, count, .. }
-                if address.offset < first_offset + count =>
-            {
-                Ok(commit)
-            }
-            _ => Err(missing(format!("record {address}"))),
-        }
+        let Some((_, seq)) = found else { return Ok(None) };
+        Ok(self.get::<BronzeCommits>(&seq)?.filter(|commit| match commit.source {
+            BronzeSource::Read { first_offset, count, .. } => address.offset < first_offset + count,
+            BronzeSource::Replay { .. } => false,
+        }))
     }
 
     /// Starts a lookup of the Bronze files for offsets `[first, first + count)`. Drop the view

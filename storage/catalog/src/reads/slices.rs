@@ -8,7 +8,7 @@ use crate::keyspace::{prefix_key, KeySpace, Tenants};
 use crate::propose::Catalog;
 use crate::state::codec::KeyPart;
 use crate::state::store::Pair;
-use crate::state::view::Read as _;
+use crate::state::view::{Read as _, View};
 
 /// Pairs read per view.
 const BATCH_SIZE: usize = 500;
@@ -27,12 +27,29 @@ impl Catalog {
     pub fn each<S: KeySpace>(
         &self,
         parts: &impl KeyPart,
+        visit: impl FnMut(S::Key, S::Value),
+    ) -> Result<()> {
+        Self::each_in::<S>(|| self.view(), parts, visit)
+    }
+
+    /// Like [`Self::each`], without the archived pairs.
+    pub fn each_resident<S: KeySpace>(
+        &self,
+        parts: &impl KeyPart,
+        visit: impl FnMut(S::Key, S::Value),
+    ) -> Result<()> {
+        Self::each_in::<S>(|| self.view().resident(), parts, visit)
+    }
+
+    fn each_in<'a, S: KeySpace>(
+        view: impl Fn() -> View<'a>,
+        parts: &impl KeyPart,
         mut visit: impl FnMut(S::Key, S::Value),
     ) -> Result<()> {
         let mut from = prefix_key::<S>(parts);
         let to = end_of(&from);
         loop {
-            let pairs = self.view().raw_range(&from, &to, BATCH_SIZE)?;
+            let pairs = view().raw_range(&from, &to, BATCH_SIZE)?;
             let Some((last, _)) = pairs.last() else { return Ok(()) };
             // The smallest key after `last`.
             from = [last.as_slice(), &[0]].concat();
@@ -52,17 +69,20 @@ impl Catalog {
     ) -> Result<()> {
         let prefix = prefix_key::<S>(parts);
         let mut to = before.map_or_else(|| end_of(&prefix), |key| below(S::key(key)));
+        // Batches start small, so that a short scan does not reach the archive.
+        let mut size = 8;
         loop {
             let mut pairs: Vec<Pair> = Vec::new();
             {
                 let view = self.view();
-                while pairs.len() < BATCH_SIZE {
-                    let Some(pair) = view.store().logical_previous(&prefix, &to)? else { break };
+                while pairs.len() < size {
+                    let Some(pair) = view.raw_last(&prefix, &to)? else { break };
                     to = below(pair.0.clone());
                     pairs.push(pair);
                 }
             }
-            let is_all = pairs.len() < BATCH_SIZE;
+            let is_all = pairs.len() < size;
+            size = BATCH_SIZE.min(2 * size);
             for (key, value) in pairs {
                 if !visit(S::decode_key(&key)?, S::decode(&value)?) {
                     return Ok(());
@@ -81,7 +101,7 @@ pub(crate) fn end_of(prefix: &[u8]) -> Vec<u8> {
 }
 
 /// Returns a bound between this key and its predecessor.
-fn below(mut key: Vec<u8>) -> Vec<u8> {
+pub(crate) fn below(mut key: Vec<u8>) -> Vec<u8> {
     if let Some(last) = key.pop().filter(|last| *last > 0) {
         key.push(last - 1);
         key.extend(MAX_SUFFIX);

@@ -4,6 +4,8 @@ pub(crate) mod checksum;
 pub mod codec;
 pub mod copy;
 pub(crate) mod digests;
+pub(crate) mod hold;
+mod logical;
 pub(crate) mod open;
 pub(crate) mod packed_commits;
 pub(crate) mod read_cache;

@@ -6,30 +6,31 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::Weak;
 
 use lakewright_proto::TenantId;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::table::IndexPins;
 use parking_lot::{Mutex, RwLock};
-use sled::IVec;
 use tokio::sync::watch;
 
 use super::checksum::Checksum;
 use super::copy::export::Export;
 use super::digests::{Digest, Digests};
+use super::hold::{Hold, Saved};
 use super::open::{self, Opened};
 use super::packed_commits::page_cache::PageCache;
-use super::packed_commits::{has_pages, merged};
 use super::tenant_changes::TenantChanges;
-use super::view::{View, ViewGuard};
+use super::view::View;
+use crate::archive::files::Archive;
 
 /// Larger values are split, because sled would write them to blob files that it never syncs.
 const MAX_VALUE: usize = 48 << 10;
 /// Key prefix of pieces. The value's key and the piece number follow.
-const PIECES: u8 = 0xf0;
+pub(super) const PIECES: u8 = 0xf0;
 /// Physical values start with one of these.
-const WHOLE: u8 = 0;
-const IN_PIECES: u8 = 1;
+pub(super) const WHOLE: u8 = 0;
+pub(super) const IN_PIECES: u8 = 1;
 
 /// Key of the last applied Raft log ID, outside the typed key spaces.
 pub const APPLIED_KEY: &[u8] = &[0x01, 1];
@@ -44,10 +45,13 @@ pub const CACHE_BYTES: u64 = 32 << 20;
 /// The catalog's state.
 pub struct CatalogStore {
     db: sled::Db,
-    tree: sled::Tree,
+    pub(super) tree: sled::Tree,
     dir: PathBuf,
     /// Views hold a read lock so that no entry is applied between their reads.
-    gate: RwLock<()>,
+    gate: &'static RwLock<()>,
+    /// The views that have released `gate` to read the archive.
+    pub(super) waiting: Mutex<Vec<Weak<Mutex<Saved>>>>,
+    pub(crate) archive: Archive,
     export: Mutex<Option<Export>>,
     /// Checksum of the tree, updated under `gate`.
     tally: Mutex<Checksum>,
@@ -59,6 +63,8 @@ pub struct CatalogStore {
     pub(crate) pages: PageCache,
     /// The index versions that this process reads.
     pub pins: IndexPins,
+    /// The entries that the journal may still need.
+    pub tail: crate::journal::Tail,
 }
 
 /// The Raft metadata of an export.
@@ -84,7 +90,10 @@ impl CatalogStore {
             db,
             tree,
             dir: dir.to_owned(),
-            gate: RwLock::new(()),
+            // Threads keep their guards in thread-local storage, so this one word is leaked.
+            gate: Box::leak(Box::default()),
+            waiting: Mutex::default(),
+            archive: Archive::default(),
             export: Mutex::new(None),
             tally: Mutex::new(tally),
             digests: Digests::default(),
@@ -93,6 +102,7 @@ impl CatalogStore {
             changed: TenantChanges::default(),
             pages: PageCache::default(),
             pins: IndexPins::default(),
+            tail: Default::default(),
         };
         let (_, version) = store.clock()?;
         store.changed.all(version);
@@ -183,10 +193,7 @@ impl CatalogStore {
 
     /// Returns a consistent view. It blocks `apply`, so hold it briefly and never across an await.
     pub fn view(&self) -> View<'_> {
-        let held = ViewGuard::enter();
-        // A nested view would deadlock behind an apply that is waiting for the outer view.
-        let gate = if held.is_nested { self.gate.read_recursive() } else { self.gate.read() };
-        View { store: self, _gate: gate, _held: held }
+        View { store: self, hold: Hold::acquire(self.gate), reads_archive: true }
     }
 
     /// Atomically writes one entry's effects.
@@ -207,6 +214,7 @@ impl CatalogStore {
                 }
             }
         }
+        self.save_for_views(&changes)?;
         let mut tally = *self.tally.lock();
         for (key, value) in &changes {
             if let Some(old) = self.physical(key)? {
@@ -222,6 +230,8 @@ impl CatalogStore {
             self.digests.note(applied, tally);
         }
         self.pages_written(changes.iter().map(|(key, _)| key.as_slice()));
+        let written = changes.iter().filter(|(_, value)| value.is_some());
+        self.archive.note_writes(written.map(|(key, _)| key.as_slice()));
         self.changed.note(changes.iter().map(|(key, _)| key.as_slice()), version);
         drop(_gate);
         self.version.send_if_modified(|v| std::mem::replace(v, version) != version);
@@ -283,6 +293,7 @@ impl CatalogStore {
         let gate = self.gate.write();
         self.usable.store(false, Ordering::SeqCst);
         *self.export.lock() = None;
+        self.fail_waiting_views();
         self.tree.clear().map_err(sled_error)?;
         let (mut batch, mut tally) = (sled::Batch::default(), Checksum::default());
         let (mut n, mut size) = (0, 0);
@@ -308,118 +319,6 @@ impl CatalogStore {
         drop(gate);
         self.version.send_replace(version);
         Ok(())
-    }
-
-    pub(crate) fn physical(&self, key: &[u8]) -> Result<Option<IVec>> {
-        self.tree.get(key).map_err(sled_error)
-    }
-
-    /// A logical value, its pieces joined.
-    pub(crate) fn logical(&self, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        match self.physical(key)? {
-            None => Ok(self.cold(key, |found| found == key, 1)?.pop().map(|(_, value)| value)),
-            Some(v) => self.join(key, &v).map(Some),
-        }
-    }
-
-    pub(crate) fn join(&self, key: &[u8], physical: &[u8]) -> Result<Vec<u8>> {
-        match physical.split_first() {
-            Some((&WHOLE, rest)) => Ok(rest.to_vec()),
-            Some((&IN_PIECES, _)) => {
-                let count = pieces_of(physical);
-                let mut out = Vec::new();
-                for i in 0..count {
-                    let piece = self.physical(&piece_key(key, i))?;
-                    let piece = piece.ok_or_else(|| {
-                        StorageError::corrupt(
-                            "a large catalog value",
-                            format!("piece {i} is missing"),
-                        )
-                    })?;
-                    out.extend_from_slice(&piece);
-                }
-                Ok(out)
-            }
-            _ => Err(StorageError::corrupt("a catalog value", "it is empty")),
-        }
-    }
-
-    /// Logical pairs under a prefix, in key order.
-    pub(crate) fn logical_scan(&self, prefix: &[u8]) -> Result<Vec<Pair>> {
-        let direct = self
-            .tree
-            .scan_prefix(prefix)
-            .map(|pair| self.whole_pair(pair))
-            .collect::<Result<_>>()?;
-        Ok(merged(
-            direct,
-            self.cold(prefix, |key| key.starts_with(prefix), usize::MAX)?,
-            usize::MAX,
-        ))
-    }
-
-    fn whole_pair(&self, pair: sled::Result<(IVec, IVec)>) -> Result<Pair> {
-        let (k, v) = pair.map_err(sled_error)?;
-        Ok((k.to_vec(), self.join(&k, &v)?))
-    }
-
-    /// The first keys that have a prefix, at most `limit`.
-    pub(crate) fn head(&self, prefix: &[u8], limit: usize) -> Result<Vec<Vec<u8>>> {
-        let keys = self.tree.scan_prefix(prefix).keys().take(limit);
-        keys.map(|k| k.map(|k| k.to_vec()).map_err(sled_error)).collect()
-    }
-
-    /// The first logical pair in `[from, to]`.
-    pub(crate) fn logical_first(&self, from: &[u8], to: &[u8]) -> Result<Option<Pair>> {
-        Ok(self.logical_range(from, to, 1)?.pop())
-    }
-
-    /// The first logical pairs in `[from, to]`, at most `limit`.
-    pub(crate) fn logical_range(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>> {
-        if from > to {
-            return Ok(Vec::new());
-        }
-        let direct = self
-            .tree
-            .range(from.to_vec()..=to.to_vec())
-            .take(limit)
-            .map(|pair| self.whole_pair(pair))
-            .collect::<Result<_>>()?;
-        Ok(merged(direct, self.cold(from, |key| key <= to, limit)?, limit))
-    }
-
-    /// The first logical pair at or after `from` that has the prefix.
-    pub(crate) fn logical_next(&self, prefix: &[u8], from: &[u8]) -> Result<Option<Pair>> {
-        let direct = self.direct_next(from)?.filter(|(key, _)| key.starts_with(prefix));
-        let direct = direct.map(|pair| self.whole_pair(Ok(pair))).transpose()?;
-        let cold = self.cold(from, |key| key.starts_with(prefix), 1)?.pop();
-        Ok(merged(direct.into_iter().collect(), cold.into_iter().collect(), 1).pop())
-    }
-
-    /// The last logical pair at or before `to` that has the prefix.
-    pub(crate) fn logical_previous(&self, prefix: &[u8], to: &[u8]) -> Result<Option<Pair>> {
-        let direct = self.direct_previous(to)?.filter(|(key, _)| key.starts_with(prefix));
-        let direct = direct.map(|pair| self.whole_pair(Ok(pair))).transpose()?;
-        if !has_pages(to) {
-            return Ok(direct);
-        }
-        let cold = self.cold_before(to)?.filter(|(key, _)| key.starts_with(prefix));
-        Ok(merged(direct.into_iter().collect(), cold.into_iter().collect(), 2).pop())
-    }
-
-    /// Returns the first physical pair at or after a key, without copying.
-    pub(crate) fn direct_next(&self, from: &[u8]) -> Result<Option<(IVec, IVec)>> {
-        self.tree.range(from..).next().transpose().map_err(sled_error)
-    }
-
-    /// The last physical pair at or before a key.
-    pub(crate) fn direct_previous(&self, to: &[u8]) -> Result<Option<(IVec, IVec)>> {
-        self.tree.range(..=to).next_back().transpose().map_err(sled_error)
-    }
-
-    /// Bytes on disk.
-    pub fn size_on_disk(&self) -> Result<u64> {
-        self.db.size_on_disk().map_err(sled_error)
     }
 }
 

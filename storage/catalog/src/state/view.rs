@@ -1,44 +1,25 @@
 //! Typed reads from a consistent view or from a transaction.
 
-use std::cell::Cell;
+use std::rc::Rc;
 
 use lakewright_proto::{RunId, TenantId};
 use lakewright_storage::error::Result;
-use parking_lot::RwLockReadGuard;
 
 use super::codec::KeyPart;
-use super::store::CatalogStore;
+use super::hold::Hold;
+use super::packed_commits::merged;
+use super::store::{CatalogStore, Pair};
+use crate::archive::spaces::is_archived;
 use crate::keyspace::{prefix_key, KeySpace, PastRuns, Runs};
+use crate::reads::slices::end_of;
 use crate::records::Run;
 
-/// A consistent view of the state.
+/// A consistent view of the state. Reading an archived record can block the thread and fail, but
+/// does not delay `apply`.
 pub struct View<'a> {
     pub(crate) store: &'a CatalogStore,
-    pub(crate) _gate: RwLockReadGuard<'a, ()>,
-    pub(crate) _held: ViewGuard,
-}
-
-thread_local! {
-    static VIEWS: Cell<u32> = const { Cell::new(0) };
-}
-
-/// Counts the views of this thread; a view never leaves the thread that took it.
-pub(crate) struct ViewGuard {
-    /// Whether the thread already held a view.
-    pub(crate) is_nested: bool,
-}
-
-impl ViewGuard {
-    pub(crate) fn enter() -> Self {
-        let before = VIEWS.with(|v| v.replace(v.get() + 1));
-        Self { is_nested: before > 0 }
-    }
-}
-
-impl Drop for ViewGuard {
-    fn drop(&mut self) {
-        VIEWS.with(|v| v.set(v.get().saturating_sub(1)));
-    }
+    pub(super) hold: Rc<Hold>,
+    pub(super) reads_archive: bool,
 }
 
 /// Reading by typed key space, from a view or from within `apply`.
@@ -100,19 +81,31 @@ fn decode_pairs<S: KeySpace>(pairs: Vec<(Vec<u8>, Vec<u8>)>) -> Result<Vec<(S::K
 
 impl Read for View<'_> {
     fn raw(&self, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        self.store.logical(key)
+        match self.resident_value(key)? {
+            None if self.reaches_archive(key) => {
+                Ok(self.archived_range(key, key, 1)?.pop().map(|(_, value)| value))
+            }
+            found => Ok(found),
+        }
     }
 
     fn raw_scan(&self, prefix: &[u8]) -> Result<Vec<(Vec<u8>, Vec<u8>)>> {
-        self.store.logical_scan(prefix)
+        self.raw_range(prefix, &end_of(prefix), usize::MAX)
     }
 
     fn raw_first(&self, from: &[u8], to: &[u8]) -> Result<Option<(Vec<u8>, Vec<u8>)>> {
-        self.store.logical_first(from, to)
+        Ok(self.raw_range(from, to, 1)?.pop())
     }
 
     fn raw_range(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<(Vec<u8>, Vec<u8>)>> {
-        self.store.logical_range(from, to, limit)
+        let resident = self.resident_range(from, to, limit)?;
+        if !self.reaches_archive(from) {
+            return Ok(resident);
+        }
+        let last = resident.last().filter(|_| resident.len() == limit);
+        let archived =
+            self.archived_range(from, last.map_or(to, |(key, _)| key.as_slice()), limit)?;
+        Ok(merged(resident, archived, limit))
     }
 }
 
@@ -122,9 +115,31 @@ impl View<'_> {
         self.store
     }
 
-    /// The catalog version that is read.
-    pub fn version(&self) -> Result<u64> {
-        Ok(self.store.clock()?.1)
+    /// Returns a view of the same version that omits archived records and never reads the lake.
+    #[must_use]
+    pub fn resident(&self) -> Self {
+        Self { store: self.store, hold: Rc::clone(&self.hold), reads_archive: false }
+    }
+
+    fn reaches_archive(&self, key: &[u8]) -> bool {
+        self.reads_archive && is_archived(key)
+    }
+
+    /// The last logical pair at or before `to` that has the prefix.
+    pub(crate) fn raw_last(&self, prefix: &[u8], to: &[u8]) -> Result<Option<Pair>> {
+        let resident = self.resident_last(prefix, to)?;
+        if !self.reaches_archive(prefix) {
+            return Ok(resident);
+        }
+        let above = resident.as_ref().map(|(key, _)| [key.as_slice(), &[0]].concat());
+        let archived = self.archived_last(above.as_deref().unwrap_or(prefix), to)?;
+        Ok(archived.or(resident).filter(|(key, _)| key.starts_with(prefix)))
+    }
+
+    /// Generates the ID of a tenant's next run. Runs are ordered by ID, whatever the clock has done.
+    pub fn next_run_id(&self, tenant: TenantId) -> Result<RunId> {
+        let last = self.previous::<Runs>(&tenant, &(tenant, RunId(uuid::Uuid::max())))?;
+        Ok(RunId::after(last.map(|(key, _)| key.1)))
     }
 
     /// The first pair at or after `from` within the space's keys that start with `parts`.
@@ -133,7 +148,9 @@ impl View<'_> {
         parts: &impl KeyPart,
         from: &S::Key,
     ) -> Result<Option<(S::Key, S::Value)>> {
-        let pair = self.store.logical_next(&prefix_key::<S>(parts), &S::key(from))?;
+        let prefix = prefix_key::<S>(parts);
+        let pair = self.raw_first(&S::key(from), &end_of(&prefix))?;
+        let pair = pair.filter(|(key, _)| key.starts_with(&prefix));
         pair.map(|(k, v)| Ok((S::decode_key(&k)?, S::decode(&v)?))).transpose()
     }
 
@@ -143,7 +160,7 @@ impl View<'_> {
         parts: &impl KeyPart,
         to: &S::Key,
     ) -> Result<Option<(S::Key, S::Value)>> {
-        let pair = self.store.logical_previous(&prefix_key::<S>(parts), &S::key(to))?;
+        let pair = self.raw_last(&prefix_key::<S>(parts), &S::key(to))?;
         pair.map(|(k, v)| Ok((S::decode_key(&k)?, S::decode(&v)?))).transpose()
     }
 }

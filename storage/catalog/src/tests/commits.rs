@@ -411,9 +411,8 @@ fn a_retried_request_creates_nothing() {
             made.id,
             Envelope {
                 id: CommandId(id(7)),
-                principal: "ana".into(),
                 request: Some([mark; 32]),
-                command,
+                ..Envelope::new("ana", command)
             },
         )
     };
@@ -450,8 +449,7 @@ fn catalog_time_is_monotonic() {
 
 #[test]
 fn debug_output_holds_no_secret() {
-    let e =
-        Envelope { id: CommandId(id(1)), principal: "p".into(), request: None, command: init() };
+    let e = Envelope { id: CommandId(id(1)), ..Envelope::new("p", init()) };
     let key = RingKey { id: 1, sealed: vec![0xcd; 60], created_at: 0 };
     let answer = Answer { content_hash: [0xee; 32], reply: vec![0xcd; 9], made: None };
     let text = format!("{e:?} {key:?} {:?} {answer:?}", secret());

@@ -52,7 +52,7 @@ proptest! {
     #[test]
     fn a_garbled_export_is_refused(at in any::<prop::sample::Index>(), bit in 0u8..8) {
         let w = World::empty();
-        w.store.apply_entry(b"1", Some(b"m"), START, &[encode_command(&Envelope { id: CommandId(id(5)), principal: "p".into(), request: None, command: init() }).unwrap()]).unwrap();
+        w.store.apply_entry(b"1", Some(b"m"), START, &[encode_command(&Envelope { id: CommandId(id(5)), ..Envelope::new("p", init()) }).unwrap()]).unwrap();
         let mut bytes = export(&w.store);
         let at = at.index(bytes.len());
         bytes[at] ^= 1 << bit;
@@ -72,6 +72,7 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
                 id: CommandId(id(1 << 64 | u128::from(n * 2 + i))),
                 principal: "p".into(),
                 request: None,
+                recalled: Default::default(),
                 // A tenant keeps a bounded number of alerts: many tenants keep them all.
                 command: Command::RaiseAlert(Alert::new(
                     TenantId(id(u128::from(n / 1_000))),

@@ -81,7 +81,7 @@ impl World {
     }
 
     pub fn envelope(&mut self, command: Command) -> Envelope {
-        Envelope { id: CommandId(self.fresh()), principal: "node".into(), request: None, command }
+        Envelope { id: CommandId(self.fresh()), ..Envelope::new("node", command) }
     }
 
     pub fn send(&mut self, envelope: &Envelope) -> CommandResult {

@@ -14,7 +14,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{Connectors, Packs, Shards};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId, TenantId};
+use lakewright_proto::{quote, Error, ErrorCode, Layer, RecordAddress, ShardId, TenantId};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
 use lakewright_storage::nearest::nearest;
@@ -22,7 +22,7 @@ use lakewright_storage::pack::definition;
 use serde_json::value::RawValue;
 use tonic::Request;
 
-use super::sql::{equals, filter, quote, Columns};
+use super::sql::{equals, filter, Columns};
 use crate::access::not_found;
 use crate::convert;
 use crate::service::AdminService;
@@ -90,8 +90,11 @@ impl AdminService {
         let columns = all_columns(&session, table)?;
         require_column(table, &columns, &r.column)?;
         let place = filter([equals("_source_key", key), equals("_key_scope", &r.scope)]);
-        let sql =
-            format!("SELECT {} FROM silver.{} {place} LIMIT 2", list(&columns), name(&table.name));
+        let sql = format!(
+            "SELECT {} FROM silver.{} {place} LIMIT 2",
+            list(&columns),
+            quote::identifier(&table.name)
+        );
         let found = one_batch(session.collect(&sql).await?)?;
         let row = match found.num_rows() {
             0 => {
@@ -173,7 +176,7 @@ impl AdminService {
                 view.get::<Connectors>(&(tenant, shard.connector_id)).map_err(Error::from)?;
             out.connector = connector.map(|c| c.name).unwrap_or_default();
             out.stream = shard.stream.clone();
-            if let Ok(commit) = view.commit_of(address) {
+            if let Some(commit) = view.find_commit(address).map_err(Error::from)? {
                 (out.run_id, out.bronze_commit) = (commit.run.to_string(), commit.seq.0);
                 out.ingested_at = Some(convert::time(commit.committed_at));
                 out.pack = commit.pack;
@@ -216,7 +219,7 @@ impl AdminService {
             "SELECT is_valid, failed_rules, warnings FROM system.data_quality_results WHERE address_shard = {} AND address_offset = {} AND entity = {} LIMIT 1",
             address.shard,
             address.offset,
-            quote(&table.subject)
+            quote::literal(&table.subject)
         );
         let found = session.collect(&sql).await?;
         let flags = row.texts("_flags", 0)?;
@@ -253,7 +256,7 @@ impl AdminService {
             // The change table omits raw payloads, which are in Bronze.
             return Ok((Vec::new(), false));
         } else {
-            name(&r.column)
+            quote::identifier(&r.column)
         };
         let place = filter([
             equals("_source_key", &row.text("_source_key", 0)?),
@@ -261,7 +264,7 @@ impl AdminService {
         ]);
         let sql = format!(
             "SELECT _change, _change_commit, _changed_at, {shown} FROM silver.{} {place} ORDER BY _change_commit, _changed_at, _version, _change DESC LIMIT {}",
-            name(&format!("{}__changes", table.name)),
+            quote::identifier(&format!("{}__changes", table.name)),
             r.limit + 1
         );
         let mut out: Vec<pb::RowChange> = Vec::new();
@@ -335,13 +338,8 @@ pub(crate) fn require_column(table: &Table, columns: &[String], column: &str) ->
     Err(Error::new(ErrorCode::NotFound, message))
 }
 
-/// Quotes a SQL identifier.
-pub(crate) fn name(text: &str) -> String {
-    format!("\"{}\"", text.replace('"', "\"\""))
-}
-
 pub(crate) fn list(columns: &[String]) -> String {
-    columns.iter().map(|c| name(c)).collect::<Vec<_>>().join(", ")
+    columns.iter().map(|c| quote::identifier(c)).collect::<Vec<_>>().join(", ")
 }
 
 pub(crate) fn one_batch(batches: Vec<RecordBatch>) -> Result<RecordBatch, Error> {

@@ -119,7 +119,7 @@ impl View<'_> {
 
     /// Returns whether a revision has ever replaced a table's columns.
     pub fn was_altered(&self, table: TableId) -> Result<bool> {
-        let events = self.scan::<TableEvents>(&table)?;
+        let events = self.resident().scan::<TableEvents>(&table)?;
         Ok(events.iter().any(|(_, event)| matches!(event, TableEvent::Altered { .. })))
     }
 

@@ -18,6 +18,5 @@ fn a_nested_view_does_not_deadlock_with_a_waiting_apply() {
         drop((first, second));
         apply.join().unwrap();
     });
-    // The thread's view count is back to zero.
-    assert!(!ViewGuard::enter().is_nested);
+    assert!(!store.gate.is_locked());
 }

@@ -1,0 +1,96 @@
+//! Lists archived runs. Each file is labelled with the filters that match one of its runs, so a
+//! listing skips the other files.
+
+use std::collections::BTreeSet;
+
+use lakewright_proto::{ConnectorId, RunId, TenantId};
+use lakewright_storage::error::Result;
+use uuid::Uuid;
+
+use crate::keyspace::{KeySpace as _, Runs};
+use crate::reads::slices::below;
+use crate::records::{Run, RunStatus};
+use crate::state::codec::encode_value;
+use crate::state::store::Pair;
+use crate::Catalog;
+
+/// Selects the newest runs that match. Unset fields match all runs.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RunFilter {
+    /// The runs' connector.
+    pub connector: Option<ConnectorId>,
+    /// Their status.
+    pub status: Option<RunStatus>,
+    /// The run that they replay.
+    pub replay_of: Option<RunId>,
+    /// An exclusive upper bound on their IDs.
+    pub before: Option<RunId>,
+    /// The maximum number of runs.
+    pub limit: usize,
+}
+
+impl RunFilter {
+    /// Returns whether a run has the connector, status and original run.
+    pub fn matches(&self, run: &Run) -> bool {
+        self.connector.is_none_or(|id| id == run.connector_id)
+            && self.status.is_none_or(|status| status == run.status)
+            && self.replay_of.is_none_or(|id| Some(id) == run.replay_of)
+    }
+}
+
+/// Hashes a filter. The result is stored.
+fn label(connector: Option<ConnectorId>, status: Option<RunStatus>, replays: bool) -> Result<u32> {
+    Ok(xxhash_rust::xxh3::xxh3_64(&encode_value(&(connector, status, replays))?) as u32)
+}
+
+/// Returns the labels of a file's records.
+pub(super) fn labels(records: &[Pair]) -> Result<BTreeSet<u32>> {
+    let (mut labels, mut seen) = (BTreeSet::new(), BTreeSet::new());
+    for (_, value) in records.iter().filter(|(key, _)| key[0] == Runs::PREFIX) {
+        let run = Runs::decode(value)?;
+        let is_replay = run.replay_of.is_some();
+        if !seen.insert((run.connector_id, run.status as u8, is_replay)) {
+            continue;
+        }
+        for connector in [None, Some(run.connector_id)] {
+            for status in [None, Some(run.status)] {
+                labels.insert(label(connector, status, false)?);
+                labels.insert(label(connector, status, is_replay)?);
+            }
+        }
+    }
+    Ok(labels)
+}
+
+impl Catalog {
+    /// Completes the resident runs that match a filter, newest first, with the archived ones.
+    pub fn with_archived_runs(
+        &self,
+        tenant: TenantId,
+        filter: RunFilter,
+        mut runs: Vec<Run>,
+    ) -> Result<Vec<Run>> {
+        let wanted = label(filter.connector, filter.status, filter.replay_of.is_some())?;
+        let mut to = below(Runs::key(&(tenant, filter.before.unwrap_or(RunId(Uuid::max())))));
+        loop {
+            let oldest = runs.last().filter(|_| runs.len() >= filter.limit);
+            let from = Runs::key(&(tenant, oldest.map_or(RunId(Uuid::nil()), |run| run.id)));
+            let view = self.view();
+            let Some(file) = view.last_file(&from, &to)? else { return Ok(runs) };
+            let records = match file.labels.contains(&wanted) {
+                true => {
+                    view.archived_range(from.as_slice().max(&file.first[..]), &to, usize::MAX)?
+                }
+                false => Vec::new(),
+            };
+            drop(view);
+            let decoded = records.iter().rev().map(|(_, value)| Runs::decode(value));
+            let matching = decoded.filter(|run| !matches!(run, Ok(run) if !filter.matches(run)));
+            runs.extend(matching.take(filter.limit).collect::<Result<Vec<_>>>()?);
+            runs.sort_by_key(|run| std::cmp::Reverse(run.id));
+            runs.dedup_by_key(|run| run.id);
+            runs.truncate(filter.limit);
+            to = below(file.first.to_vec());
+        }
+    }
+}

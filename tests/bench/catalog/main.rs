@@ -1,0 +1,136 @@
+//! `catalog-growth [RUNS [KEEP]]` measures the catalog while a stream commits one row a minute.
+//!
+//! It drives the state machine and the archiver on a simulated clock, without Raft or data files,
+//! and fails unless size, memory and restart time are level over the second half. The audit log
+//! grows until it reaches its limit after 50,000 runs, so a pass needs at least 100,000.
+#![expect(clippy::print_stdout, reason = "a benchmark")]
+
+mod stream;
+
+use std::fs::File;
+use std::io::BufReader;
+use std::path::Path;
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::Arc;
+
+use lakewright_catalog::archive::{self, Archiver};
+use lakewright_catalog::{Catalog, CatalogStore, Outcome, Proposer, Read as _, CACHE_BYTES};
+use lakewright_proto::{RecordAddress, ShardId};
+use lakewright_storage::object::Store;
+use stream::Stream;
+
+type Fallible<T> = Result<T, Box<dyn std::error::Error>>;
+
+const MINUTE_US: i64 = 60_000_000;
+const DAY_US: i64 = 1_440 * MINUTE_US;
+const SAMPLES: u64 = 10;
+/// Each measure, with the factor by which it may grow over the second half.
+const MEASURES: [(&str, f64); 3] =
+    [("snapshot MiB", 1.05), ("memory MiB", 1.25), ("restart CPU s", 1.5)];
+
+struct Simulated {
+    store: Arc<CatalogStore>,
+    now: AtomicI64,
+}
+
+#[tonic::async_trait]
+impl Proposer for Simulated {
+    async fn propose(&self, command: Vec<u8>) -> Outcome {
+        let now = self.now.fetch_add(1, Ordering::Relaxed);
+        match self.store.apply_entry(&now.to_be_bytes(), None, now, &[command]) {
+            Ok(mut answers) => Outcome::Done(answers.remove(0)),
+            Err(e) => Outcome::Unknown(e.into()),
+        }
+    }
+}
+
+/// Returns a numbered field of `/proc/self/stat`.
+fn stat(field: usize) -> Fallible<f64> {
+    let line = std::fs::read_to_string("/proc/self/stat")?;
+    Ok(line.split_whitespace().nth(field - 1).ok_or("a field is missing")?.parse()?)
+}
+
+fn mib(bytes: u64) -> f64 {
+    bytes as f64 / f64::from(1 << 20)
+}
+
+/// Rebuilds the state from a snapshot, as a node does after a crash, and prints the CPU time.
+fn restart(snapshot: &str) -> Fallible<()> {
+    let dir = tempfile::tempdir()?;
+    let (store, _) = CatalogStore::open(dir.path(), CACHE_BYTES)?;
+    store.import(&mut BufReader::new(File::open(snapshot)?))?;
+    println!("{}", (stat(14)? + stat(15)?) / 100.0);
+    Ok(())
+}
+
+fn measure(store: &CatalogStore, dir: &Path) -> Fallible<[f64; 3]> {
+    let snapshot = dir.join("snapshot");
+    store.export(&mut File::create(&snapshot)?)?;
+    let child = std::process::Command::new(std::env::current_exe()?)
+        .arg("restart")
+        .arg(&snapshot)
+        .output()?;
+    let status = std::fs::read_to_string("/proc/self/status")?;
+    let resident = status.split_whitespace().skip_while(|word| *word != "VmRSS:").nth(1);
+    Ok([
+        mib(snapshot.metadata()?.len()),
+        mib(resident.ok_or("VmRSS is missing")?.parse::<u64>()? << 10),
+        String::from_utf8(child.stdout)?.trim().parse()?,
+    ])
+}
+
+async fn grow(runs: u64, keep: usize) -> Fallible<()> {
+    let (dir, lake) = (tempfile::tempdir()?, tempfile::tempdir()?);
+    let store = Arc::new(CatalogStore::open(&dir.path().join("state"), CACHE_BYTES)?.0);
+    store.attach_lake(Store::local(lake.path())?);
+    // The simulation ends before today, so that no new file looks like an orphan.
+    let start = lakewright_storage::clock::now_us() - DAY_US - runs as i64 * MINUTE_US;
+    let log = Arc::new(Simulated { store: Arc::clone(&store), now: AtomicI64::new(start) });
+    let catalog = Catalog::new(Arc::clone(&store), Arc::clone(&log) as Arc<dyn Proposer>);
+    let mut stream = Stream::create(catalog.clone()).await?;
+    let (mut archiver, mut samples) = (Archiver::new(keep), Vec::new());
+    println!("runs\t{}\tdisk MiB\tarchive MiB", MEASURES.map(|(name, _)| name).join("\t"));
+    for done in 1..=runs {
+        let now = log.now.fetch_add(MINUTE_US, Ordering::Relaxed);
+        stream.run(done - 1, now).await?;
+        if done.is_multiple_of(100) {
+            stream.maintain(now).await?;
+            archiver.pass(&catalog).await?;
+            archive::sweep(&catalog, u64::MAX).await?;
+        }
+        if done.is_multiple_of(runs.div_ceil(SAMPLES)) {
+            let sample = measure(&store, dir.path())?;
+            let mut archived = 0;
+            for file in std::fs::read_dir(lake.path().join(archive::ROOT)).into_iter().flatten() {
+                archived += file?.metadata()?.len();
+            }
+            let figures = sample.map(|figure| format!("{figure:.2}")).join("\t");
+            println!("{done}\t{figures}\t{:.0}\t{:.1}", mib(store.bytes_on_disk()?), mib(archived));
+            samples.push(sample);
+        }
+    }
+    for offset in (0..runs).step_by(997) {
+        let view = catalog.view();
+        let commit = view.commit_of(RecordAddress { shard: ShardId(1), offset })?;
+        if view.run(stream.tenant, commit.run)?.is_none_or(|run| run.scan != offset + 1) {
+            return Err(format!("record {offset} does not lead to its run").into());
+        }
+    }
+    let (middle, last) = (samples[(samples.len() - 1) / 2], samples[samples.len() - 1]);
+    for (i, (name, factor)) in MEASURES.into_iter().enumerate() {
+        if last[i] > factor * middle[i] {
+            return Err(format!("{name} grew from {:.2} to {:.2}", middle[i], last[i]).into());
+        }
+    }
+    Ok(())
+}
+
+#[tokio::main]
+async fn main() -> Fallible<()> {
+    let argument =
+        |n: usize, default: &str| std::env::args().nth(n).unwrap_or_else(|| default.into());
+    match argument(1, "1000000").as_str() {
+        "restart" => restart(&argument(2, "")),
+        runs => Box::pin(grow(runs.parse()?, argument(2, "500").parse()?)).await,
+    }
+}

@@ -1,0 +1,216 @@
+//! A stream that changes one row a minute, as the commands that a node would propose for it.
+
+use lakewright_catalog::command::*;
+use lakewright_catalog::keyspace::Buckets;
+use lakewright_catalog::reads::manifests;
+use lakewright_catalog::records::*;
+use lakewright_catalog::{fold_due, repack_due, Catalog, Read as _};
+use lakewright_proto::*;
+use lakewright_storage::table::stored_schema::encode_schema;
+use lakewright_storage::table::{
+    schemas, DataFile, OutcomeCounts, RunMode, SilverDelta, StreamCounts,
+};
+
+use crate::{Fallible, DAY_US};
+
+pub struct Stream {
+    catalog: Catalog,
+    pub tenant: TenantId,
+    connector: ConnectorId,
+    bronze: TableSpec,
+    silver: TableId,
+    row: Option<FileId>,
+}
+
+fn table(layer: Layer, name: &str, changes: Option<&str>) -> Fallible<TableSpec> {
+    Ok(TableSpec {
+        id: TableId::generate(),
+        layer,
+        name: name.into(),
+        subject: name.into(),
+        root: "data".into(),
+        schema_ipc: encode_schema(&schemas::search_chunks())?,
+        streams: vec!["orders".into()],
+        changes: changes.map(str::to_owned),
+        lookups: None,
+        rebuild: None,
+        key_types: None,
+    })
+}
+
+fn file(rows: u64, now: i64) -> DataFile {
+    let id = FileId::generate();
+    DataFile {
+        id,
+        path: format!("data/{id}.parquet"),
+        size: 2_000 + 100 * rows,
+        rows,
+        partition: (now / DAY_US).to_string(),
+        time_range: (now, now),
+        created_at: now,
+        hidden: None,
+        statistics: Vec::new(),
+    }
+}
+
+fn pack_hash() -> String {
+    "0123456789abcdef".repeat(4)
+}
+
+fn init(tenant_id: TenantId) -> Command {
+    let (user_id, status, name) = (UserId::generate(), Status::Active, || "system".to_owned());
+    Command::InitCluster {
+        id: ClusterId::generate(),
+        key_fingerprint: name(),
+        system: Tenant {
+            id: tenant_id,
+            slug: name(),
+            name: name(),
+            plan: name(),
+            status,
+            created_at: 0,
+        },
+        admin: User {
+            id: user_id,
+            tenant_id,
+            email: "admin@example.com".into(),
+            display_name: name(),
+            roles: vec![Role::Admin],
+            status,
+            created_at: 0,
+        },
+        token: Token {
+            id: TokenId::generate(),
+            tenant_id,
+            user_id,
+            name: name(),
+            created_at: 0,
+            expires_at: None,
+            revoked_at: None,
+        },
+        token_hash: [0; 32],
+        ticket_key: RingKey { id: 1, sealed: vec![0; 60], created_at: 0 },
+    }
+}
+
+impl Stream {
+    pub async fn create(catalog: Catalog) -> Fallible<Self> {
+        let (tenant, id) = (TenantId::generate(), ConnectorId::generate());
+        let connector = Connector {
+            id,
+            tenant_id: tenant,
+            name: "shop".into(),
+            kind: "files".into(),
+            config_json: "{}".into(),
+            status: ConnectorStatus::Active,
+            created_at: 0,
+            version: 0,
+        };
+        let pack = Pack {
+            hash: pack_hash(),
+            name: "shop".into(),
+            files: Vec::new(),
+            created_at: 0,
+            tenants: Default::default(),
+        };
+        let tables = vec![
+            table(Layer::Silver, "orders", Some("changes"))?,
+            table(Layer::Silver, "changes", None)?,
+        ];
+        let bronze = table(Layer::Bronze, "files_orders", None)?;
+        let stream =
+            Self { catalog, tenant, connector: id, bronze, silver: tables[0].id, row: None };
+        stream.propose(init(tenant)).await?;
+        stream.propose(Command::CreateConnector { connector, secrets: Vec::new() }).await?;
+        stream.propose(Command::PutPack(pack)).await?;
+        stream.propose(Command::PinPack { tenant, hash: pack_hash(), tables }).await?;
+        Ok(stream)
+    }
+
+    async fn propose(&self, command: Command) -> Fallible<Reply> {
+        Ok(Box::pin(self.catalog.propose("node", command)).await?)
+    }
+
+    /// Proposes a run of one record, with one Bronze commit and one Silver commit.
+    pub async fn run(&mut self, offset: u64, now: i64) -> Fallible<()> {
+        let (run, tenant, table) = (RunId::generate(), self.tenant, self.silver);
+        self.propose(Command::StartRun {
+            node: None,
+            run,
+            tenant,
+            connector: self.connector,
+            stream: "orders".into(),
+            mode: RunMode::Batch,
+            trigger: "schedule".into(),
+            replay_of: None,
+            bronze: self.bronze.clone(),
+            shards: vec![("all".into(), Vec::new())],
+            scope: Default::default(),
+        })
+        .await?;
+        self.propose(Command::CommitBronze(CommitBronze {
+            shard: ShardId(1),
+            epoch: ShardEpoch(0),
+            run,
+            first_offset: offset,
+            count: 1,
+            files: vec![file(1, now)],
+            quality: Vec::new(),
+            dead_letters: Vec::new(),
+            position: SourcePosition(format!("orders.ndjson:{offset}")),
+            counts: StreamCounts { read: 1, accepted: 1, bytes: 100, ..Default::default() },
+            entities: vec![(table, EntityCounts { accepted: 1, ..Default::default() })],
+            profiles: Vec::new(),
+            pack: pack_hash(),
+            ingested_at: now,
+        }))
+        .await?;
+        let bucket = self.catalog.view().get::<Buckets>(&(table, 0))?.ok_or("no bucket")?;
+        let (from, to, added) = (bucket.watermark, CommitSeq(offset + 1), file(1, now));
+        let removed = Vec::from_iter(self.row.replace(added.id));
+        let updated = removed.len() as u64;
+        let outcomes =
+            vec![(to, OutcomeCounts { inserted: 1 - updated, updated, ..Default::default() })];
+        let delta = SilverDelta { added: vec![added], removed, outcomes, ..Default::default() };
+        let merge = CommitSilver { table, bucket: 0, epoch: bucket.epoch, from, to, delta };
+        self.propose(Command::CommitSilver(merge)).await?;
+        let status = RunStatus::Settling;
+        self.propose(Command::FinishRun {
+            tenant,
+            run,
+            status,
+            error: None,
+            breaks: false,
+            read_by: None,
+        })
+        .await
+        .map(drop)
+    }
+
+    /// Repacks, folds and forgets the files that are due.
+    pub async fn maintain(&self, now: i64) -> Fallible<()> {
+        let repacks = repack_due(&self.catalog.view(), &|_| true, now, usize::MAX)?;
+        for plan in repacks {
+            let mut output = file(plan.inputs.iter().map(|entry| entry.file.rows).sum(), now);
+            output.partition.clone_from(&plan.inputs[0].file.partition);
+            let inputs = plan.inputs.iter().map(|entry| entry.file.id).collect();
+            self.propose(Command::ReplaceBronze(ReplaceBronze {
+                table: plan.table,
+                inputs,
+                output,
+            }))
+            .await?;
+        }
+        let folds = fold_due(&self.catalog.view(), &|_| true, usize::MAX)?;
+        for plan in folds {
+            let (id, table, bucket) = (FileId::generate(), plan.table, plan.bucket);
+            let path = format!("tenant_id={}/{id}.manifest", self.tenant);
+            let (manifest, _) = manifests::encode(id, path, table, bucket, &plan.entries)?;
+            let files = plan.entries.iter().map(|entry| entry.file.id).collect();
+            self.propose(Command::FoldFiles { table, bucket, manifest, files }).await?;
+        }
+        let due = self.catalog.view().sweep_due(now, DAY_US)?;
+        let files = due.into_iter().map(|(at, id, _)| (at, id)).collect();
+        self.propose(Command::ForgetFiles { files }).await.map(drop)
+    }
+}
