@@ -50,7 +50,13 @@ async fn sweep_uploads(services: &Services) -> Result<(), WorkError> {
     if !services.is_home(services.cluster.system_tenant) {
         return Ok(());
     }
-    let old = lakewright_storage::clock::now_us() - KEEP_US;
+    let old = {
+        let view = services.catalog.view();
+        if view.cluster()?.is_some_and(|cluster| cluster.doubts_clock()) {
+            return Ok(());
+        }
+        view.store().clock()?.0.min(lakewright_storage::clock::now_us()) - KEEP_US
+    };
     let mut found = services.store.list(UPLOAD_ROOT);
     while let Some(object) = found.try_next().await? {
         if object.last_modified.timestamp_micros() < old {
@@ -139,6 +145,8 @@ pub(super) async fn delete(
         return Ok(0);
     }
     services.check_store().await?;
+    // A restored catalog must know that the objects were replaced.
+    services.catalog.persist().await?;
     let deleted: Vec<Option<(u64, FileId)>> = stream::iter(due)
         .map(|(at, file, path)| async move {
             match services.store.delete(&path).await {

@@ -1,5 +1,6 @@
 //! A copy of each transaction in the object store. Bronze alone does not show which records were
-//! replaced or undone, so a restore reads the entries that are newer than its backup.
+//! replaced or undone, so a restore needs the entries where the catalog's journal is skipped or
+//! incomplete.
 
 use std::collections::BTreeMap;
 
@@ -62,7 +63,11 @@ fn parse(path: &str) -> Option<(TenantId, u64)> {
 
 /// Adds the operations after the catalog version of a backup. Call this once Bronze is adopted. The
 /// node rebuilds the affected tables when it starts. Returns the pack versions of the operations.
-pub async fn reinstate(services: &Services, backup: u64) -> Result<Vec<String>, Error> {
+pub async fn reinstate(
+    services: &Services,
+    backup: u64,
+    is_current: bool,
+) -> Result<Vec<String>, Error> {
     let open = services.catalog.view().all::<OpenOperations>()?;
     let mut tables: BTreeMap<TableId, BTreeMap<u64, Entry>> = BTreeMap::new();
     let mut objects = services.store.list("system");
@@ -74,6 +79,17 @@ pub async fn reinstate(services: &Services, backup: u64) -> Result<Vec<String>, 
         }
         let entry: Entry = serde_json::from_slice(&services.store.get(&path).await?)
             .map_err(|e| Error::new(ErrorCode::DataLoss, format!("{path} cannot be read: {e}")))?;
+        // If the catalog knows as much as the entry, the node recovers as it does after a crash.
+        let known =
+            open.iter().find(|(_, open)| open.number == number).map(|(_, of)| &of.operation);
+        let logged = (entry.operation.state, &entry.operation.runs);
+        if is_current
+            && known.is_some_and(|of| {
+                of.state != OperationState::Open || (of.state, &of.runs) == logged
+            })
+        {
+            continue;
+        }
         if services
             .catalog
             .view()

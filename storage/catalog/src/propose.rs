@@ -1,14 +1,17 @@
 //! Proposes commands to the log and reports their outcomes.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_proto::{CommandId, Error, ErrorCode};
+use lakewright_storage::retry::Backoff;
 use parking_lot::Mutex;
 
+use super::command::durability::Durability;
 use super::command::statistics::STATISTICS_LEVEL;
 use super::command::{Command, Envelope, Reply, Requester, REQUEST_LEVEL};
+use super::journal::Journal;
 use super::keyspace::Answers;
 use super::levels::{all_support_level, check_command};
 use super::records::CreatedObject;
@@ -70,17 +73,36 @@ impl From<ProposeError> for Error {
 /// Retries with the same command ID before an unknown outcome is reported.
 const MAX_RETRIES: u32 = 3;
 
+/// The wait for the lake by a command that fails without it.
+const REQUIRED_WITHIN: Duration = Duration::from_secs(30);
+/// The wait for the lake by a command that succeeds without it. It is shorter in a known outage.
+const PREFERRED_WITHIN: Duration = Duration::from_secs(5);
+
 /// A handle that reads the local catalog state and writes through the log.
 #[derive(Clone)]
 pub struct Catalog {
     store: Arc<CatalogStore>,
     proposer: Arc<dyn Proposer>,
+    journal: Arc<OnceLock<Weak<dyn Journal>>>,
 }
 
 impl Catalog {
     /// Creates a handle from the state and a proposer.
     pub fn new(store: Arc<CatalogStore>, proposer: Arc<dyn Proposer>) -> Self {
-        Self { store, proposer }
+        Self { store, proposer, journal: Arc::default() }
+    }
+
+    /// Makes this handle and its clones wait for a journal.
+    pub fn attach(&self, journal: Weak<dyn Journal>) {
+        self.journal.get_or_init(|| journal);
+    }
+
+    /// Waits until a restore would include every change that this node has applied.
+    pub async fn persist(&self) -> Result<(), Error> {
+        match self.journal.get().and_then(Weak::upgrade) {
+            Some(journal) => journal.persist(REQUIRED_WITHIN).await,
+            None => Ok(()),
+        }
     }
 
     /// A consistent read; hold it briefly, never across an await.
@@ -122,7 +144,30 @@ impl Catalog {
 
     /// Proposes a command that already has an ID.
     pub async fn propose_envelope(&self, envelope: &Envelope) -> Result<Reply, ProposeError> {
-        self.propose_at(envelope.level(), envelope).await
+        let durability = envelope.durability();
+        let journal = self.journal.get().and_then(Weak::upgrade);
+        let Some(journal) = journal.filter(|_| durability != Durability::Deferred) else {
+            return self.propose_at(envelope.level(), envelope).await;
+        };
+        if durability == Durability::Required && journal.is_failing() {
+            journal.persist(REQUIRED_WITHIN).await.map_err(|e| {
+                let why = format!(
+                    "the change was not made because the lake cannot store it: {}",
+                    e.message
+                );
+                ProposeError::NotDone(Error::new(ErrorCode::Unavailable, why))
+            })?;
+        }
+        let reply = self.propose_at(envelope.level(), envelope).await?;
+        if durability == Durability::Preferred {
+            let within = PREFERRED_WITHIN / if journal.is_failing() { 5 } else { 1 };
+            // The journal reports its failure and retries.
+            let _ = journal.persist(within).await;
+        } else if let Err(e) = journal.persist(REQUIRED_WITHIN).await {
+            let why = format!("the change is in effect, but a restore would lose it until the lake is available ({})", e.message);
+            return Err(ProposeError::Unknown(Error::new(e.code, why)));
+        }
+        Ok(reply)
     }
 
     /// Proposes a command for a request and returns the created object, or the original on retry.
@@ -170,13 +215,14 @@ impl Catalog {
     ) -> Result<Reply, ProposeError> {
         let fault = |e: lakewright_storage::StorageError| ProposeError::NotDone(e.into());
         self.require_level(level).map_err(ProposeError::NotDone)?;
-        let bytes = encode_command(envelope).map_err(fault)?;
+        let bytes = self.store.recall(envelope).and_then(|e| encode_command(&e)).map_err(fault)?;
         // In the log, a command that cannot be decoded would stop every node.
         super::decode_command(&bytes).map_err(fault)?;
         let mut lost = None;
         for attempt in 0..=MAX_RETRIES {
             if attempt > 0 {
-                tokio::time::sleep(Duration::from_millis(100 << attempt)).await;
+                let backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(30));
+                tokio::time::sleep(backoff.delay(attempt)).await;
             }
             match self.proposer.propose(bytes.clone()).await {
                 Outcome::Done(answer) => {

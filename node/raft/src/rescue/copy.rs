@@ -85,24 +85,21 @@ pub fn read_copy(file: File) -> io::Result<impl Read> {
     snapshot::body(file)
 }
 
-/// Loads a copy into `state` and creates a single-node cluster in the empty `dir`, discarding the
-/// copy's membership.
+/// Creates a single-node cluster in the empty `dir` from a restored state, discarding its
+/// membership.
 ///
 /// # Errors
-/// Fails on a corrupt copy or an I/O error, leaving `dir` unusable.
-pub async fn bootstrap_from_copy(
+/// Fails on an empty state or an I/O error, leaving `dir` unusable.
+pub async fn bootstrap(
     dir: &Path,
     node_id: u64,
     node: RaftNode,
-    copy: &Path,
     state: &dyn ReplicatedState,
 ) -> io::Result<()> {
     let snapshots = dir.join("snapshots");
     std::fs::create_dir_all(&snapshots)?;
-    let imported = snapshots.join("copy.snap");
-    std::fs::copy(copy, &imported)?;
-    let meta = SnapshotDir::open(&snapshots)?.load_newest(state)?;
-    let last = meta.and_then(|m| m.last_log_id).ok_or_else(|| {
+    let last = state.applied()?.log_id.as_deref().map(codec::decode_log_id).transpose()?;
+    let last = last.ok_or_else(|| {
         io::Error::new(io::ErrorKind::InvalidData, "the copy is damaged or empty")
     })?;
 
@@ -120,7 +117,6 @@ pub async fn bootstrap_from_copy(
         },
         None,
     )?;
-    std::fs::remove_file(&imported)?;
     SnapshotDir::open(&snapshots)?.create(state)?;
 
     // Startup requires a log that begins after the snapshot.
@@ -192,7 +188,8 @@ mod tests {
         assert!(!exported.is_empty());
 
         let (home, state) = (dir.path().join("second"), MemoryState::shared());
-        bootstrap_from_copy(&home, 7, RaftNode::default(), &copy, state.as_ref()).await.unwrap();
+        state.import(&mut exported.as_slice()).unwrap();
+        bootstrap(&home, 7, RaftNode::default(), state.as_ref()).await.unwrap();
         assert_eq!(state.commands().len(), 30);
         let raft = start(&home, 7, &state, true).await.unwrap();
         assert_eq!(raft.recovery(), Recovery::Kept);
@@ -224,16 +221,6 @@ mod tests {
             bad[at] ^= 1;
             std::fs::write(&copy, bad).unwrap();
             assert!(verify_copy(&copy).is_err());
-            let home = dir.path().join(format!("home-{at}"));
-            assert!(bootstrap_from_copy(
-                &home,
-                1,
-                RaftNode::default(),
-                &copy,
-                &MemoryState::default()
-            )
-            .await
-            .is_err());
         }
     }
 }

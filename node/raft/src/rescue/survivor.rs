@@ -119,7 +119,7 @@ mod tests {
     use openraft::{CommittedLeaderId, Membership};
 
     use super::*;
-    use crate::rescue::copy::bootstrap_from_copy;
+    use crate::rescue::copy::{bootstrap, read_copy};
     use crate::testing::memory_state::MemoryState;
     use crate::types::{Entry, EntryPayload, Proposal, RaftNode, Vote};
     use crate::{MetaLog as _, Outcome, RaftOptions, RaftRuntime};
@@ -130,9 +130,8 @@ mod tests {
 
     async fn loaded(dir: &Path, copy: &Path) -> Vec<Vec<u8>> {
         let state = MemoryState::shared();
-        bootstrap_from_copy(&dir.join("founded"), 1, RaftNode::default(), copy, state.as_ref())
-            .await
-            .unwrap();
+        state.import(&mut read_copy(std::fs::File::open(copy).unwrap()).unwrap()).unwrap();
+        bootstrap(&dir.join("founded"), 1, RaftNode::default(), state.as_ref()).await.unwrap();
         state.commands()
     }
 

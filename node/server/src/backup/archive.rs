@@ -1,11 +1,12 @@
 //! Writes, reads, lists and prunes backups in the object store.
 
 use std::io::{Read as _, Seek as _, Write as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::TryStreamExt as _;
-use lakewright_catalog::{read_head, written_at};
+use lakewright_catalog::{read_head, written_at, CatalogStore};
 use lakewright_proto::{Error, ErrorCode, FileId};
 use lakewright_raft::rescue::copy::{read_copy, Position};
 use lakewright_storage::object::Store;
@@ -27,7 +28,7 @@ fn disk(what: &str, e: impl std::fmt::Display) -> Error {
     Error::new(ErrorCode::Unavailable, format!("{what}: {e}"))
 }
 
-async fn blocking<T: Send + 'static>(
+pub(super) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Error> + Send + 'static,
 ) -> Result<T, Error> {
     tokio::task::spawn_blocking(work)
@@ -127,6 +128,21 @@ pub async fn fetch(store: &Store, backup: &Backup, to: &Path) -> Result<(), Erro
     file.sync_all().map_err(|e| disk(&format!("cannot write {shown}"), e))
 }
 
+/// Loads a downloaded backup into a new catalog in `directory`.
+pub(super) async fn load(
+    copy: PathBuf,
+    directory: PathBuf,
+    cache_bytes: u64,
+) -> Result<Arc<CatalogStore>, Error> {
+    blocking(move || {
+        let (state, _) = CatalogStore::open(&directory, cache_bytes)?;
+        let body = std::fs::File::open(copy).and_then(read_copy);
+        state.import(&mut body.map_err(|e| disk("cannot read the backup", e))?)?;
+        Ok(Arc::new(state))
+    })
+    .await
+}
+
 /// The contents of the backup prefix.
 #[derive(Clone, Debug, Default)]
 pub struct Listing {
@@ -176,6 +192,9 @@ pub async fn prune(store: &Store, keep: usize, now_us: i64) -> Result<Vec<FileId
     for backup in old {
         delete(store, backup.id).await?;
         deleted.push(backup.id);
+    }
+    if let Some(oldest) = listing.backups.iter().take(keep.max(1)).next_back() {
+        super::segment::prune(store, oldest).await?;
     }
     for id in listing.unfinished {
         let key = Key::Backup { backup: id, part: None };

@@ -3,16 +3,18 @@
 use std::collections::{HashMap, HashSet};
 
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
-use lakewright_catalog::keyspace::{DeletionVectors, EndedFiles, Files, IndexRuns, Manifests};
+use lakewright_catalog::keyspace::{
+    ArchiveFiles, DeletionVectors, EndedFiles, Files, IndexRuns, Manifests, Runs, Shards,
+};
 use lakewright_catalog::reads::manifests;
-use lakewright_catalog::records::FileEntry;
-use lakewright_catalog::{written_at, Catalog, Read as _};
+use lakewright_catalog::records::{FileEntry, RunStatus};
+use lakewright_catalog::{archive, written_at, Catalog, CatalogStore, Read as _};
 use lakewright_proto::{ClusterId, Error, ErrorCode, FileId, TableId};
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::paths::{Key, SilverPart, TABLE_ROOTS};
 
-use super::restore::plan::UnreferencedFile;
+use super::restore::plan::{shard_of, UnreferencedFile};
 
 /// Number of footers read concurrently.
 const READ_CONCURRENCY: usize = 16;
@@ -96,6 +98,65 @@ pub async fn take(
     out.appended.sort_by(|a, b| a.path.cmp(&b.path));
     out.unreadable.sort();
     Ok(out)
+}
+
+/// Returns the objects that a live catalog references but the store lacks.
+pub async fn missing(catalog: &Catalog, store: &Store) -> Result<Vec<String>, Error> {
+    let (mut named, _) = names(catalog, store, i64::MAX).await?;
+    for root in TABLE_ROOTS {
+        let mut objects = store.list(root);
+        while let Some(object) = objects.try_next().await? {
+            named.remove(object.location.as_ref());
+        }
+    }
+    if !named.is_empty() {
+        // Some were replaced during the listing.
+        let (current, _) = names(catalog, store, i64::MAX).await?;
+        named.retain(|path, of| {
+            current.contains_key(path) && catalog.view().table(of.table).is_ok()
+        });
+    }
+    let mut paths: Vec<String> = named.into_keys().collect();
+    paths.extend(missing_archives(catalog.store(), store).await?);
+    paths.sort();
+    Ok(paths)
+}
+
+/// Returns the missing files of a catalog's archive, which nothing can recreate.
+pub async fn missing_archives(state: &CatalogStore, store: &Store) -> Result<Vec<String>, Error> {
+    let files = state.view().all::<ArchiveFiles>()?;
+    let mut paths: HashSet<String> = files.iter().map(|(_, file)| archive::path(file.id)).collect();
+    let mut objects = store.list(archive::ROOT);
+    while let Some(object) = objects.try_next().await? {
+        paths.remove(object.location.as_ref());
+    }
+    Ok(paths.into_iter().collect())
+}
+
+impl Inventory {
+    /// Forgets the files that the catalog has rejected or deleted by `time`, its last command.
+    pub fn discard_settled(&mut self, catalog: &Catalog, time: i64) -> Result<(), Error> {
+        let view = catalog.view();
+        let last_shard = view.cluster()?.map_or(0, |cluster| cluster.last_shard);
+        for file in std::mem::take(&mut self.bronze) {
+            let footer = &file.footer;
+            let is_deleted = match shard_of(footer) {
+                Some(shard) => shard.0 <= last_shard && view.get::<Shards>(&shard)?.is_none(),
+                None => false,
+            };
+            let run = footer.run.filter(|_| footer.origin.as_ref().is_some_and(|of| !of.packed));
+            let run = run.map(|run| view.get::<Runs>(&(footer.tenant, run))).transpose()?.flatten();
+            if !is_deleted && run.is_none_or(|run| run.status == RunStatus::Running) {
+                self.bronze.push(file);
+            }
+        }
+        let damaged: HashSet<TableId> = self.missing.iter().map(|missing| missing.table).collect();
+        self.missing.retain(|missing| view.table(missing.table).is_ok());
+        self.gold.retain(|file| {
+            damaged.contains(&file.footer.table) || written_at(&file.path) >= Some(time - 1_000)
+        });
+        Ok(())
+    }
 }
 
 /// Returns an object's parent directory.

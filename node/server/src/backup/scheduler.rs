@@ -32,8 +32,10 @@ const NO_RUNS: u64 = 0;
 
 /// Writes backups of the catalog to the object store.
 pub struct Backups {
-    services: Arc<Services>,
-    raft: RaftStatus,
+    pub(super) services: Arc<Services>,
+    pub(super) journal: super::journal::Progress,
+    pub(super) verifying: Mutex<()>,
+    pub(super) raft: RaftStatus,
     kept: usize,
     writing: Mutex<()>,
     /// Time of the newest known backup in microseconds since the Unix epoch, or 0 if unknown.
@@ -52,6 +54,8 @@ impl Backups {
             raft,
             kept: usize::try_from(kept).unwrap_or(usize::MAX),
             writing: Mutex::default(),
+            verifying: Mutex::default(),
+            journal: Default::default(),
             extra: Mutex::default(),
             written_at: AtomicI64::new(0),
             begun_at: now_us(),
@@ -98,6 +102,14 @@ impl Backups {
     /// Writes a backup and prunes old ones. Nothing is pruned during a restore's deletion hold,
     /// since an older backup may still be needed.
     pub async fn create(&self) -> Result<Backup, Error> {
+        // Ending a segment here lets it be deleted as soon as this backup is the oldest.
+        if let Err(e) = self.services.catalog.persist().await {
+            tracing::warn!(error = %e, "backing up the catalog although its journal is behind");
+        }
+        self.write().await
+    }
+
+    pub(super) async fn write(&self) -> Result<Backup, Error> {
         let _one_at_a_time = self.writing.lock().await;
         // A node that missed a restore must not write or delete backups.
         self.services.check_store().await?;
@@ -110,23 +122,30 @@ impl Backups {
             view.holds_objects(view.store().clock().map_err(Error::from)?.0).map_err(Error::from)?
         };
         if !held {
-            match archive::prune(&self.services.store, self.kept, now_us()).await {
-                Ok(deleted) => self.unpin_index(&deleted).await,
-                Err(e) => {
-                    tracing::warn!(error = %e, "failed to delete old catalog backups; will retry after the next backup");
-                }
+            if let Err(e) = Box::pin(self.prune()).await {
+                tracing::warn!(error = %e, "failed to delete old catalog backups; will retry after the next backup");
             }
         }
         tracing::info!(backup = %backup.id, version = backup.version, bytes = backup.size, "the catalog was backed up");
         Ok(backup)
     }
 
+    /// Deletes old backups, and what only they need.
+    async fn prune(&self) -> Result<(), Error> {
+        self.unpin_index(&archive::prune(&self.services.store, self.kept, now_us()).await?).await;
+        let oldest = self.list().await?.backups.iter().map(|backup| backup.version).min();
+        lakewright_catalog::archive::sweep(&self.services.catalog, oldest.unwrap_or(0)).await
+    }
+
     /// Creates a backup that replaces the previous extra one if the gap stays below `every`, so
-    /// that frequent extra backups do not displace the scheduled ones.
+    /// that frequent extra backups do not displace the scheduled ones. Deletes the earlier
+    /// journal, which can quote erased values.
     pub async fn create_extra(&self, every: Duration) -> Result<(), Error> {
         let mut extra = self.extra.lock().await;
         let before = self.list().await?.backups;
-        let previous = extra.replace(self.create().await?.id);
+        let backup = self.create().await?;
+        super::segment::prune(&self.services.store, &backup).await?;
+        let previous = extra.replace(backup.id);
         if let [last, older, ..] = before.as_slice() {
             let is_close = every.is_zero() || !due_in(older.created_at, now_us(), every).is_zero();
             if previous == Some(last.id) && is_close {
@@ -248,9 +267,9 @@ impl Backups {
     }
 }
 
-/// Returns the time until the next backup, at most one interval even if the clock moved back.
+/// Returns the time until the next backup, which is due at once if the last is far in the future.
 fn due_in(last_us: i64, now_us: i64, every: Duration) -> Duration {
-    let age = Duration::from_micros(u64::try_from(now_us.saturating_sub(last_us)).unwrap_or(0));
+    let age = Duration::from_micros(now_us.abs_diff(last_us));
     every.saturating_sub(age)
 }
 
@@ -263,6 +282,6 @@ mod tests {
         let hour = Duration::from_secs(3_600);
         assert_eq!(due_in(0, 600_000_000, hour), Duration::from_secs(3_000));
         assert_eq!(due_in(0, 4_000_000_000, hour), Duration::ZERO);
-        assert_eq!(due_in(5_000_000, 0, hour), hour);
+        assert_eq!(due_in(4_000_000_000, 0, hour), Duration::ZERO);
     }
 }

@@ -30,10 +30,10 @@ pub struct Saved {
 }
 
 /// A temporary catalog directory, deleted on drop.
-struct Scratch(PathBuf);
+pub(super) struct Scratch(pub PathBuf);
 
 impl Scratch {
-    fn next_to(file: &Path) -> Result<Self, Error> {
+    pub fn next_to(file: &Path) -> Result<Self, Error> {
         let mut path = file.as_os_str().to_owned();
         path.push(".state");
         let me = Self(path.into());

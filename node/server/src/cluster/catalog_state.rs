@@ -27,7 +27,10 @@ fn applied(e: Exported) -> Applied {
 impl ReplicatedState for CatalogState {
     fn apply(&self, mark: &ApplyMark<'_>, proposal: Option<&Proposal>) -> io::Result<Vec<Vec<u8>>> {
         let (at, commands) = proposal.map_or((0, &[][..]), |p| (p.proposed_at_us, &p.commands[..]));
-        self.0.apply_entry(mark.log_id, mark.membership, at, commands).map_err(io_error)
+        let answers = self.0.apply_at(Some(mark.index), mark.log_id, mark.membership, at, commands);
+        let answers = answers.map_err(io_error)?;
+        lakewright_proto::time::observe_catalog(self.0.clock().map_err(io_error)?.0);
+        Ok(answers)
     }
 
     fn applied(&self) -> io::Result<Applied> {

@@ -60,9 +60,10 @@ impl From<StorageError> for Failure {
 impl From<WorkError> for Failure {
     fn from(e: WorkError) -> Self {
         match e {
-            WorkError::Restart(why) | WorkError::CatalogUnavailable(why) | WorkError::Lake(why) => {
-                Self::Fatal(Error::new(ErrorCode::Unavailable, why))
-            }
+            WorkError::Restart(why)
+            | WorkError::Source(why)
+            | WorkError::CatalogUnavailable(why)
+            | WorkError::Lake(why) => Self::Fatal(Error::new(ErrorCode::Unavailable, why)),
             WorkError::Broken(why) | WorkError::Superseded(why) => Self::Refused(why),
         }
     }

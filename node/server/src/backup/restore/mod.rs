@@ -25,9 +25,9 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, Restored};
 use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards, Tenants};
 use lakewright_catalog::records::{Run, RunStatus};
-use lakewright_catalog::{Catalog, CatalogStore, Read as _};
+use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, FileId, ShardId};
-use lakewright_raft::rescue::copy::{bootstrap_from_copy, verify_copy};
+use lakewright_raft::rescue::copy::{bootstrap, verify_copy};
 use lakewright_raft::{RaftNode, RaftRuntime};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::{ClusterMarker, Store};
@@ -35,7 +35,7 @@ use lakewright_storage::parquet::Footer;
 
 use super::inventory::{self, Inventory};
 use super::record::Backup;
-use super::{archive, Backups};
+use super::{archive, segment, Backups};
 use crate::cluster::catalog_state::{CatalogState, RaftProposer};
 use crate::cluster::membership::incarnation::Incarnation;
 use crate::config::Config;
@@ -49,6 +49,8 @@ use chain::Base;
 use plan::{plan, shard_of, Plan};
 use report::{Lost, Report};
 
+/// The catalog level from which every node writes the journal.
+const JOURNAL_LEVEL: u32 = 14;
 /// Marks a data directory whose restore is incomplete.
 const UNFINISHED: &str = "RESTORING";
 /// The temporary local copy of the backup.
@@ -80,6 +82,8 @@ pub struct Restore {
     pub passed_over: Vec<String>,
     /// A newer backup in the object store, when restoring from a file.
     pub newer: Option<Backup>,
+    /// Whether to repeat the catalog's changes after the backup.
+    pub replays_journal: bool,
     config: Config,
     keys: Arc<KeyRing>,
     store: Store,
@@ -135,14 +139,39 @@ impl Restore {
             Some((_, Ok(id))) => from_store(&store, &copy.0, Some(id)).await?,
             None => from_store(&store, &copy.0, None).await?,
         };
-        keys.check(&backup.key_fingerprint)?;
-        Ok(Self { backup, passed_over, newer, config, keys, store, copy, _lock: lock })
+        Ok(Self {
+            backup,
+            passed_over,
+            newer,
+            replays_journal: true,
+            config,
+            keys,
+            store,
+            copy,
+            _lock: lock,
+        })
     }
 
     /// Runs the restore, reporting progress to the callback. It is safe to retry after a failure.
     pub async fn run(self, progress: &(dyn Fn(String) + Sync)) -> Result<Report, Error> {
         let data = self.config.node.data_dir.clone();
         begin(&data).map_err(|e| startup_error(&format!("preparing {}", data.display()), e))?;
+        progress("loading the backup and the journal".to_owned());
+        let cache = self.config.caches().catalog_state.0;
+        let state = archive::load(self.copy.0.clone(), data.join("catalog"), cache).await?;
+        let until = if self.replays_journal { u64::MAX } else { self.backup.log_index };
+        let replay =
+            |after| segment::replay(&self.store, &state, self.backup.incarnation, after, until);
+        let replayed = replay(self.backup.log_index).await?;
+        // The key may have been rotated since the backup.
+        let cluster = state.view().cluster()?;
+        cluster.map(|cluster| self.keys.check(&cluster.key_fingerprint)).transpose()?;
+        if let Some(path) = inventory::missing_archives(&state, &self.store).await?.first() {
+            let why = format!("this backup needs {path}, which is missing; restore a later backup");
+            return Err(Error::new(ErrorCode::DataLoss, why));
+        }
+        state.attach_lake(self.store.clone());
+
         let found = ClusterMarker::read(&self.store).await.map_err(Error::from)?;
         let before = found.map_or(0, |m| m.incarnation).max(u64::from(self.backup.incarnation));
         let incarnation = u32::try_from(before + 1)
@@ -150,15 +179,15 @@ impl Restore {
         // Fence old nodes first so that they stop and delete nothing.
         let marker = ClusterMarker::new(self.backup.cluster_id, u64::from(incarnation));
         ClusterMarker::raise(&self.store, &marker).await.map_err(Error::from)?;
-        progress(format!(
-            "{} now belongs to cluster incarnation {incarnation}; loading the backup",
-            self.store
-        ));
+        progress(format!("{} now belongs to cluster incarnation {incarnation}", self.store));
 
-        let (state, _) =
-            CatalogStore::open(&data.join("catalog"), self.config.caches().catalog_state.0)
-                .map_err(Error::from)?;
-        let state = Arc::new(state);
+        // The old nodes may have acknowledged more changes until they were fenced.
+        let replayed = replay(replayed.index).await?;
+        let mut report = Report::new(self.backup.clone(), self.passed_over.clone(), incarnation);
+        report.catalog_time = state.clock()?.0;
+        report.journal_entries = replayed.index - self.backup.log_index;
+        report.journal_gap =
+            self.gap(replayed, state.view().supports_level(JOURNAL_LEVEL)?).await?;
         let replicated = Arc::new(CatalogState(Arc::clone(&state)));
         let (home, id) = (data.join("raft"), self.config.node.id);
         // The node registers its addresses at startup.
@@ -166,8 +195,7 @@ impl Restore {
             zone: self.config.node.zone.clone().unwrap_or_default(),
             ..RaftNode::default()
         };
-        let founded =
-            bootstrap_from_copy(&home, id, node.clone(), &self.copy.0, replicated.as_ref()).await;
+        let founded = bootstrap(&home, id, node.clone(), replicated.as_ref()).await;
         founded.map_err(|e| startup_error("loading the backup", e))?;
         let raft =
             RaftRuntime::start(&home, id, node, replicated, raft_options(&self.config, true))
@@ -175,7 +203,7 @@ impl Restore {
         let catalog =
             Catalog::new(Arc::clone(&state), Arc::new(RaftProposer(Arc::new(raft.meta_log()))));
 
-        let report = Box::pin(self.recover_data(&raft, catalog, incarnation, progress)).await?;
+        let report = Box::pin(self.recover_data(&raft, catalog, report, progress)).await?;
         raft.shutdown().await?;
         state.close().map_err(Error::from)?;
         // Nodes of the old incarnation may connect as soon as this one starts.
@@ -184,23 +212,46 @@ impl Restore {
         Ok(report)
     }
 
+    /// Returns why the restored catalog may lack acknowledged changes.
+    async fn gap(
+        &self,
+        replayed: segment::Replayed,
+        has_journal: bool,
+    ) -> Result<Option<String>, Error> {
+        if !self.replays_journal {
+            return Ok(Some("the journal was skipped".to_owned()));
+        }
+        let reached = (self.backup.incarnation, replayed.index);
+        let mut backups = archive::list(&self.store).await?.backups.into_iter();
+        let later = backups.find(|b| (b.incarnation, b.log_index) > reached);
+        let later = later.map(|b| format!("the journal does not reach the later backup {}", b.id));
+        let segments = segment::list(&self.store).await?;
+        let other = match segments.last() {
+            Some(last) if last.incarnation > reached.0 => {
+                Some("the backup precedes another restore")
+            }
+            _ => (!has_journal).then_some("the cluster's release did not write a journal"),
+        };
+        Ok(replayed.gap.or(later).or(other.map(str::to_owned)))
+    }
+
     async fn recover_data(
         &self,
         raft: &RaftRuntime,
         catalog: Catalog,
-        incarnation: u32,
+        mut report: Report,
         progress: &(dyn Fn(String) + Sync),
     ) -> Result<Report, Error> {
         progress("comparing the object store with the catalog".to_owned());
-        let inventory = inventory::take(
-            &catalog,
-            &self.store,
-            self.backup.cluster_id,
-            self.backup.catalog_time,
-        )
-        .await?;
+        let mut inventory =
+            inventory::take(&catalog, &self.store, self.backup.cluster_id, report.catalog_time)
+                .await?;
+        let is_current = report.journal_gap.is_none();
+        if is_current {
+            inventory.discard_settled(&catalog, report.catalog_time)?;
+        }
         let version = catalog.view().version()?;
-        let restored = restored(&self.backup, incarnation, &inventory, now_us());
+        let restored = restored(&self.backup, report.incarnation, &inventory, now_us());
         catalog.propose("restore", Command::Restored(restored)).await.map_err(Error::from)?;
         let cluster = catalog.view().cluster().map_err(Error::from)?;
         let cluster = cluster
@@ -208,7 +259,6 @@ impl Restore {
         let services =
             Arc::new(services(&self.config, &self.keys, cluster, catalog, self.store.clone()));
 
-        let mut report = Report::new(self.backup.clone(), self.passed_over.clone(), incarnation);
         let plan = plan(&inventory.bronze, |footer| {
             shard_base(&services, self.backup.incarnation, footer)
         });
@@ -222,9 +272,10 @@ impl Restore {
         report.repaired = Box::pin(repair::repair(&services, &inventory, &erased)).await?;
         (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
         adopt(&services, &inventory, plan, &mut report, progress).await?;
-        let packs =
-            Box::pin(lakewright_actors::transaction::journal::reinstate(&services, version))
-                .await?;
+        let packs = Box::pin(lakewright_actors::transaction::journal::reinstate(
+            &services, version, is_current,
+        ))
+        .await?;
         report.replaced_packs.retain(|hash, _| !packs.contains(hash));
         report.runs = end_runs(&services).await?;
         report.held_until =
@@ -416,7 +467,8 @@ async fn end_runs(services: &Services) -> Result<Vec<Run>, Error> {
     let (mut over, mut open) = (Vec::new(), Vec::new());
     {
         let view = services.catalog.view();
-        let running = view.all::<Runs>().map_err(Error::from)?.into_iter().map(|(_, r)| r);
+        let running =
+            view.resident().all::<Runs>().map_err(Error::from)?.into_iter().map(|(_, r)| r);
         for run in running.filter(|r| r.status == RunStatus::Running) {
             if run.replay_of.is_some() {
                 // The replay's node no longer exists. Its dead letters stay open for another

@@ -40,6 +40,12 @@ pub struct Report {
     pub backup: Backup,
     /// Newer backups that are damaged.
     pub passed_over: Vec<String>,
+    /// The time of the last restored change, in microseconds since the Unix epoch.
+    pub catalog_time: i64,
+    /// The number of log entries that were repeated from the journal.
+    pub journal_entries: u64,
+    /// Why later changes may be missing.
+    pub journal_gap: Option<String>,
     /// The cluster's incarnation now.
     pub incarnation: u32,
     /// Data recovered from after the backup, by `tenant/connector/stream`.
@@ -70,6 +76,9 @@ impl Report {
     /// Creates an empty report.
     pub fn new(backup: Backup, passed_over: Vec<String>, incarnation: u32) -> Self {
         Self {
+            catalog_time: backup.catalog_time,
+            journal_entries: 0,
+            journal_gap: None,
             backup,
             passed_over,
             incarnation,
@@ -110,19 +119,23 @@ impl Report {
         let backup = &self.backup;
         let mut out = vec![format!(
             "restored the catalog as of {} from backup {}; the cluster incarnation is now {}",
-            time(backup.catalog_time),
+            time(self.catalog_time),
             backup.id,
             self.incarnation
         )];
+        out.push(format!("  repeated {} entries of the journal", self.journal_entries));
+        out.extend(
+            self.journal_gap.iter().map(|why| format!("  later changes are missing: {why}")),
+        );
         out.extend(self.passed_over.iter().map(|b| format!("  skipped backup {b}")));
         let (files, records) =
             self.adopted.values().fold((0, 0), |(f, r), a| (f + a.files, r + a.records));
         match self.adopted_until {
             Some(until) => out.push(format!(
-                "recovered {records} records in {files} files written after the backup, up to {}:",
+                "recovered {records} records in {files} files written after that, up to {}:",
                 time(until)
             )),
-            None => out.push("no records were recovered from after the backup".to_owned()),
+            None => out.push("no later records had to be recovered from files".to_owned()),
         }
         out.extend(
             self.adopted.iter().map(|(source, a)| {
@@ -166,7 +179,9 @@ impl Report {
             .map(|(what, why)| (what.clone(), why));
         let lost: Vec<_> =
             lost.chain(others).map(|(what, why)| format!("  {what}: {why}")).collect();
-        if lost.is_empty() {
+        if lost.is_empty() && self.journal_gap.is_some() {
+            out.push("all records in the object store were recovered".to_owned());
+        } else if lost.is_empty() {
             out.push("all data in the object store was recovered".to_owned());
         } else {
             out.push(format!(
@@ -181,22 +196,23 @@ impl Report {
 
     /// Returns the operator's next steps.
     pub fn next_steps(&self) -> Vec<String> {
-        let since = time(self.backup.catalog_time);
+        let since = time(self.catalog_time);
         let mut out = vec![
             "start this node (`lakewright node`) to merge the recovered records into Silver \
              and resume open runs"
                 .to_owned(),
-            format!(
-                "repeat any changes made after {since} to tenants, users, roles, connectors, \
-                 packs and schedules, and any dead letter replays. Tokens revoked since then are \
-                 valid again; revoke them"
-            ),
-            "only tokens in the backup are valid; if you have no administrator token, run \
-             `lakewright token recover` on this node"
+            "if you have no administrator token, run `lakewright token recover` on this node"
                 .to_owned(),
             "the old nodes cannot restart; join each one again with an empty data directory"
                 .to_owned(),
         ];
+        if self.journal_gap.is_some() {
+            out.push(format!(
+                "repeat any changes made after {since} to tenants, users, roles, connectors, \
+                 packs, views, legal holds and schedules, and any dead letter replays. Tokens \
+                 revoked since then are valid again; revoke them"
+            ));
+        }
         if let Some(until) = self.held_until {
             out.push(format!(
                 "object deletion is suspended until {}; after verifying the restore, run \

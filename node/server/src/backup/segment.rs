@@ -1,0 +1,131 @@
+//! Journal segments: consecutive catalog entries in one object. Any node may write one, so they can
+//! overlap.
+
+use std::sync::Arc;
+
+use futures::{stream, StreamExt as _, TryStreamExt as _};
+use lakewright_catalog::journal::Entry;
+use lakewright_catalog::state::codec::{decode_value, encode_value};
+use lakewright_catalog::CatalogStore;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::object::Store;
+use lakewright_storage::StorageError;
+
+use super::archive::blocking;
+use super::Backup;
+
+const ROOT: &str = "_lakewright/journal";
+/// Segments that are read or deleted at once.
+const CONCURRENCY: usize = 8;
+
+/// The name of a segment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Segment {
+    pub incarnation: u32,
+    pub first: u64,
+    pub last: u64,
+    /// The checksum of the state after the last entry.
+    pub sum: u64,
+}
+
+impl Segment {
+    fn key(self) -> String {
+        let Self { incarnation, first, last, sum } = self;
+        format!("{ROOT}/{incarnation:05}-{first:020}-{last:020}-{sum:020}.log")
+    }
+
+    fn parse(key: &str) -> Option<Self> {
+        let name = key.rsplit_once('/')?.1.strip_suffix(".log")?;
+        let numbers: Option<Vec<u64>> = name.split('-').map(|n| n.parse().ok()).collect();
+        let [incarnation, first, last, sum] = numbers?[..] else { return None };
+        Some(Self { incarnation: incarnation.try_into().ok()?, first, last, sum })
+    }
+}
+
+/// Lists the segments in order.
+pub(super) async fn list(store: &Store) -> Result<Vec<Segment>, Error> {
+    let (mut objects, mut all) = (store.list(ROOT), Vec::new());
+    while let Some(object) = objects.try_next().await? {
+        all.extend(Segment::parse(object.location.as_ref()));
+    }
+    all.sort_unstable();
+    Ok(all)
+}
+
+/// Writes consecutive entries, if there are any.
+pub(super) async fn write(
+    store: &Store,
+    incarnation: u32,
+    entries: Vec<Arc<Entry>>,
+) -> Result<(), Error> {
+    let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Ok(()) };
+    let key = Segment { incarnation, first: first.index, last: last.index, sum: last.after }.key();
+    let bytes = blocking(move || {
+        let plain = encode_value(&entries.iter().map(Arc::as_ref).collect::<Vec<&Entry>>())?;
+        Ok(zstd::bulk::compress(&plain, 1).map_err(|e| StorageError::io("the journal", e))?)
+    });
+    Ok(store.put(&key, bytes.await?.into()).await?)
+}
+
+/// Deletes the segments that a backup includes.
+pub(super) async fn prune(store: &Store, backup: &Backup) -> Result<(), Error> {
+    let mut old = list(store).await?;
+    old.retain(|s| (s.incarnation, s.last) <= (backup.incarnation, backup.log_index));
+    let deleted = stream::iter(old).map(|s| async move { store.delete(&s.key()).await });
+    Ok(deleted.buffer_unordered(CONCURRENCY).try_collect().await?)
+}
+
+/// How far the journal has advanced a catalog.
+#[derive(Debug)]
+pub(super) struct Replayed {
+    /// The index of the last entry in the state.
+    pub index: u64,
+    /// Why later entries could not be applied.
+    pub gap: Option<String>,
+}
+
+/// Applies the entries after `index`, up to `until`.
+pub(super) async fn replay(
+    store: &Store,
+    state: &Arc<CatalogStore>,
+    incarnation: u32,
+    mut index: u64,
+    until: u64,
+) -> Result<Replayed, Error> {
+    let mut segments = list(store).await?;
+    segments.retain(|s| s.incarnation == incarnation && s.last > index && s.first <= until);
+    let end = segments.iter().map(|s| s.last.min(until)).max().unwrap_or(index);
+    let fetched = stream::iter(segments).map(|s| async move { (s, store.get(&s.key()).await) });
+    let mut fetched = fetched.buffered(CONCURRENCY);
+    let mut cause = None;
+    while let Some((segment, bytes)) = fetched.next().await {
+        if segment.first > index + 1 {
+            break;
+        }
+        let entries = blocking(move || {
+            let plain = zstd::decode_all(&bytes?[..]);
+            let plain = plain.map_err(|e| StorageError::corrupt(segment.key(), e.to_string()))?;
+            Ok(decode_value::<Vec<Entry>>(&segment.key(), &plain)?)
+        });
+        let entries = match entries.await {
+            // Another segment may have the same entries.
+            Err(e) if matches!(e.code, ErrorCode::DataLoss | ErrorCode::NotFound) => {
+                cause = Some(e.message);
+                continue;
+            }
+            entries => entries?,
+        };
+        let state = Arc::clone(state);
+        index = blocking(move || {
+            for entry in entries {
+                if entry.index == index + 1 && index < until && state.redo(entry)? {
+                    index += 1;
+                }
+            }
+            Ok(index)
+        })
+        .await?;
+    }
+    let missing = || format!("entry {} is missing from {}", index + 1, store.location(ROOT));
+    Ok(Replayed { index, gap: (index < end).then(|| cause.unwrap_or_else(missing)) })
+}
