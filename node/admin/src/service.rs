@@ -253,6 +253,7 @@ calls! {
     answers {
         get_node(GetNodeRequest) -> Node;
         get_cluster(GetClusterRequest) -> Cluster;
+        check_clock(CheckClockRequest) -> ClockStatus;
         create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse;
         set_member_state(SetMemberStateRequest) -> Member;
         delete(DeleteRequest) -> DeleteResponse;
@@ -359,6 +360,7 @@ calls! {
         verify_table_from_bronze(VerifyTableFromBronzeRequest) -> VerifyTableFromBronzeStream of VerifyTableProgress;
         repair_table(RepairTableRequest) -> RepairTableStream of RepairTableResponse;
         verify_connector(VerifyConnectorRequest) -> VerifyConnectorStream of SourceComparison;
+        verify_backup(VerifyBackupRequest) -> VerifyBackupStream of BackupVerification;
         export_backup(ExportBackupRequest) -> ExportBackupStream of BackupChunk;
         undo_operation(UndoOperationRequest) -> UndoOperationStream of UndoOperationResponse;
         follow_run(FollowRunRequest) -> FollowRunStream of RunProgress;

@@ -57,6 +57,23 @@ impl AdminService {
         })
     }
 
+    pub(crate) async fn verify_backup(
+        &self,
+        request: Request<pb::VerifyBackupRequest>,
+    ) -> Result<ReceiverStream<Result<pb::BackupVerification, Status>>, Error> {
+        self.caller(&request, "", Action::ManageBackups)?;
+        let (backups, data) = (Arc::clone(self.backups()), self.links().data.clone());
+        let stop = self.services().stop_fetching.clone();
+        let (sender, receiver) = mpsc::channel(1);
+        self.services().work.spawn(async move {
+            if let Some(result) = stop.run_until_cancelled(Box::pin(backups.verify(&data))).await {
+                // The caller may have disconnected.
+                let _ = sender.send(result.map_err(Status::from)).await;
+            }
+        });
+        Ok(ReceiverStream::new(receiver))
+    }
+
     pub(crate) async fn export_backup(
         &self,
         request: Request<pb::ExportBackupRequest>,

@@ -59,6 +59,8 @@ pub(crate) enum Cmd {
         #[command(flatten)]
         config: ConfigArgs,
     },
+    /// Check that a restore from the object store would equal the live cluster.
+    Verify,
     /// Restore a cluster from its object store into an empty local data directory.
     Restore(RestoreArgs),
     /// Resume garbage collection, which is paused after a restore.
@@ -72,6 +74,10 @@ pub(crate) struct RestoreArgs {
     /// Backup ID or file. Defaults to the newest valid backup in the object store.
     #[arg(long, value_name = "BACKUP|FILE")]
     from: Option<String>,
+    /// Discard the administrative changes after the backup, including revocations and legal holds.
+    /// Later records are still recovered.
+    #[arg(long)]
+    skip_journal: bool,
     /// Skip the confirmation prompt.
     #[arg(long)]
     yes: bool,
@@ -141,8 +147,30 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             };
             ctx.out.summary(summary, &json!({ "released": response.released }))
         }
+        Cmd::Verify => verify(ctx).await,
         Cmd::Restore(_) => Ok(()),
     }
+}
+
+async fn verify(ctx: &Context) -> Result<(), Error> {
+    let stream = ctx.admin().await?.verify_backup(api::VerifyBackupRequest {}).await;
+    let result = stream.map_err(|s| explain(&s))?.into_inner().message().await;
+    let stopped = || Error::new(ErrorCode::Unavailable, "the node stopped during the verification");
+    let result = result.map_err(|s| explain(&s))?.ok_or_else(stopped)?;
+    let value = json!({
+        "backup": result.backup.as_ref().map(backup_json),
+        "version": result.version,
+        "catalog_time": views::time(&result.catalog_time),
+        "differences": result.differences,
+        "missing_objects": result.missing_objects,
+    });
+    if result.differences.is_empty() {
+        let text =
+            format!("the restored catalog equals the live one at version {}", result.version);
+        return ctx.out.summary(&text, &value);
+    }
+    ctx.out.summary(&result.differences.join("\n"), &value)?;
+    Err(Error::new(ErrorCode::DataLoss, "a restore would differ from the live cluster"))
 }
 
 fn list(ctx: &Context, backups: &[api::Backup], unreadable: Vec<String>) -> Result<(), Error> {
@@ -211,8 +239,7 @@ async fn save(ctx: &Context, config: &Config, file: &Path) -> Result<(), Error> 
     value["left_out"] = left_out.into();
     let summary = format!(
         "wrote {} with the catalog of node {} as of {} (version {}, {}). Later commits by \
-         other nodes are not included: a restore recovers their records from the object store, \
-         but not administrative changes",
+         other nodes are not included: a restore recovers them from the object store",
         file.display(),
         config.node.id,
         time(saved.backup.catalog_time),
@@ -271,7 +298,8 @@ pub(crate) fn restore(ctx: &Context, args: &RestoreArgs) -> Result<(), Error> {
     config.log.filter = "warn,openraft=error,chunked_wal=error,raft_log=error".to_owned();
     telemetry::init_logs(&config.log)?;
     threads::serving()?.block_on(Box::pin(async {
-        let restore = Restore::prepare(config, args.from.as_deref()).await?;
+        let mut restore = Restore::prepare(config, args.from.as_deref()).await?;
+        restore.replays_journal = !args.skip_journal;
         for damaged in &restore.passed_over {
             ctx.out.remark(&format!("damaged: {damaged}"));
         }
@@ -297,7 +325,7 @@ pub(crate) fn restore(ctx: &Context, args: &RestoreArgs) -> Result<(), Error> {
 fn confirm(backup: &Backup) -> Result<(), Error> {
     let what = format!(
         "Backup {} contains the catalog as of {}.\nThe cluster will be restored on this \
-         machine, and later records will be recovered from the object store. Any nodes still \
+         machine, and later changes will be recovered from the object store. Any nodes still \
          running in the old cluster will stop permanently.",
         backup.id,
         time(backup.catalog_time)
@@ -315,6 +343,8 @@ fn outcome(r: &Report) -> Value {
         "backup": backup_json(&backup_message(&r.backup)),
         "passed_over": r.passed_over,
         "incarnation": r.incarnation,
+        "catalog_time": time(r.catalog_time),
+        "journal": { "entries": r.journal_entries, "gap": r.journal_gap },
         "adopted": {
             "files": files, "records": records, "in_doubt": r.in_doubt, "until": r.adopted_until.map(time),
             "sources": r.adopted.iter().map(|(s, a)| json!({ "source": s, "files": a.files, "records": a.records })).collect::<Vec<_>>(),
