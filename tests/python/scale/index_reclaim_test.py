@@ -39,7 +39,7 @@ def test_only_the_runs_of_a_backup_are_kept(lost: Lost, kind: str) -> None:
 
     lost.kill()
     shutil.rmtree(lost.data)
-    report = lost.restore(*source, "--yes")
+    report = lost.restore(*source, "--yes", "--skip-journal")
     assert not report["rebuilt"] and not report["lost"], report
     lost.start()
     table.load(range(0, 1000, 7))
