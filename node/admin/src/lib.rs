@@ -1,6 +1,9 @@
 //! The admin API. Each handler authorizes the caller, reads the catalog or proposes a command, and
 //! converts the result.
 
+// Proving that the futures of view statements are `Send` descends through the SQL syntax tree.
+#![recursion_limit = "256"]
+
 mod access;
 pub(crate) mod cluster;
 mod convert;

@@ -11,6 +11,7 @@ use lakewright_storage::table::SilverDelta;
 use serde::de::DeserializeOwned;
 use serde::Serialize;
 
+use super::archive::{ArchiveFile, RawKey};
 use super::records::*;
 use super::state::codec::{decode_value, encode_value, KeyPart};
 
@@ -206,6 +207,12 @@ spaces! {
     Withdrawals = 0xb3 "withdrawals": ShardId => OffsetSet;
     /// Dismissed dead letters, by catalog version and number within the command.
     Dismissals = 0x6e "dismissals": (TenantId, ShardId, u64, u32) => Dismissal;
+    /// The files of the archive, by their last key.
+    ArchiveFiles = 0xc8 "archive_files": RawKey => ArchiveFile;
+    /// The keys whose archived records have been deleted or changed.
+    StaleRecords = 0xc9 "stale_records": RawKey => ();
+    /// Replaced archive files that backups may need, with the version and time of the replacement.
+    ReplacedArchiveFiles = 0xca "replaced_archive_files": FileId => (u64, i64);
     /// Original responses by command ID.
     Answers = 0x70 "answers": CommandId => Answer;
     /// Responses by expiry time.

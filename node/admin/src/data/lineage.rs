@@ -101,7 +101,8 @@ impl AdminService {
             Err(e) => e,
         };
         let session = self.engine().session(tenant, None)?;
-        let quoted: Vec<String> = name.split('.').map(super::explain::name).collect();
+        let quoted: Vec<String> =
+            name.split('.').map(lakewright_proto::quote::identifier).collect();
         let planned = match session.plan(&format!("SELECT * FROM {}", quoted.join("."))).await {
             Ok(planned) => planned,
             Err(e) => return Err(if name.starts_with("metrics.") { e } else { missing }),

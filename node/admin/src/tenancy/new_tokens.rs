@@ -14,7 +14,7 @@ const CAPACITY: usize = 1_024;
 
 /// Recently created tokens, oldest first.
 #[derive(Default)]
-pub(crate) struct NewTokens(Mutex<VecDeque<(Instant, Token, TokenSecret)>>);
+pub struct NewTokens(Mutex<VecDeque<(Instant, Token, TokenSecret)>>);
 
 impl NewTokens {
     pub fn keep(&self, token: Token, secret: TokenSecret, now: Instant) {

@@ -10,6 +10,7 @@ mod alter;
 mod anomalies;
 mod appended;
 pub(super) mod audit;
+mod clock;
 mod closings;
 mod control;
 mod deleted;
@@ -34,6 +35,7 @@ mod rebuilds;
 mod repack;
 mod restore;
 mod revisions;
+mod rewind;
 mod rewrite;
 mod runs;
 mod schedules;
@@ -94,11 +96,23 @@ impl CatalogStore {
         proposed_at: i64,
         commands: &[Vec<u8>],
     ) -> Result<Vec<Vec<u8>>> {
+        self.apply_at(None, applied, membership, proposed_at, commands)
+    }
+
+    /// Like `apply_entry`, and keeps the effects for the journal if the entry has an index.
+    pub fn apply_at(
+        &self,
+        index: Option<u64>,
+        applied: &[u8],
+        membership: Option<&[u8]>,
+        proposed_at: i64,
+        commands: &[Vec<u8>],
+    ) -> Result<Vec<Vec<u8>>> {
         lakewright_storage::crash::point("catalog.apply.before");
         let mut tx = Tx::new(self)?;
         let mut answers = Vec::with_capacity(commands.len());
         for bytes in commands {
-            tx.advance(proposed_at);
+            clock::advance(&mut tx, proposed_at)?;
             answers.push(apply_one(&mut tx, bytes)?);
         }
         expire_responses(&mut tx)?;
@@ -106,10 +120,12 @@ impl CatalogStore {
         if let Some(m) = membership {
             bookkeeping.push((MEMBERSHIP_KEY.to_vec(), Some(m.to_vec())));
         }
-        let (version, now) = (tx.version, tx.now);
+        let version = tx.version;
         let changes = tx.into_changes(bookkeeping)?;
-        self.write(changes, version)?;
-        lakewright_proto::ids::observe_cluster_time(now);
+        match index {
+            Some(index) => self.write_entry(index, changes, version)?,
+            None => self.write(changes, version)?,
+        }
         lakewright_storage::crash::point("catalog.apply.after");
         Ok(answers)
     }
@@ -130,17 +146,18 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
             super::propose::reused_id_error(envelope.id),
         ));
     }
-    let result: CommandResult = match apply_command(tx, &envelope.command) {
-        Ok(reply) => {
-            tx.accept();
-            Ok(reply)
-        }
-        Err(ApplyError::Refused(e)) => {
-            tx.reject();
-            Err(e)
-        }
-        Err(ApplyError::Failed(e)) => return Err(e),
-    };
+    let result: CommandResult =
+        match crate::archive::apply::with_archive(tx, &envelope, apply_command) {
+            Ok(reply) => {
+                tx.accept();
+                Ok(reply)
+            }
+            Err(ApplyError::Refused(e)) => {
+                tx.reject();
+                Err(e)
+            }
+            Err(ApplyError::Failed(e)) => return Err(e),
+        };
     let reply = super::state::codec::encode_value(&result)?;
     // Store rejections too, so that a delayed duplicate cannot succeed later.
     let made = (envelope.request.is_some() && result.is_ok())
@@ -185,7 +202,9 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         }
         Command::PutPack(p) => tables::put_pack(tx, p),
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
+        Command::Clock(c) => clock::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),
+        Command::Archive(c) => crate::archive::apply::apply(tx, c),
         Command::Index(c) => index::apply(tx, c),
         Command::Lifecycle(c) => lifecycle::apply(tx, c),
         Command::Publish(c) => publish::apply(tx, c),

@@ -40,10 +40,12 @@ impl fmt::Display for Command {
             }
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
+            Self::Clock(c) => write!(f, "{c}"),
             Self::PinViews(c) => f.write_str(&c.action),
             Self::AlterTable(c) => write!(f, "{c}"),
             Self::Operation(c) => write!(f, "{c}"),
             Self::Index(c) => write!(f, "{c}"),
+            Self::Archive(c) => write!(f, "{c}"),
             Self::Lifecycle(c) => write!(f, "{c}"),
             Self::Publish(c) => write!(f, "{c}"),
             Self::Rewrite(c) => write!(f, "{c}"),
@@ -202,6 +204,7 @@ impl Command {
                 | Self::NoteLineage(..)
                 | Self::Tick
                 | Self::Index(_)
+                | Self::Archive(_)
                 | Self::Rebuild(_)
                 | Self::NoteClosingCheck(_)
                 | Self::NoteProbe(..)

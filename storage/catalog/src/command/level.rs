@@ -11,6 +11,19 @@ impl Command {
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::Archive(_) => crate::archive::LEVEL,
+            Self::Clock(_) | Self::Lifecycle(LifecycleCommand::Announce(..)) => 14,
+            Self::PinViews(c) if !c.builds.is_empty() => 14,
+            Self::Lifecycle(LifecycleCommand::SetPolicy { new, .. })
+                if new.current_rows.is_some() =>
+            {
+                14
+            }
+            Self::RaiseAlert(a)
+                if ["source_unavailable", "source_restored"].contains(&&*a.kind) =>
+            {
+                14
+            }
             Self::Dismiss(..) => 13,
             Self::AlterTable(_) | Self::Operation(_) => 13,
             Self::NoteStream(..) => 13,

@@ -1,8 +1,10 @@
 //! Catalog commands. Their effect depends only on the command, the state and the entry's time.
 
+mod clock;
 mod commits;
 mod delete;
 pub(crate) mod describe;
+pub(crate) mod durability;
 mod keys;
 mod lake;
 mod level;
@@ -20,6 +22,7 @@ use lakewright_proto::{
 };
 use serde::{Deserialize, Serialize};
 
+pub use clock::ClockCommand;
 pub use commits::*;
 pub use delete::*;
 pub use keys::*;
@@ -455,6 +458,8 @@ pub enum Command {
     SwapSecret(SwapSecret),
     /// Changes a tenant's views.
     PinViews(PinViews),
+    /// Settles a jump of the clock.
+    Clock(ClockCommand),
     /// Records what is published as Iceberg.
     Publish(PublishCommand),
     /// Changes storage tiers, retention or legal holds.
@@ -467,6 +472,8 @@ pub enum Command {
     NoteLineage(TenantId, super::records::LineageFact),
     /// Merges or pins key index runs.
     Index(IndexCommand),
+    /// Moves old records to the lake.
+    Archive(crate::archive::ArchiveCommand),
     /// Commits a rebuild in stages.
     Rebuild(RebuildCommand),
     /// Records a stream's source schema or a request to copy its rows again.

@@ -34,6 +34,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v009", 11),
     ("v010", 12),
     ("v011", 13),
+    ("v012", 14),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -348,6 +349,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(super::compat_samples::of_level_11());
     out.extend(super::compat_samples::of_level_12());
     out.extend(super::compat_samples::of_level_13());
+    out.extend(super::compat_samples::of_level_14());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
@@ -427,7 +429,7 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
             BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
             ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
             LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers,
-            ReplacedRuns, ReaderPins, BackupPins, RebuildStages,
+            ReplacedRuns, ReaderPins, BackupPins, RebuildStages, ArchiveFiles, StaleRecords, ReplacedArchiveFiles,
             Operations, OpenOperations, OperationRuns, Withdrawals, Dismissals, Renamings, StreamStates,
             SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
         _ => panic!("{name} is not known"),

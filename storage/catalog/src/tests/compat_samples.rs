@@ -1,9 +1,10 @@
-//! Samples of the records and commands of levels 10 to 13, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 to 14, for the tests in `compat`.
 
 use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, RunId, ShardEpoch, ShardId};
 use lakewright_storage::table::{BucketState, SilverDelta};
 
 use super::world::*;
+use crate::archive::{ArchiveCommand, ArchiveFile, ArchiveStep, Recalled};
 use crate::command::*;
 use crate::encode_command;
 use crate::keyspace::*;
@@ -287,5 +288,61 @@ pub(super) fn of_level_13() -> Vec<(String, Vec<u8>)> {
         command("Operation-release", step(OperationStep::Release)),
         command("Operation-follow", step(OperationStep::Follow("p1".into(), "p2".into(), vec![]))),
         command("Operation-reinstate", step(OperationStep::Reinstate(operation.into(), records))),
+    ]
+}
+
+pub(super) fn of_level_14() -> Vec<(String, Vec<u8>)> {
+    let file = ArchiveFile {
+        id: FileId(id(1)),
+        first: "a".into(),
+        last: "z".into(),
+        weight: 1,
+        crc: 2,
+        labels: [3].into(),
+        not_after: Some(4),
+    };
+    let step = ArchiveStep {
+        replaced: vec![file.clone()],
+        moved: vec![("k".into(), 1)],
+        purged: vec!["j".into()],
+        added: vec![file.clone()],
+    };
+    let recalled = Envelope {
+        id: CommandId(id(1)),
+        recalled: Recalled { records: vec![("k".into(), "v".into())], erasable: vec!["j".into()] },
+        ..Envelope::new("node", Command::Archive(ArchiveCommand::Forget(vec![file.id])))
+    };
+    let rewind = ClockCommand::Rewind {
+        to: 1,
+        is_confirmed: true,
+        schedules: vec![(tenant(), connector(), 2)],
+    };
+    let announce =
+        LifecycleCommand::Announce(silver(), 1, Alert::new(tenant(), "k", "s", "m").into());
+    let old = LifecyclePolicy {
+        retention: true,
+        bronze_days: 1,
+        silver_days: 2,
+        gold_days: 3,
+        platinum_days: 4,
+        ia_days: 5,
+        glacier_days: 6,
+        current_rows: None,
+    };
+    let new = LifecyclePolicy { current_rows: Some(false), ..old };
+    vec![
+        space::<ArchiveFiles>(&file),
+        space::<StaleRecords>(&()),
+        space::<ReplacedArchiveFiles>(&(1, 2)),
+        ("command-Archive-forget".to_owned(), encode_command(&recalled).unwrap()),
+        command("Archive-step", Command::Archive(ArchiveCommand::Step(step))),
+        command("Clock-note", Command::Clock(ClockCommand::Note(1))),
+        command("Clock-confirm", Command::Clock(ClockCommand::Confirm(ClockJump { at: 1, by: 2 }))),
+        command("Clock-rewind", Command::Clock(rewind)),
+        command("Lifecycle-announce", Command::Lifecycle(announce)),
+        command(
+            "Lifecycle-current-rows",
+            Command::Lifecycle(LifecycleCommand::SetPolicy { tenant: tenant(), old, new }),
+        ),
     ]
 }
