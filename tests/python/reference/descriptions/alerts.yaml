@@ -1,5 +1,5 @@
 # Every snake_case string in a file that raises alerts counts as a kind, except these.
-not_kinds: [access_key_id, access_token, address_offset, checked_at, data_quality_results,
+not_kinds: [source_recovery, access_key_id, access_token, address_offset, checked_at, data_quality_results,
   dead_letters, endpoint_url, failed_rules, json_nulls, keep_rewritten, key_scope, kinesis_stream,
   no_value, on_error, poll_ms, queue_url, read_copies, rejected_at, role_arn, row_keys,
   serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch]
@@ -21,7 +21,9 @@ sections:
     metric_restored: All figures of a closed month equal their closed values again.
     metric_check_failed: The current figures of a closed month cannot be computed.
   Connectors and runs:
-    connector_broken: A connector is disabled because it keeps failing. The message gives the cause and the recovery steps.
+    connector_broken: A connector is disabled by a permanent error. The message gives the cause and the recovery steps.
+    source_unavailable: A source [keeps failing](../operations/health.md#source-outages). The run waits and retries.
+    source_restored: The run that waited for its source has resumed or ended.
     run_failed: One stream cannot be read. The connector's other streams continue.
     schedule_failed: A schedule cannot start a run.
     source_refused: A node is not allowed to read a source. Another node takes over if it has access.
@@ -48,13 +50,16 @@ sections:
     file_replaced: A previously read file has different content. It is read again from the start.
     file_truncated: A previously read file is truncated. It is read again from the start.
     file_repeated: A file is skipped because [the same content](../guides/sources/file-changes.md) was read under another name.
+    file_ledger_full: The ledger forgot its oldest files, which are read again if they are renamed, copied or touched.
     file_ledger_lost: The ledger of the files that were read is missing or damaged, and is rebuilt from the current files.
+    export_ambiguous: Files of one snapshot share keys, but were taken for parts of the same export.
     export_superseded: A run read [several exports](../guides/sources/files.md#modes) and deleted the rows that the latest one lacks.
     file_vanished: A file is deleted before it is fully read.
-    files_read_again: Files are read again because another part of their export changed, or because too many recent objects were deleted to determine which were already read.
+    files_read_again: Files are read again because another part of their export changed, because a file equals an earlier one of its series, or because too many recent objects were deleted to determine which were already read.
     encoding_changed: A file's detected character encoding changes. It is read again from the start.
     line_completed: A last line that was ingested without a newline has grown and is ingested again.
     key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys).
+    key_duplicated: A table that compares its key as text has rows with [equal keys](../concepts/keys.md#check-and-repair).
     title_passed: Lines above a table are skipped.
     header_guessed: A table has no header, a header of several rows, or values as column names.
     footer_passed: Totals or footer lines of a table are skipped.
@@ -95,12 +100,16 @@ sections:
   Storage:
     lake_away: The lake is full or unavailable. Runs wait until it is writable.
     lake_back: The lake is writable again.
+    rows_expiring: Retention now applies to current rows, or some rows of a table are about to expire.
   Webhooks:
     webhook_gone: A webhook returns HTTP 410. It receives no further alerts.
     webhook_test: A user runs `lakewright webhook test`.
   Cluster (`system` tenant only):
     clock_differs: A node's clock differs from the leader's by more than 3 seconds.
+    clock_jumped: The clock has jumped ahead by more than 14 days, or is more than 15 minutes behind the catalog.
+    clock_settled: The clock has been corrected or confirmed.
     clock_agrees: The clocks agree again.
     backup_old: Catalog backups are failing, and the latest is older than twice `catalog.backup_every`.
+    backup_differs: "`backup verify` found that a restore would differ from the live cluster."
     backup_new: A backup succeeds again.
     catalog_differs: A node's catalog has diverged from the other copies.

@@ -8,7 +8,7 @@ Tenants:
     Tokens per tenant: '<"tokens", max_count: ?,>'
     Pack versions per tenant: '<"packs", max_count: ?,>'
     Tables per tenant: '<"tables", max_count: ?,>'
-    Runs per tenant: '<"runs", max_count: ?,>'
+    Runs per tenant, excluding archived runs: '<"runs", max_count: ?,>'
   storage/catalog/src/apply/webhooks.rs:
     Webhooks per tenant: <MAX_WEBHOOKS>
   storage/catalog/src/apply/lineage.rs:
@@ -320,10 +320,12 @@ Erasure:
   actors/erasure/src/request/identifiers.rs:
     Identifiers per erasure: <MAX_IDENTIFIERS>
     Identifier or reference: <MAX_BYTES|bytes>
-  actors/erasure/src/request/survey.rs:
+  actors/erasure/src/request/keys.rs:
     Keys per erasure: <MAX_KEYS>
   actors/erasure/src/derived/traces.rs:
     Values searched for in past days of marts: <MAX_TRACES>
+  actors/erasure/src/derived/recompute.rs:
+    Rows of a past day that is recomputed: <MAX_LABELS>
 Console uploads:
   node/console/src/ingestion/uploads.rs:
     Size of an upload: <MAX_UPLOAD_BYTES|bytes>

@@ -63,7 +63,7 @@ RawField:
     lookup: Copies `LOOKUP.COLUMN` from another table. A value read by `from` takes precedence.
     currency: For `first_of`, the column with the currency code. Without one, amounts are not converted.
     rates_at: For `first_of`, the date column that selects the rate. Without a date, the latest rate applies.
-    format: A sample number such as `'1.234,56'`, or a strftime pattern for dates and timestamps.
+    format: A sample number such as `'1.234,56'`, or a strftime pattern for dates and timestamps. `boolean` reads true and false as 1 and 0 in a number, and `timestamp` reads the UTC day into a date.
     zone: Time zone for timestamps without an offset. Defaults to UTC.
     map: Replaces source values before they are parsed.
     otherwise: Default for missing values and for those dropped by `only_mapped`.
