@@ -6,6 +6,7 @@
 //! - [`keyindex`], [`deletion_vector`], [`silver`]: upserts and deletes by key.
 //! - [`pack`]: declarative entities and rules.
 //! - [`network`]: restrictions on outbound connections.
+//! - [`retry`]: delays between attempts.
 //! - [`nearest`]: suggestions for misspelled names.
 
 pub mod cache;
@@ -20,6 +21,7 @@ pub mod object;
 pub mod pack;
 pub mod parquet;
 pub mod paths;
+pub mod retry;
 pub mod shares;
 pub mod silver;
 pub mod table;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_storage::retry::Backoff;
 
 /// One day in microseconds.
 pub const DAY: i64 = 86_400 * 1_000_000;
@@ -13,10 +14,8 @@ const MAX_DEBOUNCES: i64 = 3;
 const LOADING: i64 = 60;
 /// The pause after a build is at least this multiple of its duration.
 pub(crate) const SHARE: i64 = 10;
-/// The initial retry delay in microseconds. It doubles with each failure on the same inputs.
-const RETRY_DELAY: i64 = 60 * 1_000_000;
-/// The maximum retry delay.
-const MAX_RETRY_DELAY: i64 = 60 * RETRY_DELAY;
+/// The delays after failures on the same inputs.
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(60), Duration::from_secs(3_600));
 
 /// A mart's current inputs and last build.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -111,12 +110,12 @@ impl Failure {
 
     /// Returns the retry time. Changed inputs reset the backoff, because they may now be valid.
     pub fn retry_at(&self, inputs: &[GoldInput]) -> i64 {
-        let doubled = if self.inputs == inputs { self.times.saturating_sub(1).min(6) } else { 0 };
-        self.at + (RETRY_DELAY << doubled).min(MAX_RETRY_DELAY)
+        let earlier = if self.inputs == inputs { self.times.saturating_sub(1) } else { 0 };
+        self.at + BACKOFF.delay_us(earlier)
     }
 
     /// Returns the earliest retry time regardless of input changes.
     pub fn pause(&self) -> i64 {
-        self.at + RETRY_DELAY
+        self.at + BACKOFF.delay_us(0)
     }
 }

@@ -12,13 +12,13 @@ use lakewright_proto::{Error, Layer};
 use lakewright_query::{OpenIndex, QueryEngine};
 use lakewright_search::index::{Chunk, Index};
 use lakewright_search::vectors_of;
+use lakewright_storage::retry::Backoff;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::{check_index, open, unavailable, with_timeout, Row, Store};
 
 const SECOND: i64 = 1_000_000;
-/// The longest pause after failures.
-const MAX_RETRY_DELAY: i64 = 300 * SECOND;
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
 /// How long a listing is cached. Listing again corrects for writes by a former owner, which stores
 /// cannot fence, and for rows that are listed late.
 const LISTING_TTL: i64 = 3_600 * SECOND;
@@ -84,7 +84,7 @@ impl Follower {
         let why: String = e.message.chars().take(500).collect();
         tracing::warn!(sink = sink.name, error = why, "sink synchronization failed; will retry");
         // A failed write may have been applied, so list the store again.
-        let retry_at = clock() + (SECOND << self.failures.min(16)).min(MAX_RETRY_DELAY);
+        let retry_at = clock() + BACKOFF.delay_us(self.failures);
         *self = Self { failures: self.failures.saturating_add(1), retry_at, ..self.unlisted() };
         if let Err(e) = settle(services, sink, Err(why)).await {
             tracing::warn!(sink = sink.name, error = %e, "cannot record the sink failure");

@@ -3,6 +3,8 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
+use lakewright_storage::retry::Backoff;
+
 /// When to restart a failed child, and when to stop trying.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RestartPolicy {
@@ -46,8 +48,8 @@ pub struct History {
 }
 
 impl RestartPolicy {
-    /// Records a failure and decides the response. `jitter` in 0..1 staggers restarts.
-    pub fn decide(&self, history: &mut History, now: Instant, jitter: f64) -> Verdict {
+    /// Records a failure and decides the response.
+    pub fn decide(&self, history: &mut History, now: Instant) -> Verdict {
         while history.failures.front().is_some_and(|t| now.duration_since(*t) > self.window) {
             history.failures.pop_front();
         }
@@ -56,8 +58,7 @@ impl RestartPolicy {
         if n > self.max_restarts {
             return Verdict::Broken;
         }
-        let wait = self.backoff_min.saturating_mul(1 << (n - 1).min(16)).min(self.backoff_max);
-        Verdict::Restart(wait.mul_f64(0.5 + jitter.clamp(0.0, 1.0) / 2.0))
+        Verdict::Restart(Backoff::new(self.backoff_min, self.backoff_max).jittered(n - 1))
     }
 }
 
@@ -75,21 +76,21 @@ mod tests {
         let mut history = History::default();
         let now = Instant::now();
         for _ in 0..3 {
-            assert!(matches!(policy.decide(&mut history, now, 0.5), Verdict::Restart(_)));
+            assert!(matches!(policy.decide(&mut history, now), Verdict::Restart(_)));
         }
-        assert_eq!(policy.decide(&mut history, now, 0.5), Verdict::Broken);
+        assert_eq!(policy.decide(&mut history, now), Verdict::Broken);
     }
 
     #[test]
     fn retries_for_between_one_and_ten_minutes() {
         let policy = RestartPolicy::default();
-        for (jitter, at_most) in [(0.0, 600), (1.0, 600)] {
+        for _ in 0..100 {
             let (start, mut history) = (Instant::now(), History::default());
             let mut now = start;
             // Immediate failures are the worst case, since only the backoff takes time.
-            while let Verdict::Restart(wait) = policy.decide(&mut history, now, jitter) {
+            while let Verdict::Restart(wait) = policy.decide(&mut history, now) {
                 now += wait;
-                assert!(now - start < Duration::from_secs(at_most), "it never gives up");
+                assert!(now - start < Duration::from_secs(600), "it never gives up");
             }
             assert!(now - start > Duration::from_secs(60), "gave up after {:?}", now - start);
         }
@@ -104,21 +105,21 @@ mod tests {
         };
         let mut history = History::default();
         let now = Instant::now();
-        assert!(matches!(policy.decide(&mut history, now, 0.0), Verdict::Restart(_)));
+        assert!(matches!(policy.decide(&mut history, now), Verdict::Restart(_)));
         assert!(matches!(
-            policy.decide(&mut history, now + Duration::from_secs(11), 0.0),
+            policy.decide(&mut history, now + Duration::from_secs(11)),
             Verdict::Restart(_)
         ));
     }
 
     proptest! {
         #[test]
-        fn waits_stay_within_bounds(n in 1usize..60, jitter in 0.0f64..1.0) {
+        fn waits_stay_within_bounds(n in 1usize..60) {
             let policy = RestartPolicy { max_restarts: 100, ..RestartPolicy::default() };
             let mut history = History::default();
             let now = Instant::now();
             for _ in 0..n {
-                match policy.decide(&mut history, now, jitter) {
+                match policy.decide(&mut history, now) {
                     Verdict::Restart(wait) => {
                         prop_assert!(wait >= policy.backoff_min / 2);
                         prop_assert!(wait <= policy.backoff_max);

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use lakewright_storage::retry::Backoff;
+
 /// Maximum number of attempts.
 const TRIES: u32 = 4;
-/// The first retry delay, which quadruples with each attempt.
-const PAUSE: Duration = Duration::from_millis(50);
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(50), RETRY_WINDOW).with_factor(4.0);
 /// After this time an unreachable node is considered dead and its tables are reassigned.
 const RETRY_WINDOW: Duration = Duration::from_secs(3);
 
@@ -25,7 +26,7 @@ pub(super) struct TransferFailure {
 /// Returns the retry delay, or `None` to let the merge read from Bronze.
 pub(super) fn retry_delay(lost: TransferFailure) -> Option<Duration> {
     let worth = lost.broken && !lost.void && lost.tries < TRIES && lost.since < RETRY_WINDOW;
-    worth.then(|| PAUSE * 4u32.pow(lost.tries.saturating_sub(1)))
+    worth.then(|| BACKOFF.delay(lost.tries.saturating_sub(1)))
 }
 
 #[cfg(test)]

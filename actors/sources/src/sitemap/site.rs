@@ -9,6 +9,7 @@ use lakewright_connector::access::SourceReach;
 use lakewright_connector::http::{self, RequestError, Response};
 use lakewright_connector::SourceError;
 use lakewright_proto::Error;
+use lakewright_storage::retry::Backoff;
 use reqwest::{Client, Url};
 
 use super::map::{self, Listed};
@@ -19,9 +20,10 @@ use crate::common::document;
 const MAX_SITEMAPS: usize = 500;
 const MAX_PAGES: usize = 50_000;
 const MAX_URL_BYTES: usize = 2_048;
-/// Attempts for one request, and the longest pause between them in seconds.
+/// Attempts for one request, and the longest pause between them.
 const ATTEMPTS: u32 = 4;
-const LONGEST_PAUSE: u64 = 300;
+const LONGEST_PAUSE: Duration = Duration::from_secs(300);
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), LONGEST_PAUSE);
 
 /// The combined entries of a site's sitemaps.
 #[derive(Default)]
@@ -57,21 +59,16 @@ impl Site {
             tokio::time::sleep(pause).await;
             let agent = concat!("lakewright/", env!("CARGO_PKG_VERSION"));
             let sent = http::send(self.client.get(url.clone()).header("user-agent", agent)).await;
-            let mut seconds = 1 << attempt;
+            pause = BACKOFF.delay(attempt);
             match sent.map_err(RequestError::source_error) {
-                Ok(response) if !matches!(response.status.as_u16(), 408 | 429 | 500..) => {
-                    return Ok(response)
-                }
+                Ok(response) if !response.is_transient() => return Ok(response),
                 Ok(response) => {
                     why = format!("the server returned {}", response.status);
-                    seconds = response
-                        .header("retry-after")
-                        .and_then(|s| s.parse().ok())
-                        .unwrap_or(seconds);
+                    pause = response.retry_after().unwrap_or(pause);
                 }
                 Err(e) => why = e.to_string(),
             }
-            pause = Duration::from_secs(seconds.min(LONGEST_PAUSE)).max(self.config.pace());
+            pause = pause.min(LONGEST_PAUSE).max(self.config.pace());
         }
         Err(SourceError::Retry { message: format!("{url}: {why}"), after: Some(pause) })
     }

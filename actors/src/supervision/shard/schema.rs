@@ -16,12 +16,13 @@ use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{RawBatch, SourceNotice};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::pack::Pack;
+use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::rebuild::samples::shortened;
 use tokio_util::sync::CancellationToken;
 
 use super::waits::WaitReporter;
 use crate::error::WorkError;
-use crate::packs::infer::follow::{marker, review, Evidence, Review, FILE};
+use crate::packs::infer::follow::{marker, review, Evidence, Presence, Review, FILE};
 use crate::pipeline::{Pipeline, PipelineOutput};
 use crate::services::pack_updates::PackUpdate;
 use crate::services::Services;
@@ -30,7 +31,7 @@ use crate::services::Services;
 const MAX_VERSIONS: usize = 32;
 /// When a waiting stream checks whether its source has changed back. The delay doubles up to about
 /// an hour.
-const RECHECK: Duration = Duration::from_secs(15);
+const RECHECK: Backoff = Backoff::new(Duration::from_secs(15), Duration::from_secs(3_840));
 /// The delay between attempts to pin an update, and between checks of its rebuild.
 const POLL: Duration = Duration::from_millis(200);
 /// How long a batch run waits for a rebuild, which continues without it.
@@ -102,12 +103,18 @@ impl Validator {
         let (begun, tenant) = (ThreadTime::now(), self.shard.tenant_id);
         let Fetched { batch, columns, offset, ingested_at, .. } = &fetched;
         let mut output = self.pipeline.normalise(batch, self.shard.id, *offset, *ingested_at)?;
+        let decoded = output.decoded.take();
         if let Some(people) = crate::services::erased::people(&self.services, tenant)? {
             output = self.pipeline.suppress(&people, output)?;
+            output.decoded = None;
         }
         let evidence = match self.is_load {
             true => Evidence::default(),
-            false => Evidence::of(batch, columns.clone(), &output, !self.text.is_empty()),
+            false => {
+                let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
+                let follows = !self.text.is_empty();
+                Evidence::of(batch, columns.clone(), &output, decoded, &entities, follows)
+            }
         };
         self.services.work.charge_cpu(tenant, begun.elapsed());
         Ok(Box::new(Checked { output, fetched, evidence, by: self }))
@@ -190,6 +197,8 @@ pub(super) struct SchemaGuard {
     pub validator: Arc<Validator>,
     /// The declared columns of the last admitted batch.
     admitted: Vec<SourceColumn>,
+    /// The fields of that batch.
+    presence: Presence,
     /// The notices that were raised. Each column has only a few.
     raised: HashSet<String>,
     stop: CancellationToken,
@@ -197,7 +206,13 @@ pub(super) struct SchemaGuard {
 
 impl SchemaGuard {
     pub fn new(validator: Arc<Validator>, stop: CancellationToken) -> Self {
-        Self { validator, admitted: Vec::new(), raised: HashSet::new(), stop }
+        Self {
+            validator,
+            admitted: Vec::new(),
+            presence: Presence::default(),
+            raised: HashSet::new(),
+            stop,
+        }
     }
 
     /// Returns a batch as validated by a pack version that fits it, pinning one if necessary.
@@ -215,7 +230,10 @@ impl SchemaGuard {
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
             }
             let evidence = &mut checked.evidence;
-            if evidence.is_plain() && evidence.columns == self.admitted {
+            if evidence.is_plain()
+                && evidence.columns == self.admitted
+                && evidence.presence == self.presence
+            {
                 return Ok(Ok(checked.output));
             }
             let state = by.state()?;
@@ -225,6 +243,7 @@ impl SchemaGuard {
                 review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema);
             if found.text.is_none() && found.mismatches.is_empty() {
                 self.admitted.clone_from(&evidence.columns);
+                self.presence.clone_from(&evidence.presence);
                 self.accept(found, &state).await?;
                 return Ok(Ok(checked.output));
             }
@@ -331,7 +350,7 @@ impl Mismatch {
             while matches!(self.by.is_replaced(), Ok(false)) && changed.changed().await.is_ok() {}
         };
         Ok(stop
-            .run_until_cancelled(tokio::time::timeout(RECHECK * (1 << attempts.min(8)), replaced))
+            .run_until_cancelled(tokio::time::timeout(RECHECK.delay(attempts), replaced))
             .await
             .is_some())
     }

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lakewright_storage::retry::Backoff;
 use openraft::storage::RaftStateMachine;
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot, StorageIOError};
 use parking_lot::Mutex;
@@ -120,12 +121,14 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
     /// Retries failures because returning an error stops Raft permanently. They can be transient,
     /// as when the disk is full or an installed snapshot has just replaced the state.
     async fn build_snapshot(&mut self) -> Result<Snapshot<TypeConfig>, RaftStorageError> {
-        let (mut pause, mut attempts) = (self.retry_delay, 0);
+        let backoff = Backoff::new(self.retry_delay, MAX_SNAPSHOT_RETRY_DELAY);
+        let mut attempts = 0;
         loop {
             let e = match self.blocking(Self::write_snapshot).await {
                 Ok(snapshot) => return Ok(snapshot),
                 Err(e) => e,
             };
+            let pause = backoff.delay(attempts);
             attempts += 1;
             if attempts >= ATTEMPTS_AT_START && !self.started.load(Ordering::Acquire) {
                 return Err(StorageIOError::write_snapshot(None, &e).into());
@@ -137,7 +140,6 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
                  meanwhile, so check the free space in the data directory"
             );
             tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(MAX_SNAPSHOT_RETRY_DELAY);
         }
     }
 }

@@ -144,8 +144,7 @@ fn check_status(response: Response) -> Result<Response, RequestError> {
     let text = parsed["message"].as_str().map_or_else(|| response.text(), str::to_owned);
     let why = format!("HubSpot returned {}: {text}", response.status)
         .replace(" <unknown status code>", "");
-    let after = response.header("retry-after").and_then(|seconds| seconds.parse().ok());
-    let after = after.map(|s| Duration::from_secs(s).clamp(LOCK_BACKOFF, QUOTA_BACKOFF));
+    let after = response.retry_after().map(|after| after.clamp(LOCK_BACKOFF, QUOTA_BACKOFF));
     match response.status {
         status if status.as_u16() == MIGRATING => {
             Err(RequestError::Wait(after.unwrap_or(THROTTLE_BACKOFF), why))
@@ -160,7 +159,7 @@ fn check_status(response: Response) -> Result<Response, RequestError> {
         StatusCode::TOO_MANY_REQUESTS => {
             Err(RequestError::Wait(after.unwrap_or(THROTTLE_BACKOFF), why))
         }
-        status if status.is_server_error() => Err(RequestError::retry(why)),
+        _ if response.is_transient() => Err(RequestError::retry(why)),
         _ => Err(RequestError::fatal(why)),
     }
 }

@@ -9,7 +9,7 @@ use aws_sdk_partnercentralselling::Client;
 use lakewright_catalog::records::QuotaClass;
 use lakewright_connector::{SourceError, SourceHost};
 use lakewright_storage::network::NetworkPolicy;
-use rand::Rng as _;
+use lakewright_storage::retry::Backoff;
 use tokio::sync::Mutex;
 
 use super::pace::{PaceError, RateLimiter};
@@ -22,8 +22,7 @@ use crate::partner_central::config::Config;
 const ATTEMPTS: u32 = 8;
 /// Attempts before a failure is attributed to the record, if other records succeed.
 const RECORD_ATTEMPTS: u32 = 5;
-const BACKOFF_MIN: Duration = Duration::from_millis(200);
-const BACKOFF_MAX: Duration = Duration::from_secs(20);
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(20));
 /// Maximum sessions tried per call.
 const SESSIONS: u32 = 3;
 
@@ -160,7 +159,7 @@ impl ApiClient {
                     after: None,
                 }));
             }
-            let wait = backoff(failures, rand::rng().random_range(0.0..1.0));
+            let wait = BACKOFF.jittered(failures);
             tracing::debug!(why, ?wait, "retrying API call");
             tokio::time::sleep(wait).await;
         }
@@ -220,34 +219,13 @@ fn auth_error(why: &str, expired: bool) -> RequestError {
     }
 }
 
-/// Returns an exponential backoff, jittered to between 50% and 100%.
-fn backoff(failures: u32, jitter: f64) -> Duration {
-    let whole = BACKOFF_MIN.saturating_mul(1 << failures.min(10)).min(BACKOFF_MAX);
-    whole.mul_f64(0.5 + jitter / 2.0)
-}
-
 #[cfg(test)]
 mod tests {
-    //! Tests backoff and the detection of permission problems.
-
-    use std::time::Duration;
+    //! Tests the detection of permission problems.
 
     use lakewright_connector::SourceError;
 
-    use super::{backoff, refuses_all, RequestError, BACKOFF_MAX};
-
-    #[test]
-    fn backoff_is_exponential_capped_and_jittered() {
-        assert_eq!(backoff(1, 0.0), Duration::from_millis(200));
-        assert_eq!(backoff(1, 1.0), Duration::from_millis(400));
-        let mut last = Duration::ZERO;
-        for failures in 1..40 {
-            let wait = backoff(failures, 1.0);
-            assert!(wait >= last && wait <= BACKOFF_MAX);
-            last = wait;
-        }
-        assert_eq!(last, BACKOFF_MAX);
-    }
+    use super::{refuses_all, RequestError};
 
     #[test]
     fn denial_of_all_records_is_a_permissions_error() {
