@@ -11,6 +11,9 @@ pub enum WorkError {
     /// Restarting from the catalog state may succeed.
     #[error("{0}")]
     Restart(String),
+    /// The source failed in a way that can end without user action.
+    #[error("{0}")]
+    Source(String),
     /// The catalog is unavailable. The work is retried indefinitely.
     #[error("{0}")]
     CatalogUnavailable(String),
@@ -71,7 +74,7 @@ impl From<ProposeError> for WorkError {
 impl From<SourceError> for WorkError {
     fn from(e: SourceError) -> Self {
         match e {
-            SourceError::Retry { message, .. } => Self::Restart(message),
+            SourceError::Retry { message, .. } => Self::Source(message),
             SourceError::Fatal(message) => Self::Broken(message),
         }
     }

@@ -57,14 +57,14 @@ def test_a_connector_that_breaks_tells_why_and_how_to_go_on(lake):
     run = run_id(lake.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
     wait_until("it is read", lambda: lake.get_run(run)["read"] == 20)
     aside = lake.source.with_name("aside")
-    lake.source.rename(aside)
+    (lake.source / "_delta_log").mkdir()  # a Delta table is a permanent error
     followed = lake.cli("run", "follow", "--tenant", "acme", run, check=False)
     assert followed.returncode, followed
     alerts = json.loads(followed.stdout)[0]["alerts"]
     assert [a["kind"] for a in alerts] == ["connector_broken"], alerts
     assert str(lake.source) in alerts[0]["message"] and "lakewright connector clear-broken opps" in alerts[0]["message"]
     assert [a["kind"] for a in lake.json("quality", "alerts", "--tenant", "acme", "--connector", "opps")] == ["connector_broken"]
-    aside.rename(lake.source)
+    (lake.source / "_delta_log").rmdir()
     lake.cli("connector", "clear-broken", "--tenant", "acme", "opps")
     follow(lake)
 

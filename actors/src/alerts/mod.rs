@@ -1,4 +1,5 @@
-//! Freshness checks and webhook delivery.
+//! Freshness checks, source outages and webhook delivery.
 
 pub mod freshness;
+pub mod sources;
 pub mod webhooks;

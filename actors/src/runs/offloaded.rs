@@ -94,4 +94,8 @@ impl Connector for OffloadedSource {
     fn streams_share_fate(&self) -> bool {
         self.source.streams_share_fate()
     }
+
+    fn classifies_errors(&self) -> bool {
+        self.source.classifies_errors()
+    }
 }

@@ -28,6 +28,14 @@ pub enum ChildState<M> {
 struct Child<M> {
     life: ChildState<M>,
     history: History,
+    /// Failures of its source, which never break it.
+    outages: History,
+}
+
+impl<M> Default for Child<M> {
+    fn default() -> Self {
+        Self { life: ChildState::Waiting, history: History::default(), outages: History::default() }
+    }
 }
 
 /// A supervisor's children of one kind.
@@ -82,8 +90,7 @@ impl<K: Clone + Eq + Hash, M> Children<K, M> {
     /// Records that a child started.
     pub fn record_start(&mut self, key: K, actor: ActorRef<M>) {
         self.by_actor.insert(actor.get_id(), key.clone());
-        let history = self.by_key.remove(&key).map(|c| c.history).unwrap_or_default();
-        self.by_key.insert(key, Child { life: ChildState::Running(actor), history });
+        self.by_key.entry(key).or_default().life = ChildState::Running(actor);
     }
 
     /// Removes a child and its failure history.
@@ -112,17 +119,14 @@ impl<K: Clone + Eq + Hash, M> Children<K, M> {
         is_permanent: bool,
         policy: &RestartPolicy,
     ) -> Verdict {
-        let child = self
-            .by_key
-            .entry(key.clone())
-            .or_insert_with(|| Child { life: ChildState::Waiting, history: History::default() });
+        let child = self.by_key.entry(key.clone()).or_default();
         if let ChildState::Running(actor) = &child.life {
             self.by_actor.remove(&actor.get_id());
         }
         let verdict = if is_permanent {
             Verdict::Broken
         } else {
-            policy.decide(&mut child.history, Instant::now(), rand::random())
+            policy.decide(&mut child.history, Instant::now())
         };
         child.life = match verdict {
             Verdict::Restart(_) => ChildState::Waiting,
@@ -141,12 +145,15 @@ impl<K: Clone + Eq + Hash, M> Children<K, M> {
         }
     }
 
+    /// Marks a child as waiting for its source, whatever the verdict on that source's failures.
+    pub fn record_outage(&mut self, key: &K, policy: &RestartPolicy) -> Verdict {
+        self.record_interruption(key);
+        policy.decide(&mut self.by_key.entry(key.clone()).or_default().outages, Instant::now())
+    }
+
     /// Marks a child as waiting, even if it is broken, and keeps its failure history.
     pub fn defer_restart(&mut self, key: &K) {
-        let child = self
-            .by_key
-            .entry(key.clone())
-            .or_insert_with(|| Child { life: ChildState::Waiting, history: History::default() });
+        let child = self.by_key.entry(key.clone()).or_default();
         child.life = ChildState::Waiting;
     }
 
@@ -172,6 +179,7 @@ mod tests {
         for _ in 0..100 {
             children.wake(&1);
             children.record_interruption(&1);
+            children.record_outage(&1, &policy);
             assert!(children.contains(&1), "it waits");
         }
         children.wake(&1);

@@ -72,7 +72,10 @@ pub(super) fn failure(what: &str, e: WorkError) -> Error {
             Error::new(ErrorCode::Cancelled, format!("the {what} was cancelled: {why}"))
         }
         WorkError::Broken(why) => Error::new(ErrorCode::InvalidArgument, why),
-        WorkError::Restart(why) | WorkError::CatalogUnavailable(why) | WorkError::Lake(why) => {
+        WorkError::Restart(why)
+        | WorkError::Source(why)
+        | WorkError::CatalogUnavailable(why)
+        | WorkError::Lake(why) => {
             Error::new(ErrorCode::Unavailable, format!("the {what} did not finish: {why}"))
         }
     }

@@ -40,14 +40,12 @@ def test_an_exhausted_quota_and_its_waiting_run_are_reported(acme: Node) -> None
 
 
 def test_a_connector_is_reported_while_it_is_broken(node: Node) -> None:
-    node.kill()
-    node.settings.append("restart.max_restarts=1")
-    node.start()
     shop = Shop(node, "acme")
     shop.cli("run", "start", "items", "--mode", "streaming")
-    shop.source.rmdir()
+    (shop.source / "_delta_log").mkdir()  # a Delta table is a permanent error
+    (shop.source / "part.ndjson").write_text("{}\n")
     expect(node, {shop.connector("connector_broken"): 1})
-    shop.source.mkdir()
+    (shop.source / "part.ndjson").unlink()
     shop.cli("connector", "clear-broken", "items")
     assert shop.connector("run_failed_at") in expect(node, {shop.connector("connector_broken"): 0})
     shop.cli("run", "start", "items", "--mode", "streaming")

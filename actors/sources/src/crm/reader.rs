@@ -16,6 +16,7 @@ use lakewright_connector::{
 };
 use lakewright_proto::{RecordOperation, SourcePosition};
 use lakewright_storage::clock::now_us;
+use lakewright_storage::retry::Backoff;
 use tokio::time::Instant;
 
 use super::position::{InitialSnapshot, Position};
@@ -31,7 +32,7 @@ const RESTART_DELAY: Duration = Duration::from_secs(60);
 const MAX_RESTARTS: u32 = 10;
 /// Maximum consecutive request failures. Backoff doubles up to a minute, about 15 minutes in total.
 const MAX_FAILURES: u32 = 20;
-const MAX_BACKOFF: Duration = Duration::from_secs(60);
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
 
 /// Options for a [`CrmReader`].
 #[derive(Clone, Debug)]
@@ -318,14 +319,17 @@ impl ShardReader for CrmReader {
             Err(RequestError::Failed(SourceError::Retry { message, after }))
                 if self.failures < MAX_FAILURES =>
             {
-                let wait = Duration::from_secs(1 << self.failures.min(6)).min(MAX_BACKOFF);
-                let wait = after.unwrap_or(wait);
+                let wait = after.unwrap_or_else(|| BACKOFF.delay(self.failures));
                 self.failures += 1;
                 self.pause = Some((Instant::now() + wait, message.clone()));
                 Ok(Some(Fetch::Wait(wait, message)))
             }
             Err(RequestError::Failed(e)) => Err(e),
         }
+    }
+
+    fn is_retrying(&self) -> bool {
+        self.failures > 0
     }
 
     async fn next(&mut self, max_bytes: usize) -> Result<Fetch, SourceError> {

@@ -110,7 +110,7 @@ impl Api {
         let response = Box::pin(request.attribute_names(QueueAttributeName::All).send()).await;
         let response = response.map_err(|e| {
             let (queue, why) = (&self.config.queue_url, aws::describe_error(&e));
-            SourceError::Fatal(format!("cannot access queue {queue}: {why}"))
+            aws::source_error(&e, format!("cannot access queue {queue}: {why}"))
         })?;
         Ok(response.attributes.unwrap_or_default())
     }

@@ -167,4 +167,8 @@ impl Connector for TapConnector {
     fn streams_share_fate(&self) -> bool {
         false
     }
+
+    fn classifies_errors(&self) -> bool {
+        false
+    }
 }

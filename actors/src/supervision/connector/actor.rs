@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Runs;
-use lakewright_catalog::records::{Connector as Record, Run, RunStatus};
+use lakewright_catalog::records::{Connector as Record, Run, RunMode, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::Connector;
 use lakewright_proto::{RunId, ShardId};
@@ -14,6 +14,7 @@ use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::message::ConnectorMsg;
 use super::state::{OpenRun, RunWork};
+use crate::alerts::sources::report_failure;
 use crate::error::WorkError;
 use crate::runs::source::build_source;
 use crate::runtime::background::{spawn_background, Work};
@@ -176,8 +177,44 @@ impl ConnectorState {
             myself.send_after(after, move || ConnectorMsg::Restart(run, shard));
             return;
         }
+        if let Some(WorkError::Source(why)) = error.downcast_ref() {
+            if self.outlasts_outages(key.0) {
+                return self.wait_for_source(myself, key, why.clone());
+            }
+        }
         let is_permanent = matches!(error.downcast_ref::<WorkError>(), Some(WorkError::Broken(_)));
         self.apply_restart_policy(myself, key, &error.to_string(), is_permanent);
+    }
+
+    /// Returns whether a run waits indefinitely for its source. A load does not, because it locks
+    /// its table.
+    fn outlasts_outages(&self, run: RunId) -> bool {
+        self.runs.get(&run).is_some_and(|OpenRun { run, .. }| {
+            let is_load = matches!(self.services.catalog.view().transaction_of(run), Ok(Some(_)));
+            !is_load && (run.mode != RunMode::Batch || self.source.classifies_errors())
+        })
+    }
+
+    /// Schedules a restart that does not count towards the restart limit.
+    fn wait_for_source(
+        &mut self,
+        myself: &ActorRef<ConnectorMsg>,
+        (run, shard): (RunId, ShardId),
+        why: String,
+    ) {
+        let services = Arc::clone(&self.services);
+        let tenant = self.record.tenant_id;
+        let verdict = self.shards.record_outage(&(run, shard), &services.options.restart);
+        let after = match verdict {
+            Verdict::Restart(after) => after,
+            Verdict::Broken => services.options.restart.backoff_max,
+        };
+        tracing::warn!(connector = self.record.name, %shard, reason = why, ?after, "shard failed and will be restarted");
+        crate::services::metrics::restarted(&services, "shard", tenant, Some(self.record.id));
+        myself.send_after(after, move || ConnectorMsg::Restart(run, shard));
+        self.services.work.spawn(async move {
+            report_failure(&services, (tenant, run), &why, verdict == Verdict::Broken).await;
+        });
     }
 
     fn apply_restart_policy(

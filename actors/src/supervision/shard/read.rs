@@ -62,7 +62,7 @@ pub(super) async fn read_shard(
     loop {
         let read = read_with_pack(&services, &source, &run, &shard, epoch, &stop, &waits).await;
         match &read {
-            Err(WorkError::Restart(why)) => waits.report_reason(why).await,
+            Err(WorkError::Restart(why) | WorkError::Source(why)) => waits.report_reason(why).await,
             Err(e @ WorkError::Lake(_)) => {
                 waits.report_reason(&format!("{e}; the run will resume automatically")).await
             }
@@ -301,6 +301,9 @@ impl ReadLoop {
                     tracing::info!(shard = %self.shard.id, stream = self.shard.stream, why, ?wait, "waiting for the source");
                     self.send(ReaderEvent::Flush).await?;
                     self.waits.report_delay(wait, progressed.elapsed(), &why).await;
+                    if self.reader.is_retrying() {
+                        self.waits.report_outage(&why).await;
+                    }
                     if self.idle(wait).await? {
                         return Ok(Some(ShardEnd::Stopped));
                     }

@@ -12,6 +12,7 @@ use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, RunId, ShardEpoch};
 use lakewright_storage::silver::rebuild::samples::shortened;
 
+use crate::alerts::sources::report_failure;
 use crate::services::Services;
 use crate::supervision::connector::RunWork;
 
@@ -55,6 +56,12 @@ impl WaitReporter {
     /// Reports the reason for a retry.
     pub async fn report_reason(&self, why: &str) {
         self.store_reason(Some(shortened(why, MAX_REASON_CHARS))).await;
+    }
+
+    /// Raises an alert if the source has been failing for long.
+    pub async fn report_outage(&self, why: &str) {
+        Box::pin(report_failure(&self.services, (self.shard.tenant_id, self.run), why, false))
+            .await;
     }
 
     /// Awaits a step, reporting `why` for as long as it is overdue.

@@ -78,7 +78,7 @@ fn check_status(response: Response) -> Result<Response, RequestError> {
     if response.status == StatusCode::NOT_FOUND {
         return Err(RequestError::Expired(why));
     }
-    let is_transient = response.status.is_server_error()
+    let is_transient = response.is_transient()
         || response.status == StatusCode::UNAUTHORIZED
         || ["QUERY_TIMEOUT", "UNABLE_TO_LOCK_ROW"].into_iter().any(has);
     Err(if is_transient { RequestError::retry(why) } else { RequestError::fatal(why) })

@@ -171,7 +171,7 @@ async fn request_token(client: &Client, config: &Config) -> Result<TokenResponse
         let is_transient =
             ["retry your request", "rate exceeded"].iter().any(|text| why.contains(text));
         let is_ours =
-            response.status.is_client_error() && response.status.as_u16() != 429 && !is_transient;
+            response.status.is_client_error() && !response.is_transient() && !is_transient;
         return Err(if is_ours { RequestError::fatal(why) } else { RequestError::retry(why) });
     }
     response.json()

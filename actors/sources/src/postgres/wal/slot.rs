@@ -2,7 +2,7 @@
 
 use lakewright_connector::postgres::{describe, retry};
 use lakewright_connector::SourceError;
-use lakewright_proto::ConnectorId;
+use lakewright_proto::{quote, ConnectorId};
 use tokio_postgres::error::SqlState;
 use tokio_postgres::types::{PgLsn, ToSql};
 use tokio_postgres::{Client, Row, RowStream};
@@ -10,7 +10,6 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::changes::{WalPosition, EPOCH};
 use crate::postgres::server::{now, query_error, wait};
-use crate::postgres::table::identifier;
 
 const PEEK: &str = "pg_logical_slot_peek_binary_changes($1, $2, $3,
     'proto_version', '1', 'publication_names', $4::text)";
@@ -72,8 +71,14 @@ impl<'a> Slots<'a> {
         if let Some(e) = refused.filter(|e| e.code() == Some(&SqlState::INSUFFICIENT_PRIVILEGE)) {
             return Err(query_error(e));
         }
+        let sql = "SELECT pg_is_in_recovery()";
+        let is_standby: bool = self.client.query_one_scalar(sql, &[]).await.map_err(query_error)?;
+        if is_standby {
+            // During a failover, the address can lead to a server that is not yet promoted.
+            let message = "the server is a standby; connect to the primary".to_owned();
+            return Err(SourceError::Retry { message, after: None });
+        }
         let sql = "SELECT CASE
-            WHEN pg_is_in_recovery() THEN 'the server is a standby; connect to the primary'
             WHEN current_setting('wal_level') <> 'logical' THEN format(
                 'the server''s wal_level is %s; set it to logical and restart the server',
                 current_setting('wal_level'))
@@ -164,7 +169,7 @@ impl Slot {
         upto: u64,
         limit: i32,
     ) -> Result<RowStream, SourceError> {
-        let (upto, publication) = (PgLsn::from(upto), identifier(publication));
+        let (upto, publication) = (PgLsn::from(upto), quote::identifier(publication));
         let values: [&(dyn ToSql + Sync); 4] = [&self.name, &upto, &limit, &publication];
         client.query_raw(&format!("SELECT data FROM {PEEK}"), values).await.map_err(decoding_error)
     }
@@ -195,7 +200,7 @@ impl Slot {
              WHERE get_byte(data, 0) = ascii('B') AND substr(data, 2, 8) < '\\x{end:016x}'::bytea",
             time(reached_by)
         );
-        let (upto, publication) = (PgLsn::from(end), identifier(publication));
+        let (upto, publication) = (PgLsn::from(end), quote::identifier(publication));
         let values: [&(dyn ToSql + Sync); 4] = [&self.name, &upto, &None::<i32>, &publication];
         client.query_one_scalar(&sql, &values).await.map_err(decoding_error)
     }
