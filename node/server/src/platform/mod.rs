@@ -1,6 +1,7 @@
 //! Process-level facilities: memory usage, logging, metrics, user checks and locks.
 
 pub(crate) mod lock;
+mod log_filter;
 pub mod log_throttle;
 pub mod memory;
 pub mod metric_names;
