@@ -27,7 +27,7 @@ services:
       test: [CMD, lakewright, status]
       interval: 10s
       start_period: 60s
-    stop_grace_period: 20s
+    stop_grace_period: 45s
     restart: unless-stopped
     read_only: true
     tmpfs: [/tmp]

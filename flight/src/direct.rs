@@ -6,6 +6,7 @@ use arrow_schema::{DataType, SchemaRef};
 use futures::StreamExt as _;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::{Passport, Planned, QuerySession};
+use tokio_util::task::task_tracker::TaskTrackerToken;
 use uuid::Uuid;
 
 use crate::execution::plan_cache::PlannedQuery;
@@ -67,6 +68,16 @@ impl SqlSession {
     /// Fails if the token is no longer valid or its user may no longer query.
     pub fn check_access(&self) -> Result<(), Error> {
         self.current_caller().map(drop)
+    }
+
+    /// Makes a stopping node wait until the result is dropped.
+    pub fn delay_shutdown(&self) -> TaskTrackerToken {
+        self.service.running.active.token()
+    }
+
+    /// Returns whether the node is stopping and starts no more queries.
+    pub fn is_closed(&self) -> bool {
+        self.service.running.is_closed()
     }
 
     fn current_caller(&self) -> Result<Caller, Error> {

@@ -23,6 +23,16 @@ fn service(sql: SqlService) -> FlightServiceServer<FlightGate> {
 }
 
 impl SqlService {
+    /// Returns whether a query or its response is in progress.
+    pub fn is_busy(&self) -> bool {
+        !self.state.running.active.is_empty()
+    }
+
+    /// Stops admitting queries on all listeners, and waits for those in progress.
+    pub async fn finish_queries(&self) {
+        self.state.running.close().await;
+    }
+
     /// Returns a new Flight SQL connection for a client in this process.
     pub fn in_process(
         &self,

@@ -4,5 +4,6 @@ pub mod background;
 pub mod children;
 pub mod locks;
 pub mod restart;
+pub mod supervise;
 pub mod turns;
 pub mod workers;

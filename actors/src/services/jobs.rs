@@ -1,25 +1,26 @@
 //! Runs a background job for each tenant that has changed or is due, on the tenant's home node.
 //! Each job has its own queue, so a slow job does not delay the others.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
 use lakewright_storage::clock::cluster_us;
+use lakewright_storage::retry::Backoff;
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
 
 use super::{metrics, Services};
+use crate::runtime::supervise::supervise;
 
 /// The interval between checks for changes.
 const EVERY: Duration = Duration::from_secs(1);
 /// The minimum interval before a check for a tenant whose requested time has come.
 const WHEN_DUE: Duration = Duration::from_millis(200);
-/// The longest pause after failures.
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(300);
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
 
 /// Limits on when a job runs.
 #[derive(Clone, Copy, Debug)]
@@ -90,20 +91,31 @@ struct Scheduler<J: TenantJob> {
     tasks: HashMap<Id, TenantId>,
     /// The catalog version at the last check.
     seen: u64,
+    /// Catalog time at that version.
+    seen_at: i64,
+    /// The nodes that were avoided at the last check.
+    avoided: BTreeSet<NodeId>,
 }
 
 /// Runs a job until the node stops.
 pub async fn run<J: TenantJob>(services: Arc<Services>, job: J) {
+    let job = Arc::new(job);
+    supervise(job.name(), move || schedule(Arc::clone(&services), Arc::clone(&job))).await;
+}
+
+async fn schedule<J: TenantJob>(services: Arc<Services>, job: Arc<J>) {
     let (name, cadence, stop) = (job.name(), job.cadence(), services.stop_fetching.clone());
     let mut scheduler = Scheduler {
         services,
-        job: Arc::new(job),
+        job,
         cadence,
         entries: HashMap::new(),
         waiting: VecDeque::new(),
         running: JoinSet::new(),
         tasks: HashMap::new(),
         seen: 0,
+        seen_at: 0,
+        avoided: BTreeSet::new(),
     };
     let mut checked = Instant::now();
     let mut next = checked + cadence.start_after;
@@ -132,14 +144,27 @@ pub async fn run<J: TenantJob>(services: Arc<Services>, job: J) {
 impl<J: TenantJob> Scheduler<J> {
     fn note_changes(&mut self) -> Result<(), Error> {
         let catalog = &self.services.catalog;
-        if catalog.store().published_version() == self.seen {
+        let avoided = self.services.outages.avoided();
+        let has_same_homes = avoided == self.avoided;
+        if has_same_homes && catalog.store().published_version() == self.seen {
             return Ok(());
         }
+        let (now, _) = catalog.store().clock()?;
+        if now < self.seen_at {
+            // A fast clock was repaired, so what the job remembers is dated in the future. This
+            // repeats until no run from before the repair is left.
+            self.entries.retain(|_, entry| entry.is_busy);
+            self.seen = 0;
+            if !self.entries.is_empty() {
+                return Ok(());
+            }
+        }
+        self.seen_at = now;
         let (version, changed) = {
             let view = catalog.view();
             (view.version()?, view.store().tenants_changed_after(self.seen))
         };
-        let changed = match changed {
+        let changed = match changed.filter(|_| has_same_homes) {
             Some(changed) => changed,
             // The entries include tenants that have been deleted since.
             None => catalog.tenants()?.into_iter().chain(self.entries.keys().copied()).collect(),
@@ -153,6 +178,7 @@ impl<J: TenantJob> Scheduler<J> {
             }
         }
         self.seen = version;
+        self.avoided = avoided;
         Ok(())
     }
 
@@ -209,7 +235,7 @@ impl<J: TenantJob> Scheduler<J> {
             Ok(next) => (next, 0),
             Err(e) => {
                 tracing::warn!(job = self.job.name(), %tenant, error = %e, "background job failed; will retry");
-                let delay = Duration::from_secs(1 << entry.failures.min(16)).min(MAX_RETRY_DELAY);
+                let delay = BACKOFF.delay(entry.failures);
                 (Some(after(now, delay)), entry.failures.saturating_add(1))
             }
         };

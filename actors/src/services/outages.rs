@@ -2,7 +2,7 @@
 //! instead of breaking connectors. Each affected tenant gets one alert at the start and one at the
 //! end.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Conditions;
 use lakewright_catalog::records::{Alert, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
 use parking_lot::Mutex;
 
 use crate::services::Services;
@@ -31,12 +31,18 @@ const EXPIRY: Duration = Duration::from_secs(180);
 const PAUSE_MIN: Duration = Duration::from_millis(500);
 /// The maximum retry delay, which bounds recovery time.
 const PAUSE_MAX: Duration = Duration::from_secs(10);
+/// The time allowed for a check of the lake, during which the client retries failed requests.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The outages of this node.
 #[derive(Debug, Default)]
 pub struct Outages {
     /// The error if the lake itself is missing.
     missing: Mutex<Option<String>>,
+    /// The error if consecutive checks of the lake have failed.
+    unreachable: Mutex<Option<String>>,
+    /// The nodes whose work has moved because they cannot use the lake.
+    avoided: Mutex<BTreeSet<NodeId>>,
     /// Whether any outage is active, which lets commits skip the lock.
     any: AtomicBool,
     tenants: Mutex<HashMap<TenantId, Outage>>,
@@ -102,8 +108,11 @@ impl Outages {
     /// Records a failed write and returns the retry delay.
     pub fn record_failure(&self, tenant: TenantId, why: &str) -> Duration {
         let now = Instant::now();
+        // If the checks fail too, the outage is already long enough to report.
+        let since = now.checked_sub(MIN_REPORTED).filter(|_| self.unreachable.lock().is_some());
         let mut tenants = self.tenants.lock();
-        let outage = tenants.entry(tenant).or_insert_with(|| Outage::new(now, why));
+        let outage =
+            tenants.entry(tenant).or_insert_with(|| Outage::new(since.unwrap_or(now), why));
         (outage.failed, outage.why) = (now, why.to_owned());
         self.any.store(true, Ordering::Release);
         (now.saturating_duration_since(outage.since) / 4).clamp(PAUSE_MIN, PAUSE_MAX)
@@ -123,6 +132,29 @@ impl Outages {
         *self.missing.lock() = why;
     }
 
+    /// Returns why this node cannot read the lake.
+    pub fn unreadable(&self) -> Option<String> {
+        self.check().err().or_else(|| self.unreachable.lock().clone())
+    }
+
+    /// Records that the lake is readable. This counts as a success for every tenant, because work
+    /// that has moved to other nodes writes nothing here.
+    fn record_recovery(&self) {
+        for outage in self.tenants.lock().values_mut() {
+            outage.worked = Some(Instant::now());
+        }
+    }
+
+    /// Returns the nodes that get no work because they cannot use the lake.
+    pub fn avoided(&self) -> BTreeSet<NodeId> {
+        self.avoided.lock().clone()
+    }
+
+    /// Replaces the avoided nodes.
+    pub fn set_avoided(&self, nodes: BTreeSet<NodeId>) {
+        *self.avoided.lock() = nodes;
+    }
+
     /// Checks that the lake is present before a write.
     ///
     /// # Errors
@@ -134,7 +166,7 @@ impl Outages {
     /// Describes the current outage, if any. The cause is shown only to an affected tenant and to
     /// administrators, for whom `viewer` is `None`.
     pub fn problem(&self, viewer: Option<TenantId>) -> Option<String> {
-        self.check().err().or_else(|| {
+        self.unreadable().or_else(|| {
             let (tenants, now) = (self.tenants.lock(), Instant::now());
             let lasts = |outage: &&Outage| {
                 outage.is_reported || outage.alert_action(now) == AlertAction::Raise
@@ -192,7 +224,7 @@ pub async fn watch(services: Arc<Services>) {
         Ok(all) => {
             let reported = all
                 .into_iter()
-                .filter(|((_, kind, _), _)| kind == LAKE_UNAVAILABLE)
+                .filter(|((_, kind, subject), _)| kind == LAKE_UNAVAILABLE && subject == LAKE)
                 .map(|((tenant, ..), _)| tenant);
             let mine = services.homes();
             services.outages.take_over(reported.filter(|tenant| mine(*tenant)), Instant::now());
@@ -204,7 +236,11 @@ pub async fn watch(services: Arc<Services>) {
             () = tokio::time::sleep(INTERVAL) => {}
             () = services.stop_fetching.cancelled() => return,
         }
-        for alert in services.outages.due(Instant::now()) {
+        let of_nodes = node_alerts(&services).unwrap_or_else(|e| {
+            tracing::warn!(error = %e, "failed to read active outage alerts");
+            Vec::new()
+        });
+        for alert in services.outages.due(Instant::now()).into_iter().chain(of_nodes) {
             tracing::warn!(tenant = %alert.tenant, message = alert.message, "lake availability changed");
             if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {
                 tracing::warn!(error = %Error::from(e), "an alert could not be raised");
@@ -213,12 +249,44 @@ pub async fn watch(services: Arc<Services>) {
     }
 }
 
+/// Returns the due alerts of the system tenant about nodes that cannot read the lake.
+fn node_alerts(services: &Services) -> Result<Vec<Alert>, Error> {
+    let tenant = services.cluster.system_tenant;
+    let name = |node: NodeId| format!("node {node}");
+    let me = name(services.node);
+    let view = services.catalog.view();
+    let mut unreported = services.outages.unreadable();
+    let mut alerts = Vec::new();
+    for ((.., subject), _) in view.scan::<Conditions>(&(tenant, LAKE_UNAVAILABLE.to_owned()))? {
+        let message = if subject == me && unreported.take().is_none() {
+            format!("{me} can read the lake again")
+        } else if subject != LAKE && view.members()?.iter().all(|node| name(node.id) != subject) {
+            format!("{subject} was removed from the cluster")
+        } else {
+            continue;
+        };
+        alerts.push(Alert::new(tenant, LAKE_AVAILABLE, subject.as_str(), message));
+    }
+    alerts.extend(
+        unreported
+            .map(|why| Alert::new(tenant, LAKE_UNAVAILABLE, me.as_str(), format!("{me}: {why}"))),
+    );
+    Ok(alerts)
+}
+
 /// Periodically checks that the lake is present. Returns only if a later cluster incarnation has
 /// claimed it, in which case this node must exit.
 pub async fn watch_lake(services: &Services, every: Duration) -> Error {
+    let outages = &services.outages;
+    let mut has_failed = false;
     loop {
-        tokio::time::sleep(every).await;
-        let missing = match services.check_store().await {
+        tokio::time::sleep(if has_failed { every.min(INTERVAL) } else { every }).await;
+        let checked = tokio::time::timeout(CHECK_TIMEOUT, services.check_store()).await;
+        let checked = checked.unwrap_or_else(|_| {
+            let message = format!("no request succeeded within {} s", CHECK_TIMEOUT.as_secs());
+            Err(Error::new(ErrorCode::Unavailable, message))
+        });
+        let missing = match checked {
             Err(e) if e.code == ErrorCode::Fenced => return e,
             // Treat another cluster's lake as missing.
             Err(e) if matches!(e.code, ErrorCode::NotFound | ErrorCode::PermissionDenied) => {
@@ -226,11 +294,20 @@ pub async fn watch_lake(services: &Services, every: Duration) -> Error {
             }
             Err(e) => {
                 tracing::warn!(error = %e, "failed to check the object store's cluster marker; will retry");
+                if std::mem::replace(&mut has_failed, true) {
+                    *outages.unreachable.lock() =
+                        Some(format!("the lake is unreachable: {}", e.message));
+                }
                 continue;
             }
             Ok(()) => None,
         };
-        if missing.is_some() != services.outages.check().is_err() {
+        if missing.is_none() && outages.unreadable().is_some() {
+            outages.record_recovery();
+        }
+        has_failed = false;
+        *outages.unreachable.lock() = None;
+        if missing.is_some() != outages.check().is_err() {
             match &missing {
                 Some(why) => tracing::error!(
                     why,
@@ -239,7 +316,7 @@ pub async fn watch_lake(services: &Services, every: Duration) -> Error {
                 None => tracing::info!("the lake is available again"),
             }
         }
-        services.outages.set_missing(missing);
+        outages.set_missing(missing);
     }
 }
 

@@ -33,7 +33,12 @@ pub(crate) fn batch(batch: RecordBatch) -> Response<DataStream> {
 /// Streams a query's result, attaching its passport to the schema and the first batch.
 pub(crate) fn query(started: StartedQuery, tenant: &str) -> Response<DataStream> {
     let (schema, passport) = (started.stream.schema(), started.ready.passport.to_json());
-    encode(schema, prefetch(with_metrics(started, tenant)), passport.into())
+    // The query can end while its prefetched batches are still being sent.
+    let active = started.slot.active.clone();
+    let batches = prefetch(with_metrics(started, tenant)).inspect(move |_| {
+        let _held = &active;
+    });
+    encode(schema, batches, passport.into())
 }
 
 /// Wraps a query's batches to record metrics.

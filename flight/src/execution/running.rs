@@ -2,10 +2,12 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use uuid::Uuid;
 
 use crate::session::auth::SqlUser;
@@ -27,6 +29,8 @@ impl Default for FlightLimits {
 
 /// Number of cancelled queries to remember, so that they cannot start later.
 const MAX_CANCELLED: usize = 1_024;
+/// How long a stopping node still starts queries, for the statements that it is planning.
+const PLANNING_GRACE: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 struct State {
@@ -36,6 +40,7 @@ struct State {
     queries: HashMap<Uuid, Vec<(u64, watch::Sender<bool>)>>,
     last: u64,
     cancelled: VecDeque<Uuid>,
+    is_closed: bool,
 }
 
 /// The running queries of this node.
@@ -43,6 +48,8 @@ struct State {
 pub(crate) struct RunningQueries {
     per_tenant: usize,
     state: Arc<Mutex<State>>,
+    /// The queries and responses that shutdown waits for.
+    pub(crate) active: TaskTracker,
 }
 
 /// Registers a running query until dropped.
@@ -53,6 +60,7 @@ pub(crate) struct QueryPermit {
     number: u64,
     running: RunningQueries,
     pub(crate) cancelled: watch::Receiver<bool>,
+    pub(crate) active: TaskTrackerToken,
 }
 
 /// Returns the error for a cancelled query.
@@ -62,12 +70,27 @@ pub(crate) fn cancelled() -> Error {
 
 impl RunningQueries {
     pub(crate) fn new(per_tenant: usize) -> Self {
-        Self { per_tenant, state: Arc::default() }
+        Self { per_tenant, state: Arc::default(), active: TaskTracker::new() }
+    }
+
+    /// Stops admitting queries, and waits for those in progress.
+    pub(crate) async fn close(&self) {
+        self.active.close();
+        let _ = tokio::time::timeout(PLANNING_GRACE, self.active.wait()).await;
+        self.state.lock().is_closed = true;
+        self.active.wait().await;
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
+        self.state.lock().is_closed
     }
 
     /// Registers a query, failing if it was cancelled or the tenant is at its limit.
     pub(crate) fn begin(&self, user: &SqlUser, query: Uuid) -> Result<QueryPermit, Error> {
         let mut state = self.state.lock();
+        if state.is_closed {
+            return Err(Error::new(ErrorCode::Unavailable, "the node is shutting down"));
+        }
         if state.cancelled.contains(&query) {
             return Err(cancelled());
         }
@@ -89,7 +112,8 @@ impl RunningQueries {
         state.last += 1;
         let number = state.last;
         state.queries.entry(query).or_default().push((number, sender));
-        Ok(QueryPermit { tenant, labels, query, number, running: self.clone(), cancelled })
+        let active = self.active.token();
+        Ok(QueryPermit { tenant, labels, query, number, running: self.clone(), cancelled, active })
     }
 
     /// Cancels a running or future execution of a query.

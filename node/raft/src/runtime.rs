@@ -305,13 +305,21 @@ impl RaftRuntime {
         RaftStatus::new(self.raft.clone(), self.lead.clone())
     }
 
-    /// Resolves when Raft stops after a storage failure. The process must then exit.
+    /// Resolves when Raft stops after a storage failure or a panic. The process must then exit.
     pub async fn failed(&self) -> Error {
         let mut metrics = self.raft.metrics();
-        let ended = metrics.wait_for(|m| m.running_state.is_err()).await;
-        let why = match ended {
-            Ok(m) => m.running_state.as_ref().err().map(ToString::to_string).unwrap_or_default(),
-            Err(_) => "its core task exited".to_owned(),
+        let task_ended = async {
+            while !self.watchers.iter().chain(&self.proposer).any(JoinHandle::is_finished) {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
+        };
+        let why = tokio::select! {
+            biased;
+            ended = metrics.wait_for(|m| m.running_state.is_err()) => match ended {
+                Ok(m) => m.running_state.as_ref().err().map(ToString::to_string).unwrap_or_default(),
+                Err(_) => "its core task exited".to_owned(),
+            },
+            () = task_ended => "one of its tasks exited".to_owned(),
         };
         Error::new(
             ErrorCode::Unavailable,

@@ -160,6 +160,7 @@ pub fn store_config(config: &Config) -> StoreConfig {
         secret_access_key: (!secret.is_empty()).then(|| secret.to_owned()),
         allow_http: s.allow_http,
         virtual_hosted: s.virtual_hosted,
+        checksums: s.checksums,
         ..defaults
     }
 }

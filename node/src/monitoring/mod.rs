@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use cpu_time::ThreadTime;
 use lakewright_actors::services::Services;
 use lakewright_server::config::Config;
-use lakewright_server::platform::telemetry::serve_metrics;
+use lakewright_server::platform::telemetry::{serve_metrics, Probes};
 use metrics_exporter_prometheus::PrometheusHandle;
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
@@ -54,11 +54,12 @@ impl Exporter {
         self,
         listener: TcpListener,
         recorded: PrometheusHandle,
+        probes: Probes,
         stop: CancellationToken,
     ) {
         let exporter = Arc::new(self);
         let scrape = move |recorded| Arc::clone(&exporter).scrape(recorded);
-        serve_metrics(listener, recorded, scrape, stop).await;
+        serve_metrics(listener, recorded, scrape, probes, stop).await;
     }
 
     async fn scrape(self: Arc<Self>, recorded: PrometheusHandle) -> std::io::Result<String> {

@@ -12,7 +12,8 @@ use lakewright_server::cluster::fresh::Fresh;
 use lakewright_server::startup::RunningNode;
 use lakewright_server::tls::{handshakes, ClientTls};
 use tokio::net::{TcpListener, TcpStream};
-use tokio_util::sync::CancellationToken;
+
+use super::tasks::Tasks;
 
 /// Serves the console until the node stops.
 pub(super) fn start(
@@ -22,10 +23,10 @@ pub(super) fn start(
     sql: SqlService,
     tls: Option<ClientTls>,
     listener: TcpListener,
-    stop: CancellationToken,
+    tasks: &Tasks,
 ) -> Result<(), Error> {
     let admin = AdminServer::with_interceptor(service, AuthInterceptor::new(authenticator));
-    let admin = Grpc::new(Fresh::new(admin, parts.links.log.clone()));
+    let admin = Grpc::new(Fresh::new(admin, &parts.links));
     let flight = move || Grpc::new(sql.in_process());
     let staging = parts.config.node.data_dir.join("console-uploads");
     // An earlier process may have left files. The directory exists only after the first upload.
@@ -37,12 +38,16 @@ pub(super) fn start(
         tls: tls.is_some(),
         hosts: parts.config.console.hosts.clone(),
     };
+    let stop = tasks.stop.clone();
     if let Some(tls) = tls {
-        tokio::spawn(lakewright_console::serve(tls.incoming(listener), backend, stop));
+        tasks.spawn_listener(
+            "console",
+            lakewright_console::serve(tls.incoming(listener), backend, stop),
+        );
     } else {
         let accept = |tcp: TcpStream| std::future::ready(tcp.set_nodelay(true).map(|()| tcp));
         let connections = handshakes::incoming(listener, "a browser", accept);
-        tokio::spawn(lakewright_console::serve(connections, backend, stop));
+        tasks.spawn_listener("console", lakewright_console::serve(connections, backend, stop));
     }
     Ok(())
 }

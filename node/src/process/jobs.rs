@@ -1,7 +1,8 @@
-//! Starts the per-tenant background jobs.
+//! Starts the per-tenant jobs, and the loops that need the query engine or the admin service.
 
 use std::sync::Arc;
 
+use lakewright_actors::alerts::sources::SourceRecovery;
 use lakewright_actors::alerts::webhooks::Sender;
 use lakewright_actors::services::jobs::{self, TenantJob};
 use lakewright_actors::services::Services;
@@ -15,6 +16,7 @@ use lakewright_publish::tables::PublishJob;
 use lakewright_query::QueryEngine;
 use lakewright_server::config::Config;
 use lakewright_server::options::{glue_options, reach};
+use lakewright_server::startup::loops::spawn_loop;
 use lakewright_server::startup::RunningNode;
 
 fn spawn(services: &Arc<Services>, job: impl TenantJob) {
@@ -68,6 +70,35 @@ pub(super) fn start(
         backups_kept: config.catalog.backups_kept,
     };
     spawn(services, Eraser { services: Arc::clone(services), engine: Arc::clone(engine), host });
-    services.work.spawn(close_local_copies(Arc::clone(services), Arc::clone(engine)));
+    spawn(services, SourceRecovery(Arc::clone(services)));
+
+    let engine = Arc::clone(engine);
+    spawn_loop(services, "local_copies", move |services| {
+        close_local_copies(services, Arc::clone(&engine))
+    });
+    let service = admin.clone();
+    spawn_loop(services, "dead_letters", move |_| service.clone().watch_dead_letters());
+    let service = admin.clone();
+    spawn_loop(services, "keys", move |_| service.clone().watch_keys());
+    let service = admin.clone();
+    spawn_loop(services, "pack_updates", move |_| service.clone().watch_pack_updates());
+    spawn_loop(services, "census", |services| {
+        super::budgets::count(services.catalog.clone(), services.stop_fetching.clone())
+    });
+    let backups = Arc::clone(admin.backups());
+    let every = config.catalog.backup_every;
+    spawn_loop(services, "backups", move |_| Arc::clone(&backups).keep(every));
+    let backups = Arc::clone(admin.backups());
+    spawn_loop(services, "journal", move |_| Arc::clone(&backups).keep_journal());
+    let backups = Arc::clone(admin.backups());
+    spawn_loop(services, "journal_outages", move |services| {
+        super::health::watch_journal(services, Arc::clone(&backups))
+    });
+    let backups = Arc::clone(admin.backups());
+    let every = config.catalog.verify_every;
+    let data_dir = config.node.data_dir.clone();
+    spawn_loop(services, "verify_backups", move |_| {
+        Arc::clone(&backups).keep_verifying(every, data_dir.clone())
+    });
     Ok(())
 }

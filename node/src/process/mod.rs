@@ -3,7 +3,9 @@
 pub mod budgets;
 mod console;
 mod erasure;
+mod health;
 mod jobs;
 mod listeners;
 pub mod query_server;
 pub mod serve;
+mod tasks;

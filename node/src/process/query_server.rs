@@ -93,7 +93,7 @@ pub fn engine(
         Arc::clone(&services.manifests),
     );
     let links = &parts.links;
-    links.worker.open(&engine, Arc::clone(&links.peers), links.here.clone());
+    links.worker.open(&engine, Arc::clone(services), Arc::clone(&links.peers), links.here.clone());
     Ok(engine)
 }
 
@@ -121,9 +121,9 @@ pub async fn serve(
     }
 }
 
-/// Serves the PostgreSQL protocol in the background until the node stops.
-pub fn start_postgres(
-    config: &Config,
+/// Serves the PostgreSQL protocol until the node stops.
+pub async fn serve_postgres(
+    config: Config,
     sql: SqlService,
     tls: Option<ClientTls>,
     listener: TcpListener,
@@ -139,7 +139,7 @@ pub fn start_postgres(
     let sockets = TcpIncoming::from(listener)
         .with_nodelay(Some(true))
         .with_keepalive(Some(Duration::from_secs(60)));
-    tokio::spawn(lakewright_postgres::serve(sockets, sql, tls, limits, stop));
+    lakewright_postgres::serve(sockets, sql, tls, limits, stop).await;
 }
 
 struct PostgresTls(ClientTls);

@@ -1,12 +1,13 @@
 //! Runs a node: startup, listeners, signal handling and graceful shutdown.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lakewright_actors::services::outages::watch_lake;
 use lakewright_admin::{AdminService, NodeInfo, PushEndpoint};
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
+use lakewright_flight::SqlService;
 use lakewright_proto::Error;
 use lakewright_server::auth::directory::CatalogDirectory;
 use lakewright_server::auth::{recovery_socket, recovery_token, ticket_ring};
@@ -14,7 +15,6 @@ use lakewright_server::auth::{AuthInterceptor, Authenticator};
 use lakewright_server::backup::Backups;
 use lakewright_server::cluster;
 use lakewright_server::cluster::fresh::Fresh;
-use lakewright_server::cluster::log::ClusterLog;
 use lakewright_server::cluster::membership::witness::Witness;
 use lakewright_server::cluster::startup_retry::wait_for;
 use lakewright_server::config::Config;
@@ -28,14 +28,16 @@ use lakewright_server::tls::ClientTls;
 use lakewright_storage::clock::now_us;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
-use tonic::codegen::http::StatusCode;
+use tonic::codegen::http::{StatusCode, Uri};
 use tonic::service::Routes;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::Server;
 
 use super::budgets;
+use super::health;
 use super::listeners::{Addresses, Listeners};
 use super::query_server;
+use super::tasks::{failed, Tasks};
 use crate::iceberg::RestCatalog;
 
 /// Time allowed after SIGTERM to commit buffered records.
@@ -71,8 +73,12 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         .await?;
     let mut witness = witness(&parts).await?;
     let engine = Arc::new(query_server::engine(&parts, addresses.flight, &threads)?);
-    let authenticator =
+    let tasks = Tasks { links: parts.links.clone(), stop: stop.clone() };
+    // `Fresh` guards the admin API, so that an isolated node still reports its status.
+    let admin_authenticator =
         Authenticator::new(Arc::new(CatalogDirectory::new(parts.services.catalog.clone())));
+    let state = Arc::clone(&parts.links.health);
+    let authenticator = admin_authenticator.guarded(move || state.check_serving());
 
     let facts = facts(&parts, &addresses);
     let backups = Arc::new(Backups::new(
@@ -80,28 +86,24 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         parts.raft.status(),
         parts.config.catalog.backups_kept,
     ));
+    backups.open_journal().await;
     let service = AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts)?;
-    parts.services.work.spawn(service.clone().watch_dead_letters());
-    parts.services.work.spawn(service.clone().watch_pack_updates());
-    let fresh = parts.links.log.clone();
     let push = PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.log.clone());
     let publisher = Arc::clone(service.publisher());
     let iceberg = RestCatalog::new(&parts, service.clone(), authenticator.clone(), publisher)?;
     let admin_server = admin_server(
         (service.clone(), push, iceberg),
-        fresh,
-        authenticator.clone(),
+        &parts,
+        admin_authenticator,
         tls.clone(),
         listeners.admin,
-        stop.clone(),
+        &tasks,
     )
     .await?;
     let (log, caches) = (parts.raft.log_store(), parts.config.caches());
-    tokio::spawn(budgets::watch(service.clone(), log, caches, stop.clone()));
-    // `stop` fires only after all work has ended, so work must not wait for it.
-    let draining = parts.services.stop_fetching.clone();
-    parts.services.work.spawn(budgets::count(parts.services.catalog.clone(), draining));
-    parts.services.work.spawn(backups.keep(parts.config.catalog.backup_every));
+    tasks.spawn_loop("budgets", (service.clone(), log, caches), |(admin, log, caches), stop| {
+        budgets::watch(admin, log, caches, stop)
+    });
     super::jobs::start(&parts, &engine, &service)?;
     let ring =
         ticket_ring::TicketRing::new(parts.services.catalog.clone(), Arc::clone(&parts.keys))?;
@@ -114,49 +116,46 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     );
     if let Some(listener) = listeners.console {
         let tls = tls.as_ref().map(ClientTls::for_browsers);
-        super::console::start(
-            &parts,
-            service,
-            authenticator,
-            sql.clone(),
-            tls,
-            listener,
-            stop.clone(),
-        )?;
+        super::console::start(&parts, service, authenticator, sql.clone(), tls, listener, &tasks)?;
     }
     if let Some(listener) = listeners.postgres {
-        query_server::start_postgres(
-            &parts.config,
-            sql.clone(),
-            tls.clone(),
-            listener,
-            stop.clone(),
-        );
+        let config = parts.config.clone();
+        let server =
+            query_server::serve_postgres(config, sql.clone(), tls.clone(), listener, stop.clone());
+        tasks.spawn_listener("PostgreSQL listener", server);
     }
-    let flight_server =
-        tokio::spawn(query_server::serve(sql, tls.clone(), listeners.flight, stop.clone()));
-    tokio::spawn(certificate_expiry::watch(
-        certificate_expiry::used(tls.clone(), parts.links.peers.tls().cloned()),
-        stop.clone(),
-    ));
+    let server = query_server::serve(sql.clone(), tls.clone(), listeners.flight, stop.clone());
+    let flight_server = tasks.spawn_listener("Flight SQL listener", server);
+    let certificates = (tls, parts.links.peers.tls().cloned());
+    tasks.spawn_loop("certificates", certificates, |(clients, peers), stop| {
+        certificate_expiry::watch(certificate_expiry::used(clients, peers), stop)
+    });
     let exporter = crate::monitoring::Exporter::new(Arc::clone(&parts.services), &parts.config);
-    tokio::spawn(exporter.serve(listeners.metrics, metrics, stop.clone()));
+    let server = exporter.serve(listeners.metrics, metrics, health::probes(&parts), stop.clone());
+    tasks.spawn_listener("metrics listener", server);
     let socket = recovery_socket::bind(&parts.config.recover_socket())?;
     let services = Arc::clone(&parts.services);
     let issue = move || {
         let services = Arc::clone(&services);
         async move { recovery_token::issue(&services).await }
     };
-    tokio::spawn(recovery_socket::serve(socket, stop.clone(), issue));
+    let state = Arc::clone(&parts.links.health);
+    let lift = move |period| state.serve_without_leader(period);
+    tasks.spawn_listener(
+        "recovery socket",
+        recovery_socket::serve(socket, stop.clone(), lift, issue),
+    );
     let links = parts.links.clone();
-    let services = Arc::clone(&parts.services);
-    tokio::spawn(cluster::leader::reconciler::watch(
-        Arc::clone(&services),
-        links.clone(),
-        stop.clone(),
-    ));
-    tokio::spawn(cluster::heartbeat::run(services, links.clone(), stop.clone()));
-    tokio::spawn(ticket_ring::rotate(ring, TICKET_KEY_LIFE, stop.clone()));
+    let member = (Arc::clone(&parts.services), links.clone());
+    tasks.spawn_loop("leader", member.clone(), |(services, links), stop| {
+        cluster::leader::reconciler::watch(services, links, stop)
+    });
+    tasks.spawn_loop("heartbeats", member, |(services, links), stop| {
+        cluster::heartbeat::run(services, links, stop)
+    });
+    tasks.spawn_loop("ticket_keys", ring, |ring, stop| {
+        ticket_ring::rotate(ring, TICKET_KEY_LIFE, stop)
+    });
     addresses.write(&parts.config.node.data_dir)?;
     tracing::info!(
         admin = %addresses.admin,
@@ -167,9 +166,12 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         "node is up"
     );
 
+    let mut is_requested = false;
     // Removed and fenced nodes exit successfully because restarting would not help.
     let why = tokio::select! {
-        signal = signal() => signal,
+        signal = signal() => signal.inspect(|_| is_requested = true),
+        () = parts.root.stopped() => Err(failed("ingestion supervisor")),
+        () = links.stop.cancelled() => Err(failed("cluster listener")),
         e = parts.raft.failed() => Err(e),
         () = cluster::removed(&parts.services, &links) => Ok("this node was removed from the cluster".to_owned()),
         e = watch_lake(&parts.services, STORE_CHECK_INTERVAL) => Ok(e.message),
@@ -183,28 +185,48 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         }
         Err(e) => tracing::error!(error = %e, "stopping after a failure"),
     }
+    links.health.record_stopping();
+    let mut flush_within = Duration::from_secs(1);
+    if is_requested {
+        tokio::select! {
+            left = finish_queries(&parts.config, &sql) => flush_within = flush_within.max(left),
+            _ = signal() => tracing::warn!("received a second signal; cancelling running queries"),
+        }
+    }
     let ended = parts.root.drain(STOP_WITHIN).await;
     stop.cancel();
     cluster::hand_over(&links).await;
     // Let the leader reassign this node's work immediately.
     cluster::heartbeat::send_heartbeat(&parts.services, &links, true).await;
-    let _ = tokio::time::timeout(
-        Duration::from_secs(1),
-        futures::future::join(admin_server, flight_server),
-    )
-    .await;
+    let _ = tokio::time::timeout(flush_within, futures::future::join(admin_server, flight_server))
+        .await;
     links.stop.cancel();
     // Record the final state so that a rolled-back disk can be detected.
     let _ = tokio::time::timeout(Duration::from_secs(1), witness.catch_up()).await;
-    let closed = match parts.raft.shutdown().await {
-        Ok(()) => parts.state.close().map_err(Error::from),
-        Err(e) => Err(e),
-    };
+    let stopped = parts.raft.shutdown().await;
+    backups.close_journal().await;
+    let closed = stopped.and_then(|()| parts.state.close().map_err(Error::from));
     if let Err(e) = &closed {
         tracing::error!(error = %e, "failed to close the catalog; the next start will rebuild it from the snapshot and log");
     }
     tracing::info!(ended, "stopped");
     why.and(closed)
+}
+
+/// Waits for running queries. Returns the time left for clients to receive their last rows.
+async fn finish_queries(config: &Config, sql: &SqlService) -> Duration {
+    tokio::time::sleep(config.node.shutdown_delay).await;
+    let started = Instant::now();
+    let was_busy = sql.is_busy();
+    let limit = config.node.shutdown_timeout;
+    if tokio::time::timeout(limit, sql.finish_queries()).await.is_err() {
+        tracing::warn!("cancelling the queries that exceeded node.shutdown_timeout");
+    }
+    if was_busy {
+        limit.saturating_sub(started.elapsed())
+    } else {
+        Duration::ZERO
+    }
 }
 
 /// Records this node's Raft state in the lake.
@@ -228,14 +250,16 @@ fn server(call_within: Duration) -> Server {
 
 async fn admin_server(
     (service, push, iceberg): (AdminService, PushEndpoint, RestCatalog),
-    fresh: ClusterLog,
+    parts: &RunningNode,
     authenticator: Authenticator,
     tls: Option<ClientTls>,
     listener: TcpListener,
-    stop: CancellationToken,
+    tasks: &Tasks,
 ) -> Result<tokio::task::JoinHandle<()>, Error> {
-    let (health, health_service) = tonic_health::server::health_reporter();
-    health.set_serving::<AdminServer<AdminService>>().await;
+    let (reporter, health_service) = tonic_health::server::health_reporter();
+    reporter.set_serving::<AdminServer<AdminService>>().await;
+    let state = (reporter, Arc::clone(&parts.links.health), Arc::clone(&parts.services));
+    tasks.spawn_loop("health", state, health::report);
     let reflection = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(admin::FILE_DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
@@ -249,7 +273,7 @@ async fn admin_server(
     // Catch up before authenticating so that tokens just created on other nodes work.
     let admin = Fresh::new(
         AdminServer::with_interceptor(service, AuthInterceptor::new(authenticator)),
-        fresh,
+        &parts.links,
     );
     let routes = Routes::new(push)
         .add_service(iceberg)
@@ -257,11 +281,15 @@ async fn admin_server(
         .add_service(reflection)
         .add_service(reflection_alpha)
         .add_service(admin);
+    let probes = health::probes(parts);
     // The gRPC fallback returns HTTP 200, which push clients would treat as success.
-    let routes = routes.into_axum_router().fallback(|| async { StatusCode::NOT_FOUND });
+    let routes = routes.into_axum_router().fallback(move |uri: Uri| {
+        std::future::ready(probes(uri.path()).unwrap_or((StatusCode::NOT_FOUND, String::new())))
+    });
     // Push and Iceberg clients use HTTP/1.
     let router = server(CALL_WITHIN).accept_http1(true).add_routes(routes.into());
-    Ok(tokio::spawn(async move {
+    let stop = tasks.stop.clone();
+    Ok(tasks.spawn_listener("admin listener", async move {
         let served = match tls {
             Some(tls) => {
                 router.serve_with_incoming_shutdown(tls.incoming(listener), stop.cancelled()).await

@@ -16,6 +16,8 @@ nodeIds: []
 settings: {}
 # A Secret with environment variables, such as LAKEWRIGHT__STORAGE__SECRET_ACCESS_KEY.
 environmentSecretName: ""
+# Must exceed node.shutdown_delay and node.shutdown_timeout together by 15 seconds.
+terminationGracePeriodSeconds: 45
 
 # Unless one of these is set, clients can connect only through `kubectl port-forward`.
 tls:

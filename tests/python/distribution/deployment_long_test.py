@@ -90,7 +90,10 @@ class Pod:
         assert process.returncode == 0
 
     def is_ready(self) -> bool:
-        probe = self.container["readinessProbe"]["exec"]["command"]
+        return self.passes("readinessProbe")
+
+    def passes(self, name: str) -> bool:
+        probe = self.container[name]["exec"]["command"]
         return subprocess.call([re.sub("^/", f"{self.root}/", word) for word in probe]) == 0
 
 
@@ -121,7 +124,12 @@ def test_every_node_accepts_the_rendered_settings(
 def test_settings_keep_their_values_and_types() -> None:
     settings = {
         "catalog": {"snapshot_entries": 20_000_000},
-        "node": {"name": 'a "b" <ü>', "labels": {"query": ""}, "pause_busy_tenants": False},
+        "node": {
+            "name": 'a "b" <ü>',
+            "labels": {"query": ""},
+            "pause_busy_tenants": False,
+            "shutdown_delay": "1s",
+        },
         "cluster": {"routes": {"10.0.0.2:7404": "localhost:9404"}},
         "sources": {"directories": ["/a", "/b/{tenant}"]},
     }
@@ -159,6 +167,7 @@ def test_pods_form_a_cluster_and_restart(tmp_path: Path, secrets: Document) -> N
     with first.running(0, lake), second.running(1, lake):
         wait_until("the first pod is ready", first.is_ready, 120)
         assert not second.is_ready()
+        assert first.passes("livenessProbe") and second.passes("livenessProbe")
         token.write_text(json.loads(run(*cluster(0, "token"), env={}))["token"])
         wait_until("the second pod joins", lambda: second.is_ready() and has_joined(), 120)
     token.unlink()

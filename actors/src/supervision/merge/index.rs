@@ -12,21 +12,22 @@ use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{ErrorCode, ShardEpoch, TableId, TenantId};
 use lakewright_storage::crash;
 use lakewright_storage::keyindex::{is_backlogged, plan_merge, run_merge, IndexTarget, MergePlan};
+use lakewright_storage::retry::Backoff;
 use lakewright_storage::table::{BucketState, IndexRun};
 use tokio::sync::{watch, Notify};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::error::WorkError;
+use crate::runtime::supervise::supervise;
 use crate::services::Services;
 
 /// A long series of compactions adds runs without waking the job.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// Consecutive failures that raise an alert.
 const ALERT_AFTER: u32 = 3;
-/// The longest wait between attempts, in seconds.
-const MAX_RETRY_S: u64 = 300;
-/// The wait between attempts during an outage, in seconds.
-const OUTAGE_RETRY_S: u64 = 10;
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
+/// The wait between attempts during an outage.
+const OUTAGE_RETRY: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Status {
@@ -66,7 +67,13 @@ impl IndexMerger {
         let _stop = stop.clone().drop_guard();
         let job = Job { services: Arc::clone(services), tenant, table, bucket, epoch, wake, stop };
         let (job, (sender, status)) = (Arc::new(job), watch::channel(Status::Idle));
-        let work = Arc::clone(&job).run(sender).boxed();
+        let shared = Arc::clone(&job);
+        let mut has_panicked = false;
+        let work = supervise("index_merge", move || {
+            // Commits must not wait for a merge that keeps panicking.
+            let failures = if std::mem::replace(&mut has_panicked, true) { ALERT_AFTER } else { 0 };
+            Arc::clone(&shared).run(sender.clone(), failures)
+        });
         services.work.spawn(services.work.clone().of_tenant(tenant, work));
         Self { job, status, _stop }
     }
@@ -91,8 +98,7 @@ impl IndexMerger {
 }
 
 impl Job {
-    async fn run(self: Arc<Self>, status: watch::Sender<Status>) {
-        let mut failures = 0;
+    async fn run(self: Arc<Self>, status: watch::Sender<Status>, mut failures: u32) {
         while !self.stop.is_cancelled() {
             let busy = if failures < ALERT_AFTER { Status::Merging } else { Status::Failing };
             let is_due = self.is_due();
@@ -110,7 +116,7 @@ impl Job {
                 Ok(()) => failures = 0,
                 Err(_) if self.stop.is_cancelled() || !self.is_owner() => return,
                 // Outages have their own alerts.
-                Err(e) if self.is_outage(&e) => self.sleep(OUTAGE_RETRY_S).await,
+                Err(e) if self.is_outage(&e) => self.sleep(OUTAGE_RETRY).await,
                 Err(e) => {
                     failures += 1;
                     self.back_off(failures, &e).boxed().await;
@@ -211,11 +217,11 @@ impl Job {
                 tracing::warn!(error = %e, "failed to raise an alert");
             }
         }
-        self.sleep(2u64.saturating_pow(failures - 1).min(MAX_RETRY_S)).await;
+        self.sleep(BACKOFF.delay(failures - 1)).await;
     }
 
-    async fn sleep(&self, seconds: u64) {
-        self.stop.run_until_cancelled(tokio::time::sleep(Duration::from_secs(seconds))).await;
+    async fn sleep(&self, delay: Duration) {
+        self.stop.run_until_cancelled(tokio::time::sleep(delay)).await;
     }
 
     async fn alert(&self, error: &WorkError) -> Result<(), WorkError> {

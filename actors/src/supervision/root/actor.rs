@@ -13,6 +13,7 @@ use super::desired::desired;
 use super::message::RootMsg;
 use crate::runtime::children::Children;
 use crate::runtime::restart::Verdict;
+use crate::runtime::supervise::supervise;
 use crate::services::tenant_cache::ByTenant;
 use crate::services::Services;
 use crate::supervision::tenant::{TenantActor, TenantArgs, TenantDesired, TenantMsg};
@@ -54,8 +55,14 @@ impl RootHandle {
     pub async fn start(services: Arc<Services>) -> Result<Self, ractor::SpawnErr> {
         let (actor, _) = RootActor::spawn(None, RootActor, Arc::clone(&services)).await?;
         let (watched, target) = (Arc::clone(&services), actor.clone());
-        tokio::spawn(async move { watch(watched, target).await });
+        tokio::spawn(supervise("reconcile", move || watch(Arc::clone(&watched), target.clone())));
         Ok(Self { actor, services })
+    }
+
+    /// Resolves when the root has stopped. It has no supervisor, so the process must then exit.
+    pub async fn stopped(&self) {
+        // Only a timeout can fail.
+        let _ = self.actor.wait(None).await;
     }
 
     /// Stops fetching, commits buffered records and merges as much as time allows. Returns true if

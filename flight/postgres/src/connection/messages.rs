@@ -39,6 +39,8 @@ impl Connection<'_> {
         self.ready().await?;
         // After an error, the extended protocol discards messages until `Sync`.
         let mut is_discarding = false;
+        // Held from the first message of an exchange until its response has been sent.
+        let mut exchange = None;
         loop {
             let was_idle = reader.is_empty();
             let request = self.receive(reader).await?;
@@ -46,6 +48,14 @@ impl Connection<'_> {
                 key.cancelled.mark_unchanged();
             }
             let is_simple = matches!(request.message, Frontend::Query(_));
+            let ends_exchange = is_simple || matches!(request.message, Frontend::Sync(_));
+            if exchange.is_none() {
+                // Open cursors can still be read.
+                if self.session.is_closed() && self.portals.is_empty() {
+                    return Err(SqlState::SHUTDOWN.fatal("the node is shutting down"));
+                }
+                exchange = Some(self.session.delay_shutdown());
+            }
             match request.message {
                 Frontend::Terminate(_) => return Ok(()),
                 Frontend::Sync(_) => {
@@ -71,6 +81,9 @@ impl Connection<'_> {
                     }
                     self.out.flush_if_full().await?;
                 }
+            }
+            if ends_exchange {
+                exchange = None;
             }
         }
     }

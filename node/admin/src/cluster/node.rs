@@ -3,8 +3,9 @@
 use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{Tables, Tenants};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::Error;
 use lakewright_server::auth::Action;
+use lakewright_server::cluster::health::Readiness;
 use lakewright_server::platform::memory::resident_bytes;
 use tonic::Request;
 
@@ -20,6 +21,8 @@ impl AdminService {
     ) -> Result<pb::Node, Error> {
         let principal = principal(&request)?;
         let facts = self.facts();
+        let health = &self.links().health;
+        let readiness = health.readiness(self.services());
         let mut node = pb::Node {
             id: self.services().node.0,
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -32,6 +35,7 @@ impl AdminService {
             postgres_address: facts.postgres_address.clone(),
             storage_url: facts.storage_url.clone(),
             health: pb::NodeHealth::Ok as i32,
+            ready: Some(readiness == Readiness::Ready),
             problems: Vec::new(),
             raft: Some(self.raft_state()),
             started_at: Some(time(facts.started_at)),
@@ -41,12 +45,16 @@ impl AdminService {
             layers: Vec::new(),
         };
         let tenant_filter = (!principal.is_system_admin).then_some(principal.tenant_id);
-        node.problems = self.problems(tenant_filter);
+        node.problems = health.problems(self.services(), tenant_filter);
         if !node.problems.is_empty() {
             node.health = pb::NodeHealth::Degraded as i32;
         }
-        if self.services().stop_fetching.is_cancelled() {
+        if readiness == Readiness::Stopping {
             node.health = pb::NodeHealth::Stopping as i32;
+        }
+        if health.check_serving().is_err() {
+            // The token may have been revoked, so omit the sizes of tables.
+            return Ok(node);
         }
         let catalog = &self.services().catalog;
         let tenants = if principal.is_system_admin {
@@ -70,16 +78,6 @@ impl AdminService {
         }
         node.layers.sort_by_key(|l| l.layer);
         Ok(node)
-    }
-
-    /// Returns the known problems that need an operator's attention.
-    fn problems(&self, tenant_filter: Option<TenantId>) -> Vec<String> {
-        let here = &self.links().here;
-        let leaderless = here
-            .leader_id()
-            .is_none()
-            .then(|| format!("writes are unavailable: {}", here.no_leader_error().message));
-        leaderless.into_iter().chain(self.services().outages.problem(tenant_filter)).collect()
     }
 
     pub(crate) async fn list_audit(
@@ -109,11 +107,11 @@ impl AdminService {
             };
             entries.push(pb::AuditEntry {
                 at: Some(time(e.at)),
+                refused: e.refusal().unwrap_or_default(),
                 command_id: e.command.to_string(),
                 tenant,
                 principal: e.principal,
                 action: e.action,
-                refused: e.refused.map(|e| e.message).unwrap_or_default(),
             });
         }
         Ok(pb::ListAuditResponse { entries, next_page_token })

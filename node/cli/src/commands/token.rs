@@ -147,12 +147,16 @@ fn ends_early(token: &Token, ttl: Option<Duration>) -> bool {
     ttl.is_none_or(|ttl| ttl.as_secs() > end.seconds.abs_diff(created.seconds) + 1)
 }
 
+/// Returns the path of the node's recovery socket.
+pub(super) fn socket_path(config: &ConfigArgs) -> Result<PathBuf, Error> {
+    Ok(match &config.data_dir {
+        Some(dir) => recover_socket(dir),
+        None => crate::load_config(config)?.recover_socket(),
+    })
+}
+
 async fn recover(ctx: &Context, config: &ConfigArgs, socket: Option<PathBuf>) -> Result<(), Error> {
-    let socket = match (socket, &config.data_dir) {
-        (Some(socket), _) => socket,
-        (None, Some(dir)) => recover_socket(dir),
-        (None, None) => crate::load_config(config)?.recover_socket(),
-    };
+    let socket = socket.map_or_else(|| socket_path(config), Ok)?;
     let token = lakewright_server::auth::recovery_socket::request(&socket).await?;
     ctx.out.remark("created an administrator token; existing tokens remain valid until revoked:");
     ctx.out.summary(token.expose(), &json!({ "secret": token.expose() }))

@@ -1,4 +1,4 @@
-//! Transfers leadership on shutdown to avoid an election timeout.
+//! Transfers leadership without an election timeout.
 //!
 //! openraft 0.9 has no transfer call, and followers reject candidates until the leader's lease
 //! expires. The leader therefore stops accepting commands, waits for a voter to catch up, and sends
@@ -25,6 +25,11 @@ const CALL_WITHIN: Duration = Duration::from_millis(500);
 const ELECTED_WITHIN: Duration = Duration::from_secs(2);
 
 impl RaftMetaLog {
+    /// Lets a node that keeps running after [`Self::hand_over`] lead again.
+    pub async fn resume_candidacy(&self) {
+        *self.handed_over.write().await = false;
+    }
+
     /// Transfers leadership, if held, to a voter that `may_lead` and returns whether it succeeded.
     /// Afterwards this node accepts no commands and starts no elections.
     pub async fn hand_over(

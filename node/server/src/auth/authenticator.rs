@@ -5,7 +5,7 @@ use std::sync::Arc;
 use base64::Engine as _;
 use lakewright_catalog::records::{Role, Status, Tenant, Token, User};
 use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME};
-use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, UserId};
+use lakewright_proto::{reasons, Error, ErrorCode, TenantId, TokenId, UserId};
 use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
@@ -66,6 +66,7 @@ pub trait Directory: Send + Sync + 'static {
 #[derive(Clone)]
 pub struct Authenticator {
     directory: Arc<dyn Directory>,
+    guard: Arc<dyn Fn() -> Result<(), Error> + Send + Sync>,
 }
 
 impl std::fmt::Debug for Authenticator {
@@ -77,7 +78,13 @@ impl std::fmt::Debug for Authenticator {
 impl Authenticator {
     /// Creates an authenticator backed by `directory`.
     pub fn new(directory: Arc<dyn Directory>) -> Self {
-        Self { directory }
+        Self { directory, guard: Arc::new(|| Ok(())) }
+    }
+
+    /// Returns a copy that rejects all credentials while `guard` fails.
+    #[must_use]
+    pub fn guarded(&self, guard: impl Fn() -> Result<(), Error> + Send + Sync + 'static) -> Self {
+        Self { directory: Arc::clone(&self.directory), guard: Arc::new(guard) }
     }
 
     /// Authenticates an `authorization` header: `Bearer TOKEN`, or `Basic` with an e-mail and a
@@ -120,6 +127,7 @@ impl Authenticator {
     }
 
     fn find(&self, token: &str) -> Result<TokenRecord, Error> {
+        (self.guard)()?;
         let hash = TokenSecret::parse(token).ok_or_else(invalid_credentials)?.hash();
         let record = self.directory.token(&hash)?.ok_or_else(invalid_credentials)?;
         if bool::from(record.hash.ct_eq(&hash)) {
@@ -179,6 +187,7 @@ fn invalid_credentials() -> Error {
          create`)"
             .to_owned(),
     )
+    .because(reasons::UNKNOWN_TOKEN, &[])
 }
 
 fn unauthenticated(message: String) -> Error {

@@ -1,5 +1,5 @@
-//! The Unix socket behind `lakewright token recover`, which issues an administrator token to the
-//! node's OS user. The request is the line `recover`, and the response is `ok TOKEN` or `error
+//! The Unix socket for recovery steps that no token can authorize, open only to the node's OS user.
+//! The request is the line `recover` or `serve SECONDS`, and the response is `ok RESULT` or `error
 //! MESSAGE`.
 
 use std::fs;
@@ -19,6 +19,7 @@ use crate::platform::own_user;
 
 /// Request timeout.
 const TIMEOUT: Duration = Duration::from_secs(10);
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Maximum line length in bytes.
 const MAX_LINE: u64 = 4096;
 
@@ -46,9 +47,14 @@ pub fn bind(path: &Path) -> Result<UnixListener, Error> {
     Ok(listener)
 }
 
-/// Serves one client at a time until `stop`. `issue` creates and stores a token.
-pub async fn serve<F, R>(listener: UnixListener, stop: CancellationToken, issue: F)
-where
+/// Serves one client at a time until `stop`. `issue` creates and stores a token, and `lift`
+/// lets the node serve without a leader for a period.
+pub async fn serve<F, R>(
+    listener: UnixListener,
+    stop: CancellationToken,
+    lift: impl Fn(Duration),
+    issue: F,
+) where
     F: Fn() -> R,
     R: Future<Output = Result<TokenSecret, Error>>,
 {
@@ -59,7 +65,8 @@ where
         };
         match accepted {
             Ok((stream, _)) => {
-                match tokio::time::timeout(TIMEOUT, handle_connection(stream, &issue)).await {
+                match tokio::time::timeout(TIMEOUT, handle_connection(stream, &lift, &issue)).await
+                {
                     Ok(Ok(())) => {}
                     Ok(Err(e)) => {
                         tracing::warn!(error = %e, "recovery socket client disconnected")
@@ -68,14 +75,18 @@ where
                 }
             }
             Err(e) => {
-                tracing::warn!(error = %e, "the recovery socket is closed");
-                return;
+                tracing::warn!(error = %e, "the recovery socket cannot accept a client");
+                tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
             }
         }
     }
 }
 
-async fn handle_connection<F, R>(stream: UnixStream, issue: &F) -> io::Result<()>
+async fn handle_connection<F, R>(
+    stream: UnixStream,
+    lift: &impl Fn(Duration),
+    issue: &F,
+) -> io::Result<()>
 where
     F: Fn() -> R,
     R: Future<Output = Result<TokenSecret, Error>>,
@@ -87,20 +98,23 @@ where
     let issued = if !is_own(peer) {
         Err(Error::new(
             ErrorCode::PermissionDenied,
-            "only the user that runs the node can recover a token",
+            "only the user that runs the node can use its recovery socket",
         ))
     } else if line.trim() == "recover" {
-        issue().await
+        issue().await.map(|token| {
+            tracing::warn!(uid = peer, "an administrator's token was recovered");
+            zeroize::Zeroizing::new(format!("ok {}\n", token.expose()))
+        })
+    } else if let Some(Ok(seconds)) = line.trim().strip_prefix("serve ").map(str::parse::<u64>) {
+        tracing::warn!(uid = peer, seconds, "an operator allowed serving without a leader");
+        lift(Duration::from_secs(seconds));
+        Ok(zeroize::Zeroizing::new(format!("ok {seconds}\n")))
     } else {
         Err(Error::new(ErrorCode::InvalidArgument, "unknown request; expected `recover`"))
     };
-    let response = match issued {
-        Ok(token) => {
-            tracing::warn!(uid = peer, "an administrator's token was recovered");
-            zeroize::Zeroizing::new(format!("ok {}\n", token.expose()))
-        }
-        Err(e) => zeroize::Zeroizing::new(format!("error {}\n", e.message.replace('\n', " "))),
-    };
+    let response = issued.unwrap_or_else(|e| {
+        zeroize::Zeroizing::new(format!("error {}\n", e.message.replace('\n', " ")))
+    });
     stream.get_mut().write_all(response.as_bytes()).await?;
     stream.get_mut().shutdown().await
 }
@@ -112,6 +126,15 @@ fn is_own(uid: u32) -> bool {
 
 /// Requests a token from the node listening on `path`.
 pub async fn request(path: &Path) -> Result<TokenSecret, Error> {
+    call(path, "recover\n", TokenSecret::parse).await
+}
+
+/// Lets the node listening on `path` serve without a leader for `period`.
+pub async fn serve_without_leader(path: &Path, period: Duration) -> Result<(), Error> {
+    call(path, &format!("serve {}\n", period.as_secs()), |_| Some(())).await
+}
+
+async fn call<T>(path: &Path, request: &str, parse: fn(&str) -> Option<T>) -> Result<T, Error> {
     let shown = path.display();
     let failed = |e: io::Error| {
         let next = match e.kind() {
@@ -127,7 +150,7 @@ pub async fn request(path: &Path) -> Result<TokenSecret, Error> {
     let mut stream = BufReader::new(UnixStream::connect(path).await.map_err(failed)?);
     let mut line = zeroize::Zeroizing::new(String::new());
     let exchange = async {
-        stream.get_mut().write_all(b"recover\n").await?;
+        stream.get_mut().write_all(request.as_bytes()).await?;
         (&mut stream).take(MAX_LINE).read_line(&mut line).await
     };
     tokio::time::timeout(TIMEOUT, exchange)
@@ -135,7 +158,7 @@ pub async fn request(path: &Path) -> Result<TokenSecret, Error> {
         .map_err(|_| failed(io::ErrorKind::TimedOut.into()))?
         .map_err(failed)?;
     match line.trim_end().split_once(' ') {
-        Some(("ok", token)) => TokenSecret::parse(token),
+        Some(("ok", result)) => parse(result),
         Some(("error", why)) => return Err(Error::new(ErrorCode::PermissionDenied, why)),
         _ => None,
     }
@@ -166,7 +189,7 @@ mod tests {
         let listener = bind(&path).unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         let issued = token.clone();
-        let served = tokio::spawn(serve(listener, stop.clone(), move || {
+        let served = tokio::spawn(serve(listener, stop.clone(), drop, move || {
             let issued = issued.clone();
             async move { Ok(issued) }
         }));
@@ -194,7 +217,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("recover.sock");
         let stop = CancellationToken::new();
-        let served = tokio::spawn(serve(bind(&path).unwrap(), stop.clone(), || async {
+        let served = tokio::spawn(serve(bind(&path).unwrap(), stop.clone(), drop, || async {
             Err::<TokenSecret, _>(Error::new(
                 ErrorCode::Unavailable,
                 "there is no leader:\ntry again",

@@ -1,6 +1,7 @@
 //! Makes admin API reads linearizable by waiting until this node has applied all acknowledged
 //! commits.
 
+use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use futures::future::BoxFuture;
@@ -11,9 +12,11 @@ use tonic::codegen::{Body as HttpBody, Bytes, StdError};
 use tonic::server::NamedService;
 use tonic::Status;
 
+use super::health::Health;
+use super::links::Links;
 use super::log::ClusterLog;
 
-/// A header that allows stale reads, which also work without a leader.
+/// A header that allows stale reads, which work for a limited time without a leader.
 pub const STALE: &str = "lakewright-stale";
 /// Status calls, which never wait.
 const ALWAYS: [&str; 2] =
@@ -24,12 +27,13 @@ const ALWAYS: [&str; 2] =
 pub struct Fresh<S> {
     inner: S,
     log: ClusterLog,
+    health: Arc<Health>,
 }
 
 impl<S> Fresh<S> {
     /// Wraps a service that reads the catalog.
-    pub fn new(inner: S, log: ClusterLog) -> Self {
-        Self { inner, log }
+    pub fn new(inner: S, links: &Links) -> Self {
+        Self { inner, log: links.log.clone(), health: Arc::clone(&links.health) }
     }
 }
 
@@ -57,13 +61,15 @@ where
         // Call the instance that was polled ready, and keep the clone for the next call.
         let clone = self.inner.clone();
         let mut inner = std::mem::replace(&mut self.inner, clone);
-        let asks = !self.log.is_alone()
-            && !request.headers().contains_key(STALE)
-            && !ALWAYS.contains(&request.uri().path());
+        let is_exempt = self.log.is_alone() || ALWAYS.contains(&request.uri().path());
+        let allows_stale = request.headers().contains_key(STALE);
         let log = self.log.clone();
+        let health = Arc::clone(&self.health);
         Box::pin(async move {
-            if asks {
-                if let Err(e) = log.read_index().await {
+            if !is_exempt {
+                let checked =
+                    if allows_stale { health.check_serving() } else { log.read_index().await };
+                if let Err(e) = checked {
                     return Ok(Status::from(e).into_http());
                 }
             }

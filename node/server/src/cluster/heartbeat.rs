@@ -14,6 +14,7 @@ use lakewright_storage::clock::{self, now_us};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
+use super::health::avoided;
 use super::leader::health::Gauges;
 use super::links::Links;
 use super::membership::duplicates::{DuplicateNodeDetector, NodeIdentity};
@@ -98,6 +99,8 @@ pub struct Beat {
     pub loads: Vec<(UnitId, f64)>,
     /// Whether it is shutting down gracefully.
     pub leaving: bool,
+    /// Whether it cannot use the object store.
+    pub lacks_store: bool,
     /// The number of available cores, or 0 if unknown.
     pub cores: u32,
     /// Connectors whose source it is not allowed to read, with their configuration versions.
@@ -119,6 +122,7 @@ impl Beat {
             address: String::new(),
             loads: Vec::new(),
             leaving: false,
+            lacks_store: false,
             cores: 0,
             refusals: Vec::new(),
             clock_ahead: 0,
@@ -160,6 +164,7 @@ impl HeartbeatTracker {
             catalog_at: beat.catalog_at,
             loads,
             leaving: beat.leaving,
+            lacks_store: beat.lacks_store,
             cores: beat.cores,
             refusals: refusals(&beat.refusals),
             clock_ahead: beat.clock_ahead,
@@ -205,6 +210,7 @@ impl HeartbeatTracker {
         };
         let known = |(node, beat): (&u64, &Beat)| Known {
             node: *node,
+            lacks_store: beat.lacks_store,
             behind: behind.get(node).copied().unwrap_or(0),
             clock_ahead: beat.clock_ahead,
             refusals: beat.refusals.iter().map(refusal).collect(),
@@ -238,6 +244,7 @@ fn beat_request(services: &Services, links: &Links, leaving: bool) -> BeatReques
         cores: std::thread::available_parallelism()
             .map_or(0, |n| u32::try_from(n.get()).unwrap_or(u32::MAX)),
         process: links.process.clone(),
+        lacks_store: services.outages.problem(None).is_some(),
         refusals: services.refusals.all().into_iter().map(refusal).collect(),
         clock_ahead: clock::ahead(),
         catalog_at: digest.at,
@@ -252,7 +259,11 @@ pub async fn send_heartbeat(services: &Services, links: &Links, leaving: bool) -
     if leader == services.node.0 {
         clock::set_ahead(0);
         let roll = links.members.roll();
-        links.beats.record_beat(BeatRequest { clock_ahead: 0, ..beat_request }, &roll, Some(true));
+        links.beats.record_beat(
+            BeatRequest { clock_ahead: clock::ahead(), ..beat_request },
+            &roll,
+            Some(true),
+        );
         *links.news.known.lock() = links.beats.known(&roll.behind);
         return true;
     }
@@ -286,16 +297,21 @@ fn take(links: &Links, answer: &BeatAnswer) {
 /// Sends heartbeats and logs leader changes until shutdown.
 pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken) {
     let (mut known, mut gauges) = (None, Gauges::default());
+    let mut version = 0;
     loop {
         let leader = links.here.leader_id();
         let members = services.catalog.view().members();
         if let Ok(members) = members {
             gauges.publish(&members, leader, &links.members.roll().behind, &links.news.silent());
+            services.outages.set_avoided(avoided(&members, |node| links.news.lacks_store(node)));
         }
         if leader != known {
             match leader {
                 Some(leader) => tracing::info!(leader, "the cluster has a leader"),
-                None => tracing::warn!("{}", links.here.no_leader_error().message),
+                None => {
+                    let missing_seconds = links.here.without_leader().as_secs();
+                    tracing::warn!(missing_seconds, "{}", links.here.no_leader_error().message);
+                }
             }
             known = leader;
         }
@@ -304,7 +320,16 @@ pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken)
                 None => probe_peers(&services, &links).await,
                 Some(_) => {
                     links.news.clear_unreachable();
-                    send_heartbeat(&services, &links, false).await;
+                    let is_heard = send_heartbeat(&services, &links, false).await;
+                    // Heartbeats can succeed while replication is stalled.
+                    let before = std::mem::replace(
+                        &mut version,
+                        services.catalog.store().published_version(),
+                    );
+                    let lag = links.news.behind(services.node.0).unwrap_or(0);
+                    if is_heard && (lag == 0 || version != before) {
+                        links.health.record_contact();
+                    }
                 }
             }
             tokio::time::sleep(EVERY).await;

@@ -18,6 +18,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 use super::catalog_state::{CatalogState, RaftProposer};
+use super::health::Health;
 use super::heartbeat::HeartbeatTracker;
 use super::log::ClusterLog;
 use super::membership::incarnation::Incarnation;
@@ -41,6 +42,8 @@ pub struct Links {
     pub log: ClusterLog,
     /// The local Raft instance.
     pub here: RaftMetaLog,
+    /// This node's health.
+    pub health: Arc<Health>,
     /// The membership.
     pub members: Members,
     /// Peer connections.
@@ -250,6 +253,7 @@ pub async fn open(
         raft,
         catalog,
         Links {
+            health: Arc::new(Health::new(here.clone(), config.cluster.leaderless_timeout)),
             log,
             here,
             members,

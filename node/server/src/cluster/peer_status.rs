@@ -33,6 +33,11 @@ impl PeerStatus {
         self.known.lock().iter().find(|k| k.node == node).map_or(0, |k| k.clock_ahead)
     }
 
+    /// Returns whether a node cannot use the object store.
+    pub fn lacks_store(&self, node: u64) -> bool {
+        self.known.lock().iter().any(|k| k.node == node && k.lacks_store)
+    }
+
     /// Returns the connectors whose source each node is not allowed to read.
     pub fn refusals(&self) -> HashMap<u64, Vec<(ConnectorId, u64)>> {
         self.known.lock().iter().map(|k| (k.node, refusals(&k.refusals))).collect()

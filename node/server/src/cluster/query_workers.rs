@@ -6,8 +6,8 @@ use std::task::{Context, Poll};
 
 use futures::future::BoxFuture;
 use lakewright_actors::placement::labelled;
+use lakewright_actors::services::Services;
 use lakewright_catalog::records::{NodeRecord, NodeState};
-use lakewright_catalog::Catalog;
 use lakewright_proto::{Error, ErrorCode, NodeId};
 use lakewright_query::{QueryEngine, WorkerService, Workers};
 use lakewright_raft::RaftMetaLog;
@@ -31,10 +31,15 @@ pub struct WorkerEndpoint(Arc<OnceLock<WorkerService>>);
 
 impl WorkerEndpoint {
     /// Starts accepting stages, and lets `engine` send its own to the members of `log`.
-    pub fn open(&self, engine: &QueryEngine, peers: SharedPeers, log: RaftMetaLog) {
-        let catalog = engine.catalog().clone();
+    pub fn open(
+        &self,
+        engine: &QueryEngine,
+        services: Arc<Services>,
+        peers: SharedPeers,
+        log: RaftMetaLog,
+    ) {
         engine.set_workers(Arc::new(ClusterWorkers {
-            catalog,
+            services,
             peers,
             log,
             network: Handle::current(),
@@ -68,7 +73,7 @@ impl tower::Service<Request<Body>> for WorkerEndpoint {
 }
 
 struct ClusterWorkers {
-    catalog: Catalog,
+    services: Arc<Services>,
     peers: SharedPeers,
     log: RaftMetaLog,
     /// Drives the connections, so that busy query threads do not delay keepalives.
@@ -77,11 +82,13 @@ struct ClusterWorkers {
 
 impl ClusterWorkers {
     fn eligible(&self) -> Result<Vec<NodeId>, Error> {
-        if !self.catalog.supports_level(LEVEL)? {
+        if !self.services.catalog.supports_level(LEVEL)? {
             return Ok(Vec::new());
         }
-        let members = self.catalog.view().members()?;
-        Ok(members.into_iter().filter(is_worker).map(|node| node.id).collect())
+        let members = self.services.catalog.view().members()?;
+        let avoided = self.services.outages.avoided();
+        let workers = members.into_iter().filter(is_worker).map(|node| node.id);
+        Ok(workers.filter(|id| !avoided.contains(id)).collect())
     }
 }
 

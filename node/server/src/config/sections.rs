@@ -91,6 +91,11 @@ sections! {
         /// On machines with up to four cores, pause a tenant that saturates the CPU while other
         /// tenants run queries, for at most 75% of the time.
         pause_busy_tenants: bool = "true",
+        /// Time for which a stopping node reports that it is not ready but still accepts queries,
+        /// so that a load balancer can remove it first.
+        shutdown_delay: Duration = "\"0s\"",
+        /// Maximum time for which a stopping node waits for running queries and open cursors.
+        shutdown_timeout: Duration = "\"20s\"",
     }
     /// The gRPC admin API, used by the CLI and other management clients.
     admin: AdminSection {
@@ -144,8 +149,8 @@ sections! {
     }
     /// Prometheus metrics.
     metrics: MetricsSection {
-        /// Listen address for /metrics, which exposes tenant slugs but no table data. A
-        /// non-loopback address requires tls.insecure.
+        /// Listen address for /readyz, /livez and /metrics, which exposes tenant slugs but no table
+        /// data. A non-loopback address requires tls.insecure.
         listen: SocketAddr = "\"127.0.0.1:7403\"",
     }
     /// Communication between nodes.
@@ -164,6 +169,9 @@ sections! {
         join: Vec<String> = "[]",
         /// Single-use token from `lakewright cluster token`, required when a new node joins.
         join_token: SecretText = "\"\"",
+        /// Time without a leader after which this node rejects requests, because it cannot learn of
+        /// revoked access. At least 5s, or 0s to serve indefinitely.
+        leaderless_timeout: Duration = "\"1m\"",
         /// Node certificate chain (PEM file), as created by `lakewright cluster issue`. If empty,
         /// traffic between nodes is not encrypted.
         cert: Option<PathBuf> = "\"\"",
@@ -203,6 +211,9 @@ sections! {
         allow_http: bool = "false",
         /// Use virtual-hosted-style requests, with the bucket in the host name.
         virtual_hosted: bool = "false",
+        /// Send a SHA-256 checksum with each upload, which Object Lock requires. Turn this off if
+        /// the store rejects it.
+        checksums: bool = "true",
     }
     /// The replicated catalog.
     catalog: CatalogSection {
@@ -219,6 +230,11 @@ sections! {
         backup_every: Duration = "\"1h\"",
         /// Number of recent backups to keep.
         backups_kept: u64 = "24",
+        /// Interval at which the leader runs `backup verify`. 0s disables the scheduled check.
+        verify_every: Duration = "\"24h\"",
+        /// Number of each tenant's newest runs, and of each table's newest commit records, that
+        /// stay in the catalog. Older ones move to the lake and remain readable.
+        keep_records: u64 = "500",
     }
     /// Ingestion batching and backpressure.
     ingest: IngestSection {
@@ -246,7 +262,7 @@ sections! {
     /// Automatic restart of failed connectors and other ingestion tasks.
     restart: RestartSection {
         /// Maximum restarts within restart.window before a task is marked `broken` and needs an
-        /// operator. The defaults tolerate a one-minute store or source outage.
+        /// operator. Outages of a source or of the store are retried indefinitely.
         max_restarts: u32 = "12",
         /// Period over which restarts are counted.
         window: Duration = "\"10m\"",

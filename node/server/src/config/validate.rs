@@ -268,6 +268,7 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
         ("flight.spill_bytes", c.flight.spill_bytes.0, 16 * MIB),
         ("node.total_cache_bytes", c.node.total_cache_bytes.0, 256 * MIB),
         ("catalog.snapshot_entries", c.catalog.snapshot_entries, 100),
+        ("catalog.keep_records", c.catalog.keep_records, 1),
         ("catalog.backups_kept", c.catalog.backups_kept, 1),
         ("catalog.snapshot_log_bytes", c.catalog.snapshot_log_bytes.0, MIB),
         ("ingest.batch_bytes", c.ingest.batch_bytes.0, 64 << 10),
@@ -341,6 +342,12 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
 }
 
 fn restart(c: &Config, fault: &mut dyn FnMut(&str, String)) {
+    if !c.cluster.leaderless_timeout.is_zero() && c.cluster.leaderless_timeout.as_secs() < 5 {
+        fault(
+            "cluster.leaderless_timeout",
+            "must be 0s, or at least 5s to allow for an election".to_owned(),
+        );
+    }
     if c.restart.window.is_zero() {
         fault("restart.window", "must be greater than zero".to_owned());
     }

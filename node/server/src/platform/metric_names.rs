@@ -87,8 +87,8 @@ metrics! {
     /// Catalog latency of a Bronze or Silver commit, in seconds. Labels: tenant, layer, connector
     /// (bronze) or table (silver).
     COMMIT_SECONDS = "lakewright_commit_seconds" Histogram;
-    /// Restarts of a supervised actor. Labels: tenant, what (tenant, connector, shard, merge),
-    /// connector.
+    /// Restarts of a supervised actor, or of a background task under the tenant `system`. Labels:
+    /// tenant, what (tenant, connector, shard, merge or the task), connector.
     RESTARTS = "lakewright_restarts_total" Counter;
     /// Supervised actors marked broken after too many failures. Labels: tenant, what, connector.
     BROKEN = "lakewright_broken_total" Counter;
@@ -185,7 +185,7 @@ metrics! {
     /// Unix time of the last alert of a kind, in seconds. Labels: tenant, kind.
     ALERT_RAISED = "lakewright_alert_raised_at" Gauge;
     /// Alert conditions that have not ended. Labels: tenant, kind (freshness, lake_away,
-    /// clock_differs, backup_old).
+    /// clock_differs, backup_old and others).
     ALERTS_ACTIVE = "lakewright_alerts_active" Gauge;
     /// Source API calls reserved in the last 24 hours. Labels: quota.
     QUOTA_USED = "lakewright_source_quota_used" Gauge;

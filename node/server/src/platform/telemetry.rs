@@ -15,11 +15,13 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
+use tonic::codegen::http::StatusCode;
 use tracing::field::Field;
 use tracing_subscriber::field::MakeExt as _;
 use tracing_subscriber::fmt::format::{debug_fn, Writer};
 use tracing_subscriber::EnvFilter;
 
+use super::log_filter::with_moved_targets;
 use super::metric_names::{Kind, METRICS};
 use crate::config::{LogFormat, LogSection};
 use crate::platform::terminal::printable;
@@ -55,7 +57,7 @@ fn write_field(
 
 /// Initializes logging. Call once per process.
 pub fn init_logs(config: &LogSection) -> Result<(), Error> {
-    let filter = EnvFilter::try_new(&config.filter)
+    let filter = EnvFilter::try_new(with_moved_targets(&config.filter))
         .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("log.filter: {e}")))?;
     let colours = io::stderr().is_terminal();
     let builder = tracing_subscriber::fmt()
@@ -101,11 +103,16 @@ fn recorder(idle: Duration) -> Result<PrometheusRecorder, Error> {
     Ok(recorder)
 }
 
-/// Serves `GET /metrics` until `stop` is cancelled. Also drains histogram buffers between scrapes.
+/// Returns the response to a health check, or `None` for any other path.
+pub type Probes = Arc<dyn Fn(&str) -> Option<(StatusCode, String)> + Send + Sync>;
+
+/// Serves `GET /metrics` and `probes` until `stop` is cancelled. Also drains histogram buffers
+/// between scrapes.
 pub async fn serve_metrics<F>(
     listener: TcpListener,
     handle: PrometheusHandle,
     render: impl Fn(PrometheusHandle) -> F,
+    probes: Probes,
     stop: CancellationToken,
 ) where
     F: Future<Output = io::Result<String>> + Send + 'static,
@@ -131,9 +138,10 @@ pub async fn serve_metrics<F>(
             continue;
         };
         let metrics = render(handle.clone());
+        let probes = Arc::clone(&probes);
         tokio::spawn(async move {
             // Ignore disconnects and timeouts.
-            let _ = tokio::time::timeout(SCRAPE_TIMEOUT, respond(stream, metrics)).await;
+            let _ = tokio::time::timeout(SCRAPE_TIMEOUT, respond(stream, metrics, probes)).await;
             drop(permit);
         });
     }
@@ -143,6 +151,7 @@ pub async fn serve_metrics<F>(
 async fn respond(
     mut stream: TcpStream,
     metrics: impl Future<Output = io::Result<String>>,
+    probes: Probes,
 ) -> io::Result<()> {
     let mut head = Vec::with_capacity(1024);
     while !head.windows(4).any(|w| w == b"\r\n\r\n") {
@@ -152,9 +161,10 @@ async fn respond(
     }
     let line = head.split(|b| *b == b'\r').next().unwrap_or_default();
     let (status, body) = match line.split(|b| *b == b' ').collect::<Vec<_>>()[..] {
-        [b"GET", b"/metrics", ..] => ("200 OK", metrics.await?),
-        [b"GET", ..] => ("404 Not Found", "metrics are at /metrics\n".to_owned()),
-        _ => ("405 Method Not Allowed", "only GET\n".to_owned()),
+        [b"GET", b"/metrics", ..] => (StatusCode::OK, metrics.await?),
+        [b"GET", path, ..] => probes(&String::from_utf8_lossy(path))
+            .unwrap_or_else(|| (StatusCode::NOT_FOUND, "metrics are at /metrics\n".to_owned())),
+        _ => (StatusCode::METHOD_NOT_ALLOWED, "only GET\n".to_owned()),
     };
     let head = format!(
         "HTTP/1.1 {status}\r\ncontent-type: text/plain; version=0.0.4; charset=utf-8\r\ncontent-length: {}\r\nconnection: close\r\n\r\n",
@@ -218,7 +228,8 @@ mod tests {
         let addr = listener.local_addr().unwrap();
         let stop = CancellationToken::new();
         let render = |handle: PrometheusHandle| async move { Ok(handle.render()) };
-        let served = tokio::spawn(serve_metrics(listener, handle, render, stop.clone()));
+        let served =
+            tokio::spawn(serve_metrics(listener, handle, render, Arc::new(|_| None), stop.clone()));
 
         let text = ask(addr, "GET /metrics HTTP/1.1\r\nhost: x\r\n\r\n").await;
         assert!(text.starts_with("HTTP/1.1 200 OK\r\n"), "{text}");

@@ -3,12 +3,12 @@
 
 pub mod first_start;
 pub mod lake;
+pub mod loops;
 pub mod register;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use lakewright_actors::alerts::webhooks::Sender;
 use lakewright_actors::runtime::workers::{Lanes, Workers};
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::root::RootHandle;
@@ -16,7 +16,6 @@ use lakewright_catalog::CatalogStore;
 use lakewright_flight::exchange::FlightHandover;
 use lakewright_proto::{Error, NodeId};
 use lakewright_raft::{RaftOptions, RaftRuntime};
-use lakewright_storage::clock::cluster_us;
 use lakewright_storage::shares::Shares;
 
 use crate::backup::restore::refuse_half_restored;
@@ -26,7 +25,7 @@ use crate::cluster::peers::ExchangeChannels;
 use crate::cluster::server;
 use crate::cluster::startup_retry::wait_for;
 use crate::config::Config;
-use crate::options::{raft_options, reach, services};
+use crate::options::{raft_options, services};
 use crate::platform::lock::lock;
 use crate::platform::startup_error;
 use crate::secrets::{load_key_ring, KeyRing};
@@ -90,6 +89,7 @@ pub async fn start(
     let options = RaftOptions { abstains: !first_start, ..raft_options(&config, trusted) };
     let (raft, catalog, links) =
         links::open(&config, &state, options, &keys, listener, flight, renews).await?;
+    crate::cluster::clock::start(config.node.id, &catalog, &links).await?;
     let cluster = first_start::cluster(&config, &catalog, &keys).await?;
     links.incarnation.set(cluster.incarnation)?;
 
@@ -115,31 +115,10 @@ pub async fn start(
     let root = RootHandle::start(Arc::clone(&services))
         .await
         .map_err(|e| startup_error("starting the actors", e))?;
-    services.work.spawn(lakewright_actors::maintenance::maintain_files(Arc::clone(&services)));
-    services
-        .work
-        .spawn(lakewright_actors::maintenance::delete_orphans::sweep(Arc::clone(&services)));
-    services
-        .work
-        .spawn(lakewright_actors::maintenance::delete_dropped::sweep(Arc::clone(&services)));
-    services
-        .work
-        .spawn(lakewright_actors::maintenance::erase_deleted::erase(Arc::clone(&services)));
-    services.work.spawn(lakewright_actors::services::outages::watch(Arc::clone(&services)));
-    services
-        .work
-        .spawn(lakewright_actors::maintenance::count_storage::watch(Arc::clone(&services)));
-    services
-        .work
-        .spawn(lakewright_actors::alerts::freshness::watch(Arc::clone(&services), cluster_us));
-    services.work.spawn(lakewright_actors::transaction::watch(Arc::clone(&services)));
-    services.work.spawn(lakewright_actors::reprocess::rebuild::watch(Arc::clone(&services)));
-    services
-        .work
-        .spawn(lakewright_actors::runs::schedule::watch(Arc::clone(&services), cluster_us));
-    services.work.spawn(lakewright_actors::alerts::webhooks::deliver(
-        Arc::clone(&services),
-        Sender::new(reach(&config))?,
-    ));
+    loops::start(&config, &services)?;
+    let watched = (Arc::clone(&services), links.clone());
+    tokio::spawn(lakewright_actors::runtime::supervise::supervise("clock", move || {
+        crate::cluster::clock::watch(Arc::clone(&watched.0), watched.1.clone())
+    }));
     Ok(RunningNode { config, services, root, keys, raft, links, state, _lock: lock })
 }

@@ -14,6 +14,8 @@
 
 {{- /* The node serves metrics to other hosts only with tls.insecure, which disables no certificate. */}}
 {{- $settings := dict "tls" (dict "insecure" (or .Values.tls.insecure .Values.metrics.enabled)) }}
+{{- /* A Service takes a few seconds to stop sending clients to a deleted pod. */}}
+{{- $_ := set $settings "node" (dict "shutdown_delay" "5s") }}
 {{- if .Values.metrics.enabled }}
 {{- $_ := set $settings "metrics" (dict "listen" "0.0.0.0:7403") }}
 {{- end }}
@@ -51,5 +53,15 @@ metadata:
   labels: {{- include "lakewright.labels" . | nindent 4 }}
 data:
   node-ids: {{ join " " $ids | quote }}
+  probe: |
+    set -e
+    # A node that still waits for its join token, quorum or store must not be restarted.
+    if [ ! -e "$2/addresses.json" ]; then exec test "$1" = livez; fi
+    port=$(sed -E 's/.*"metrics":"[^"]*:([0-9]+)".*/\1/' "$2/addresses.json")
+    exec 3<>"/dev/tcp/127.0.0.1/$port"
+    printf 'GET /%s HTTP/1.0\r\n\r\n' "$1" >&3
+    read -r _ status _ <&3
+    tail -n 1 <&3
+    test "$status" = 200
   cluster.toml: |
     {{- include "lakewright.toml" (dict "map" (mergeOverwrite $settings .Values.settings) "prefix" "") | trim | nindent 4 }}

@@ -9,6 +9,7 @@ spec:
   replicas: {{ .Values.replicaCount }}
   # After a full outage, the first node needs the others for a quorum.
   podManagementPolicy: Parallel
+  minReadySeconds: 10
   selector:
     matchLabels: {{- include "lakewright.selector" . | nindent 6 }}
   template:
@@ -23,6 +24,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ $name }}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
@@ -77,11 +79,19 @@ spec:
             {{- end }}
             - {name: metrics, containerPort: 7403}
             - {name: cluster, containerPort: 7404}
-          # The node writes this file once it serves. A TCP probe could not reach loopback listeners.
+          # An httpGet probe could not reach a loopback listener.
           readinessProbe:
             exec:
-              command: [test, -e, /var/lib/lakewright/addresses.json]
+              command: [bash, /etc/lakewright/settings/probe, readyz, /var/lib/lakewright]
             periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 2
+          livenessProbe:
+            exec:
+              command: [bash, /etc/lakewright/settings/probe, livez, /var/lib/lakewright]
+            periodSeconds: 20
+            timeoutSeconds: 10
+            failureThreshold: 6
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false

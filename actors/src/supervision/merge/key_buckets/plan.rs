@@ -72,7 +72,8 @@ pub(super) fn plan(
         return Ok(None);
     }
     let mut all = merging_nodes(&services.catalog.view().members()?);
-    all.retain(|node| *node != me && !budget.avoids(*node));
+    let avoided = services.outages.avoided();
+    all.retain(|node| *node != me && !avoided.contains(node) && !budget.avoids(*node));
     if options.key_buckets_per_node == 1 {
         // Reading takes that node's only core, so a key bucket there would slow the whole load.
         let reader = services.catalog.view().get::<Shards>(&shard)?.and_then(|s| s.assigned);

@@ -21,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::agreement::Agreement;
 use super::{health, plan};
+use crate::cluster::health::avoided;
 use crate::cluster::heartbeat::Beat;
 use crate::cluster::links::Links;
 use crate::platform::metric_names::CLUSTER_UNPLACED;
@@ -65,7 +66,22 @@ pub async fn watch(services: Arc<Services>, links: Links, stop: CancellationToke
         if let Err(e) = oversee_once(&services, &links, &mut duties).await {
             tracing::warn!(error = %e, "cluster reconciliation failed; will retry");
         }
+        if services.outages.avoided().contains(&services.node) {
+            Box::pin(step_down(&links)).await;
+        }
     }
+}
+
+/// Transfers leadership to a node that can use the store, because the leader writes the backups.
+async fn step_down(links: &Links) {
+    let heard = links.beats.all().beats;
+    let is_fit = |id: u64| {
+        heard.get(&id).is_some_and(|b| !b.leaving && !b.lacks_store && b.at.elapsed() < EVERY * 2)
+    };
+    if links.here.hand_over(links.peers.as_ref(), &is_fit).await {
+        tracing::warn!("leadership transferred because this node cannot use the lake");
+    }
+    links.here.resume_candidacy().await;
 }
 
 /// State kept between reconciliation passes.
@@ -256,11 +272,12 @@ fn problem<'a>(
         wants: BTreeMap::new(),
         refused_by: w.source.map(refused_by).unwrap_or_default(),
     });
+    let avoided = avoided(nodes, |id| heard.get(&id).is_some_and(|beat| beat.lacks_store));
     let nodes = nodes.iter().map(|n| PlacementNode {
         id: n.id,
         zone: n.zone.clone(),
         labels: n.labels.clone(),
-        takes_work: n.state == NodeState::Active,
+        takes_work: n.state == NodeState::Active && !avoided.contains(&n.id),
         spare: heard.get(&n.id.0).map_or(0.0, |b| f64::from(b.cores)),
     });
     Problem { nodes: nodes.collect(), units: units.collect() }

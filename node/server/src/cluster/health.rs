@@ -1,0 +1,181 @@
+//! This node's health, derived from leader contact, store access, draining and shutdown.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use lakewright_actors::placement::merging_nodes;
+use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::Nodes;
+use lakewright_catalog::records::{NodeRecord, NodeState};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
+use lakewright_raft::RaftMetaLog;
+use parking_lot::Mutex;
+
+/// A node stays ready for this long without a leader, so that an election does not affect clients.
+const ELECTION_GRACE: Duration = Duration::from_secs(10);
+
+/// Whether clients should be sent to a node, or else the first reason against it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Readiness {
+    /// The node should receive clients.
+    Ready,
+    /// The process is shutting down.
+    Stopping,
+    /// The node does not receive the changes of a leader.
+    NoLeader,
+    /// The node cannot read the object store.
+    NoStore,
+    /// An operator has drained the node.
+    Draining,
+}
+
+impl Readiness {
+    /// Returns the text shown to unauthenticated callers.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Ready => "ready",
+            Self::Stopping => "stopping",
+            Self::NoLeader => "no leader",
+            Self::NoStore => "no object store",
+            Self::Draining => "draining",
+        }
+    }
+}
+
+/// The health state of this node.
+pub struct Health {
+    log: RaftMetaLog,
+    leaderless_timeout: Duration,
+    contact: Mutex<Instant>,
+    /// When an operator lifted the timeout, and for how long.
+    lifted: Mutex<(Instant, Duration)>,
+    is_stopping: AtomicBool,
+}
+
+impl Health {
+    /// Creates the state of a node that has just caught up with its leader.
+    pub(super) fn new(log: RaftMetaLog, leaderless_timeout: Duration) -> Self {
+        let now = Instant::now();
+        Self {
+            log,
+            leaderless_timeout,
+            contact: Mutex::new(now),
+            lifted: Mutex::new((now, Duration::ZERO)),
+            is_stopping: AtomicBool::new(false),
+        }
+    }
+
+    /// Records that this node follows a leader that has a quorum.
+    pub(super) fn record_contact(&self) {
+        *self.contact.lock() = Instant::now();
+    }
+
+    /// Records the start of shutdown.
+    pub fn record_stopping(&self) {
+        self.is_stopping.store(true, Ordering::Relaxed);
+    }
+
+    /// Lets the node serve without a leader for `period`, replacing any earlier period.
+    pub fn serve_without_leader(&self, period: Duration) {
+        *self.lifted.lock() = (Instant::now(), period);
+    }
+
+    fn lifted_for(&self) -> Duration {
+        let (since, period) = *self.lifted.lock();
+        period.saturating_sub(since.elapsed())
+    }
+
+    fn is_isolated_for(&self, limit: Duration) -> bool {
+        let silence = self.contact.lock().elapsed();
+        silence > limit && !self.log.is_alone() && self.lifted_for().is_zero()
+    }
+
+    /// Checks that the local catalog is recent enough to decide who has access.
+    pub fn check_serving(&self) -> Result<(), Error> {
+        if self.leaderless_timeout.is_zero() || !self.is_isolated_for(self.leaderless_timeout) {
+            return Ok(());
+        }
+        let message = format!(
+            "this node has had no leader for over {} s (cluster.leaderless_timeout), so it cannot \
+             check access; use another node, or run `lakewright cluster serve-without-leader` on \
+             its machine",
+            self.leaderless_timeout.as_secs()
+        );
+        Err(Error::new(ErrorCode::Unavailable, message))
+    }
+
+    /// Returns whether clients should be sent to this node.
+    pub fn readiness(&self, services: &Services) -> Readiness {
+        if self.is_stopping.load(Ordering::Relaxed) {
+            Readiness::Stopping
+        } else if self.is_isolated_for(ELECTION_GRACE) || self.check_serving().is_err() {
+            Readiness::NoLeader
+        } else if services.outages.unreadable().is_some() {
+            Readiness::NoStore
+        } else if is_draining(services) {
+            Readiness::Draining
+        } else {
+            Readiness::Ready
+        }
+    }
+
+    /// Describes what needs attention. `viewer` is `None` for system administrators.
+    pub fn problems(&self, services: &Services, viewer: Option<TenantId>) -> Vec<String> {
+        let mut problems = Vec::new();
+        if self.log.leader_id().is_none() || self.is_isolated_for(ELECTION_GRACE) {
+            problems
+                .push(format!("writes are unavailable: {}", self.log.no_leader_error().message));
+            let seconds = self.lifted_for().as_secs();
+            if seconds > 0 {
+                problems
+                    .push(format!("an operator has allowed stale reads for another {seconds} s"));
+            }
+        }
+        problems.extend(self.check_serving().err().map(|e| e.message));
+        problems.extend(services.outages.problem(viewer));
+        if is_draining(services) {
+            let node = services.node;
+            problems.push(format!(
+                "the node is draining; undo this with `lakewright cluster resume {node}`"
+            ));
+        }
+        problems
+    }
+}
+
+fn is_draining(services: &Services) -> bool {
+    let node = services.catalog.view().get::<Nodes>(&services.node);
+    matches!(node, Ok(Some(node)) if node.state == NodeState::Draining)
+}
+
+/// Returns the nodes that work should leave: those without the store, if another can take it.
+pub(super) fn avoided(
+    members: &[NodeRecord],
+    lacks_store: impl Fn(u64) -> bool,
+) -> BTreeSet<NodeId> {
+    let (lacking, others): (Vec<_>, Vec<_>) =
+        members.iter().cloned().partition(|node| lacks_store(node.id.0));
+    if merging_nodes(&others).is_empty() {
+        return BTreeSet::new();
+    }
+    lacking.into_iter().map(|node| node.id).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests of placement during store outages.
+
+    use super::*;
+    use crate::cluster::leader::plan::tests::node;
+
+    #[test]
+    fn work_stays_unless_a_node_with_the_store_can_take_it() {
+        let mut nodes = [1, 2, 3].map(|id| node(id, "", NodeState::Active));
+        assert_eq!(avoided(&nodes, |id| id < 3), BTreeSet::from([NodeId(1), NodeId(2)]));
+        assert!(avoided(&nodes, |_| true).is_empty());
+        nodes[2].labels.insert("query".into(), String::new());
+        assert!(avoided(&nodes, |id| id < 3).is_empty());
+    }
+}
