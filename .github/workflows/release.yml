@@ -27,9 +27,6 @@ jobs:
       - name: Check that the tag matches the version
         if: github.ref_type == 'tag'
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - name: Let jemalloc run on kernels with 64 KiB pages
-        if: matrix.arch == 'arm64'
-        run: echo JEMALLOC_SYS_WITH_LG_PAGE=16 >>"$GITHUB_ENV"
       - name: Build the packages, the third-party notices and the SBOM
         run: make dist
       - run: make test-dist

@@ -12,6 +12,7 @@ import gc
 import os
 import random
 import re
+import subprocess
 from collections.abc import Iterable
 
 import pytest
@@ -225,6 +226,9 @@ def pytest_configure(config: pytest.Config) -> None:
     # node's low-priority threads get a thirtieth of the time of another test's, and miss deadlines.
     if config.getoption("tier") and hasattr(config, "workerinput"):
         os.setsid()
+        # Ctrl-C does not reach this session, so its servers are killed when the worker exits and
+        # thereby closes the pipe.
+        subprocess.Popen(["sh", "-c", "read _; kill -KILL 0"], stdin=os.pipe()[0])
 
 
 def pytest_collection_finish() -> None:

@@ -11,6 +11,7 @@ rewritten, and so gets the current time, exactly when its contents differ from t
 import fcntl
 import os
 import shutil
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -72,7 +73,12 @@ def main(command: list[str]) -> int:
             "CARGO_INCREMENTAL": "1",
             "PWD": str(MIRROR),
         }
-        return subprocess.call(command, cwd=MIRROR, env=os.environ | environment)
+        os.environ.pop("RUSTC_WORKSPACE_WRAPPER", None)
+        child = subprocess.Popen(command, cwd=MIRROR, env=os.environ | environment)
+        # The lock must outlast the command.
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, lambda received, _: child.send_signal(received))
+        return child.wait()
 
 
 if __name__ == "__main__":
