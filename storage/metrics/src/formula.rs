@@ -4,11 +4,6 @@ use std::fmt;
 
 use crate::calendar::Span;
 
-/// Returns `name` as a quoted SQL identifier.
-pub fn quote(name: &str) -> String {
-    format!("\"{}\"", name.replace('"', "\"\""))
-}
-
 /// An expression in which references to other metrics have been expanded.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Formula {

@@ -11,7 +11,7 @@ mod parse;
 
 pub use calendar::{Calendar, Grain, Span};
 pub use definitions::{Definitions, Fault, Join, Metric, Model, Origin, KNOWN_AT, MISSING, SCHEMA};
-pub use formula::{quote, Aggregate, At, Formula, Operator, Part, Timing, Window};
+pub use formula::{Aggregate, At, Formula, Operator, Part, Timing, Window};
 pub use load::{check, for_tenant, with_pack};
 pub use parse::is_metrics_file;
 

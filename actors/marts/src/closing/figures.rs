@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use futures::TryStreamExt as _;
-use lakewright_metrics::quote;
-use lakewright_proto::Error;
+use lakewright_proto::{quote, Error};
 use lakewright_query::QuerySession;
 
 use crate::why::{text, BigDecimal, Plans};
@@ -57,9 +56,11 @@ pub(super) async fn compute(
     metrics: &[String],
     month: &str,
 ) -> Result<BTreeMap<String, Figure>, Error> {
-    let columns: Vec<String> = metrics.iter().map(|m| format!("MEASURE({})", quote(m))).collect();
+    let columns: Vec<String> =
+        metrics.iter().map(|m| format!("MEASURE({})", quote::identifier(m))).collect();
     let (columns, condition) = (columns.join(", "), condition(month));
-    let sql = format!("SELECT {columns} FROM metrics.{} WHERE {condition}", quote(model));
+    let sql =
+        format!("SELECT {columns} FROM metrics.{} WHERE {condition}", quote::identifier(model));
     let mut figures = vec![Figure::default(); metrics.len()];
     let mut batches = session.run(plans.plan(session, &sql).await?).await?;
     while let Some(batch) = batches.try_next().await? {

@@ -9,7 +9,7 @@ use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, RecordBatch};
 use arrow_schema::DataType;
 use lakewright_actors::error::WorkError;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode};
 use lakewright_query::marts::stored_table;
 use lakewright_query::{LoadedPack, QueryEngine, QueryOptions, QuerySession, SessionRequest};
 use lakewright_storage::clock::now_us;
@@ -201,7 +201,7 @@ async fn totals(
     let session = session.for_mart(pack, mart)?;
     let mut aggregates = vec!["count(*)".to_owned()];
     for field in schema.fields() {
-        let column = format!("\"{}\"", field.name().replace('"', "\"\""));
+        let column = quote::identifier(field.name());
         aggregates.push(format!("count({column})"));
         let kind = field.data_type();
         let ordered =

@@ -9,7 +9,7 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::TimestampMicrosecondType;
 use arrow_array::Array as _;
 use lakewright_catalog::records::BronzeSource;
-use lakewright_proto::{CommitSeq, Error, TenantId};
+use lakewright_proto::{quote, CommitSeq, Error, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::pack::{Entity, Pack};
 
@@ -127,8 +127,8 @@ async fn last_seen(
         .zip(&unseen)
         .map(|(i, m)| {
             format!(
-                "max(CASE WHEN \"{}\" IS NOT NULL THEN _ingested_at END) AS n{i}",
-                m.column.replace('"', "\"\"")
+                "max(CASE WHEN {} IS NOT NULL THEN _ingested_at END) AS n{i}",
+                quote::identifier(&m.column)
             )
         })
         .collect();

@@ -3,8 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use futures::TryStreamExt as _;
-use lakewright_metrics::quote;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{quote, Error, Layer};
 use lakewright_storage::pack::VersionType;
 
 use super::subject::{Base, Subject};
@@ -72,7 +71,7 @@ pub(super) async fn add_unchanged(
     let sql = format!(
         "SELECT _key_scope, _source_key, {ADDRESS} AS a, {} AS s FROM silver.{}",
         columns_sql(&selector.columns),
-        quote(&selector.table)
+        quote::identifier(&selector.table)
     );
     let mut rows = text::query(&period.after, &sql).await?;
     while let Some(row) = rows.try_next().await? {
@@ -158,6 +157,6 @@ fn changes_sql(
         GROUP BY _key_scope, _source_key, _added_version, is_current",
         columns_sql(&selector.columns),
         columns_sql(&read),
-        quote(&changes)
+        quote::identifier(&changes)
     ))
 }

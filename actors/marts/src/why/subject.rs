@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use lakewright_metrics::{quote, Definitions, Formula, Metric, Model, KNOWN_AT};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_metrics::{Definitions, Formula, Metric, Model, KNOWN_AT};
+use lakewright_proto::{quote, Error, ErrorCode, Layer};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::Mart;
 
@@ -74,8 +74,9 @@ impl<'a> Subject<'a> {
             Some(pack) => session.for_pack(pack)?,
             None => session.clone(),
         };
-        let qualifier = model.schema.as_ref().map(|s| format!("{}.", quote(s))).unwrap_or_default();
-        let sql = format!("SELECT * FROM {qualifier}{}", quote(&model.table));
+        let qualifier =
+            model.schema.as_ref().map(|s| format!("{}.", quote::identifier(s))).unwrap_or_default();
+        let sql = format!("SELECT * FROM {qualifier}{}", quote::identifier(&model.table));
         let planned = period.plans.plan(&session, &sql).await?;
         let schema = session.schema(&planned).await?;
         let read = session.tables_of(&planned)?;
@@ -117,7 +118,7 @@ impl<'a> Subject<'a> {
 
     /// Returns the query for the total of a metric.
     pub(super) fn total_sql(&self, metric: &str) -> String {
-        let (metric, model) = (quote(metric), quote(&self.model.name));
+        let (metric, model) = (quote::identifier(metric), quote::identifier(&self.model.name));
         format!("SELECT MEASURE({metric}) FROM metrics.{model} {}", self.filter)
     }
 
@@ -161,7 +162,7 @@ impl<'a> Subject<'a> {
         format!(
             "SELECT why_line, why_row, {} FROM metrics.{} {} GROUP BY 1, 2 ORDER BY 1, 2",
             parts.join(", "),
-            quote(&self.model.name),
+            quote::identifier(&self.model.name),
             self.filter
         )
     }

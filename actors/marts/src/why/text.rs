@@ -7,8 +7,7 @@ use arrow_schema::{ArrowError, DataType};
 use bigdecimal::BigDecimal;
 use futures::stream::BoxStream;
 use futures::StreamExt as _;
-use lakewright_metrics::quote;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode};
 use lakewright_query::{Planned, QuerySession};
 
 /// The values of a row.
@@ -84,7 +83,7 @@ pub(super) fn tuple_sql(expressions: impl Iterator<Item = String>) -> String {
 
 /// Returns [`tuple_sql`] of columns.
 pub(super) fn columns_sql(columns: &[String]) -> String {
-    tuple_sql(columns.iter().map(|column| quote(column)))
+    tuple_sql(columns.iter().map(|column| quote::identifier(column)))
 }
 
 /// Decodes the result of [`tuple_sql`].

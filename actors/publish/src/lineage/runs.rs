@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use arrow_array::cast::AsArray as _;
 use lakewright_catalog::records::{EntityCounts, LineageTable, Run, RunFact, RunMode, RunStatus};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{quote, Error, ErrorCode, Layer};
 use lakewright_query::marts::{ColumnLineage, Origin, Origins, Role};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, RuleKind};
 use serde_json::{json, Value};
@@ -179,9 +179,9 @@ async fn failed_rules(
         }
         let sql = format!(
             "SELECT DISTINCT unnest({column}) FROM system.data_quality_results \
-             WHERE ingestion_run_id = '{}' AND entity = '{}'",
+             WHERE ingestion_run_id = '{}' AND entity = {}",
             run.id,
-            entity.name().replace('\'', "''")
+            quote::literal(entity.name())
         );
         let batches = context.session.collect(&sql).await?;
         if batches.iter().all(|batch| batch.num_rows() == 0) {

@@ -7,12 +7,13 @@ use lakewright_connector::host::Streams;
 use lakewright_connector::names::{sanitize, stream_name};
 use lakewright_connector::postgres::retry;
 use lakewright_connector::SourceError;
+use lakewright_proto::quote;
 use tokio_postgres::Client;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::position::Position;
 use super::server::query_error;
-use super::table::{identifier, Table};
+use super::table::Table;
 
 #[derive(Default)]
 pub struct Publication {
@@ -30,7 +31,7 @@ impl Publication {
                 .push(table.map_err(|e| retry(format!("cannot parse the table definition: {e}")))?);
         }
         if tables.is_empty() {
-            let name = identifier(name);
+            let name = quote::identifier(name);
             return Err(SourceError::Fatal(format!(
                 "publication {name} does not exist or has no tables; run CREATE PUBLICATION \
                  {name} FOR TABLE …"

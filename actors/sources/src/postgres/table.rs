@@ -3,6 +3,7 @@
 use futures::TryStreamExt as _;
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{DeclaredColumn, DeclaredType, SourceError};
+use lakewright_proto::quote;
 use serde::Deserialize;
 use tokio_postgres::types::Type;
 use tokio_postgres::{Client, SimpleQueryMessage, SimpleQueryRow};
@@ -118,16 +119,8 @@ pub struct Table {
     pub bytes: u64,
 }
 
-pub fn identifier(name: &str) -> String {
-    format!("\"{}\"", name.replace('"', "\"\""))
-}
-
-pub fn literal(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "''"))
-}
-
 fn literals(texts: &[String]) -> Vec<String> {
-    texts.iter().map(|text| literal(text)).collect()
+    texts.iter().map(|text| quote::literal(text)).collect()
 }
 
 fn list(parts: impl Iterator<Item = String>) -> String {
@@ -151,7 +144,7 @@ impl Table {
     /// Describes the generated columns that the publication omits.
     pub fn omission(&self) -> Option<String> {
         let omitted = self.generated.iter().filter(|name| !self.has_column(name));
-        let names = list(omitted.map(|name| identifier(name)));
+        let names = list(omitted.map(|name| quote::identifier(name)));
         (!names.is_empty())
             .then(|| format!("the publication omits generated columns of {}: {names}", self.sql()))
     }
@@ -175,7 +168,7 @@ impl Table {
     }
 
     pub fn sql(&self) -> String {
-        format!("{}.{}", identifier(&self.schema), identifier(&self.name))
+        format!("{}.{}", quote::identifier(&self.schema), quote::identifier(&self.name))
     }
 
     /// Hashes the properties whose change can remove rows without a WAL record.
@@ -197,7 +190,11 @@ impl Table {
         let parts = self.key.iter().zip(&self.operator_schemas).zip(values);
         parts
             .map(|((name, schema), value)| {
-                format!("{} OPERATOR({}.{operator}) {value}", identifier(name), identifier(schema))
+                format!(
+                    "{} OPERATOR({}.{operator}) {value}",
+                    quote::identifier(name),
+                    quote::identifier(schema)
+                )
             })
             .collect()
     }
@@ -205,7 +202,7 @@ impl Table {
     /// Builds the condition for rows after a key of SQL values.
     fn after(&self, values: &[String]) -> String {
         if self.operator_schemas.iter().all(|schema| schema == "pg_catalog") {
-            let key = list(self.key.iter().map(|name| identifier(name)));
+            let key = list(self.key.iter().map(|name| quote::identifier(name)));
             return format!("({key}) > ({})", values.join(", "));
         }
         // A row comparison cannot take its operators from several schemas.
@@ -217,10 +214,10 @@ impl Table {
 
     /// Builds a query in key order.
     fn select(&self, columns: &[&str], condition: &str) -> String {
-        let key = list(self.key.iter().map(|name| identifier(name)));
+        let key = list(self.key.iter().map(|name| quote::identifier(name)));
         format!(
             "SELECT {} FROM {} {} WHERE {condition} AND ({}) ORDER BY {key}",
-            list(columns.iter().map(|name| identifier(name))),
+            list(columns.iter().map(|name| quote::identifier(name))),
             // Inheriting tables are published separately.
             if self.is_partitioned { "" } else { "ONLY" },
             self.sql(),

@@ -1,6 +1,7 @@
 //! Recognizes a statement by its first keywords. Queries are left to the engine.
 
 use lakewright_flight::{setting, Setting};
+use lakewright_proto::quote;
 use pgwire::api::Type;
 use sqlparser::tokenizer::Token;
 
@@ -8,7 +9,7 @@ use super::copy::CopyFormat;
 use super::template::type_name;
 use super::tokens::{tokenize, Tokens};
 use crate::error::{Result, SqlError, SqlState};
-use crate::values::parameters::{boolean, quote};
+use crate::values::parameters::boolean;
 
 const WRITES: [&str; 17] = [
     "alter", "analyze", "cluster", "comment", "create", "delete", "drop", "grant", "import",
@@ -206,7 +207,9 @@ fn change_setting(whole: Tokens<'_>) -> Result<SessionCommand> {
     for (at, (_, range)) in whole.rest.iter().enumerate() {
         let mut token = Tokens { rest: &whole.rest[at..], ..whole };
         text.extend((range.start > end).then_some(' '));
-        text += &token.string().map_or_else(|_| whole.sql[range.clone()].to_owned(), |s| quote(&s));
+        text += &token
+            .string()
+            .map_or_else(|_| whole.sql[range.clone()].to_owned(), |s| quote::literal(&s));
         end = range.end;
     }
     match setting(&text).map_err(|e| SqlState::SYNTAX_ERROR.error(e.message))? {

@@ -2,11 +2,12 @@
 //!
 //! The planner needs constants for table functions, date parts and the scale of decimals, and gives
 //! a quoted string the type of its context, as PostgreSQL does for an untyped parameter. A client's
-//! text reaches the statement only through [`quote`].
+//! text reaches the statement only through [`quote::literal`].
 
 use bigdecimal::BigDecimal;
 use bytes::Buf as _;
 use chrono::{DateTime, NaiveDateTime};
+use lakewright_proto::quote;
 use lakewright_sql::functions::array_elements;
 use pgwire::api::Type;
 use tokio_postgres::types::Kind;
@@ -17,10 +18,6 @@ use crate::error::{Result, SqlState};
 
 /// The largest precision of the engine's decimals.
 const MAX_PRECISION: u64 = 76;
-
-pub(crate) fn quote(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "''"))
-}
 
 pub(crate) fn utf8(bytes: &[u8]) -> Result<&str> {
     let text = str::from_utf8(bytes).ok().filter(|text| !text.contains('\0'));
@@ -77,25 +74,27 @@ pub(crate) fn from_text(text: &str, of: &Type) -> Result<String> {
         Type::INT2 | Type::INT4 | Type::INT8 | Type::OID => {
             match text.trim().parse::<i64>().map_err(|_| invalid())? {
                 number @ 0.. => number.to_string(),
-                number => cast(&quote(&number.to_string()), of),
+                number => cast(&quote::literal(&number.to_string()), of),
             }
         }
         Type::NUMERIC => match text.trim().to_lowercase().trim_start_matches(['+', '-']) {
-            "nan" | "inf" | "infinity" => cast(&quote(text.trim()), &Type::FLOAT8),
+            "nan" | "inf" | "infinity" => cast(&quote::literal(text.trim()), &Type::FLOAT8),
             _ => decimal(text.trim())?,
         },
         Type::BYTEA => format!("X'{}'", hex::encode(bytea(text).ok_or_else(invalid)?)),
-        Type::DATE | Type::TIME | Type::TIMESTAMP => cast(&quote(without_offset(text.trim())), of),
+        Type::DATE | Type::TIME | Type::TIMESTAMP => {
+            cast(&quote::literal(without_offset(text.trim())), of)
+        }
         Type::FLOAT4 | Type::FLOAT8 if is_out_of_range(text.trim(), of) => {
             return Err(
                 SqlState::OUT_OF_RANGE.error(format!("{text:?} is out of range for type {of}"))
             );
         }
         Type::FLOAT4 | Type::FLOAT8 | Type::TIMESTAMPTZ | Type::INTERVAL => {
-            cast(&quote(text.trim()), of)
+            cast(&quote::literal(text.trim()), of)
         }
-        Type::UUID => quote(&Uuid::try_parse(text).map_err(|_| invalid())?.to_string()),
-        _ => quote(text),
+        Type::UUID => quote::literal(&Uuid::try_parse(text).map_err(|_| invalid())?.to_string()),
+        _ => quote::literal(text),
     })
 }
 
@@ -110,9 +109,9 @@ pub(crate) fn from_binary(bytes: &[u8], of: &Type) -> Result<String> {
     }
     match *of {
         Type::TEXT | Type::VARCHAR | Type::BPCHAR | Type::NAME | Type::CHAR | Type::JSON => {
-            utf8(bytes).map(quote)
+            utf8(bytes).map(quote::literal)
         }
-        Type::JSONB => utf8(bytes.strip_prefix(&[1]).ok_or_else(invalid)?).map(quote),
+        Type::JSONB => utf8(bytes.strip_prefix(&[1]).ok_or_else(invalid)?).map(quote::literal),
         _ => from_text(&binary_to_text(bytes, of).ok_or_else(invalid)?, of),
     }
 }

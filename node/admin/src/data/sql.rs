@@ -4,25 +4,20 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
 use arrow_array::{Array, RecordBatch};
 use lakewright_catalog::records::Tenant;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode};
 
 use crate::service::AdminService;
 
 impl AdminService {
-    /// Runs an internal query for a tenant. Untrusted strings must be escaped with [`quote`].
+    /// Runs an internal query for a tenant. Untrusted strings must be escaped with [`quote::literal`].
     pub(crate) async fn rows(&self, tenant: &Tenant, sql: &str) -> Result<Vec<RecordBatch>, Error> {
         self.engine().session(tenant.id, None)?.collect(sql).await
     }
 }
 
-/// Quotes a SQL string literal.
-pub(crate) fn quote(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "''"))
-}
-
 /// Returns `column = 'text'`, or `None` if `text` is empty.
 pub(crate) fn equals(column: &str, text: &str) -> Option<String> {
-    (!text.is_empty()).then(|| format!("{column} = {}", quote(text)))
+    (!text.is_empty()).then(|| format!("{column} = {}", quote::literal(text)))
 }
 
 /// Joins predicates into a `WHERE` clause. Empty if there are none.

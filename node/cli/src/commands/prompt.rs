@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use arrow_array::cast::AsArray;
 use arrow_flight::{Action, CancelFlightInfoRequest, FlightInfo};
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode};
 use prost::Message as _;
 use rustyline::error::ReadlineError;
 use rustyline::history::FileHistory;
@@ -107,17 +107,16 @@ pub(crate) async fn run(mut client: Client, out: Output, max_rows: usize) -> Res
 
 /// Returns the SQL statements that implement a backslash command.
 fn command_sql(c: Command) -> Vec<String> {
-    let quote = |t: &str| format!("'{}'", t.replace('\'', "''"));
     match c {
         Command::Describe(None) => vec![
             "SELECT table_schema AS schema, table_name AS table FROM information_schema.tables WHERE table_schema <> 'information_schema' ORDER BY 1, 2".into(),
         ],
         Command::Describe(Some(name)) => {
             let (schema, table) = name.rsplit_once('.').map_or((None, name.as_str()), |(s, t)| (Some(s.rsplit('.').next().unwrap_or(s)), t));
-            let of_schema = schema.map(|s| format!(" AND table_schema = {}", quote(s))).unwrap_or_default();
+            let of_schema = schema.map(|s| format!(" AND table_schema = {}", quote::literal(s))).unwrap_or_default();
             vec![format!(
                 "SELECT table_schema AS schema, column_name AS column, data_type AS type FROM information_schema.columns WHERE table_name = {}{of_schema} ORDER BY table_schema, ordinal_position",
-                quote(table)
+                quote::literal(table)
             )]
         }
         Command::Schemas => vec!["SELECT DISTINCT table_schema AS schema FROM information_schema.tables ORDER BY 1".into()],

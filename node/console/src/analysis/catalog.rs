@@ -1,6 +1,7 @@
 //! Lists a tenant's tables, marts and metrics, and writes their names in SQL and URLs.
 
 use lakewright_api::admin as pb;
+use lakewright_proto::quote;
 
 use super::Link;
 use crate::web::{segment, url, Context, Result};
@@ -68,10 +69,6 @@ pub(super) fn link(name: &str) -> Link {
     Link { text: name.to_owned(), href }
 }
 
-pub(super) fn identifier(name: &str) -> String {
-    format!("\"{}\"", name.replace('"', "\"\""))
-}
-
 /// Writes a qualified name in SQL. After a schema, even a keyword needs no quotes.
 pub(crate) fn relation(name: &str) -> String {
     let part = |part: &str| {
@@ -80,17 +77,13 @@ pub(crate) fn relation(name: &str) -> String {
         if is_plain {
             part.to_owned()
         } else {
-            identifier(part)
+            quote::identifier(part)
         }
     };
     match name.split_once('.') {
         Some((schema, table)) => format!("{}.{}", part(schema), part(table)),
-        None => identifier(name),
+        None => quote::identifier(name),
     }
-}
-
-pub(crate) fn literal(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "''"))
 }
 
 /// Converts the name of an Arrow type to the name that packs use.

@@ -3,9 +3,10 @@
 use askama::Template;
 use chrono::NaiveDate;
 use lakewright_api::admin as pb;
+use lakewright_proto::quote;
 use tonic::Code;
 
-use super::catalog::{self, literal};
+use super::catalog;
 use super::chart::bars::{Bar, Bars, Style};
 use super::chart::compact;
 use super::result::passport::Passport;
@@ -93,7 +94,7 @@ async fn totals(
         // This mart keeps the rows of every day.
         "pipeline_mart" => format!(
             "WHERE as_of_date = (SELECT max(as_of_date) FROM system.mart_builds WHERE mart = {})",
-            literal(mart)
+            quote::literal(mart)
         ),
         _ => String::new(),
     };

@@ -2,8 +2,9 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::quote;
 
-use super::catalog::{self, identifier, literal, relation};
+use super::catalog::{self, relation};
 use super::chart::plot::{plot, Plot};
 use super::result::grid::{grain_link, Grid};
 use super::result::passport::Passport;
@@ -105,12 +106,12 @@ async fn explore(cx: &Context) -> Result<Response> {
 
 /// Selects the keys, the metric, and the number of rows that it omits.
 fn statement(body: &Metric, keys: &[String]) -> String {
-    let keys: Vec<String> = keys.iter().map(|key| identifier(key)).collect();
+    let keys: Vec<String> = keys.iter().map(|key| quote::identifier(key)).collect();
     let mut columns = keys.clone();
     for suffix in ["", "__missing"] {
         columns.push(format!(
             "MEASURE({0}) AS {0}",
-            identifier(&format!("{}{suffix}", body.metric.name))
+            quote::identifier(&format!("{}{suffix}", body.metric.name))
         ));
     }
     let mut sql = format!(
@@ -123,7 +124,7 @@ fn statement(body: &Metric, keys: &[String]) -> String {
         conditions.push(format!("({})", body.condition));
     }
     if !body.known_at.is_empty() {
-        conditions.push(format!("known_at = {}", literal(&body.known_at)));
+        conditions.push(format!("known_at = {}", quote::literal(&body.known_at)));
     }
     if !conditions.is_empty() {
         sql.push_str(&format!("\nWHERE {}", conditions.join(" AND ")));

@@ -1,8 +1,8 @@
 //! Search of indexed documents and rows.
 
 use askama::Template;
+use lakewright_proto::quote;
 
-use super::catalog::literal;
 use super::result::grid::silver_link;
 use super::result::{in_place, select, ResultSet, Row, MAX_ROWS};
 use super::{choices, clip, page, Choice};
@@ -71,8 +71,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
             .map_or("both", |mode| mode.value.as_str());
         let from = format!(
             "FROM search({}, {}, {HITS}, mode => '{mode}')\nORDER BY rank",
-            literal(name),
-            literal(&body.query)
+            quote::literal(name),
+            quote::literal(&body.query)
         );
         let (result, error) =
             in_place(select(&cx, &format!("SELECT *, _source_key AS __key {from}"), HITS).await)?;

@@ -2,9 +2,10 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::quote;
 use tonic::Code;
 
-use super::catalog::{self, identifier, link, literal, relation};
+use super::catalog::{self, link, relation};
 use super::result::grid::{grain_link, silver_link, Grid, SILVER_KEY};
 use super::result::passport::{quality, Entry, Passport};
 use super::result::{in_place, select, ResultSet};
@@ -151,10 +152,11 @@ fn preview_sql(body: &Table) -> String {
     let mut sql = format!("SELECT *{key} FROM {}", relation(&body.name));
     if let Some(mart) = &body.mart {
         if mart.days == "all" && !mart.as_of_date.is_empty() {
-            sql.push_str(&format!(" WHERE as_of_date = {}", literal(&mart.as_of_date)));
+            sql.push_str(&format!(" WHERE as_of_date = {}", quote::literal(&mart.as_of_date)));
         }
         if !mart.grain.is_empty() {
-            let grain: Vec<String> = mart.grain.iter().map(|column| identifier(column)).collect();
+            let grain: Vec<String> =
+                mart.grain.iter().map(|column| quote::identifier(column)).collect();
             sql.push_str(&format!(" ORDER BY {}", grain.join(", ")));
         }
     }

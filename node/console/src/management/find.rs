@@ -2,9 +2,10 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::quote;
 
 use super::lists;
-use crate::analysis::catalog::{literal, qualified, relation};
+use crate::analysis::catalog::{qualified, relation};
 use crate::web::{icon, optional, segment, url, Context, Page, Response, Result};
 
 const MAX_PER_KIND: usize = 8;
@@ -132,7 +133,7 @@ async fn columns(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {
          WHERE table_schema IN ('silver', 'gold') AND left(column_name, 1) <> '_' \
          AND strpos(table_name, '__') = 0 AND strpos(lower(column_name), {}) > 0 \
          ORDER BY length(column_name), 1, 2 LIMIT {MAX_PER_KIND}",
-        literal(wanted)
+        quote::literal(wanted)
     );
     let rows = cx.sql_text(sql, MAX_PER_KIND).await?;
     let hits = rows.iter().filter_map(|row| {
@@ -148,9 +149,9 @@ async fn records(cx: &Context, key: &str) -> Result<Vec<Hit>> {
         if table.layer() == pb::Layer::Silver && table.rows > 0 && !table.name.contains("__") {
             selects.push(format!(
                 "SELECT {} AS name, _key_scope FROM {} WHERE _source_key = {}",
-                literal(&qualified(&table)),
+                quote::literal(&qualified(&table)),
                 relation(&qualified(&table)),
-                literal(key)
+                quote::literal(key)
             ));
         }
     }

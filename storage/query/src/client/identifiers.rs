@@ -1,5 +1,7 @@
 //! Parsing and quoting of SQL identifiers.
 
+use lakewright_proto::quote;
+
 /// The words that PostgreSQL accepts as column names only in quotes.
 const RESERVED: &str = "\
     all analyse analyze and any array as asc asymmetric authorization binary both case cast \
@@ -40,7 +42,7 @@ pub(super) fn quoted(name: &str) -> String {
     if is_plain && !is_reserved(name) {
         name.to_owned()
     } else {
-        format!("\"{}\"", name.replace('"', "\"\""))
+        quote::identifier(name)
     }
 }
 

@@ -6,6 +6,7 @@ use datafusion::sql::sqlparser::ast::{
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
+use lakewright_proto::quote;
 
 use super::identifiers::quoted;
 use super::rewrite::last;
@@ -60,10 +61,10 @@ pub(super) fn query(statement: &Statement, is_postgres: bool) -> Option<Statemen
 
 /// `SHOW TABLES FROM silver LIKE 'sale%'`.
 fn tables(options: &ShowStatementOptions) -> Option<String> {
-    let text = |text: &str| text.replace('\'', "''");
     let mut sql = "SELECT * FROM information_schema.tables WHERE true".to_owned();
     if let Some(schema) = &options.show_in {
-        sql += &format!(" AND table_schema = '{}'", text(&last(schema.parent_name.as_ref()?)));
+        sql +=
+            &format!(" AND table_schema = {}", quote::literal(&last(schema.parent_name.as_ref()?)));
     }
     if let Some(
         ShowStatementFilterPosition::Infix(filter) | ShowStatementFilterPosition::Suffix(filter),
@@ -71,10 +72,10 @@ fn tables(options: &ShowStatementOptions) -> Option<String> {
     {
         sql += &match filter {
             ShowStatementFilter::Like(pattern) | ShowStatementFilter::NoKeyword(pattern) => {
-                format!(" AND table_name LIKE '{}'", text(pattern))
+                format!(" AND table_name LIKE {}", quote::literal(pattern))
             }
             ShowStatementFilter::ILike(pattern) => {
-                format!(" AND table_name ILIKE '{}'", text(pattern))
+                format!(" AND table_name ILIKE {}", quote::literal(pattern))
             }
             ShowStatementFilter::Where(condition) => format!(" AND ({condition})"),
         };

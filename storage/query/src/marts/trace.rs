@@ -16,8 +16,7 @@ use futures::future::BoxFuture;
 use futures::TryStreamExt as _;
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::Read as _;
-use lakewright_metrics::quote;
-use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId};
+use lakewright_proto::{quote, Error, ErrorCode, Layer, RecordAddress, ShardId};
 
 use super::trace_step::{split, steps, Rows, Search, Step};
 use super::{days, stored_table, table_of, Computed};
@@ -361,7 +360,8 @@ impl Trace {
             self.notices.insert("Platinum rows without a source key are not followed".to_owned());
             return Ok(());
         }
-        let sql = format!("SELECT _source_key, _key_scope FROM silver.{}", quote(table));
+        let sql =
+            format!("SELECT _source_key, _key_scope FROM silver.{}", quote::identifier(table));
         let planned = query.session.plan(&sql).await?;
         // Search results have no key scope, so a key can match several rows.
         self.checks_ambiguity = rows.num_rows() == 1 && self.pending.is_empty();

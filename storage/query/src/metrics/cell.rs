@@ -6,8 +6,8 @@ use datafusion::logical_expr::utils::{conjunction, disjunction};
 use datafusion::logical_expr::{lit, LogicalPlan};
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_metrics::{quote, SCHEMA};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_metrics::SCHEMA;
+use lakewright_proto::{quote, Error, ErrorCode};
 use lakewright_storage::nearest::suggestion;
 
 use super::formula::Measure;
@@ -47,10 +47,11 @@ impl QuerySession {
 fn statement(model: &str, metric: &str, key: &[(String, String)]) -> String {
     let mut conditions = vec!["true".to_owned()];
     conditions.extend(key.iter().map(|(name, value)| match value.as_str() {
-        "" => format!("{} IS NULL", quote(name)),
-        _ => format!("{} = '{}'", quote(name), value.replace('\'', "''")),
+        "" => format!("{} IS NULL", quote::identifier(name)),
+        _ => format!("{} = {}", quote::identifier(name), quote::literal(value)),
     }));
-    let (model, metric, conditions) = (quote(model), quote(metric), conditions.join(" AND "));
+    let (model, metric, conditions) =
+        (quote::identifier(model), quote::identifier(metric), conditions.join(" AND "));
     format!("SELECT MEASURE({metric}) AS {metric} FROM {SCHEMA}.{model} WHERE {conditions}")
 }
 
@@ -96,12 +97,12 @@ async fn contributing(
     }
     // Only Silver tables have these columns.
     for name in ["_key_scope", "_source_key"] {
-        let probe = Needs { values: vec![quote(name)], ..Needs::default() };
+        let probe = Needs { values: vec![quote::identifier(name)], ..Needs::default() };
         if rows::select(session, model, &probe, instant).await.is_ok() {
             intern(&mut names, name.to_owned());
         }
     }
-    let values = names.iter().map(|name| quote(name)).collect();
+    let values = names.iter().map(|name| quote::identifier(name)).collect();
     let mut needs = Needs { columns: selection.reads(&selection.conditions), values };
     needs.add(measure.formula());
     let rows = rows::plan(session, &selection, &needs, instant).await?;
@@ -119,6 +120,6 @@ async fn contributing(
         true => timeline.join(timeline.candidates()?, &[], timings)?,
         false => filter(rows.plan.clone(), selection.conditions.clone())?,
     };
-    let columns = names.iter().map(|name| Ok(rows.value(&quote(name))?.alias(name)));
+    let columns = names.iter().map(|name| Ok(rows.value(&quote::identifier(name))?.alias(name)));
     project(filter(plan, Vec::from_iter(disjunction(parts)))?, columns.collect::<DfResult<_>>()?)
 }

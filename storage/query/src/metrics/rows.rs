@@ -12,8 +12,8 @@ use datafusion::logical_expr::utils::merge_schema;
 use datafusion::logical_expr::{
     ident, lit, Expr, ExprSchemable as _, LogicalPlan, LogicalPlanBuilder, Volatility,
 };
-use lakewright_metrics::{quote, Formula, Grain, Join, Model, Part, KNOWN_AT};
-use lakewright_proto::{Error, Layer};
+use lakewright_metrics::{Formula, Grain, Join, Model, Part, KNOWN_AT};
+use lakewright_proto::{quote, Error, Layer};
 
 use super::functions::single_match;
 use super::plans::{external, intern, outputs, project, unaliased};
@@ -202,7 +202,10 @@ fn model_session(reader: &QuerySession, model: &Model) -> Result<QuerySession, E
 }
 
 fn table_name(schema: Option<&String>, table: &str) -> String {
-    schema.map_or_else(|| quote(table), |schema| format!("{}.{}", quote(schema), quote(table)))
+    schema.map_or_else(
+        || quote::identifier(table),
+        |schema| format!("{}.{}", quote::identifier(schema), quote::identifier(table)),
+    )
 }
 
 fn statement(model: &Model, needs: &Needs) -> String {
@@ -211,10 +214,10 @@ fn statement(model: &Model, needs: &Needs) -> String {
         values.map(|(at, sql)| format!("({sql}) AS __value{at}")).collect();
     for name in model.dimensions.iter().filter(|name| needs.columns.contains(*name)) {
         let computed = model.computed.iter().find(|(computed, _)| computed == name);
-        let sql = computed.map_or_else(|| quote(name), |(_, sql)| sql.clone());
-        items.push(format!("{sql} AS {}", quote(name)));
+        let sql = computed.map_or_else(|| quote::identifier(name), |(_, sql)| sql.clone());
+        items.push(format!("{sql} AS {}", quote::identifier(name)));
     }
-    items.extend(needs.time(model).map(|time| format!("{} AS {TIME}", quote(time))));
+    items.extend(needs.time(model).map(|time| format!("{} AS {TIME}", quote::identifier(time))));
     let items = if items.is_empty() { "1 AS __row".to_owned() } else { items.join(", ") };
     let mut rest = model.filter.as_ref().map(|sql| format!(" WHERE ({sql})")).unwrap_or_default();
     // Last to first, because a join may need a column of an earlier one.
@@ -228,7 +231,7 @@ fn statement(model: &Model, needs: &Needs) -> String {
 
 /// Returns whether SQL may refer to a column.
 fn mentions(sql: &str, column: &str) -> bool {
-    sql.contains(&quote(column))
+    sql.contains(&quote::identifier(column))
         || sql.split(|c| !is_word(c)).any(|word| word.eq_ignore_ascii_case(column))
 }
 
@@ -236,12 +239,12 @@ fn mentions(sql: &str, column: &str) -> bool {
 fn join_clause(join: &Join, at: usize) -> String {
     let (mut items, mut keys, mut on) = (Vec::new(), Vec::new(), Vec::new());
     for (key, (theirs, ours)) in join.on.iter().enumerate() {
-        items.push(format!("t.{} AS __on{at}_{key}", quote(theirs)));
-        keys.push(format!("t.{}", quote(theirs)));
-        on.push(format!("{} = __on{at}_{key}", quote(ours)));
+        items.push(format!("t.{} AS __on{at}_{key}", quote::identifier(theirs)));
+        keys.push(format!("t.{}", quote::identifier(theirs)));
+        on.push(format!("{} = __on{at}_{key}", quote::identifier(ours)));
     }
     for (name, theirs) in &join.take {
-        items.push(format!("min(t.{}) AS {}", quote(theirs), quote(name)));
+        items.push(format!("min(t.{}) AS {}", quote::identifier(theirs), quote::identifier(name)));
     }
     format!(
         " LEFT JOIN (SELECT {}, count(*) AS {MATCHES}{at} FROM {} AS t GROUP BY {}) AS {JOIN}{at} ON {}",

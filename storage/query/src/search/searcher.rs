@@ -12,7 +12,7 @@ use arrow_array::{
 use arrow_schema::{DataType, SchemaRef};
 use datafusion::common::ScalarValue;
 use futures::TryStreamExt as _;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode};
 use lakewright_search::analysis::Keywords;
 use lakewright_search::chunks::chunks;
 use lakewright_search::index::Hit;
@@ -204,8 +204,7 @@ impl Searcher {
 
     /// Selects the scope, key, SQL expression `value` and `columns` of the rows with these keys.
     async fn look_up(&self, keys: &[&str], value: &str, columns: &[&str]) -> Result<RecordBatch> {
-        let keys: Vec<String> =
-            keys.iter().map(|k| format!("'{}'", k.replace('\'', "''"))).collect();
+        let keys: Vec<String> = keys.iter().map(|k| quote::literal(k)).collect();
         let columns: String = columns.iter().map(|name| format!(", r.\"{name}\"")).collect();
         let sql = format!(
             "SELECT r._key_scope, r.{KEY}, {value} AS _value{columns} FROM silver.\"{}\" AS r WHERE r.{KEY} IN ({})",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::PinViews;
-use lakewright_proto::{Error, ErrorCode, UserId};
+use lakewright_proto::{quote, Error, ErrorCode, UserId};
 use lakewright_storage::pack::MARTS;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -57,19 +57,20 @@ impl SavedView {
         if self.renamed_from.is_empty() && !self.sql.contains('*') {
             return self.sql.clone();
         }
-        let quote = |name: &String| format!("\"{}\"", name.replace('"', "\"\""));
         let distinct: BTreeSet<_> = self.names().map(|(own, _)| own).collect();
         if distinct.len() < self.columns.len() {
             let own: Vec<_> = (0..self.columns.len()).map(|at| format!("c{at}")).collect();
             let items = own
                 .iter()
                 .zip(&self.columns)
-                .map(|(own, (name, _))| format!("{own} AS {}", quote(name)));
+                .map(|(own, (name, _))| format!("{own} AS {}", quote::identifier(name)));
             let items = items.collect::<Vec<_>>().join(", ");
             return format!("SELECT {items} FROM ({}) AS v ({})", self.sql, own.join(", "));
         }
-        let items: Vec<_> =
-            self.names().map(|(own, name)| format!("{} AS {}", quote(own), quote(name))).collect();
+        let items: Vec<_> = self
+            .names()
+            .map(|(own, name)| format!("{} AS {}", quote::identifier(own), quote::identifier(name)))
+            .collect();
         format!("SELECT {} FROM ({}) AS v", items.join(", "), self.sql)
     }
 }

@@ -5,13 +5,12 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::pack::Mart;
 
-use super::{all_columns, cell, json, list, name, one_batch, require_column, text};
+use super::{all_columns, cell, json, list, one_batch, require_column, text};
 use crate::access::not_found;
 use crate::data::marts::{day_text, message};
-use crate::data::sql::quote;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -38,13 +37,13 @@ impl AdminService {
         let (mut from, mut as_of) = (table.name.clone(), String::new());
         // Platinum tables have no `as_of_date`.
         if layer == Layer::Gold {
-            conditions.push(format!("as_of_date = DATE {}", quote(&day)));
+            conditions.push(format!("as_of_date = DATE {}", quote::literal(&day)));
             (from, as_of) = (format!("{from}__days"), format!(" as of {day}"));
         }
         let sql = format!(
             "SELECT {} FROM {layer}.{} WHERE {} LIMIT 2",
             list(&columns),
-            name(&from),
+            quote::identifier(&from),
             conditions.join(" AND ")
         );
         let row = one_batch(session.collect(&sql).await?)?;
@@ -158,14 +157,18 @@ pub(super) fn pairs(key: &[String]) -> Option<Vec<(String, String)>> {
 
 /// Returns the SQL condition that a column has a value. An empty value means null.
 fn condition(column: &str, value: &str) -> String {
-    let text = format!("arrow_cast({}, 'Utf8')", name(column));
+    let text = format!("arrow_cast({}, 'Utf8')", quote::identifier(column));
     match value {
-        "" => format!("{} IS NULL", name(column)),
+        "" => format!("{} IS NULL", quote::identifier(column)),
         // A date also matches a timestamp on that day.
         _ if value.parse::<chrono::NaiveDate>().is_ok() => {
-            format!("({text} = {0} OR {text} LIKE {0} || 'T%')", quote(value))
+            format!("({text} = {0} OR {text} LIKE {0} || 'T%')", quote::literal(value))
         }
         // A timestamp can be written as in JSON or as in SQL.
-        _ => format!("{} IN ({text}, CAST({} AS VARCHAR))", quote(value), name(column)),
+        _ => format!(
+            "{} IN ({text}, CAST({} AS VARCHAR))",
+            quote::literal(value),
+            quote::identifier(column)
+        ),
     }
 }

@@ -1,13 +1,13 @@
 //! Traces a lookup column to the rows that supplied its value.
 
 use lakewright_catalog::records::Table;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{quote, Error, ErrorCode, TenantId};
 use lakewright_query::QuerySession;
 use lakewright_storage::pack::FieldSource;
 use serde_json::value::to_raw_value;
 
-use super::{json, name, text, Cells};
-use crate::data::sql::{quote, Columns};
+use super::{json, text, Cells};
+use crate::data::sql::Columns;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -43,20 +43,23 @@ impl AdminService {
         };
         let (mut columns, mut from, mut places) = (Vec::new(), Vec::new(), Vec::new());
         for (i, step) in lookup.steps.iter().enumerate() {
-            from.push(format!("silver.{} AS s{i}", name(&step.table)));
+            from.push(format!("silver.{} AS s{i}", quote::identifier(&step.table)));
             columns.push(format!("s{i}._key_scope AS scope{i}, s{i}._source_key AS key{i}"));
             for (other, ours) in &step.on {
-                let other = format!("s{i}.{}", name(other));
+                let other = format!("s{i}.{}", quote::identifier(other));
                 places.push(match i.checked_sub(1) {
-                    Some(before) => format!("{other} = s{before}.{}", name(ours)),
-                    None => format!("{other} = {}", quote(&row.text(ours, 0)?)),
+                    Some(before) => format!("{other} = s{before}.{}", quote::identifier(ours)),
+                    None => format!("{other} = {}", quote::literal(&row.text(ours, 0)?)),
                 });
             }
         }
         let last = lookup.steps.len().saturating_sub(1);
-        columns.push(format!("s{last}.{} AS value", name(theirs)));
-        let mut order: Vec<String> =
-            lookup.latest.iter().map(|l| format!("s{last}.{} DESC NULLS LAST", name(l))).collect();
+        columns.push(format!("s{last}.{} AS value", quote::identifier(theirs)));
+        let mut order: Vec<String> = lookup
+            .latest
+            .iter()
+            .map(|l| format!("s{last}.{} DESC NULLS LAST", quote::identifier(l)))
+            .collect();
         order.extend(
             ["_commit_seq", "_address_offset", "_address_shard"]
                 .map(|c| format!("s{last}.{c} DESC")),

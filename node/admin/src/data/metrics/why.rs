@@ -6,8 +6,7 @@ use lakewright_catalog::{Read as _, View};
 use lakewright_marts::why::{
     difference, parse_instant, BigDecimal, Cause, Line, PartChange, Period, Record,
 };
-use lakewright_metrics::quote;
-use lakewright_proto::{Error, ErrorCode, RecordAddress};
+use lakewright_proto::{quote, Error, ErrorCode, RecordAddress};
 use lakewright_server::auth::Action;
 use serde_json::Value;
 use tonic::Request;
@@ -92,7 +91,7 @@ fn record(view: &View<'_>, record: Record) -> Result<pb::MetricSourceRecord, Err
     let bytes_sql = bronze.map(|table| {
         format!(
             "SELECT _location, payload FROM bronze.{} WHERE _shard = {shard} AND _offset = {offset}",
-            quote(&table.name)
+            quote::identifier(&table.name)
         )
     });
     Ok(pb::MetricSourceRecord {

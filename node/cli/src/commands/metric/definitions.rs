@@ -1,8 +1,8 @@
 //! `lakewright metric list` and `lakewright metric show`.
 
 use lakewright_api::admin::{GetMetricRequest, GetMetricResponse, ListMetricsRequest, Metric};
-use lakewright_metrics::{quote, SCHEMA};
-use lakewright_proto::Error;
+use lakewright_metrics::SCHEMA;
+use lakewright_proto::{quote, Error};
 use serde_json::{json, Value};
 
 use crate::client::{explain, Admin};
@@ -24,8 +24,11 @@ pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
 pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
     let found = get(ctx, &mut ctx.admin().await?, name).await?;
     let (metric, model) = (found.metric.unwrap_or_default(), found.model.unwrap_or_default());
-    let sql =
-        format!("SELECT MEASURE({}) FROM {SCHEMA}.{}", quote(&metric.name), quote(&model.name));
+    let sql = format!(
+        "SELECT MEASURE({}) FROM {SCHEMA}.{}",
+        quote::identifier(&metric.name),
+        quote::identifier(&model.name)
+    );
     let mut shown = view(&metric);
     for (field, value) in [
         ("parts", json!(found.parts)),

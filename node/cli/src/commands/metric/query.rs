@@ -1,8 +1,8 @@
 //! `lakewright metric query`: builds a `MEASURE` query and runs it over Flight SQL.
 
 use lakewright_api::admin::Metric;
-use lakewright_metrics::{quote, KNOWN_AT, MISSING, SCHEMA};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_metrics::{KNOWN_AT, MISSING, SCHEMA};
+use lakewright_proto::{quote, Error, ErrorCode};
 use serde_json::json;
 
 use super::definitions;
@@ -38,9 +38,9 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let mut groups = Vec::new();
     if args.known_at.len() > 1 {
-        groups.push(quote(KNOWN_AT));
+        groups.push(quote::identifier(KNOWN_AT));
     }
-    args.by.iter().for_each(|dimension| add(&mut groups, quote(dimension.trim())));
+    args.by.iter().for_each(|dimension| add(&mut groups, quote::identifier(dimension.trim())));
     let mut columns = groups.clone();
     let mut first: Option<Metric> = None;
     for name in args.metrics.iter().map(|name| name.trim()) {
@@ -71,7 +71,7 @@ fn add(list: &mut Vec<String>, item: String) {
 }
 
 fn measure(name: &str) -> String {
-    format!("MEASURE({0}) AS {0}", quote(name))
+    format!("MEASURE({0}) AS {0}", quote::identifier(name))
 }
 
 fn check(metric: &Metric, first: &Metric, by: &[String]) -> Result<(), Error> {
@@ -92,15 +92,16 @@ fn check(metric: &Metric, first: &Metric, by: &[String]) -> Result<(), Error> {
 
 fn statement(args: &Args, model: &str, columns: &[String], groups: &[String]) -> String {
     let mut conditions: Vec<String> = args.conditions.iter().map(|c| format!("({c})")).collect();
-    let instants: Vec<String> =
-        args.known_at.iter().map(|at| format!("'{}'", at.replace('\'', "''"))).collect();
+    let instants: Vec<String> = args.known_at.iter().map(|at| quote::literal(at)).collect();
     match instants.as_slice() {
         [] => {}
         [only] => conditions.push(format!("{KNOWN_AT} = {only}")),
         _ => conditions.push(format!("{KNOWN_AT} IN ({})", instants.join(", "))),
     }
-    let mut clauses =
-        vec![format!("SELECT {}", columns.join(", ")), format!("FROM {SCHEMA}.{}", quote(model))];
+    let mut clauses = vec![
+        format!("SELECT {}", columns.join(", ")),
+        format!("FROM {SCHEMA}.{}", quote::identifier(model)),
+    ];
     if !conditions.is_empty() {
         clauses.push(format!("WHERE {}", conditions.join(" AND ")));
     }

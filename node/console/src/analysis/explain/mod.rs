@@ -7,11 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::quote;
 use serde_json::value::RawValue;
 use serde_json::Value;
 
 use self::payload::Piece;
-use super::catalog::{link, literal, relation};
+use super::catalog::{link, relation};
 use super::result::grid::Grid;
 use super::result::{select, MAX_ROWS};
 use super::{clip, page, sql, Link};
@@ -132,7 +133,7 @@ async fn choose_scope(cx: &Context, error: Error) -> Result<Response> {
     let sql = format!(
         "SELECT _key_scope, _source_key FROM {} WHERE _source_key = {} ORDER BY 1",
         relation(table),
-        literal(key)
+        quote::literal(key)
     );
     let result = select(cx, &sql, MAX_ROWS).await?;
     if result.rows.len() < 2 {
@@ -168,15 +169,18 @@ fn cells(json: &str) -> BTreeMap<String, String> {
 }
 
 fn explanation(found: &pb::ExplainResponse) -> Explanation {
-    let (limits, notices): (Vec<String>, Vec<String>) =
-        found.notices.iter().cloned().partition(|notice| notice.ends_with("--limit"));
+    let mut notices = found.notices.clone();
+    if found.sources_truncated {
+        // Its notice names an option of the CLI.
+        notices.pop();
+    }
     let is_cell = !found.column.is_empty();
     let mut body = Explanation {
         title: if is_cell { found.column.clone() } else { "Row".to_owned() },
         value: is_cell.then(|| plain(&found.value_json)),
         mart: found.mart.clone(),
         notices,
-        is_truncated: found.truncated || !limits.is_empty(),
+        is_truncated: found.truncated || found.sources_truncated,
         ..Explanation::default()
     };
     if found.contributing_now {

@@ -10,8 +10,8 @@ use datafusion::sql::parser::Statement;
 use datafusion::sql::sqlparser::ast;
 use datafusion::sql::unparser::dialect::CustomDialectBuilder;
 use datafusion::sql::unparser::Unparser;
-use lakewright_metrics::{quote, KNOWN_AT, SCHEMA};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_metrics::{KNOWN_AT, SCHEMA};
+use lakewright_proto::{quote, Error, ErrorCode};
 use lakewright_sql::rewrite::precedence::call;
 use lakewright_sql::walk::{visit_expressions_mut, visit_relations, Rewrite as _};
 
@@ -34,7 +34,7 @@ fn identifier(name: &str) -> String {
     if is_simple && !RESERVED.contains(&name) {
         name.to_owned()
     } else {
-        quote(name)
+        quote::identifier(name)
     }
 }
 

@@ -5,6 +5,11 @@
 //! - Duplicate sort keys in an aggregate or window are removed, because DataFusion fails on them.
 //! - `mod`, `sign`, `every`, `format`, `quote_literal` and `percentile_disc` are expressed with
 //!   existing functions.
+//!
+//! ```text
+//! Before: every(won), payload::jsonb
+//! After:  bool_and(won), payload::text
+//! ```
 
 use std::ops::ControlFlow;
 
@@ -13,6 +18,7 @@ use datafusion::sql::sqlparser::ast::{
     FunctionArgumentClause, FunctionArguments, Ident, ObjectName, OrderByExpr, Statement, Value,
     VisitorMut, WindowType,
 };
+use lakewright_proto::quote;
 
 use super::among::AMONG;
 use crate::functions::forms::{arguments, from_template, literal, text};
@@ -222,7 +228,7 @@ fn format_template(pattern: &str) -> Option<String> {
     let (mut parts, mut place) = (vec!["''".to_owned()], 0);
     let mut rest = pattern;
     while let Some((before, after)) = rest.split_once('%') {
-        parts.push(quoted(before));
+        parts.push(quote::literal(before));
         let sign = after.chars().next()?;
         match sign {
             's' | 'I' | 'L' => {
@@ -240,12 +246,8 @@ fn format_template(pattern: &str) -> Option<String> {
         }
         rest = &after[1..];
     }
-    parts.push(quoted(rest));
+    parts.push(quote::literal(rest));
     Some(format!("concat({})", parts.join(", ")))
-}
-
-fn quoted(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "''"))
 }
 
 /// Rewrites `percentile_disc(0.5) WITHIN GROUP (ORDER BY x)` to select the first value whose
