@@ -1,35 +1,6 @@
 //! Named crash points: in builds with debug assertions, `LAKEWRIGHT_CRASH_AT=name[:n]` makes the
 //! process kill itself (SIGKILL, nothing is flushed) the n-th time it passes that point.
 
-/// Every point, in the order a record passes them. Tests kill the node at each.
-pub const POINTS: [&str; 25] = [
-    "fetch.done",
-    "bronze.file.written",
-    "bronze.commit.before",
-    "bronze.commit.after",
-    "raft.append.before_sync",
-    "raft.append.after_sync",
-    "catalog.apply.before",
-    "catalog.apply.after",
-    "silver.key_bucket.written",
-    "silver.files.written",
-    "silver.commit.before",
-    "silver.commit.after",
-    "index.files.written",
-    "index.commit.after",
-    "catalog.snapshot.written",
-    "gold.files.written",
-    "platinum.files.written",
-    "gold.commit.after",
-    "lance.files.written",
-    "lance.commit.after",
-    "publish.files.written",
-    "publish.commit.after",
-    "publish.announced",
-    "erasure.step.done",
-    "erasure.file.deleted",
-];
-
 /// Kills the process if this crash point is armed. Does nothing in release builds.
 #[inline]
 pub fn point(name: &'static str) {

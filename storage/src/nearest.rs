@@ -7,7 +7,7 @@ pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Vec<&'
         .filter_map(|name| {
             let contains = wanted.len() >= 3
                 && (name.contains(wanted) || wanted.contains(name) && name.len() >= 3);
-            let d = if contains { 1 } else { distance(wanted, name) };
+            let d = if contains { 1 } else { strsim::levenshtein(wanted, name) };
             (d <= limit).then_some((d, name))
         })
         .collect();
@@ -28,22 +28,6 @@ pub fn suggestion(wanted: &str, known: &[impl AsRef<str>]) -> String {
         1..=8 => format!("; available: {}", known.join(", ")),
         n => format!("; none of the {n} available names is similar"),
     }
-}
-
-/// Levenshtein's distance, in characters.
-fn distance(a: &str, b: &str) -> usize {
-    let b: Vec<char> = b.chars().collect();
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, ca) in a.chars().enumerate() {
-        let mut diagonal = row[0];
-        row[0] = i + 1;
-        for (j, cb) in b.iter().enumerate() {
-            let replaced = diagonal + usize::from(ca != *cb);
-            diagonal = row[j + 1];
-            row[j + 1] = replaced.min(diagonal + 1).min(row[j] + 1);
-        }
-    }
-    row[b.len()]
 }
 
 #[cfg(test)]

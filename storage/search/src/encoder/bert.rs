@@ -1,8 +1,8 @@
 //! BERT weights and inference. Windows are concatenated, so no work is spent on padding.
 
-use candle_core::safetensors::SliceSafetensors;
-use candle_core::{DType, Device};
+use arrow_array::types::{ArrowPrimitiveType, Float16Type};
 use lakewright_numeric::{softmax, Activation, Norm, Packed, Rows};
+use safetensors::{Dtype, SafeTensors};
 use serde::Deserialize;
 
 /// The model's `config.json`.
@@ -19,22 +19,44 @@ pub struct Config {
     layer_norm_eps: f32,
 }
 
+/// Converts the little-endian data of a floating-point tensor.
+fn floats(kind: Dtype, data: &[u8]) -> Option<Vec<f32>> {
+    type Half = <Float16Type as ArrowPrimitiveType>::Native;
+    fn each<const N: usize>(data: &[u8], convert: impl Fn([u8; N]) -> f32) -> Vec<f32> {
+        data.as_chunks::<N>().0.iter().copied().map(convert).collect()
+    }
+    match kind {
+        Dtype::F16 => Some(each(data, |bytes| Half::from_le_bytes(bytes).to_f32())),
+        Dtype::BF16 => {
+            Some(each(data, |[low, high]: [u8; 2]| f32::from_le_bytes([0, 0, low, high])))
+        }
+        Dtype::F32 => Some(each(data, f32::from_le_bytes)),
+        Dtype::F64 => Some(each(data, |bytes| f64::from_le_bytes(bytes) as f32)),
+        _ => None,
+    }
+}
+
 /// The weights file. Errors include the tensor name.
 struct Weights<'a> {
-    file: SliceSafetensors<'a>,
+    file: SafeTensors<'a>,
     /// The prefix of all tensor names.
     prefix: &'static str,
 }
 
 impl Weights<'_> {
     fn numbers(&self, name: &str, shape: &[usize]) -> Result<Vec<f32>, String> {
-        let tensor = self.file.load(&format!("{}{name}", self.prefix), &Device::Cpu);
+        let tensor = self.file.tensor(&format!("{}{name}", self.prefix));
         let tensor = tensor.map_err(|e| format!("{name}: {e}"))?;
-        if tensor.dims() != shape || shape.contains(&0) {
-            return Err(format!("tensor {name} has shape {:?}, expected {shape:?}", tensor.dims()));
+        if tensor.shape() != shape || shape.contains(&0) {
+            return Err(format!(
+                "tensor {name} has shape {:?}, expected {shape:?}",
+                tensor.shape()
+            ));
         }
-        let numbers = tensor.to_dtype(DType::F32).and_then(|all| all.flatten_all()?.to_vec1());
-        numbers.map_err(|e| format!("{name}: {e}"))
+        let kind = tensor.dtype();
+        floats(kind, tensor.data()).ok_or_else(|| {
+            format!("tensor {name} has type {kind:?}, expected F16, BF16, F32 or F64")
+        })
     }
 
     fn linear(&self, name: &str, from: usize, to: usize) -> Result<Linear, String> {
@@ -159,8 +181,8 @@ pub struct Bert {
 impl Bert {
     /// Loads a model from a safetensors file.
     pub fn new(config: Config, file: &[u8]) -> Result<Self, String> {
-        let file = SliceSafetensors::new(file).map_err(|e| e.to_string())?;
-        let is_within = file.get("bert.embeddings.word_embeddings.weight").is_ok();
+        let file = SafeTensors::deserialize(file).map_err(|e| e.to_string())?;
+        let is_within = file.tensor("bert.embeddings.word_embeddings.weight").is_ok();
         let weights = Weights { file, prefix: if is_within { "bert." } else { "" } };
         let (size, heads) = (config.hidden_size, config.num_attention_heads);
         if size.checked_rem(heads) != Some(0) {
@@ -199,5 +221,23 @@ impl Bert {
         self.norm.apply(&mut scratch.tokens);
         self.layers.iter().for_each(|layer| layer.apply(&self.config, windows, scratch));
         Some(&scratch.tokens)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{floats, Dtype};
+
+    #[test]
+    fn weights_of_every_float_type_are_read() {
+        for (kind, data) in [
+            (Dtype::F16, &[0x00, 0xBE][..]),
+            (Dtype::BF16, &[0xC0, 0xBF][..]),
+            (Dtype::F32, &(-1.5_f32).to_le_bytes()[..]),
+            (Dtype::F64, &(-1.5_f64).to_le_bytes()[..]),
+        ] {
+            assert_eq!(floats(kind, data), Some(vec![-1.5]));
+        }
+        assert_eq!(floats(Dtype::I8, &[1]), None);
     }
 }
