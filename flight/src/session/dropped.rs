@@ -22,8 +22,8 @@ impl PendingDrops {
     pub(crate) fn add(&mut self, table: &str) -> Result<(), Error> {
         if !self.has_transaction {
             return Err(invalid(format!(
-                "{table} can be dropped only if it is recreated in the same transaction; \
-                 reconnect without autocommit, or use adbc_ingest(mode=\"replace\")"
+                "DROP TABLE does not delete a table; run `lakewright table delete {table}`, or, to \
+                 replace it in one transaction, connect without autocommit"
             )));
         }
         self.tables.insert(table.to_owned(), false);

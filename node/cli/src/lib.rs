@@ -10,7 +10,6 @@ use std::ffi::OsString;
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use clap::Parser as _;
 pub use client::args::Cli;
 use client::args::{Command, ConfigArgs};
 use lakewright_proto::{Error, ErrorCode};
@@ -34,7 +33,7 @@ pub fn main(
     start: impl FnOnce(Config) -> Result<(), Error>,
 ) -> ExitCode {
     lakewright_server::tls::install_provider();
-    let cli = match Cli::try_parse_from(arguments) {
+    let cli = match client::help::parse(arguments) {
         Ok(cli) => cli,
         Err(e) => {
             // clap prints help to stdout and usage errors to stderr.
@@ -72,6 +71,13 @@ fn run(cli: Cli) -> Result<(), Error> {
     let out = output::Output::new(cli.globals.output);
     let mut globals = cli.globals;
     local::adopt(&mut globals);
+    // These commands manage the node of the working directory.
+    if !matches!(
+        cli.command,
+        Command::Load(_) | Command::Demo | Command::Console(_) | Command::Start | Command::Stop
+    ) {
+        local::adopt_enclosing(&mut globals);
+    }
     let ctx = Context { globals, out };
     let command = match cli.command {
         Command::CheckConfig(args) => return commands::check_config::run(&ctx.out, &args),

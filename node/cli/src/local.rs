@@ -19,7 +19,7 @@ use lakewright_server::config::admin_token_file;
 use serde_json::Value;
 
 use super::client::args::{Globals, SERVER};
-use super::client::{explain, Admin};
+use super::client::{explain, find_token, Admin};
 use super::Context;
 
 /// The data directory.
@@ -75,7 +75,45 @@ fn process(dir: &Path) -> Option<String> {
 
 /// Points the options at the local node, unless another node was specified.
 pub(super) fn adopt(globals: &mut Globals) {
-    let dir = Path::new(DATA);
+    adopt_in(globals, Path::new(DATA));
+}
+
+/// Returns the data directory of the user's node in the nearest parent directory.
+fn enclosing() -> Option<PathBuf> {
+    let here = std::env::current_dir().ok()?;
+    here.ancestors()
+        .skip(1)
+        .map(|dir| dir.join(DATA))
+        .find(|dir| is_own(dir) && is_own(&dir.join(TOKEN)))
+}
+
+/// Uses the node of a parent directory if there is no other token.
+pub(super) fn adopt_enclosing(globals: &mut Globals) {
+    if !Path::new(DATA).exists() && find_token(globals).is_err() {
+        if let Some(dir) = enclosing() {
+            adopt_in(globals, &dir);
+        }
+    }
+}
+
+/// Converts the error of a command that needs the cluster's administrator.
+pub(super) fn explain_for_admin(ctx: &Context, status: &tonic::Status) -> Error {
+    let mut error = explain(status);
+    if error.code == ErrorCode::PermissionDenied {
+        let server = &ctx.globals.server;
+        let dir = [PathBuf::from(DATA)]
+            .into_iter()
+            .chain(enclosing())
+            .find(|dir| address(dir, "admin").as_ref() == Some(server));
+        error.message += "; use admin.token from the node's data directory";
+        error.message.extend(
+            dir.map(|dir| format!(" by adding `--data-dir {} --server {server}`", dir.display())),
+        );
+    }
+    error
+}
+
+fn adopt_in(globals: &mut Globals, dir: &Path) {
     if !uses_default_node(globals) {
         return;
     }
@@ -153,6 +191,9 @@ pub(super) async fn start_and_report(ctx: &Context) -> Result<(), Error> {
 async fn start(ctx: &Context) -> Result<(), Error> {
     let dir = std::path::absolute(DATA).map_err(|e| io_error(DATA, &e))?;
     ctx.out.remark(&format!("starting a node in {}", dir.display()));
+    if let Some(other) = enclosing().filter(|_| !dir.exists()) {
+        ctx.out.remark(&format!("its tables are separate from those in {}", other.display()));
+    }
     fs::create_dir_all(&dir)
         .map_err(|e| io_error(&format!("cannot create {}", dir.display()), &e))?;
     // If the node is already starting, wait for it.

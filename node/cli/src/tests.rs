@@ -4,11 +4,12 @@
 
 mod manual;
 mod shell;
+mod terminal;
 
 use std::sync::Arc;
 
 use arrow_array::{Decimal128Array, Int64Array, ListArray, RecordBatch, StringArray};
-use clap::CommandFactory as _;
+use clap::{CommandFactory as _, Parser as _};
 use lakewright_api::admin as api;
 use lakewright_proto::ErrorCode;
 use serde_json::json;
@@ -188,7 +189,7 @@ async fn unreachable_node_and_wrong_service_give_different_errors() {
     assert!(
         e.code == ErrorCode::Unavailable
             && e.message.contains(&address)
-            && e.message.contains("lakewright node"),
+            && e.message.contains("lakewright start"),
         "{e}"
     );
 

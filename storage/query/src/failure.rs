@@ -3,7 +3,7 @@
 use datafusion::common::{Column, SchemaError};
 use datafusion::error::DataFusionError;
 use datafusion::sql::sqlparser::parser::ParserError;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{reasons, Error, ErrorCode, Layer};
 use lakewright_storage::error::StorageError;
 use lakewright_storage::nearest::{nearest, suggestion};
 
@@ -30,11 +30,13 @@ pub fn query_error(e: &DataFusionError) -> Error {
                 ErrorCode::InvalidArgument,
                 format!("the query cannot be parsed: {}", parser(e)),
             )
+            .because(reasons::SYNTAX, &[])
         }
         DataFusionError::SchemaError(e, _) => {
             let message = match e.as_ref() {
                 SchemaError::FieldNotFound { field, valid_fields } => {
-                    no_column(field, valid_fields)
+                    return Error::new(ErrorCode::InvalidArgument, no_column(field, valid_fields))
+                        .because(reasons::UNDEFINED_COLUMN, &[]);
                 }
                 e => strip_search_path(&e.to_string()),
             };
@@ -59,7 +61,8 @@ pub fn query_error(e: &DataFusionError) -> Error {
                 "the query needs more memory than its tenant has available ({why}); filter or \
                  aggregate more, run fewer concurrent queries, or increase {setting}"
             );
-            return Error::new(ErrorCode::ResourceExhausted, message);
+            return Error::new(ErrorCode::ResourceExhausted, message)
+                .because(reasons::QUERY_MEMORY, &[]);
         }
         DataFusionError::ObjectStore(e) => return store_error(e),
         DataFusionError::ParquetError(e) => {
@@ -115,6 +118,14 @@ fn as_mistake(error: &Error) -> Error {
     while let Some((before, request)) = message.split_once("\nThis issue was likely") {
         let after = request.split_once("/issues").map_or("", |(_, after)| after);
         message = format!("{before}{}", after.trim_start_matches('.'));
+    }
+    // DataFusion explains why each signature fails, and then lists them all.
+    if let Some((before, causes)) = message.split_once(" failed to match any signature, errors: ") {
+        if let Some((start, end)) =
+            before.rfind("Function '").zip(causes.find("No function matches"))
+        {
+            message = format!("{}{}", &before[..start], &causes[end..]);
+        }
     }
     Error::new(ErrorCode::InvalidArgument, message)
 }
@@ -190,6 +201,7 @@ pub(super) fn with_tables(e: Error, known: impl FnOnce() -> Vec<(Layer, String)>
         format!("did you mean {}?", suggestions.join(" or "))
     };
     Error::new(e.code, format!("table {wanted:?} not found; {hint}"))
+        .because(reasons::UNDEFINED_TABLE, &[])
 }
 
 fn store_error(e: &object_store::Error) -> Error {

@@ -2,6 +2,7 @@
 
 pub(crate) mod args;
 pub(crate) mod confirm;
+pub(crate) mod help;
 pub(crate) mod suggestions;
 
 use std::error::Error as _;
@@ -154,8 +155,8 @@ async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Chann
         Error::new(
             ErrorCode::Unavailable,
             format!(
-                "cannot connect to {url}: {}; start a node with `lakewright node`, or set another \
-                 address with {option}",
+                "cannot connect to {url}: {}; run `lakewright start` in the directory that has \
+                 lakewright-data, or set another address with {option}",
                 root_cause(&e)
             ),
         )
@@ -187,8 +188,9 @@ pub(super) fn find_token(globals: &Globals) -> Result<Zeroizing<String>, Error> 
         None => home_token_file().filter(|f| f.exists()).ok_or_else(|| {
             Error::new(
                 ErrorCode::Unauthenticated,
-                "no token found; set --token or LAKEWRIGHT_TOKEN, save a token in \
-                 ~/.config/lakewright/token, or set --data-dir to a node's data directory",
+                "no token found; run `lakewright start` for a local node, set --token or \
+                 LAKEWRIGHT_TOKEN, save a token in ~/.config/lakewright/token, or set --data-dir \
+                 to a node's data directory",
             )
         })?,
     };

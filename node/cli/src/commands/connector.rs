@@ -230,6 +230,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             return match ctx.with_status(CONTACTING_SOURCE, admin.create_connector(request)).await {
                 Ok(c) => {
                     let c = c.into_inner();
+                    let (connector, kind) = (c.id.clone(), "key_scope_changed".to_owned());
+                    let request =
+                        api::ListAlertsRequest { tenant, connector, kind, ..Default::default() };
+                    // The connector exists even if the user may not list alerts.
+                    let listed = admin.list_alerts(request).await.into_iter();
+                    for alert in listed.flat_map(|page| page.into_inner().alerts) {
+                        ctx.out.remark(&format!("warning: {}", alert.message));
+                    }
                     ctx.out.summary(
                         &format!(
                             "created connector {} ({}); next: lakewright connector test{t} \

@@ -9,6 +9,7 @@ use lakewright_api::admin::{
     PackFile, PackPlanEntry, PinPackRequest, PlanPackRequest,
 };
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::nearest::suggestion;
 use lakewright_storage::pack::{MARTS, RATES};
 use serde_json::{json, Value};
 
@@ -280,7 +281,17 @@ async fn load_dir(
 ) -> Result<(), Error> {
     let mut files = match dir.to_str().filter(|_| !dir.exists()).and_then(builtin) {
         Some(files) => files,
-        None => read_dir(dir)?,
+        None => read_dir(dir).map_err(|mut e| {
+            if !dir.exists() && dir.components().count() == 1 {
+                let known: Vec<&str> =
+                    lakewright_server::packs::BUILTIN.iter().map(|(name, _)| *name).collect();
+                e.message += &format!(
+                    ", and no built-in pack has this name{}",
+                    suggestion(&dir.to_string_lossy(), &known)
+                );
+            }
+            e
+        })?,
     };
     if let Some(path) = rates {
         let content = std::fs::read(path)

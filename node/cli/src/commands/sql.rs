@@ -1,6 +1,7 @@
 //! `lakewright sql`: runs a query over Flight SQL.
 
 use std::io::{IsTerminal as _, Read as _, Write as _};
+use std::path::{Path, PathBuf};
 
 use arrow::util::display::array_value_to_string;
 use arrow_array::RecordBatch;
@@ -10,7 +11,7 @@ use arrow_flight::FlightInfo;
 use arrow_schema::ArrowError;
 use clap::Args;
 use futures::TryStreamExt as _;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode};
 use lakewright_query::views::ViewStatement;
 use lakewright_server::platform::terminal::printable;
 
@@ -23,27 +24,32 @@ use crate::Context;
 pub(crate) struct SqlArgs {
     /// SQL query, or - for standard input. If omitted, opens a prompt on a terminal and otherwise
     /// reads standard input.
+    #[arg(group = "statement")]
     query: Option<String>,
+    /// Read the query from a file.
+    #[arg(long, short, value_name = "FILE", group = "statement")]
+    file: Option<PathBuf>,
     /// Maximum number of rows in table output. JSON and CSV output is not limited.
     #[arg(long, default_value_t = 1000)]
     max_rows: usize,
     /// Set a session option first, such as timezone=Europe/Berlin. Can be repeated.
-    #[arg(long, value_name = "NAME=VALUE", value_parser = set_statement, requires = "query")]
+    #[arg(long, value_name = "NAME=VALUE", value_parser = set_statement, requires = "statement")]
     set: Vec<String>,
 }
 
 fn set_statement(option: &str) -> Result<String, &'static str> {
     let (name, value) = option.split_once('=').ok_or("expected NAME=VALUE")?;
-    Ok(format!("SET {name} = '{}'", value.replace('\'', "''")))
+    Ok(format!("SET {name} = {}", quote::literal(value)))
 }
 
 pub(crate) type Client = FlightSqlServiceClient<tonic::transport::Channel>;
 
 pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     let terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
-    let query = match args.query.as_deref() {
-        Some(q) if q != "-" => Some(q.to_owned()),
-        None if terminal => None,
+    let query = match (args.query.as_deref(), args.file.as_deref()) {
+        (Some(q), _) if q != "-" => Some(q.to_owned()),
+        (_, Some(file)) if file != Path::new("-") => Some(read_file(file)?),
+        (None, None) if terminal => None,
         _ => Some(read_stdin()?),
     };
     let mut client = connect_to_tenant(ctx).await?;
@@ -162,6 +168,13 @@ async fn fetch_text(client: &mut Client, query: String) -> Result<Vec<Vec<String
         }
     }
     Ok(rows)
+}
+
+fn read_file(file: &Path) -> Result<String, Error> {
+    let text = std::fs::read_to_string(file).map_err(|e| {
+        Error::new(ErrorCode::InvalidArgument, format!("cannot read {}: {e}", file.display()))
+    })?;
+    Ok(text.trim_start_matches('\u{feff}').to_owned())
 }
 
 fn read_stdin() -> Result<String, Error> {

@@ -95,7 +95,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let created = admin
                 .create_tenant(CreateTenantRequest { slug, name, plan, ..Default::default() })
                 .await
-                .map_err(|s| explain(&s))?
+                .map_err(|s| crate::local::explain_for_admin(ctx, &s))?
                 .into_inner();
             return ctx.out.summary(
                 &format!(

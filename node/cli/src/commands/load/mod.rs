@@ -35,7 +35,8 @@ pub(crate) struct LoadArgs {
     /// Report what the load would do, without changing anything.
     #[arg(long, requires = "files")]
     pub dry_run: bool,
-    /// Reject records with values such as TBD, instead of changing their columns to text.
+    /// Reject records with values such as TBD, instead of changing their columns to text. With
+    /// --replace, also allow the rows of rejected records to be deleted.
     #[arg(long, requires = "files")]
     pub reject_invalid: bool,
     /// Also load files whose content the table has loaded before.
@@ -71,6 +72,12 @@ pub(crate) struct Hints {
     /// Character encoding, such as windows-1252. Detected by default.
     #[arg(long, value_name = "NAME")]
     pub encoding: Option<String>,
+    /// Read the quotes in CSV files as ordinary characters.
+    #[arg(long)]
+    pub no_quotes: bool,
+    /// Read every binary value as hexadecimal. A table created with this option always does.
+    #[arg(long)]
+    pub binary_hex: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -103,6 +110,8 @@ impl Hints {
             dates: value_name(self.dates),
             decimals: value_name(self.decimals),
             encoding: self.encoding.clone().unwrap_or_default(),
+            no_quotes: self.no_quotes,
+            binary_hex: self.binary_hex,
             keep_order: found.keep_order,
             ..LoadOptions::default()
         }

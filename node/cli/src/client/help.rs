@@ -1,0 +1,78 @@
+//! Groups the commands in `--help` by task. clap has no headings for subcommands.
+
+use std::ffi::OsString;
+
+use clap::error::{ContextKind, ContextValue};
+use clap::{CommandFactory as _, FromArgMatches as _};
+
+use super::args::Cli;
+
+const GROUPS: [(&str, &[&str]); 7] = [
+    ("Get started", &["load", "sql", "undo", "table", "console", "demo", "start", "stop"]),
+    ("Ingest from sources", &["connector", "run", "schedule", "pack", "deadletter", "quality"]),
+    ("Analyze", &["metric", "mart", "explain", "lineage"]),
+    ("Search and export", &["model", "sink", "lance"]),
+    (
+        "Control access and retention",
+        &["tenant", "user", "token", "audit", "retention", "hold", "erase"],
+    ),
+    (
+        "Operate",
+        &[
+            "status",
+            "node",
+            "check-config",
+            "cluster",
+            "backup",
+            "storage",
+            "monitoring",
+            "webhook",
+        ],
+    ),
+    ("Other", &["completions", "help"]),
+];
+
+/// Words from other tools, for which a similar spelling would be a misleading suggestion.
+const SYNONYMS: [(&str, &[&str]); 5] = [
+    ("sql", &["query", "select", "shell"]),
+    ("load", &["import", "ingest", "upload"]),
+    ("undo", &["revert", "rollback"]),
+    ("connector", &["source", "sources"]),
+    ("console", &["ui", "web"]),
+];
+
+fn command() -> clap::Command {
+    let command = Cli::command();
+    let (header, literal) =
+        (*command.get_styles().get_header(), *command.get_styles().get_literal());
+    let mut text =
+        format!("{{about}}\n\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}\n");
+    for (heading, names) in GROUPS {
+        text += &format!(" {header}{heading}{header:#}\n");
+        for name in names {
+            let about = command.find_subcommand(name).and_then(clap::Command::get_about);
+            let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
+            text += &format!("  {literal}{name:12}{literal:#}  {about}\n");
+        }
+        text.push('\n');
+    }
+    command.help_template(format!("{text}{header}Options:{header:#}\n{{options}}"))
+}
+
+/// Parses a command line, which starts with the program's name.
+pub(crate) fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Error> {
+    let arguments = Vec::from_iter(arguments);
+    let mut matches = command().try_get_matches_from(&arguments).map_err(|mut e| {
+        let word =
+            e.get(ContextKind::InvalidSubcommand).map(ToString::to_string).unwrap_or_default();
+        let mut before = arguments.iter().take_while(|own| **own != *word);
+        let is_nested =
+            before.any(|own| GROUPS.iter().flat_map(|group| group.1).any(|name| own == name));
+        let meant = SYNONYMS.iter().find(|(_, words)| !is_nested && words.contains(&word.as_str()));
+        if let Some((name, _)) = meant {
+            e.insert(ContextKind::SuggestedSubcommand, ContextValue::String((*name).to_owned()));
+        }
+        e
+    })?;
+    Cli::from_arg_matches_mut(&mut matches).map_err(|e| e.format(&mut command()))
+}
