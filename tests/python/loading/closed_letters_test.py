@@ -37,6 +37,14 @@ def test_keyless_line_closes_when_it_arrives_with_quotes(loader: Loader) -> None
     assert states(loader, "trips") == ["resolved"]
 
 
+def test_dismissal_covers_redeliveries_but_not_other_files(loader: Loader) -> None:
+    loader.load("yards.csv", f"{GOOD} / ,Lima,6", "--key", "id")
+    loader.node.cli("deadletter", "dismiss", "--entity", "yards")
+    loader.load("yards.csv", f"{GOOD} / 35,Doha,5 / ,Lima,6 / ,Kyiv,7")
+    loader.load("more.csv", "id,city,n / 36,Baku,8 / ,Lima,6", "--name", "yards")
+    assert states(loader, "yards") == ["dismissed", "dismissed", "open", "open"]
+
+
 def test_dismissal_is_counted_audited_and_durable(loader: Loader) -> None:
     node = loader.node
     loader.load("depots.csv", f"{GOOD} / 35,a,b,5 / 36,c,d,6", "--key", "id")

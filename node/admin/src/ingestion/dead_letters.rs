@@ -2,6 +2,7 @@
 
 mod counts;
 mod dismiss;
+mod redelivered;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +12,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{Runs, Tables};
 use lakewright_catalog::records::{Run, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Layer, RecordAddress, RunId, ShardId};
+use lakewright_proto::{quote, Error, Layer, RecordAddress, RunId, ShardId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
@@ -19,7 +20,7 @@ use super::open_letters::{close_resolved, History, ReplaySelection, DISMISSED, R
 use super::quality::next;
 use crate::access::not_found;
 use crate::convert::{self, time};
-use crate::data::sql::{equals, filter, quote, Columns};
+use crate::data::sql::{equals, filter, Columns};
 use crate::pages::{limit, offset};
 use crate::run_index::RunFilter;
 use crate::service::AdminService;
@@ -42,7 +43,7 @@ fn of_cause(cause: Option<&pb::DeadLetterCause>) -> Option<String> {
     let columns = [("entity", entity), ("reason", reason), ("rule", rule)];
     Some(
         columns
-            .map(|(name, value)| format!("coalesce({name}, '') = {}", quote(value)))
+            .map(|(name, value)| format!("coalesce({name}, '') = {}", quote::literal(value)))
             .join(" AND "),
     )
 }
@@ -93,8 +94,8 @@ impl AdminService {
             RunFilter { replay_of: Some(run.parse()?), limit: usize::MAX, ..RunFilter::default() };
         let found =
             self.run_indexes().find(&self.services().catalog, tenant.id, vec![replays]).await?;
-        let mut ids = vec![quote(run)];
-        ids.extend(found.iter().flatten().map(|replay| quote(&replay.id.to_string())));
+        let mut ids = vec![quote::literal(run)];
+        ids.extend(found.iter().flatten().map(|replay| quote::literal(&replay.id.to_string())));
         Ok(Some(format!("ingestion_run_id IN ({})", ids.join(", "))))
     }
 
@@ -163,7 +164,7 @@ impl AdminService {
                 if r.open_only { OPEN_PAGE } else { size } + 1
             );
             let mut found = self.letters(&caller.tenant, &sql, false).await?;
-            checks.mark(&self.services().catalog, caller.tenant.id, &mut found)?;
+            self.mark_letters(&caller.tenant, &mut checks, &mut found).await?;
             let (services, tenant) = (self.services(), caller.tenant.id);
             if !r.open_only {
                 let next_page_token = next(&mut found, start, size);
@@ -240,7 +241,7 @@ impl AdminService {
         let wanted = filter([here, self.of_entity(&caller.tenant, &r.entity)?]);
         let sql = format!("SELECT {PLAIN}, payload FROM system.dead_letters {wanted} ORDER BY rejected_at DESC LIMIT {SHOWN}");
         let mut found = self.letters(&caller.tenant, &sql, true).await?;
-        History::default().mark(&self.services().catalog, caller.tenant.id, &mut found)?;
+        self.mark_letters(&caller.tenant, &mut History::default(), &mut found).await?;
         close_resolved(self.services(), caller.tenant.id, &mut found, &[Accepted, Superseded])
             .await?;
         // A record's dead letters share its ingestion time, so prefer the open one, which is
@@ -330,7 +331,7 @@ impl AdminService {
             );
             let mut found = self.letters(tenant, &sql, false).await?;
             let count = found.len();
-            checks.mark(&self.services().catalog, tenant.id, &mut found)?;
+            self.mark_letters(tenant, &mut checks, &mut found).await?;
             close_resolved(self.services(), tenant.id, &mut found, closed_by).await?;
             start += count;
             if !visit(found) || count < MAX_ADDRESSES {

@@ -64,6 +64,8 @@ impl ShardHistory {
 #[derive(Default)]
 pub(crate) struct History {
     by_shard: HashMap<ShardId, ShardHistory>,
+    /// The first dismissed delivery of each record, by its fingerprint, once it is needed.
+    pub(super) dismissed: Option<HashMap<[u8; 32], RecordAddress>>,
 }
 
 impl History {
@@ -93,7 +95,7 @@ impl History {
     }
 }
 
-fn close(letter: &mut pb::DeadLetter, how: &str) {
+pub(super) fn close(letter: &mut pb::DeadLetter, how: &str) {
     (letter.open, letter.closed_as) = (false, how.to_owned());
 }
 
@@ -252,7 +254,7 @@ mod tests {
             letter(read, "3/4", "oversize"),
         ];
         let history = ShardHistory { last_replays: last, ..ShardHistory::default() };
-        let mut checks = History { by_shard: [(ShardId(3), history)].into() };
+        let mut checks = History { by_shard: [(ShardId(3), history)].into(), dismissed: None };
         let dir = tempfile::tempdir().unwrap();
         let store = std::sync::Arc::new(
             lakewright_catalog::CatalogStore::open(dir.path(), 1 << 20).unwrap().0,

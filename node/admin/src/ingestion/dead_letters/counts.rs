@@ -10,10 +10,9 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Dismissals, TableQuality, Tenants};
 use lakewright_catalog::records::{OffsetSet, QualitySummary, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, Layer, TableId};
+use lakewright_proto::{quote, Error, Layer, TableId};
 
 use super::{close_resolved, History, PLAIN, REPLAYED};
-use crate::data::sql::quote;
 use crate::service::AdminService;
 
 /// The minimum interval between counts of resolved dead letters.
@@ -113,10 +112,10 @@ impl AdminService {
                 "SELECT {PLAIN} FROM system.dead_letters WHERE entity = {} ORDER BY rejected_at \
                  DESC, address_shard, address_offset, ingestion_run_id LIMIT {MAX_ADDRESSES} \
                  OFFSET {start}",
-                quote(&table.subject)
+                quote::literal(&table.subject)
             );
             let mut found = self.letters(&tenant, &sql, false).await?;
-            history.mark(catalog, tenant.id, &mut found)?;
+            self.mark_letters(&tenant, &mut history, &mut found).await?;
             close_resolved(self.services(), tenant.id, &mut found, &[Accepted, Superseded]).await?;
             let open = found.iter().filter(|letter| letter.open).count() as u64;
             closed += found.iter().filter(|l| !l.open && l.closed_as != REPLAYED).count() as u64;
