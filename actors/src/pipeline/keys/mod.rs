@@ -4,7 +4,6 @@
 //! until it is repaired, so neither an upgrade nor a rebuild merges its rows.
 
 mod form;
-mod repeats;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -18,7 +17,6 @@ use lakewright_storage::pack::{Entity, KeyOrigin, Path};
 use lakewright_storage::table::KeyType;
 
 pub use self::form::KeyForm;
-pub use self::repeats::Repeats;
 use super::verdict::row_state::RowState;
 use crate::error::WorkError;
 

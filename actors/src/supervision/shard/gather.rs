@@ -25,11 +25,11 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::commit::PendingCommit;
 use super::open_file::{append, packed_payload, OpenFile};
+use super::repeats::Repeats;
 use super::schema::{Checked, Mismatch, SchemaGuard, Validator};
 use super::state::{is_due, BufferStats, Pressure};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
-use crate::pipeline::keys::Repeats;
 use crate::pipeline::verdict::missing_columns;
 use crate::pipeline::verdict::reject::ReasonCounts;
 use crate::pipeline::{EntityBatch, PipelineOutput};
@@ -85,6 +85,7 @@ pub(super) async fn commit_loop(
     mut batches: mpsc::Receiver<ReaderEvent>,
 ) -> Result<Option<Mismatch>, WorkError> {
     let mut open = CommitBuffer::new(committer, guard.validator.shard.clone());
+    let mut repeats = Repeats::default();
     loop {
         let deadline = open.deadline();
         let next = tokio::select! {
@@ -107,6 +108,7 @@ pub(super) async fn commit_loop(
                     let (epoch, durable) = (open.committer.epoch, open.committer.durable.clone());
                     open.committer = Arc::new(Committer::new(&guard.validator, epoch, durable));
                 }
+                Box::pin(repeats.check(&guard.validator, &output)).await?;
                 open.gather(output, position, ingested_at, permit).await?;
                 open.commit_if_due(Pressure::Flowing).await?;
             }
@@ -115,12 +117,20 @@ pub(super) async fn commit_loop(
                 open.commit_if_due(Pressure::Flush).await?;
                 open.commit_position().await?;
             }
-            Some(ReaderEvent::Flush) => open.flush().await?,
+            Some(ReaderEvent::Flush) => {
+                if open.buffered.records == 0 {
+                    Box::pin(repeats.finish(&guard.validator)).await?;
+                }
+                open.flush().await?;
+            }
             Some(ReaderEvent::End(shards)) => {
                 open.commit_if_due(Pressure::Flush).await?;
                 open.end_shard(shards).await?;
             }
-            None => return open.flush().await.map(|()| None),
+            None => {
+                Box::pin(repeats.finish(&guard.validator)).await?;
+                return open.flush().await.map(|()| None);
+            }
         }
     }
 }
@@ -147,7 +157,6 @@ struct CommitBuffer {
     entities: Vec<EntityBuffer>,
     /// Files already checked for missing columns.
     missing: BTreeSet<(String, String, String)>,
-    repeats: Repeats,
     permits: Vec<Arc<Permit>>,
     ingested_at: i64,
     /// The latest uncommitted position.
@@ -170,7 +179,6 @@ impl CommitBuffer {
             counts: StreamCounts::default(),
             entities: Vec::new(),
             missing: BTreeSet::new(),
-            repeats: Repeats::default(),
             permits: Vec::new(),
             ingested_at: 0,
             position: None,
@@ -201,15 +209,6 @@ impl CommitBuffer {
             return Ok(());
         }
         self.raise_missing_columns(&output).await?;
-        for message in self.repeats.check(&output) {
-            let subject = format!("{}/{}", self.shard.connector_id, self.shard.stream);
-            let alert = Alert {
-                run: Some(self.committer.run),
-                connector: Some(self.shard.connector_id),
-                ..Alert::new(tenant, "key_repeated", subject, message)
-            };
-            self.committer.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
-        }
         let store = &self.committer.services.store;
         let source = bronze_subject(&self.committer.services, &self.shard)?;
         let key = |file| Key::Bronze { tenant, source, day: Day::of_micros(ingested_at), file };

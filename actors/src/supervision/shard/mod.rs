@@ -10,6 +10,7 @@ mod message;
 pub mod open_file;
 mod read;
 mod recopy;
+mod repeats;
 mod schema;
 mod state;
 mod waits;

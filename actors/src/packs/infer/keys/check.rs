@@ -151,6 +151,11 @@ impl KeyCheck {
         }
     }
 
+    /// Adds a hashed record. Different contents under one key count as [`Evidence::shared`].
+    pub fn take_hashes(&mut self, key: u64, content: u64) {
+        self.entries.push((Entry::from(key) << 64) | Entry::from(content));
+    }
+
     fn end_record(&mut self) {
         let Record { key, parts, content, .. } = std::mem::take(&mut self.record);
         if parts > 0 && parts == self.parts {

@@ -1,0 +1,256 @@
+//! Reports different records of one file that share a guessed key.
+//!
+//! Keys are compared in memory, and those that do not fit are sorted on disk. The part of a file
+//! that was read earlier is compared through the table's key index.
+
+use std::collections::{BTreeMap, HashMap};
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use futures::TryStreamExt as _;
+use lakewright_connector::SourceNotice;
+use lakewright_proto::{Layer, RecordOperation};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
+use lakewright_storage::parquet::FileReader;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use super::schema::Validator;
+use crate::error::WorkError;
+use crate::packs::infer::keys::KeyCheck;
+use crate::pipeline::keys::split_location;
+use crate::pipeline::{EntityBatch, PipelineOutput};
+use crate::supervision::merge::from_bronze::{bronze_files, ranges};
+
+/// The maximum number of keys in a table's hash table, in 16 MiB.
+const SLOTS: usize = 1 << 20;
+/// The maximum number of files that one reader reports.
+const MAX_REPORTS: usize = 10;
+/// The records that are looked up if only a header may precede them.
+const FIRST_RECORDS: usize = 1_000;
+
+/// The keys of the file that is being read.
+#[derive(Default)]
+struct File {
+    name: String,
+    /// The positions of the first and the last record that were seen.
+    start: u64,
+    position: u64,
+    /// Whether more than a header precedes them.
+    is_resumed: bool,
+    is_reported: bool,
+    /// Hashes of keys and contents.
+    slots: Vec<(u64, u64)>,
+    used: usize,
+    evicted: Option<KeyCheck>,
+    /// The versions and content hashes to look up in the key index.
+    unchecked: BTreeMap<Key, (i64, u128)>,
+}
+
+async fn on_disk<T: Send + 'static>(
+    work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
+) -> Result<T, WorkError> {
+    let done = tokio::task::spawn_blocking(work).await.unwrap_or_else(|e| Err(e.into()));
+    done.map_err(|e| WorkError::Restart(format!("cannot check the guessed key: {e}")))
+}
+
+impl File {
+    /// Adds a record, and returns whether one in memory has the same key but other content.
+    fn conflicts(&mut self, key: u64, content: u64) -> bool {
+        if self.used * 4 >= self.slots.len() && self.slots.len() < SLOTS {
+            let larger = vec![(0, 0); (self.slots.len() * 4).max(64)];
+            self.used = 0;
+            for (key, content) in std::mem::replace(&mut self.slots, larger) {
+                if key != 0 {
+                    self.conflicts(key, content);
+                }
+            }
+        }
+        let mask = self.slots.len() - 1;
+        let home = key as usize & mask;
+        let mut near = (home..home + 16).map(|at| at & mask);
+        let at = near.find(|at| [0, key].contains(&self.slots[*at].0)).unwrap_or(home);
+        let (old_key, old_content) = std::mem::replace(&mut self.slots[at], (key, content));
+        self.used += usize::from(old_key == 0);
+        if old_key != 0 && old_key != key {
+            self.evicted
+                .get_or_insert_with(|| KeyCheck::new(&[], 1))
+                .take_hashes(old_key, old_content);
+        }
+        old_key == key && old_content != content
+    }
+
+    /// Returns whether an evicted key has repeated. The answer is known only at the end.
+    async fn conflicts_on_disk(&mut self, is_end: bool) -> Result<bool, WorkError> {
+        let Some(mut all) = self.evicted.take() else { return Ok(false) };
+        if !is_end {
+            self.evicted = Some(on_disk(move || all.end_batch().map(|()| all)).await?);
+            return Ok(false);
+        }
+        for (key, content) in self.slots.iter().filter(|slot| slot.0 != 0) {
+            all.take_hashes(*key, *content);
+        }
+        // If the file grows, the key index has the evicted keys.
+        (self.start, self.is_resumed) = (self.position + 1, true);
+        Ok(on_disk(move || all.finish()).await?.shared > 0)
+    }
+
+    /// Returns whether a record would replace a row from an earlier part of this file.
+    async fn conflicts_in_table(&mut self, by: &Validator, table: &str) -> Result<bool, WorkError> {
+        let (records, services) = (std::mem::take(&mut self.unchecked), &by.services);
+        let table =
+            services.catalog.view().table_by_name(by.shard.tenant_id, Layer::Silver, table)?;
+        let Some(table) = table.filter(|_| !records.is_empty()) else { return Ok(false) };
+        let state = services.catalog.view().bucket_state(table.id, 0)?;
+        let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
+        let (keys, mut offsets) = (Vec::from_iter(records.keys().copied()), Vec::new());
+        let found = |old: Entry| {
+            let Some((version, hash)) = records.get(&old.key) else { return };
+            // A record without a version has the number of its scan.
+            let is_update = ![old.version, by.run.scan as i64].contains(version);
+            if !is_update && old.hash != *hash && old.address.shard == by.shard.id {
+                offsets.push(old.address.offset);
+            }
+        };
+        index.lookup(&keys, found).await?;
+        offsets.sort_unstable();
+        for file in bronze_files(services, &by.shard, &ranges(&offsets)).await? {
+            let reader = FileReader::open(&services.store, &file.path, file.size).await?;
+            let mut batches =
+                reader.read_offsets(&offsets, Some(&["_offset", "_location"])).await?;
+            while let Some(batch) = batches.try_next().await? {
+                let mut places = batch["_location"]
+                    .as_string::<i32>()
+                    .iter()
+                    .flatten()
+                    .filter_map(split_location);
+                if places.any(|(name, position)| name == self.name && position < self.start) {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// Follows the batches of one shard in order.
+#[derive(Default)]
+pub(super) struct Repeats {
+    by_table: HashMap<String, File>,
+    reports: usize,
+}
+
+impl Repeats {
+    /// Raises an alert for each file in which a guessed key first repeats.
+    pub async fn check(
+        &mut self,
+        by: &Validator,
+        output: &PipelineOutput,
+    ) -> Result<(), WorkError> {
+        for at in &output.guessed_keys {
+            if self.reports < MAX_REPORTS {
+                self.check_table(by, output, &output.entities[*at]).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Completes the checks when the reader ends or is idle.
+    pub async fn finish(&mut self, by: &Validator) -> Result<(), WorkError> {
+        for (table, mut file) in std::mem::take(&mut self.by_table) {
+            self.settle(by, &table, &mut file, true).await?;
+            self.by_table.insert(table, file);
+        }
+        Ok(())
+    }
+
+    async fn check_table(
+        &mut self,
+        by: &Validator,
+        output: &PipelineOutput,
+        batch: &EntityBatch,
+    ) -> Result<(), WorkError> {
+        let [locations, formats] =
+            ["_location", "_payload_format"].map(|name| output.bronze[name].as_string::<i32>());
+        let all = output.bronze["_offset"].as_primitive::<Int64Type>();
+        let own = batch.rows["_address_offset"].as_primitive::<Int64Type>();
+        let mut file = self.by_table.remove(&batch.table).unwrap_or_default();
+        for (row, offset) in own.values().iter().enumerate() {
+            let at = (offset - all.value(0)) as usize;
+            let Some((name, position)) = split_location(locations.value(at)) else { continue };
+            if name != file.name || position <= file.position {
+                self.settle(by, &batch.table, &mut file, true).await?;
+                // The format lists the names of the header.
+                let is_resumed = position > formats.value(at).len() as u64;
+                file =
+                    File { name: name.to_owned(), start: position, is_resumed, ..File::default() };
+            }
+            file.position = position;
+            if file.is_reported || batch.operations[row] != RecordOperation::Upsert {
+                continue;
+            }
+            let (key, version, hash) =
+                (batch.keys.value(row), batch.versions.value(row), batch.content_hash[row]);
+            if file.is_resumed || file.start > 0 && file.used < FIRST_RECORDS {
+                file.unchecked.extend(Key::try_from(key).ok().map(|key| (key, (version, hash))));
+            }
+            // Different versions are updates of one row.
+            if file.conflicts(xxh3_64_with_seed(key, version as u64), hash as u64) {
+                file.is_reported = true;
+                self.report(by, &batch.table, locations.value(at)).await?;
+            }
+        }
+        self.settle(by, &batch.table, &mut file, false).await?;
+        self.by_table.insert(batch.table.clone(), file);
+        Ok(())
+    }
+
+    /// Makes the comparisons that need IO.
+    async fn settle(
+        &mut self,
+        by: &Validator,
+        table: &str,
+        file: &mut File,
+        is_end: bool,
+    ) -> Result<(), WorkError> {
+        if !file.is_reported
+            && (Box::pin(file.conflicts_in_table(by, table)).await?
+                || file.conflicts_on_disk(is_end).await?)
+        {
+            file.is_reported = true;
+            self.report(by, table, &file.name).await?;
+        }
+        Ok(())
+    }
+
+    async fn report(&mut self, by: &Validator, table: &str, place: &str) -> Result<(), WorkError> {
+        self.reports += 1;
+        if self.reports > MAX_REPORTS {
+            return Ok(());
+        }
+        let message = format!(
+            "the guessed key of {table} repeats within a file at {place}, so only the last of \
+             those records is a row; to restore the others, pin the pack with `key: \
+             {{per_record: true, rekey: true}}` or with a unique key and `rekey: true`"
+        );
+        Box::pin(by.alert(&SourceNotice { kind: "key_repeated", message })).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_evicted_key_conflicts_only_with_other_content() {
+        for (content, is_conflict) in [(1 << 40, false), (2 << 40, true)] {
+            let mut file = File::default();
+            // These keys compete for the same 16 slots.
+            assert!((1..=17).all(|key| !file.conflicts(key << 32, 1 << 40)));
+            assert!(!file.conflicts(1 << 32, content));
+            assert!(!file.conflicts_on_disk(false).await.unwrap());
+            assert_eq!(file.conflicts_on_disk(true).await.unwrap(), is_conflict);
+        }
+    }
+}
