@@ -130,10 +130,29 @@ impl Entity {
 
     /// Returns the repair with which a table forgets its first key types when its rows are replaced.
     pub fn key_reset(&self, created: Option<&[KeyType]>) -> Option<KeyRepair> {
-        (self.first_key_types(created)? != self.key_types()).then(|| KeyRepair {
+        (self.first_key_types(created).unwrap_or_default() != self.key_types()).then(|| KeyRepair {
             types: self.key_types().to_vec(),
             ..self.key_repair().cloned().unwrap_or_default()
         })
+    }
+
+    /// Returns the repair with which the parts that were numbers and are now strings compare as text.
+    pub fn text_key_repair(&self, created: Option<&[KeyType]>) -> Option<KeyRepair> {
+        let first = self.first_key_types(created)?;
+        let is_outdated = |of: &KeyType| {
+            matches!(of.kind, KeyKind::Int | KeyKind::Decimal(_) | KeyKind::Float)
+                && self.key_paths().any(|path| path.primary_text() == of.path)
+                && self.key_types().iter().all(|now| now.path != of.path)
+        };
+        first.iter().any(is_outdated).then(|| KeyRepair {
+            types: first.iter().filter(|of| !is_outdated(of)).cloned().collect(),
+            ..self.key_repair().cloned().unwrap_or_default()
+        })
+    }
+
+    /// Returns whether a table that was created with these types compares a typed key as text.
+    pub fn compares_spelling(&self, created: Option<&[KeyType]>) -> bool {
+        self.first_key_types(created).is_none() && !self.key_types().is_empty()
     }
 
     /// Returns who chose the key.

@@ -1,23 +1,25 @@
 //! Finds the rows of a Silver table that have equal keys, and merges them on request.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use lakewright_actors::packs::tables::shards;
 use lakewright_actors::pipeline::keys::{reads_uploads, uses_source_keys};
 use lakewright_actors::transaction::{preview, Transaction};
 use lakewright_api::admin as pb;
-use lakewright_catalog::keyspace::{Connectors, Packs};
-use lakewright_catalog::records::{Connector, OperationKind, Table, Tenant};
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Connectors, Packs, Tables, Tenants};
+use lakewright_catalog::records::{Alert, Connector, OperationKind, Table, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{quote, Error, ErrorCode, Layer, TableId};
 use lakewright_server::auth::{authorize, Action};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyOrigin, KeyRepair, Path};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
-use super::sql::{quote, Columns};
+use super::sql::Columns;
 use crate::access::{not_found, Caller};
 use crate::follow::{failure, StreamItem};
 use crate::ingestion::connector_delete::{deleted_at, is_predecessor};
@@ -27,6 +29,13 @@ use crate::service::AdminService;
 const MAX_CROSS_CHECKED: u64 = 1_000_000;
 /// The maximum appended files in one repair.
 const MAX_FILES: usize = 10_000;
+/// The interval between searches for tables that have gained duplicates.
+const WATCH_INTERVAL: Duration = Duration::from_secs(10);
+/// The minimum interval between two checks of one table.
+const RECHECK: Duration = Duration::from_secs(3_600);
+
+/// The time of each table's last check, and its rows and duplicates then.
+type Checked = HashMap<TableId, (Instant, u64, u64)>;
 
 /// The state of a table's keys.
 #[derive(Default)]
@@ -67,7 +76,8 @@ fn lost_scopes(all: &[Connector]) -> BTreeMap<String, String> {
 
 /// Returns the condition for the rows of some connectors.
 fn in_scopes(all: &[Connector], wanted: impl Fn(&Connector) -> bool) -> String {
-    let scopes: Vec<_> = all.iter().filter(|c| wanted(c)).map(|c| quote(&c.key_scope())).collect();
+    let scopes: Vec<_> =
+        all.iter().filter(|c| wanted(c)).map(|c| quote::literal(&c.key_scope())).collect();
     match scopes.is_empty() {
         true => "false".to_owned(),
         false => format!("_key_scope IN ({})", scopes.join(", ")),
@@ -94,6 +104,64 @@ impl AdminService {
         let shards = shards(&view, table.tenant_id, &table.streams)?;
         let all = view.scan::<Connectors>(&table.tenant_id)?.into_iter().map(|(_, c)| c);
         Ok(all.filter(|c| shards.iter().any(|shard| shard.connector_id == c.id)).collect())
+    }
+
+    /// Raises an alert when a table that compares its key as text gains duplicates.
+    pub async fn watch_keys(self) {
+        let (catalog, mut checked) = (&self.services().catalog, Checked::new());
+        let started = catalog.view().all::<Tables>().unwrap_or_default();
+        // Only tables that are written are worth a scan.
+        let versions: HashMap<TableId, u64> = started
+            .into_iter()
+            .filter(|(_, t)| t.layer == Layer::Silver && t.buckets > 0 && t.key_types.is_none())
+            .map(|(_, table)| (table.id, table.version))
+            .collect();
+        let watch = async {
+            loop {
+                tokio::time::sleep(WATCH_INTERVAL).await;
+                for (id, version) in &versions {
+                    let table = catalog.view().table(*id).ok();
+                    let Some(table) = table.filter(|now| now.version != *version) else { continue };
+                    if let Err(e) = Box::pin(self.report_duplicates(&table, &mut checked)).await {
+                        tracing::warn!(table = table.name, error = %e, "failed to check the key");
+                    }
+                }
+            }
+        };
+        self.services().stop_fetching.run_until_cancelled(Box::pin(watch)).await;
+    }
+
+    async fn report_duplicates(&self, table: &Table, checked: &mut Checked) -> Result<(), Error> {
+        let (services, last) = (self.services(), checked.get(&table.id).copied());
+        let is_due = last.is_none_or(|(at, rows, _)| rows != table.rows && at.elapsed() >= RECHECK);
+        if !is_due || !services.is_home(table.tenant_id) || !services.catalog.supports_level(13)? {
+            return Ok(());
+        }
+        // A check that fails is repeated after the same interval.
+        let known = last.map_or(0, |last| last.2);
+        checked.insert(table.id, (Instant::now(), 0, known));
+        let tenant = services.catalog.view().get::<Tenants>(&table.tenant_id)?;
+        let Some((tenant, pack)) = tenant.zip(self.defining_pack(table)?) else { return Ok(()) };
+        let sources = self.connectors_that_feed(table)?;
+        let is_exposed = pack.pack.entities().iter().any(|entity| {
+            entity.table() == table.name
+                && entity.compares_spelling(None)
+                && !sources.iter().all(|source| uses_source_keys(source, entity))
+        });
+        if !is_exposed {
+            return Ok(());
+        }
+        let (count, name) = (self.check_keys(&tenant, table).await?.duplicates, &table.name);
+        if count > known {
+            let message = format!(
+                "{count} rows of {name} repeat the key of another row; run `lakewright table \
+                 verify {name} --repair` to merge them and to compare keys by value"
+            );
+            let alert = Alert::new(tenant.id, "key_duplicated", name.as_str(), message);
+            services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
+        checked.insert(table.id, (Instant::now(), table.rows, count));
+        Ok(())
     }
 
     /// Compares the typed keys of a table's rows.
@@ -132,6 +200,17 @@ impl AdminService {
         let before = entity.key_repair().cloned().unwrap_or_else(unrepaired);
         let mut repair = before.clone();
         repair.scopes.extend(lost_scopes(&connectors));
+        // A connector may have been given another scope after it had written rows under its own.
+        for connector in &connectors {
+            let own = connector.id.to_string();
+            if connector.version > 1 && connectors.iter().all(|other| other.key_scope() != own) {
+                let sql =
+                    format!("SELECT 1 {from} AND _key_scope = {} LIMIT 1", quote::literal(&own));
+                if self.rows(tenant, &sql).await?.iter().any(|batch| batch.num_rows() > 0) {
+                    repair.scopes.insert(own, connector.key_scope());
+                }
+            }
+        }
         if is_declared {
             let sql = format!(
                 "SELECT DISTINCT regexp_replace(_source_key, '#[0-9]+$', '') AS name {from} AND \
@@ -143,13 +222,14 @@ impl AdminService {
                 }
             }
         }
-        let is_text = first.is_none() && !entity.key_types().is_empty();
+        let is_text = entity.compares_spelling(table.key_types.as_deref());
         if !is_text && repair == before && table.rows > MAX_CROSS_CHECKED {
             return Ok(report);
         }
 
-        let moved =
-            |(old, new): (&String, &String)| format!("WHEN {} THEN {} ", quote(old), quote(new));
+        let moved = |(old, new): (&String, &String)| {
+            format!("WHEN {} THEN {} ", quote::literal(old), quote::literal(new))
+        };
         let scope = match repair.scopes.iter().map(moved).collect::<String>() {
             none if none.is_empty() => "_key_scope".to_owned(),
             cases => format!("CASE _key_scope {cases}ELSE _key_scope END"),

@@ -23,6 +23,30 @@ use crate::service::AdminService;
 const RELEASE: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_millis(500);
 
+/// Settings of a tap that select an account. A host or a client ID can serve several.
+const ACCOUNT_SETTINGS: [&str; 17] = [
+    "account",
+    "account_id",
+    "account_ids",
+    "customer_id",
+    "database",
+    "dbname",
+    "instance_url",
+    "org_id",
+    "organization",
+    "organization_id",
+    "project_id",
+    "realm_id",
+    "repository",
+    "shop",
+    "spreadsheet_id",
+    "subdomain",
+    "tenant_id",
+];
+/// The endings of a tap's settings that change when credentials are rotated.
+const SECRET_SETTINGS: [&str; 7] =
+    ["token", "secret", "password", "credentials", "credentials_json", "api_key", "private_key"];
+
 /// Releases the source's resources, retrying because a stopped reader may briefly still hold them.
 async fn release(source: &dyn Source) -> Result<(), String> {
     let mut why = "timed out".to_owned();
@@ -69,7 +93,9 @@ impl AdminService {
     async fn remember_credentials(&self, record: &Connector) -> Result<(), Error> {
         let (catalog, field) = (&self.services().catalog, Connector::CREDENTIALS_DIGEST);
         let config = configuration(self.services(), record).ok();
-        let Some(digest) = config.as_ref().and_then(credentials_digest) else { return Ok(()) };
+        let Some(digest) = config.and_then(|config| credentials_digests(&config).pop()) else {
+            return Ok(());
+        };
         if deleted_at(record).is_none() && catalog.supports_level(13)? {
             let key = (record.tenant_id, record.id, field.to_owned());
             let old = catalog.view().get::<Secrets>(&key)?;
@@ -101,28 +127,30 @@ impl AdminService {
             return Ok((new, None));
         };
         let mut advice = Some(format!(
-            "their rows are kept separate; if the account is the same, set key_scope to {:?}",
+            "their rows are kept separate; if the account is the same, set key_scope to {:?}, and \
+             merge any rows already read with `lakewright table verify TABLE --repair`",
             last.key_scope()
         ));
-        let own = credentials_digest(config);
+        let own = credentials_digests(config);
         for old in &earlier {
             let key = (old.tenant_id, old.id, field.to_owned());
             let sealed = self.services().catalog.view().get::<Secrets>(&key)?;
             let digest = sealed.map(|s| self.services().secrets.open(key.0, key.1, field, &s));
             let digest = digest.transpose()?;
             // Earlier releases stored no digest, and always passed the rows on.
-            let is_unknown = digest.is_none() && own.is_some() && old.id == last.id;
-            if (is_unknown || digest == own) && aws_account(old) == aws_account(&new) {
+            let is_unknown = digest.is_none() && !own.is_empty() && old.id == last.id;
+            let is_same = digest.as_ref().map_or(own.is_empty(), |digest| own.contains(digest));
+            if (is_unknown || is_same) && aws_account(old) == aws_account(&new) {
                 new.config_json = with_default_scope(new.config_json, old.key_scope());
-                let warning = "it takes over the rows; if the account differs, set a new key_scope";
-                advice = is_unknown.then(|| warning.to_owned());
+                let warning = "it takes over the rows; if the account differs, set a new key_scope before a run";
+                advice = (digest.as_ref() != own.first()).then(|| warning.to_owned());
                 break;
             }
         }
         let alert = advice.map(|advice| {
             let message = format!(
                 "connector {:?} may read another account than the deleted connector of that name: \
-                 {advice} before the first run",
+                 {advice}",
                 new.name
             );
             let about = Alert::new(new.tenant_id, "key_scope_changed", new.name.as_str(), message);
@@ -169,16 +197,37 @@ pub(crate) fn is_predecessor(old: &Connector, new: &Connector) -> bool {
             || is_same_source(&old.config_json, &new.config_json))
 }
 
-/// Hashes a tap's settings, except for those that cannot select an account.
-fn credentials_digest(config: &Value) -> Option<String> {
-    let mut settings = match &config["config"] {
-        Value::String(text) => serde_json::from_str(text).ok()?,
+/// Hashes a tap's settings, except for those that cannot select an account. If they name the account,
+/// a second hash also omits the secrets.
+fn credentials_digests(config: &Value) -> Vec<String> {
+    let mut settings: Value = match &config["config"] {
+        Value::String(text) => serde_json::from_str(text).unwrap_or_default(),
         other => other.clone(),
     };
     settings.sort_all_objects();
-    let named = settings.as_object_mut()?;
+    let Value::Object(mut named) = settings else { return Vec::new() };
+    let hash = |settings: Value| hex::encode(Sha256::digest(settings.to_string()));
     named.retain(|name, _| !name.ends_with("_date") && !name.ends_with("_size"));
-    (!named.is_empty()).then(|| hex::encode(Sha256::digest(settings.to_string())))
+    let mut digests = Vec::from_iter((!named.is_empty()).then(|| hash(named.clone().into())));
+    if ACCOUNT_SETTINGS
+        .iter()
+        .filter_map(|name| named.get(*name))
+        .any(|value| !value.is_null() && *value != "")
+    {
+        named.retain(|name, _| !SECRET_SETTINGS.iter().any(|end| name.ends_with(end)));
+        digests.push(hash(named.into()));
+    }
+    digests
+}
+
+/// Returns the account in an AWS access key ID. After its prefix, a current ID has a set bit and the
+/// account's 40 bits in base 32. AWS does not document this, so other IDs only equal themselves.
+fn account_in_key(id: &str) -> Option<String> {
+    let digits = id.strip_prefix("AKIA").or(id.strip_prefix("ASIA")).filter(|_| id.len() == 20)?;
+    let value = |digit: u8| (b'A'..=b'Z').chain(b'2'..=b'7').position(|own| own == digit);
+    let bits =
+        digits.bytes().try_fold(0_u128, |bits, digit| Some((bits << 5) | value(digit)? as u128))?;
+    (bits >> 39).checked_sub(1 << 40).map(|account| format!("{account:012}"))
 }
 
 /// Returns what selects the AWS account of a source whose address does not include it.
@@ -186,7 +235,9 @@ fn aws_account(connector: &Connector) -> Option<String> {
     let config: Value = serde_json::from_str(&connector.config_json).ok()?;
     let is_named = config["kinesis_stream"].as_str().is_some_and(|name| !name.starts_with("arn:"));
     let account = location(&config)[0].or(config["access_key_id"].as_str());
-    account.filter(|_| is_named || connector.kind == "marketplace").map(str::to_owned)
+    account
+        .filter(|_| is_named || connector.kind == "marketplace")
+        .map(|id| account_in_key(id).unwrap_or_else(|| id.to_owned()))
 }
 
 /// Returns whether two configurations have the same address and no conflicting location.
@@ -235,7 +286,15 @@ pub(crate) fn deleted_at(connector: &Connector) -> Option<i64> {
 mod tests {
     //! Tests of source identity.
 
-    use super::is_same_source;
+    use super::{account_in_key, is_same_source};
+
+    #[test]
+    fn only_current_access_key_ids_contain_an_account() {
+        let account = |rest: &str| account_in_key(&format!("AKIA{rest}"));
+        assert_eq!(account("SP2TPHJSQEXAMPLE").as_deref(), Some("171436882533"));
+        assert_eq!(account("SP2TPHJSAEXAMPLE").as_deref(), Some("171436882532"));
+        assert_eq!(account("IOSFODNN7EXAMPLE"), None);
+    }
 
     #[test]
     fn sources_differ_by_location_but_not_by_spelling() {
