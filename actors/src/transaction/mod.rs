@@ -10,6 +10,7 @@ pub mod journal;
 mod losses;
 mod recovery;
 mod revision;
+mod text_key;
 mod trial;
 mod undo;
 
@@ -31,6 +32,7 @@ pub use self::history::{history, is_blank, loads};
 pub use self::losses::{losses, Loss, MAX_SAMPLES};
 use self::recovery::{conclude, is_abandoned, merged, rebuilt, take_over};
 pub use self::recovery::{fail_interrupted, watch};
+pub use self::text_key::compare_as_text;
 pub use self::trial::{preview, Trial};
 pub use self::undo::Undo;
 use crate::packs::tables::pinned_tables;
@@ -187,7 +189,8 @@ impl Transaction {
         stream: &str,
         config: &Value,
     ) -> Result<RunId, Error> {
-        let (services, run, scope) = (&self.services, RunId::generate(), RunScope::Full);
+        let (services, scope) = (&self.services, RunScope::Full);
+        let run = services.catalog.view().next_run_id(self.tenant)?;
         let stored = services.catalog.view().get::<Connectors>(&(self.tenant, connector.id))?;
         let own = Connector {
             config_json: config.to_string(),
@@ -258,6 +261,32 @@ impl Transaction {
             revision::set_pack(&self.services, &table, &mut revision, &pack, &[])?;
         }
         self.revise_own(revision).await.map(Some)
+    }
+
+    /// Commits a load together with a pack version that narrows types. If that version is refused, as
+    /// under a legal hold, this commits the load alone and returns the reason.
+    pub async fn commit_retyped(
+        self,
+        files: Vec<LoadedFile>,
+        hash: &str,
+    ) -> Result<Option<Error>, Error> {
+        crash::point("load.commit.before");
+        let (table, open) = self.state()?;
+        let from_pack = open.operation.pack_after.clone().unwrap_or_default();
+        let operation =
+            Operation { files: files.clone(), pack_after: Some(hash.to_owned()), ..open.operation };
+        let planned = revision::of(&self.services, &table, operation, OperationState::Committed)?;
+        // Its records are already in effect.
+        let mut revision = Revision { from_pack, release: Default::default(), ..planned };
+        revision::set_pack(&self.services, &table, &mut revision, hash, &[])?;
+        match self.step(Step::Revise(Box::new(revision))).await {
+            Err(ProposeError::NotDone(why)) => {
+                return Box::pin(self.commit(files)).await.map(|_| Some(why))
+            }
+            outcome => outcome?,
+        }
+        self.services.wait_for(|view| Ok(self.open(view)?.effect)).await?;
+        self.release().await.map(|()| None)
     }
 
     /// Rebuilds the table with a pack version that may change any column or the key, and commits.

@@ -3,7 +3,7 @@
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::edit::Value;
 use lakewright_storage::pack::{
-    Entity, FieldDef, FieldSource, FieldType, OnError, Path, OF_RECORD,
+    Entity, FieldDef, FieldSource, FieldType, Format, OnError, Path, OF_RECORD,
 };
 
 use super::references::Rename;
@@ -55,6 +55,20 @@ impl<'a> Column<'a> {
         let times = [e.version().map(|(path, _)| path), e.older(), e.then(), e.partition()];
         matches!(&self.def.source, FieldSource::Path(path, transform)
             if transform.format.is_some() && times.contains(&Some(path)))
+    }
+
+    /// Returns the format with which another type reads this column's values, if it needs one.
+    pub fn conversion_to(&self, kind: FieldType) -> Option<&'static str> {
+        let FieldSource::Path(_, transform) = &self.def.source else { return None };
+        match (self.def.kind, kind, &transform.format) {
+            (FieldType::Bool, FieldType::Int | FieldType::Float | FieldType::Decimal { .. }, _) => {
+                Some("boolean")
+            }
+            (FieldType::Timestamp, FieldType::Date, None | Some(Format::Clocks(_))) => {
+                Some("timestamp")
+            }
+            _ => None,
+        }
     }
 
     fn edit_entity(&self, files: Files, change: impl FnOnce(&mut Value)) -> Result<Files, Error> {
@@ -156,7 +170,10 @@ impl<'a> Column<'a> {
         let (old, is_parsed) = (self.def.kind, !NewType::is_text(new.kind));
         field["type"] = new.name.as_str().into();
         let obsolete = [
-            ("format", !new.shares_format(old)),
+            (
+                "format",
+                !new.shares_format(old) || field["format"] == "timestamp" && new.kind != old,
+            ),
             ("zone", new.kind != FieldType::Timestamp),
             ("on_error", !is_parsed && !NewType::is_text(old)),
         ];

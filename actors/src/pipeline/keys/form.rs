@@ -32,7 +32,8 @@ impl KeyForm {
     pub fn new(of: &KeyType) -> Self {
         let is_time = matches!(of.kind, KeyKind::Date | KeyKind::Timestamp);
         let widest = if is_time { FieldType::Timestamp } else { FieldType::Float };
-        let format = Format::new(of.format.as_deref(), of.zone.as_deref(), widest).ok();
+        let format = |kind| Format::new(of.format.as_deref(), of.zone.as_deref(), kind).ok();
+        let format = format(widest).or_else(|| format(FieldType::Date));
         Self { kind: of.kind, format, is_text: false }
     }
 

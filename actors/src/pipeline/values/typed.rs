@@ -38,6 +38,9 @@ pub fn canonicalize<'a>(
     value: &'a str,
 ) -> Result<Cow<'a, str>, Unreadable> {
     let Some(format) = format.filter(|_| !value.trim().is_empty()) else { return Ok(value.into()) };
+    if format.is_conversion() {
+        return Ok(convert(format, value).map_or(value.into(), Cow::Owned));
+    }
     let mut canonical = String::new();
     if format.canonicalize(value.trim(), &mut canonical) {
         return Ok(canonical.into());
@@ -48,6 +51,20 @@ pub fn canonicalize<'a>(
         matches!(format, Format::Number { .. }).then(|| lenient::strip_currency(value)).flatten();
     let reads = bare.is_some_and(|bare| format.canonicalize(&bare, &mut canonical));
     reads.then(|| canonical.into()).ok_or((Reason::Schema, OTHER_FORMAT))
+}
+
+/// Converts a value, unless it lacks the format's type. The column then parses it as usual.
+fn convert(format: &Format, value: &str) -> Option<String> {
+    if *format == Format::Timestamp {
+        let at = chrono::DateTime::from_timestamp_micros(parse::timestamp(value).ok()??)?;
+        return Some(at.date_naive().to_string());
+    }
+    let is_true = match (parse::boolean(value), lenient::boolean(value)) {
+        (Ok(Some(value)), _) => value,
+        (_, Some(LenientValue::Canonical(word))) => word == "true",
+        _ => return None,
+    };
+    Some(u8::from(is_true).to_string())
 }
 
 /// Builds a field's typed column.
@@ -230,7 +247,7 @@ fn apply_transform(
         }
         let own = value.filter(|_| !*only_mapped && mapped.is_none());
         // The format applies to strings, not to JSON numbers.
-        let format = format.as_ref().filter(|_| number.is_none());
+        let format = format.as_ref().filter(|format| number.is_none() || format.is_conversion());
         match own.map(|own| canonicalize(format, own)).transpose() {
             Ok(own) => out.append_option(mapped.or(own.as_deref()).or(otherwise.as_deref())),
             Err(_) if own.is_some_and(lenient::is_null_marker) => out.append_null(),

@@ -22,6 +22,10 @@ pub enum Format {
         /// The thousands separator, if any.
         group: Option<char>,
     },
+    /// Booleans, which a number reads as 1 and 0.
+    Boolean,
+    /// Standard timestamps, of which a date reads the day in UTC.
+    Timestamp,
     /// Standard timestamps, interpreted in this time zone if they have no offset.
     Clocks(Tz),
     /// Dates and timestamps such as `05.03.2024 17:15`.
@@ -57,7 +61,11 @@ impl Format {
             };
         };
         match kind {
+            FieldType::Date if zone.is_none() && format == "timestamp" => Ok(Self::Timestamp),
             FieldType::Int | FieldType::Float | FieldType::Decimal { .. } if zone.is_none() => {
+                if format == "boolean" {
+                    return Ok(Self::Boolean);
+                }
                 number(format).ok_or_else(|| {
                     format!(
                         "invalid number format {format:?}; use a sample of at least 1000 with \
@@ -75,10 +83,16 @@ impl Format {
         }
     }
 
+    /// Returns whether the values have another type, which the pipeline parses and converts.
+    pub fn is_conversion(&self) -> bool {
+        matches!(self, Self::Boolean | Self::Timestamp)
+    }
+
     /// Appends the value in canonical form. Returns false if it does not match the format.
     pub fn canonicalize(&self, text: &str, out: &mut String) -> bool {
         match self {
             Self::Number { point, group } => normalize_number(text, *point, *group, out),
+            Self::Boolean | Self::Timestamp => false,
             Self::Clocks(zone) => match NaiveDateTime::parse_from_str(
                 &text.replacen(['T', 't'], " ", 1),
                 "%Y-%m-%d %H:%M:%S%.f",

@@ -133,6 +133,13 @@ impl Pack {
 
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
+        let converts = |field: &FieldDef| {
+            matches!(&field.source, FieldSource::Path(_, Transform { format: Some(format), .. })
+                if format.is_conversion())
+        };
+        if self.entities.iter().flat_map(Entity::fields).any(converts) {
+            return 14;
+        }
         if self.entities.iter().any(|entity| entity.key_repair().is_some()) {
             return 13;
         }

@@ -61,12 +61,13 @@ pub fn field_of<'a>(def: &FieldDef, table: &'a Table, entity: &Entity) -> Option
 /// Widens column types in a pack's YAML. Returns the new text and a notice per affected column.
 ///
 /// # Errors
-/// Fails if a column would read the new values as different ones.
+/// Fails if a column would read the new values as different ones. The error has the fault and
+/// the remedy for a load.
 pub fn widen_columns(
     text: &str,
     table: &Table,
     entity: &Entity,
-) -> Result<(String, Vec<String>), String> {
+) -> Result<(String, Vec<String>), (String, &'static str)> {
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     let header = format!("table: {}", yaml_name(entity.table()));
     let start = lines.iter().position(|line| line.trim() == header).unwrap_or(0);
@@ -74,19 +75,22 @@ pub fn widen_columns(
     for def in entity.fields() {
         let FieldSource::Path(path, transform) = &def.source else { continue };
         let Some(field) = field_of(def, table, entity) else { continue };
-        if field.nulls >= table.records || path.0.len() > 1 || transform.map.is_some() {
+        let converts =
+            transform.map.is_some() || transform.format.as_ref().is_some_and(Format::is_conversion);
+        if field.nulls >= table.records || path.0.len() > 1 || converts {
             continue;
         }
         let mismatch = |value: &str| {
-            format!(
+            let fault = format!(
                 "table {} expects a different format for column {} than these files use (for \
-                 example, {value:?}); use the format of the earlier files, or choose another \
-                 table with --name",
+                 example, {value:?})",
                 table.name, def.name
-            )
+            );
+            (fault, "use the format of the earlier files, or choose another table with --name")
         };
         let kind = match table.is_typed {
-            true => super::arrow::wider(def, field)?,
+            true => super::arrow::wider(def, field)
+                .map_err(|fault| (fault, "convert them to the column's type"))?,
             false => wider(def, transform.format.as_ref(), field).map_err(|v| mismatch(&v))?,
         };
         let is_untyped = matches!(kind, Some(Kind::Text | Kind::Json));
@@ -207,6 +211,7 @@ fn wider(def: &FieldDef, format: Option<&Format>, field: &Field) -> Widening {
     let is_stated_text = column.declared.contains(&DeclaredType::Text) && !column.is_from_sheet;
     match def.kind {
         FieldType::Json | FieldType::TextList => Ok(None),
+        _ if format.is_some_and(Format::is_conversion) => Ok(None),
         _ if column.has_nested => Ok(Some(Kind::Json)),
         FieldType::Text => Ok(None),
         _ if is_stated_text => Ok(Some(Kind::Text)),

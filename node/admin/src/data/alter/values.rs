@@ -8,7 +8,7 @@ use arrow_array::Array as _;
 use futures::TryStreamExt as _;
 use lakewright_actors::packs::alter::{self, Column, NewType};
 use lakewright_actors::packs::infer::stored::Stored;
-use lakewright_actors::transaction::{losses, preview, Loss, MAX_SAMPLES};
+use lakewright_actors::transaction::{compare_as_text, losses, preview, Loss, MAX_SAMPLES};
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, ErrorCode};
@@ -41,8 +41,11 @@ impl AdminService {
         })
         .await?;
         let format = Some(change.source_format.as_str()).filter(|format| !format.is_empty());
-        let new =
+        let mut new =
             NewType::resolve(&change.new_type, format, column.def.kind, &Vec::from_iter(examined))?;
+        let is_upgraded = self.services().catalog.supports_level(14)?;
+        let conversion = column.conversion_to(new.kind).filter(|_| is_upgraded && format.is_none());
+        new.format = conversion.map(str::to_owned).or(new.format);
         let mut edit = Edit { files: column.retyped(&new, true)?, ..Edit::default() };
         // The caller reports the definitions that do not allow the type.
         let Ok(pack) = alter::parse(&edit.files).map(Arc::new) else { return Ok(edit) };
@@ -62,24 +65,24 @@ impl AdminService {
         };
         // Stored text is cast without a format, which would read 3.400 as 3.4.
         let has_expired = self.services().catalog.view().retained_offsets(table)?.is_some();
-        if let Some(format) = new.format.as_ref().filter(|_| has_expired) {
+        if let Some(format) =
+            new.format.as_ref().filter(|_| has_expired && conversion != Some("timestamp"))
+        {
             return refuse(format!(
                 "the format {format} cannot be applied to rows whose source records have expired"
             ));
         }
-        let mut remedy = "load corrected rows";
         if new.kind == FieldType::Date {
-            edit.notes.push("No time of day is kept.".to_owned());
-            if column.def.kind == FieldType::Timestamp {
-                remedy = "discard the times with a --source-format such as '%Y-%m-%d %H:%M:%S'";
-            }
+            edit.notes.push(
+                "No time of day is kept. A time with an offset gives its day in UTC.".to_owned(),
+            );
         }
         if let Some(loss) = lost.iter().find(|loss| loss.column == *name) {
             let (count, shown) = self.current_losses(table, loss).await?;
             if count > 0 && !change.null_invalid {
                 return refuse(format!(
-                    "the type does not fit {shown}; {remedy}, or add --null-invalid to \
-                     set these values to null"
+                    "the type does not fit {shown}; load corrected rows, or add --null-invalid \
+                     to set these values to null"
                 ));
             }
             edit.invalid_values = count;
@@ -92,6 +95,12 @@ impl AdminService {
                 "From now on, a value that does not fit flags its record instead of rejecting it."
                     .to_owned(),
             );
+        }
+        if new.kind == FieldType::Text && stored.key_columns().contains(name) {
+            let insists = column.def.kind == FieldType::Text;
+            let note =
+                Box::pin(compare_as_text(self.services(), table, &mut edit.files, insists)).await?;
+            edit.notes.extend(note.map(|note| format!("Warning: {note}.")));
         }
         let has_rules = !lost.is_empty() && !stored.entity.rules().is_empty();
         if has_rules || stored.key_columns().contains(name) {
