@@ -10,7 +10,7 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId};
-use lakewright_storage::pack::{Entity, Pack};
+use lakewright_storage::pack::{Entity, FieldType, Pack, PLATINUM};
 
 use super::history::{find, history, Commits};
 use super::losses::losses_except;
@@ -92,6 +92,17 @@ impl Undo {
         }
         let is_changed =
             operation.pack_before.is_some() && operation.pack_before != operation.pack_after;
+        // Search indexes are defined outside operations, so the current ones carry over.
+        if let Some((old, new)) = from.clone().zip(to.clone()).filter(|_| is_changed) {
+            let is_reindexed = old.hash() != current.hash()
+                && Box::pin(self.with_indexes(&old, current))
+                    .await?
+                    .is_some_and(|old| old.hash() == current.hash());
+            if is_reindexed {
+                from = Some(Arc::clone(current));
+                to = Box::pin(self.with_indexes(&new, current)).await?.or(to);
+            }
+        }
         if to.as_ref().is_some_and(|to| to.hash() == current.hash()) {
             return Ok(());
         }
@@ -124,6 +135,19 @@ impl Undo {
         }
     }
 
+    /// Stores a pack version with the search indexes of another, unless it lacks their columns.
+    async fn with_indexes(&self, pack: &Pack, of: &Pack) -> Result<Option<Arc<Pack>>, Error> {
+        let services = &self.tx.services;
+        let find = |pack: &Pack| services.catalog.view().get::<Packs>(&pack.hash().to_owned());
+        let Some((mut record, other)) = find(pack)?.zip(find(of)?) else { return Ok(None) };
+        record.files.retain(|file| file.path != PLATINUM);
+        record.files.extend(other.files.into_iter().filter(|file| file.path == PLATINUM));
+        match store_for(services, &self.table, record).await {
+            Err(e) if e.code == ErrorCode::InvalidArgument => Ok(None),
+            stored => stored.map(Some),
+        }
+    }
+
     fn revert(&mut self, current: &Pack, to: &Pack) -> Result<(), Error> {
         let (services, table) = (&self.tx.services, &self.table);
         let (old, new) = (entity_of(current, table)?, entity_of(to, table)?);
@@ -152,6 +176,9 @@ impl Undo {
             .extend(renames.iter().map(|(was, is)| format!("column {was} is renamed to {is}")));
         self.notes
             .extend(revision::reorders(old, new).then(|| "the key or version changes".to_owned()));
+        let removed =
+            current.search().iter().filter(|was| to.search().iter().all(|is| is.name != was.name));
+        self.notes.extend(removed.map(|index| format!("search index {} is removed", index.name)));
         revision::set_pack(services, table, &mut self.revision, to.hash(), &[])
     }
 
@@ -173,6 +200,19 @@ impl Undo {
         if is_strict && revision::reorders(entity_of(packs[0], table)?, entity_of(packs[1], table)?)
         {
             return Ok(Some("have another key or version".to_owned()));
+        }
+        // These records would have given an empty column its type themselves.
+        let (typed, earlier) = (entity_of(packs[0], table)?, entity_of(packs[1], table)?);
+        let mut texts = earlier.fields().iter().filter(|was| was.kind == FieldType::Text);
+        let untyped = texts.find(|was| {
+            typed.fields().iter().any(|is| {
+                is.name == was.name && !matches!(is.kind, FieldType::Text | FieldType::Json)
+            })
+        });
+        if let Some(column) =
+            untyped.filter(|_| (kind, self.operation().state) == (Kind::Load, State::Undone))
+        {
+            return Ok(Some(format!("use the type of {}", column.name)));
         }
         let skipped = services.catalog.view().all_records(table)?.without(records);
         let lost = Box::pin(losses_except(services, table, packs, &skipped, is_strict)).await?;

@@ -5,7 +5,9 @@ use lakewright_actors::packs::naming::bind;
 use lakewright_actors::packs::tables::shards;
 use lakewright_actors::transaction;
 use lakewright_catalog::keyspace::{Connectors, Packs};
-use lakewright_catalog::records::{Connector, ConnectorStatus, Operation, OperationState, Table};
+use lakewright_catalog::records::{
+    Connector, ConnectorStatus, Operation, OperationState, RecordSet, Table,
+};
 use lakewright_catalog::Read as _;
 use lakewright_connector::names::is_stream_of;
 use lakewright_proto::{Error, Layer};
@@ -28,6 +30,10 @@ pub(crate) struct Destination {
     pub connector: Option<Connector>,
     /// The loads that are in effect, oldest first. Only planning reads them from the catalog.
     pub loads: Vec<Operation>,
+    /// How many of them precede files that the ledger lacks, such as those from an older client.
+    pub outdated: usize,
+    /// The records in effect that none of the remaining loads has added.
+    pub unlisted: RecordSet,
     last_row_keys: Option<bool>,
     /// Whether all of its records were withdrawn.
     pub is_blank: bool,
@@ -118,6 +124,39 @@ impl Destination {
     pub fn row_keys(&self) -> Option<bool> {
         self.last_row_keys
             .or_else(|| self.connector.as_ref().map(|_| self.settings()["row_keys"] == true))
+    }
+
+    /// Returns whether a replacement would leave no earlier record in effect.
+    pub fn has_one_source(&self, lake: &Lake) -> Result<bool, Error> {
+        let (Some(table), Some(connector)) = (&self.table, &self.connector) else {
+            return Ok(self.rows() == 0);
+        };
+        let view = lake.services.catalog.view();
+        let others = view.all_records(table)?.without(&view.records_of(table, connector.id)?);
+        Ok(others.without(&view.withdrawn_from(table)?).is_empty())
+    }
+
+    /// Reads the loads, and finds the records that the ledger does not describe.
+    pub fn read_loads(&mut self, lake: &Lake) -> Result<(), Error> {
+        let view = lake.services.catalog.view();
+        self.loads = transaction::loads(&view, lake.tenant, &self.name)?;
+        let (Some(table), Some(connector)) = (&self.table, &self.connector) else { return Ok(()) };
+        let own = view.records_of(table, connector.id)?.without(&view.withdrawn_from(table)?);
+        let without = |loads: &[Operation]| {
+            loads.iter().fold(own.clone(), |rest, load| rest.without(&load.records))
+        };
+        let end = |records: &RecordSet| {
+            let mut shards = records.shards().iter().rev();
+            shards.find_map(|(shard, offsets)| Some((*shard, offsets.ranges().last()?.end)))
+        };
+        let last_unlogged = end(&without(&self.loads));
+        let is_outdated = |load: &Operation| {
+            !load.records.is_empty() && end(&load.records) < last_unlogged
+                || load.files.iter().any(|file| file.name.is_empty())
+        };
+        self.outdated = self.loads.iter().rposition(is_outdated).map_or(0, |at| at + 1);
+        self.unlisted = without(&self.loads[self.outdated..]);
+        Ok(())
     }
 
     pub fn rows(&self) -> u64 {

@@ -165,6 +165,9 @@ impl Job<'_> {
         if files.iter().any(|file| !file.origin.partitions.is_empty()) && !lake.is_upgraded()? {
             return Err(invalid("partition columns cannot be loaded until all nodes are upgraded"));
         }
+        for (is_used, level) in [(options.no_quotes, 13), (options.binary_hex, 14)] {
+            lake.services.catalog.require_level(if is_used { level } else { 0 })?;
+        }
         if files.is_empty() {
             result.tables.push(Box::pin(self.change_key()).await?);
         } else {
@@ -195,27 +198,7 @@ impl Job<'_> {
         spool: &Spool,
         locks: &mut Locks,
     ) -> Result<Vec<LoadedTable>, Error> {
-        let mut plans = Box::pin(self.plan_all(tables, spool, locks, true)).await?;
-        let retyped =
-            plans.iter().filter_map(|plan| Some((plan.summary.clone(), plan.retyped.clone()?)));
-        let retyped: Vec<_> = retyped.filter(|_| !self.options.dry_run).collect();
-        if !retyped.is_empty() {
-            let mut changes = HashMap::new();
-            for (LoadedTable { table, type_changes, .. }, files) in retyped {
-                let Some(transaction) = locks.remove(&table) else { continue };
-                match run::alter(self.lake, transaction, &table, files).await {
-                    Ok(()) => drop(changes.insert(table, type_changes)),
-                    Err(e) => self.client.notice(format!("empty columns remain text: {e}")).await,
-                }
-            }
-            // Altering a table ends its transaction, so the checks no longer hold.
-            plans = Box::pin(self.plan_all(tables, spool, locks, false)).await?;
-            for plan in &mut plans {
-                if let Some(all) = changes.remove(&plan.to.name) {
-                    plan.summary.type_changes = all;
-                }
-            }
-        }
+        let plans = Box::pin(self.plan_all(tables, spool, locks)).await?;
         let mut loaded = Vec::new();
         for plan in &plans {
             let read = plan.summary.read + plan.records;
@@ -237,15 +220,13 @@ impl Job<'_> {
         tables: &Tables,
         spool: &Spool,
         locks: &mut Locks,
-        may_retype: bool,
     ) -> Result<Vec<Plan>, Error> {
         let (Tables { groups, collections }, mut plans) =
             (self.lock(tables, locks).await?, Vec::new());
         let has_data = !groups.is_empty();
         for group in groups {
             let to = Destination::find(self.lake, &group.name, self.options.name == group.name)?;
-            let may_revise = may_retype || to.is_blank;
-            let plan = Box::pin(self.plan(group, to, may_revise)).await?;
+            let plan = Box::pin(self.plan(group, to)).await?;
             self.check_append(&plan).await?;
             plans.push(plan);
         }

@@ -1,9 +1,9 @@
-"""Erasures and deleted connectors of an earlier release keep their effect on keys."""
+"""The loads, erasures and deleted connectors of an earlier release keep their effect on keys."""
 
 from pathlib import Path
 
 import pytest
-from lake import Node
+from lake import Node, wait_until
 
 from .loader import Loader
 from .typed_keys_test import PACK, TAP, alerts, connect, pin, read, watch
@@ -42,3 +42,29 @@ def test_upgrade_keeps_suppression_and_inherited_rows(
     read_tap()
     assert loader.values("seats") == [11]
     assert "takes over" in alerts(node, "key_scope_changed")[0]
+
+
+def test_tables_from_before_the_ledger(tmp_path: Path, request: pytest.FixtureRequest) -> None:
+    node = Node(tmp_path)
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
+    node.start()
+    request.addfinalizer(node.kill)
+    node.token = node.tenant("acme")
+    loader = Loader(node, tmp_path / "input")
+    large = "car,n" + "".join(f" / a,{n}" for n in range(9_000))
+    loader.load("sub/../fuel.csv", "car,n / b,1 / b,2")
+    loader.load("large/fuel.csv", large)
+    loader.load("bins.csv", "id,n / 5,1", "--key", "id")
+    node.kill()
+    node.env = {}
+    node.start()
+
+    assert loader.load("fuel.csv", "car,n / b,1 / b,2")["inserted"] == 0
+    assert loader.load("copy.csv", large, "--name", "fuel")["inserted"] == 0
+    edited = loader.load("edited.csv", large + "9", "--name", "fuel")
+    assert edited["inserted"] == 9_000 and "if the file was moved" in str(edited["notices"])
+
+    assert "--repair" in str(loader.load("bins.ndjson", '{"id":5.0,"n":2}')["notices"])
+    wait_until("the alert", lambda: alerts(node, "key_duplicated"), 120)
+    loader.load("bins.csv", "id,n / 5,3", "--replace")
+    assert loader.load("bins.csv", "id,n / 5.0,4")["updated"] == 1

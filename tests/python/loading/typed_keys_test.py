@@ -100,6 +100,14 @@ def test_replacement_forgets_that_a_text_key_was_a_number(loader: Loader) -> Non
     assert loader.values("builds") == [3, 4, 5]
 
 
+def test_a_numeric_key_that_widens_to_text_is_compared_as_text(loader: Loader) -> None:
+    loader.load("tags.csv", "tag,n / 1.1,1 / 1.25,2", "--key", "tag")
+    loader.load("tags.csv", "tag,n / 1.10,3 / 1.25,4 / 1.2.1,5")
+    assert loader.values("tags") == [1, 3, 4, 5]
+    loader.node.cli("undo", "tags", "--yes")
+    assert loader.values("tags") == [1, 2]
+
+
 def test_connector_reports_a_guessed_key_that_repeats_within_a_file(loader: Loader) -> None:
     node, folder = loader.node, watch(loader.node, "tickets")
     folder.write("1.csv", "ticket_id,n / 31,1 / 47,2")
@@ -111,6 +119,8 @@ def test_connector_reports_a_guessed_key_that_repeats_within_a_file(loader: Load
     read(folder, "3.csv", f"ticket_id,n / 52,4 / {between}52,5")
     (message,) = alerts(node, "key_repeated")
     assert "3.csv" in message
+    read(folder, "1.csv", "ticket_id,n / 31,1 / 47,2 / 31,6")
+    assert sum("1.csv" in alert for alert in alerts(node, "key_repeated")) == 1
     pin(loader, pack.replace("key: {path: '$.ticket_id'}", message.split("`")[1]))
     node.cli("table", "rebuild", "tickets")
     assert loader.values("tickets WHERE ticket_id = 52") == [4, 5]
@@ -128,6 +138,22 @@ def test_only_the_same_credentials_take_over_a_deleted_connectors_rows(private: 
         assert private.values("seats") == rows
     assert len(alerts(node, "key_scope_changed")) == 1
     node.cli("table", "verify", "seats")
+
+    # The user states that a new token belongs to the last account.
+    config = {"tap": "tap-seats", "config": {"token": 33}}
+    create = ("connector", "create", "--name", "seats", "--kind", "singer", "--config")
+    warning = node.cli(*create, json.dumps(config), as_json=False).stderr
+    node.cli("run", "start", "seats", "--follow")
+    config["key_scope"] = warning.split('key_scope to "')[1].split('"')[0]
+    node.cli("connector", "update", "seats", "--config", json.dumps(config))
+    assert node.json("table", "verify", "seats", "--repair")["merged_rows"] == 1
+    assert private.values("seats") == [22, 33]
+
+    for shop, token, rows in [("a", 44, [44]), ("a", 55, [55]), ("b", 66, [55, 66])]:
+        node.cli("connector", "delete", "seats", "--yes")
+        connect(node, "seats", "singer", tap="tap-seats", config={"shop": shop, "token": token})
+        node.cli("run", "start", "seats", "--follow")
+        assert private.values("seats") == [22, 33, *rows]
 
 
 def test_stored_duplicates_are_merged_only_by_a_repair(private: Loader) -> None:

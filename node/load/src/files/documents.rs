@@ -64,6 +64,9 @@ pub(crate) fn separate(
 impl Collection {
     /// Extracts one document's record.
     pub fn record(&self, key: &str, local: &LocalFile) -> Result<Value, String> {
+        if let Some(why) = given(&local.origin.unreadable) {
+            return Err(why.to_owned());
+        }
         let file = local.path.as_deref().ok_or("a URL is not a document")?;
         let path = local.origin.name.as_str();
         if std::fs::metadata(file).map_err(|e| e.to_string())?.len() > document::MAX_BYTES {

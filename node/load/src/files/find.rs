@@ -193,9 +193,12 @@ impl Found {
                 continue;
             };
             let (name, directory) = (text(&document), text(&dir));
+            let unreadable =
+                std::fs::File::open(&file).err().map(|e| e.to_string()).unwrap_or_default();
+            let content = unreadable.is_empty().then_some(file);
             self.add(
-                LoadFile { name, path, directory, is_listed, ..Default::default() },
-                Some(file),
+                LoadFile { name, path, directory, is_listed, unreadable, ..Default::default() },
+                content,
             );
         }
         Ok(())

@@ -80,7 +80,7 @@ impl Job<'_> {
             is_ordered: false,
             replaces: self.options.replace && to.table.is_some(),
             risk: None,
-            retyped: None,
+            untyped: None,
             to,
             target,
             records,

@@ -1,5 +1,6 @@
 //! Reads a group's files in full and plans its table, before anything is changed.
 
+mod copies;
 mod describe;
 mod documents;
 mod inference;
@@ -10,7 +11,6 @@ use std::collections::BTreeSet;
 
 use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stored};
-use lakewright_actors::transaction::loads;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::KeyScope;
@@ -21,7 +21,7 @@ use crate::destination::{stream, Destination};
 use crate::files::groups::Group;
 use crate::files::input::Input;
 use crate::host::Lake;
-use crate::upload::ledger::Ledger;
+use crate::upload::ledger::{overflows, Ledger};
 use crate::upload::{size, Uploads};
 use crate::{invalid, options};
 pub use inference::infer;
@@ -57,8 +57,8 @@ pub(crate) struct Plan {
     pub replaces: bool,
     /// Why rows could be replaced without the user's intent.
     pub risk: Option<&'static str>,
-    /// A pack that gives empty columns their types, and must be applied first.
-    pub retyped: Option<Files>,
+    /// The pack that reads the records, if empty columns get their types when the load commits.
+    pub untyped: Option<Files>,
     /// What is known before the records are loaded.
     pub summary: LoadedTable,
 }
@@ -74,7 +74,7 @@ impl Plan {
         if let Some(hash) = current.filter(|_| !self.is_pack_changed()) {
             return Ok(hash);
         }
-        let revises = (self.replaces || self.retyped.is_some()).then_some(self.to.name.as_str());
+        let revises = (self.replaces || self.untyped.is_some()).then_some(self.to.name.as_str());
         lake.host.store_pack(self.target.files.clone(), revises, dry_run).await
     }
 }
@@ -89,16 +89,10 @@ fn respell(table: &mut Stored, group: &Group) -> Result<Vec<String>, Error> {
 }
 
 impl Job<'_> {
-    /// Plans the load of a group. Unless it `may_revise` them, types only widen and columns stay.
-    pub async fn plan(
-        self,
-        mut group: Group,
-        mut to: Destination,
-        may_revise: bool,
-    ) -> Result<Plan, Error> {
+    /// Plans the load of a group.
+    pub async fn plan(self, mut group: Group, mut to: Destination) -> Result<Plan, Error> {
         self.prepare(&mut group, &mut to).await?;
-        let revises = may_revise
-            && to.other_pack.is_none()
+        let revises = to.other_pack.is_none()
             && to.stored.as_ref().is_some_and(Stored::is_inferred)
             && self.lake.host.may_edit_packs()
             && self.lake.is_upgraded()?;
@@ -119,11 +113,14 @@ impl Job<'_> {
     async fn prepare(self, group: &mut Group, to: &mut Destination) -> Result<(), Error> {
         let (first, name) = (&group.inputs[0], group.name.clone());
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
-        to.loads = loads(&self.lake.services.catalog.view(), self.lake.tenant, &name)?;
+        to.read_loads(self.lake)?;
         // This setting changes the text of keys, so a table has it always or never.
         let is_first = to.connector.is_none() && to.rows() == 0 && self.lake.is_upgraded()?;
         if is_first || to.settings()["leading_zeros"] == true {
             group.inputs.iter_mut().for_each(|i| i.config["leading_zeros"] = Value::from(true));
+        }
+        if to.settings()["binary_hex"] == true {
+            group.inputs.iter_mut().for_each(|i| i.config["binary_hex"] = Value::from(true));
         }
         let Some(stored) = &mut to.stored else { return Ok(()) };
         if self.options.header.is_empty() {
@@ -197,7 +194,6 @@ impl Job<'_> {
             true => types::Strays::default(),
             false => Box::pin(self.strays(&to, stored.as_mut(), &mut found, replaces)).await?,
         };
-        let mut retyped = None;
         let mut target = match stored {
             None => to.bind(lake, new_pack(&found.table, identity))?,
             Some(stored) if inputs.is_empty() => stored,
@@ -217,11 +213,6 @@ impl Job<'_> {
                 }
                 found.notices.extend(merged.remarks);
                 merged.files.map(|files| stored.update(files)).transpose()?;
-                if revises {
-                    retyped =
-                        Box::pin(self.type_empty_columns(&to, &mut stored, &found.table)).await?;
-                    *is_revised = retyped.is_some();
-                }
                 stored
             }
         };
@@ -235,16 +226,15 @@ impl Job<'_> {
             }
         }
         target.identity = identity;
-        let created = to.table.as_ref().and_then(|table| table.key_types.as_deref());
-        let reset = target.entity.key_reset(created);
-        if let Some(reset) = reset.filter(|_| infers && identity.is_keyed()) {
-            let mut files = target.files.clone();
-            reset.write(target.entity.name(), &mut files)?;
-            target.update(files)?;
-        }
+        found.notices.extend(Box::pin(self.type_key(&to, &mut target, replaces)).await?);
         let is_fresh = identity == Identity::Position && (infers || to.table.is_none());
         if is_fresh || !replaces && overwrite::moves_values(lake, &to, &target, &inputs).await? {
             target.clear_missing_columns()?;
+        }
+        let mut untyped = None;
+        if revises && !replaces && !inputs.is_empty() {
+            untyped = Box::pin(self.type_empty_columns(&to, &mut target, &found.table)).await?;
+            *is_revised = untyped.is_some();
         }
         let type_changes =
             strays.changes(to.stored.as_ref().filter(|_| !to.is_blank), &target, &found.table);
@@ -259,7 +249,7 @@ impl Job<'_> {
             target,
             inputs,
             replaces,
-            retyped,
+            untyped,
         };
         self.check(plan).await
     }
@@ -312,7 +302,16 @@ impl Job<'_> {
     ) -> Result<(Vec<Input>, u64), Error> {
         let mut ledger = Ledger::new(to, found.identity);
         ledger.name(self.lake, &mut group.inputs).await?;
-        let repeats = ledger.repeats(&group.inputs, self.options, found.is_ordered());
+        let mut repeats = ledger.repeats(&group.inputs, self.options, found.is_ordered());
+        let LoadOptions { reload, replace, .. } = *self.options;
+        if found.identity == Identity::Position && to.rows() > 0 && !reload && !replace {
+            let compare = copies::find(self.lake, to, &group.inputs, &found.records, &mut repeats);
+            let notice = Box::pin(compare).await.map_err(|e| {
+                let why = format!("cannot compare the files with those loaded before: {e}");
+                Error::new(e.code, format!("{why}; pass --reload to load them regardless"))
+            })?;
+            found.notices.extend(notice);
+        }
         let (mut inputs, mut repeated, mut skipped) = (Vec::new(), 0, Vec::new());
         for ((input, is_repeat), records) in group.inputs.iter().zip(repeats).zip(&found.records) {
             if is_repeat {
@@ -321,6 +320,13 @@ impl Job<'_> {
             } else {
                 inputs.push(input.clone());
             }
+        }
+        if found.identity.is_keyed() && overflows(&inputs) {
+            found.notices.push(
+                "there are too many files to remember, so loading one of them or an earlier file \
+                 again applies its records again"
+                    .to_owned(),
+            );
         }
         skipped.dedup();
         if !skipped.is_empty() {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_actors::packs::infer::stored::{Files, Stored};
 use lakewright_actors::packs::infer::{Field, Kind, Table};
-use lakewright_actors::transaction::losses;
+use lakewright_actors::transaction::{compare_as_text, losses};
 use lakewright_api::admin::LoadTypeChange;
 use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, FieldType, OnError};
@@ -165,8 +165,8 @@ impl Job<'_> {
         )))
     }
 
-    /// Gives text columns that never had a value the types of the files. Returns the table's pack
-    /// with only this change, if there are any.
+    /// Gives text columns that never had a value the types of the files. Returns the target's pack
+    /// without this change, if there are any.
     pub(super) async fn type_empty_columns(
         self,
         to: &Destination,
@@ -195,7 +195,43 @@ impl Job<'_> {
         if !Box::pin(losses(&self.lake.services, table, &old, &new)).await?.is_empty() {
             return Ok(None);
         }
+        let untyped = target.files.clone();
         target.infer_types(found, selected)?;
-        Ok(Some(retyped.files))
+        Ok(Some(untyped))
+    }
+
+    /// Makes the table compare its key by the target's types where it can. Returns any warning.
+    pub(super) async fn type_key(
+        self,
+        to: &Destination,
+        target: &mut Stored,
+        replaces: bool,
+    ) -> Result<Option<String>, Error> {
+        let (Some(table), Some(old)) = (&to.table, &to.stored) else { return Ok(None) };
+        if !target.identity.is_keyed() || !self.lake.is_upgraded()? {
+            return Ok(None);
+        }
+        let (services, created) = (&self.lake.services, table.key_types.as_deref());
+        let (mut files, mut warning) = (target.files.clone(), None);
+        if replaces
+            && to.other_pack.is_none()
+            && self.lake.host.may_edit_packs()
+            && to.has_one_source(self.lake)?
+        {
+            let Some(reset) = target.entity.key_reset(created) else { return Ok(None) };
+            reset.write(target.entity.name(), &mut files)?;
+        } else if target.entity.compares_spelling(created) {
+            return Ok(Some(format!(
+                "{0} compares its key as text, so 7 and 7.0 are two rows; to compare it by value: \
+                 lakewright table verify {0} --repair",
+                to.name
+            )));
+        } else if target.entity.key_types().len() < old.entity.key_types().len() {
+            warning = Box::pin(compare_as_text(services, table, &mut files, false)).await?;
+        }
+        if files != target.files {
+            target.update(files)?;
+        }
+        Ok(warning)
     }
 }

@@ -21,7 +21,7 @@ use crate::host::Lake;
 use crate::internal;
 use crate::plan::{Job, Plan};
 use crate::upload::ledger;
-use summary::{Summary, REASONS};
+use summary::{Summary, MAX_KEYS};
 
 /// The files of one run, whose configuration must fit in a catalog command.
 const RUN_FILES: usize = 2_000;
@@ -105,7 +105,12 @@ impl Job<'_> {
             }
             return Ok(summary.finish());
         }
-        if let Some(effect) = Box::pin(transaction.commit(ledger::record(&plan.inputs))).await? {
+        let files = ledger::record(&plan.inputs);
+        if plan.untyped.is_some() {
+            if let Some(why) = Box::pin(transaction.commit_retyped(files, &hash)).await? {
+                summary.notice(&format!("empty columns remain text: {why}"), &[]);
+            }
+        } else if let Some(effect) = Box::pin(transaction.commit(files)).await? {
             summary.set_effect(effect);
         }
         if plan.is_pack_changed() {
@@ -133,7 +138,11 @@ impl Job<'_> {
         } else if plan.is_pack_changed() {
             let waits_for = "the table's columns are being updated".to_owned();
             client.progress(LoadProgress { waits_for, ..start.clone() });
-            Box::pin(transaction.pin(&hash, &connector)).await?;
+            let first = match &plan.untyped {
+                Some(files) => lake.host.store_pack(files.clone(), None, false).await?,
+                None => hash.clone(),
+            };
+            Box::pin(transaction.pin(&first, &connector)).await?;
         }
         client.progress(start.clone());
         let mut earlier = 0;
@@ -161,15 +170,16 @@ impl Job<'_> {
             alerts.iter().for_each(|alert| summary.notice(&alert.message, inputs));
             if run.counts.rejected > 0 {
                 let query = format!(
-                    "SELECT location, detail FROM system.dead_letters WHERE ingestion_run_id = \
-                     '{id}' ORDER BY address_offset LIMIT {REASONS}"
+                    "SELECT location, detail, source_key FROM system.dead_letters WHERE \
+                     ingestion_run_id = '{id}' ORDER BY address_offset LIMIT {MAX_KEYS}"
                 );
                 for row in lake.host.query(&query).await? {
-                    summary.add_reason(&row[0], &row[1], inputs);
+                    summary.add_reason(&row[0], &row[1], &row[2], inputs);
                 }
             }
         }
         summary.require_all_records()?;
+        summary.protect_rejected(self).await?;
         Ok(hash)
     }
 

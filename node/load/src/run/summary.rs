@@ -2,16 +2,19 @@
 
 use lakewright_api::admin::{LoadRejection, LoadedTable};
 use lakewright_catalog::records::{Effect, Run};
+use lakewright_proto::quote::literal;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::describe_place;
 use lakewright_storage::table::OutcomeCounts;
 
 use crate::files::input::Input;
-use crate::plan::Plan;
+use crate::plan::{Job, Plan};
 use crate::upload::ledger::tag;
 
 /// Maximum number of rejection reasons to report.
-pub(super) const REASONS: usize = 5;
+const REASONS: usize = 5;
+/// Maximum number of rejected records that a replacement compares with the table.
+pub(super) const MAX_KEYS: usize = 1_000;
 
 /// The totals of a table's runs.
 pub(super) struct Summary<'a> {
@@ -19,6 +22,10 @@ pub(super) struct Summary<'a> {
     pub table: LoadedTable,
     /// The number of records in Bronze, including the markers of deleted rows.
     ingested: u64,
+    /// The number of records that became neither a row nor a dead letter.
+    pub unmapped: u64,
+    /// The keys of rejected records, which are empty if they are unreadable.
+    rejected_keys: Vec<String>,
 }
 
 /// Replaces the names of uploaded files in a message with the user's paths.
@@ -41,7 +48,13 @@ fn locate(location: &str, inputs: &[Input]) -> Option<String> {
 
 impl<'a> Summary<'a> {
     pub fn new(plan: &'a Plan) -> Self {
-        Self { plan, table: plan.summary.clone(), ingested: 0 }
+        Self {
+            plan,
+            table: plan.summary.clone(),
+            ingested: 0,
+            unmapped: 0,
+            rejected_keys: Vec::new(),
+        }
     }
 
     pub fn add_run(&mut self, run: &Run) {
@@ -49,6 +62,7 @@ impl<'a> Summary<'a> {
         let own = run.ledger.get(&self.plan.to.name).or(run.ledger.values().next());
         let outcomes = own.map(|own| own.outcomes).unwrap_or_default();
         self.ingested += run.counts.read;
+        self.unmapped += run.counts.unmapped;
         self.table.run = run.id.to_string();
         self.table.read += run.counts.read.saturating_sub(outcomes.deleted);
         self.table.rejected += run.counts.rejected;
@@ -72,7 +86,10 @@ impl<'a> Summary<'a> {
         table.unchanged = unchanged + self.plan.summary.unchanged;
     }
 
-    pub fn add_reason(&mut self, location: &str, detail: &str, inputs: &[Input]) {
+    pub fn add_reason(&mut self, location: &str, detail: &str, key: &str, inputs: &[Input]) {
+        if self.rejected_keys.len() < MAX_KEYS {
+            self.rejected_keys.push(key.trim().to_owned());
+        }
         if self.table.reasons.len() < REASONS {
             let location = locate(location, inputs).unwrap_or_else(|| with_paths(location, inputs));
             self.table.reasons.push(LoadRejection { location, detail: detail.to_owned() });
@@ -97,8 +114,34 @@ impl<'a> Summary<'a> {
         Err(Error::new(ErrorCode::Unavailable, format!("{why}: {causes}")))
     }
 
-    /// Returns whether every record that was read was rejected.
+    /// Makes a replacement fail if it could delete a row only because its record was rejected.
+    pub async fn protect_rejected(&mut self, job: Job<'_>) -> Result<(), Error> {
+        let (to, keys, rejected) = (&self.plan.to, &self.rejected_keys, self.table.rejected);
+        if !self.plan.replaces || rejected == 0 || to.rows() == 0 || job.options.reject_invalid {
+            return Ok(());
+        }
+        let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
+        let (name, listed) = (&to.name, listed.join(", "));
+        let query =
+            format!("SELECT 1 FROM silver.\"{name}\" WHERE _source_key IN ({listed}) LIMIT 1");
+        let is_same_key = to.stored.as_ref().is_some_and(|old| old.key_columns() == self.table.key);
+        let is_unknown =
+            !is_same_key || rejected > keys.len() as u64 || keys.iter().any(String::is_empty);
+        if is_unknown || !to.check(job.lake, &query).await?.is_empty() {
+            self.table.error = format!(
+                "{name} was not replaced, because it could lose the rows of {rejected} rejected \
+                 records; correct them, or pass --reject-invalid to replace it without them"
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns whether the load must leave the rows as they were.
     pub fn is_failure(&self) -> bool {
+        self.is_all_rejected() || !self.table.error.is_empty()
+    }
+
+    fn is_all_rejected(&self) -> bool {
         self.table.rejected > 0 && self.table.rejected + self.plan.summary.read >= self.table.read
     }
 
@@ -114,8 +157,17 @@ impl<'a> Summary<'a> {
     }
 
     pub fn finish(mut self) -> LoadedTable {
+        if self.unmapped > 0 {
+            self.table.notices.push(format!(
+                "skipped {} of the records, which an erasure suppresses or the pack excludes; see \
+                 `lakewright erase list`",
+                self.unmapped
+            ));
+        }
         if self.is_failure() {
             self.set_effect(Effect::default());
+        }
+        if self.is_all_rejected() {
             self.table.error = format!(
                 "all {} records for {} were rejected, so the table is unchanged",
                 self.table.rejected, self.table.table

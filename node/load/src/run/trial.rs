@@ -19,7 +19,7 @@ use lakewright_storage::pack::Pack;
 use serde_json::Value;
 
 use super::rewrites_files;
-use super::summary::{Summary, REASONS};
+use super::summary::{Summary, MAX_KEYS};
 use crate::client::stage;
 use crate::destination::parse;
 use crate::files::input::{Batches, Input};
@@ -57,9 +57,11 @@ fn pipeline(
 }
 
 fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input]) {
-    let [locations, details] = ["location", "detail"].map(|name| letters[name].as_string::<i32>());
-    for (location, detail) in locations.iter().zip(details).take(REASONS) {
-        summary.add_reason(location.unwrap_or_default(), detail.unwrap_or_default(), inputs);
+    let [locations, details, keys] =
+        ["location", "detail", "source_key"].map(|name| letters[name].as_string::<i32>());
+    for ((location, detail), key) in locations.iter().zip(details).zip(keys).take(MAX_KEYS) {
+        let [location, detail, key] = [location, detail, key].map(Option::unwrap_or_default);
+        summary.add_reason(location, detail, key, inputs);
     }
 }
 
@@ -73,7 +75,13 @@ impl Job<'_> {
         let replaced = plan.replaces.then_some(&connector);
         let mut trial =
             Box::pin(Trial::start(&lake.services, lake.tenant, name, &pack, replaced)).await?;
-        let people = erased::people(&lake.services, lake.tenant)?;
+        let people = erased::people(&lake.services, lake.tenant)?.map(|all| {
+            if plan.replaces {
+                Arc::new(all.in_new_generation())
+            } else {
+                all
+            }
+        });
         let (mut done, mut files, mut kept) = (0, BTreeSet::new(), Vec::new());
         for (number, (inputs, config)) in (1..).zip(self.stage(plan).await?) {
             let pipeline = pipeline(lake, &connector, &pack, &plan.stream, number)?;
@@ -88,6 +96,7 @@ impl Job<'_> {
                 client.charge(begun)?;
                 done += batch.records();
                 summary.table.rejected += output.counts.rejected;
+                summary.unmapped += output.counts.unmapped;
                 add_reasons(&mut summary, &output.dead_letters, inputs);
                 output.entities.retain(|rows| rows.table == *name);
                 summary.table.flagged +=
@@ -108,6 +117,7 @@ impl Job<'_> {
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);
+        summary.protect_rejected(self).await?;
         Ok(summary.finish())
     }
 

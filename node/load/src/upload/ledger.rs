@@ -63,7 +63,10 @@ fn content_name(path: &Path) -> Result<String, Error> {
 fn digest(input: &Input) -> String {
     let (file, config) = (&input.file, &input.config);
     let [header, encoding, sheet] = ["header", "encoding", "sheet"].map(|key| &config[key]);
-    let all = format!("{} {header} {encoding} {sheet} {}", file.digest, file.origin.partitions);
+    let mut all = format!("{} {header} {encoding} {sheet} {}", file.digest, file.origin.partitions);
+    all.extend(
+        ["/csv/quotes", "/binary_hex"].into_iter().filter(|key| config.pointer(key).is_some()),
+    );
     format!("{:032x}", xxh3_128(all.as_bytes()))
 }
 
@@ -79,6 +82,11 @@ pub(crate) fn record(inputs: &[Input]) -> Vec<LoadedFile> {
         return all;
     }
     vec![LoadedFile { path: String::new(), name: String::new(), digest: String::new() }]
+}
+
+/// Returns whether a load has too many files for the ledger.
+pub(crate) fn overflows(inputs: &[Input]) -> bool {
+    record(inputs).first().is_some_and(|file| file.name.is_empty())
 }
 
 fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
@@ -200,7 +208,10 @@ impl<'a> Ledger<'a> {
             return vec![false; inputs.len()];
         }
         let is_keyed = self.identity.is_keyed();
-        let files = || self.files.iter().copied().filter(|_| !options.replace);
+        let listed = self.to.loads[self.to.outdated..].iter().flat_map(|load| &load.files);
+        let listed: HashSet<_> =
+            listed.map(|file| &file.name).filter(|_| !options.replace).collect();
+        let files = || self.files.iter().copied().filter(|file| listed.contains(&file.name));
         let latest: HashMap<_, _> = files().map(|file| (&file.path, &file.digest)).collect();
         // Reading a file under its own name again only rewrites its rows.
         let names: HashSet<_> = files().map(|file| &file.name).collect();

@@ -1,0 +1,281 @@
+//! Compares keyless files under new paths with Bronze, to find copies that the ledger does not list
+//! and files that were moved and edited.
+
+use std::collections::{HashMap, HashSet};
+use std::ops::Range;
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::RecordBatch;
+use futures::TryStreamExt as _;
+use lakewright_actors::pipeline::bronze::csv_of;
+use lakewright_actors::supervision::merge::from_bronze::bronze_files;
+use lakewright_catalog::keyspace::Shards;
+use lakewright_catalog::records::RecordSet;
+use lakewright_catalog::Read as _;
+use lakewright_connector::RawBatch;
+use lakewright_proto::{Error, RecordOperation, ShardId};
+use lakewright_storage::parquet::FileReader;
+use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
+
+use crate::destination::Destination;
+use crate::files::input::Input;
+use crate::host::Lake;
+use crate::upload::ledger::{rows_of, tag};
+
+/// The keys that are read at a time to find where files end.
+const WINDOW: u64 = 8_192;
+/// The windows that one search reads, from the newest.
+const MAX_WINDOWS: usize = 1_000;
+/// The stored files that one search remembers.
+const MAX_FILES: usize = 200_000;
+/// The first records by which an edited file is recognized.
+const SAMPLE: u64 = 1_000;
+/// The numbers of new and of stored files that are sampled.
+const MAX_SAMPLED: usize = 4;
+
+/// The records of an uploaded file in Bronze.
+struct StoredFile {
+    name: String,
+    shard: ShardId,
+    offsets: Range<u64>,
+}
+
+async fn scan(
+    lake: &Lake,
+    shard: ShardId,
+    offsets: Range<u64>,
+    columns: &[&str],
+    mut take: impl FnMut(&RecordBatch),
+) -> Result<(), Error> {
+    let services = &lake.services;
+    let Some(shard) = services.catalog.view().get::<Shards>(&shard)? else { return Ok(()) };
+    for file in
+        bronze_files(services, &shard, &[(offsets.start, offsets.end - offsets.start)]).await?
+    {
+        let reader = FileReader::open(&services.store, &file.path, file.size).await?;
+        let mut batches = reader.read_range(offsets.clone(), Some(columns)).await?;
+        while let Some(batch) = batches.try_next().await? {
+            take(&batch);
+        }
+    }
+    Ok(())
+}
+
+/// Lists the last version of each file that is not yet `seen`, newest first. A key such as `a.csv#7`
+/// tells where its file starts, so most records are not read.
+async fn stored_files(
+    lake: &Lake,
+    records: &RecordSet,
+    mut seen: HashSet<String>,
+) -> Result<Vec<StoredFile>, Error> {
+    let (mut pending, mut found) = (Vec::new(), Vec::new());
+    for (shard, offsets) in records.shards() {
+        let first = lake.services.catalog.view().first_retained(*shard)?;
+        pending.extend(
+            offsets
+                .ranges()
+                .filter(|all| all.end > first)
+                .map(|all| (*shard, all.start.max(first)..all.end)),
+        );
+    }
+    for _ in 0..MAX_WINDOWS {
+        let Some((shard, Range { start, mut end })) =
+            pending.pop().filter(|_| found.len() < MAX_FILES)
+        else {
+            break;
+        };
+        let (from, mut places) = (start.max(end.saturating_sub(WINDOW)), HashMap::new());
+        let take = |batch: &RecordBatch| {
+            let [keys, operations] =
+                ["_source_key", "_operation"].map(|name| batch[name].as_string::<i32>());
+            for (row, offset) in
+                batch["_offset"].as_primitive::<Int64Type>().values().iter().enumerate()
+            {
+                let Some((name, number)) = keys.value(row).rsplit_once('#') else { continue };
+                let is_record = operations.value(row) == RecordOperation::Upsert.as_str();
+                if let (Ok(number @ 1..), true) = (number.parse::<u64>(), is_record) {
+                    places.insert(*offset as u64, (name.to_owned(), number));
+                }
+            }
+        };
+        scan(lake, shard, from..end, &["_offset", "_source_key", "_operation"], take).await?;
+        while end > from {
+            let Some((name, count)) = places.remove(&(end - 1)) else {
+                end -= 1;
+                continue;
+            };
+            let offsets = end.saturating_sub(count).max(start)..end;
+            end = offsets.start;
+            if seen.insert(tag(&name).to_owned()) {
+                found.push(StoredFile { name, shard, offsets });
+            }
+        }
+        pending.extend((end > start).then_some((shard, start..end)));
+    }
+    Ok(found)
+}
+
+/// The hashes of a file's first records.
+#[derive(Default)]
+struct Content {
+    sum: u64,
+    sample: HashSet<u64>,
+}
+
+impl Content {
+    fn add(&mut self, header: u64, payload: &[u8]) {
+        let hash = xxh3_64_with_seed(payload, header);
+        self.sum = self.sum.wrapping_add(hash);
+        if self.sample.len() < SAMPLE as usize {
+            self.sample.insert(hash);
+        }
+    }
+
+    async fn of_input(input: &Input, mut limit: u64) -> Result<Self, Error> {
+        let mut content = Self::default();
+        let take = |batch: RawBatch| {
+            let header = batch
+                .csv_header
+                .as_ref()
+                .map_or(0, |names| xxh3_64(serde_json::json!(names).to_string().as_bytes()));
+            batch
+                .payload
+                .iter()
+                .flatten()
+                .take(limit as usize)
+                .for_each(|record| content.add(header, record));
+            limit = limit.saturating_sub(batch.records());
+            Ok(limit > 0)
+        };
+        input.read(take).await?;
+        Ok(content)
+    }
+
+    async fn of_stored(lake: &Lake, file: &StoredFile, limit: u64) -> Result<Self, Error> {
+        let (mut content, Range { start, end }) = (Self::default(), file.offsets.clone());
+        let take = |batch: &RecordBatch| {
+            let (formats, payloads) =
+                (batch["_payload_format"].as_string::<i32>(), &batch["payload"]);
+            for row in 0..batch.num_rows() {
+                let header =
+                    csv_of(formats.value(row)).map_or(0, |(_, names)| xxh3_64(names.as_bytes()));
+                match payloads.as_binary_view_opt() {
+                    Some(views) => content.add(header, views.value(row)),
+                    None => content.add(header, payloads.as_binary::<i32>().value(row)),
+                }
+            }
+        };
+        scan(
+            lake,
+            file.shard,
+            start..end.min(start + limit),
+            &["_offset", "_payload_format", "payload"],
+            take,
+        )
+        .await?;
+        Ok(content)
+    }
+}
+
+/// Returns a file's name without the tag of its upload.
+fn plain(name: &str) -> &str {
+    name.split_once('-').map_or(name, |(_, own)| own)
+}
+
+/// An older client replaced a table by deleting its rows, without withdrawing their records.
+async fn has_rows(lake: &Lake, to: &Destination, file: &StoredFile) -> Result<bool, Error> {
+    let rows = rows_of([&file.name].into_iter()).filter(|_| hex::decode(tag(&file.name)).is_ok());
+    let Some(rows) = rows else { return Ok(false) };
+    let query = format!("SELECT 1 FROM silver.\"{}\" WHERE {rows} LIMIT 1", to.name);
+    Ok(!lake.host.query(&query).await?.is_empty())
+}
+
+/// Marks the inputs that equal a stored file as `repeats`. Returns a warning if another resembles one.
+pub(super) async fn find(
+    lake: &Lake,
+    to: &Destination,
+    inputs: &[Input],
+    counts: &[u64],
+    repeats: &mut [bool],
+) -> Result<Option<String>, Error> {
+    let is_added = |input: &Input| {
+        !input.is_rewritten && input.file.path.is_some() && input.file.origin.partitions.is_empty()
+    };
+    let mut added: Vec<usize> =
+        (0..inputs.len()).filter(|at| !repeats[*at] && is_added(&inputs[*at])).collect();
+    if added.is_empty() {
+        return Ok(None);
+    }
+    let listed = &to.loads[to.outdated..];
+    let own: HashSet<String> = inputs.iter().map(|input| tag(&input.name).to_owned()).collect();
+    let newer = listed.iter().flat_map(|load| &load.files).map(|file| tag(&file.name).to_owned());
+    let unlisted = stored_files(lake, &to.unlisted, newer.chain(own.clone()).collect()).await?;
+
+    let mut by_count = HashMap::<u64, Vec<&StoredFile>>::new();
+    for file in &unlisted {
+        by_count.entry(file.offsets.end - file.offsets.start).or_default().push(file);
+    }
+    let mut by_start = HashMap::<u64, HashMap<u64, Vec<&StoredFile>>>::new();
+    // The members of an archive are skipped together or not at all.
+    for at in added.iter().copied().filter(|at| inputs[*at].member.is_none()) {
+        let count = counts[at];
+        for file in by_count.remove(&count).unwrap_or_default() {
+            let start = Content::of_stored(lake, file, SAMPLE).await?.sum;
+            by_start.entry(count).or_default().entry(start).or_default().push(file);
+        }
+        let Some(alike) = by_start.get(&count) else { continue };
+        let Some(alike) = alike.get(&Content::of_input(&inputs[at], SAMPLE).await?.sum) else {
+            continue;
+        };
+        let sum = Content::of_input(&inputs[at], count).await?.sum;
+        for file in alike {
+            repeats[at] = repeats[at]
+                || Content::of_stored(lake, file, count).await?.sum == sum
+                    && has_rows(lake, to, file).await?;
+        }
+    }
+
+    added.retain(|at| !repeats[*at]);
+    let sampled: Vec<&Input> = added.iter().take(MAX_SAMPLED).map(|at| &inputs[*at]).collect();
+    let is_namesake = |name: &str| sampled.iter().any(|input| plain(&input.name) == plain(name));
+    let namesake =
+        listed.iter().rfind(|load| load.files.iter().any(|file| is_namesake(&file.name)));
+    let recent = listed
+        .last()
+        .into_iter()
+        .chain(namesake)
+        .fold(RecordSet::default(), |all, load| all.with(&load.records));
+    let mut files = stored_files(lake, &recent, own).await?;
+    files.extend(unlisted);
+    files.sort_by_key(|file| !is_namesake(&file.name));
+    files.truncate(MAX_SAMPLED);
+    resemblance(lake, to, &sampled, &files).await
+}
+
+/// Describes the first input that has most of a stored file's first records.
+async fn resemblance(
+    lake: &Lake,
+    to: &Destination,
+    inputs: &[&Input],
+    files: &[StoredFile],
+) -> Result<Option<String>, Error> {
+    let mut samples = Vec::new();
+    for input in inputs {
+        samples.push((input.shown(), Content::of_input(input, SAMPLE).await?.sample));
+    }
+    for file in files {
+        let old = Content::of_stored(lake, file, SAMPLE).await?.sample;
+        for (shown, new) in &samples {
+            let shared = old.intersection(new).count();
+            if shared > 0 && shared * 2 >= old.len() && has_rows(lake, to, file).await? {
+                return Ok(Some(format!(
+                    "warning: {shown} adds at least {shared} rows that were already loaded from {} \
+                     under another path; if the file was moved, run `lakewright undo {}` and load \
+                     it from its old path, or load all files with --replace",
+                    plain(&file.name), to.name)));
+            }
+        }
+    }
+    Ok(None)
+}

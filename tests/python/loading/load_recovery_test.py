@@ -1,0 +1,38 @@
+"""A load neither loses nor repeats rows unnoticed, and one undo takes all of it back."""
+
+from .loader import Loader
+from .typed_keys_test import pin
+
+
+def test_a_replacement_does_not_drop_the_row_of_a_rejected_record(loader: Loader) -> None:
+    loader.load("docks.csv", "id,n / 31,1 / 47,2", "--key", "id")
+    pack = loader.node.cli("pack", "show", "docks", as_json=False).stdout
+    pin(loader, pack + "    rules:\n      - {name: has_n, kind: schema, required: [n]}\n")
+    for line, flags in [("47,4,x", []), ("47,", []), ("47,", ["--dry-run"])]:
+        lines = f"id,n / 31,3 / {line} / 52,5 / 53,6"
+        assert "not replaced" in loader.refusal("docks.csv", lines, "--replace", *flags)
+    assert loader.values("docks") == [1, 2]
+    assert loader.load("docks.csv", "id,n / 31,3 / 47,4 / 60,", "--replace")["rejected"] == 1
+    loader.load("docks.csv", "id,n / 31,5 / 47,", "--replace", "--reject-invalid")
+    assert loader.values("docks") == [5]
+
+
+def test_one_undo_reverts_new_types_and_columns_despite_an_index(loader: Loader) -> None:
+    node = loader.node
+    loader.load("memos.csv", "id,body,n / 31,red,")
+    before = node.cli("pack", "show", "memos", as_json=False).stdout
+    loader.load("memos.csv", "id,body,n,tag / 47,blue,9,a / 52,green,10,b", "--search", "body")
+    assert [of["kind"] for of in node.json("undo", "memos", "--list")] == ["load", "load"]
+    node.cli("undo", "memos", "--yes")
+    after = node.cli("pack", "show", "memos", as_json=False).stdout
+    assert before in after
+    node.cli("undo", "memos", "--redo", "--yes")
+    assert loader.values("memos") == [9, 10, None]
+    assert loader.values("system.indexes WHERE name = 'memos_text'", "name")
+
+
+def test_a_moved_and_edited_file_is_reported(loader: Loader) -> None:
+    loader.load("old/fuel.csv", "car,n / a,1 / a,2 / b,3")
+    assert loader.load("other/fuel.csv", "car,n / a,4 / a,5", "--dry-run")["notices"] == []
+    (notice,) = loader.load("new/fuel.csv", "car,n / a,1 / a,7 / b,3", "--dry-run")["notices"]
+    assert "at least 2 rows" in notice
