@@ -152,6 +152,11 @@ fn run(subject: &'static str) {
 }
 
 #[test]
+fn evaluation() {
+    run("evaluation");
+}
+
+#[test]
 fn functions() {
     run("functions");
 }
