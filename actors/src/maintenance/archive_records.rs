@@ -5,6 +5,8 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use lakewright_catalog::archive::Archiver;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::Alert;
 use lakewright_proto::ErrorCode;
 use lakewright_storage::retry::Backoff;
 
@@ -14,6 +16,8 @@ use crate::services::Services;
 const DELAY: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
 /// How often all records are examined, since one can fall out of use without a write to its group.
 const FULL_INTERVAL: Duration = Duration::from_secs(3_600);
+/// The consecutive failures after which an alert is raised.
+const ALERT_AFTER: u32 = 4;
 
 /// Archives until shutdown, leaving the newest `keep` records of each kind in the catalog.
 pub async fn watch(services: Arc<Services>, keep: usize) {
@@ -38,6 +42,18 @@ async fn archive(services: &Services, keep: usize) {
                     tracing::warn!(error = %e, "failed to archive catalog records; will retry");
                 }
                 failures += 1;
+                if failures == ALERT_AFTER {
+                    let text = format!("the catalog grows because archiving fails: {}", e.message);
+                    let alert = Alert::new(
+                        services.cluster.system_tenant,
+                        "archive_failed",
+                        "catalog",
+                        text,
+                    );
+                    let raised = services.catalog.propose("node", Command::RaiseAlert(alert)).await;
+                    // The next failure tries again.
+                    failures -= u32::from(raised.is_err());
+                }
             }
         }
     }

@@ -64,3 +64,18 @@ def test_retention_and_tenant_deletion_empty_the_archive(aging: AgingNode) -> No
         return False
 
     wait_until("the archive is empty", is_empty, 120)
+
+
+def test_a_lost_file_is_reported_and_does_not_stop_ingestion(aging: AgingNode) -> None:
+    shop = start(aging)
+    for n in range(3):
+        shop.load(sale(f"s{n}", 1))
+    await_archived(aging, 1, RUNS, BRONZE_COMMITS)
+    for file in (aging.lake / "_lakewright/archive").glob("*.parquet"):
+        file.unlink()
+    for n in range(3, 6):
+        shop.load(sale(f"s{n}", 1))
+    assert shop.count("sale") == 6
+    wait_until("an alert", lambda: "archive_failed" in aging.cli("quality", "alerts").stdout, 90)
+    verified = aging.cli("backup", "verify", check=False)
+    assert verified.returncode and "_lakewright/archive" in verified.stdout + verified.stderr

@@ -21,7 +21,7 @@ use lakewright_proto::FileId;
 use serde::{Deserialize, Serialize};
 
 pub use runs::RunFilter;
-pub use write::{purge, sweep, Archiver};
+pub use write::{purge_runs, sweep, Archiver};
 
 use crate::state::codec::KeyPart;
 

@@ -97,22 +97,29 @@ pub(super) fn append(store: &CatalogStore, records: &mut Vec<Pair>) -> Result<Bu
     build(store, step, records.drain(..count).collect())
 }
 
-/// Builds a step that purges the first stale records, if there are any.
-pub(super) fn purge(store: &CatalogStore) -> Result<Option<Built>> {
+/// Plans a step that purges the first stale records in `[from, to]`, if there are any.
+pub(super) fn purge(
+    store: &CatalogStore,
+    from: &RawKey,
+    to: &RawKey,
+) -> Result<Option<ArchiveStep>> {
     let view = store.view();
-    let Some((first, ())) = view.next::<StaleRecords>(&(), &RawKey::new())? else {
+    let Some((first, ())) = view.between::<StaleRecords>(from, to, 1)?.pop() else {
         return Ok(None);
     };
     let file = first_file(&view, &first, &first)?;
     let last = file.as_ref().map_or(&first, |file| &file.last);
     let stale = view.between::<StaleRecords>(&first, last, MAX_STEP)?;
-    drop(view);
     let purged = stale.into_iter().map(|(key, ())| key).collect();
-    let step = ArchiveStep { replaced: Vec::from_iter(file), purged, ..ArchiveStep::default() };
-    build(store, step, Vec::new()).map(Some)
+    Ok(Some(ArchiveStep { replaced: Vec::from_iter(file), purged, ..ArchiveStep::default() }))
 }
 
-fn build(store: &CatalogStore, mut step: ArchiveStep, moved: Vec<Pair>) -> Result<Built> {
+/// Builds the files of a step.
+pub(super) fn build(
+    store: &CatalogStore,
+    mut step: ArchiveStep,
+    moved: Vec<Pair>,
+) -> Result<Built> {
     let mut records = BTreeMap::new();
     for file in &step.replaced {
         records.extend(store.archive.fetch(file)?);

@@ -92,7 +92,8 @@ pub(super) fn is_in_use(view: &View<'_>, key: &[u8], value: &[u8]) -> Result<boo
         }
         TableEvents::PREFIX => {
             // The key is a time, which can be corrected only while the event is resident.
-            let age = view.store().clock()?.0 - TableEvents::decode_key(key)?.1 as i64;
+            let now = view.store().clock()?.0.min(lakewright_storage::clock::now_us());
+            let age = now - TableEvents::decode_key(key)?.1 as i64;
             age < 2 * ClockJump::MAX_DOWNTIME
                 || view.cluster()?.is_some_and(|cluster| cluster.doubts_clock())
                 || !matches!(TableEvents::decode(value)?, TableEvent::Rebuilt { .. })

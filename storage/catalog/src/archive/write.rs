@@ -5,14 +5,15 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{Error, ErrorCode, FileId};
+use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::files::{weight, MAX_WEIGHT};
 use super::plan::{self, Built};
-use super::{path, ArchiveCommand, LEVEL, ROOT};
+use super::{path, ArchiveCommand, RawKey, LEVEL, ROOT};
 use crate::command::Command;
-use crate::keyspace::{ArchiveFiles, ReplacedArchiveFiles};
+use crate::keyspace::{prefix_key, ArchiveFiles, PastRuns, ReplacedArchiveFiles, Runs};
+use crate::reads::slices::end_of;
 use crate::{is_orphan, Catalog, CatalogStore, ProposeError, Read as _, LATE_US};
 
 /// The conflicts after which a purge gives up.
@@ -49,7 +50,7 @@ impl Archiver {
             *writes < batch
         });
         let (mut moved, mut failed) = (0, BTreeSet::new());
-        let mut result = purge(catalog).await;
+        let mut result = purge_under(catalog, Vec::new()).await;
         // A damaged file must not hold up the other groups.
         for group in groups {
             match self.archive(catalog, &group, batch).await {
@@ -111,16 +112,33 @@ async fn commit(catalog: &Catalog, (step, contents): Built) -> Result<(), Error>
     result.map(drop).map_err(Error::from)
 }
 
-/// Rewrites the files that hold deleted or changed records.
-pub async fn purge(catalog: &Catalog) -> Result<(), Error> {
-    let mut conflicts = 0;
-    while let Some(built) = blocking(catalog, plan::purge).await? {
-        match commit(catalog, built).await {
-            Err(e) if e.code == ErrorCode::Conflict && conflicts < MAX_CONFLICTS => conflicts += 1,
-            result => result?,
+/// Rewrites the files that hold deleted or changed runs of one tenant.
+pub async fn purge_runs(catalog: &Catalog, tenant: TenantId) -> Result<(), Error> {
+    purge_under(catalog, prefix_key::<Runs>(&tenant)).await?;
+    purge_under(catalog, prefix_key::<PastRuns>(&tenant)).await
+}
+
+/// Purges the stale records with a prefix. A damaged file is reported after the others are done.
+async fn purge_under(catalog: &Catalog, prefix: Vec<u8>) -> Result<(), Error> {
+    let (to, mut from) = (RawKey::from(end_of(&prefix)), RawKey::from(prefix));
+    let (mut conflicts, mut outcome) = (0, Ok(()));
+    while let Some(step) = plan::purge(catalog.store(), &from, &to)? {
+        let last = step.replaced.last().map(|file| file.last.clone());
+        let built = blocking(catalog, |store| plan::build(store, step, Vec::new())).await;
+        match (built, last) {
+            (Err(e), Some(last)) if e.code == ErrorCode::DataLoss => {
+                from = end_of(&last).into();
+                outcome = Err(e);
+            }
+            (built, _) => match commit(catalog, built?).await {
+                Err(e) if e.code == ErrorCode::Conflict && conflicts < MAX_CONFLICTS => {
+                    conflicts += 1
+                }
+                result => result?,
+            },
         }
     }
-    Ok(())
+    outcome
 }
 
 /// Deletes orphans, and the replaced files that no backup from version `oldest_backup` on refers

@@ -296,7 +296,7 @@ fn an_erasure_clears_the_error_of_an_archived_run() {
     assert!(!quotes(&crate::encode_command(&t.catalog.store().recall(&clear).unwrap()).unwrap()));
     t.plain.send(&clear).unwrap();
     t.compare();
-    t.runtime.block_on(archive::purge(&t.catalog)).unwrap();
+    t.runtime.block_on(archive::purge_runs(&t.catalog, tenant)).unwrap();
     assert!(!is_stored(&t));
     t.compare();
 }
