@@ -69,7 +69,8 @@ fn due_alert(
         return Ok(None);
     }
     let why = shortened(why, MAX_CAUSE_CHARS);
-    let message = format!("{subject} cannot be read: {why}; the run will resume automatically");
+    let message =
+        format!("{subject} cannot be read: {why}; the run retries until this is resolved");
     let alert = Alert::new(run.tenant_id, SOURCE_UNAVAILABLE, subject.as_str(), message);
     Ok(Some(Alert { run: Some(run.id), connector: Some(run.connector_id), ..alert }))
 }

@@ -3,6 +3,7 @@
 //! end.
 
 use std::collections::{BTreeSet, HashMap};
+use std::future::Future;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -12,7 +13,9 @@ use lakewright_catalog::keyspace::Conditions;
 use lakewright_catalog::records::{Alert, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
+use lakewright_storage::paths;
 use parking_lot::Mutex;
+use uuid::Uuid;
 
 use crate::services::Services;
 
@@ -39,13 +42,34 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct Outages {
     /// The error if the lake itself is missing.
     missing: Mutex<Option<String>>,
-    /// The error if consecutive checks of the lake have failed.
-    unreachable: Mutex<Option<String>>,
+    /// The periodic checks of reading and of writing.
+    reads: Mutex<Check>,
+    writes: Mutex<Check>,
     /// The nodes whose work has moved because they cannot use the lake.
     avoided: Mutex<BTreeSet<NodeId>>,
     /// Whether any outage is active, which lets commits skip the lock.
     any: AtomicBool,
     tenants: Mutex<HashMap<TenantId, Outage>>,
+}
+
+/// The state of a periodic check. It takes two results in a row to change it, so that work does not
+/// move back and forth.
+#[derive(Debug, Default)]
+struct Check {
+    failure: Option<String>,
+    last_failed: bool,
+}
+
+impl Check {
+    fn record(&mut self, failure: Option<String>) {
+        if std::mem::replace(&mut self.last_failed, failure.is_some()) == failure.is_some() {
+            self.failure = failure;
+        }
+    }
+
+    fn is_in_doubt(&self) -> bool {
+        self.last_failed || self.failure.is_some()
+    }
 }
 
 /// One tenant's outage.
@@ -109,7 +133,7 @@ impl Outages {
     pub fn record_failure(&self, tenant: TenantId, why: &str) -> Duration {
         let now = Instant::now();
         // If the checks fail too, the outage is already long enough to report.
-        let since = now.checked_sub(MIN_REPORTED).filter(|_| self.unreachable.lock().is_some());
+        let since = now.checked_sub(MIN_REPORTED).filter(|_| self.reads.lock().failure.is_some());
         let mut tenants = self.tenants.lock();
         let outage =
             tenants.entry(tenant).or_insert_with(|| Outage::new(since.unwrap_or(now), why));
@@ -134,10 +158,15 @@ impl Outages {
 
     /// Returns why this node cannot read the lake.
     pub fn unreadable(&self) -> Option<String> {
-        self.check().err().or_else(|| self.unreachable.lock().clone())
+        self.check().err().or_else(|| self.reads.lock().failure.clone())
     }
 
-    /// Records that the lake is readable. This counts as a success for every tenant, because work
+    /// Returns why this node cannot read or write the lake, whatever the tenant.
+    pub fn unusable(&self) -> Option<String> {
+        self.unreadable().or_else(|| self.writes.lock().failure.clone())
+    }
+
+    /// Records that the lake is usable. This counts as a success for every tenant, because work
     /// that has moved to other nodes writes nothing here.
     fn record_recovery(&self) {
         for outage in self.tenants.lock().values_mut() {
@@ -166,16 +195,19 @@ impl Outages {
     /// Describes the current outage, if any. The cause is shown only to an affected tenant and to
     /// administrators, for whom `viewer` is `None`.
     pub fn problem(&self, viewer: Option<TenantId>) -> Option<String> {
-        self.unreadable().or_else(|| {
-            let (tenants, now) = (self.tenants.lock(), Instant::now());
-            let lasts = |outage: &&Outage| {
-                outage.is_reported || outage.alert_action(now) == AlertAction::Raise
-            };
-            let any = tenants.values().find(lasts)?;
-            let reported = viewer.map_or(Some(any), |tenant| tenants.get(&tenant).filter(lasts));
-            let why = reported.map_or(String::new(), |outage| format!(": {}", outage.why));
-            Some(format!("the lake cannot be written{why}"))
-        })
+        self.unreadable()
+            .or_else(|| {
+                let (tenants, now) = (self.tenants.lock(), Instant::now());
+                let lasts = |outage: &&Outage| {
+                    outage.is_reported || outage.alert_action(now) == AlertAction::Raise
+                };
+                let any = tenants.values().find(lasts)?;
+                let reported =
+                    viewer.map_or(Some(any), |tenant| tenants.get(&tenant).filter(lasts));
+                let why = reported.map_or(String::new(), |outage| format!(": {}", outage.why));
+                Some(format!("the lake cannot be written{why}"))
+            })
+            .or_else(|| self.unusable())
     }
 
     /// Returns the due alerts and marks them as raised.
@@ -249,17 +281,17 @@ pub async fn watch(services: Arc<Services>) {
     }
 }
 
-/// Returns the due alerts of the system tenant about nodes that cannot read the lake.
+/// Returns the due alerts of the system tenant about nodes that cannot use the lake.
 fn node_alerts(services: &Services) -> Result<Vec<Alert>, Error> {
     let tenant = services.cluster.system_tenant;
     let name = |node: NodeId| format!("node {node}");
     let me = name(services.node);
     let view = services.catalog.view();
-    let mut unreported = services.outages.unreadable();
+    let mut unreported = services.outages.unusable();
     let mut alerts = Vec::new();
     for ((.., subject), _) in view.scan::<Conditions>(&(tenant, LAKE_UNAVAILABLE.to_owned()))? {
         let message = if subject == me && unreported.take().is_none() {
-            format!("{me} can read the lake again")
+            format!("{me} can use the lake again")
         } else if subject != LAKE && view.members()?.iter().all(|node| name(node.id) != subject) {
             format!("{subject} was removed from the cluster")
         } else {
@@ -278,15 +310,11 @@ fn node_alerts(services: &Services) -> Result<Vec<Alert>, Error> {
 /// claimed it, in which case this node must exit.
 pub async fn watch_lake(services: &Services, every: Duration) -> Error {
     let outages = &services.outages;
-    let mut has_failed = false;
     loop {
-        tokio::time::sleep(if has_failed { every.min(INTERVAL) } else { every }).await;
-        let checked = tokio::time::timeout(CHECK_TIMEOUT, services.check_store()).await;
-        let checked = checked.unwrap_or_else(|_| {
-            let message = format!("no request succeeded within {} s", CHECK_TIMEOUT.as_secs());
-            Err(Error::new(ErrorCode::Unavailable, message))
-        });
-        let missing = match checked {
+        let is_in_doubt = outages.reads.lock().is_in_doubt();
+        tokio::time::sleep(if is_in_doubt { every.min(INTERVAL) } else { every }).await;
+        let was_usable = outages.unusable().is_none();
+        let missing = match in_time(services.check_store()).await {
             Err(e) if e.code == ErrorCode::Fenced => return e,
             // Treat another cluster's lake as missing.
             Err(e) if matches!(e.code, ErrorCode::NotFound | ErrorCode::PermissionDenied) => {
@@ -294,19 +322,15 @@ pub async fn watch_lake(services: &Services, every: Duration) -> Error {
             }
             Err(e) => {
                 tracing::warn!(error = %e, "failed to check the object store's cluster marker; will retry");
-                if std::mem::replace(&mut has_failed, true) {
-                    *outages.unreachable.lock() =
-                        Some(format!("the lake is unreachable: {}", e.message));
-                }
+                outages
+                    .reads
+                    .lock()
+                    .record(Some(format!("the lake is unreachable: {}", e.message)));
                 continue;
             }
             Ok(()) => None,
         };
-        if missing.is_none() && outages.unreadable().is_some() {
-            outages.record_recovery();
-        }
-        has_failed = false;
-        *outages.unreachable.lock() = None;
+        outages.reads.lock().record(None);
         if missing.is_some() != outages.check().is_err() {
             match &missing {
                 Some(why) => tracing::error!(
@@ -317,7 +341,32 @@ pub async fn watch_lake(services: &Services, every: Duration) -> Error {
             }
         }
         outages.set_missing(missing);
+        // Writes have a price, so they are checked only after one has failed.
+        let has_failed = outages.any.load(Ordering::Acquire) || outages.writes.lock().is_in_doubt();
+        if has_failed && outages.check().is_ok() {
+            let failure = in_time(check_writing(services)).await.err();
+            outages
+                .writes
+                .lock()
+                .record(failure.map(|e| format!("the lake cannot be written: {}", e.message)));
+        }
+        if !was_usable && outages.unusable().is_none() {
+            outages.record_recovery();
+        }
     }
+}
+
+async fn check_writing(services: &Services) -> Result<(), Error> {
+    let key = paths::probe(Uuid::from_u128(services.node.0.into()));
+    services.store.put(&key, b"probe".as_slice().into()).await?;
+    Ok(services.store.delete(&key).await?)
+}
+
+async fn in_time(check: impl Future<Output = Result<(), Error>>) -> Result<(), Error> {
+    tokio::time::timeout(CHECK_TIMEOUT, check).await.unwrap_or_else(|_| {
+        let message = format!("no request succeeded within {} s", CHECK_TIMEOUT.as_secs());
+        Err(Error::new(ErrorCode::Unavailable, message))
+    })
 }
 
 #[cfg(test)]

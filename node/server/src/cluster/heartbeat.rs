@@ -244,7 +244,7 @@ fn beat_request(services: &Services, links: &Links, leaving: bool) -> BeatReques
         cores: std::thread::available_parallelism()
             .map_or(0, |n| u32::try_from(n.get()).unwrap_or(u32::MAX)),
         process: links.process.clone(),
-        lacks_store: services.outages.problem(None).is_some(),
+        lacks_store: services.outages.unusable().is_some(),
         refusals: services.refusals.all().into_iter().map(refusal).collect(),
         clock_ahead: clock::ahead(),
         catalog_at: digest.at,

@@ -325,7 +325,8 @@ sections! {
     publish: PublishSection {
         /// Publish every table. If false, published tables keep their last snapshot for a time.
         enabled: bool = "true",
-        /// Minimum interval between snapshots of a changed table.
+        /// Minimum interval between snapshots of a changed table. On S3, history tables wait ten
+        /// intervals, up to ten minutes.
         interval: Duration = "\"1m\"",
     }
     /// The read-only Iceberg REST catalog, served at /iceberg on admin.listen.
