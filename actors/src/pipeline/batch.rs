@@ -58,6 +58,8 @@ pub struct PipelineOutput {
     pub dead_letters: RecordBatch,
     /// Counted before anything is written.
     pub counts: StreamCounts,
+    /// The pack's fields as strings, until they are compared with their types.
+    pub decoded: Option<RecordBatch>,
     /// Whether the records were decoded without parsing JSON.
     pub is_columnar: bool,
     /// The indexes of the entities whose keys may not be unique.
@@ -73,7 +75,7 @@ struct Target {
 
 /// Validates one stream's records with one pack version.
 pub struct Pipeline {
-    context: Context,
+    pub(super) context: Context,
     pack: String,
     targets: Vec<Target>,
     projection: SchemaRef,
@@ -394,6 +396,7 @@ impl Pipeline {
             quality,
             dead_letters: dead.finish(&place)?,
             counts,
+            decoded: pages.map(|_| columns.clone()),
             is_columnar,
             guessed_keys: (0..self.targets.len())
                 .filter(|at| self.targets[*at].key.is_unchecked)

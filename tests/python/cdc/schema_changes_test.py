@@ -14,7 +14,8 @@ def test_an_inferred_pack_follows_two_tables_at_once(replicate: Replicate) -> No
     db = replicate(PARTS + table("shelf"))
     db.apply(
         """UPDATE part SET note = 'before' WHERE id = 1;
-        ALTER TABLE part RENAME note TO title; ALTER TABLE part RENAME spec TO sheet;
+        ALTER TABLE part RENAME note TO interim; UPDATE part SET interim = 'between' WHERE id = 2;
+        ALTER TABLE part RENAME interim TO title; ALTER TABLE part RENAME spec TO sheet;
         ALTER TABLE part ALTER kg TYPE numeric(9, 3), ALTER bin TYPE text, ADD due date;
         INSERT INTO part VALUES (41, 'after', 12345.678, '[2]', '007', '2031-02-03');
         ALTER TABLE shelf DROP note, ADD depth int DEFAULT 4"""

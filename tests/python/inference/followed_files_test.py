@@ -71,10 +71,43 @@ def test_a_json_field_that_disappears_is_reported(node: Node) -> None:
     assert source.rows("fee, charge, x") == [
         (3, None, 0.5),
         (4, None, None),
-        (None, 5, 0.123456789),
+        (None, 5, Decimal("0.123456789")),
     ]
     missing = source.alerts("column_missing")
     assert "events.fee" in missing and "rare" not in missing
+
+
+def test_every_value_of_a_large_batch_counts(node: Node) -> None:
+    source = Source(node, "late")
+    (source.folder / "a.ndjson").write_text(
+        '{"id":1,"gate":1,"row":1}\n{"id":2,"gate":1,"row":1}\n'
+    )
+    source.run(source.infer())
+    records = [{"id": n, "gate": "007" if n == 900 else n, "row": 1} for n in range(3, 1_000)]
+    (source.folder / "b.json").write_text(json.dumps(records))
+    lines = "".join(f"{n},1,{'08' if n == 1_900 else 18}\n" for n in range(1_000, 2_000))
+    (source.folder / "c.csv").write_text(f"id,gate,row\n{lines}")
+    source.run()
+    rows = source.rows('gate, "row"')
+    assert (rows[899], rows[1_899]) == (("007", "1"), ("1", "08"))
+
+
+def test_a_hand_written_pack_reports_a_nested_field_that_disappears(node: Node) -> None:
+    source = Source(node, "nested")
+    (source.folder / "a.ndjson").write_text('{"id":1,"to":{"city":"Oslo"},"note":"x"}\n')
+    source.infer()
+    fields = [
+        {"name": p.split(".")[-1], "type": "string", "from": f"$.{p}"} for p in ("to.city", "note")
+    ]
+    entity = {"name": "events", "table": "events", "streams": ["events"], "key": {"path": "$.id"}}
+    source.run(json.dumps({"pack": "own", "entities": [entity | {"fields": fields}]}))
+    records = [
+        {"id": n, "to": {"city" if n < 400 else "town": "Bern"}, "note": None} for n in range(500)
+    ]
+    (source.folder / "b.json").write_text(json.dumps(records))
+    source.run()
+    missing = source.alerts("column_missing")
+    assert "events.city" in missing and "note" not in missing
 
 
 def test_a_wider_parquet_type_waits_for_a_hand_written_pack(node: Node) -> None:

@@ -115,6 +115,26 @@ impl Decoder {
         }
     }
 
+    /// Gives renamed columns their current names, because no pack reads a name that was never seen.
+    /// The log has no attribute numbers, but a column without a gap to its neighbor has kept its place.
+    fn restore_names(&self, sent: &mut [Column]) {
+        let own = &self.table.columns;
+        let number = |sent: &Column| own.iter().find(|c| c.name == sent.name).map(|c| c.number);
+        for at in 0..sent.len() {
+            let before = at.checked_sub(1).map_or(Some(0), |before| number(&sent[before]));
+            let after = sent.get(at + 1).and_then(number);
+            let is_same = |c: &&Column| {
+                (before.map(|n| n + 1) == Some(c.number) || after == Some(c.number + 1))
+                    && c.type_id == sent[at].type_id
+                    && !self.table.key.contains(&c.name)
+                    && sent.iter().all(|other| other.name != c.name)
+            };
+            if let Some(column) = own.iter().find(is_same).filter(|_| number(&sent[at]).is_none()) {
+                sent[at].name.clone_from(&column.name);
+            }
+        }
+    }
+
     fn key_of(&self, row: &[ColumnData]) -> Option<Vec<String>> {
         let part = |name: &String| {
             let at = self.columns().iter().position(|column| column.name == *name)?;
@@ -166,12 +186,16 @@ impl Decoder {
                 return Ok(None);
             }
             Message::Relation { relation_id, columns, .. } => {
-                let columns: Vec<Column> = columns.iter().map(|sent| self.column(sent)).collect();
+                let mut columns: Vec<Column> =
+                    columns.iter().map(|sent| self.column(sent)).collect();
                 let is_sent = |own: &Column| columns.iter().any(|sent| sent.name == own.name);
                 match self.table.columns.iter().all(is_sent) {
                     true => self.altered.remove(&relation_id),
                     false => self.altered.insert(relation_id),
                 };
+                if relation_id == self.table.id {
+                    self.restore_names(&mut columns);
+                }
                 self.relations.insert(relation_id, columns);
                 return Ok(None);
             }

@@ -6,6 +6,8 @@
 mod declared;
 pub mod marker;
 mod observed;
+mod presence;
+mod sample;
 mod types;
 
 use std::collections::{BTreeSet, HashMap};
@@ -16,6 +18,7 @@ use lakewright_connector::SourceNotice;
 use lakewright_storage::pack::edit::{edit, Value};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path, Segment};
 
+pub use self::presence::Presence;
 use super::{Kind, Table};
 
 /// The pack file that defines the entities.
@@ -32,8 +35,8 @@ pub struct Evidence {
     is_of_stream: bool,
     /// The columns inferred from the values, if they were examined.
     observed: Option<Table>,
-    /// Whether the records are whole JSON objects without a schema.
-    is_schemaless: bool,
+    /// The fields of JSON records without a schema.
+    pub presence: Presence,
     /// The validation labels of values that could not be read.
     failures: BTreeSet<String>,
     /// Whether some record was accepted, or was rejected for a type.
@@ -88,6 +91,7 @@ pub fn review<'a>(
             compared = subject.compare_observed();
         }
         subject.report_nulls();
+        subject.report_ended();
         let new = subject.draft.filter(|new| Some(new) != old.as_ref());
         review.mismatches.extend(compared.err());
         let Some((span, new)) = span.zip(new) else { continue };
@@ -128,11 +132,7 @@ fn next_schema(evidence: &Evidence, before: &StreamSchema) -> StreamSchema {
     if !evidence.columns.is_empty() {
         schema.columns = evidence.columns.iter().map(column).collect();
     }
-    if let Some(table) = evidence.observed.as_ref().filter(|_| evidence.is_schemaless) {
-        let full = table.fields.iter().filter(|field| field.nulls == 0);
-        let names = schema.regular.get_or_insert_with(|| full.map(|f| f.from.clone()).collect());
-        names.retain(|name| table.fields.iter().any(|field| field.from == *name));
-    }
+    evidence.presence.update(&mut schema.regular);
     schema
 }
 

@@ -3,20 +3,18 @@
 use std::collections::BTreeSet;
 
 use arrow_array::cast::AsArray as _;
-use arrow_array::Array as _;
+use arrow_array::{Array as _, BinaryViewArray, RecordBatch};
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{DeclaredColumn, DeclaredType, PayloadFormat, RawBatch};
 use lakewright_proto::RecordOperation;
-use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, Path};
+use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path};
 
-use super::{path_of, sources, Evidence, Subject, FILE};
+use super::{path_of, sample, Evidence, Presence, Subject, FILE};
 use crate::packs::infer::stored::Stored;
 use crate::packs::infer::types::{field_of, widen_columns};
 use crate::packs::infer::{yaml, Ambiguity, Field, FormatHints, Inference, Kind, Table};
 use crate::pipeline::{EntityBatch, PipelineOutput};
 
-/// The typed records examined in a batch that validation found no fault with.
-const SAMPLE: usize = 256;
 /// The values that an alert quotes for one column.
 const SHOWN_VALUES: usize = 3;
 /// Fields beyond this number stay in `_extra`, because each new column causes a rebuild.
@@ -29,6 +27,8 @@ impl Evidence {
         batch: &RawBatch,
         mut columns: Vec<SourceColumn>,
         output: &PipelineOutput,
+        decoded: Option<RecordBatch>,
+        entities: &[&Entity],
         follows: bool,
     ) -> Self {
         let operations = batch.operation.as_deref().unwrap_or_default();
@@ -48,36 +48,39 @@ impl Evidence {
                 .column_by_name("_extra")
                 .is_some_and(|extra| extra.null_count() < extra.len())
         };
-        // Validation reads the cell `007` as a number without any flag.
-        let is_suspect =
-            is_untyped || !failures.is_empty() || output.entities.iter().any(has_extra);
-        let observed = (follows && (is_suspect || !is_of_stream)).then(|| {
+        let is_suspect = !failures.is_empty() || output.entities.iter().any(has_extra);
+        let observed = (follows && (is_suspect || is_untyped || !is_of_stream)).then(|| {
             let mut inference = Inference::default();
             let declared: Vec<DeclaredColumn> = columns.iter().map(|c| c.column.clone()).collect();
             inference.columns.declare(&declared);
-            let rows = batch.payload.len().min(if is_suspect { usize::MAX } else { SAMPLE });
-            let payload = batch.payload.slice(0, rows);
+            // An oversize record has a decoded row but no payload.
+            let decoded = decoded.filter(|_| !is_suspect && batch.oversize.is_empty());
+            let payload = match decoded.and_then(|all| sample::rows(entities, &all, is_untyped)) {
+                Some(rows) => BinaryViewArray::from_iter_values(
+                    rows.iter().map(|row| batch.payload.value(*row as usize)),
+                ),
+                None => batch.payload.clone(),
+            };
             inference.take_with(&RawBatch { payload, ..batch.clone() }, |_, _, _| {});
             inference.finish("", FormatHints::default())
         });
         let has_accepted =
             output.counts.accepted > 0 || failures.iter().any(|label| label.starts_with("type:"));
-        let is_schemaless = batch.format == PayloadFormat::Json
-            && columns.is_empty()
-            && has_accepted
-            && !operations.contains(&RecordOperation::Delete);
+        let is_schemaless = batch.format == PayloadFormat::Json && columns.is_empty();
+        let presence =
+            if is_schemaless { Presence::of(entities, output) } else { Presence::default() };
         Self {
             columns,
             is_of_stream,
             observed,
-            is_schemaless,
+            presence,
             failures,
             has_accepted,
             was_altered: false,
         }
     }
 
-    /// Returns whether the batch shows nothing besides its declared columns.
+    /// Returns whether the batch shows nothing besides its declared columns and its fields.
     pub fn is_plain(&self) -> bool {
         self.observed.is_none() && self.failures.is_empty()
     }
@@ -145,19 +148,14 @@ impl Subject<'_> {
             let Some(field) = field_of(def, observed, entity) else { continue };
             if !self.may_widen(def, field, observed)? {
                 table.fields.retain(|other| other.from != field.from);
-            } else if matches!(def.kind, FieldType::Decimal { .. }) && evidence.has_failed(def) {
-                let mut sampled = field.clone();
-                sampled.allow_for_unsampled();
-                if sampled.kind == Kind::Float {
-                    return self.widen(def, Kind::Float);
-                }
+            } else if evidence.has_failed(def) && field.needs_float(def.kind) {
+                return self.widen(def, Kind::Float);
             }
         }
-        let (mut text, mut changes) = widen_columns(&draft, &table, entity).map_err(|why| {
-            // The advice that follows names options of `load`.
-            let fault = why.rsplit_once("; ").map_or(why.as_str(), |(fault, _)| fault);
-            format!("{fault}, so correct the files or change the column's `format`")
-        })?;
+        let (mut text, mut changes) =
+            widen_columns(&draft, &table, entity).map_err(|(fault, _)| {
+                format!("{fault}, so correct the files or change the column's `format`")
+            })?;
         if !changes.is_empty() {
             let cause = |def: &FieldDef| text_cause(def, field_of(def, &table, entity)?);
             changes.extend(entity.fields().iter().filter_map(cause));
@@ -240,11 +238,10 @@ impl Subject<'_> {
 
     /// Reports the values that become null although the pack needs no change.
     pub(super) fn report_nulls(&mut self) {
-        let (entity, evidence, before) = (self.entity, self.evidence, self.before);
+        let (entity, evidence) = (self.entity, self.evidence);
         if self.draft.is_none() && !evidence.is_of_stream {
             return;
         }
-        let table = evidence.observed.as_ref().filter(|_| evidence.is_schemaless);
         for def in entity.fields() {
             // In a database, `NaN` and `infinity` are values.
             let is_non_finite = evidence.is_of_stream
@@ -256,19 +253,6 @@ impl Subject<'_> {
                     self.name(def)
                 );
                 self.notice("values_unreadable", message);
-            }
-            if table.is_none_or(|table| field_of(def, table, entity).is_some()) {
-                continue;
-            }
-            let mut regular = before.regular.iter().flatten();
-            if let Some(source) = regular.find(|name| sources(def).any(|own| own == name.as_str()))
-            {
-                let message = format!(
-                    "records lack the field {source:?}, which earlier ones had, so {} is null in \
-                     their rows",
-                    self.name(def)
-                );
-                self.notice("column_missing", message);
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Maps declared types to column types. Values decide only what a declaration leaves open.
 
 use lakewright_connector::DeclaredType;
+use lakewright_storage::pack::FieldType;
 
 use super::column::Column;
 use super::field::Field;
@@ -14,6 +15,8 @@ const PLACES: usize = 6;
 const OPEN_PLACES: usize = 20;
 /// Integer digits reserved for values larger than those sampled.
 const HEADROOM: usize = 4;
+/// The least integer digits of sampled fractions. A type of 38 digits could never gain places.
+const WHOLE: usize = 18;
 
 /// Returns the declared type, unless there is none or the column's files disagree.
 pub fn declared_kind(column: &Column) -> Option<Kind> {
@@ -77,7 +80,23 @@ impl Field {
         self.kind = match is_floating(reading) && !self.column.has_untyped {
             true => Kind::Float,
             false if reading.size.places == 0 => decimal(reading.size, 0),
-            false => decimal(reading.size, PLACES),
+            false => {
+                let places = reading.size.places.max(PLACES);
+                match u8::try_from((reading.size.whole + HEADROOM).max(WHOLE) + places) {
+                    Ok(digits @ ..=DIGITS) => Kind::Decimal(places as u8, digits),
+                    _ => decimal(reading.size, PLACES),
+                }
+            }
         };
+    }
+
+    /// Returns whether the values are floats that no widening of a decimal column can hold.
+    pub fn needs_float(&self, stored: FieldType) -> bool {
+        let is_number = matches!(self.kind, Kind::Decimal(..) | Kind::Float);
+        let reading = self.column.numbers.reading(self.hints.points).filter(|_| is_number);
+        matches!(stored, FieldType::Decimal { .. })
+            && (self.kind == Kind::Float
+                || !self.column.has_untyped && self.column.declared.is_empty())
+            && reading.is_some_and(|r| r.fits_float && r.size.widen(stored).is_none())
     }
 }
