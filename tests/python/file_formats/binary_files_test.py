@@ -3,6 +3,7 @@
 import io
 import json
 import re
+import struct
 import zipfile
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -176,6 +177,58 @@ def test_number_formats_keep_their_leading_zeros(node: Node) -> None:
     padded = ods_cell("007", 'office:value="7"').replace("string", "float")
     load(node, "racks.ods", ods(ods_cell("rack") + ods_cell("part"), padded + ods_cell("nut")))
     assert node.sql("SELECT rack FROM racks") == [("007",)]
+
+
+def xlsb() -> bytes:
+    """Returns a sheet with 420 in the format `00000` and 7 in the general format."""
+
+    def record(kind: int, layout: str = "", *values: float, texts: Sequence[str] = ()) -> bytes:
+        body = struct.pack(f"<{layout}", *values)
+        body += b"".join(struct.pack("<I", len(t)) + t.encode("utf-16le") for t in texts)
+        return bytes([*([kind] if kind < 128 else [kind & 127 | 128, kind >> 7]), len(body)]) + body
+
+    book = [record(0x9C, "II", 0, 1, texts=["rId1", "Bins"]), record(0x90), record(0x84)]
+    styles = [record(0x267, "I", 1), record(0x2C, "H", 164, texts=["00000"]), record(0x269, "I", 2)]
+    styles += [record(0x2F, "HH12x", 0, number) for number in (0, 164)]
+    sheet = [record(0x94, "4I", 0, 1, 0, 1), record(0x91), record(0, "I13x", 0)]
+    sheet += [record(6, "II", at, 0, texts=[name]) for at, name in enumerate(["n", "bin"])]
+    sheet += [record(0, "I13x", 1), record(5, "IId", 0, 0, 7), record(5, "IId", 1, 1, 420)]
+    link = '<Relationships><Relationship Id="rId1" Target="worksheets/a.bin"/></Relationships>'
+    return archive(
+        {
+            "xl/workbook.bin": b"".join(book),
+            "xl/_rels/workbook.bin.rels": link,
+            "xl/styles.bin": b"".join(styles),
+            "xl/worksheets/a.bin": b"".join([*sheet, record(0x92), record(0x82)]),
+        }
+    )
+
+
+def test_binary_workbooks_keep_their_leading_zeros(node: Node) -> None:
+    # xlwt wrote this file. Its table is on the second sheet.
+    load(node, "shelves.xls", Path(__file__).with_name("padded.xls").read_bytes())
+    assert node.sql("SELECT n, bin, serial FROM shelves") == [(7, "00420", "012345678901")]
+    load(node, "crates.xlsb", xlsb())
+    assert node.sql("SELECT n, bin FROM crates") == [(7, "00420")]
+
+
+def test_different_bytes_do_not_become_one_key(node: Node) -> None:
+    load(node, "near.parquet", parquet(pyarrow.table({"id": [b"ff", b"\xff"]})), "--key=id")
+    assert node.sql("SELECT id FROM near ORDER BY 1") == [("6666",), ("ff",)]
+    ids = [b"ff", *(b"k%d" % n for n in range(1_030)), b"\xff"]
+    content = parquet(pyarrow.table({"id": ids}))
+    load(node, "far.parquet", parquet(pyarrow.table({"id": ids[-1:]})), "--key=id")
+    assert "--binary-hex" in load(node, "far.parquet", content, "--key=id", fails=True)
+    load(node, "far.parquet", content, "--key=id", "--binary-hex")
+    load(node, "far.parquet", parquet(pyarrow.table({"id": ids[:3]})))
+    assert node.sql("SELECT id FROM far ORDER BY 1") == sorted((own.hex(),) for own in ids)
+
+
+def test_quotes_can_be_ordinary_characters(node: Node) -> None:
+    content = b'id,size\n1,"wide\n2,narrow\n3,12"\n'
+    assert "--no-quotes" in load(node, "pipes.csv", content, "--key=id")
+    load(node, "pipes.csv", content, "--no-quotes")
+    assert node.sql("SELECT size FROM pipes ORDER BY id") == [('"wide',), ("narrow",), ('12"',)]
 
 
 def test_files_beyond_a_limit_are_refused(node: Node) -> None:

@@ -68,6 +68,12 @@ async fn inputs(
             config[key] = Value::from(value);
         }
     }
+    if options.no_quotes {
+        config["csv"]["quotes"] = Value::from(false);
+    }
+    if options.binary_hex {
+        config["binary_hex"] = Value::from(true);
+    }
     let base = Input { config, lake: lake.cloned(), ..Input::default() };
     let mut inputs = Vec::new();
     for file in files {

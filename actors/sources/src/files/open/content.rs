@@ -25,7 +25,7 @@ use crate::files::records::rows::Rows;
 use crate::files::records::scanner::{Framing, Scanner};
 use crate::files::records::sheet::book::{Book, Tab};
 use crate::files::records::sheet::Sheet;
-use crate::files::records::totals::CsvTable;
+use crate::files::records::totals::{CsvTable, Reopen};
 use crate::files::source::{
     expansion_limit, expansion_message, FileError, SourceFile, FILE_SKIPPED, LIMIT_EXCEEDED,
 };
@@ -173,10 +173,11 @@ impl Content {
         match self.format {
             Format::Parquet | Format::Avro => {
                 let file = self.unpacked(file)?;
-                let rows = match self.format {
+                let mut rows = match self.format {
                     Format::Avro => Rows::avro(&file, start.at, limit)?,
                     _ => Rows::parquet(&file, start.at, limit)?,
                 };
+                rows.binary.is_hex = config.binary_hex;
                 let format = rows.format();
                 opened(Body::Rows(Box::new(rows)), (format, None))
             }
@@ -258,13 +259,18 @@ impl Content {
             .map_err(|why| FileError::Bad(document::BAD_DOCUMENT, why))
     }
 
+    fn reopen(&self, file: &SourceFile) -> Reopen {
+        let (file, coding) = (file.clone(), self.coding);
+        Box::new(move |at| open_decoded(&file, coding, at))
+    }
+
     fn csv(
         &self,
         config: &FilesConfig,
         file: &SourceFile,
         start: Start,
     ) -> Result<Opened, FileError> {
-        let (own, coding, limit) = (file.clone(), self.coding, config.max_record_bytes);
+        let (coding, limit) = (self.coding, config.max_record_bytes);
         let header = header(open_decoded(file, coding, 0)?, config)?;
         let (at, dialect) = (start.at.max(header.end), header.dialect);
         let table = CsvTable {
@@ -272,7 +278,7 @@ impl Content {
             shapes: header.shapes,
             start: (header.end, header.line),
             limit,
-            reopen: Box::new(move |at| open_decoded(&own, coding, at)),
+            reopen: self.reopen(file),
         };
         let subtotals = if header.has_subtotals { table.sum(u64::MAX)?.1 } else { Vec::new() };
         let (offsets, rows): (Vec<_>, Vec<_>) =
@@ -281,7 +287,9 @@ impl Content {
         notices.extend(footer::report_subtotals(&rows));
         let (read, scanner) =
             (open_decoded(file, coding, at)?, Scanner::new(Framing::Csv(dialect), false));
-        let framer = Framer::new(read, scanner, at, limit, start.open).with_table(table, offsets);
+        let mut framer =
+            Framer::new(read, scanner, at, limit, start.open).with_table(table, offsets);
+        framer.reopen = Some(self.reopen(file));
         let kind = (PayloadFormat::Csv(dialect), Some(header.names));
         Ok(Opened { body: Body::Frames(Box::new(framer)), kind, notices })
     }
@@ -316,8 +324,9 @@ impl Content {
             lists.iter().filter(|_| start.at == 0).flat_map(|l| l.notices.clone()).collect();
         let (read, scanner) =
             (open_decoded(file, self.coding, at)?, Scanner::new(framing, in_array));
-        let framer =
+        let mut framer =
             Framer::new(read, scanner, at, config.max_record_bytes, open).with_lists(lists);
+        framer.reopen = Some(self.reopen(file));
         let kind = (PayloadFormat::Json, None);
         Ok(Opened { body: Body::Frames(Box::new(framer)), kind, notices })
     }

@@ -1,21 +1,30 @@
 //! Converts binary columns to strings. Older Parquet writers do not annotate string columns, so a
-//! value is text if it is printable UTF-8, and hexadecimal otherwise.
+//! value is text if it is printable UTF-8, and hexadecimal otherwise. Two values of a file that would
+//! get the same string make the whole column hexadecimal, or are an error if that is too late.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use arrow::compute::cast;
 use arrow_array::cast::AsArray as _;
 use arrow_array::{ArrayRef, LargeBinaryArray, LargeStringArray};
 use arrow_schema::{ArrowError, DataType};
+use xxhash_rust::xxh3::xxh3_64;
 
 /// The number of values that shows a column to consist of identifiers.
 const MIN_IDENTIFIERS: usize = 16;
+/// The values of a file that are remembered to detect a collision.
+const MAX_REMEMBERED: usize = 400_000;
 
-/// The binary columns of one file, by name.
+/// The binary columns of one file.
 #[derive(Default)]
-pub struct BinaryColumns(BTreeMap<String, Column>);
+pub struct BinaryColumns {
+    /// Whether every value of every column is hexadecimal.
+    pub is_hex: bool,
+    by_name: BTreeMap<String, Column>,
+    remembered: usize,
+}
 
 #[derive(Default)]
 struct Column {
@@ -23,6 +32,42 @@ struct Column {
     is_opaque: bool,
     has_text: bool,
     has_hex: bool,
+    /// The hashes of the strings that consist of hexadecimal digits, and whether each was text.
+    forms: HashMap<u64, bool>,
+}
+
+impl Column {
+    /// Returns `None` if a value collides with an earlier one.
+    fn convert(
+        &mut self,
+        values: &LargeBinaryArray,
+        remembered: &mut usize,
+    ) -> Option<LargeStringArray> {
+        let mut collides = false;
+        let strings = values.iter().map(|bytes| {
+            let bytes = bytes?;
+            let text = printable(bytes).filter(|_| !self.is_opaque);
+            self.has_text |= text.is_some_and(|text| !text.is_empty());
+            self.has_hex |= text.is_none();
+            let string = text.map_or_else(|| Cow::<str>::Owned(hex::encode(bytes)), Cow::Borrowed);
+            if !self.is_opaque
+                && text.is_none_or(|text| text.bytes().all(|b| b.is_ascii_hexdigit()))
+            {
+                let hash = xxh3_64(string.as_bytes());
+                match self.forms.get(&hash) {
+                    Some(was_text) => collides |= *was_text != text.is_some(),
+                    None if *remembered < MAX_REMEMBERED => {
+                        self.forms.insert(hash, text.is_some());
+                        *remembered += 1;
+                    }
+                    None => {}
+                }
+            }
+            Some(string)
+        });
+        let strings: LargeStringArray = strings.collect();
+        (!collides).then_some(strings)
+    }
 }
 
 /// Returns whether a type holds bytes of any length.
@@ -50,21 +95,27 @@ impl BinaryColumns {
     pub fn convert(&mut self, name: &str, values: &ArrayRef) -> Result<ArrayRef, ArrowError> {
         let values = cast(values, &DataType::LargeBinary)?;
         let values = values.as_binary::<i64>();
-        let first = || Column { is_opaque: are_identifiers(values), ..Column::default() };
-        let column = self.0.entry(name.to_owned()).or_insert_with(first);
-        let texts = values.iter().map(|bytes| {
-            let bytes = bytes?;
-            let text = printable(bytes).filter(|_| !column.is_opaque);
-            column.has_text |= text.is_some_and(|text| !text.is_empty());
-            column.has_hex |= text.is_none();
-            Some(text.map_or_else(|| Cow::<str>::Owned(hex::encode(bytes)), Cow::Borrowed))
-        });
-        let texts: LargeStringArray = texts.collect();
+        let first = || {
+            let collides = Column::default().convert(values, &mut 0).is_none();
+            let is_opaque = collides || are_identifiers(values);
+            // Other files may have the same values as text, so a collision is reported as mixed.
+            Column { is_opaque, has_text: collides, ..Column::default() }
+        };
+        let column = self.by_name.entry(name.to_owned()).or_insert_with(first);
+        if self.is_hex {
+            *column = Column { is_opaque: true, ..Column::default() };
+        }
+        let texts = column.convert(values, &mut self.remembered).ok_or_else(|| {
+            ArrowError::CastError(format!(
+                "binary column {name:?} has a text value that equals the hexadecimal form of \
+                 another; use `load --binary-hex` or the connector's `binary_hex`"
+            ))
+        })?;
         Ok(Arc::new(texts))
     }
 
     /// Returns the columns that have values of both forms.
     pub fn mixed(&self) -> Vec<&String> {
-        self.0.iter().filter(|(_, c)| c.has_text && c.has_hex).map(|(name, _)| name).collect()
+        self.by_name.iter().filter(|(_, c)| c.has_text && c.has_hex).map(|(name, _)| name).collect()
     }
 }

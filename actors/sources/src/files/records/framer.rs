@@ -9,9 +9,10 @@ use lakewright_connector::csv::{cells, Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, SourceError, SourceNotice};
 
 use super::lists::Lists;
+use super::lookahead::{closes, is_closed};
 use super::quotes::{hides_records, other_escaping, resembles_records};
 use super::scanner::{Framing, ScanResult, Scanner};
-use super::totals::{is_blank, CsvTable};
+use super::totals::{is_blank, CsvTable, Reopen};
 use crate::common::batch::{BatchBuilder, Oversize, Span};
 use crate::common::BOM;
 use crate::files::source::FileError;
@@ -60,6 +61,8 @@ pub struct Framer {
     subtotals: Vec<u64>,
     tail: Tail,
     lists: Option<Lists>,
+    /// Reads ahead to the end of an oversize record.
+    pub reopen: Option<Reopen>,
     /// The offset of the first unreported record whose quoted lines resemble records.
     doubtful: Option<u64>,
 }
@@ -100,6 +103,7 @@ impl Framer {
             subtotals: Vec::new(),
             tail: Tail::Records,
             lists: None,
+            reopen: None,
             doubtful: None,
         }
     }
@@ -171,6 +175,7 @@ impl Framer {
         let old = buf.len();
         let want = self.block.min(budget.max(64 << 10));
         let (end, fault) = self.read_block(&mut buf, want);
+        let mut fault = fault.map(FileError::from);
         // The offset of the block's first byte.
         let base = self.at + self.oversize.as_ref().map_or(0, |(_, passed)| *passed);
         // `pos` is the start of the current record and `scanned` is the scanner's offset.
@@ -212,7 +217,8 @@ impl Framer {
                 (has_switched, scanned) = (true, pos);
                 break;
             }
-            let n = match self.record_end(&buf[pos..], scanned - pos) {
+            let place = base + pos as u64;
+            let n = match self.record_end(&buf[pos..], scanned - pos, place, &mut fault) {
                 Ok(n) => n,
                 Err(known) => {
                     scanned = pos + known;
@@ -222,7 +228,6 @@ impl Framer {
             let next = pos + n;
             let record = &buf[pos..next];
             let len = self.scanner.content(record);
-            let place = base + pos as u64;
             if !self.was_delivered(len as u64, record[len..].starts_with(b"\r"))
                 && !self.blank(&record[..len])
                 && self.subtotals.binary_search(&place).is_err()
@@ -261,7 +266,7 @@ impl Framer {
         }
         self.push(batch, buf, &mut spans, label)?;
         Ok(match fault {
-            Some(e) => Pull::Fault(FileError::of(&e)),
+            Some(e) => Pull::Fault(e),
             None if end && !has_switched => Pull::End(self.open_bytes()),
             None => Pull::More,
         })
@@ -277,7 +282,7 @@ impl Framer {
     pub fn take_doubt(&mut self) -> Option<SourceNotice> {
         let message = format!(
             "read the record at byte {} as one row, although the lines of its quoted cell resemble \
-             records; if they are, remove the quotes or set the connector's `csv.quotes` to false",
+             records; if they are, use `load --no-quotes` or set the connector's `csv.quotes` to false",
             self.doubtful.take()?
         );
         Some(SourceNotice { kind: "quoted_lines", message })
@@ -305,17 +310,24 @@ impl Framer {
     }
 
     /// Returns the end of the first record in `rest`, or as `Err` the offset at which to resume
-    /// scanning. A malformed or oversize record ends at the next line that starts a record.
-    fn record_end(&mut self, rest: &[u8], scanned: usize) -> Result<usize, usize> {
+    /// scanning. A malformed record ends at the next line that starts a record.
+    fn record_end(
+        &mut self,
+        rest: &[u8],
+        scanned: usize,
+        place: u64,
+        fault: &mut Option<FileError>,
+    ) -> Result<usize, usize> {
         if let Some(next) = self.by_line.then(|| self.scanner.cut(rest)).flatten() {
             let found = self.scanner.scan(&rest[..next]);
             self.scanner.begin();
             return Ok(if let ScanResult::End(n) = found { n } else { next });
         }
         let found = self.scanner.scan(&rest[scanned..]);
-        let (n, size_limit) = match found {
-            ScanResult::End(n) | ScanResult::Broken(n) => (scanned + n, self.limit + LINE_END),
-            ScanResult::More => (rest.len(), self.limit + LINE_END),
+        let size_limit = self.limit + LINE_END;
+        let n = match found {
+            ScanResult::End(n) | ScanResult::Broken(n) => scanned + n,
+            ScanResult::More => rest.len(),
         };
         let is_broken = match (found, self.scanner.framing()) {
             (ScanResult::End(_), Framing::Csv(dialect)) => {
@@ -323,8 +335,14 @@ impl Framer {
             }
             _ => matches!(found, ScanResult::Broken(_)),
         };
-        if is_broken || n > size_limit {
-            if let Some(cut) = self.scanner.cut(&rest[..rest.len().min(size_limit + 1)]) {
+        let head = (is_broken || n > size_limit).then(|| &rest[..rest.len().min(size_limit + 1)]);
+        if let Some(cut) = head.and_then(|head| self.scanner.cut(head)) {
+            let is_whole = match self.reopen.as_ref().filter(|_| !is_broken) {
+                None => Ok(false),
+                Some(_) if found != ScanResult::More => Ok(closes(&rest[..n])),
+                Some(reopen) => is_closed(reopen, place, self.scanner.framing()),
+            };
+            if is_whole.map_err(|e| *fault = Some(e)) == Ok(false) {
                 self.scanner.begin();
                 return Ok(cut);
             }

@@ -6,6 +6,7 @@ pub(crate) mod form;
 pub(crate) mod framer;
 pub(crate) mod header;
 pub(crate) mod lists;
+mod lookahead;
 mod quotes;
 pub(crate) mod rows;
 mod sample;

@@ -43,7 +43,7 @@ pub struct Rows {
     pub columns: Vec<DeclaredColumn>,
     /// The columns in which NaN or an infinity was replaced by null.
     pub non_finite: BTreeSet<String>,
-    binary: BinaryColumns,
+    pub(crate) binary: BinaryColumns,
     /// Whether the file holds the rows of an ADBC ingestion, which count as JSON records.
     is_staged: bool,
     /// The notice kind for invalid content.

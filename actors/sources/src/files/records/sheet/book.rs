@@ -6,15 +6,15 @@ use std::io::{self, BufReader, Cursor, Read as _};
 
 use bytes::Bytes;
 use calamine::{
-    open_workbook_auto_from_rs, DataRef, Reader as _, SheetType, Sheets, Xls, XlsError, XlsOptions,
-    Xlsx, XlsxError,
+    open_workbook_auto_from_rs, Data, DataRef, Reader as _, SheetType, Sheets, Xls, XlsError,
+    XlsOptions, Xlsx, XlsxError,
 };
 use lakewright_connector::names::stream_name;
 use zip::ZipArchive;
 
-use super::grid::{too_large, Grid, MAX_CELLS};
-use super::ods;
+use super::grid::{cell, too_large, Grid, MAX_CELLS};
 use super::padded::Padded;
+use super::{biff, ods};
 use crate::files::source::{expansion_limit, FileError, SourceFile};
 
 /// Maximum workbook size in bytes.
@@ -33,15 +33,17 @@ pub struct Tab {
 /// An open workbook.
 pub struct Book {
     sheets: Sheets<Cursor<Bytes>>,
+    bytes: Cursor<Bytes>,
     /// The survey of each OpenDocument sheet.
     surveys: Vec<ods::Survey>,
 }
 
 fn bad(e: impl Display) -> FileError {
-    let text = e.to_string();
-    let is_locked = text.to_lowercase().contains("password");
-    let hint = if is_locked { "; save it without a password" } else { "" };
-    FileError::Bad("bad_workbook", format!("cannot read the workbook: {text}{hint}"))
+    FileError::Bad("bad_workbook", format!("cannot read the workbook: {e}"))
+}
+
+fn locked(e: impl Display) -> FileError {
+    bad(format_args!("{e}; save it without a password"))
 }
 
 impl Book {
@@ -57,7 +59,7 @@ impl Book {
         }
         let bytes = Cursor::new(file.read_at(0, usize::MAX).map_err(|e| FileError::of(&e))?);
         if !bytes.get_ref().starts_with(b"PK") {
-            return Ok(Self { sheets: open_xls(bytes)?, surveys: Vec::new() });
+            return Ok(Self { sheets: open_xls(bytes.clone())?, bytes, surveys: Vec::new() });
         }
         let mut parts = ZipArchive::new(bytes.clone()).map_err(bad)?;
         check_expansion(&mut parts, expansion_limit(file.size).min(MAX_UNPACKED))?;
@@ -65,7 +67,7 @@ impl Book {
             Ok(content) => ods::survey(BufReader::new(content))?,
             Err(_) => Vec::new(),
         };
-        Ok(Self { sheets: open_workbook_auto_from_rs(bytes).map_err(bad)?, surveys })
+        Ok(Self { sheets: open_workbook_auto_from_rs(bytes.clone()).map_err(bad)?, bytes, surveys })
     }
 
     /// Lists the non-empty worksheets.
@@ -91,6 +93,7 @@ impl Book {
     /// Loads a worksheet with its merged ranges.
     pub fn grid(&mut self, name: &str) -> Result<Grid, FileError> {
         let mut grid = self.cells(name, usize::MAX)?;
+        self.add_binary_codes(name, &mut grid)?;
         grid.merged = match &mut self.sheets {
             Sheets::Xls(book) => book.merge_cells_by_sheet_name(name).map_err(bad)?,
             Sheets::Xlsx(book) => book.merge_cells_by_sheet_name(name).map_err(bad)?,
@@ -107,6 +110,30 @@ impl Book {
             }
         };
         Ok(grid)
+    }
+
+    /// Records the numbers that an XLS or XLSB sheet displays with leading zeros.
+    fn add_binary_codes(&self, name: &str, grid: &mut Grid) -> Result<(), FileError> {
+        let mut added: Result<(), FileError> = Ok(());
+        let mut add = |at: (u32, u32), format: &Padded| {
+            let code = match grid.rows.get(&at.0).and_then(|cells| cell(cells, at.1)) {
+                Some(Data::Float(n)) => format.show(*n),
+                Some(Data::Int(n)) => format.show(*n as f64),
+                _ => None,
+            };
+            if let Some(code) = code.filter(|_| added.is_ok()) {
+                added = grid.put_code(at, code);
+            }
+        };
+        let index = self.sheets.sheets_metadata().iter().position(|sheet| sheet.name == name);
+        match (&self.sheets, index) {
+            (Sheets::Xls(_), Some(at)) => {
+                biff::xls(self.bytes.clone(), at, &mut add).map_err(bad)?
+            }
+            (Sheets::Xlsb(_), _) => biff::xlsb(self.bytes.clone(), name, &mut add).map_err(bad)?,
+            _ => {}
+        }
+        added
     }
 
     /// Loads a worksheet's cells, stopping at the first cell of non-empty row number `rows`.
@@ -159,9 +186,10 @@ fn open_xls(bytes: Cursor<Bytes>) -> Result<Sheets<Cursor<Bytes>>, FileError> {
     match Xls::new_with_options(bytes.clone(), options) {
         Ok(book) => Ok(Sheets::Xls(book)),
         Err(XlsError::CellLimitExceeded { .. }) => Err(too_large()),
+        Err(e @ XlsError::Password) => Err(locked(e)),
         // An encrypted XLSX file has the same container format as an XLS file.
         Err(e) => match Xlsx::new(bytes) {
-            Err(locked @ XlsxError::Password) => Err(bad(locked)),
+            Err(e @ XlsxError::Password) => Err(locked(e)),
             _ => Err(bad(e)),
         },
     }

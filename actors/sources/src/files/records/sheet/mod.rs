@@ -1,5 +1,6 @@
 //! Reads the table of a worksheet as JSON records.
 
+mod biff;
 pub(crate) mod book;
 mod grid;
 mod ods;

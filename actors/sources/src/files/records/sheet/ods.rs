@@ -19,7 +19,7 @@ pub struct Survey {
     pub codes: Vec<Code>,
 }
 
-fn attribute<T: std::str::FromStr>(element: &BytesStart<'_>, name: &str) -> Option<T> {
+pub(super) fn attribute<T: std::str::FromStr>(element: &BytesStart<'_>, name: &str) -> Option<T> {
     let found = element.try_get_attribute(name).ok().flatten();
     found.and_then(|a| std::str::from_utf8(&a.value).ok()?.parse().ok())
 }
