@@ -39,6 +39,8 @@ const INBOX_ROOT: &str = "inbox";
 
 /// Root of the ledgers of the files that connectors have read.
 const LEDGER_ROOT: &str = "ledgers";
+/// Ends the name of a ledger segment that replaces all earlier ones.
+pub const LEDGER_BASE: &str = ".base";
 
 /// Root of temporary comparison tables, by node.
 const SCRATCH_ROOT: &str = "_lakewright/scratch";

@@ -86,7 +86,7 @@ pub async fn sweep_all(services: &Arc<Services>, pause: Duration) -> Result<u64,
         }
         tokio::time::sleep(pause).await;
     }
-    Ok(deleted)
+    Ok(deleted + super::delete_ledgers::sweep_ledgers(services).await?)
 }
 
 /// Aborts the lake's abandoned multipart uploads and returns their count. Runs on one node.

@@ -88,6 +88,16 @@ impl LiveKeys {
         })
     }
 
+    /// Selects all shards of the stream, because a renamed file can move between them.
+    pub fn include_siblings(&mut self) -> Result<()> {
+        let view = self.catalog.view();
+        for shard in view.shards(self.connector.0, self.connector.1, &self.stream)? {
+            self.own
+                .extend(view.replaced_shards(shard.id)?.iter().map(|old| old.id).chain([shard.id]));
+        }
+        Ok(())
+    }
+
     /// Adds the keys of the selected shards' rejected records to the scan, with version 0.
     pub async fn include_rejected(&mut self) -> Result<()> {
         let snapshot = {

@@ -88,6 +88,9 @@ class Folder:
     def records(self) -> int:
         return self.node.sql("SELECT count(*) FROM bronze.files_cell")[0][0]
 
+    def alerts(self) -> list[str]:
+        return [alert["kind"] for alert in self.node.json("quality", "alerts")]
+
     def verify(self) -> None:
         report = self.node.json("table", "verify", "silver.cell", "--from-bronze")
         assert report["fault_count"] == 0, report
@@ -105,7 +108,7 @@ def test_old_content_does_not_undo_later_updates(node: Node) -> None:
     shutil.copy(folder / "in/3.csv", folder / "copy.csv")
     folder.move("in", "done")
     assert (folder.run(), folder.records()) == ("a199", 200)
-    assert "file_repeated" in [alert["kind"] for alert in node.json("quality", "alerts")]
+    assert "file_repeated" in folder.alerts()
     for edit in ["ax", "a4"]:
         before = (folder / "done/4.csv").stat()
         folder.write("done/4.csv", edit)
@@ -113,6 +116,7 @@ def test_old_content_does_not_undo_later_updates(node: Node) -> None:
         assert folder.run() == edit
     folder.write("in/200.csv", "a7")
     assert folder.run() == "a7", "the next file of a series may return to an earlier state"
+    assert "files_read_again" in folder.alerts()
 
 
 @pytest.mark.parametrize("row_keys", [False, True])
@@ -163,6 +167,79 @@ def test_rotated_logs_keep_each_row_once(node: Node) -> None:
     assert folder.run() == expected
 
 
+def test_the_records_of_a_new_file_decide_whether_it_replaces_a_removed_one(node: Node) -> None:
+    folder = Folder(node, KEYLESS)
+    for name in ["a.csv", "b.parquet", "c.csv", "d.csv", "e.csv"]:
+        folder.write(name, f"{name[0]}1 {name[0]}2")
+    folder.run()
+    for name in ["a.csv", "b.parquet", "c.csv"]:
+        (folder / name).unlink()
+    for k in "de":
+        folder.write(f"{k}.csv", f"{k}1 {k}2 {k}3")
+    folder.run()
+    for k in "de":
+        (folder / f"{k}.csv").rename(node.dir / f"rotated_{k}")
+    corrections = {"a.csv": "a0 a2", "b.parquet": "b1 b2 b3", "e.csv": "e0 e2 e3"}
+    for name, words in (corrections | {"c.csv": "c3", "d.csv": "d4"}).items():
+        folder.write(name, words)
+    assert folder.run() == "a0 a2 b1 b2 b3 c1 c2 c3 d1 d2 d3 d4 e0 e2 e3"
+    folder.verify()
+
+
+def test_a_copy_from_any_time_while_a_file_grew_adds_nothing(node: Node) -> None:
+    folder = Folder(node, KEYLESS)
+    folder.write("live.csv", "a1")
+    folder.run()
+    for name in ["live.csv", "backup.csv"]:
+        folder.write(name, "a1 a2 a3")
+    assert folder.run() == "a1 a2 a3"
+    for name, words in {"first.csv": "a1", "between.csv": "a1 a2", "other.csv": "a1 b2"}.items():
+        folder.write(name, words)
+    assert folder.run() == "a1 a1 a2 a3 b2"
+
+
+def test_files_are_followed_between_shards(node: Node) -> None:
+    folder = Folder(node, KEYLESS, shards=3)
+    # So many files fill a segment of each ledger.
+    numbers = range(60)
+
+    def rows(keys: str) -> str:
+        return " ".join(sorted(f"{k}{n}" for k in keys for n in numbers))
+
+    for n in numbers:
+        folder.write(f"{n}.csv", f"a{n}")
+    folder.run()
+    for n in numbers:
+        shutil.copy(folder / f"{n}.csv", folder / f"copies/{n}.csv")
+    assert folder.run() == rows("a")
+    shutil.rmtree(folder / "copies")
+    for n in numbers:
+        folder.write(f"{n}.csv", f"a{n} b{n}")
+        folder.move(f"{n}.csv", f"done/{n}.csv")
+    assert (folder.run(), folder.records()) == (rows("ab"), 120)
+    for n in numbers:
+        folder.write(f"done/{n}.csv", f"c{n}")
+    assert folder.run() == rows("c")
+    for n in numbers:
+        keep = shutil.copy if n % 2 else os.rename
+        keep(folder / f"done/{n}.csv", folder / f"backup_{n}.csv")
+        folder.write(f"done/{n}.csv", f"d{n}")
+        for twin in ["left", "right"]:
+            folder.write(f"{twin}_{n}.csv", f"e{n}")
+    assert folder.run() == rows("cde")
+
+
+def test_the_lines_of_an_oversize_record_are_not_rows(node: Node) -> None:
+    folder = Folder(node, KEYLESS, max_record_bytes=1024)
+    for k, lines in {"a": 1_000, "b": 100_000}.items():
+        (folder / f"{k}.csv").write_text(f'k,v\n{k},1\nx,"' + "y,0\n" * lines + f'"\n{k},2\n')
+    inner = ",\n".join(['{"k":"y"}'] * 40_000)
+    (folder / "c.json").write_text(f'[{{"k":"c","v":1}},\n{{"k":"x","all":[\n{inner}]}}]\n')
+    (folder / "d.csv").write_text('k,v\nd,1\nx,"unclosed\n' + "d,1\n" * 400)
+    assert folder.run() == "a1 a2 b1 b2 c1" + " d1" * 401
+    assert node.sql("SELECT count(*) FROM system.dead_letters") == [(4,)]
+
+
 def test_a_wider_pack_does_not_revive_a_line_that_was_corrected(node: Node) -> None:
     folder = Folder(node, None)
     folder.pin((PACK % KEYLESS).replace("v, type: string", "v, type: int64"))
@@ -199,6 +276,11 @@ def test_the_latest_export_decides_which_rows_stay(node: Node) -> None:
     assert folder.run() == "a4 b4"
     shutil.copy(folder / "day_8.csv", folder / "day_11.csv")
     assert folder.run() == "a1 b1 c1"
+    assert "export_ambiguous" not in folder.alerts()
+    folder.write("draft.csv", "a5 b5")
+    folder.write("final.csv", "a6")
+    assert folder.run() == "a6 b5"
+    assert "export_ambiguous" in folder.alerts()
 
 
 def test_partition_folders_become_columns(node: Node) -> None:
@@ -230,6 +312,34 @@ def test_partition_folders_become_columns(node: Node) -> None:
     (folder / "_delta_log").mkdir()
     refused = node.cli("run", "start", "in", "--follow", check=False)
     assert refused.returncode and "Delta Lake" in refused.stdout + refused.stderr
+
+
+def test_new_behavior_waits_for_an_upgrade_whose_first_rewrite_can_be_undone(
+    tmp_path: Path,
+) -> None:
+    node = Node(tmp_path, settings=SETTINGS)
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
+    node.start()
+    try:
+        folder = Folder(node, KEYLESS)
+        config = json.dumps({"url": str(folder.path), "read_copies": True})
+        create = ["connector", "create", "--name=new", "--kind=files", "--config", config]
+        assert "upgrade" in node.cli(*create, check=False).stderr
+        folder.write("year=2026/a.csv", "a1")
+        folder.run()
+        assert node.sql("SELECT _extra FROM cell") == [(None,)]
+        node.stop()
+        node.env = {}
+        node.start()
+        node.cli(*create)
+        folder.write("year=2026/a.csv", "a2")
+        assert folder.run() == "a2"
+        node.cli("undo", "cell", "--yes")
+        assert folder.rows() == "a1"
+        folder.write("year=2026/a.csv", "a3")
+        assert folder.run() == "a3"
+    finally:
+        node.kill()
 
 
 def test_an_upgrade_rereads_nothing_and_a_kill_leaves_no_old_rows(tmp_path: Path) -> None:

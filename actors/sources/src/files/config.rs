@@ -142,6 +142,8 @@ pub struct FilesConfig {
     pub sheet: Option<String>,
     /// Reads workbook numbers with a format such as `00000` as text, which can change keys.
     pub leading_zeros: bool,
+    /// Reads every binary value as hexadecimal, even if it is printable.
+    pub binary_hex: bool,
     /// The paths to read within ZIP archives. Defaults to all.
     pub members: Option<Vec<String>>,
     /// A last line without a newline is delivered once its file has not changed for this long.
@@ -186,6 +188,7 @@ impl Default for FilesConfig {
             header: HeaderRows::default(),
             sheet: None,
             leading_zeros: false,
+            binary_hex: false,
             members: None,
             settle_ms: 1000,
             poll_ms: 2000,
@@ -235,6 +238,7 @@ const KEYS: &[&str] = &[
     "header",
     "sheet",
     "leading_zeros",
+    "binary_hex",
     "members",
     "settle_ms",
     "poll_ms",

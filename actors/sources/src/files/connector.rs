@@ -16,13 +16,25 @@ use serde_json::Value;
 
 use super::config::{FilesConfig, Mode};
 use super::engine::Engine;
-use super::ledger::{LedgerStore, Tracker, BUDGET};
+use super::ledger::{LedgerStore, Siblings, Tracker, BUDGET, HISTORY_LEVEL};
 use super::listing::{Extent, Listing};
 use super::open::inspect::sheet_streams;
 use super::position::Position;
 use super::reader::FilesReader;
 use super::snapshot::mirrors;
 use super::source::SourceFile;
+
+/// The catalog level from which all nodes add partition columns.
+const PARTITIONS_LEVEL: u32 = 13;
+/// The settings that nodes below a catalog level reject.
+const SETTING_LEVELS: [(&str, u32); 6] = [
+    ("/csv/quotes", 13),
+    ("/leading_zeros", 13),
+    ("/read_copies", 13),
+    ("/keep_rewritten", 13),
+    ("/folders", PARTITIONS_LEVEL),
+    ("/binary_hex", 14),
+];
 
 /// Builds `files` connectors.
 pub struct FilesKind;
@@ -35,6 +47,11 @@ impl ConnectorKind for FilesKind {
 
     fn check(&self, config: &Value) -> Vec<String> {
         FilesConfig::parse(config).err().unwrap_or_default()
+    }
+
+    fn level(&self, config: &Value) -> u32 {
+        let used = SETTING_LEVELS.iter().filter(|(path, _)| config.pointer(path).is_some());
+        used.map(|(_, level)| *level).max().unwrap_or(0)
     }
 
     fn check_access(&self, config: &Value, _: TenantId, reach: &SourceReach) -> Vec<String> {
@@ -120,7 +137,12 @@ impl FilesConnector {
         // A reset is also the remedy for an invalid position.
         let former = former.and_then(|position| Position::decode(Some(&position)).ok());
         let store = LedgerStore::new(store, BUDGET / config.shards as usize);
-        engine.tracker = Some(Tracker::new(engine, store, former));
+        let mut tracker = Tracker::new(engine, store, former);
+        tracker.keeps_history = self.host.supports_level(HISTORY_LEVEL)?;
+        if tracker.keeps_history && config.shards > 1 {
+            tracker.siblings = Some(Siblings::new(Arc::clone(&self.host), open, config.shards));
+        }
+        engine.tracker = Some(tracker);
         Ok(())
     }
 
@@ -236,6 +258,7 @@ impl Connector for FilesConnector {
         }
         let (listing, state) = (self.listing()?, Position::decode(position)?);
         let mut engine = Engine::new(listing, self.config.clone(), stream, place, state);
+        engine.has_partitions = self.host.supports_level(PARTITIONS_LEVEL)?;
         self.attach_ledger(&mut engine, &open)?;
         Ok(Box::new(FilesReader::new(engine, Duration::from_millis(self.config.poll_ms))))
     }

@@ -45,6 +45,7 @@ impl Engine {
                 }
                 let before = batch.numbered();
                 delivered = f.deliver_open(batch, &c.label)?;
+                self.sample(&c.now.name, batch);
                 if self.counts_records() {
                     c.records += batch.numbered() - before;
                 }
@@ -63,8 +64,9 @@ impl Engine {
             }
             for column in rows.mixed_binary() {
                 let text = format!(
-                    "{}: binary column {column:?} was read as text in some rows and as \
-                     hexadecimal in others; export it as a string column",
+                    "{}: binary column {column:?} has printable and other values, and some were read \
+                     as hexadecimal; if it is a key, use `load --binary-hex` or the connector's \
+                     `binary_hex`, so that each value has one form",
                     c.label.trim_end_matches('@')
                 );
                 self.note("mixed_binary", text);

@@ -49,6 +49,8 @@ pub struct Engine {
     pub(super) tracker: Option<Tracker>,
     /// Whether the files of one snapshot may be successive exports.
     pub(super) may_repeat_exports: bool,
+    /// Whether partition folders become columns.
+    pub(super) has_partitions: bool,
     pub(super) queue: VecDeque<FileInfo>,
     pub(super) current: Option<Box<OpenFile>>,
     pub(super) in_pass: bool,
@@ -97,6 +99,7 @@ impl Engine {
             state,
             tracker: None,
             may_repeat_exports: false,
+            has_partitions: true,
             queue: VecDeque::new(),
             current: None,
             in_pass: false,
@@ -207,6 +210,13 @@ impl Engine {
         }
     }
 
+    /// Passes the records that a file has just added to the ledger.
+    pub(super) fn sample(&mut self, name: &str, batch: &mut BatchBuilder) {
+        if let (Some(tracker), Some(hashes)) = (&mut self.tracker, &mut batch.hashes) {
+            tracker.sample(name, &std::mem::take(hashes));
+        }
+    }
+
     fn fill(
         &mut self,
         batch: &mut BatchBuilder,
@@ -222,7 +232,7 @@ impl Engine {
             }
             if batch.kind.as_ref() != Some(&c.kind)
                 || columns.as_slice() != c.body.columns()
-                || !partitions.enter(batch.rows, &c.partitions(&self.config))
+                || self.has_partitions && !partitions.enter(batch.rows, &c.partitions(&self.config))
             {
                 self.current = Some(c);
                 break;
@@ -230,6 +240,8 @@ impl Engine {
             if self.config.row_keys {
                 batch.number(&c.alias, c.records);
             }
+            let is_sampled = self.tracker.as_ref().is_some_and(Tracker::samples_records);
+            batch.hashes = is_sampled.then(Vec::new);
             let before = batch.numbered();
             let pulled = match &mut c.body {
                 Body::Frames(f) => {
@@ -252,6 +264,7 @@ impl Engine {
             if self.counts_records() {
                 c.records += batch.numbered() - before;
             }
+            self.sample(&c.now.name, batch);
             match pulled {
                 Pull::More => self.current = Some(c),
                 Pull::End(open_bytes) => self.end_of_file(c, open_bytes, batch)?,

@@ -39,10 +39,9 @@ impl FilesReader {
             let done = work(&mut engine);
             (engine, done)
         });
-        let (engine, done) = worked.await.map_err(|e| SourceError::Retry {
-            message: format!("internal error while reading files: {e}"),
-            after: None,
-        })?;
+        let (engine, done) = worked
+            .await
+            .map_err(|e| SourceError::Fatal(format!("internal error while reading files: {e}")))?;
         self.engine = Some(engine);
         match done {
             Err(SourceError::Retry { message, .. }) if clock::is_skew_error(&message) => {
@@ -134,10 +133,7 @@ impl ShardReader for FilesReader {
         self.engine.as_mut()?.end_export()
     }
 
-    async fn acknowledge(&mut self, position: &SourcePosition) -> Result<(), SourceError> {
-        if let Some(tracker) = self.tracker() {
-            tracker.committed = Some(position.clone());
-        }
+    async fn acknowledge(&mut self, _: &SourcePosition) -> Result<(), SourceError> {
         Ok(())
     }
 }

@@ -244,7 +244,15 @@ impl Export {
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
         let connector = (shard.tenant_id, shard.connector_id);
         let mut live = LiveKeys::open(&services.catalog, &services.store, connector, rows)?;
-        let mut refusal = None;
+        let mut refusal = (keys.overlapping > 0 && !claim.is_revision).then(|| SourceNotice {
+            kind: "export_ambiguous",
+            message: format!(
+                "{}: {} file(s) share keys with later files but were taken for parts of the same \
+                 export, so their other rows stay; if they are an earlier export, remove them and \
+                 start a run with --full",
+                shard.stream, keys.overlapping
+            ),
+        });
         if let Some(files) = &claim.rewritten {
             refusal = Box::pin(cover_rewritten(files, &mut keys, &mut live)).await?;
         }
@@ -284,6 +292,7 @@ async fn cover_rewritten(
 ) -> Result<Option<SourceNotice>, WorkError> {
     let shared: Vec<&str> =
         files.iter().filter(|file| file.1).map(|file| file.0.as_str()).collect();
+    live.include_siblings()?;
     let kept = deliveries::repeated(&shared, live).await?;
     // Without a marker, a more lenient pack would revive the rejected records of old versions.
     live.include_rejected().await?;

@@ -99,6 +99,7 @@ impl AdminService {
                 faults.join("\n- ")
             )));
         }
+        self.services().catalog.require_level(kind.level(&config))?;
         let reach = self.services().reach_of(tenant)?;
         let refused = kind.check_access(&config, tenant, &reach);
         if !refused.is_empty() {

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::content::{digest, tag, Content};
+use super::siblings::FOREIGN;
 use super::{Record, State, Term, Tracker};
 use crate::files::config::Mode;
 use crate::files::listing::names::{is_log, is_numbered, is_same_series, natural_order};
@@ -35,6 +36,12 @@ impl Record {
     fn was_rotated(&self) -> bool {
         is_numbered(&self.name) && !self.label.starts_with(&self.name)
     }
+
+    /// Returns whether a file that was appended to has given way to another inode, as a log does.
+    fn may_be_rotated(&self, now: &FileInfo) -> bool {
+        let is_log = self.beginning.as_ref().is_some_and(|first| first.is_in_place);
+        is_log && self.entry.id != now.id && !self.sample.is_empty()
+    }
 }
 
 impl Tracker {
@@ -58,7 +65,9 @@ impl Tracker {
             State::CopyOf(original) => {
                 self.ledger.remove(own.id);
                 // A copy that outlives its original owns the rows.
-                if self.ledger.get(original).is_some_and(|r| r.state == State::Gone) {
+                let is_heir =
+                    |r: &Record| r.state == State::Gone && r.content.size <= own.content.size;
+                if self.ledger.get(original).is_some_and(is_heir) {
                     self.rename(original, &now.name);
                 }
                 self.identify(file, now)
@@ -70,10 +79,7 @@ impl Tracker {
                 self.resume(own, file, now)
             }
             // With `row_keys`, the name alone identifies a file.
-            State::Gone if !self.config.row_keys => {
-                self.detach(own.id);
-                self.add(None, file, now)
-            }
+            State::Gone if !self.config.row_keys => self.add_successor(&own, file, now),
             _ if !own.may_have_rows() || !own.is_displaced_by(file, now)? => {
                 self.add(Some(own), file, now)
             }
@@ -85,8 +91,45 @@ impl Tracker {
                 self.detach(own.id);
                 self.add(None, file, now)
             }
+            _ if self.samples_records() && own.may_be_rotated(now) => {
+                self.add_successor(&own, file, now)
+            }
             _ => self.add(Some(own), file, now),
         }
+    }
+
+    /// Handles a file that has the name of a removed one. Its records show whether it replaces it.
+    fn add_successor(
+        &mut self,
+        old: &Record,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Verdict, FileError> {
+        self.detach(old.id);
+        let verdict = self.add(None, file, now).inspect_err(|_| self.ledger.put(old.clone()))?;
+        self.succeed(old);
+        Ok(verdict)
+    }
+
+    /// Finds the record whose rows stand for a file, and whether the file is only a copy of it.
+    fn find_known(
+        &mut self,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Option<(Record, bool)>, FileError> {
+        let twin = match self.find_twin(file, now)? {
+            None => self.find_in_siblings(file, now)?,
+            twin => twin,
+        };
+        let Some(twin) = twin else {
+            let original = match self.find_grown(file, now)? {
+                None => self.find_arrival(file, now)?,
+                grown => grown,
+            };
+            return Ok(original.map(|record| (record, true)));
+        };
+        let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
+        Ok(Some((twin, is_copy)))
     }
 
     /// Handles a file with a new name, or one that has overwritten the content `own`.
@@ -98,18 +141,23 @@ impl Tracker {
     ) -> Result<Verdict, FileError> {
         // A keyed file that is overwritten, even with known content, is an update.
         let is_update = !self.is_keyless && own.as_ref().is_some_and(|own| own.content.size > 0);
-        let twin = if is_update { None } else { self.find_twin(file, now)? };
-        let twin = twin.filter(|twin| !self.is_next_delivery(twin, now));
-        let content = Content::of(file, now, twin.as_ref().and_then(|r| r.content.digest))?;
-        if let Some(twin) = twin {
-            let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
+        let mut known = if is_update { None } else { self.find_known(file, now)? };
+        if let Some((twin, _)) = known.take_if(|(twin, _)| self.is_next_delivery(twin, now)) {
+            self.note_reverted(&now.name, &twin);
+        }
+        let equal = known.as_ref().map(|(twin, _)| twin.content).filter(|c| c.size == now.size);
+        let content = Content::of(file, now, equal.and_then(|content| content.digest))?;
+        if let Some((mut twin, is_copy)) = known {
             if let Some(own) = &own {
                 self.release(own);
             }
-            if !twin.is_stale && (is_copy || !twin.content.is_untouched(now)) {
+            if !twin.is_stale && (is_copy || equal.is_some_and(|old| !old.is_untouched(now))) {
                 self.note_repeated(&now.name, &twin);
             }
             if !is_copy {
+                if twin.id == FOREIGN {
+                    twin = self.take_over(twin, &now.name);
+                }
                 return self.resume(twin, file, now);
             }
             let (state, arrived) = (State::CopyOf(twin.id), now.time);
@@ -133,7 +181,7 @@ impl Tracker {
             return Ok(self.start(record, now, false));
         }
         self.release_copies(own.id);
-        Ok(self.start(Record { content, is_adopted: false, ..own }, now, true))
+        Ok(self.start(Record { content, is_adopted: false, beginning: None, ..own }, now, true))
     }
 
     /// Returns whether a newly written file continues its twin's series. In a keyed table, it then
@@ -142,6 +190,9 @@ impl Tracker {
         let is_in_series = |r: &Record| is_same_series(&r.label, &now.name);
         if self.is_keyless || now.modified <= twin.content.modified || !is_in_series(twin) {
             return false;
+        }
+        if twin.id == FOREIGN {
+            return natural_order(&twin.label) < natural_order(&now.name);
         }
         let mut newest_first = self.ledger.records.values().rev();
         let latest = newest_first.find(|r| is_in_series(r));
@@ -221,6 +272,7 @@ impl Tracker {
             record.former_label = Some(std::mem::replace(&mut record.label, own));
             (record.is_shared, record.is_adopted) = (false, false);
         }
+        record.sample.clear();
         let entry = Entry { denied: record.entry.denied, ..entry_of(now) };
         let (state, arrived) = (State::Present, now.time);
         self.decide(Record { state, arrived, entry, is_pending, is_stale: false, ..record }, false)
@@ -249,6 +301,15 @@ impl Tracker {
              equal files are separate deliveries"
         );
         self.note("file_repeated", text);
+    }
+
+    pub(super) fn note_reverted(&mut self, name: &str, twin: &Record) {
+        let text = format!(
+            "{name} equals the earlier {} but continues its series, so its rows return to that \
+             state; if it is a stray copy, use `lakewright undo`",
+            twin.label
+        );
+        self.note("files_read_again", text);
     }
 
     fn note_rewritten(&mut self, old: &Record, now: &FileInfo) {

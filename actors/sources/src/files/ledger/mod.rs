@@ -5,9 +5,11 @@
 //! name, and keeps the label that the keys of its rows start with.
 
 pub mod content;
+mod history;
 mod identify;
 mod moves;
 mod parts;
+mod siblings;
 mod store;
 mod survey;
 mod tracker;
@@ -18,7 +20,9 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::content::Content;
+use self::history::{Beginning, Predecessor};
 pub use self::identify::Verdict;
+pub use self::siblings::Siblings;
 pub use self::store::{Head, LedgerStore};
 pub use self::survey::Survey;
 pub use self::tracker::Tracker;
@@ -26,9 +30,11 @@ use super::listing::FileInfo;
 use super::position::{is_false, Entry};
 
 /// The memory for the ledgers of one stream.
-pub const BUDGET: usize = 48 << 20;
+pub const BUDGET: usize = 56 << 20;
+/// The catalog level from which records have a history, and shards consult each other's ledgers.
+pub const HISTORY_LEVEL: u32 = 14;
 /// The approximate memory of a record and its index entries, without the names.
-const RECORD_BYTES: usize = 480;
+const RECORD_BYTES: usize = 576;
 
 /// Where a record's content is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +61,7 @@ struct Record {
     name: String,
     /// Stands for the file in the keys of a keyless table.
     label: String,
-    /// The shared label that a pending file had before it was rewritten.
+    /// The label of an earlier version, whose rows an undo can bring back.
     #[serde(skip_serializing_if = "Option::is_none")]
     former_label: Option<String>,
     state: State,
@@ -65,6 +71,15 @@ struct Record {
     /// The time of the version that was read.
     arrived: i64,
     entry: Entry,
+    /// The version before the first append.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    beginning: Option<Box<Beginning>>,
+    /// The smallest hashes of a keyless file's records, in ascending order.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    sample: Vec<u32>,
+    /// The file that had the name before, until this one is read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    predecessor: Option<Predecessor>,
     /// Rows of an earlier version may remain.
     #[serde(skip_serializing_if = "is_false")]
     is_pending: bool,
@@ -88,6 +103,8 @@ enum Term {
     /// The digest, or the tag if there is none.
     Content,
     Original,
+    /// Has the value 0 for every file that was appended to.
+    Grown,
 }
 
 fn hash(text: &str) -> u64 {
@@ -117,6 +134,7 @@ impl Record {
         let Content { size, digest, tag, .. } = self.content;
         let mut terms = vec![(Term::Name, hash(&self.name), self.id)];
         terms.extend(self.former_label.iter().map(|label| (Term::Label, hash(label), self.id)));
+        terms.extend(self.beginning.is_some().then_some((Term::Grown, 0, self.id)));
         match self.state {
             State::CopyOf(original) => terms.push((Term::Original, original, self.id)),
             _ => terms.extend([
@@ -190,10 +208,12 @@ impl Ledger {
     }
 
     /// Forgets the oldest files, starting with those that are gone, until the rest fit the budget.
-    fn evict(&mut self, budget: usize) {
+    /// Returns their number.
+    fn evict(&mut self, budget: usize) -> usize {
         if self.bytes <= budget {
-            return;
+            return 0;
         }
+        let before = self.records.len();
         let may_go = |r: &&Record| r.state == State::Gone || r.entry.finished && !r.is_pending;
         let mut old: Vec<_> =
             self.all().filter(may_go).map(|r| (r.state != State::Gone, r.arrived, r.id)).collect();
@@ -207,5 +227,6 @@ impl Ledger {
             self.head.is_partial |= is_listed;
             self.remove(id);
         }
+        before - self.records.len()
     }
 }

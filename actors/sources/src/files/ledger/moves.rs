@@ -5,9 +5,8 @@ use std::io::Read as _;
 
 use super::content::{digest_of, Content};
 use super::survey::MAX_CANDIDATES;
-use super::{Record, State, Term, Tracker};
+use super::{hash, Record, State, Term, Tracker};
 use crate::files::config::Compression;
-use crate::files::engine::in_shard;
 use crate::files::listing::names::{family, numbers};
 use crate::files::listing::{Extent, FileInfo, Listing};
 use crate::files::open::content::{open_decoded, Coding};
@@ -58,10 +57,13 @@ impl<'a> Candidates<'a> {
 }
 
 /// The new place of a record.
+#[derive(Default)]
 struct Move {
     /// The new name, or `None` if the shard does not read that file.
     name: Option<String>,
     is_rotation: bool,
+    /// Whether another shard reads the file as a new one.
+    is_read_again: bool,
     /// The new content, if the file was compressed.
     packed: Option<Content>,
 }
@@ -104,16 +106,32 @@ impl Tracker {
                 }
             }
         }
+        // The rows also stand for the copies that other shards skip.
+        let is_left =
+            |(r, is_displaced): &&(Record, bool)| *is_displaced && !moves.contains_key(&r.id);
+        let left: Vec<&Record> = lost.iter().filter(is_left).map(|(r, _)| r).collect();
+        let sizes: HashSet<u64> = left.iter().map(|r| r.content.size).collect();
+        let mut copies = HashSet::new();
+        for f in others.iter().filter(|_| self.siblings.is_some() && !self.config.read_copies) {
+            if sizes.contains(&f.size) && self.is_foreign(&f.name) {
+                copies.extend(self.digest_listed(f)?.map(|own| (Some(own), self.scope(&f.name))));
+            }
+        }
+        for record in left.iter().filter(|r| copies.contains(&(r.content.digest, r.scope))) {
+            moves.insert(record.id, Move::default());
+        }
         // All names are vacated first, because rotation moves a chain of files.
         for (record, is_displaced) in &lost {
             self.pass.traced.insert(record.id);
-            if moves.contains_key(&record.id) {
+            if moves.get(&record.id).is_some_and(|to: &Move| to.is_read_again) {
+                self.release(record);
+            } else if moves.contains_key(&record.id) {
                 self.detach(record.id);
             } else if !is_displaced {
                 self.ledger.update(record.id, |record| record.state = State::Gone);
             }
         }
-        for (id, Move { name, is_rotation, packed }) in moves {
+        for (id, Move { name, is_rotation, packed, .. }) in moves {
             let Some(name) = name else { continue };
             match self.ledger.named(&name).cloned() {
                 Some(old) if matches!(old.state, State::CopyOf(_)) => self.ledger.remove(old.id),
@@ -132,7 +150,7 @@ impl Tracker {
     }
 
     /// Lists the files that displaced records may have been rotated to. The pattern usually excludes
-    /// them, as it does `events.json.1`.
+    /// them, as it does `events.json.1`. Files of other shards count if they have the same size or inode.
     fn list_rotated(
         &self,
         around: &Listing,
@@ -140,15 +158,18 @@ impl Tracker {
     ) -> Result<Vec<FileInfo>, FileError> {
         let displaced = || lost.iter().filter(|(_, is_displaced)| *is_displaced).map(|(r, _)| r);
         let families: HashSet<String> = displaced().map(|record| family(&record.name)).collect();
+        let marks: HashSet<u64> =
+            displaced().flat_map(|r| [r.content.size, hash(&r.entry.id)]).collect();
         let mut found = Vec::new();
         let since = displaced().map(|record| record.arrived).min();
         let Some(since) = since.filter(|_| self.has_file_rows()) else { return Ok(found) };
         let listed = around.each(&Extent::Whole, &mut |f| {
             let is_known = |r: &Record| r.state == State::Present && r.is_current(&f);
-            if f.time >= since
-                && found.len() < MAX_CANDIDATES
+            let is_rotated = f.time >= since
                 && families.contains(&family(&f.name))
-                && !self.ledger.named(&f.name).is_some_and(is_known)
+                && !self.ledger.named(&f.name).is_some_and(is_known);
+            let is_alike = marks.contains(&f.size) || marks.contains(&hash(&f.id));
+            if found.len() < MAX_CANDIDATES && (is_rotated || is_alike && self.is_foreign(&f.name))
             {
                 found.push(f);
             }
@@ -171,14 +192,15 @@ impl Tracker {
         let is_read = !self.listing.is_one_file()
             && self.listing.is_included(&f.name)
             && self.config.feeds(&f.name, &self.stream);
-        // In another shard, or as a copy in another partition, the file gets rows of its own.
-        let is_foreign = !in_shard(&f.name, self.shard)
-            || self.scope(&f.name) != record.scope && f.id != record.entry.id;
-        if is_read && is_foreign {
+        let is_foreign = self.is_foreign(&f.name);
+        // As a copy in another partition, the file gets rows of its own.
+        let is_other_scope = self.scope(&f.name) != record.scope && f.id != record.entry.id;
+        if is_read && is_other_scope || is_foreign && self.siblings.is_none() {
             return Ok(None);
         }
         let (file, now) = SourceFile::open(&around.root, f)?;
-        let found = Move { name: is_read.then(|| f.name.clone()), is_rotation, packed: None };
+        let name = (is_read && !is_foreign).then(|| f.name.clone());
+        let found = Move { name, is_rotation, is_read_again: is_foreign, packed: None };
         let compression = kinds::compression(&f.name).1;
         if compression != Compression::None && kinds::compression(&record.name).1 != compression {
             let plain = open_decoded(&file, Coding { compression, ..Coding::default() }, 0)?;
@@ -194,7 +216,10 @@ impl Tracker {
         let is_found = (is_renamed || is_rotation)
             && !record.is_displaced_by(&file, &now)?
             && record.is_start_of(&file, &now)?;
-        Ok(is_found.then_some(found))
+        // Another shard recognizes only the same inode or the same bytes.
+        let is_recognized =
+            is_renamed || now.size == record.content.size && !self.config.read_copies;
+        Ok(is_found.then_some(Move { is_read_again: is_foreign && !is_recognized, ..found }))
     }
 
     pub(super) fn rename(&mut self, id: u64, name: &str) {

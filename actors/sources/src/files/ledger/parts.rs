@@ -34,7 +34,9 @@ impl Tracker {
             if old.content.is_untouched(f) {
                 known.extend((!is_in_export || !is_part).then_some((f, old, content)));
             } else if !is_own && last_names.get(&family(&f.name)).is_some_and(is_next) {
-                // The source has returned to an earlier state.
+                if !is_part {
+                    self.note_reverted(&f.name, &old);
+                }
                 has_new = true;
             } else if !is_own || !is_part || !has_shrunk {
                 known.push((f, old, content));

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufReader, BufWriter, Write as _};
 
-use futures::TryStreamExt as _;
 use lakewright_connector::SourceError;
 use lakewright_proto::ErrorCode;
 use lakewright_storage::object::Store;
+use lakewright_storage::paths::LEDGER_BASE;
 use serde::{Deserialize, Serialize};
 use tokio::runtime::Handle;
 use uuid::Uuid;
@@ -20,12 +20,8 @@ use crate::files::position::is_false;
 const INLINE_BYTES: usize = 8 << 10;
 /// More segments than this are combined.
 const MAX_SEGMENTS: usize = 32;
-/// How long replaced segments are kept, because a restore can return to an earlier position.
-const KEEP_MICROS: i64 = 7 * 24 * 3_600_000_000;
-/// Ends the name of a segment that has every record.
-const BASE: &str = ".base";
 
-/// The part of a ledger that is in the position.
+/// The part of a ledger that is in the position. The sweep of old segments reads `segments`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Head {
@@ -36,9 +32,9 @@ pub struct Head {
     /// The ID of the latest record.
     pub(super) last: u64,
     /// A base segment and the changes to it.
-    segments: Vec<String>,
+    pub(super) segments: Vec<String>,
     /// Later changes. `None` removes a record.
-    changes: BTreeMap<u64, Option<Record>>,
+    pub(super) changes: BTreeMap<u64, Option<Record>>,
     /// Files that were read before the ledger existed are still being added.
     #[serde(skip_serializing_if = "is_false")]
     pub(super) is_adopting: bool,
@@ -51,6 +47,11 @@ pub struct Head {
 }
 
 impl Head {
+    /// Returns a head with just one of the segments.
+    pub(super) fn only(&self, segment: &str) -> Self {
+        Self { id: self.id, segments: vec![segment.to_owned()], ..Self::default() }
+    }
+
     pub(super) fn new(url: u64, is_adopting: bool) -> Self {
         Self {
             id: Uuid::now_v7(),
@@ -131,14 +132,14 @@ impl LedgerStore {
         Ok(Some(ledger))
     }
 
-    /// Brings the ledger's head up to date. Returns whether earlier segments were replaced.
-    pub(super) fn save(&self, ledger: &mut Ledger) -> Result<bool, SourceError> {
-        ledger.evict(self.budget);
+    /// Brings the ledger's head up to date. Returns the number of files that it has forgotten.
+    pub(super) fn save(&self, ledger: &mut Ledger) -> Result<usize, SourceError> {
+        let forgotten = ledger.evict(self.budget);
         let size = |id: &u64| ledger.get(*id).map_or(size_of::<u128>(), Record::bytes);
         if ledger.changed.iter().map(size).sum::<usize>() <= INLINE_BYTES {
             let changes = ledger.changed.iter().map(|id| (*id, ledger.get(*id).cloned())).collect();
             ledger.head.changes = changes;
-            return Ok(false);
+            return Ok(forgotten);
         }
         let is_base = !(1..MAX_SEGMENTS).contains(&ledger.head.segments.len())
             || ledger.changed.len() * 2 > ledger.records.len();
@@ -148,31 +149,16 @@ impl LedgerStore {
         };
         let head = &mut ledger.head;
         let after = head.segments.last().map_or(0, |name| segment_time(name).saturating_add(1));
-        let (time, kind) = (now_micros().max(after), if is_base { BASE } else { "" });
+        let (time, kind) = (now_micros().max(after), if is_base { LEDGER_BASE } else { "" });
         let name = format!("{time}-{:08x}{kind}", rand::random::<u32>());
         let key = format!("{}/{name}", head.id);
         self.handle.block_on(self.store.put(&key, bytes.map_err(retry)?.into())).map_err(retry)?;
-        let replaces = is_base && !std::mem::take(&mut head.segments).is_empty();
+        if is_base {
+            head.segments.clear();
+        }
         head.segments.push(name);
         head.changes.clear();
         ledger.changed.clear();
-        Ok(replaces)
-    }
-
-    /// Deletes the segments that precede a committed head and were replaced long before `now`.
-    pub fn prune(&self, committed: &Head, now: i64) -> Result<(), SourceError> {
-        let Some(base) = committed.segments.first() else { return Ok(()) };
-        let latest = segment_time(base).min(now - KEEP_MICROS);
-        let listing = self.store.list(&committed.id.to_string()).map_ok(|object| {
-            let time = object.location.filename().map_or(i64::MAX, segment_time);
-            (time, object.location.to_string())
-        });
-        let all: Vec<(i64, String)> = self.handle.block_on(listing.try_collect()).map_err(retry)?;
-        let bases = all.iter().filter(|(time, key)| *time <= latest && key.ends_with(BASE));
-        let oldest_kept = bases.map(|(time, _)| *time).max().unwrap_or(i64::MIN);
-        for (_, key) in all.iter().filter(|(time, _)| *time < oldest_kept) {
-            self.handle.block_on(self.store.delete(key)).map_err(retry)?;
-        }
-        Ok(())
+        Ok(forgotten)
     }
 }

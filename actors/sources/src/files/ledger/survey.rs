@@ -27,6 +27,8 @@ pub struct Survey {
     pub changed: Vec<FileInfo>,
     /// New files.
     new: Vec<FileInfo>,
+    /// The recent files of other shards.
+    foreign: Vec<FileInfo>,
     /// Files to adopt.
     old: Vec<FileInfo>,
 }
@@ -56,8 +58,21 @@ impl Tracker {
         record.filter(|r| r.is_read() && r.is_current(f)).map_or(f.time, |r| r.arrived)
     }
 
+    /// Processes a listed file of another shard or stream.
+    pub fn observe_foreign(&self, survey: &mut Survey, position: &Position, f: FileInfo) {
+        let is_wanted = self.siblings.is_some()
+            && self.has_file_rows()
+            && survey.foreign.len() < MAX_CANDIDATES;
+        if is_wanted && !position.done(f.time, &f.name) && self.is_foreign(&f.name) {
+            survey.foreign.push(f);
+        }
+    }
+
     /// Updates the names in the ledger. Returns the names that content has moved to.
     pub fn review(&mut self, survey: &Survey, extent: &Extent) -> Result<Vec<String>, FileError> {
+        if let Some(siblings) = &mut self.siblings {
+            siblings.begin_pass(survey.changed.iter().chain(&survey.new), &survey.foreign);
+        }
         let is_missing = |r: &&Record| {
             matches!(r.state, State::Present | State::CopyOf(_))
                 && !survey.seen.contains(&r.id)
@@ -78,12 +93,15 @@ impl Tracker {
                 .and_then(|(file, now)| Ok(record.is_displaced_by(&file, &now)?));
             if usable(is_displaced)? == Some(true) {
                 lost.push((record.clone(), true));
+            } else if f.size > record.content.size {
+                self.note_growth(record.id, f);
             }
         }
         if lost.is_empty() {
             return Ok(Vec::new());
         }
-        self.follow_moves(lost, &survey.changed.iter().chain(&survey.new).collect::<Vec<_>>())
+        let recent = survey.changed.iter().chain(&survey.new).chain(&survey.foreign);
+        self.follow_moves(lost, &recent.collect::<Vec<_>>())
     }
 
     /// Removes the large growing files that were verified a short while ago.

@@ -10,13 +10,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lakewright_connector::{SourceError, SourceNotice};
-use lakewright_proto::SourcePosition;
 
 use super::content::digest;
-use super::{hash, Head, Ledger, LedgerStore, Record, State, Term};
+use super::{hash, Head, Ledger, LedgerStore, Record, Siblings, State, Term};
 use crate::files::config::{FilesConfig, Format, Mode};
 use crate::files::engine::Engine;
-use crate::files::listing::{now_micros, Listing};
+use crate::files::listing::{FileInfo, Listing};
 use crate::files::partitions::Partitions;
 use crate::files::position::{Entry, Position};
 use crate::files::source::SourceFile;
@@ -26,6 +25,8 @@ use crate::files::source::SourceFile;
 pub(super) struct Pass {
     /// Their content was already looked for under other names.
     pub traced: HashSet<u64>,
+    /// Their files were listed with appended bytes.
+    pub grown: HashMap<u64, FileInfo>,
     /// Some of their records were delivered.
     pub delivered: HashSet<u64>,
     /// They are read from the start to replace their rows. The value is false if the pass has also
@@ -51,13 +52,15 @@ pub struct Tracker {
     pub is_keyless: bool,
     /// Notices for the engine to report.
     pub notices: Vec<SourceNotice>,
-    /// The latest position that is known to be durable.
-    pub committed: Option<SourcePosition>,
+    /// Whether all nodes preserve the history in a record.
+    pub keeps_history: bool,
+    /// The other shards, if there are any.
+    pub siblings: Option<Siblings>,
     /// The labels whose rows the latest replacement covers, and whether each is shared.
     pub rewritten: Option<Vec<(String, bool)>>,
     /// Whether that replacement waits for the shard to delete the old rows.
     pub awaits_deletes: bool,
-    store: LedgerStore,
+    pub(super) store: LedgerStore,
     is_loaded: bool,
 }
 
@@ -76,7 +79,8 @@ impl Tracker {
             former,
             is_keyless: engine.config.row_keys,
             notices: Vec::new(),
-            committed: engine.state.encode().ok(),
+            keeps_history: true,
+            siblings: None,
             rewritten: None,
             awaits_deletes: false,
             store,
@@ -123,6 +127,9 @@ impl Tracker {
                 if has_moved && state == State::Present {
                     record.state = State::Gone;
                 }
+                if has_moved {
+                    record.sample.clear();
+                }
             });
         }
         self.is_loaded = true;
@@ -131,11 +138,13 @@ impl Tracker {
 
     /// Stores the ledger in a position. Returns whether that changed the position.
     pub fn save(&mut self, position: &mut Position) -> Result<bool, SourceError> {
-        if self.store.save(&mut self.ledger)? {
-            let committed = Position::decode(self.committed.as_ref())?.ledger;
-            if let Some(Err(e)) = committed.map(|head| self.store.prune(&head, now_micros())) {
-                tracing::warn!(error = %e, "failed to delete old segments of a file ledger");
-            }
+        if let forgotten @ 1.. = self.store.save(&mut self.ledger)? {
+            let text = format!(
+                "the ledger is full and has forgotten its {forgotten} oldest files; one of them is \
+                 read again if it is renamed, copied or touched, so move old files out of {}",
+                self.config.url
+            );
+            self.note("file_ledger_full", text);
         }
         let head = Some(self.ledger.head.clone());
         Ok(std::mem::replace(&mut position.ledger, head) != position.ledger)
@@ -243,6 +252,7 @@ impl Tracker {
     /// Ends a pass. Returns whether the shard must delete old rows before reading continues.
     pub fn end_pass(&mut self) -> bool {
         self.rewritten.take_if(|_| !self.awaits_deletes);
+        self.settle_successors();
         let Pass { replacing, .. } = std::mem::take(&mut self.pass);
         let is_due = |r: &&Record| {
             r.state == State::Retired || r.is_read() && replacing.get(&r.id) == Some(&true)
@@ -257,7 +267,7 @@ impl Tracker {
         for record in due {
             match record.state {
                 State::Retired => self.ledger.remove(record.id),
-                _ => self.ledger.put(Record { is_pending: false, former_label: None, ..record }),
+                _ => self.ledger.put(Record { is_pending: false, ..record }),
             }
         }
         self.awaits_deletes

@@ -135,6 +135,8 @@ impl Engine {
                     self.tracker.as_ref().map(|t| t.observe(&mut survey, &self.state, &f));
                 census.observe(&f, arrived.unwrap_or(f.time));
                 sieve.observe(f);
+            } else if let Some(tracker) = &self.tracker {
+                tracker.observe_foreign(&mut survey, &self.state, f);
             }
         })?;
         let listed = sieve.end();

@@ -11,7 +11,7 @@ use tokio::runtime::Handle;
 use super::*;
 use crate::files::engine::Engine;
 use crate::files::ledger::{LedgerStore, Tracker, BUDGET};
-use crate::files::listing::{now_micros, Listing, Root};
+use crate::files::listing::{Listing, Root};
 use crate::files::position::Position;
 use crate::files::reader::FilesReader;
 use crate::files::{natural_order, FilesConfig};
@@ -114,24 +114,27 @@ async fn a_released_position_finishes_its_pass_in_byte_order() {
 #[tokio::test]
 async fn only_the_oldest_files_are_forgotten_beyond_the_budget() {
     let mut shard = Shard { budget: 50_000, ..Shard::new() };
-    assert_eq!(shard.write(0..400), shard.run().await.texts());
+    let records = shard.write(0..400);
+    let got = shard.run().await;
+    assert_eq!((got.texts(), got.kinds()), (records, vec!["file_ledger_full"]));
     shard.write(350..400);
     assert_eq!(shard.write(0..1), shard.run().await.texts());
 }
 
 #[tokio::test]
-async fn replaced_segments_expire_and_lost_ones_are_reported() {
+async fn only_the_latest_segments_are_needed_and_their_loss_is_reported() {
     let mut shard = Shard::new();
     for _ in 0..3 {
         shard.write(0..40);
         shard.run().await;
     }
-    assert_eq!(shard.segments().await.len(), 3);
-    let head = Position::decode(shard.position.as_ref()).unwrap().ledger.unwrap();
-    let store = LedgerStore::new(shard.lake.clone(), BUDGET);
-    let later = now_micros() + 8 * 24 * 3_600_000_000;
-    tokio::task::spawn_blocking(move || store.prune(&head, later)).await.unwrap().unwrap();
-    let [kept] = <[String; 1]>::try_from(shard.segments().await).unwrap();
+    let [first, second, kept] = <[String; 3]>::try_from(shard.segments().await).unwrap();
+    // The sweep keeps the segments that it finds at this path.
+    let position: Value = serde_json::from_str(&shard.position.as_ref().unwrap().0).unwrap();
+    assert_eq!(position["l"]["segments"], json!([kept.rsplit('/').next()]));
+    for replaced in [first, second] {
+        shard.lake.delete(&replaced).await.unwrap();
+    }
     assert!(shard.run().await.notices.is_empty());
     shard.lake.delete(&kept).await.unwrap();
     let got = shard.run().await;

@@ -28,6 +28,8 @@ pub(super) struct Listing {
     pub listed: usize,
     /// The number of records without a readable key.
     pub unknown: usize,
+    /// The number of files in the latest export of which a later one repeats only some keys.
+    pub overlapping: usize,
     failure: Option<io::Error>,
 }
 
@@ -50,6 +52,7 @@ impl Listing {
             series: HashMap::new(),
             listed: 0,
             unknown: 0,
+            overlapping: 0,
             failure: None,
         }
     }
@@ -97,9 +100,10 @@ impl Listing {
         }
         let empty = self.hashes.empty();
         let listed = std::mem::replace(&mut self.hashes, empty);
-        let (kept, earlier) =
+        let (kept, earlier, overlapping) =
             blocking(move || latest_export(listed, &ranks, &series, is_revision)).await?;
         self.hashes = kept;
+        self.overlapping = overlapping;
         Ok(earlier)
     }
 

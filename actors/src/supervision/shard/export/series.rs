@@ -63,14 +63,14 @@ fn superseded(files: &[Keys], series: &[u64], is_revision: bool) -> Vec<bool> {
 }
 
 /// Takes key hashes with the numbers of their files, and `ranks`, the order in which those were
-/// read. `series` is in that order. Returns the hashes of the latest export and the number of files
-/// before it.
+/// read. `series` is in that order. Returns the hashes of the latest export, the number of files
+/// before it, and the number of its files that later ones partly repeat.
 pub(super) fn latest_export(
     listed: Sorter,
     ranks: &[usize],
     series: &[u64],
     is_revision: bool,
-) -> io::Result<(Sorter, usize)> {
+) -> io::Result<(Sorter, usize, usize)> {
     let (mut latest, mut kept) = (listed.empty(), listed.empty());
     let (mut entries, mut files) = (listed.sorted()?, vec![Keys::default(); ranks.len()]);
     let mut next = entries.pop()?;
@@ -93,5 +93,7 @@ pub(super) fn latest_export(
             kept.push((entry >> 64) << 64)?;
         }
     }
-    Ok((kept, is_earlier.iter().filter(|is| **is).count()))
+    let parts = files.iter().zip(&is_earlier).filter(|(_, is_earlier)| !**is_earlier);
+    let overlapping = parts.filter(|(file, _)| (1..file.all).contains(&file.last)).count();
+    Ok((kept, is_earlier.iter().filter(|is| **is).count(), overlapping))
 }

@@ -1,0 +1,153 @@
+//! Relates a file to content that no longer exists: a log before it grew, or an earlier file of the
+//! same name.
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::content::digest;
+use super::moves::usable;
+use super::{Record, State, Term, Tracker};
+use crate::files::listing::names::is_log;
+use crate::files::listing::FileInfo;
+use crate::files::position::FINGERPRINT_BYTES;
+use crate::files::source::{FileError, SourceFile};
+
+/// The number of record hashes kept for a file.
+const SAMPLE: usize = u8::BITS as usize;
+
+/// A file as it was before it grew.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Beginning {
+    /// The bytes that were read, and the fingerprint of the first ones.
+    covered: u64,
+    head: u64,
+    digest: Option<u64>,
+    /// Whether the inode stayed the same, as that of a log does.
+    pub is_in_place: bool,
+}
+
+/// The record that a file may be a new version of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Predecessor {
+    id: u64,
+    /// A bit for each hash in its sample that the new file has too.
+    repeated: u8,
+}
+
+impl Tracker {
+    /// Notes that a file is longer than its record.
+    pub(super) fn note_growth(&mut self, id: u64, now: &FileInfo) {
+        self.pass.grown.insert(id, now.clone());
+        let keeps_history = self.keeps_history;
+        self.ledger.update(id, |r| {
+            let has_records = r.entry.covered > 0 && (r.entry.records > 0 || r.is_adopted);
+            if keeps_history && has_records && r.beginning.is_none() {
+                r.beginning = Some(Box::new(Beginning {
+                    covered: r.entry.covered,
+                    head: r.entry.head,
+                    digest: r.content.digest,
+                    is_in_place: r.entry.id == now.id,
+                }));
+            }
+        });
+    }
+
+    /// Finds a file that had exactly this content at some time while it grew.
+    pub(super) fn find_grown(
+        &self,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Option<Record>, FileError> {
+        let (scope, mut head) = (self.scope(&now.name), None);
+        for record in self.ledger.find(Term::Grown, 0).filter(|_| !self.config.read_copies) {
+            let Some(first) = &record.beginning else { continue };
+            let listed = self.pass.grown.get(&record.id);
+            let size = listed.map_or(record.content.size, |f| f.size);
+            let is_other = record.name != now.name && record.state != State::Retired;
+            if !is_other || record.scope != scope || !(first.covered..=size).contains(&now.size) {
+                continue;
+            }
+            if head.is_none() {
+                head = Some(file.read_at(0, FINGERPRINT_BYTES as usize)?);
+            }
+            let length = first.covered.min(FINGERPRINT_BYTES) as usize;
+            if head.as_ref().and_then(|head| head.get(..length)).map(xxh3_64) != Some(first.head) {
+                continue;
+            }
+            let known = || FileInfo {
+                name: record.name.clone(),
+                id: record.entry.id.clone(),
+                size,
+                ..FileInfo::default()
+            };
+            let start = || -> Result<u64, FileError> {
+                let listed = listed.cloned().unwrap_or_else(known);
+                Ok(digest(&SourceFile::open(&self.listing.root, &listed)?.0, now.size)?)
+            };
+            let own = Some(digest(file, now.size)?);
+            if own == first.digest || record.state == State::Present && own == usable(start())? {
+                return Ok(Some(record.clone()));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns whether the engine must pass the hashes of its records to [`Self::sample`].
+    pub fn samples_records(&self) -> bool {
+        self.keeps_history && !self.keeps_rows() && !self.config.row_keys
+    }
+
+    /// Takes the hashes of a file's next records.
+    pub fn sample(&mut self, name: &str, hashes: &[u32]) {
+        let Some(mut record) = self.ledger.named(name).cloned() else { return };
+        if let Some(before) = &mut record.predecessor {
+            let earlier = self.ledger.get(before.id).into_iter().flat_map(|old| &old.sample);
+            for (bit, hash) in earlier.enumerate() {
+                before.repeated |= u8::from(hashes.contains(hash)) << bit;
+            }
+        }
+        for hash in hashes {
+            if record.sample.get(SAMPLE - 1).is_none_or(|largest| hash < largest) {
+                if let Err(at) = record.sample.binary_search(hash) {
+                    record.sample.truncate(SAMPLE - 1);
+                    record.sample.insert(at, *hash);
+                }
+            }
+        }
+        self.ledger.put(record);
+    }
+
+    /// Marks the unread file that has taken the name of `old` for comparison with it.
+    pub(super) fn succeed(&mut self, old: &Record) {
+        let new = self.ledger.named(&old.name).filter(|r| !r.entry.finished).map(|r| r.id);
+        if let Some(id) = new.filter(|_| self.samples_records() && !is_log(&old.name)) {
+            self.ledger
+                .update(id, |r| r.predecessor = Some(Predecessor { id: old.id, repeated: 0 }));
+        }
+    }
+
+    /// Retires each file whose successor repeats at least half of its records.
+    pub(super) fn settle_successors(&mut self) {
+        let read = self.ledger.all().filter(|r| r.is_read() && r.entry.records > 0);
+        let due: Vec<_> = read.filter_map(|r| Some((r.predecessor?, r.clone()))).collect();
+        for (before, mut new) in due {
+            if let Some(old) =
+                self.ledger.get(before.id).filter(|r| r.state == State::Gone).cloned()
+            {
+                let repeated = before.repeated.count_ones() as usize;
+                let outcome = if repeated > 0 && 2 * repeated >= old.sample.len() {
+                    self.release(&old);
+                    new.former_label = Some(old.label);
+                    "repeats its records, so the earlier rows are deleted; `keep_rewritten` would \
+                     keep them"
+                } else {
+                    "is read as a further delivery, so the earlier rows stay; set `keep_rewritten` \
+                     if that is always intended"
+                };
+                let text = format!("{} has the name of a removed file and {outcome}", new.name);
+                self.note("file_replaced", text);
+            }
+            self.ledger.put(Record { predecessor: None, ..new });
+        }
+    }
+}
