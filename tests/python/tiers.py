@@ -58,6 +58,7 @@ LONG = [
     "backup::an_older_backup",
     *(f"compat::nothing_that_was_offered*[{release}" for release in INTERIM_BUILDS),
     "file_formats/file_ledger::an_upgrade",
+    "file_formats/file_ledger::new_behavior",
     "inference/followed_files::a_snapshot_of_a_tap",
     "lookups::all_streams_of_the_connector",
     "lookups::an_invitation_before_after",
