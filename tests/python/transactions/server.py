@@ -3,26 +3,30 @@
 import json
 import shutil
 import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
-from typing import Self
+from typing import Any, Self
 
-from lake import Node, wait_until
+from lake import Node, clock, until_noon, wait_until
 
 
 class Server(Node):
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, *more: str) -> None:
         settings = [
             "ingest.commit_interval=100ms",
             "ingest.silver_commit_interval=100ms",
             "node.pause_busy_tenants=false",
+            *more,
         ]
         (directory / "lake").mkdir()
         super().__init__(directory, settings, lake=directory / "lake")
+        self.day, self.noon = 0, until_noon()
 
     def __enter__(self) -> Self:
         self.start()
         self.admin = (self.data / "admin.token").read_text().strip()
-        self.token = self.tenant("acme")
+        self.token = self.tenant("acme", ("admin", "operator", "engineer", "analyst"))
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -39,18 +43,41 @@ class Server(Node):
     def back_up(self) -> str:
         return self.json("backup", "create", token=self.admin)["id"]
 
-    def restore(self, backup: str) -> str:
-        """Replaces the data directory with a backup, and returns a backup of the result."""
+    def restore(self, *flags: str) -> dict[str, Any]:
+        """Loses the catalog, restores it from the lake, and returns the report."""
         self.kill()
         for name in ("catalog", "raft"):
             shutil.rmtree(self.data / name)
-        command = ["--output", "json", "backup", "restore", "--yes", "--from", backup]
+        command = [self.binary, "--output", "json", "backup", "restore", "--yes", *flags]
         done = subprocess.run(
-            [self.binary, *command, *self.configured()], capture_output=True, text=True
+            [*command, *self.configured()], env=self.env, capture_output=True, text=True
         )
         assert done.returncode == 0, done.stdout + done.stderr
         self.start()
-        return json.loads(done.stdout)["next_backup"]
+        return json.loads(done.stdout)
+
+    def set_clock(self, day: int) -> None:
+        """Restarts the node with its clock this many days ahead."""
+        self.kill()
+        self.env = clock(self.noon + day * 86_400)
+        self.start()
+
+    @contextmanager
+    def outage(self) -> Iterator[None]:
+        """Replaces the lake with an empty mount point."""
+        away = self.lake.rename(self.dir / "unmounted")
+        self.lake.mkdir(exist_ok=True)
+        yield
+        shutil.rmtree(self.lake)
+        away.rename(self.lake)
+
+    def new_token(self) -> dict[str, str]:
+        return self.json("token", "create")
+
+    def error(self, *command: str, token: str | None = None) -> str:
+        done = self.cli(*command, token=token, check=False)
+        assert done.returncode, done.stdout
+        return done.stdout + done.stderr
 
     def settle(self, table: str) -> None:
         """Waits for a table's recovery, by queueing a transaction that finds nothing to do."""
