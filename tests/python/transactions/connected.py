@@ -7,14 +7,13 @@ from pathlib import Path
 
 from cdc.replica import Replica, table
 
+from .lifetime import Lifetime
 from .server import Server
 
 
-class Connected:
+class Connected(Lifetime):
     """The steps that apply to every connector."""
 
-    node: Server
-    rng: random.Random
     name = "item"
     run = ("run", "start", "db", "--follow")
 
@@ -53,11 +52,9 @@ class Connected:
         )
         self.resume()
 
-    def step_restore(self) -> None:
-        backup = self.node.back_up()
-        self.step_change()
-        self.node.restore(backup)
-        self.resume()
+    def attempt_change(self) -> None:
+        self.change()
+        self.node.cli("run", "start", "db")
 
 
 class Watched(Connected):
@@ -127,6 +124,8 @@ class Replicated(Connected):
             table("item") + "ALTER TABLE item ADD price numeric(6,1) DEFAULT 1.5",
             "FOR TABLE item",
         )
+        user = (f"user@{self.db.name}.example", "--tenant", self.db.name)
+        node.cli("user", "update", *user, "--role=admin,operator,engineer", token=node.admin)
         # The source's name for each column.
         self.columns, self.scale = {name: name for name in ("id", "note", "price")}, 1
         self.db.infer()

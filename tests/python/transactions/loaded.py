@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
+from .lifetime import Lifetime
 from .server import Server
 
 # One instant, which is part of the key.
@@ -26,17 +27,16 @@ class Load:
     changes: int = 0
 
 
-class Loaded:
+class Loaded(Lifetime):
     def __init__(self, node: Server, rng: random.Random, is_keyed: bool) -> None:
         self.node, self.rng, self.is_keyed = node, rng, is_keyed
-        self.name, self.numbers, self.backup = "sales", itertools.count(100), ""
+        self.name, self.numbers = "sales", itertools.count(100)
         self.create()
 
     def create(self) -> None:
         self.log: list[Load] = []
         self.amount, self.is_text, self.has_note, self.changes = "amount", False, True, 0
         self.load(self.draw(), *(["--key", "hour,slot"] if self.is_keyed else []))
-        self.backup = ""
 
     def in_effect(self) -> list[Load]:
         loads = [load for load in self.log if not load.is_undone]
@@ -90,6 +90,8 @@ class Loaded:
         assert [counts[name] for name in ("inserted", "updated", "deleted")] == expected
 
     def alter(self, command: str, *arguments: str) -> None:
+        if command in ("rename", "delete"):
+            self.node.cli("sql", "DROP MATERIALIZED VIEW IF EXISTS size")
         self.node.cli("table", command, self.name, *arguments, "--yes")
         self.changes += 1
 
@@ -194,7 +196,7 @@ class Loaded:
     def step_rename_table(self) -> None:
         name = f"sales{next(self.numbers)}"
         self.alter("rename", name)
-        self.name, self.backup = name, ""
+        self.name = name
 
     def step_drop_table(self) -> None:
         self.alter("delete")
@@ -202,7 +204,6 @@ class Loaded:
 
     def step_delete_connector(self) -> None:
         self.node.cli("connector", "delete", self.name, "--yes")
-        self.backup = ""
         self.step_load()
 
     def step_rebuild(self) -> None:
@@ -231,9 +232,36 @@ class Loaded:
             self.check()
         self.node.settle(self.name)
 
-    def step_restore(self) -> None:
-        # A backup must know the table's name and connector. The lake has everything else.
-        self.backup = self.backup or self.node.back_up()
+    def step_change(self) -> None:
         self.rng.choice([self.step_load, self.step_replace, self.step_undo_or_redo])()
-        self.backup = self.node.restore(self.backup)
-        self.node.settle(self.name)
+
+    def attempt_change(self) -> None:
+        self.node.error(*self.command(self.draw(replaces=self.rng.random() < 0.5)))
+
+    def step_restore_without_journal(self) -> None:
+        backup = self.node.back_up()
+        self.step_change()
+        self.node.restore("--from", backup, "--skip-journal")
+        self.resume()
+
+    def step_erase(self) -> None:
+        load, slot = self.draw(f"new{next(self.numbers)}"), next(self.numbers)
+        load.rows.append((slot, f"person-{slot}", "5"))
+        self.load(load)
+        if self.rng.random() < 0.5:
+            # The next export gives the key to someone else.
+            export = self.draw(replaces=True)
+            export.rows.append((slot, "red", "6"))
+            self.load(export)
+        self.node.cli("backup", "release", token=self.node.admin)
+        self.node.cli("erase", "run", "--subject", f"person-{slot}", "--yes")
+        load.rows.pop()
+
+    def step_expire_bronze(self) -> None:
+        self.expire("--bronze", "30d", "--silver", "30d")
+        for step in (self.step_load, self.step_rebuild, self.step_replace):
+            self.check()
+            step()
+        # Expired loads cannot come back, and the replacement has left no row of theirs.
+        self.log = self.log[-1:]
+        self.node.cli("retention", "set", "--bronze", "2555d", "--yes")

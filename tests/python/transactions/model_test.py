@@ -1,7 +1,7 @@
 """Applies random operations to a table, and compares it with a plain model after each one.
 
 LAKEWRIGHT_MODEL_SEEDS=FIRST-LAST selects the seeds, and each seed selects a kind of table.
-LAKEWRIGHT_MODEL_STEPS sets the number of steps. By default, every operation runs once.
+LAKEWRIGHT_MODEL_STEPS sets the number of steps. By default, every operation runs.
 """
 
 import os
@@ -12,10 +12,12 @@ import pytest
 from tiers import SEED
 
 from .connected import Replicated, Watched
+from .lifetime import Lifetime
 from .loaded import Loaded
 from .server import Server
 
 KINDS = ["keyed", "keyless", "keyed-folder", "keyless-folder", "postgres"]
+EVERY_KIND = ("step_change", "step_restore")
 FIRST, LAST = map(int, os.environ.get("LAKEWRIGHT_MODEL_SEEDS", f"{SEED}-{SEED + 4}").split("-"))
 STEPS = int(os.environ.get("LAKEWRIGHT_MODEL_STEPS", "0"))
 
@@ -27,17 +29,25 @@ def test_a_table_equals_its_model(
     kind: str, seed: int, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
     rng = random.Random(seed)
-    with Server(tmp_path) as node:
+    # Most seeds archive runs and commits at once.
+    with Server(tmp_path, f"catalog.keep_records={1 if seed % 3 else 500}") as node:
         if kind == "postgres":
             table = Replicated(node, rng, request.getfixturevalue("database").port)
         else:
             table = (Watched if "folder" in kind else Loaded)(node, rng, kind.startswith("keyed"))
+        node.set_clock(0)
         steps = [name for name in dir(table) if name.startswith("step_")]
-        steps += [name for name in steps if name in ("step_load", "step_undo_or_redo")] * 2
+        steps += [name for name in steps if name in ("step_load", "step_undo_or_redo")]
+        if not STEPS:
+            # The kinds of tables take turns, so that each of these steps runs twice.
+            shared = [name for name in dir(Lifetime) if name in steps and name not in EVERY_KIND]
+            steps = [s for s in steps if s not in shared or (shared.index(s) + seed) % 5 < 2]
         for step in rng.choices(steps, k=STEPS) or rng.sample(steps, len(steps)):
             print(step)
             getattr(table, step)()
             table.check()
+            table.check_iceberg()
+        node.cli("backup", "verify", token=node.admin)
         node.cli("table", "verify", table.name, "--from-bronze")
         if isinstance(table, Replicated):
             table.db.close()
