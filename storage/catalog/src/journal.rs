@@ -54,7 +54,7 @@ impl Entry {
     }
 }
 
-/// The latest entries, without gaps.
+/// The latest entries, without gaps. Do not use it while holding a view, which would deadlock.
 #[derive(Default)]
 pub struct Tail(Mutex<Entries>);
 

@@ -204,6 +204,10 @@ impl Catalog {
             return Err(display_rejection(reused_id_error(id)));
         }
         decode_response(&first.reply).map_err(Error::from)?.map_err(display_rejection)?;
+        if self.journal.get().and_then(Weak::upgrade).is_some_and(|journal| journal.is_failing()) {
+            let why = "the change is in effect, but the lake may not have it yet; retry";
+            return Err(Error::new(ErrorCode::UnknownOutcome, why));
+        }
         Ok(first.made)
     }
 

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::keyspace::{
-    ArchiveFiles, DeletionVectors, EndedFiles, Files, IndexRuns, Manifests, Runs, Shards,
+    ArchiveFiles, DeletionVectors, EndedFiles, Files, IndexRuns, Manifests, Shards,
 };
 use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::{FileEntry, RunStatus};
@@ -145,7 +145,7 @@ impl Inventory {
                 None => false,
             };
             let run = footer.run.filter(|_| footer.origin.as_ref().is_some_and(|of| !of.packed));
-            let run = run.map(|run| view.get::<Runs>(&(footer.tenant, run))).transpose()?.flatten();
+            let run = run.map(|run| view.run(footer.tenant, run)).transpose()?.flatten();
             if !is_deleted && run.is_none_or(|run| run.status == RunStatus::Running) {
                 self.bronze.push(file);
             }

@@ -300,16 +300,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
 }
 
 fn expire_responses(tx: &mut Tx<'_>) -> Result<(), StorageError> {
-    let now = tx.now as u64;
-    let mut due = Vec::new();
-    // Keys are ordered by expiry time.
     for (key, ()) in tx.expired_answers(FORGET_PER_ENTRY)? {
-        if key.0 > now {
-            break;
-        }
-        due.push(key);
-    }
-    for key in due {
         tx.remove::<Answers>(&key.1);
         tx.remove::<AnswerExpiry>(&key);
     }

@@ -1,6 +1,6 @@
 //! Which commands must reach the lake before they are acknowledged.
 
-use super::{Command, Envelope, OperationStep as Step, RebuildCommand};
+use super::{Command, Deletion, Envelope, OperationStep as Step, RebuildCommand};
 use crate::records::RunStatus;
 
 /// How a command's acknowledgement depends on the journal.
@@ -27,6 +27,7 @@ impl Envelope {
             // Operators must be able to sign in, withdraw access and control ingestion.
             Command::CreateToken { .. }
             | Command::RevokeToken { .. }
+            | Command::Delete { what: Deletion::Token(_) | Deletion::User(_), .. }
             | Command::UpdateUser { .. }
             | Command::UpdateTenant { status: Some(_), .. }
             | Command::SetConnectorStatus { .. }

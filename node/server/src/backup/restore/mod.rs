@@ -14,6 +14,7 @@ pub mod gold;
 pub mod plan;
 pub mod repair;
 pub mod report;
+mod source;
 
 use std::collections::HashSet;
 use std::fs::File;
@@ -27,7 +28,7 @@ use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards, Tenants};
 use lakewright_catalog::records::{Run, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, FileId, ShardId};
-use lakewright_raft::rescue::copy::{bootstrap, verify_copy};
+use lakewright_raft::rescue::copy::bootstrap;
 use lakewright_raft::{RaftNode, RaftRuntime};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::{ClusterMarker, Store};
@@ -48,6 +49,7 @@ use adopt::{Adopter, Failure};
 use chain::Base;
 use plan::{plan, shard_of, Plan};
 use report::{Lost, Report};
+use source::{from_file, from_store};
 
 /// The catalog level from which every node writes the journal.
 const JOURNAL_LEVEL: u32 = 14;
@@ -222,7 +224,8 @@ impl Restore {
             return Ok(Some("the journal was skipped".to_owned()));
         }
         let reached = (self.backup.incarnation, replayed.index);
-        let mut backups = archive::list(&self.store).await?.backups.into_iter();
+        let listing = archive::list(&self.store).await?;
+        let mut backups = listing.backups.into_iter();
         let later = backups.find(|b| (b.incarnation, b.log_index) > reached);
         let later = later.map(|b| format!("the journal does not reach the later backup {}", b.id));
         let segments = segment::list(&self.store).await?;
@@ -230,6 +233,7 @@ impl Restore {
             Some(last) if last.incarnation > reached.0 => {
                 Some("the backup precedes another restore")
             }
+            None if !listing.unreadable.is_empty() => Some("an unreadable backup may be newer"),
             _ => (!has_journal).then_some("the cluster's release did not write a journal"),
         };
         Ok(replayed.gap.or(later).or(other.map(str::to_owned)))
@@ -307,60 +311,6 @@ fn begin(data: &Path) -> std::io::Result<()> {
 fn end(data: &Path) -> std::io::Result<()> {
     std::fs::remove_file(data.join(UNFINISHED))?;
     File::open(data)?.sync_all()
-}
-
-async fn from_file(file: &Path, copy: &Path) -> Result<Backup, Error> {
-    std::fs::copy(file, copy)
-        .map_err(|e| startup_error(&format!("reading the backup {}", file.display()), e))?;
-    let damaged = |e| {
-        Error::new(ErrorCode::DataLoss, format!("{} is not a valid backup: {e}", file.display()))
-    };
-    let at = verify_copy(copy).map_err(damaged)?;
-    let opened = File::open(copy).map_err(damaged)?;
-    let (_, backup) = archive::describe(opened, at, 0).await?;
-    Ok(Backup { created_at: backup.catalog_time, ..backup })
-}
-
-async fn from_store(
-    store: &Store,
-    copy: &Path,
-    wanted: Option<FileId>,
-) -> Result<(Backup, Vec<String>), Error> {
-    let owner = ClusterMarker::read(store).await.map_err(Error::from)?.map(|m| m.cluster_id);
-    let listing = archive::list(store).await?;
-    let mut passed_over: Vec<String> =
-        listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
-    let mine =
-        |b: &Backup| owner.is_none_or(|o| o == b.cluster_id) && wanted.is_none_or(|w| w == b.id);
-    for backup in listing.backups.into_iter().filter(mine) {
-        let fetched = archive::fetch(store, &backup, copy).await;
-        let good = fetched.and_then(|()| {
-            verify_copy(copy).map_err(|e| Error::new(ErrorCode::DataLoss, e.to_string()))
-        });
-        match good {
-            Ok(_) => return Ok((backup, passed_over)),
-            Err(e) if matches!(e.code, ErrorCode::DataLoss | ErrorCode::NotFound) => {
-                passed_over.push(format!("{}: {e}", backup.id))
-            }
-            Err(e) => return Err(e),
-        }
-    }
-    let which = wanted.map_or_else(
-        || "no valid catalog backup".to_owned(),
-        |id| format!("no valid catalog backup {id}"),
-    );
-    let why = if passed_over.is_empty() {
-        String::new()
-    } else {
-        format!(" ({})", passed_over.join("; "))
-    };
-    Err(Error::new(
-        ErrorCode::NotFound,
-        format!(
-            "found {which} in {store}{why}; check that storage.url points to the lost \
-             cluster's lake"
-        ),
-    ))
 }
 
 /// Builds the command that advances all counters past any value issued after the backup.
