@@ -96,6 +96,8 @@ def test_a_key_that_passes_to_another_address_is_kept(node: Node) -> None:
     assert names(node) == ["Kai", "Lea"]
     load(club, f"{header} / 7,Max,m@x.io")
     assert (names(node), club.holders()) == (["Kai", "Lea", "Max"], [])
+    load(club, f"{header} / 1,Noa,n@x.io / 7,Ines Roa,new@x.io", "--replace")
+    assert names(node) == ["Noa"]
     node.cli("table", "verify", "staff", "--from-bronze")
 
 

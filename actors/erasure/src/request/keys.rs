@@ -24,7 +24,7 @@ pub(super) struct Keys<'a> {
     services: &'a Services,
     tenant: TenantId,
     key: ErasureKey,
-    has_claims: bool,
+    pub has_claims: bool,
     /// The key scopes that use positions in files.
     positional: Vec<String>,
     /// The tables whose loads have used them.

@@ -105,10 +105,9 @@ impl<'a> Person<'a> {
         let (subject, known) = (self.subject(), &self.findings.traces);
         let traces = traces::find(services, tenant, &self.key, &subject, &found, known).await?;
         let findings = &mut self.findings;
-        let reusable = keys.reusable(&found);
-        if !reusable.is_empty() {
+        if keys.has_claims && !findings.keys.is_empty() {
             let texts = traces.iter().filter(|term| term.scope == TermScope::Mention);
-            findings.keys.extend(texts.map(|term| term.hmac).chain(reusable));
+            findings.keys.extend(texts.map(|term| term.hmac).chain(keys.reusable(&found)));
         }
         findings.traces = traces.into_iter().collect();
         findings.shared.extend(found.shared.iter().cloned());

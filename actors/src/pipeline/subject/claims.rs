@@ -21,11 +21,13 @@ use super::generations::{Generations, Place};
 use super::key::ErasureKey;
 use super::text::{cells, fold, is_email};
 
-/// What a key says about a record, from weakest to strongest.
+/// What a key says about a record, from fallback to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Claim {
     /// Nothing.
     None,
+    /// It is the person's only if it also has their name. The key was theirs in another generation.
+    Former,
     /// It is the person's unless its values describe someone else.
     Reusable,
     /// It is the person's.
@@ -87,6 +89,7 @@ impl Claims {
         (scope, key): (&str, &str),
         place: Place,
     ) -> Result<Claim, ArrowError> {
+        let mut fallback = Claim::None;
         let former = self.former_names.get(table).into_iter().flatten().map(String::as_str);
         for name in former.chain([table]).filter(|_| !self.hashes.is_empty()) {
             let row = self.key.row(name, scope, key);
@@ -94,6 +97,9 @@ impl Claims {
                 return Ok(Claim::Certain);
             }
             let is_seen = self.hashes.contains(&ErasureKey::seen(row));
+            if is_seen && matches!(place, Place::Incoming(_)) {
+                fallback = Claim::Former;
+            }
             let Some(generations) = self.generations.as_ref().filter(|_| is_seen) else { continue };
             let generation =
                 generations.of(table, place).map_err(|e| ArrowError::ExternalError(Box::new(e)))?;
@@ -104,7 +110,7 @@ impl Claims {
             }
             self.spared.lock().insert(table.to_owned());
         }
-        Ok(Claim::None)
+        Ok(fallback)
     }
 
     /// Returns whether the person's rows had a value.
@@ -115,15 +121,15 @@ impl Claims {
     /// Returns whether a row is the person's. A row with a reusable key is someone else's if it has
     /// an email address and none of the person's values.
     pub fn holds(&self, claim: Claim, rows: &RecordBatch, row: usize) -> Result<bool, ArrowError> {
-        if claim != Claim::Reusable {
+        if matches!(claim, Claim::None | Claim::Certain) {
             return Ok(claim == Claim::Certain);
         }
         let mut has_email = false;
         let mut is_known = false;
         values(rows, row, &mut |_, value| {
             has_email |= is_email(value);
-            is_known |= self.knows(value);
+            is_known |= (claim == Claim::Reusable || value.contains(' ')) && self.knows(value);
         })?;
-        Ok(is_known || !has_email)
+        Ok(is_known || claim == Claim::Reusable && !has_email)
     }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use lakewright_catalog::keyspace::{OpenOperations, Shards};
+use lakewright_catalog::keyspace::{Connectors, OpenOperations, Shards};
 use lakewright_catalog::records::{Operation, OperationKind, OperationState, RecordSet};
 use lakewright_catalog::{Catalog, Read as _, View};
 use lakewright_proto::{ConnectorId, Layer, RecordAddress, ShardId, TenantId};
@@ -35,20 +35,26 @@ pub struct Generations {
 #[derive(Default)]
 struct Log {
     first: Option<Generation>,
-    /// The replacements in effect, newest first, each with the records that precede it.
-    replacements: Vec<(Generation, Option<ConnectorId>, RecordSet)>,
-    /// The connector whose records are being replaced.
-    replacing: Option<ConnectorId>,
+    /// The replacements in effect, newest first, with their key scopes and the records before them.
+    replacements: Vec<(Generation, Option<String>, RecordSet)>,
+    /// The key scope whose records are being replaced.
+    replacing: Option<String>,
     /// The records of undone, failed and unfinished loads and of dropped tables.
     revoked: RecordSet,
 }
 
-fn connector_of(view: &View<'_>, shard: ShardId) -> Result<Option<ConnectorId>> {
-    Ok(view.get::<Shards>(&shard)?.map(|shard| shard.connector_id))
+/// A connector that succeeds a deleted one inherits its scope.
+fn scope_of(view: &View<'_>, tenant: TenantId, connector: ConnectorId) -> Result<Option<String>> {
+    Ok(view.get::<Connectors>(&(tenant, connector))?.map(|connector| connector.key_scope()))
 }
 
-fn replaced_connector(view: &View<'_>, operation: &Operation) -> Result<Option<ConnectorId>> {
-    operation.boundary.shards().keys().next().map_or(Ok(None), |shard| connector_of(view, *shard))
+fn scope_of_shard(view: &View<'_>, shard: ShardId) -> Result<Option<String>> {
+    view.get::<Shards>(&shard)?.map_or(Ok(None), |of| scope_of(view, of.tenant_id, of.connector_id))
+}
+
+fn replaced_scope(view: &View<'_>, operation: &Operation) -> Result<Option<String>> {
+    let newest = operation.boundary.shards().keys().next_back();
+    newest.map_or(Ok(None), |shard| scope_of_shard(view, *shard))
 }
 
 impl Log {
@@ -64,13 +70,13 @@ impl Log {
                 _ => undone = undone.with(&operation.records),
             }
             if operation.is_boundary() {
-                let connector = replaced_connector(view, &operation)?;
-                log.replacements.push((operation.id.0, connector, operation.boundary));
+                let scope = replaced_scope(view, &operation)?;
+                log.replacements.push((operation.id.0, scope, operation.boundary));
             }
         }
         let open = view.get::<OpenOperations>(&(tenant, name.to_owned()))?;
         if let Some(open) = open.filter(|open| open.operation.kind == OperationKind::Replace) {
-            log.replacing = replaced_connector(view, &open.operation)?;
+            log.replacing = replaced_scope(view, &open.operation)?;
         }
         log.first = Some(table.id.0);
         log.revoked = view.withdrawn_from(&table)?.without(&replaced.without(&undone));
@@ -94,14 +100,16 @@ impl Generations {
             *log = Log::read(&view, self.tenant, table)?;
             *read_at = version;
         }
-        let (connector, address) = match place {
+        let (scope, address) = match place {
             Place::Stored(address) if log.revoked.contains(address) => return Ok(None),
-            Place::Incoming(connector) if log.replacing == Some(connector) => return Ok(None),
-            Place::Stored(address) => (connector_of(&view, address.shard)?, Some(address)),
-            Place::Incoming(connector) => (Some(connector), None),
+            Place::Stored(address) => (scope_of_shard(&view, address.shard)?, Some(address)),
+            Place::Incoming(connector) => (scope_of(&view, self.tenant, connector)?, None),
         };
+        if address.is_none() && log.replacing == scope {
+            return Ok(None);
+        }
         let started = log.replacements.iter().find(|(_, of, earlier)| {
-            *of == connector && address.is_none_or(|address| !earlier.contains(address))
+            *of == scope && address.is_none_or(|address| !earlier.contains(address))
         });
         Ok(started.map(|(id, ..)| *id).or(log.first))
     }

@@ -224,7 +224,7 @@ impl Pipeline {
         for key in &keys {
             is_hit |= subject.cell(table, "_source_key", key)
                 || subject.claims.on(table, (self.key_scope(), key.as_str()), place)?
-                    != Claim::None;
+                    > Claim::Former;
         }
         Ok(is_hit)
     }
