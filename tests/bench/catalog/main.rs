@@ -1,8 +1,9 @@
-//! `catalog-growth [RUNS [KEEP]]` measures the catalog while a stream commits one row a minute.
+//! `catalog-growth [RUNS [MINUTES [KEEP]]]` measures the catalog while a stream commits one row
+//! every `MINUTES`.
 //!
 //! It drives the state machine and the archiver on a simulated clock, without Raft or data files,
 //! and fails unless size, memory and restart time are level over the second half. The audit log
-//! grows until it reaches its limit after 50,000 runs, so a pass needs at least 100,000.
+//! grows for 50,000 runs or 400 days, so a pass needs twice as long.
 #![expect(clippy::print_stdout, reason = "a benchmark")]
 
 mod stream;
@@ -79,19 +80,19 @@ fn measure(store: &CatalogStore, dir: &Path) -> Fallible<[f64; 3]> {
     ])
 }
 
-async fn grow(runs: u64, keep: usize) -> Fallible<()> {
+async fn grow(runs: u64, interval: i64, keep: usize) -> Fallible<()> {
     let (dir, lake) = (tempfile::tempdir()?, tempfile::tempdir()?);
     let store = Arc::new(CatalogStore::open(&dir.path().join("state"), CACHE_BYTES)?.0);
     store.attach_lake(Store::local(lake.path())?);
     // The simulation ends before today, so that no new file looks like an orphan.
-    let start = lakewright_storage::clock::now_us() - DAY_US - runs as i64 * MINUTE_US;
+    let start = lakewright_storage::clock::now_us() - DAY_US - runs as i64 * interval;
     let log = Arc::new(Simulated { store: Arc::clone(&store), now: AtomicI64::new(start) });
     let catalog = Catalog::new(Arc::clone(&store), Arc::clone(&log) as Arc<dyn Proposer>);
     let mut stream = Stream::create(catalog.clone()).await?;
     let (mut archiver, mut samples) = (Archiver::new(keep), Vec::new());
     println!("runs\t{}\tdisk MiB\tarchive MiB", MEASURES.map(|(name, _)| name).join("\t"));
     for done in 1..=runs {
-        let now = log.now.fetch_add(MINUTE_US, Ordering::Relaxed);
+        let now = log.now.fetch_add(interval, Ordering::Relaxed);
         stream.run(done - 1, now).await?;
         if done.is_multiple_of(100) {
             stream.maintain(now).await?;
@@ -131,6 +132,9 @@ async fn main() -> Fallible<()> {
         |n: usize, default: &str| std::env::args().nth(n).unwrap_or_else(|| default.into());
     match argument(1, "1000000").as_str() {
         "restart" => restart(&argument(2, "")),
-        runs => Box::pin(grow(runs.parse()?, argument(2, "500").parse()?)).await,
+        runs => {
+            let interval = argument(2, "1").parse::<i64>()? * MINUTE_US;
+            Box::pin(grow(runs.parse()?, interval, argument(3, "500").parse()?)).await
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! A stream that changes one row a minute, as the commands that a node would propose for it.
+//! A stream that changes one row per run, as the commands that a node would propose for it.
 
 use lakewright_catalog::command::*;
 use lakewright_catalog::keyspace::Buckets;

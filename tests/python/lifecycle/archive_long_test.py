@@ -33,7 +33,7 @@ def test_replay_undo_erasure_and_restore(aging: AgingNode) -> None:
         shop.load(sale(f"s{n}", 10))
     shop("run", "delete", first, "--yes")
     before = shop("run", "list"), shop.amounts(), shop("undo", "stock", "--list")
-    aging.restore(backup)
+    aging.restore(backup, journal=True)
     assert (shop("run", "list"), shop.amounts(), shop("undo", "stock", "--list")) == before
     shop.rebuild()
     shop.rebuild("stock")
