@@ -144,9 +144,9 @@ def test_only_the_same_credentials_take_over_a_deleted_connectors_rows(private: 
     create = ("connector", "create", "--name", "seats", "--kind", "singer", "--config")
     warning = node.cli(*create, json.dumps(config), as_json=False).stderr
     node.cli("run", "start", "seats", "--follow")
-    config["key_scope"] = warning.split('key_scope to "')[1].split('"')[0]
-    node.cli("connector", "update", "seats", "--config", json.dumps(config))
-    assert node.json("table", "verify", "seats", "--repair")["merged_rows"] == 1
+    repair = ("table", "verify", "seats", "--repair", "--merge-scope")
+    assert "no deleted connector" in node.cli(*repair, "other", check=False).stderr
+    assert node.json(*repair, warning.split("--merge-scope ")[1].split("`")[0])["merged_rows"] == 1
     assert private.values("seats") == [22, 33]
 
     for shop, token, rows in [("a", 44, [44]), ("a", 55, [55]), ("b", 66, [55, 66])]:

@@ -74,6 +74,20 @@ fn lost_scopes(all: &[Connector]) -> BTreeMap<String, String> {
     candidates.iter().filter_map(successor).collect()
 }
 
+/// Returns the scope of the connector that has replaced the deleted ones of another scope.
+fn successor_scope(all: &[Connector], scope: &str) -> Result<String, Error> {
+    let (old, others): (Vec<_>, Vec<_>) = all.iter().partition(|c| c.key_scope() == scope);
+    let is_free = old.iter().all(|old| deleted_at(old).is_some());
+    let successor = others.into_iter().find(|new| {
+        is_free && deleted_at(new).is_none() && old.iter().any(|old| is_predecessor(old, new))
+    });
+    successor.map(Connector::key_scope).ok_or_else(|| {
+        let message =
+            format!("no deleted connector with the scope {scope:?} has a successor in this table");
+        Error::new(ErrorCode::InvalidArgument, message)
+    })
+}
+
 /// Returns the condition for the rows of some connectors.
 fn in_scopes(all: &[Connector], wanted: impl Fn(&Connector) -> bool) -> String {
     let scopes: Vec<_> =
@@ -170,6 +184,16 @@ impl AdminService {
         tenant: &Tenant,
         table: &Table,
     ) -> Result<KeyReport, Error> {
+        Box::pin(self.compare_keys(tenant, table, "")).await
+    }
+
+    /// Compares them as if the scope `merged`, unless it is empty, were that of its successor.
+    async fn compare_keys(
+        &self,
+        tenant: &Tenant,
+        table: &Table,
+        merged: &str,
+    ) -> Result<KeyReport, Error> {
         let (services, mut report) = (self.services(), KeyReport::default());
         let Some(hash) = &table.pack else { return Ok(report) };
         let pack = services.packs.pack(&services.catalog, hash);
@@ -200,16 +224,15 @@ impl AdminService {
         let before = entity.key_repair().cloned().unwrap_or_else(unrepaired);
         let mut repair = before.clone();
         repair.scopes.extend(lost_scopes(&connectors));
-        // A connector may have been given another scope after it had written rows under its own.
-        for connector in &connectors {
-            let own = connector.id.to_string();
-            if connector.version > 1 && connectors.iter().all(|other| other.key_scope() != own) {
-                let sql =
-                    format!("SELECT 1 {from} AND _key_scope = {} LIMIT 1", quote::literal(&own));
-                if self.rows(tenant, &sql).await?.iter().any(|batch| batch.num_rows() > 0) {
-                    repair.scopes.insert(own, connector.key_scope());
-                }
-            }
+        if !merged.is_empty() {
+            let successor = successor_scope(&connectors, merged)?;
+            repair
+                .scopes
+                .values_mut()
+                .filter(|to| to.as_str() == merged)
+                .for_each(|to| to.clone_from(&successor));
+            repair.scopes.remove(&successor);
+            repair.scopes.insert(merged.to_owned(), successor);
         }
         if is_declared {
             let sql = format!(
@@ -271,9 +294,10 @@ impl AdminService {
             ));
         }
         self.services().catalog.require_level(13)?;
+        let merged = request.into_inner().merge_scope;
         let ((sender, result), service) = (mpsc::channel(1), self.clone());
         self.services().work.spawn(async move {
-            let outcome = Box::pin(service.repair_keys(&caller, &table)).await;
+            let outcome = Box::pin(service.repair_keys(&caller, &table, &merged)).await;
             // The caller may have disconnected.
             let _ = sender.send(outcome.map_err(Into::into)).await;
         });
@@ -284,12 +308,13 @@ impl AdminService {
         &self,
         caller: &Caller,
         table: &Table,
+        merged: &str,
     ) -> Result<pb::RepairTableResponse, Error> {
         let (services, by, name) = (self.services(), &caller.principal.email, &table.name);
         let (kind, summary) = (OperationKind::Alter, "repair the key".to_owned());
         let tx = Transaction::begin(services, by, table.tenant_id, name, kind, summary).await?;
         let table = services.catalog.view().table(table.id)?;
-        let report = self.check_keys(&caller.tenant, &table).await?;
+        let report = self.compare_keys(&caller.tenant, &table, merged).await?;
         let Some(repair) = report.repair else {
             tx.finish().await?;
             if report.duplicates == 0 {

@@ -127,8 +127,9 @@ impl AdminService {
             return Ok((new, None));
         };
         let mut advice = Some(format!(
-            "their rows are kept separate; if the account is the same, set key_scope to {:?}, and \
-             merge any rows already read with `lakewright table verify TABLE --repair`",
+            "their rows are kept separate; if the account is the same, set key_scope to {0:?} \
+             before a run, or afterwards use `lakewright table verify TABLE --repair \
+             --merge-scope {0}`",
             last.key_scope()
         ));
         let own = credentials_digests(config);

@@ -42,6 +42,9 @@ pub(crate) enum Cmd {
         /// First merge rows that have equal keys, keeping the newest. `undo` reverts this.
         #[arg(long, conflicts_with = "from_bronze")]
         repair: bool,
+        /// Also merge this key scope of a deleted connector, whose successor reads the same account.
+        #[arg(long, value_name = "SCOPE", requires = "repair")]
+        merge_scope: Option<String>,
     },
     /// Compact a table now.
     Compact {
@@ -162,8 +165,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 Err(status) => (table, status),
             }
         }
-        Cmd::Verify { table, repair, .. } => {
-            match verify::run(ctx, &mut admin, &tenant, &table, repair).await {
+        Cmd::Verify { table, repair, merge_scope, .. } => {
+            match verify::run(ctx, &mut admin, &tenant, &table, repair, merge_scope).await {
                 Ok(done) => return done,
                 Err(status) => (table, status),
             }

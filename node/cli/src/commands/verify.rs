@@ -22,10 +22,15 @@ pub(crate) async fn run(
     tenant: &str,
     table: &str,
     repairs: bool,
+    merge_scope: Option<String>,
 ) -> Result<Result<(), Error>, Status> {
     let mut merged = 0;
     if repairs {
-        let request = RepairTableRequest { tenant: tenant.to_owned(), table: table.to_owned() };
+        let request = RepairTableRequest {
+            tenant: tenant.to_owned(),
+            table: table.to_owned(),
+            merge_scope: merge_scope.unwrap_or_default(),
+        };
         let mut stream = admin.repair_table(request).await?.into_inner();
         let done = ctx.with_status(&format!("repairing {table}"), stream.message()).await?;
         let done = done.ok_or_else(|| Status::unavailable("the repair ended without a result"))?;
