@@ -10,23 +10,33 @@ use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, RecordAddress};
 use sha2::{Digest as _, Sha256};
 
-use super::PLAIN;
+use super::{of_addresses, COMPARED, PLAIN};
 use crate::ingestion::open_letters::{close, History, DISMISSED};
 use crate::service::AdminService;
 
 /// The number of runs whose dismissals apply to later deliveries.
 const MAX_RUNS: usize = 1_000;
 
-/// Identifies a record by its bytes, its source and the cause of its rejection.
-fn fingerprint(letter: &pb::DeadLetter) -> [u8; 32] {
-    let pb::DeadLetter { connector_id, entity, reason, rule, payload_sha256, .. } = letter;
+/// Returns the query for dead letters with their hashes, which are stored only for oversize records.
+fn hashed(condition: &str) -> String {
+    let hash = "coalesce(payload_sha256, encode(sha256(payload), 'hex')) AS payload_sha256";
+    format!(
+        "SELECT {} FROM system.dead_letters WHERE {condition} ORDER BY address_shard DESC, \
+         address_offset DESC LIMIT {MAX_ADDRESSES}",
+        PLAIN.replace("payload_sha256", hash)
+    )
+}
+
+/// Identifies a record by its size, its source, the cause of its rejection and any hash.
+fn fingerprint(letter: &pb::DeadLetter, hash: &str) -> [u8; 32] {
+    let pb::DeadLetter { connector_id, entity, reason, rule, payload_bytes, .. } = letter;
     let file = letter.location.rsplit_once('@').map_or("", |(file, _)| file);
     // The name of an upload starts with 16 digits that depend on its content.
     let file = file
         .split_once('-')
         .filter(|(tag, _)| tag.len() == 16 && hex::decode(tag).is_ok())
         .map_or(file, |(_, name)| name);
-    Sha256::digest(format!("{connector_id} {entity} {reason} {rule} {payload_sha256} {file}"))
+    Sha256::digest(format!("{connector_id} {entity} {reason} {rule} {payload_bytes} {hash} {file}"))
         .into()
 }
 
@@ -45,10 +55,30 @@ impl AdminService {
         let Some(dismissed) = history.dismissed.as_ref().filter(|all| !all.is_empty()) else {
             return Ok(());
         };
-        for letter in letters.iter_mut().filter(|letter| letter.open) {
-            let address: RecordAddress = letter.address.parse()?;
-            if dismissed.get(&fingerprint(letter)).is_some_and(|first| *first < address) {
-                close(letter, DISMISSED);
+        let follows = |letter: &pb::DeadLetter, hash: &str| {
+            let both = dismissed
+                .get(&fingerprint(letter, hash))
+                .zip(letter.address.parse::<RecordAddress>().ok());
+            both.is_some_and(|(first, own)| *first < own)
+        };
+        // Only these are worth reading their payloads.
+        let alike: Vec<usize> = (0..letters.len())
+            .filter(|at| letters[*at].open && follows(&letters[*at], ""))
+            .collect();
+        for chunk in alike.chunks(COMPARED) {
+            let addresses: Vec<String> =
+                chunk.iter().map(|at| letters[*at].address.clone()).collect();
+            let sql = hashed(&of_addresses(&addresses)?.unwrap_or_default());
+            let found = Box::pin(self.letters(tenant, &sql, false)).await?;
+            let hashes: HashMap<String, String> =
+                found.into_iter().map(|of| (of.address, of.payload_sha256)).collect();
+            for at in chunk {
+                if hashes
+                    .get(&letters[*at].address)
+                    .is_some_and(|hash| follows(&letters[*at], hash))
+                {
+                    close(&mut letters[*at], DISMISSED);
+                }
             }
         }
         Ok(())
@@ -65,16 +95,14 @@ impl AdminService {
         if runs.is_empty() {
             return Ok(first);
         }
-        let sql = format!(
-            "SELECT {PLAIN} FROM system.dead_letters WHERE ingestion_run_id IN ({}) AND \
-             payload_sha256 <> '' ORDER BY address_shard DESC, address_offset DESC LIMIT \
-             {MAX_ADDRESSES}",
-            Vec::from_iter(runs.into_iter().rev().take(MAX_RUNS)).join(", ")
-        );
+        let runs = Vec::from_iter(runs.into_iter().rev().take(MAX_RUNS)).join(", ");
+        let sql = hashed(&format!("ingestion_run_id IN ({runs})"));
         let mut letters = self.letters(tenant, &sql, false).await?;
         history.mark(catalog, tenant.id, &mut letters)?;
         for letter in letters.iter().filter(|letter| letter.closed_as == DISMISSED) {
-            first.insert(fingerprint(letter), letter.address.parse()?);
+            for hash in ["", letter.payload_sha256.as_str()] {
+                first.insert(fingerprint(letter, hash), letter.address.parse()?);
+            }
         }
         Ok(first)
     }
