@@ -300,8 +300,14 @@ async fn load_dir(
         files.push(PackFile { path: RATES.to_owned(), content });
     }
     let name = name.unwrap_or_default();
-    let pin_tenant = if pin { ctx.tenant() } else { String::new() };
+    let named = if pin { ctx.tenant() } else { String::new() };
     let mut admin = ctx.admin().await?;
+    let mut pin_tenant = named.clone();
+    if pin && !check && named.is_empty() {
+        // A single call stores the version only if it can be pinned.
+        let caller = admin.get_caller(lakewright_api::admin::GetCallerRequest::default()).await;
+        pin_tenant = caller.ok().and_then(|c| c.into_inner().tenant).unwrap_or_default().slug;
+    }
     let request = LoadPackRequest {
         name,
         files,
@@ -340,14 +346,14 @@ async fn load_dir(
         return ctx.out.summary("the pack is valid; nothing was stored", &json!({ "faults": [] }));
     };
     if pin && !check && pin_tenant.is_empty() {
-        // The token's own tenant.
+        // An older server cannot name the token's tenant.
         let pinned = admin
             .pin_pack(PinPackRequest { pack: pack.hash.clone(), ..Default::default() })
             .await
             .map_err(|s| crate::client::explain(&s))?;
         pinned.get_ref().notices.iter().for_each(|notice| ctx.out.remark(notice));
     }
-    let user = if pin_tenant.is_empty() { "the token's tenant" } else { &pin_tenant };
+    let user = if named.is_empty() { "the token's tenant" } else { &named };
     let did = if check {
         "is valid"
     } else if response.existed {
