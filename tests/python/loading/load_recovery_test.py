@@ -7,7 +7,7 @@ from .typed_keys_test import pin
 def test_a_replacement_does_not_drop_the_row_of_a_rejected_record(loader: Loader) -> None:
     loader.load("docks.csv", "id,n / 31,1 / 47,2", "--key", "id")
     pack = loader.node.cli("pack", "show", "docks", as_json=False).stdout
-    pin(loader, pack + "    rules:\n      - {name: has_n, kind: schema, required: [n]}\n")
+    pin(loader, pack + "    rules:\n      - {name: has_n, type: schema, required: [n]}\n")
     for line, flags in [("47,4,x", []), ("47,", []), ("47,", ["--dry-run"])]:
         lines = f"id,n / 31,3 / {line} / 52,5 / 53,6"
         assert "not replaced" in loader.refusal("docks.csv", lines, "--replace", *flags)

@@ -21,7 +21,7 @@ use crate::destination::{stream, Destination};
 use crate::files::groups::Group;
 use crate::files::input::Input;
 use crate::host::Lake;
-use crate::upload::ledger::{overflows, Ledger};
+use crate::upload::ledger::{has_binary_hex, overflows, Ledger};
 use crate::upload::{size, Uploads};
 use crate::{invalid, options};
 pub use inference::infer;
@@ -119,7 +119,7 @@ impl Job<'_> {
         if is_first || to.settings()["leading_zeros"] == true {
             group.inputs.iter_mut().for_each(|i| i.config["leading_zeros"] = Value::from(true));
         }
-        if to.settings()["binary_hex"] == true {
+        if to.settings()["binary_hex"] == true || has_binary_hex(to) {
             group.inputs.iter_mut().for_each(|i| i.config["binary_hex"] = Value::from(true));
         }
         let Some(stored) = &mut to.stored else { return Ok(()) };

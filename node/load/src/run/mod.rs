@@ -90,7 +90,7 @@ impl Job<'_> {
             transaction.finish().await?;
             return Ok(summary.finish());
         }
-        let hash = match Box::pin(self.write(plan, &mut transaction, &mut summary)).await {
+        let mut hash = match Box::pin(self.write(plan, &mut transaction, &mut summary)).await {
             Ok(hash) => hash,
             Err(e) => return Err(abandon(transaction, e).await),
         };
@@ -107,8 +107,13 @@ impl Job<'_> {
         }
         let files = ledger::record(&plan.inputs);
         if plan.untyped.is_some() {
-            if let Some(why) = Box::pin(transaction.commit_retyped(files, &hash)).await? {
-                summary.notice(&format!("empty columns remain text: {why}"), &[]);
+            let typed = match plan.store_pack(self.lake, false).await {
+                Ok(typed) => typed,
+                Err(e) => return Err(abandon(transaction, e).await),
+            };
+            match Box::pin(transaction.commit_retyped(files, &typed)).await? {
+                Some(why) => summary.notice(&format!("empty columns remain text: {why}"), &[]),
+                None => hash = typed,
             }
         } else if let Some(effect) = Box::pin(transaction.commit(files)).await? {
             summary.set_effect(effect);
@@ -129,7 +134,10 @@ impl Job<'_> {
     ) -> Result<String, Error> {
         let Self { lake, client, .. } = self;
         let steps = self.stage(plan).await?;
-        let hash = plan.store_pack(lake, false).await?;
+        let hash = match &plan.untyped {
+            Some(files) => lake.host.store_pack(files.clone(), None, false).await?,
+            None => plan.store_pack(lake, false).await?,
+        };
         let first = steps.first().map_or_else(|| plan.to.settings(), |step| step.1.clone());
         let connector = plan.to.connect(lake, &first).await?;
         let start = stage("loading", &plan.to.name, plan.records);
@@ -138,11 +146,7 @@ impl Job<'_> {
         } else if plan.is_pack_changed() {
             let waits_for = "the table's columns are being updated".to_owned();
             client.progress(LoadProgress { waits_for, ..start.clone() });
-            let first = match &plan.untyped {
-                Some(files) => lake.host.store_pack(files.clone(), None, false).await?,
-                None => hash.clone(),
-            };
-            Box::pin(transaction.pin(&first, &connector)).await?;
+            Box::pin(transaction.pin(&hash, &connector)).await?;
         }
         client.progress(start.clone());
         let mut earlier = 0;

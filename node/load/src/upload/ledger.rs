@@ -59,15 +59,22 @@ fn content_name(path: &Path) -> Result<String, Error> {
     Ok(format!("{}-{}", hex::encode(&sha.finalize()[..PATH_TAG]), file_name(path)))
 }
 
+/// Ends the digest of a file that was read with `binary_hex`.
+const HEX: &str = "-hex";
+
 /// Identifies the records of a file, which also depend on how it is read.
 fn digest(input: &Input) -> String {
     let (file, config) = (&input.file, &input.config);
     let [header, encoding, sheet] = ["header", "encoding", "sheet"].map(|key| &config[key]);
     let mut all = format!("{} {header} {encoding} {sheet} {}", file.digest, file.origin.partitions);
-    all.extend(
-        ["/csv/quotes", "/binary_hex"].into_iter().filter(|key| config.pointer(key).is_some()),
-    );
-    format!("{:032x}", xxh3_128(all.as_bytes()))
+    all.extend(config.pointer("/csv/quotes").map(|_| "/csv/quotes"));
+    let form = if config["binary_hex"] == true { HEX } else { "" };
+    format!("{:032x}{form}", xxh3_128(all.as_bytes()))
+}
+
+/// Returns whether a load that is in effect has read every binary value as hexadecimal.
+pub(crate) fn has_binary_hex(to: &Destination) -> bool {
+    to.loads.iter().flat_map(|load| &load.files).any(|file| file.digest.ends_with(HEX))
 }
 
 fn path_hash(input: &Input) -> String {

@@ -75,7 +75,7 @@ pub(crate) struct Hints {
     /// Read the quotes in CSV files as ordinary characters.
     #[arg(long)]
     pub no_quotes: bool,
-    /// Read every binary value as hexadecimal. A table created with this option always does.
+    /// Read every binary value as hexadecimal, also in later loads into the table.
     #[arg(long)]
     pub binary_hex: bool,
 }
