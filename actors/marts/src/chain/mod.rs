@@ -3,6 +3,7 @@
 //! older mart with newer Silver rows.
 
 pub(crate) mod schedule;
+mod stage;
 mod status;
 
 use std::sync::Arc;
@@ -23,6 +24,7 @@ use crate::build::Built;
 use crate::plan::day;
 use crate::task::{Mode, Task};
 use crate::{embedded_inputs, last, loading};
+pub use stage::Staging;
 pub use status::{status, Status};
 
 /// How often a requested build starts again because other builds replaced its upstream marts.

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use arrow_schema::ArrowError;
 use lakewright_actors::services::Services;
-use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh};
+use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh, Table};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::keyed::KeyedQuery;
 use lakewright_query::{Planned, QueryEngine, QuerySession, SessionRequest};
@@ -69,6 +69,8 @@ pub(crate) struct Job<'a> {
     pub(super) planned: Planned,
     /// An error if the mart has no usable key.
     pub(super) keyed: Result<KeyedQuery, Error>,
+    /// Whether the mart's table is dropped when the build commits.
+    pub(crate) replaces_table: bool,
     begun: Instant,
 }
 
@@ -106,7 +108,8 @@ impl<'a> Job<'a> {
         Ok(is_same.then_some(Self { inputs: &build.inputs, snapshot, now, ..job }))
     }
 
-    async fn in_session(
+    /// Plans a task in a given session.
+    pub(crate) async fn in_session(
         services: &'a Services,
         task: &'a Task,
         session: QuerySession,
@@ -123,8 +126,16 @@ impl<'a> Job<'a> {
             keyed: keyed(&session, &planned, &task.mart),
             session,
             planned,
+            replaces_table: false,
             begun,
         })
+    }
+
+    /// Returns the existing table that the build is added to.
+    pub(super) fn table(&self) -> Result<Option<Table>, Error> {
+        let view = self.services.catalog.view();
+        let table = view.table_by_name(self.session.tenant(), self.mart.layer, &self.mart.name)?;
+        Ok(table.filter(|_| !self.replaces_table))
     }
 
     /// Returns the build's day. Platinum tables are not partitioned by day.

@@ -7,8 +7,8 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Float64Type;
 use arrow_array::{ArrayRef, Date32Array, Int64Array, RecordBatch, TimestampMicrosecondArray};
 use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
-use lakewright_actors::services::Services;
 use lakewright_catalog::command::TableSpec;
+use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::pack::Mart;
 use lakewright_storage::paths::{gold_root, platinum_root};
@@ -55,13 +55,8 @@ pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
 }
 
 /// Keeps the existing types of numeric columns if the query now returns a compatible type.
-pub(super) fn keep_numeric_types(
-    services: &Services,
-    tenant: TenantId,
-    mart: &Mart,
-    schema: Schema,
-) -> Result<Schema, Error> {
-    let Some(table) = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name)? else {
+pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<Schema, Error> {
+    let Some(table) = old else {
         return Ok(schema);
     };
     let before = decode_schema(&table.name, &table.schema_ipc)?;
@@ -87,13 +82,12 @@ fn describe(field: Field, text: &str) -> Field {
 
 /// Evolves the table's schema. Columns keep their IDs, and removed columns remain as nulls.
 pub(crate) fn spec(
-    services: &Services,
+    old: Option<&Table>,
     tenant: TenantId,
     mart: &Mart,
     wanted: &Schema,
 ) -> Result<TableSpec, Error> {
-    let old = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name)?;
-    let (before, last_id, empty) = match &old {
+    let (before, last_id, empty) = match old {
         Some(t) => {
             (decode_schema(&t.name, &t.schema_ipc)?.as_ref().clone(), t.last_field_id, t.files == 0)
         }

@@ -90,7 +90,8 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
     let newer = newer.await.unwrap();
 
     let late = |pack: &str| {
-        let spec = spec(services, tenant, &mart, &Schema::empty()).unwrap();
+        let old = services.catalog.view().table(table).unwrap();
+        let spec = spec(Some(&old), tenant, &mart, &Schema::empty()).unwrap();
         let build = GoldBuild { files: Vec::new(), rows: 0, pack: pack.into(), ..older.clone() };
         commit(
             services,
@@ -188,7 +189,7 @@ async fn daily_verification_reports_and_replaces_wrong_rows() {
     let refresh = Some(Box::new(Refresh { base: Some(table.version), ..refresh }));
     let faulty = CommitGold {
         tenant,
-        spec: spec(services, tenant, &right, &schema).unwrap(),
+        spec: spec(Some(&table), tenant, &right, &schema).unwrap(),
         build: GoldBuild { refresh, ..latest() },
         files: Vec::new(),
         vectors: Vec::new(),

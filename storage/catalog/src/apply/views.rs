@@ -2,12 +2,13 @@
 
 use lakewright_proto::{ErrorCode, Layer, TenantId};
 
-use super::{deletions, erasures, tables};
+use super::{clock, deletions, erasures, gold, lineage, tables};
 use crate::command::{CommitGold, PinViews, Reply};
-use crate::keyspace::{PackPins, Packs, Tables, ViewVersions};
-use crate::records::Pack;
+use crate::keyspace::{GoldBuilds, PackPins, Packs, Tables, ViewVersions};
+use crate::records::{ClockJump, Pack};
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
+use crate::Rejection;
 
 /// Versions retained per tenant. Each holds all views, so keeping all would take quadratic space.
 const KEPT_VERSIONS: usize = 10;
@@ -24,7 +25,23 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
         }
     }
     retain_recent(tx, c.tenant, &c.pack.hash)?;
+    for build in &c.builds {
+        if !is_overtaken(tx, build)? {
+            check_build(tx, build)?;
+            gold::commit(tx, build)?;
+            lineage::note_build(tx, build)?;
+        }
+    }
     Ok(Reply::Done)
+}
+
+/// Returns whether the previous definition was built from a newer snapshot in the meantime.
+fn is_overtaken(tx: &Tx<'_>, c: &CommitGold) -> Result<bool, ApplyError> {
+    let Some(table) = tx.get::<Tables>(&(c.tenant, Layer::Gold, c.spec.name.clone()))? else {
+        return Ok(false);
+    };
+    let builds = tx.between::<GoldBuilds>(&(table.id, c.build.date), &(table.id, u32::MAX), 2)?;
+    Ok(builds.iter().any(|(_, last)| last.snapshot > c.build.snapshot))
 }
 
 /// Records a new version and deletes old ones, except those that built a table's current rows.
@@ -47,8 +64,12 @@ fn retain_recent(tx: &mut Tx<'_>, tenant: TenantId, newest: &str) -> Result<(), 
     Ok(tx.put::<ViewVersions>(&tenant, &kept)?)
 }
 
-/// Rejects the build of a materialized view that was dropped or replaced while it ran.
+/// Rejects a build of a future day, or of a view that was dropped or replaced while it ran.
 pub(super) fn check_build(tx: &Tx<'_>, c: &CommitGold) -> Result<(), ApplyError> {
+    let last_day = (tx.now + ClockJump::MIN) / 86_400_000_000;
+    if i64::from(c.build.date) > last_day && clock::is_checked(tx)? {
+        return Rejection::BuildInFuture.refuse(&[&c.spec.name]);
+    }
     let versions = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
     let Some(pinned) = versions.last().filter(|pinned| **pinned != c.build.pack) else {
         return Ok(());

@@ -3,10 +3,11 @@
 use lakewright_proto::TenantId;
 use serde::{Deserialize, Serialize};
 
+use super::CommitGold;
 use crate::records::Pack;
 
 /// Stores and pins a version of the pack that holds a tenant's views.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PinViews {
     /// The tenant.
     pub tenant: TenantId,
@@ -18,9 +19,14 @@ pub struct PinViews {
     pub action: String,
     /// The materialized views whose tables are dropped, each before those that it reads.
     pub drops: Vec<String>,
+    /// Builds of the new version, which commit with it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub builds: Vec<CommitGold>,
 }
 
 impl PinViews {
+    /// The catalog level that supports `builds`.
+    pub const BUILDS_LEVEL: u32 = 14;
     /// The name of the pack.
     pub const PACK: &str = "views";
 

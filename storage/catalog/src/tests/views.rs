@@ -19,6 +19,7 @@ pub(super) fn version(n: u32, query: Option<&str>) -> Command {
         tenants: [tenant()].into(),
     };
     Command::PinViews(PinViews {
+        builds: Vec::new(),
         tenant: tenant(),
         pack,
         replaces: n.checked_sub(1).map(|n| format!("v{n}")),

@@ -147,7 +147,11 @@ impl Scope {
             return self.computed(own, superseded, name).await.map(Some);
         }
         let is_built = self.find(layer, base)?.is_some();
+        let is_redefined = layer == Layer::Gold && self.overlay.redefined.contains(&mart.name);
         match self.overlay.rows {
+            MartRows::Stored if is_redefined => {
+                return self.computed(&pack, &mart, base).await.map(Some);
+            }
             MartRows::Stored if is_built => return Ok(None),
             MartRows::Stored if !self.overlay.is_in_mart() => {
                 let why = self.why_unbuilt(&pack, &mart).await?;

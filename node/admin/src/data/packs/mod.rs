@@ -70,9 +70,11 @@ impl AdminService {
         let mut notices = Vec::new();
         if !r.check_only {
             self.services().catalog.require_level(pack.level())?;
-            self.make(&by, Command::PutPack(record.clone())).await?;
-            if !pin.is_empty() {
-                notices = self.pin(&by.step("pin"), caller.tenant.id, &loaded).await?.notices;
+            if pin.is_empty() {
+                self.make(&by, Command::PutPack(record.clone())).await?;
+            } else {
+                notices =
+                    self.pin(&by.step("pin"), Some(&by), caller.tenant.id, &loaded).await?.notices;
             }
         }
         Ok(pb::LoadPackResponse {
@@ -221,12 +223,13 @@ impl AdminService {
             Error::new(ErrorCode::InvalidArgument, format!("pack {}: {e}", record.hash))
         })?;
         let pack = with_files(pack, files);
-        if pack.pack.hash() != record.hash {
+        let stores = (pack.pack.hash() != record.hash).then(|| by.step("store"));
+        if stores.is_some() {
             // The tenant's exchange rates produce a distinct version.
             record = new_record(&pack, caller.tenant.id);
-            self.propose(&caller.principal, "", Command::PutPack(record.clone())).await?;
         }
-        let pb::PlanPackResponse { plan, notices } = self.pin(&by, caller.tenant.id, &pack).await?;
+        let pb::PlanPackResponse { plan, notices } =
+            self.pin(&by, stores.as_ref(), caller.tenant.id, &pack).await?;
         Ok(pb::PinPackResponse {
             pack: Some(self.pack_message(&record, &caller.principal)?),
             plan,
@@ -258,23 +261,28 @@ impl AdminService {
         check::session(self.engine(), tenant, pack, &tables)?.check_metrics(pack).await
     }
 
+    /// Pins a version. With `stores`, it is stored once it has passed the checks.
     async fn pin(
         &self,
         by: &Requester,
+        stores: Option<&Requester>,
         tenant: TenantId,
         pack: &Arc<LoadedPack>,
     ) -> Result<pb::PlanPackResponse, Error> {
         if let Some(change) = Box::pin(self.restored_views(tenant, pack)).await? {
             let action = format!("restore views from pack {}", pack.pack.hash());
-            self.pin_views(by, tenant, &change, action).await?;
-            for name in &change.builds {
-                self.build_view(tenant, name).await?;
+            Box::pin(self.pin_views(by, tenant, &change, action)).await?;
+            if let Some(by) = stores {
+                self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
             }
             return Ok(pb::PlanPackResponse::default());
         }
         let (tables, planned) = self.plan(tenant, pack).await?;
         store::require_allowed(&planned.plan)?;
         self.services().catalog.require_level(pack.pack.level())?;
+        if let Some(by) = stores {
+            self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
+        }
         let command = Command::PinPack { tenant, hash: pack.pack.hash().to_owned(), tables };
         self.make(by, command).await?;
         self.after_pin(tenant, pack).await;

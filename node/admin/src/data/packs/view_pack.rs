@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use futures::FutureExt as _;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, PinViews, Requester, TableSpec};
-use lakewright_marts::check;
+use lakewright_catalog::command::{Command, CommitGold, PinViews, Requester, TableSpec};
+use lakewright_marts::{check, Staging};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::views::{ViewChange, Views, VIEWS_FILE};
 use lakewright_query::{LoadedPack, QuerySession};
@@ -16,6 +17,8 @@ use crate::service::AdminService;
 
 /// Attempts of a build that concurrent changes invalidate.
 const MAX_BUILDS: usize = 3;
+/// Builds in one command, which limits its size.
+const MAX_STAGED: usize = 8;
 
 fn invalid(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
@@ -54,7 +57,8 @@ impl AdminService {
         self.engine().session_without(tenant, None, &[])?.with_empty_marts()
     }
 
-    /// Commits a change, unless the views that it was derived from have been replaced.
+    /// Commits a change, unless the views that it was derived from have been replaced. Its
+    /// materialized views are built first, so an error means that nothing changed.
     pub(super) async fn pin_views(
         &self,
         by: &Requester,
@@ -75,14 +79,56 @@ impl AdminService {
         let files = change.views.files()?;
         let pack = Pack::parse(&files).map_err(|e| invalid(format!("the views have {e}")))?;
         let pack = LoadedPack::new(pack, files);
+        let staging = Staging {
+            tenant,
+            pack: Arc::clone(&pack),
+            changed: change.builds.clone(),
+            dropped: change.drops.clone(),
+        };
+        // Encoding files is CPU-intensive, so keep it off the request threads.
+        let stage = self.clone().stage(staging).boxed();
+        let builds = self.services().work.clone().of_tenant(tenant, stage).await?;
         let command = PinViews {
+            builds,
             tenant,
             pack: new_record(&pack, tenant),
             replaces: change.views.hash.clone(),
             action,
             drops: change.drops.clone(),
         };
-        self.make(by, Command::PinViews(command)).await.map(drop)
+        self.make(by, Command::PinViews(command)).await?;
+        for name in &change.builds {
+            if let Err(e) = self.finish_view(tenant, name, pack.pack.hash()).boxed().await {
+                // The change has committed, and the mart job retries and reports this build.
+                tracing::warn!(view = name, error = %e, "cannot build a changed view; will retry");
+            }
+        }
+        Ok(())
+    }
+
+    /// Builds all changed views, and returns the builds that can commit with the change.
+    async fn stage(self, staging: Staging) -> Result<Vec<CommitGold>, Error> {
+        let mut builds = Vec::new();
+        for name in &staging.changed {
+            let built = staging.build(self.services(), self.engine(), name).boxed().await;
+            builds.extend(built.map_err(|e| {
+                let message =
+                    format!("cannot build view {name}: {e}; the statement was rolled back");
+                Error { message, ..e }
+            })?);
+        }
+        let is_supported = self.services().catalog.supports_level(PinViews::BUILDS_LEVEL)?;
+        builds.truncate(if is_supported { MAX_STAGED } else { 0 });
+        Ok(builds)
+    }
+
+    /// Builds a view, unless its build has committed with this version of the pack.
+    async fn finish_view(&self, tenant: TenantId, name: &str, pack: &str) -> Result<(), Error> {
+        let table = self.services().catalog.view().table_by_name(tenant, Layer::Gold, name)?;
+        if table.is_some_and(|table| table.pack.as_deref() == Some(pack)) {
+            return Ok(());
+        }
+        self.build_view(tenant, name).await
     }
 
     /// Builds a materialized view.
@@ -193,7 +239,9 @@ impl AdminService {
         if views.all == before.all {
             return Ok(());
         }
-        let change = session.check_views(&before, views).await?;
+        let mut change = session.check_views(&before, views).await?;
+        // The tables may still be rebuilding, so the mart job builds the views.
+        change.builds.clear();
         self.pin_views(&"node".into(), tenant, &change, "update views".to_owned()).await
     }
 }

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::Read as _;
 use lakewright_flight::{SqlUser, ViewStore};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId, TokenId};
-use lakewright_query::views::{Author, ViewChange, ViewStatement, Views};
+use lakewright_query::views::{Author, ViewStatement, Views};
 use lakewright_server::auth::{authorize, Action, Principal};
 use parking_lot::Mutex;
 use uuid::Uuid;
@@ -19,19 +19,6 @@ use crate::service::AdminService;
 
 /// Attempts of a statement that loses the race against a change on another node.
 const MAX_ATTEMPTS: u64 = 30;
-
-/// A change to apply to the newest version of the views.
-enum Edit<'a> {
-    Statement(&'a ViewStatement, &'a Author),
-    /// Reverts a saved change, except for the views that were changed again since.
-    Undo(&'a Saved),
-}
-
-/// A committed change.
-struct Saved {
-    before: Arc<Views>,
-    change: ViewChange,
-}
 
 /// Changes views on behalf of Flight SQL.
 pub struct ViewEndpoint {
@@ -100,28 +87,7 @@ impl ViewEndpoint {
             author.require_owner(name, view)?;
             return self.admin.build_view(by.tenant_id, name).await;
         }
-        let Some(saved) = self.save(by, &Edit::Statement(statement, author)).await? else {
-            return Ok(());
-        };
-        for name in &saved.change.builds {
-            if let Err(e) = self.admin.build_view(by.tenant_id, name).await {
-                let outcome = match self.undo(by, &saved).await {
-                    Ok(()) => "the statement was rolled back".to_owned(),
-                    Err(e) => format!("the rollback failed too: {}", e.message),
-                };
-                let message = format!("cannot build view {name}: {}; {outcome}", e.message);
-                return Err(Error::new(e.code, message));
-            }
-        }
-        Ok(())
-    }
-
-    async fn undo(&self, by: &Principal, saved: &Saved) -> Result<(), Error> {
-        let Some(undone) = self.save(by, &Edit::Undo(saved)).await? else { return Ok(()) };
-        for name in &undone.change.builds {
-            self.admin.build_view(by.tenant_id, name).await?;
-        }
-        Ok(())
+        self.save(by, author, statement).await
     }
 
     fn lock_of(&self, tenant: TenantId) -> Arc<tokio::sync::Mutex<()>> {
@@ -132,13 +98,17 @@ impl ViewEndpoint {
         lock
     }
 
-    /// Commits an edit. Returns `None` if it changes nothing.
-    async fn save(&self, by: &Principal, edit: &Edit<'_>) -> Result<Option<Saved>, Error> {
+    async fn save(
+        &self,
+        by: &Principal,
+        author: &Author,
+        statement: &ViewStatement,
+    ) -> Result<(), Error> {
         let _turn = self.lock_of(by.tenant_id).lock_owned().await;
         let mut attempt = 0;
         loop {
             let before = self.admin.views(by.tenant_id)?;
-            let result = Box::pin(self.try_save(by, edit, Arc::clone(&before))).await;
+            let result = Box::pin(self.try_save(by, author, statement, &before)).await;
             let is_outdated = matches!(&result, Err(e) if e.code == ErrorCode::Conflict)
                 && self.admin.views(by.tenant_id)?.hash != before.hash;
             attempt += 1;
@@ -152,41 +122,30 @@ impl ViewEndpoint {
     async fn try_save(
         &self,
         by: &Principal,
-        edit: &Edit<'_>,
-        before: Arc<Views>,
-    ) -> Result<Option<Saved>, Error> {
+        author: &Author,
+        statement: &ViewStatement,
+        before: &Views,
+    ) -> Result<(), Error> {
         let session = self.admin.view_session(by.tenant_id)?;
-        let mut views = Views::clone(&before);
-        let action = match edit {
-            Edit::Statement(ViewStatement::Create(create), author) => {
+        let mut views = before.clone();
+        let action = match statement {
+            ViewStatement::Create(create) => {
                 session.create_view(&mut views, create, author).await?;
                 let name = create.name.in_gold(&by.tenant_slug)?;
                 let verb = if before.all.contains_key(name) { "replace" } else { "create" };
                 format!("{verb} view {name}")
             }
-            Edit::Statement(ViewStatement::Drop(drop), author) => {
+            ViewStatement::Drop(drop) => {
                 session.drop_views(&mut views, drop, author)?;
                 let dropped = before.all.keys().filter(|name| !views.all.contains_key(*name));
                 format!("drop view {}", Views::list(&dropped.cloned().collect()))
             }
-            Edit::Statement(ViewStatement::Refresh(_), _) => return Ok(None),
-            Edit::Undo(saved) => {
-                for (name, view) in &saved.change.views.all {
-                    if views.all.get(name) == Some(view) {
-                        match saved.before.all.get(name) {
-                            Some(old) => views.all.insert(name.clone(), Arc::clone(old)),
-                            None => views.all.remove(name),
-                        };
-                    }
-                }
-                "restore views after a failed build".to_owned()
-            }
+            ViewStatement::Refresh(_) => return Ok(()),
         };
-        let change = session.check_views(&before, views).await?;
+        let change = session.check_views(before, views).await?;
         if change.views.all == before.all {
-            return Ok(None);
+            return Ok(());
         }
-        self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await?;
-        Ok(Some(Saved { before, change }))
+        self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await
     }
 }

@@ -1,0 +1,95 @@
+//! Builds marts of a pack version before it is pinned, so that a failure changes nothing.
+
+use std::sync::Arc;
+
+use lakewright_actors::services::Services;
+use lakewright_catalog::command::CommitGold;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::{LoadedPack, QueryEngine};
+use lakewright_storage::clock::cluster_us;
+
+use super::Round;
+use crate::refresh::full;
+use crate::refresh::job::Job;
+use crate::task::{Mode, Task};
+
+/// A change to the Gold marts of one pack.
+pub struct Staging {
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The new version.
+    pub pack: Arc<LoadedPack>,
+    /// The marts that change, including all that read them.
+    pub changed: Vec<String>,
+    /// The marts whose tables are dropped when the version is pinned.
+    pub dropped: Vec<String>,
+}
+
+impl Staging {
+    /// Writes a mart's rows and returns their commit. Returns `None` if the build was only a trial,
+    /// because it cannot record the versions of upstream marts that have yet to commit.
+    pub async fn build(
+        &self,
+        services: &Services,
+        engine: &QueryEngine,
+        name: &str,
+    ) -> Result<Option<CommitGold>, Error> {
+        services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
+        let pinned = engine.session(self.tenant, None)?;
+        let session = pinned.with_pinned(&self.pack)?;
+        let Some((pack, mart)) = session.mart(Layer::Gold, name)? else { return Ok(None) };
+        let mut round = Round::open(services, &session, Some(&mart), cluster_us()).await?;
+        let (mut target, mut is_final) = (0, true);
+        for at in 0..round.nodes.len() {
+            let other = round.nodes[at].mart.clone();
+            if other.is(Layer::Gold, name) {
+                round.nodes[at].shape.clone()?;
+                target = at;
+            } else if other.layer == Layer::Gold && self.changed.contains(&other.name) {
+                is_final = false;
+            } else if let Some((current, _)) = pinned.mart(other.layer, &other.name)? {
+                round.nodes[at].pack = current;
+                round.build(services, engine, at, Mode::Auto).await.map_err(|e| {
+                    let message = format!("it reads {}, which cannot be built: {e}", other.name);
+                    Error::new(e.code, message)
+                })?;
+                is_final &= round.current()[at];
+            }
+        }
+        let task = Task {
+            tenant: self.tenant,
+            pack,
+            mart,
+            now: round.now,
+            snapshot: round.snapshot,
+            inputs: round.inputs(target),
+            mode: Mode::Full,
+        };
+        let commit = match Box::pin(self.write(services, engine, &task, None)).await {
+            Err(e) if e.code == ErrorCode::ResourceExhausted => {
+                Box::pin(self.write(services, engine, &task, Some(1))).await?
+            }
+            written => written?,
+        };
+        if !is_final {
+            for file in &commit.files {
+                services.store.delete(&file.path).await?;
+            }
+        }
+        Ok(is_final.then_some(commit))
+    }
+
+    async fn write(
+        &self,
+        services: &Services,
+        engine: &QueryEngine,
+        task: &Task,
+        partitions: Option<usize>,
+    ) -> Result<CommitGold, Error> {
+        let session = task.session(engine, partitions)?.with_pinned(&self.pack)?;
+        let mut job =
+            Job::in_session(services, task, session.with_redefined(&self.changed)?).await?;
+        job.replaces_table = self.dropped.contains(&task.mart.name);
+        full::build(&job, "the definition changed", None).await
+    }
+}
