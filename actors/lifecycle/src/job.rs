@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Tenants;
-use lakewright_catalog::records::LifecyclePolicy;
+use lakewright_catalog::records::{ClockJump, LifecyclePolicy};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, TenantId};
 use lakewright_storage::clock::cluster_us;
@@ -34,7 +34,7 @@ pub struct State {
 
 impl State {
     /// Returns `now`, but advances at most twice as fast as the monotonic clock. A clock that
-    /// jumps ahead by years would otherwise expire everything at once.
+    /// jumps ahead by a few days raises no doubt, and would otherwise expire data early.
     fn trusted(&mut self, now: i64, tick: Instant) -> i64 {
         let trusted = self.clock.map_or(now, |(then, last)| {
             now.clamp(last, after(last, tick.duration_since(then) * 2))
@@ -64,6 +64,11 @@ impl TenantJob for LifecycleJob {
     }
 
     async fn run(&self, tenant: TenantId, state: &mut Self::State) -> Result<Option<i64>, Error> {
+        let jump = self.0.catalog.view().cluster()?.and_then(|cluster| cluster.clock_jump);
+        if jump.is_some_and(ClockJump::is_in_doubt) {
+            *state = State::default();
+            return Ok(Some(cluster_us()));
+        }
         let now = state.trusted(cluster_us(), Instant::now());
         let (settings, created_at, is_restored) = {
             let view = self.0.catalog.view();
@@ -87,7 +92,7 @@ impl TenantJob for LifecycleJob {
         // A restored catalog may lack recent holds, which an operator needs time to place again.
         if !is_restored {
             let mut pass = Pass::open(&self.0, tenant)?;
-            pass.now = pass.now.min(now);
+            pass.now = now.min(pass.now - jump.map_or(0, |jump| jump.discount(pass.now)));
             let expired = Box::pin(retention::run(&pass, Mode::Scheduled)).await;
             expired.and(Box::pin(tiers::run(&pass)).await)?;
             state.next = now + DAY_US;

@@ -49,9 +49,30 @@ def test_silver_outlives_its_bronze(aging: AgingNode) -> None:
         shop.pin({"entities.yaml": ENTITIES.replace("[sales]", "[orders]")})
 
 
+def test_current_rows_expire_only_by_choice(aging: AgingNode) -> None:
+    aging.go_to(0)
+    shop = Shop(aging, "shop")
+    shop.load(sale("idle", 1), sale("changed", 2))
+    shop.load(sale("changed", 3, 2))
+    aging.go_to(1900)
+    shop("retention", "run")
+    assert (shop.amounts(), shop.count("sale__changes")) == ({"idle": 1, "changed": 3}, 0)
+    shop.rebuild()
+    assert shop("retention", "show")["current_rows"] == "keep"
+    assert "silver.sale" not in shop.due("plan", "--silver", "9d", "--current-rows", "keep")
+    assert shop.due("plan", "--silver", "9d")["silver.sale"] == 2
+    alerts = "system.alerts WHERE kind = 'rows_expiring'"
+    assert shop.count(alerts) == 0
+    assert shop("retention", "set", "--silver", "5y", "--yes")["current_rows"] == "expire"
+    assert (shop.count(alerts), shop.count("sale")) == (1, 2)
+    shop("retention", "run")
+    assert shop.amounts() == {}
+
+
 def test_each_layer_expires_after_its_period(aging: AgingNode) -> None:
     aging.go_to(0)
     shop = Shop(aging, "shop", DERIVED)
+    shop.expire_current_rows()
     shop.ingest("buyers", "csv", "id,city\nb,Oslo\n")
     idle = sale("idle", 1, 5, note="old-marker")
     shop.load(idle, sale("resent", 10), sale("changed", 50))
@@ -132,7 +153,7 @@ def test_holds_and_tenants_from_before_an_upgrade(aging: AgingNode) -> None:
     shop("hold", "create", "sales", "--table", "silver.sale")
     shop("hold", "create", "person", "--subject", "kim@example.com")
     assert [hold["scope"] for hold in shop("hold", "list")] == ["tenant", "subject", "silver.sale"]
-    shop("retention", "enable")
+    shop("retention", "enable", "--current-rows", "expire")
     assert shop.due("run") == {}
     assert "legal hold" in aging.cli("tenant", "delete", "shop", "--yes", check=False).stderr
     for hold, left in [("all", 2), ("sales", 1), ("person", 0)]:

@@ -30,7 +30,9 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
         // The numbers of leading files that can expire together.
         let mut ends = Vec::new();
         for (at, entry) in files.iter().enumerate() {
-            if entry.file.time_range.1 >= before || due.spares(pass, table, &entry.file).await? {
+            // Rows that a fast clock dated must not keep all later files from expiring.
+            let newest = entry.file.time_range.1.min(entry.file.created_at);
+            if newest >= before || due.spares(pass, table, &entry.file).await? {
                 break;
             }
             if can_end_after(pass, entry, before)? {

@@ -4,11 +4,13 @@ mod appended;
 mod commits;
 mod derived;
 mod due;
+mod notice;
 mod silver;
 
 use std::collections::HashSet;
 
 use lakewright_catalog::records::{FileEntry, Table};
+use lakewright_catalog::Rejection;
 use lakewright_proto::{ErrorCode, FileId, Layer};
 use lakewright_storage::error::Result;
 
@@ -28,12 +30,16 @@ pub enum Mode {
     DryRun,
     /// Removes all of it.
     Now,
-    /// Removes it, but lets Silver's accumulate.
+    /// Removes it, but lets Silver's accumulate and announces current rows first.
     Scheduled,
 }
 
 /// Returns the expired data of each table that has any. A failure does not stop other tables.
 pub async fn run(pass: &Pass, mode: Mode) -> Result<Vec<(Table, Due)>> {
+    let cluster = pass.services.catalog.view().cluster()?;
+    if mode != Mode::DryRun && cluster.is_some_and(|cluster| cluster.doubts_clock()) {
+        return Err(Rejection::ClockUnconfirmed.error(&[]).into());
+    }
     let (mut report, mut failure) = (Vec::new(), None);
     for table in pass.tables()? {
         let mut outcome = of_table(pass, &table, mode).await;
@@ -62,6 +68,11 @@ pub async fn of_table(pass: &Pass, table: &Table, mode: Mode) -> Result<Due> {
     let is_early = mode == Mode::Scheduled
         && table.layer == Layer::Silver
         && before - expiry.before < (pass.now - before) / SILVER_ROUNDS;
+    let needs_notice =
+        mode == Mode::Scheduled && table.buckets > 0 && pass.policy.expires_current_rows();
+    if needs_notice && !is_early && hold.is_none() {
+        return Box::pin(notice::expire(pass, table, before, expiry.notice)).await;
+    }
     if table.created_at >= before || is_early {
         return Ok(Due::default());
     }

@@ -1,4 +1,5 @@
-//! Expires the Silver rows that no source has delivered within the period, and old deleted rows.
+//! Expires old deleted Silver rows and, if the policy says so, the current rows that no source has
+//! delivered within the period.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -96,6 +97,9 @@ pub(super) async fn old_rows(
     }
     for file in state.files.iter().filter(|file| has_old_deletes(state, file, before)) {
         rows.entry(file.id).or_default();
+    }
+    if !pass.policy.expires_current_rows() {
+        return Ok(rows);
     }
     let cache = Arc::new(BlockCache::new(BLOCKS));
     let index = KeyIndex::open(&pass.services.store, &state.index, &cache).await?;

@@ -3,7 +3,7 @@
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, LifecycleCommand};
 use lakewright_catalog::levels::check_command;
-use lakewright_catalog::records::{Hold, HoldScope, LifecyclePolicy};
+use lakewright_catalog::records::{Alert, Hold, HoldScope, LifecyclePolicy, ROWS_EXPIRING};
 use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::{cost, tiers, Pass, DAY_US};
 use lakewright_proto::ids::validate_slug;
@@ -43,6 +43,16 @@ impl AdminService {
         let new = changed(old, request.into_inner().change)?;
         let command = Command::Lifecycle(LifecycleCommand::SetPolicy { tenant, old, new });
         self.propose(&caller.principal, "", command).await?;
+        let period =
+            |p: LifecyclePolicy| (p.retention && p.expires_current_rows()).then_some(p.silver_days);
+        if let Some(days) = period(new).filter(|days| period(old) != Some(*days)) {
+            let message = format!(
+                "current rows now expire when no source has delivered them for {days} days; to \
+                 expire only history, run `lakewright retention set --current-rows keep`"
+            );
+            let alert = Alert::new(tenant, ROWS_EXPIRING, "silver", message);
+            self.services().catalog.propose("retention", Command::RaiseAlert(alert)).await?;
+        }
         Ok(policy_message(new))
     }
 
@@ -191,7 +201,13 @@ fn changed(
     change: Option<pb::LifecyclePolicy>,
 ) -> Result<LifecyclePolicy, Error> {
     let change = change.unwrap_or_default();
+    // A chosen period applies to current rows, even if it equals the default.
+    let is_default = change.silver_days == Some(LifecyclePolicy::default().silver_days);
     Ok(LifecyclePolicy {
+        current_rows: change
+            .expire_current_rows
+            .or(old.current_rows)
+            .or(is_default.then_some(true)),
         retention: change.retention.unwrap_or(old.retention),
         bronze_days: days(change.bronze_days.unwrap_or(old.bronze_days))?,
         silver_days: days(change.silver_days.unwrap_or(old.silver_days))?,
@@ -205,6 +221,7 @@ fn changed(
 fn policy_message(policy: LifecyclePolicy) -> pb::LifecyclePolicy {
     pb::LifecyclePolicy {
         retention: Some(policy.retention),
+        expire_current_rows: Some(policy.expires_current_rows()),
         bronze_days: Some(policy.bronze_days),
         silver_days: Some(policy.silver_days),
         gold_days: Some(policy.gold_days),

@@ -38,6 +38,13 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &LifecycleCommand) -> Result<Reply, Appl
                 tx.put::<FileTiers>(&(*table, file), &FileTier { class, since: tx.now })?;
             }
         }
+        LifecycleCommand::Announce(table, before, alert) => {
+            table_by_id(tx, *table)?;
+            let mut expiry = tx.get::<Expiries>(table)?.unwrap_or_default();
+            expiry.notice = Some(ExpiryNotice { at: tx.now, before: *before });
+            tx.put::<Expiries>(table, &expiry)?;
+            super::alerts::raise(tx, alert)?;
+        }
         LifecycleCommand::Expire(step) => expire(tx, step)?,
     }
     Ok(Reply::Done)
@@ -75,6 +82,10 @@ fn require(is_current: bool) -> Done {
 }
 
 fn expire(tx: &mut Tx<'_>, step: &Expire) -> Done {
+    // A restore only records which files are gone already.
+    if super::clock::is_in_doubt(tx)? && !tx.cluster()?.holds_objects(tx.now) {
+        return crate::Rejection::ClockUnconfirmed.refuse(&[]);
+    }
     let mut table = table_by_id(tx, step.table)?;
     let policy = tx.get::<LifecyclePolicies>(&table.tenant_id)?.unwrap_or_default();
     require(policy.cutoff(table.layer, tx.now).is_some_and(|cutoff| step.before <= cutoff))?;
@@ -99,6 +110,7 @@ fn expire(tx: &mut Tx<'_>, step: &Expire) -> Done {
         }
         Expired::Rows(rewrite) => {
             require(rewrite.table == table.id)?;
+            require(rewrite.rows == 0 || policy.current_rows != Some(false))?;
             super::rewrite::silver(tx, rewrite)?;
             table = table_by_id(tx, table.id)?;
             refresh_lookups(tx, &table, if rewrite.rows > 0 { u64::MAX } else { 0 })?;
@@ -131,7 +143,10 @@ fn files(
     let (mut version, mut span) = (0, None);
     for id in ids {
         let entry = remove_file(tx, table, 0, *id)?;
-        require(entry.file.time_range.1 < before)?;
+        // A fast clock may have dated the rows, and its repair corrects only the file's time.
+        let is_old = entry.file.time_range.1 < before
+            || entry.file.created_at < before && super::clock::is_checked(tx)?;
+        require(is_old)?;
         table.rows = table.rows.saturating_sub(entry.file.visible_rows());
         version = version.max(entry.versions().1);
         if let FileRange::Offsets { shard, first, count } = entry.range {

@@ -14,7 +14,7 @@ pub struct LifecyclePolicy {
     pub retention: bool,
     /// The period of Bronze, quality results and dead letters.
     pub bronze_days: u32,
-    /// The period of Silver rows and their changes.
+    /// The period of Silver's history.
     pub silver_days: u32,
     /// The period of Gold.
     pub gold_days: u32,
@@ -24,6 +24,9 @@ pub struct LifecyclePolicy {
     pub ia_days: u32,
     /// The age at which data moves to Glacier Instant Retrieval.
     pub glacier_days: u32,
+    /// Whether the Silver period applies to current rows. See [`Self::expires_current_rows`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub current_rows: Option<bool>,
 }
 
 impl Default for LifecyclePolicy {
@@ -37,11 +40,19 @@ impl Default for LifecyclePolicy {
             platinum_days: 366,
             ia_days: 30,
             glacier_days: 90,
+            current_rows: None,
         }
     }
 }
 
 impl LifecyclePolicy {
+    /// Returns whether the Silver period applies to current rows. Unless the policy says, it does
+    /// if a user has chosen the period.
+    pub fn expires_current_rows(&self) -> bool {
+        self.silver_days > 0
+            && self.current_rows.unwrap_or(self.silver_days != Self::default().silver_days)
+    }
+
     /// Returns the instant before which a layer's data has expired at `now`, if it ever expires.
     pub fn cutoff(&self, layer: Layer, now: i64) -> Option<i64> {
         let days = match layer {
@@ -94,6 +105,26 @@ pub struct Expiry {
     pub removed_at: Option<i64>,
     /// The last catalog version whose rows were removed from an append-only table.
     pub version: u64,
+    /// The last announcement that current rows will expire.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<ExpiryNotice>,
+}
+
+/// Alert kind: current rows are going to expire.
+pub const ROWS_EXPIRING: &str = "rows_expiring";
+
+/// An alert about a table's current rows. Times are microseconds since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExpiryNotice {
+    /// When it was raised.
+    pub at: i64,
+    /// It covers the rows that were last delivered before this instant.
+    pub before: i64,
+}
+
+impl ExpiryNotice {
+    /// The catalog level that supports notices.
+    pub const LEVEL: u32 = 14;
 }
 
 /// A stub for expired Bronze records. It starts at the end of the shard's previous stub.

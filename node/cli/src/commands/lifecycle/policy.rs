@@ -1,21 +1,32 @@
 //! The options and the output of a tenant's retention and tiering policy.
 
-use clap::Args;
-use lakewright_api::admin::{LifecyclePolicy, UpdateLifecyclePolicyRequest};
-use lakewright_proto::Error;
+use clap::{Args, ValueEnum};
+use lakewright_api::admin::{
+    GetLifecyclePolicyRequest, LifecyclePolicy, UpdateLifecyclePolicyRequest,
+};
+use lakewright_proto::{Error, ErrorCode};
 use serde_json::json;
 
 use crate::client::explain;
 use crate::Context;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum CurrentRows {
+    Keep,
+    Expire,
+}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Args)]
 pub(crate) struct Periods {
     /// Period of Bronze and dead letters, such as 90d, 2y or forever.
     #[arg(long, value_parser = days, value_name = "PERIOD")]
     bronze: Option<u32>,
-    /// Period of Silver rows and their history.
+    /// Period of Silver's history and, without `--current-rows keep`, of its current rows.
     #[arg(long, value_parser = days, value_name = "PERIOD")]
     silver: Option<u32>,
+    /// What happens to current rows that no source has delivered within the Silver period.
+    #[arg(long, value_enum, value_name = "ACTION")]
+    current_rows: Option<CurrentRows>,
     /// Period of the daily builds of marts.
     #[arg(long, value_parser = days, value_name = "PERIOD")]
     gold: Option<u32>,
@@ -30,6 +41,7 @@ impl Periods {
             retention,
             bronze_days: self.bronze,
             silver_days: self.silver,
+            expire_current_rows: self.current_rows.map(|rows| rows == CurrentRows::Expire),
             gold_days: self.gold,
             platinum_days: self.platinum,
             ..LifecyclePolicy::default()
@@ -49,6 +61,14 @@ pub(super) fn days(text: &str) -> Result<u32, String> {
 }
 
 pub(super) async fn update(ctx: &Context, change: LifecyclePolicy) -> Result<(), Error> {
+    if change.expire_current_rows.is_some() {
+        // An older server would ignore the choice, and apply the period to current rows.
+        let request = GetLifecyclePolicyRequest { tenant: ctx.tenant() };
+        let policy = ctx.admin().await?.get_lifecycle_policy(request).await;
+        if policy.map_err(|s| explain(&s))?.get_ref().expire_current_rows.is_none() {
+            return Err(Error::new(ErrorCode::Unmet, "--current-rows needs a newer server"));
+        }
+    }
     let request = UpdateLifecyclePolicyRequest { tenant: ctx.tenant(), change: Some(change) };
     let updated = ctx.admin().await?.update_lifecycle_policy(request).await;
     print(ctx, updated.map_err(|s| explain(&s))?.get_ref())
@@ -60,6 +80,7 @@ pub(super) fn print(ctx: &Context, policy: &LifecyclePolicy) -> Result<(), Error
         "retention": if policy.retention() { "on" } else { "off" },
         "bronze_days": limit(policy.bronze_days),
         "silver_days": limit(policy.silver_days),
+        "current_rows": if policy.expire_current_rows == Some(false) { "keep" } else { "expire" },
         "gold_days": limit(policy.gold_days),
         "platinum_days": limit(policy.platinum_days),
         "ia_days": limit(policy.ia_days),

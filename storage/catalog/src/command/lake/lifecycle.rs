@@ -6,7 +6,7 @@ use lakewright_proto::{CommitSeq, FileId, ShardId, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 use super::rewrite::RewriteSilver;
-use crate::records::{Hold, HoldScope, LifecyclePolicy, StorageClass};
+use crate::records::{Alert, Hold, HoldScope, LifecyclePolicy, StorageClass};
 
 /// A change to a tenant's policy or holds, or a step that enforces the policy.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -29,6 +29,8 @@ pub enum LifecycleCommand {
     Tiered(TableId, Vec<(FileId, StorageClass)>),
     /// Removes expired data.
     Expire(Box<Expire>),
+    /// Raises the alert about a table's current rows from before an instant.
+    Announce(TableId, i64, Box<Alert>),
 }
 
 /// One step of a table's expiry.
@@ -96,7 +98,7 @@ impl LifecycleCommand {
     /// Returns whether the audit log records the command.
     pub fn is_audited(&self) -> bool {
         match self {
-            Self::Tiered(..) => false,
+            Self::Tiered(..) | Self::Announce(..) => false,
             Self::Expire(step) => step.what.removes_rows(),
             _ => true,
         }
@@ -109,7 +111,7 @@ impl LifecycleCommand {
             | Self::PlaceHold(tenant, _)
             | Self::ReleaseHold(tenant, _) => Some(*tenant),
             Self::Expire(step) => Some(step.tenant),
-            Self::Tiered(..) => None,
+            Self::Tiered(..) | Self::Announce(..) => None,
         }
     }
 }
@@ -120,14 +122,19 @@ impl fmt::Display for LifecycleCommand {
             Self::SetPolicy { new, .. } => write!(
                 f,
                 "set retention {} (days: bronze {}, silver {}, gold {}, platinum {}, IA {}, \
-                 Glacier IR {})",
+                 Glacier IR {}){}",
                 if new.retention { "on" } else { "off" },
                 new.bronze_days,
                 new.silver_days,
                 new.gold_days,
                 new.platinum_days,
                 new.ia_days,
-                new.glacier_days
+                new.glacier_days,
+                match new.current_rows {
+                    Some(true) => "; expire current rows",
+                    Some(false) => "; keep current rows",
+                    None => "",
+                }
             ),
             Self::PlaceHold(_, hold) => {
                 write!(f, "place hold {} on ", hold.name)?;
@@ -137,6 +144,7 @@ impl fmt::Display for LifecycleCommand {
                     HoldScope::Subject(_) => f.write_str("a subject"),
                 }
             }
+            Self::Announce(table, ..) => write!(f, "announce expiry in {table}"),
             Self::ReleaseHold(_, name) => write!(f, "release hold {name}"),
             Self::Tiered(table, files) => write!(f, "tier {} files of {table}", files.len()),
             Self::Expire(step) => {

@@ -119,7 +119,8 @@ impl View<'_> {
         offsets.retain(|shard, first| {
             *first > 0 && !withdrawn.exclude(*shard, &[(0, *first)]).is_empty()
         });
-        Ok((!offsets.is_empty() || self.get::<Expiries>(&table.id)?.is_some()).then_some(offsets))
+        let has_expired = Expiry { notice: None, ..self.expiry(table.id)? } != Expiry::default();
+        Ok((!offsets.is_empty() || has_expired).then_some(offsets))
     }
 
     /// Returns what retention has removed from a table.
