@@ -88,12 +88,49 @@ pub struct Error {
     pub code: ErrorCode,
     /// The problem, the affected resource and the remedy.
     pub message: String,
+    /// The specific cause, for code that must distinguish errors of one category.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Box<Reason>>,
+}
+
+/// A cause that does not depend on the wording of a message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reason {
+    /// A stable identifier.
+    pub name: String,
+    /// The values that the message refers to.
+    pub arguments: Vec<String>,
+}
+
+/// The gRPC trailer that has the name of an error's reason.
+const REASON_TRAILER: &str = "lakewright-reason";
+
+/// Returns the name of the reason that a server gave for a status.
+pub fn reason_of(status: &tonic::Status) -> Option<&str> {
+    status.metadata().get(REASON_TRAILER)?.to_str().ok()
 }
 
 impl Error {
     /// Creates an error.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
-        Self { code, message: message.into() }
+        Self { code, message: message.into(), reason: None }
+    }
+
+    /// Sets the reason.
+    #[must_use]
+    pub fn because(self, name: &str, arguments: &[&dyn fmt::Display]) -> Self {
+        let arguments = arguments.iter().map(ToString::to_string).collect();
+        Self { reason: Some(Box::new(Reason { name: name.to_owned(), arguments })), ..self }
+    }
+
+    /// Returns whether the error has this reason.
+    pub fn is(&self, name: &str) -> bool {
+        self.arguments(name).is_some()
+    }
+
+    /// Returns the arguments if the error has this reason.
+    pub fn arguments(&self, name: &str) -> Option<&[String]> {
+        self.reason.as_ref().filter(|r| r.name == name).map(|r| r.arguments.as_slice())
     }
 }
 
@@ -107,6 +144,10 @@ impl std::error::Error for Error {}
 
 impl From<Error> for tonic::Status {
     fn from(e: Error) -> Self {
-        tonic::Status::new(e.code.to_grpc(), e.message)
+        let mut status = tonic::Status::new(e.code.to_grpc(), e.message);
+        if let Some(name) = e.reason.and_then(|reason| reason.name.parse().ok()) {
+            status.metadata_mut().insert(REASON_TRAILER, name);
+        }
+        status
     }
 }

@@ -2,7 +2,7 @@
 
 use arrow::error::ArrowError;
 use lakewright_flight::SetOptionError;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{reasons, Error, ErrorCode};
 use pgwire::error::PgWireError;
 
 pub(crate) type Result<T> = std::result::Result<T, SqlError>;
@@ -63,7 +63,7 @@ impl SqlState {
     pub(crate) const DATA_CORRUPTED: Self = Self("XX001");
 
     pub(crate) fn error(self, message: impl Into<String>) -> SqlError {
-        SqlError { state: self, message: message.into(), is_fatal: false }
+        SqlError { state: self, message: message.into(), is_fatal: false, routine: None }
     }
 
     pub(crate) fn fatal(self, message: impl Into<String>) -> SqlError {
@@ -78,12 +78,17 @@ pub(crate) struct SqlError {
     pub(crate) message: String,
     /// Whether the connection must be closed.
     pub(crate) is_fatal: bool,
+    /// The function of PostgreSQL that reports this error, if drivers check it.
+    pub(crate) routine: Option<&'static str>,
 }
 
-/// Drivers recognize this message and prepare the statement again.
-pub(crate) const CHANGED_RESULT: &str = "cached plan must not change result type";
-
 impl SqlError {
+    /// Drivers recognize this error and prepare the statement again.
+    pub(crate) fn changed_result() -> Self {
+        let error = SqlState::NOT_SUPPORTED.error("cached plan must not change result type");
+        Self { routine: Some("RevalidateCachedQuery"), ..error }
+    }
+
     /// Returns the fields of an `ErrorResponse` or `NoticeResponse`.
     pub(crate) fn fields(&self, severity: &str) -> Vec<(u8, String)> {
         let mut fields = vec![
@@ -92,18 +97,24 @@ impl SqlError {
             (b'C', self.state.0),
             (b'M', self.message.as_str()),
         ];
-        if self.message == CHANGED_RESULT {
-            fields.push((b'R', "RevalidateCachedQuery"));
-        }
+        fields.extend(self.routine.map(|routine| (b'R', routine)));
         fields.into_iter().map(|(kind, text)| (kind, text.replace('\0', "\\0"))).collect()
     }
 }
 
-/// The engine has one code for all invalid queries, so its messages select the SQLSTATE. The first
-/// entry whose phrases all occur applies.
+const REASONS: &[(&str, SqlState)] = &[
+    (reasons::SYNTAX, SqlState::SYNTAX_ERROR),
+    (reasons::READ_ONLY, SqlState::READ_ONLY),
+    (reasons::UNDEFINED_COLUMN, SqlState::UNDEFINED_COLUMN),
+    (reasons::UNDEFINED_TABLE, SqlState::UNDEFINED_TABLE),
+    (reasons::QUERY_TIMEOUT, SqlState::QUERY_CANCELED),
+    (reasons::QUERY_MEMORY, SqlState::OUT_OF_MEMORY),
+    (reasons::STATEMENT_LIMIT, SqlState::LIMIT_EXCEEDED),
+];
+
+/// Errors that DataFusion and Arrow raise or pass on have only a text. The first entry whose phrases
+/// all occur applies.
 const PHRASES: &[(&[&str], SqlState)] = &[
-    (&["the query cannot be parsed"], SqlState::SYNTAX_ERROR),
-    (&["sql is read-only"], SqlState::READ_ONLY),
     (&["cannot cast string", "date32"], SqlState::INVALID_DATETIME),
     (&["error parsing timestamp"], SqlState::INVALID_DATETIME),
     (&["cannot cast string"], SqlState::INVALID_TEXT),
@@ -136,8 +147,6 @@ const PHRASES: &[(&[&str], SqlState)] = &[
     (&["is not a variable"], SqlState::UNDEFINED_OBJECT),
     (&["unrecognized configuration"], SqlState::UNDEFINED_OBJECT),
     (&["unsupported sql type"], SqlState::UNDEFINED_OBJECT),
-    (&["the query ran longer"], SqlState::QUERY_CANCELED),
-    (&["needs more memory"], SqlState::OUT_OF_MEMORY),
     (&["; the limit is"], SqlState::LIMIT_EXCEEDED),
     (&["not implemented"], SqlState::NOT_SUPPORTED),
     (&["not supported"], SqlState::NOT_SUPPORTED),
@@ -149,7 +158,8 @@ impl From<Error> for SqlError {
     fn from(e: Error) -> Self {
         let text = e.message.to_lowercase();
         let known = PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
-        let refine = |general| known.map_or(general, |(_, state)| *state);
+        let given = REASONS.iter().find(|(reason, _)| e.is(reason)).map(|(_, state)| *state);
+        let refine = |general| given.or(known.map(|(_, state)| *state)).unwrap_or(general);
         let state = match e.code {
             ErrorCode::Unauthenticated => return SqlState::INVALID_PASSWORD.fatal(e.message),
             ErrorCode::InvalidArgument => refine(SqlState::INVALID_STATEMENT),

@@ -55,8 +55,8 @@ impl Definitions {
                     Some(_) => self.metrics().map(qualified).collect(),
                     None => self.metrics().map(|(_, m)| m.name.clone()).collect(),
                 };
-                let prefix = format!("metric {bare}:");
-                let hint = match self.faults.iter().find(|f| f.message.starts_with(&prefix)) {
+                let subject = format!("metric {bare}");
+                let hint = match self.faults.iter().find(|f| f.subject == subject) {
                     Some(fault) => format!("; its definition is invalid: {fault}"),
                     None => suggestion(name, &known),
                 };
@@ -102,6 +102,8 @@ pub struct Fault {
     pub origin: Origin,
     /// The cause.
     pub message: String,
+    /// The kind and name of the definition, such as `metric revenue`, or empty.
+    pub subject: String,
 }
 
 impl fmt::Display for Fault {

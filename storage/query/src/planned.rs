@@ -12,7 +12,7 @@ use datafusion::common::{ParamValues, ScalarValue};
 use datafusion::execution::SessionState;
 use datafusion::logical_expr::expr::Placeholder;
 use datafusion::logical_expr::{Expr, LogicalPlan, Volatility};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{reasons, Error, ErrorCode};
 use lakewright_sql::prepare;
 
 use super::failure::query_error;
@@ -187,7 +187,8 @@ impl Planned {
             return Err(invalid(format!(
                 "{} rows of parameters were bound; the limit is {MAX_ROWS}",
                 rows.num_rows()
-            )));
+            ))
+            .because(reasons::STATEMENT_LIMIT, &[]));
         }
         for ((name, wanted), field) in wanted.iter().zip(rows.schema_ref().fields()) {
             let Some(wanted) = wanted.as_ref().filter(|w| !can_cast_types(field.data_type(), w))

@@ -13,7 +13,7 @@ use datafusion::error::DataFusionError;
 use datafusion::execution::SendableRecordBatchStream;
 use datafusion::physical_plan::stream::RecordBatchReceiverStreamBuilder;
 use futures::{Stream, StreamExt};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{reasons, Error, ErrorCode};
 use lakewright_sql::cancel::CancelGuard;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use tokio::runtime::Handle;
@@ -191,6 +191,7 @@ pub(super) fn timeout_error(timeout: Duration) -> Error {
             timeout.as_secs_f64()
         ),
     )
+    .because(reasons::QUERY_TIMEOUT, &[])
 }
 
 impl Stream for QueryStream {

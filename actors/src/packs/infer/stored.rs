@@ -57,7 +57,8 @@ pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Me
             table.name
         )));
     }
-    let (text, mut remarks) = widen_columns(&text_of(&stored), table, entity).map_err(invalid)?;
+    let (text, mut remarks) = widen_columns(&text_of(&stored), table, entity)
+        .map_err(|(fault, remedy)| invalid(format!("{fault}; {remedy}")))?;
     let names: Vec<&str> = added.iter().map(|f| f.name.as_str()).collect();
     let text = match (added.is_empty(), yaml::append_fields(&text, &table.name, &added)) {
         (true, _) if remarks.is_empty() => return Ok(Merged::default()),

@@ -5,7 +5,7 @@ use lakewright_query::pg_type;
 use pgwire::api::Type;
 use pgwire::messages::data::{FieldDescription, RowDescription};
 
-use crate::error::{Result, SqlState, CHANGED_RESULT};
+use crate::error::{Result, SqlError, SqlState};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Column {
@@ -63,7 +63,7 @@ pub(crate) fn check_unchanged(known: &[Column], now: &[Column]) -> Result<()> {
     if known.len() == now.len() && known.iter().zip(now).all(fits) {
         return Ok(());
     }
-    Err(SqlState::NOT_SUPPORTED.error(CHANGED_RESULT))
+    Err(SqlError::changed_result())
 }
 
 /// Format codes: none for text, one for all values, or one for each.

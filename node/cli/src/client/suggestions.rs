@@ -23,9 +23,6 @@ pub(crate) enum What {
     Pack,
 }
 
-/// Prefixes of errors about a table's rows or columns rather than the table itself.
-const ROW_OR_COLUMN_PREFIXES: [&str; 4] = ["a row of ", "one row of ", "rows of ", "column "];
-
 /// Converts a gRPC status to an error, suggesting similar names if the resource was not found.
 pub(crate) async fn explain_with_suggestions(
     admin: &Admin,
@@ -35,9 +32,7 @@ pub(crate) async fn explain_with_suggestions(
     status: Status,
 ) -> Error {
     let mut error = explain(&status);
-    // The resource may exist but lack the requested row or column.
-    let is_within = ROW_OR_COLUMN_PREFIXES.iter().any(|start| status.message().starts_with(start));
-    if status.code() != Code::NotFound || is_within {
+    if status.code() != Code::NotFound {
         return error;
     }
     // If listing fails, the tenant itself is probably missing.
@@ -45,7 +40,14 @@ pub(crate) async fn explain_with_suggestions(
         Ok(known) => (wanted, known),
         Err(_) => (tenant, names(admin, What::Tenant, "").await.unwrap_or_default()),
     };
-    error.message += &suggestion(wanted, &known);
+    // The table may exist but lack the requested row or column.
+    let is_wanted = |name: &String| {
+        let wanted = wanted.trim_end_matches("__days");
+        name == wanted || name.split_once('.').is_some_and(|(_, name)| name == wanted)
+    };
+    if !matches!(what, What::Table) || !known.iter().any(is_wanted) {
+        error.message += &suggestion(wanted, &known);
+    }
     error
 }
 

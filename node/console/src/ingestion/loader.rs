@@ -103,8 +103,11 @@ async fn receive(
             Some(Event::Notice(notice)) => notices.push(notice),
             Some(Event::Result(pb::LoadResult { tables, skipped })) => {
                 // The result lists the skipped files and documents.
-                notices
-                    .retain(|notice| !skipped.contains(notice) && !notice.starts_with("skipped "));
+                notices.retain(|notice| !skipped.contains(notice));
+                for document in tables.iter().flat_map(|table| &table.skipped_documents) {
+                    let listed = format!("{}: {}", document.location, document.detail);
+                    notices.retain(|notice| !notice.ends_with(&listed));
+                }
                 return Ok(Report { tables, skipped, notices });
             }
             _ => {}

@@ -10,6 +10,8 @@ use axum::extract::State;
 use axum::http::{HeaderMap, Method, Uri};
 use axum::response::{IntoResponse as _, Redirect};
 use lakewright_api::admin as pb;
+use lakewright_proto::error_code::reason_of;
+use lakewright_proto::reasons;
 use tonic::Code;
 
 use super::guard::local_path;
@@ -86,10 +88,6 @@ async fn sign_in(backend: &Backend, cookies: &Cookies, params: &Params) -> Resul
         Code::Unauthenticated | Code::NotFound if is_link => {
             "This link was already used or has expired. Create a new one."
         }
-        // The API's remedy for an unknown token is meant for programs.
-        Code::Unauthenticated if error.message.contains("Bearer") => {
-            "This token is not valid. Check that it was copied completely."
-        }
         _ => error.message.as_str(),
     };
     let page = fragment(&Login { theme: cookies.get(THEME), next, message, ..Login::default() })?;
@@ -99,7 +97,14 @@ async fn sign_in(backend: &Backend, cookies: &Cookies, params: &Params) -> Resul
 /// Exchanges a token for the secret of a new session.
 async fn exchange(backend: &Backend, secret: &str, in_link: bool) -> Result<String> {
     let mut admin = backend.admin.with_token(secret).admin();
-    let caller = admin.get_caller(pb::GetCallerRequest::default()).await?.into_inner();
+    let caller = match admin.get_caller(pb::GetCallerRequest::default()).await {
+        // The API's remedy for an unknown token is meant for programs.
+        Err(status) if reason_of(&status) == Some(reasons::UNKNOWN_TOKEN) => {
+            let message = "This token is not valid. Check that it was copied completely.";
+            return Err(Error { code: status.code(), message: message.to_owned() });
+        }
+        caller => caller?.into_inner(),
+    };
     let token = caller.token.unwrap_or_default();
     let is_single_use = token.name == LINK_TOKEN_NAME;
     if in_link && !is_single_use {

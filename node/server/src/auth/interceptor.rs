@@ -1,6 +1,6 @@
 //! Authenticates requests to all gRPC services except health and reflection.
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{reasons, Error, ErrorCode};
 use tonic::service::Interceptor;
 use tonic::{Request, Status};
 
@@ -27,6 +27,7 @@ impl Interceptor for AuthInterceptor {
                         "no token provided; send `authorization: Bearer lw_...` (in the CLI, use \
                          --token or LAKEWRIGHT_TOKEN)",
                     )
+                    .because(reasons::UNKNOWN_TOKEN, &[])
                 },
             )?;
         let principal = self.0.header(header)?;

@@ -1,17 +1,37 @@
 //! Converts the messages that `apply` stores to the text that users see.
 //!
-//! Stored messages are part of the replicated state, so every release must produce the same bytes.
-//! To reword one, add it to [`templates`]. The audit log always shows the stored text.
+//! New rejections are declared in [`rejections`] and stored without text. Older messages are part of
+//! the replicated state, so every release must produce the same bytes. To reword one, add it to
+//! [`templates`]. The audit log shows their stored text.
 
+pub(crate) mod rejections;
 mod templates;
 
 use lakewright_proto::Error;
 
-use super::records::Alert;
+use super::records::{Alert, AuditEntry};
 
 /// Returns a rejected command's error as it is shown to the caller.
 pub(super) fn display_rejection(error: Error) -> Error {
-    Error::new(error.code, reword(templates::REJECTIONS, &error.message))
+    with_message(Error { message: reword(templates::REJECTIONS, &error.message), ..error })
+}
+
+/// Adds the text of a rejection that was stored as a name with arguments.
+fn with_message(mut error: Error) -> Error {
+    for (name, _, text) in rejections::ALL {
+        if let Some(arguments) = error.arguments(name) {
+            let message = fill(text, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
+            error.message = message;
+        }
+    }
+    error
+}
+
+impl AuditEntry {
+    /// Returns why the command was rejected, if it was.
+    pub fn refusal(&self) -> Option<String> {
+        self.refused.clone().map(|error| with_message(error).message)
+    }
 }
 
 impl Alert {
@@ -65,6 +85,18 @@ mod tests {
                 assert_eq!(reword(templates, &fill(stored, arguments)), fill(displayed, arguments));
             }
         }
+    }
+
+    #[test]
+    fn a_rejection_is_stored_without_its_text() {
+        let rejection = super::rejections::Rejection::BuildInFuture;
+        let Err(crate::ApplyError::Refused(stored)) = rejection.refuse::<()>(&[&"a{}"]) else {
+            unreachable!()
+        };
+        assert_eq!(stored.message, "");
+        let shown = super::display_rejection(stored);
+        assert!(rejection.caused(&shown));
+        assert!(shown.message.starts_with("the build of a{} is dated"), "{shown}");
     }
 
     #[test]

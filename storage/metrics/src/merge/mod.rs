@@ -107,7 +107,7 @@ fn calendar(active: &[&Source], faults: &mut Vec<Fault>) -> Calendar {
     for (origin, _) in declared.filter(|(_, other)| other != calendar) {
         let message =
             format!("calendar: a tenant has one calendar, and {first} sets a different one");
-        faults.push(Fault { origin: origin.clone(), message });
+        faults.push(Fault { origin: origin.clone(), message, subject: String::new() });
     }
     calendar.clone()
 }

@@ -117,7 +117,7 @@ impl Origin {
     pub(crate) fn report(&self, kind: &str, name: &str, error: &LineError) -> Fault {
         let subject = format!("{kind} {name}");
         let message = format!("{}: {}", subject.trim_end(), error.message);
-        Fault { origin: self.at(error.line), message }
+        Fault { origin: self.at(error.line), message, subject }
     }
 }
 
@@ -129,7 +129,11 @@ impl Parsed {
         for (path, content) in files {
             let file = Origin { pack: pack.to_owned(), file: path.clone(), line: 1 };
             if let Err(LineError { line, message }) = parsed.read(&file, content) {
-                parsed.faults.push(Fault { origin: file.at(line), message });
+                parsed.faults.push(Fault {
+                    origin: file.at(line),
+                    message,
+                    subject: String::new(),
+                });
                 parsed.lacks_models = true;
             }
         }

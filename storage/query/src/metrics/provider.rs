@@ -117,10 +117,8 @@ impl SchemaProvider for Models {
 }
 
 pub(super) fn no_model(definitions: &Definitions, name: &str) -> Error {
-    let prefix = format!("model {name}:");
-    let hint = if let Some(fault) =
-        definitions.faults.iter().find(|f| f.message.starts_with(&prefix))
-    {
+    let subject = format!("model {name}");
+    let hint = if let Some(fault) = definitions.faults.iter().find(|f| f.subject == subject) {
         format!("; its definition is invalid: {fault}")
     } else if let Ok((model, _)) = definitions.metric(name) {
         format!("; {name} is a metric. Use: SELECT MEASURE({name}) FROM {SCHEMA}.{}", model.name)

@@ -180,13 +180,14 @@ impl AuditReader {
         self.before = entries.last().map_or(0, |a| a.at as u64);
         entries.retain(|a| a.at >= self.low);
         let row = |a: AuditEntry| {
-            let done = Cell::Flag(a.refused.is_none());
+            let refusal = a.refusal();
+            let done = Cell::Flag(refusal.is_none());
             vec![
                 number(a.at),
                 text(a.principal),
                 text(a.action),
                 done,
-                maybe(a.refused),
+                maybe(refusal),
                 text(a.command),
             ]
         };

@@ -51,7 +51,7 @@ impl QuerySession {
             match self.check_view(&mut views, name).await {
                 Err(e) if changed.len() > 1 || !changed.contains(name) => {
                     let message = format!("the change would break view {name}: {}", e.message);
-                    return Err(Error::new(e.code, message));
+                    return Err(Error { message, ..e });
                 }
                 checked => checked?,
             }

@@ -47,7 +47,8 @@ impl QuerySession {
     ) -> Result<Option<Opaque<SessionState>>, Error> {
         let views = self.views()?;
         if self.scope.views.enclosing.len() > MAX_VIEW_DEPTH {
-            return Err(invalid(format!("views can be nested at most {MAX_VIEW_DEPTH} deep")));
+            let message = format!("views can be nested at most {MAX_VIEW_DEPTH} deep");
+            return Err(invalid(message).because(NAMES_VIEW, &[]));
         }
         let mut providers = Providers::new();
         for name in self.views_in(&views, statement)? {
@@ -144,11 +145,15 @@ impl QuerySession {
     }
 }
 
+/// The reason of an error that needs no further view name.
+const NAMES_VIEW: &str = "in_view";
+
 /// Adds the innermost view's name to an error.
 fn within(name: &str, error: &Error) -> Error {
-    match error.message.starts_with("view") {
+    match error.is(NAMES_VIEW) {
         true => error.clone(),
-        false => Error::new(error.code, format!("view {name}: {}", error.message)),
+        false => Error::new(error.code, format!("view {name}: {}", error.message))
+            .because(NAMES_VIEW, &[]),
     }
 }
 
@@ -162,7 +167,7 @@ pub(super) fn system_source(views: &Views, name: &str, tables: &[&str]) -> Optio
 pub(super) fn require_readable(views: &Views, name: &str, hidden: &[&str]) -> Result<(), Error> {
     let Some(table) = system_source(views, name, hidden) else { return Ok(()) };
     let message = format!("view {name} reads {table}, which requires the admin role");
-    Err(Error::new(ErrorCode::PermissionDenied, message))
+    Err(Error::new(ErrorCode::PermissionDenied, message).because(NAMES_VIEW, &[]))
 }
 
 /// Finds a view's columns in its query's output, which grows with the tables behind a `*`.

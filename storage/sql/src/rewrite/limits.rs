@@ -5,7 +5,7 @@ use datafusion::sql::sqlparser::ast::Statement;
 use datafusion::sql::sqlparser::dialect::{dialect_from_str, GenericDialect};
 use datafusion::sql::sqlparser::keywords::Keyword;
 use datafusion::sql::sqlparser::tokenizer::{Token, Tokenizer};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{reasons, Error, ErrorCode};
 
 use crate::walk::visit_relations;
 
@@ -26,7 +26,8 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
         return Err(too_large(format!(
             "the statement is {} bytes long; the limit is {MAX_SQL}",
             sql.len()
-        )));
+        ))
+        .because(reasons::STATEMENT_LIMIT, &[]));
     }
     // The parser reports tokenizer errors before it builds an AST.
     let dialect = dialect_from_str(dialect).unwrap_or_else(|| Box::new(GenericDialect {}));
@@ -36,7 +37,8 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
         let hint = "for a long list of values, use `IN (...)`, `VALUES` or a join";
         return Err(too_large(format!(
             "the statement has {operators} operators; the limit is {MAX_OPERATORS} ({hint})"
-        )));
+        ))
+        .because(reasons::STATEMENT_LIMIT, &[]));
     }
     Ok(())
 }
@@ -96,7 +98,8 @@ pub fn check_relations(statement: &Statement) -> Result<(), Error> {
     if relations > MAX_RELATIONS {
         return Err(too_large(format!(
             "the statement references {relations} tables; the limit is {MAX_RELATIONS}"
-        )));
+        ))
+        .because(reasons::STATEMENT_LIMIT, &[]));
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use datafusion::execution::context::SQLOptions;
 use datafusion::logical_expr::LogicalPlan;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{reasons, Error, ErrorCode};
 
 /// Rejects any plan that is not a query.
 pub fn read_only(plan: &LogicalPlan) -> Result<(), Error> {
@@ -17,5 +17,5 @@ pub fn read_only_error(what: &str) -> Error {
     Error::new(
         ErrorCode::InvalidArgument,
         format!("{what}: Flight SQL is read-only; tables are written by connectors and packs (see `lakewright connector` and `lakewright pack`)"),
-    )
+    ).because(reasons::READ_ONLY, &[])
 }

@@ -56,9 +56,6 @@ pub fn wider(def: &FieldDef, new: &Field) -> Result<Option<Kind>, String> {
         | (FieldType::Date | FieldType::Timestamp, Kind::Date)
         | (FieldType::Timestamp, Kind::Timestamp) => Ok(None),
         (FieldType::Int, Kind::Text) | (FieldType::Date, Kind::Timestamp) => Ok(Some(new.kind)),
-        _ => Err(format!(
-            "column {} cannot store values of type {}; convert them to the column's type",
-            def.name, new.kind
-        )),
+        _ => Err(format!("column {} cannot store values of type {}", def.name, new.kind)),
     }
 }

@@ -38,7 +38,8 @@ impl AdminService {
                 vec![format!("the rows could not be traced to their sources: {}", e.message)];
             pb::ExplainResponse { notices, ..pb::ExplainResponse::default() }
         });
-        if found.truncated && count <= limit {
+        found.sources_truncated = found.truncated && count <= limit;
+        if found.sources_truncated {
             found
                 .notices
                 .push(format!("only the first {limit} sources are listed; increase --limit"));

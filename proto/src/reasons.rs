@@ -1,0 +1,18 @@
+//! The names of the error reasons that other crates and clients act on.
+
+/// The credentials match no token.
+pub const UNKNOWN_TOKEN: &str = "unknown_token";
+/// A statement cannot be parsed.
+pub const SYNTAX: &str = "syntax";
+/// A statement would write to a table.
+pub const READ_ONLY: &str = "read_only";
+/// A query names a column that does not exist.
+pub const UNDEFINED_COLUMN: &str = "undefined_column";
+/// A query names a table that does not exist.
+pub const UNDEFINED_TABLE: &str = "undefined_table";
+/// A query exceeded its time limit.
+pub const QUERY_TIMEOUT: &str = "query_timeout";
+/// A query exceeded its memory budget.
+pub const QUERY_MEMORY: &str = "query_memory";
+/// A statement or its parameters are too large.
+pub const STATEMENT_LIMIT: &str = "statement_limit";

@@ -1,0 +1,58 @@
+//! Rejections that the catalog stores as a name with arguments. A released name, its code and the
+//! order of its arguments are replicated state. The text is not, and can be changed freely.
+
+use std::fmt::Display;
+
+use lakewright_proto::{Error, ErrorCode};
+
+use crate::state::transaction::ApplyError;
+
+macro_rules! rejections {
+    ($($name:ident: $code:ident, $text:literal;)*) => {
+        /// The reason why the catalog rejected a command.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Rejection {
+            $(#[doc = $text] $name,)*
+        }
+
+        /// The name, code and text of each rejection. Each `{}` is an argument.
+        pub(super) const ALL: &[(&str, ErrorCode, &str)] =
+            &[$((stringify!($name), ErrorCode::$code, $text)),*];
+    };
+}
+
+impl Rejection {
+    /// Rejects the command that is being applied.
+    pub(crate) fn refuse<T>(self, arguments: &[&dyn Display]) -> Result<T, ApplyError> {
+        Err(ApplyError::Refused(self.stored(arguments)))
+    }
+
+    /// Returns the error that a caller receives, for checks that precede a command.
+    pub fn error(self, arguments: &[&dyn Display]) -> Error {
+        super::with_message(self.stored(arguments))
+    }
+
+    /// Returns whether this rejection caused an error.
+    pub fn caused(self, error: &Error) -> bool {
+        error.is(ALL[self as usize].0)
+    }
+
+    fn stored(self, arguments: &[&dyn Display]) -> Error {
+        let (name, code, text) = ALL[self as usize];
+        debug_assert_eq!(text.matches("{}").count(), arguments.len(), "{name}");
+        Error::new(code, "").because(name, arguments)
+    }
+}
+
+rejections! {
+    ClockUnconfirmed: Unmet,
+        "nothing expires until a jump of the clock is confirmed; see `lakewright cluster clock`";
+    ClockChanged: Conflict,
+        "the catalog's clock changed concurrently; retry";
+    BuildInFuture: Conflict,
+        "the build of {} is dated in the future; check this node's clock";
+    MartChanged: Conflict,
+        "gold.{} changed during its build";
+    ArchiveChanged: Conflict,
+        "the records changed while they were archived; retry";
+}
