@@ -2,54 +2,34 @@
 
 use std::fmt;
 use std::str::FromStr;
-use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use uuid::{NoContext, Timestamp, Uuid};
 
 use crate::error_code::{Error, ErrorCode};
+use crate::time;
 
-/// The latest observed cluster time, and when it was observed.
-static CLUSTER_TIME: Mutex<Option<(Duration, Instant)>> = Mutex::new(None);
-/// Clock skew below this threshold is ignored.
-const TOLERATED_SKEW: Duration = Duration::from_secs(5);
-
-/// Records the cluster's time, which never decreases and may be ahead of the local clock if a
-/// former leader's clock was fast. Durations and object ages, which are derived from IDs, use
-/// cluster time.
-pub fn observe_cluster_time(now_us: i64) {
-    let now = Duration::from_micros(u64::try_from(now_us).unwrap_or(0));
-    let mut reached = CLUSTER_TIME.lock().unwrap_or_else(PoisonError::into_inner);
-    if reached.is_none_or(|at| extrapolate(at) < now) {
-        *reached = Some((now, Instant::now()));
-    }
-}
-
-/// Returns the time used for objects and commands: local time, unless cluster time is well ahead.
+/// Returns the time used for objects and commands: local time, unless catalog time is well ahead.
 pub fn now() -> Duration {
-    ahead().unwrap_or_else(local_time)
+    time::adjusted().unwrap_or_else(time::machine)
 }
 
-fn local_time() -> Duration {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
-}
-
-fn ahead() -> Option<Duration> {
-    let reached = *CLUSTER_TIME.lock().unwrap_or_else(PoisonError::into_inner);
-    reached.map(extrapolate).filter(|reached| *reached > local_time() + TOLERATED_SKEW)
-}
-
-/// Advances an observed time at 90% speed, so that local clocks eventually catch up.
-fn extrapolate((reached, observed_at): (Duration, Instant)) -> Duration {
-    reached + observed_at.elapsed().mul_f64(0.9)
+fn dated(at: Duration) -> Uuid {
+    Uuid::new_v7(Timestamp::from_unix(NoContext, at.as_secs(), at.subsec_nanos()))
 }
 
 fn new_v7() -> Uuid {
-    let dated = |at: Duration| {
-        Uuid::new_v7(Timestamp::from_unix(NoContext, at.as_secs(), at.subsec_nanos()))
-    };
-    ahead().map_or_else(Uuid::now_v7, dated)
+    time::adjusted().map_or_else(Uuid::now_v7, dated)
+}
+
+fn new_v7_after(previous: Option<Uuid>) -> Uuid {
+    let id = new_v7();
+    let later = previous.filter(|previous| *previous >= id).and_then(|id| id.get_timestamp());
+    later.map_or(id, |time| {
+        let (seconds, nanos) = time.to_unix();
+        dated(Duration::new(seconds, nanos) + Duration::from_millis(1))
+    })
 }
 
 macro_rules! uuid_id {
@@ -63,6 +43,11 @@ macro_rules! uuid_id {
             /// Generates a time-ordered ID (UUIDv7). Never call this inside `apply`.
             pub fn generate() -> Self {
                 Self(new_v7())
+            }
+
+            /// Generates an ID that sorts after `previous`, even if a fast clock dated that one.
+            pub fn after(previous: Option<Self>) -> Self {
+                Self(new_v7_after(previous.map(|id| id.0)))
             }
 
             /// Returns the 16 bytes in network order.
@@ -198,17 +183,20 @@ mod tests {
     #[test]
     fn ids_use_the_later_clock_and_time_advances() {
         let dated = || FileId::generate().0.get_timestamp().map_or(0, |t| t.to_unix().0);
-        let local_time = local_time().as_secs();
-        observe_cluster_time(1);
+        let local_time = time::local().as_secs();
+        time::observe_catalog(1);
         assert!((local_time..local_time + 60).contains(&dated()));
         // Simulate a former leader whose clock was a year ahead.
         let ahead = local_time + 365 * 24 * 3_600;
-        observe_cluster_time(i64::try_from(ahead * 1_000_000).unwrap_or(0));
+        time::observe_catalog(i64::try_from(ahead * 1_000_000).unwrap_or(0));
         assert!((ahead..ahead + 60).contains(&dated()));
         let before = now();
         assert!(before.as_secs() >= ahead);
         while now() <= before {
             std::thread::yield_now();
         }
+        let future = RunId::generate();
+        time::observe_catalog(1);
+        assert!(RunId::generate() < future && future < RunId::after(Some(future)));
     }
 }

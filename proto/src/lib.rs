@@ -5,6 +5,9 @@ pub mod ids;
 pub mod layer;
 pub mod operation;
 pub mod position;
+pub mod quote;
+pub mod reasons;
+pub mod time;
 
 pub use error_code::{Error, ErrorCode};
 pub use ids::{

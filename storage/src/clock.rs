@@ -3,6 +3,8 @@
 
 use std::sync::atomic::{AtomicI64, Ordering};
 
+use lakewright_proto::time;
+
 /// This machine's offset from the leader's clock, in microseconds.
 static AHEAD: AtomicI64 = AtomicI64::new(0);
 
@@ -14,19 +16,23 @@ pub fn set_ahead(us: i64) {
     AHEAD.store(if us.abs() < SAME { 0 } else { us }, Ordering::Relaxed);
 }
 
-/// Returns the last measured offset, or 0 if it was negligible.
+/// Returns how far this machine's clock is ahead of the cluster's, or 0 if that is negligible.
 pub fn ahead() -> i64 {
-    AHEAD.load(Ordering::Relaxed)
+    let wrong_by = time::substitute().map_or(0, |time| machine_us() - time.as_micros() as i64);
+    AHEAD.load(Ordering::Relaxed) + wrong_by
+}
+
+/// Returns the machine's clock in microseconds since 1970, even if it is known to be wrong.
+pub fn machine_us() -> i64 {
+    time::machine().as_micros() as i64
 }
 
 /// Returns local time in microseconds since 1970. Use it for records, not for decisions.
 pub fn now_us() -> i64 {
-    std::time::SystemTime::now()
-        .duration_since(std::time::UNIX_EPOCH)
-        .map_or(0, |d| d.as_micros() as i64)
+    time::local().as_micros() as i64
 }
 
 /// Microseconds since 1970 by the leader's clock.
 pub fn cluster_us() -> i64 {
-    now_us().saturating_sub(ahead())
+    now_us().saturating_sub(AHEAD.load(Ordering::Relaxed))
 }

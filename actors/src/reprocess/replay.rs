@@ -70,7 +70,7 @@ pub async fn replay(
             })?,
         )
     };
-    let run = RunId::generate();
+    let run = services.catalog.view().next_run_id(tenant)?;
     let start = Command::StartRun {
         run,
         node: Some(services.node),

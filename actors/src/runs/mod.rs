@@ -75,7 +75,7 @@ pub async fn start(
         }
     };
     let shards = source.shards(&stream, scope).await.map_err(unreachable)?;
-    let run = RunId::generate();
+    let run = services.catalog.view().next_run_id(record.tenant_id)?;
     let command = Command::StartRun {
         node: None,
         run,

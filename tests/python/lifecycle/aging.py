@@ -87,13 +87,16 @@ class AgingNode(Node):
         # Day 0 starts at the next noon, so that only `go_to` changes the date.
         self.ahead = until_noon()
 
-    def go_to(self, day: int, crash_at: str | None = None) -> None:
-        """Restarts the node this many days from day 0."""
+    def go_to(self, day: int, crash_at: str | None = None, *, is_right: bool = True) -> None:
+        """Restarts the node this many days from day 0, and confirms a long downtime."""
+        is_long = self.process and day - self.day > 12
         if self.process:
             self.kill()
         self.day = day
         self.env = clock(self.ahead + day * DAY) | {"AWS_EC2_METADATA_DISABLED": "true"}
         self.start(crash_at=crash_at)
+        if is_long and is_right:
+            self.accept_clock()
 
     def now(self) -> str:
         return datetime.fromtimestamp(time.time() + self.ahead + self.day * DAY, UTC).isoformat()
@@ -112,10 +115,11 @@ class AgingNode(Node):
         except FileNotFoundError:
             return True
 
-    def restore(self, backup: str) -> Any:
+    def restore(self, backup: str, *, journal: bool = False) -> Any:
         self.kill()
         self.data.rename(self.dir / "lost")
         command = [self.binary, "--output", "json", "backup", "restore", *self.configured()]
+        command += [] if journal else ["--skip-journal"]
         done = subprocess.run(
             [*command, "--from", backup, "--yes"], env=self.env, capture_output=True, text=True
         )
@@ -155,7 +159,9 @@ class Shop:
         source = self.pack.parent / stream
         if not source.exists():
             source.mkdir()
-            config = json.dumps({"url": str(source), "stream": stream, "read_copies": True})
+            # Older levels lack the option.
+            copies = {} if "LAKEWRIGHT_CATALOG_LEVEL" in self.node.env else {"read_copies": True}
+            config = json.dumps({"url": str(source), "stream": stream, **copies})
             self("connector", "create", "--name", stream, "--kind", "files", "--config", config)
         self.loads += 1
         (source / f"{self.loads:04}.{suffix}").write_text(text)
@@ -164,6 +170,9 @@ class Shop:
             "the run succeeds", lambda: self("run", "show", run)["status"] == "succeeded", 90
         )
         return run
+
+    def expire_current_rows(self) -> None:
+        self("retention", "set", "--current-rows", "expire", "--yes")
 
     def amounts(self) -> dict[str, int]:
         return dict(self.sql("SELECT id, amount FROM sale"))

@@ -1,4 +1,4 @@
-"""A node per test, because its clock cannot go back."""
+"""A node per test, because each moves its clock."""
 
 from collections.abc import Iterator
 from pathlib import Path

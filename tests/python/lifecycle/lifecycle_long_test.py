@@ -52,6 +52,7 @@ def test_a_year_incurs_no_fee_and_moves_no_small_object(aging: AgingNode, moto: 
 def test_kills_during_expiry_lose_no_retained_row(aging: AgingNode) -> None:
     aging.go_to(0)
     shop = Shop(aging, "shop", DERIVED)
+    shop.expire_current_rows()
     shop.load(sale("old", 1), sale("resent", 2), {"amount": "no key"})
     shop.load(sale("older", 3))
     shop("mart", "rebuild", "daily")
@@ -67,8 +68,12 @@ def test_kills_during_expiry_lose_no_retained_row(aging: AgingNode) -> None:
     assert (shop.amounts(), shop.count(BRONZE)) == ({"resent": 2, "new": 4}, 2)
 
 
-@pytest.mark.parametrize("expires_first", [True, False])
-def test_restore_keeps_rows_without_bronze(aging: AgingNode, expires_first: bool) -> None:
+@pytest.mark.parametrize(
+    ("expires_first", "journal"), [(True, False), (False, False), (False, True)]
+)
+def test_restore_keeps_rows_without_bronze(
+    aging: AgingNode, expires_first: bool, journal: bool
+) -> None:
     aging.go_to(0)
     shop = Shop(aging, "shop", DERIVED)
     shop("retention", "set", "--gold", "1y")
@@ -87,7 +92,7 @@ def test_restore_keeps_rows_without_bronze(aging: AgingNode, expires_first: bool
     aging.sweep()
     wait_until("the backup's files go", lambda: not {f for (f,) in files} & aging.objects())
 
-    aging.restore(backup)
+    aging.restore(backup, journal=journal)
     expected = {"kept": 1, "changed": 20, "new": 4, "late": 5}
     wait_until("all rows are back", lambda: shop.amounts() == expected)
     assert shop.count(f"{BRONZE} WHERE payload IS NOT NULL") == 5
@@ -206,6 +211,7 @@ def test_replayed_rows_and_search_indexes(aging: AgingNode) -> None:
     aging.go_to(0)
     search = "search: [{name: notes, table: sale, text: [note]}]"
     shop = Shop(aging, "shop", {"platinum.yaml": search})
+    shop.expire_current_rows()
     run = shop.load(sale("a", 1, note="apples"), {"amount": 2, "at": "2001-01-01T00:00:00Z"})
     aging.go_to(700)
     shop("deadletter", "replay", "--run", run)
@@ -232,6 +238,21 @@ def test_replayed_rows_and_search_indexes(aging: AgingNode) -> None:
     aging.go_to(2300)
     shop("retention", "run")
     assert shop.count("system.files WHERE schema = 'platinum'") == 0
+
+
+def test_the_job_announces_current_rows_before_it_expires_them(aging: AgingNode) -> None:
+    aging.go_to(0)
+    shop = Shop(aging, "shop")
+    shop("retention", "set", "--silver", "10d")
+    shop.load(sale("idle", 1), sale("resent", 2))
+    aging.go_to(11)
+    aging.accept_clock()
+    notice = "SELECT message FROM system.alerts WHERE subject = 'silver.sale'"
+    assert "2 current rows" in wait_until("the alert", lambda: shop.sql(notice), 150)[0][0]
+    assert shop.count("sale") == 2
+    shop.load(sale("resent", 2))
+    aging.go_to(12)
+    wait_until("the idle row expires", lambda: shop.amounts() == {"resent": 2}, 150)
 
 
 def test_the_job_expires_folded_files(aging: AgingNode) -> None:
@@ -265,9 +286,11 @@ def test_any_node_of_a_cluster_expires_data(tmp_path: Path) -> None:
             node.start(wait=False)
         assert all(node.is_up() for node in cluster.nodes)
         cluster.ready(3)
+        cluster.nodes[0].accept_clock()
 
     try:
         shop = Shop(cluster.start().nodes[0], "shop")
+        shop.expire_current_rows()
         shop.load(sale("first", 0))
         for n, node in enumerate(cluster.nodes, 1):
             go_to(n * 1900)

@@ -89,8 +89,12 @@ def test_days_are_verified_and_expire(node: Lost) -> None:
 
     start_on(node, "2027-03-10")
     assert shop.wrong() == {}
-    days = node.sql("SELECT DISTINCT as_of_date::text FROM totals__days ORDER BY 1")
-    assert days == [("2027-01-31",), ("2027-03-10",)]
+    days = "SELECT DISTINCT as_of_date::text FROM totals__days ORDER BY 1"
+    assert ("2027-01-30",) in node.sql(days), "the jump has not been confirmed"
+    node.accept_clock()
+    start_on(node, "2027-03-11")
+    assert shop.wrong() == {}
+    assert node.sql(days) == [("2027-01-31",), ("2027-03-10",), ("2027-03-11",)]
 
 
 @pytest.mark.parametrize("vectors_expired", [False, True])

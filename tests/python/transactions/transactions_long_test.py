@@ -44,6 +44,7 @@ def test_expired_records_limit_undo_but_not_replace(tmp_path: Path) -> None:
         node.stop()
         node.env = clock(70 * 86_400)
         node.start()
+        node.accept_clock()
         node.cli("retention", "run", "--tenant", "acme", **admin)
         wait_until("Bronze expires", lambda: loader.values("bronze.files_t", "count(*)") == [0])
         loader.load("t.csv", "id,n / 95,TBD")

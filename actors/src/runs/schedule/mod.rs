@@ -196,15 +196,22 @@ fn stream_states(
     let view = services.catalog.view();
     let key = (schedule.tenant_id, schedule.connector_id);
     let open = view.scan::<OpenRuns>(&key)?.into_iter().map(|((.., stream), _)| stream).collect();
-    // Run IDs start with a timestamp.
-    let since = RunId(uuid::Uuid::from_u128((schedule.next_at.max(0) as u128 / 1_000) << 80));
-    let last = (schedule.tenant_id, RunId(uuid::Uuid::max()));
-    let runs = view.between::<Runs>(&(schedule.tenant_id, since), &last, MAX_RUNS_SCANNED)?;
-    let ours = runs
-        .into_iter()
-        .map(|(_, r)| r)
-        .filter(|r| r.connector_id == schedule.connector_id && r.trigger == TRIGGER);
-    Ok((open, ours.map(|r| r.entity).collect()))
+    let mut started = HashSet::new();
+    let mut last = u128::MAX;
+    for _ in 0..MAX_RUNS_SCANNED {
+        let upto = (key.0, RunId(uuid::Uuid::from_u128(last)));
+        let Some((_, run)) = view.previous::<Runs>(&key.0, &upto)? else { break };
+        // IDs are chosen shortly before runs start, so the two orders can differ slightly.
+        if run.started_at < schedule.next_at - RETRY_DELAY_US {
+            break;
+        }
+        last = run.id.0.as_u128().saturating_sub(1);
+        if run.connector_id == key.1 && run.trigger == TRIGGER && run.started_at >= schedule.next_at
+        {
+            started.insert(run.entity);
+        }
+    }
+    Ok((open, started))
 }
 
 /// Raises at most one alert per occurrence.

@@ -72,6 +72,7 @@ fn node(dir: &std::path::Path, budget: usize, share: usize) -> Arc<Services> {
         last_scan: 0,
         oldest_readable: 0,
         held_until: None,
+        clock_jump: None,
         revised_from: None,
     };
     let catalog = Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(store)));

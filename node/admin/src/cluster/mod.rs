@@ -13,6 +13,7 @@ use lakewright_catalog::records::{JoinToken, NodeRecord, NodeState};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
 use lakewright_server::auth::Action;
+use lakewright_server::cluster::clock;
 use lakewright_server::cluster::leader::health::seen;
 use lakewright_server::cluster::leader::reconciler::unplaced;
 use lakewright_server::cluster::links::Links;
@@ -43,6 +44,25 @@ impl AdminService {
             leader: self.raft_state().leader,
             members: members.iter().map(|n| member(n, links, &work, alone)).collect(),
             unplaced: unplaced(&work, &members, &links.news.refusals()),
+        })
+    }
+
+    pub(super) async fn check_clock(
+        &self,
+        request: Request<pb::CheckClockRequest>,
+    ) -> Result<pb::ClockStatus, Error> {
+        let caller = self.caller(&request, "", Action::ManageNodes)?;
+        let catalog = &self.services().catalog;
+        if request.get_ref().accept {
+            clock::rewind(catalog, Some(caller.principal.email.as_str())).await?;
+        }
+        let now = clock::Reading::take(catalog)?;
+        let (state, problem) = now.problem().unwrap_or(("ok", String::new()));
+        Ok(pb::ClockStatus {
+            state: state.to_owned(),
+            clock: Some(time(now.clock)),
+            catalog: Some(time(now.catalog)),
+            problem,
         })
     }
 

@@ -9,11 +9,13 @@ use lakewright_api::admin::{
     SetMemberStateRequest,
 };
 use lakewright_proto::Error;
+use lakewright_server::auth::recovery_socket::serve_without_leader;
 use lakewright_server::config::parse_duration;
 use serde_json::{json, Value};
 
 use super::{ca, keys};
 use crate::client::args::ConfigArgs;
+use crate::client::confirm::confirm;
 use crate::client::explain;
 use crate::output::views::{time, word};
 use crate::Context;
@@ -25,6 +27,15 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 pub(crate) enum Cmd {
     /// List the nodes with their roles and assigned work.
     Status,
+    /// Check the cluster's clock, or accept it after a jump.
+    Clock {
+        /// Declare the clock right: resume expiry and repair times that lie in the future.
+        #[arg(long)]
+        accept: bool,
+        /// Do not ask for confirmation.
+        #[arg(long, requires = "accept")]
+        yes: bool,
+    },
     /// Create a single-use token that lets a new node join the cluster.
     Token {
         /// Token lifetime, up to 7d.
@@ -49,6 +60,15 @@ pub(crate) enum Cmd {
     Resume {
         /// Node ID.
         node: u64,
+    },
+    /// Let a node answer queries without a leader, although it cannot learn of revoked access. Run
+    /// this on the node's machine, as the user that runs the node.
+    ServeWithoutLeader {
+        /// How long to lift cluster.leaderless_timeout. 0s enforces it again.
+        #[arg(long = "for", value_name = "DURATION", default_value = "1h", value_parser = parse_duration)]
+        period: Duration,
+        #[command(flatten)]
+        config: ConfigArgs,
     },
     /// Permanently remove a failed or drained node. Its ID cannot be reused.
     Remove {
@@ -79,9 +99,32 @@ impl JoinArgs {
     }
 }
 
+async fn clock(ctx: &Context, accept: bool, yes: bool) -> Result<(), Error> {
+    let check = |accept| async move {
+        let status = ctx.admin().await?.check_clock(api::CheckClockRequest { accept }).await;
+        Ok::<_, Error>(status.map_err(|s| explain(&s))?.into_inner())
+    };
+    if accept && !yes {
+        let what = format!(
+            "The cluster's clock shows {}. Data will expire by that time, and builds of later \
+             days will be deleted.",
+            time(&check(false).await?.clock)
+        );
+        confirm(&what, "Is the clock right?")?;
+    }
+    let status = check(accept).await?;
+    ctx.out.one(&json!({
+        "state": status.state,
+        "clock": time(&status.clock),
+        "catalog": time(&status.catalog),
+        "problem": crate::output::views::text(&status.problem),
+    }))
+}
+
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     match cmd {
         Cmd::Status => status(ctx).await,
+        Cmd::Clock { accept, yes } => clock(ctx, accept, yes).await,
         Cmd::Token { ttl } => token(ctx, ttl).await,
         // Handled by the caller, because it runs a node.
         Cmd::Join(_) => Ok(()),
@@ -106,6 +149,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Resume { node } => {
             let now = set(ctx, node, MemberState::Active).await?;
             ctx.out.summary(&format!("resumed node {node}"), &member(&now))
+        }
+        Cmd::ServeWithoutLeader { period, config } => {
+            serve_without_leader(&super::token::socket_path(&config)?, period).await?;
+            let seconds = period.as_secs();
+            let text = format!("the node may serve without a leader for {seconds} s");
+            ctx.out.summary(&text, &json!({ "seconds": seconds }))
         }
         Cmd::Remove { node } => {
             let now = set(ctx, node, MemberState::Left).await?;

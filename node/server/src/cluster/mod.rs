@@ -3,13 +3,17 @@
 //! - [`peers`] and [`server`] make and serve calls authenticated by the cluster key.
 //! - [`log`] routes commands to the leader, and [`fresh`] makes admin reads linearizable.
 //! - [`heartbeat`] reports liveness and load, and [`peer_status`] caches peer status.
+//! - [`health`] decides whether this node is ready and whether it may serve.
 //! - [`membership`] handles joins, rolled-back disks, cloned machines and diverged catalogs.
 //! - [`leader`] detects failures, selects voters, assigns work and checks consistency.
+//! - [`clock`] checks the clock against the other nodes, the catalog and the store.
 //! - [`query_workers`] sends and receives the stages of distributed queries.
 //! - [`links`] connects these at startup, and [`startup_retry`] waits for dependencies.
 
 pub mod catalog_state;
+pub mod clock;
 pub mod fresh;
+pub mod health;
 pub mod heartbeat;
 pub mod leader;
 pub mod links;

@@ -50,5 +50,6 @@ pub async fn register(
         };
         startup_retry::wait_for(&parts.raft, "its cluster", put).await?;
     }
-    Ok(())
+    let record = || crate::cluster::clock::record_jump(&parts.services.catalog);
+    startup_retry::wait_for(&parts.raft, "its cluster", record).await
 }

@@ -43,7 +43,7 @@ pub(super) fn record(tx: &mut Tx<'_>, envelope: &Envelope, refused: Option<Error
     let mut count = tx.get::<AuditCounts>(&of)?.unwrap_or(0) + 1;
     let too_old = u64::try_from(tx.now - KEEP).unwrap_or(0);
     for (key, ()) in tx.between::<AuditOf>(&(of, 0), &(of, at), PRUNE_BATCH)? {
-        if count <= MAX_AUDIT_ENTRIES && key.1 >= too_old {
+        if count <= MAX_AUDIT_ENTRIES && (key.1 >= too_old || super::clock::is_in_doubt(tx)?) {
             break;
         }
         tx.remove::<Audit>(&key.1);

@@ -39,6 +39,7 @@ pub(super) fn cluster(tx: &mut Tx<'_>, command: &Command) -> Done {
                 last_scan: 0,
                 oldest_readable: 0,
                 held_until: None,
+                clock_jump: None,
                 revised_from: None,
             };
             tx.put_cluster(&record)?;

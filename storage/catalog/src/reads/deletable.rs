@@ -86,9 +86,9 @@ impl CatalogStore {
 }
 
 impl View<'_> {
-    /// Returns whether a restore has suspended garbage collection.
+    /// Returns whether a restore or a jump of the clock has suspended garbage collection.
     pub fn holds_objects(&self, now_us: i64) -> Result<bool> {
-        Ok(self.cluster()?.is_some_and(|c| c.holds_objects(now_us)))
+        Ok(self.cluster()?.is_some_and(|c| c.holds_objects(now_us) || c.doubts_clock()))
     }
 
     /// Returns up to 4,096 objects dropped at least `keep_us` ago, oldest first, each with its

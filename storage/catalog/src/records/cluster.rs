@@ -37,9 +37,17 @@ pub struct ClusterRecord {
     /// The first Bronze commit at level 9, which revised the merge rules.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revised_from: Option<u64>,
+    /// The last gap in catalog time, unless it has been confirmed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clock_jump: Option<super::ClockJump>,
 }
 
 impl ClusterRecord {
+    /// Returns whether nothing may expire, because the clock may be far ahead.
+    pub fn doubts_clock(&self) -> bool {
+        self.clock_jump.is_some_and(super::ClockJump::is_in_doubt)
+    }
+
     /// Returns whether garbage collection is suspended to protect files that a restore has not
     /// recovered.
     pub fn holds_objects(&self, now_us: i64) -> bool {
@@ -162,6 +170,8 @@ pub const CONDITIONS: &[(&str, &str)] = &[
     (LAKE_UNAVAILABLE, LAKE_AVAILABLE),
     (CLOCK_DIFFERS, CLOCK_AGREES),
     (BACKUP_OLD, BACKUP_NEW),
+    ("source_unavailable", "source_restored"),
+    (super::CLOCK_JUMPED, super::CLOCK_SETTLED),
 ];
 
 /// An event that needs attention.

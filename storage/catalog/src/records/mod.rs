@@ -1,6 +1,7 @@
 //! Catalog record types. New fields need a serde default to keep older values readable.
 
 mod audit_days;
+mod clock;
 mod cluster;
 mod control;
 mod gold;
@@ -24,6 +25,7 @@ mod tables;
 mod webhook;
 
 pub use audit_days::{AuditDay, AuditTally};
+pub use clock::{ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 pub(crate) use cluster::serde_bytes_vec as bytes;
 pub use cluster::{
     Alert, Answer, AuditEntry, ClusterRecord, CreatedObject, RingKey, SealedSecret, BACKUP_NEW,

@@ -10,6 +10,7 @@ use super::store::{
     encode_clock, piece_key, pieces_of, put_changes, CatalogStore, Change, CLOCK_KEY,
 };
 use super::view::Read;
+use crate::archive::Recalled;
 use crate::keyspace::{AnswerExpiry, KeySpace};
 use crate::records::ClusterRecord;
 
@@ -24,18 +25,36 @@ pub struct Tx<'a> {
     pub now: i64,
     /// The catalog version that the current command creates.
     pub version: u64,
+    /// What the current command has brought from the archive.
+    pub(crate) recalled: Recalled,
+    /// Whether time was moved back, which is the only way that a commit record changes.
+    is_rewound: bool,
 }
 
 impl<'a> Tx<'a> {
     pub(crate) fn new(store: &'a CatalogStore) -> Result<Self> {
         let (now, version) = store.clock()?;
-        Ok(Self { store, overlay: BTreeMap::new(), current: BTreeMap::new(), now, version })
+        Ok(Self {
+            store,
+            overlay: BTreeMap::new(),
+            current: BTreeMap::new(),
+            recalled: Recalled::default(),
+            now,
+            version,
+            is_rewound: false,
+        })
     }
 
     /// Advances the time and version for the entry's next command.
     pub(crate) fn advance(&mut self, proposed_at: i64) {
         self.now = (self.now + 1).max(proposed_at);
         self.version += 1;
+    }
+
+    /// Moves time back.
+    pub(crate) fn rewind(&mut self, to: i64) {
+        self.now = to;
+        self.is_rewound = true;
     }
 
     /// Puts a value.
@@ -79,10 +98,11 @@ impl<'a> Tx<'a> {
         self.put::<crate::keyspace::Cluster>(&String::new(), record)
     }
 
-    /// Returns up to `limit` responses stored before this entry, in expiry order.
+    /// Returns up to `limit` expired responses stored before this entry, in expiry order.
     pub(crate) fn expired_answers(&self, limit: usize) -> Result<Vec<((u64, CommandId), ())>> {
-        let pairs = self.store.head(&[AnswerExpiry::PREFIX], limit)?;
-        pairs.into_iter().map(|k| Ok((AnswerExpiry::decode_key(&k)?, ()))).collect()
+        let last = AnswerExpiry::key(&(self.now as u64, CommandId(uuid::Uuid::max())));
+        let pairs = self.store.logical_range(&[AnswerExpiry::PREFIX], &last, limit)?;
+        pairs.into_iter().map(|(k, _)| Ok((AnswerExpiry::decode_key(&k)?, ()))).collect()
     }
 
     /// Returns whether a key exists, without decoding its value.
@@ -99,6 +119,17 @@ impl<'a> Tx<'a> {
         Ok(self.store.head(prefix, usize::MAX)?.len() as u64)
     }
 
+    /// Returns the selected keys that the current command has changed, and whether it removed each.
+    pub(crate) fn changed_keys(&self, is_selected: fn(&[u8]) -> bool) -> Vec<(Vec<u8>, bool)> {
+        let selected = self.current.iter().filter(|(key, _)| is_selected(key));
+        selected.map(|(key, value)| (key.clone(), value.is_none())).collect()
+    }
+
+    /// Returns the value that a key had before the current command.
+    pub(crate) fn before_command(&self, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        self.overlay.get(key).cloned().map_or_else(|| self.store.logical(key), Ok)
+    }
+
     /// Keeps the current command's changes.
     pub(crate) fn accept(&mut self) {
         self.overlay.append(&mut self.current);
@@ -112,13 +143,18 @@ impl<'a> Tx<'a> {
     /// The physical changes, with the clock and the given bookkeeping.
     pub(crate) fn into_changes(self, bookkeeping: Vec<Change>) -> Result<Vec<Change>> {
         let mut changes: BTreeMap<Vec<u8>, Option<Vec<u8>>> = BTreeMap::new();
-        let mut removed = Vec::new();
+        let (mut removed, mut replaced) = (Vec::new(), Vec::new());
         let added: Vec<Vec<u8>> =
-            self.overlay.keys().filter(|key| has_pages(key)).cloned().collect();
+            self.overlay.keys().filter(|key| has_pages(key) && !self.is_rewound).cloned().collect();
         for (key, value) in self.overlay {
             if let Some(old) = self.store.physical(&key)? {
                 for i in 0..pieces_of(&old) {
                     changes.insert(piece_key(&key, i), None);
+                }
+            } else if let Some(value) = value.as_ref().filter(|_| self.is_rewound) {
+                if self.store.logical(&key)?.is_some() {
+                    replaced.push((key, value.clone()));
+                    continue;
                 }
             }
             match value {
@@ -129,7 +165,7 @@ impl<'a> Tx<'a> {
                 }
             }
         }
-        self.store.unpack(&removed, &mut changes)?;
+        self.store.unpack(&removed, replaced, &mut changes)?;
         for key in &added {
             self.store.pack(key, &mut changes)?;
         }
@@ -142,9 +178,9 @@ impl<'a> Tx<'a> {
 
 impl Read for Tx<'_> {
     fn raw(&self, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        match self.current.get(key).or_else(|| self.overlay.get(key)) {
+        match self.current.get(key) {
             Some(v) => Ok(v.clone()),
-            None => self.store.logical(key),
+            None => Ok(self.before_command(key)?.or_else(|| self.recalled.value(key))),
         }
     }
 
@@ -211,7 +247,7 @@ impl From<lakewright_storage::error::StorageError> for ApplyError {
     }
 }
 
-/// Rejects a command. The message is replicated state; see the `apply` module before changing one.
+/// Rejects a command with a message that is replicated state. New code uses [`crate::Rejection`].
 pub(crate) fn refuse<T>(code: ErrorCode, message: impl Into<String>) -> Result<T, ApplyError> {
     Err(ApplyError::Refused(Error::new(code, message)))
 }

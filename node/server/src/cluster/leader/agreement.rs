@@ -133,7 +133,7 @@ async fn clocks(services: &Services, heard: &HashMap<u64, Beat>) -> Result<(), E
         if !is_raised && by > MAX_CLOCK_SKEW {
             let way = if ahead > 0 { "ahead of" } else { "behind" };
             let message = format!(
-                "the clock of node {id} is {:.1} s {way} the leader (node {}); synchronize \
+                "the clock of node {id} is {:.1} s {way} the cluster's (leader: node {}); synchronize \
                  all machines with a time server",
                 by as f64 / 1e6,
                 services.node

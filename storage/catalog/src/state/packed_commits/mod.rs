@@ -128,14 +128,21 @@ impl CatalogStore {
         keys.filter_map(|key| key.strip_prefix(&[PAGES])).for_each(|last| self.pages.written(last));
     }
 
-    /// Adds the changes that delete packed entries. A page keeps its key even if its last entry is
-    /// deleted.
+    /// Adds the changes that delete or replace packed entries. A page keeps its key even if its
+    /// last entry is deleted.
     pub(crate) fn unpack(
         &self,
         removed: &[Vec<u8>],
+        replaced: Vec<Pair>,
         changes: &mut BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     ) -> Result<()> {
         let mut left: BTreeMap<Vec<u8>, Vec<Pair>> = BTreeMap::new();
+        for (key, value) in replaced {
+            let Some((last, page)) = self.page_from(&key)? else { continue };
+            if let Ok(at) = page.binary_search_by(|(found, _)| found.cmp(&key)) {
+                left.entry(last).or_insert_with(|| page.to_vec())[at].1 = value;
+            }
+        }
         for key in removed {
             let Some((last, page)) = self.page_from(key)? else { continue };
             if page.binary_search_by(|(found, _)| found.cmp(key)).is_ok() {
