@@ -1,5 +1,6 @@
 """pyiceberg and DuckDB read the rows that Flight SQL shows."""
 
+import json
 import shutil
 import time
 from collections.abc import Iterator
@@ -7,9 +8,10 @@ from pathlib import Path
 
 import pytest
 from iceberg_catalogs.clients import FAST, Tenant
-from lake import Node, clock, until_noon
+from lake import Node, clock, until_noon, wait_until
 from pyiceberg.table import StaticTable
 
+from .clickhouse import clickhouse
 from .readers import ON_REQUEST, assert_published, assert_reads, files_of, local
 from .scenario import TABLES, Sales, steps
 
@@ -140,3 +142,80 @@ def test_unknown_tables_and_analysts_are_refused(node: Node, sales: Sales) -> No
     analyst = node.tenant("other", roles=["analyst"])
     assert node.cli("table", "publish", token=analyst, check=False).returncode
     assert "silver.sale" not in node.cli("table", "publish", "--status", token=analyst).stdout
+
+
+def test_snapshots_name_their_operation_and_removed_files(node: Node) -> None:
+    sales = Sales(node, "history", marts=False)
+    live: set[str] = set()
+
+    def publish() -> tuple[str, int]:
+        """Follows a snapshot's added and removed entries, as an incremental reader does."""
+        table = StaticTable.from_metadata(sales.publish("silver.sale")["silver.sale"]["path"])
+        snapshot = table.current_snapshot()
+        entries = [
+            entry
+            for manifest in snapshot.manifests(table.io)
+            for entry in manifest.fetch_manifest_entry(table.io, discard_deleted=False)
+        ]
+        for entry in entries:
+            if entry.snapshot_id == snapshot.snapshot_id:
+                {"ADDED": live.add, "DELETED": live.remove}[entry.status.name](
+                    entry.data_file.file_path
+                )
+        assert live == {e.data_file.file_path for e in entries if e.status.name != "DELETED"}
+        return snapshot.summary.operation.value, int(snapshot.summary["deleted-data-files"])
+
+    sales.send(range(50))
+    assert publish() == ("append", 0)
+    sales.send([1])
+    assert publish() == ("overwrite", 0)
+    sales.send([2], op="delete")
+    assert publish() == ("delete", 0)
+    sales.send([60], note="ann@example.com")
+    assert publish() == ("append", 0)
+    sales.cli("table", "rebuild", "silver.sale")
+    assert publish() == ("overwrite", 3)
+
+    # The entry of a removed file has the bounds of its values.
+    sales.cli("erase", "run", "--yes", "--subject", "ann@example.com")
+    table = StaticTable.from_metadata(sales.publish("--status")["silver.sale"]["path"])
+    assert {m.deleted_files_count for m in table.current_snapshot().manifests(table.io)} == {0}
+
+
+def test_unchanged_marts_are_neither_rewritten_nor_published(node: Node) -> None:
+    sales = Sales(node, "steady")
+    marts = ("gold.totals", "gold.totals__days", "platinum.largest")
+
+    def send(ids: range, amount: str) -> list[set[Path]]:
+        sales.send(ids, amount=amount, rate="1.00")
+        sales.settle()
+        wait_until(
+            "Platinum is built",
+            lambda: (
+                not sales.query("SELECT 1 FROM system.passport WHERE schema = 'platinum' AND stale")
+            ),
+        )
+        states = sales.publish()
+        return [set(local(states[mart]["path"].split("/_iceberg")[0]).rglob("*")) for mart in marts]
+
+    first = send(range(50), "20.00")
+    # Few changed keys are refreshed incrementally, and many in full.
+    assert send(range(3), "20.00") == first
+    assert send(range(50), "20.00") == first
+    changed = send(range(3), "20.01")
+    assert all(before < after for before, after in zip(first, changed, strict=True))
+    assert send(range(1, 2), "20.01") == changed
+    assert_published(sales, *marts)
+
+    # A metadata file that names the table's root is replaced.
+    file = local(sales.publish()["gold.totals"]["metadata_location"])
+    metadata = json.loads(file.read_text())
+    file.write_text(
+        json.dumps(metadata | {"location": metadata["location"].removesuffix("/_iceberg")})
+    )
+    states = sales.publish()
+    queries = [
+        f"SELECT toInt64(amount * 100) FROM icebergLocal('{local(states[mart]['path'])}')"
+        for mart in marts
+    ]
+    assert clickhouse(node.dir, *queries) == [[2000] * 47 + [2001] * 3] * 3

@@ -14,8 +14,9 @@ from iceberg_catalogs.clients import FAST, running
 from lake import BINARY, ROOT, Node, clock, generate, wait_until
 from pyiceberg.table import StaticTable
 
+from .clickhouse import clickhouse
 from .readers import ON_REQUEST, assert_published, assert_reads, files_of, local
-from .scenario import Row, Sales
+from .scenario import TABLES, Row, Sales, steps
 
 OFF = "publish.enabled=false"
 
@@ -118,6 +119,48 @@ def test_kills_leave_a_complete_snapshot(node: Node) -> None:
         old = new
     copies = {file for file in local(path).glob("data/*") if ".deletes" not in file.name}
     assert copies and copies <= files_of(path), "an interrupted conversion is not repeated"
+
+
+def test_compaction_is_published_as_replace(node: Node) -> None:
+    restart(node, ON_REQUEST)
+    sales = Sales(node, marts=False)
+    for key in range(8):
+        sales.send([key])
+    # The ninth file would be compacted before it could be published.
+    node.kill()
+    node.start(crash_at="silver.commit.after")
+    (sales.source / "last.ndjson").write_text('{"id": 8, "version": 9}\n')
+    node.cli("run", "start", "sales", token=sales.token, check=False)
+    node.process.wait(60)
+    node.start()
+    sales.publish()
+    sales.cli("table", "compact", "silver.sale")
+    table = StaticTable.from_metadata(sales.publish()["silver.sale"]["path"])
+    summary = table.current_snapshot().summary
+    assert (summary.operation.value, summary["deleted-data-files"]) == ("replace", "9")
+    assert_published(sales, "silver.sale")
+
+
+def test_clickhouse_follows_each_change_and_ignores_an_abandoned_attempt(node: Node) -> None:
+    def check(step: str) -> None:
+        states = sales.publish()
+        queries = [f"SELECT id FROM icebergLocal('{local(states[t]['path'])}')" for t in TABLES]
+        expected = [sorted(r["id"] for r in sales.query(f"SELECT id FROM {t}")) for t in TABLES]
+        assert clickhouse(node.dir, *queries) == expected, step
+
+    restart(node, ON_REQUEST)
+    sales = Sales(node)
+    for step in steps(sales):
+        check(step)
+    sales.send([200])
+    node.kill()
+    node.start(crash_at="publish.files.written")
+    node.cli("table", "publish", "silver.sale", token=sales.token, check=False)
+    node.process.wait(30)
+    node.start()
+    sales.send([201])
+    sales.settle()
+    check("a crash")
 
 
 def test_mart_shows_its_newest_day_and_cleanup_keeps_reused_objects(node: Node) -> None:

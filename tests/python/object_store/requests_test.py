@@ -1,0 +1,83 @@
+"""The requests that single operations send to S3."""
+
+import time
+from collections.abc import Iterator
+
+import pytest
+from iceberg_catalogs.clients import FAST
+from iceberg_tables.clickhouse import clickhouse
+from iceberg_tables.readers import ON_REQUEST
+from iceberg_tables.scenario import Sales
+from lake import Node, wait_until
+from stores import KEY, SECRET, Seaweed
+
+from .actions import push, start_push_stream
+from .meter import Meter, listings
+
+
+@pytest.fixture(scope="module")
+def node(store: Seaweed, meter: Meter, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    meter.denied = {"versioning"}
+    node = Node(
+        tmp_path_factory.mktemp("requests"), [*store.settings(meter.server_port), *FAST, ON_REQUEST]
+    )
+    try:
+        node.start()
+        yield node
+    finally:
+        node.kill()
+
+
+@pytest.fixture(scope="module")
+def sales(node: Node) -> Sales:
+    tenant = Sales(node, marts=False)
+    node.token = tenant.token
+    tenant.send(range(40))
+    for first in range(40, 140, 20):
+        tenant.send(range(first - 1, first + 20))
+    return tenant
+
+
+def test_a_denied_versioning_check_is_reported(node: Node) -> None:
+    assert "cannot check the versioning of bucket lake (AccessDenied)" in node.logged()
+
+
+def test_a_cold_query_fetches_each_small_file_once_and_concurrently(
+    sales: Sales, meter: Meter
+) -> None:
+    with meter.recording(rounds_of="/entity=sale/") as calls:
+        assert sales.query("SELECT sum(id) AS n FROM sale") == [{"n": sum(range(140))}]
+    fetched = [call.target for call in calls if call.round and "/_index/" not in call.target]
+    assert len(fetched) == len(set(fetched)) > 8
+    assert meter.rounds <= 2
+    with meter.recording() as calls:
+        assert len(sales.query("SELECT note FROM sale")) == 140
+    assert not {call.target for call in calls} & set(fetched)
+
+
+def test_clickhouse_reads_the_printed_path(sales: Sales, store: Seaweed, meter: Meter) -> None:
+    with meter.recording() as calls:
+        state = sales.publish("silver.sale")["silver.sale"]
+    assert {call.has_checksum for call in calls if call.method == "PUT"} == {True}
+    url = state["path"].replace("s3:/", f"http://127.0.0.1:{store.port}")
+    # A catalog gives it the table's root and the metadata file.
+    root, file = url.removesuffix("_iceberg"), state["metadata_location"].split("/entity=sale/")[1]
+    found = clickhouse(
+        sales.node.dir,
+        f"SELECT id FROM icebergS3('{url}', '{KEY}', '{SECRET}')",
+        f"SELECT id FROM icebergS3('{root}', '{KEY}', '{SECRET}', "
+        f"SETTINGS iceberg_metadata_file_path = '{file}')",
+    )
+    assert found == [list(range(140))] * 2
+
+
+def test_a_push_stream_lists_only_after_a_request(node: Node, meter: Meter) -> None:
+    node.token = Sales(node, "pushed", marts=False).token
+    started = time.monotonic()
+    with meter.recording() as calls:
+        start_push_stream(node, stream="sale", poll_seconds=0.1)
+        wait_until("the reader starts", lambda: listings(calls, "inbox"))
+        time.sleep(1.5)
+        assert listings(calls, "inbox") <= 2 + (time.monotonic() - started) // 60
+    push(node, "pushed", {"id": 1, "version": 1})
+    wait_until("the row arrives", lambda: node.sql("SELECT id FROM sale") == [(1,)])
