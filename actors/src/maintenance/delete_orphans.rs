@@ -12,6 +12,7 @@ use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::{Table, ICEBERG_DIRECTORY};
 use lakewright_catalog::{is_orphan, Read as _, ReferencedFiles, ORPHAN_AGE_US};
 use lakewright_proto::{FileId, TableId};
+use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::{manifest_root, strip_scratch_prefix, Key};
 
 use crate::error::WorkError;
@@ -29,7 +30,9 @@ const BATCH: usize = 4_096;
 
 /// Sweeps until the node stops.
 pub async fn sweep(services: Arc<Services>) {
-    let (mut wait, mut logged) = (INITIAL_DELAY, false);
+    // No object of a new cluster is old enough to delete, and a sweep lists every table.
+    let is_new = (0..ORPHAN_AGE_US).contains(&(cluster_us() - services.cluster.created_at));
+    let (mut wait, mut logged) = (if is_new { INTERVAL } else { INITIAL_DELAY }, false);
     loop {
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
