@@ -3,10 +3,15 @@
 import json
 
 from .loader import Loader
+from .typed_keys_test import alerts, pin, read, watch
 
 
 def test_a_key_with_several_spellings_is_separated_only_on_request(loader: Loader) -> None:
     loader.load("lots.csv", "lot,n / 7,1", "--key", "lot")
+    pack = loader.node.cli("pack", "show", "lots", as_json=False).stdout
+    loader.write("p/entities.yaml", pack.replace("int64", "string", 1))
+    loader.node.cli("pack", "load", str(loader.directory / "p"))
+    assert "remain one key" in loader.node.cli("pack", "plan", "lots", as_json=False).stderr
     loader.load("lots.csv", "lot,n / 7.0,2")
     assert "remain one key" in str(loader.load("lots.csv", "lot,n / A9,3")["notices"])
     assert loader.values("lots") == [2, 3]
@@ -14,6 +19,17 @@ def test_a_key_with_several_spellings_is_separated_only_on_request(loader: Loade
     assert "1 earlier records become separate rows" in json.dumps(done)
     assert loader.values("lots") == [1, 2, 3]
     loader.node.cli("table", "verify", "lots", "--from-bronze")
+
+
+def test_a_connector_reports_a_key_that_becomes_a_string(loader: Loader) -> None:
+    node, folder = loader.node, watch(loader.node, "builds")
+    folder.write("1.csv", "id,n / 31,1 / 47,2")
+    pin(loader, node.cli("pack", "infer", "--connector", "builds", as_json=False).stdout)
+    node.cli("run", "start", "builds", "--follow")
+    read(folder, "2.csv", "id,n / 31.0,3 / 31.0.1,4")
+    assert "remain one key" in str(alerts(node, "schema_changed"))
+    node.cli("table", "retype-column", "builds", "id", "string", "--yes")
+    assert loader.values("builds") == [1, 2, 3, 4]
 
 
 def test_booleans_become_numbers_and_timestamps_dates(loader: Loader) -> None:

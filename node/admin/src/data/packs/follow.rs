@@ -4,7 +4,9 @@ use lakewright_actors::packs::tables::pin_for_run;
 use lakewright_actors::services::pack_updates::PackUpdate;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
-use lakewright_proto::Error;
+use lakewright_catalog::records::Alert;
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_storage::pack::Pack;
 
 use super::new_record;
 use super::store::require_allowed;
@@ -34,9 +36,44 @@ impl AdminService {
         let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
         let pack = self.pack_or_files(tenant, "", files.collect())?;
         require_allowed(&self.plan(tenant, &pack).await?.1.plan)?;
+        let warnings = self.text_key_warnings(tenant, &pack.pack)?;
         catalog.propose("node", Command::PutPack(new_record(&pack, tenant))).await?;
         pin_for_run(self.services(), &run, &replaces, pack.pack.hash()).await?;
         self.after_pin(tenant, &pack).await;
+        for message in warnings {
+            let about = Alert::new(tenant, "schema_changed", pack.pack.name(), message);
+            let alert = Alert { run: Some(run.id), connector: Some(run.connector_id), ..about };
+            catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
         Ok(())
+    }
+
+    /// Describes the numeric keys that a pack makes strings. Pinning it keeps the keys of the rows.
+    pub(super) fn text_key_warnings(
+        &self,
+        tenant: TenantId,
+        new: &Pack,
+    ) -> Result<Vec<String>, Error> {
+        let mut warnings = Vec::new();
+        for entity in new.entities() {
+            let name = entity.table();
+            let table =
+                self.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
+            let table =
+                table.filter(|table| entity.text_key_repair(table.key_types.as_deref()).is_some());
+            let Some(hash) = table.and_then(|table| table.pack) else { continue };
+            let old = self.services().packs.pack(&self.services().catalog, &hash)?;
+            if old
+                .entities()
+                .iter()
+                .any(|was| was.table() == name && was.key_types().len() > entity.key_types().len())
+            {
+                warnings.push(format!(
+                    "the key of {name} becomes a string, but 7 and 7.0 remain one key; to separate \
+                     them, run `lakewright table retype-column {name} COLUMN string`"
+                ));
+            }
+        }
+        Ok(warnings)
     }
 }
