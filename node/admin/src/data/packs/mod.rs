@@ -315,7 +315,8 @@ impl AdminService {
         let checked = Box::pin(check::check(self.engine(), tenant, pack, &tables)).await?;
         plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
         plan.extend(Box::pin(self.view_conflicts(tenant, pack, &tables)).await?);
-        Ok((tables, pb::PlanPackResponse { plan, notices: checked.notices }))
+        let notices = [checked.notices, self.text_key_warnings(tenant, &pack.pack)?].concat();
+        Ok((tables, pb::PlanPackResponse { plan, notices }))
     }
 
     /// Parses the supplied files, or loads the named pack if there are none.
