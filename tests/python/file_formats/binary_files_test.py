@@ -215,6 +215,7 @@ def test_binary_workbooks_keep_their_leading_zeros(node: Node) -> None:
 def test_different_bytes_do_not_become_one_key(node: Node) -> None:
     load(node, "near.parquet", parquet(pyarrow.table({"id": [b"ff", b"\xff"]})), "--key=id")
     assert node.sql("SELECT id FROM near ORDER BY 1") == [("6666",), ("ff",)]
+    assert "--binary-hex" in load(node, "lone.parquet", parquet(pyarrow.table({"id": [b"ff"]})))
     ids = [b"ff", *(b"k%d" % n for n in range(1_030)), b"\xff"]
     content = parquet(pyarrow.table({"id": ids}))
     load(node, "far.parquet", parquet(pyarrow.table({"id": ids[-1:]})), "--key=id")

@@ -186,8 +186,9 @@ def test_the_records_of_a_new_file_decide_whether_it_replaces_a_removed_one(node
     folder.verify()
 
 
-def test_a_copy_from_any_time_while_a_file_grew_adds_nothing(node: Node) -> None:
-    folder = Folder(node, KEYLESS)
+@pytest.mark.parametrize("shards", [1, 5])
+def test_a_copy_from_any_time_while_a_file_grew_adds_nothing(node: Node, shards: int) -> None:
+    folder = Folder(node, KEYLESS, shards=shards)
     folder.write("live.csv", "a1")
     folder.run()
     for name in ["live.csv", "backup.csv"]:

@@ -64,8 +64,8 @@ impl Engine {
             }
             for column in rows.mixed_binary() {
                 let text = format!(
-                    "{}: binary column {column:?} has printable and other values, and some were read \
-                     as hexadecimal; if it is a key, use `load --binary-hex` or the connector's \
+                    "{}: binary column {column:?} has text values, and values that are or resemble \
+                     hexadecimal; if it is a key, use `load --binary-hex` or the connector's \
                      `binary_hex`, so that each value has one form",
                     c.label.trim_end_matches('@')
                 );
@@ -161,7 +161,9 @@ impl Engine {
                     (entry.as_ref().map_or(0, |e| e.offset), kind == FILE_UNREADABLE);
                 let known =
                     entry.or_else(|| self.state.entries.get(name).cloned()).unwrap_or_default();
-                if kind == FILE_SKIPPED {
+                if kind == "bad_binary" {
+                    self.note(kind, format!("{name} cannot be read beyond row {read}: {why}"));
+                } else if kind == FILE_SKIPPED {
                     self.note(kind, format!("skipped {name}: {why}"));
                 } else if !(denied && known.denied) {
                     let when = if denied {

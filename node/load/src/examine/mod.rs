@@ -119,6 +119,10 @@ impl Pass<'_> {
                 self.advance(records, begun).map(|()| true)
             };
             let (notices, rest) = read_records(input, depth != Depth::Records, take).await?;
+            // Unlike a damaged file, this one can be read in full with another option.
+            if let Some(collision) = notices.iter().find(|notice| notice.kind == "bad_binary") {
+                return Err(crate::invalid(collision.message.clone()));
+            }
             if self.load.replaces {
                 require_all_records(&notices)?;
             }

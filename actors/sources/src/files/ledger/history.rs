@@ -20,10 +20,17 @@ const SAMPLE: usize = u8::BITS as usize;
 pub(super) struct Beginning {
     /// The bytes that were read, and the fingerprint of the first ones.
     covered: u64,
-    head: u64,
+    pub head: u64,
     digest: Option<u64>,
     /// Whether the inode stayed the same, as that of a log does.
     pub is_in_place: bool,
+}
+
+impl Beginning {
+    /// Returns the number of bytes in the fingerprint.
+    pub fn head_bytes(&self) -> usize {
+        self.covered.min(FINGERPRINT_BYTES) as usize
+    }
 }
 
 /// The record that a file may be a new version of.
@@ -54,12 +61,16 @@ impl Tracker {
 
     /// Finds a file that had exactly this content at some time while it grew.
     pub(super) fn find_grown(
-        &self,
+        &mut self,
         file: &SourceFile,
         now: &FileInfo,
     ) -> Result<Option<Record>, FileError> {
+        if self.config.read_copies {
+            return Ok(None);
+        }
+        let foreign = self.grown_in_siblings(file)?;
         let (scope, mut head) = (self.scope(&now.name), None);
-        for record in self.ledger.find(Term::Grown, 0).filter(|_| !self.config.read_copies) {
+        for record in self.ledger.find(Term::Grown, 0).chain(&foreign) {
             let Some(first) = &record.beginning else { continue };
             let listed = self.pass.grown.get(&record.id);
             let size = listed.map_or(record.content.size, |f| f.size);
@@ -70,7 +81,7 @@ impl Tracker {
             if head.is_none() {
                 head = Some(file.read_at(0, FINGERPRINT_BYTES as usize)?);
             }
-            let length = first.covered.min(FINGERPRINT_BYTES) as usize;
+            let length = first.head_bytes();
             if head.as_ref().and_then(|head| head.get(..length)).map(xxh3_64) != Some(first.head) {
                 continue;
             }

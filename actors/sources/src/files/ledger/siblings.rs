@@ -5,13 +5,14 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use lakewright_connector::{OpenShard, SourceError, SourceHost};
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::content::{digest, tag};
 use super::moves::usable;
 use super::{hash, Head, LedgerStore, Record, State, Term, Tracker};
 use crate::files::engine::in_shard;
 use crate::files::listing::FileInfo;
-use crate::files::position::Position;
+use crate::files::position::{Position, FINGERPRINT_BYTES};
 use crate::files::source::{FileError, SourceFile};
 
 /// Stands for a record of another ledger, whose own IDs start at 1.
@@ -20,7 +21,7 @@ pub(super) const FOREIGN: u64 = 0;
 /// The ledger of another shard during one pass.
 struct Sibling {
     head: Head,
-    /// The records that resemble the pass's files, by inode and by content.
+    /// The records that resemble the pass's files, by their marks.
     records: Option<HashMap<u64, Arc<Record>>>,
 }
 
@@ -33,6 +34,8 @@ pub struct Siblings {
     suffix: String,
     /// The sorted marks of each segment's records.
     segments: HashMap<String, Vec<u64>>,
+    /// The lengths of the fingerprints of files that have grown.
+    head_bytes: HashSet<usize>,
     /// The sizes and inodes of the pass's files.
     expected: HashSet<u64>,
     /// The recent files of the others by size, until an own file has that size.
@@ -40,6 +43,10 @@ pub struct Siblings {
     /// Those files by their size, scope and outline.
     outlined: HashMap<[u64; 3], Vec<FileInfo>>,
     current: Option<Vec<Sibling>>,
+}
+
+fn transient(e: SourceError) -> FileError {
+    FileError::Transient(e.to_string())
 }
 
 fn inode_mark(id: &str, created: i64) -> u64 {
@@ -56,13 +63,15 @@ fn outline(file: &SourceFile, now: &FileInfo) -> Result<u64, FileError> {
 }
 
 impl Record {
-    /// Returns the values by which other shards find the record: its size, inode and content.
-    fn marks(&self) -> [u64; 3] {
+    /// Returns the values by which other shards find the record: its size, inode, content and,
+    /// if it has grown, first bytes.
+    fn marks(&self) -> [u64; 4] {
         let own = &self.content;
         [
             own.size,
             inode_mark(&self.entry.id, own.created),
             own.digest.unwrap_or(own.tag) ^ self.scope,
+            self.beginning.as_ref().map_or(0, |first| first.head),
         ]
     }
 }
@@ -76,6 +85,7 @@ impl Siblings {
             own_key: open.shard.key.clone(),
             suffix: format!("/{count}"),
             segments: HashMap::new(),
+            head_bytes: HashSet::new(),
             expected: HashSet::new(),
             arrivals: HashMap::new(),
             outlined: HashMap::new(),
@@ -109,10 +119,13 @@ impl Siblings {
             }
             let position = Position::decode(shard.position.or(shard.former_position).as_ref());
             let Some(head) = position.ok().and_then(|position| position.ledger) else { continue };
+            let head_bytes = |r: &Record| r.beginning.as_ref().map(|first| first.head_bytes());
+            self.head_bytes.extend(head.changes.values().flatten().filter_map(head_bytes));
             for name in &head.segments {
                 let mut marks = self.segments.remove(name);
                 if marks.is_none() {
                     let ledger = store.load(&head.only(name))?.unwrap_or_default();
+                    self.head_bytes.extend(ledger.all().filter_map(head_bytes));
                     marks.insert(ledger.all().flat_map(Record::marks).collect()).sort_unstable();
                 }
                 segments.insert(name.clone(), marks.unwrap_or_default());
@@ -147,10 +160,13 @@ impl Siblings {
                     let is_expected = [r.content.size, hash(&r.entry.id)]
                         .iter()
                         .any(|n| self.expected.contains(n));
-                    if is_expected && matches!(r.state, State::Present | State::Gone) {
-                        let [_, inode, content] = r.marks();
+                    if (is_expected || r.beginning.is_some())
+                        && matches!(r.state, State::Present | State::Gone)
+                    {
                         let record = Arc::new(r.clone());
-                        records.extend([(inode, Arc::clone(&record)), (content, record)]);
+                        records.extend(
+                            r.marks().into_iter().skip(1).map(|mark| (mark, Arc::clone(&record))),
+                        );
                     }
                 }
             }
@@ -212,7 +228,6 @@ impl Tracker {
     ) -> Result<Option<Record>, FileError> {
         let scope = self.scope(&now.name);
         let Some(siblings) = &mut self.siblings else { return Ok(None) };
-        let transient = |e: SourceError| FileError::Transient(e.to_string());
         siblings.refresh(&self.store).map_err(transient)?;
         let mut marks = Vec::new();
         if !file.is_remote() {
@@ -230,6 +245,24 @@ impl Tracker {
             }
         }
         Ok(None)
+    }
+
+    /// Returns the records of other shards that have grown and that start like a file.
+    pub(super) fn grown_in_siblings(
+        &mut self,
+        file: &SourceFile,
+    ) -> Result<Vec<Record>, FileError> {
+        let mut records = Vec::new();
+        if let Some(siblings) = self.siblings.as_mut().filter(|all| !all.head_bytes.is_empty()) {
+            let head = file.read_at(0, FINGERPRINT_BYTES as usize)?;
+            let marks: Vec<u64> =
+                siblings.head_bytes.iter().filter_map(|n| head.get(..*n)).map(xxh3_64).collect();
+            for mark in marks {
+                let record = siblings.find(&self.store, mark).map_err(transient)?;
+                records.extend(record.map(|record| Record { id: FOREIGN, ..record }));
+            }
+        }
+        Ok(records)
     }
 
     /// Continues another shard's record under a new name. Its label keeps the keys of its rows.

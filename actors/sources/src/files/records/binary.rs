@@ -22,6 +22,8 @@ const MAX_REMEMBERED: usize = 400_000;
 pub struct BinaryColumns {
     /// Whether every value of every column is hexadecimal.
     pub is_hex: bool,
+    /// Whether a conversion failed because two values would have become equal.
+    pub has_collided: bool,
     by_name: BTreeMap<String, Column>,
     remembered: usize,
 }
@@ -31,6 +33,7 @@ struct Column {
     /// Whether every value is hexadecimal. The first batch of the file decides.
     is_opaque: bool,
     has_text: bool,
+    /// Whether some value is hexadecimal, or could equal such a value of another file.
     has_hex: bool,
     /// The hashes of the strings that consist of hexadecimal digits, and whether each was text.
     forms: HashMap<u64, bool>,
@@ -48,7 +51,7 @@ impl Column {
             let bytes = bytes?;
             let text = printable(bytes).filter(|_| !self.is_opaque);
             self.has_text |= text.is_some_and(|text| !text.is_empty());
-            self.has_hex |= text.is_none();
+            self.has_hex = self.has_hex || text.is_none_or(resembles_hex);
             let string = text.map_or_else(|| Cow::<str>::Owned(hex::encode(bytes)), Cow::Borrowed);
             if !self.is_opaque
                 && text.is_none_or(|text| text.bytes().all(|b| b.is_ascii_hexdigit()))
@@ -80,6 +83,12 @@ fn printable(bytes: &[u8]) -> Option<&str> {
     std::str::from_utf8(bytes).ok().filter(|text| !text.bytes().any(is_control))
 }
 
+/// Returns whether a text is also the hexadecimal form of other bytes.
+fn resembles_hex(text: &str) -> bool {
+    text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
+        && hex::decode(text).is_ok_and(|bytes| printable(&bytes).is_none())
+}
+
 /// Returns whether the values are hashes or identifiers, a few of which are printable by chance.
 fn are_identifiers(column: &LargeBinaryArray) -> bool {
     let mut values: Vec<&[u8]> = column.iter().flatten().collect();
@@ -106,6 +115,7 @@ impl BinaryColumns {
             *column = Column { is_opaque: true, ..Column::default() };
         }
         let texts = column.convert(values, &mut self.remembered).ok_or_else(|| {
+            self.has_collided = true;
             ArrowError::CastError(format!(
                 "binary column {name:?} has a text value that equals the hexadecimal form of \
                  another; use `load --binary-hex` or the connector's `binary_hex`"

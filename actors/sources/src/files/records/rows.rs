@@ -186,6 +186,9 @@ impl Rows {
         let rows =
             match rows.and_then(|rows| stringify_columns(rows, &self.uuids, &mut self.binary)) {
                 Ok(rows) => rows,
+                Err(ArrowError::CastError(why)) if self.binary.has_collided => {
+                    return Ok(Pull::Fault(FileError::Bad("bad_binary", why)))
+                }
                 Err(e) => return Ok(Pull::Fault(read_error(self.file.as_ref(), self.kind, &e))),
             };
         let columns = rows.schema_ref().fields().iter().zip(rows.columns());
