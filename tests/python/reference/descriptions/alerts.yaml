@@ -2,7 +2,9 @@
 not_kinds: [source_recovery, access_key_id, access_token, address_offset, checked_at, data_quality_results,
   dead_letters, endpoint_url, failed_rules, json_nulls, keep_rewritten, key_scope, kinesis_stream,
   no_value, on_error, poll_ms, queue_url, read_copies, rejected_at, role_arn, row_keys,
-  serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch]
+  serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch, account_id, account_ids, api_key,
+  binary_hex, credentials_json, customer_id, index_merge, instance_url, org_id, organization_id,
+  private_key, project_id, realm_id, spreadsheet_id, tenant_id]
 
 sections:
   Data quality:
@@ -64,7 +66,7 @@ sections:
     header_guessed: A table has no header, a header of several rows, or values as column names.
     footer_passed: Totals or footer lines of a table are skipped.
     total_kept: A last row labelled as a total is read as a record because it is not the sum.
-    mixed_binary: A binary column of a Parquet or Avro file is read as text in some rows and as hexadecimal in others.
+    mixed_binary: A binary column of a Parquet or Avro file has text values, and values that are or resemble hexadecimal.
     non_finite_numbers: NaN or infinite values of a Parquet or Avro column are read as null.
     quoted_lines: A valid CSV record is read as one row, although the lines of a quoted cell resemble records.
     zeros_dropped: Workbook numbers are read without the leading zeros of their format, because `leading_zeros` is not set.
@@ -78,6 +80,7 @@ sections:
     records_misrouted: Aggregated Kinesis records outside their shard's hash key range were skipped.
     bad_document: Text cannot be extracted from a document or web page.
     bad_header: A CSV header is invalid.
+    bad_binary: Two values of a binary column would become the same string. Set `binary_hex` and start a full run.
     bad_parquet: A Parquet file cannot be read.
     bad_workbook: A workbook is unreadable or too large.
   Tables, search and sinks:
@@ -111,5 +114,6 @@ sections:
     clock_agrees: The clocks agree again.
     backup_old: Catalog backups are failing, and the latest is older than twice `catalog.backup_every`.
     backup_differs: "`backup verify` found that a restore would differ from the live cluster."
+    archive_failed: Old runs and commit records repeatedly could not be moved to the lake, so the catalog grows.
     backup_new: A backup succeeds again.
     catalog_differs: A node's catalog has diverged from the other copies.

@@ -19,6 +19,7 @@ RAISES = (
     r"|report::lines|const CONDITIONS"
 )
 SNAKE_CASE = r'"([a-z]+(?:_[a-z]+)+)"'
+CONSTANT = r'/// Alert kind: .*\npub const \w+: &str = "(\w+)"'
 DIRECT = r'(?:Alert::new\([^,]+,|\{\s+kind:|(?:::Bad|\bnote|\bnotice|= &\[\s*)\()\s*"([a-z]+)"'
 
 
@@ -32,6 +33,9 @@ def render() -> Iterator[str]:
     described = descriptions.load(FILE)
     paths = rust.files("actors", "flight/src", "node", "storage")
     found = {kind for path in paths for kind in kinds(rust.source(path))}
+    found |= {
+        kind for path in paths for kind in re.findall(CONSTANT, (rust.ROOT / path).read_text())
+    }
     listed = (kind for section in described["sections"].values() for kind in section)
     descriptions.require_match(FILE, found - set(described["not_kinds"]), listed)
     yield INTRO
