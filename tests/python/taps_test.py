@@ -309,7 +309,7 @@ def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
         assert read() == [(1, Decimal("0.1"), 1 / 3), (3, None, None)]
 
         # The column was no amount after all. Bronze has what it could not hold.
-        pinned(node, tmp_path / "floats", pack.replace("decimal(24,6)", "float64"))
+        pinned(node, tmp_path / "floats", pack.replace("decimal(38,6)", "float64"))
         wait_until("it is made again", lambda: read() == [(1, 0.1, 1 / 3), (3, 2 / 3, None)], 60)
         small = "SELECT DISTINCT paid FROM numbers__changes WHERE paid < 0.5"
         assert node.sql(small) == [(0.1,)]

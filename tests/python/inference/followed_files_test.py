@@ -71,10 +71,13 @@ def test_a_json_field_that_disappears_is_reported(node: Node) -> None:
     assert source.rows("fee, charge, x") == [
         (3, None, 0.5),
         (4, None, None),
-        (None, 5, Decimal("0.123456789")),
+        (None, 5, 0.123456789),
     ]
     missing = source.alerts("column_missing")
     assert "events.fee" in missing and "rare" not in missing
+    assert "x is now approximate" in source.alerts("schema_changed")
+    node.cli("table", "retype-column", "events", "x", "decimal(38,9)", "--yes")
+    assert source.rows("x")[2] == (Decimal("0.123456789"),)
 
 
 def test_every_value_of_a_large_batch_counts(node: Node) -> None:

@@ -198,10 +198,10 @@ fn declared_types_are_not_guessed() {
 #[test]
 fn sampled_numbers_are_floats_only_when_lossless() {
     for (values, expected) in [
-        ("12.5|0.000001", "decimal(24,6)"),
+        ("12.5|0.000001", "decimal(38,6)"),
         ("0.5|0.3333333333333333", "float64"),
         ("1.5e-30|NaN", "float64"),
-        ("0.1234567|1.000000000000000001", "decimal(36,18)"),
+        ("0.1234567|1.000000000000000001", "decimal(38,18)"),
     ] {
         let mut field = infer(&[json("x", values)], NO_HINTS).fields.remove(0);
         field.allow_for_unsampled();

@@ -149,7 +149,13 @@ impl Subject<'_> {
             if !self.may_widen(def, field, observed)? {
                 table.fields.retain(|other| other.from != field.from);
             } else if evidence.has_failed(def) && field.needs_float(def.kind) {
-                return self.widen(def, Kind::Float);
+                self.widen(def, Kind::Float)?;
+                self.review.changes.push(format!(
+                    "{} is now approximate because a value has more places than its decimal type \
+                     (`lakewright table retype-column` with more places makes it exact again)",
+                    def.name
+                ));
+                return Ok(());
             }
         }
         let (mut text, mut changes) =

@@ -15,8 +15,6 @@ const PLACES: usize = 6;
 const OPEN_PLACES: usize = 20;
 /// Integer digits reserved for values larger than those sampled.
 const HEADROOM: usize = 4;
-/// The least integer digits of sampled fractions. A type of 38 digits could never gain places.
-const WHOLE: usize = 18;
 
 /// Returns the declared type, unless there is none or the column's files disagree.
 pub fn declared_kind(column: &Column) -> Option<Kind> {
@@ -80,13 +78,7 @@ impl Field {
         self.kind = match is_floating(reading) && !self.column.has_untyped {
             true => Kind::Float,
             false if reading.size.places == 0 => decimal(reading.size, 0),
-            false => {
-                let places = reading.size.places.max(PLACES);
-                match u8::try_from((reading.size.whole + HEADROOM).max(WHOLE) + places) {
-                    Ok(digits @ ..=DIGITS) => Kind::Decimal(places as u8, digits),
-                    _ => decimal(reading.size, PLACES),
-                }
-            }
+            false => decimal(reading.size, PLACES),
         };
     }
 
