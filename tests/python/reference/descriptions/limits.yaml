@@ -287,6 +287,7 @@ Administration:
     Webhook URL: <MAX_TEXT|bytes>
   actors/src/alerts/webhooks/send.rs:
     Webhook response time: <TIMEOUT|seconds>
+  storage/src/retry.rs:
     Webhook `Retry-After`: <MAX_RETRY_AFTER|seconds>
   actors/marts/src/watch/mod.rs:
     Tenants building marts concurrently per node: <MAX_TENANTS>
