@@ -28,7 +28,7 @@ def offer(node, tokens):
 
 def metrics():
     """A node shows a metric once it has a value, so the list comes from where all of them stand."""
-    text = (ROOT / "node" / "src" / "platform" / "metric_names.rs").read_text()
+    text = (ROOT / "node" / "server" / "src" / "platform" / "metric_names.rs").read_text()
     found = re.findall(r"((?:    /// .*\n)+)    \w+ = \"(lakewright_\w+)\" (\w+);", text)
     plain = lambda told: re.sub(r"\(.*?\)", "", " ".join(told.replace("///", "").split()))
     labels = lambda told: re.findall(r"(?!or\b)\b\w+", plain(told).partition("Labels: ")[2])
