@@ -36,7 +36,7 @@ pub struct Siblings {
     segments: HashMap<String, Vec<u64>>,
     /// The lengths of the fingerprints of files that have grown.
     head_bytes: HashSet<usize>,
-    /// The sizes and inodes of the pass's files.
+    /// The sizes and inodes of the pass's files, and the names of the arrivals.
     expected: HashSet<u64>,
     /// The recent files of the others by size, until an own file has that size.
     arrivals: HashMap<u64, Vec<FileInfo>>,
@@ -63,15 +63,16 @@ fn outline(file: &SourceFile, now: &FileInfo) -> Result<u64, FileError> {
 }
 
 impl Record {
-    /// Returns the values by which other shards find the record: its size, inode, content and,
-    /// if it has grown, first bytes.
-    fn marks(&self) -> [u64; 4] {
+    /// Returns the values by which other shards find the record: its size, inode, content, first
+    /// bytes if it has grown, and name.
+    fn marks(&self) -> [u64; 5] {
         let own = &self.content;
         [
             own.size,
             inode_mark(&self.entry.id, own.created),
             own.digest.unwrap_or(own.tag) ^ self.scope,
             self.beginning.as_ref().map_or(0, |first| first.head),
+            hash(&self.name),
         ]
     }
 }
@@ -105,6 +106,7 @@ impl Siblings {
         for f in foreign.iter().filter(|f| self.expected.contains(&f.size)) {
             self.arrivals.entry(f.size).or_default().push(f.clone());
         }
+        self.expected.extend(self.arrivals.values().flatten().map(|f| hash(&f.name)));
     }
 
     /// Reads the positions and their new segments, once in a pass.
@@ -157,7 +159,7 @@ impl Siblings {
                 let ledger = store.load(&sibling.head)?.unwrap_or_default();
                 let records = sibling.records.insert(HashMap::new());
                 for r in ledger.all().filter(|r| r.may_have_rows() && !r.is_pending) {
-                    let is_expected = [r.content.size, hash(&r.entry.id)]
+                    let is_expected = [r.content.size, hash(&r.entry.id), hash(&r.name)]
                         .iter()
                         .any(|n| self.expected.contains(n));
                     if (is_expected || r.beginning.is_some())
@@ -191,7 +193,8 @@ impl Tracker {
         usable(opened.and_then(|(file, now)| Ok(digest(&file, now.size)?)))
     }
 
-    /// Finds an equal file that another shard has yet to commit. The first name gets the rows.
+    /// Finds an equal file that another shard has yet to commit. A file that was appended to gets
+    /// the rows, or else the first name.
     pub(super) fn find_arrival(
         &mut self,
         file: &SourceFile,
@@ -214,8 +217,21 @@ impl Tracker {
             siblings.outlined.entry(key).or_default().push(f);
         }
         let alike = siblings.outlined.get(&[now.size, scope, outline(file, now)?]);
-        let first = alike.into_iter().flatten().min_by(|a, b| a.name.cmp(&b.name));
-        let Some(first) = first.filter(|f| f.name < now.name).cloned() else { return Ok(None) };
+        let mut alike: Vec<FileInfo> = alike.cloned().unwrap_or_default();
+        alike.sort_unstable_by(|a, b| a.name.cmp(&b.name));
+        let mut first = None;
+        for f in alike {
+            let is_first = f.name < now.name
+                || match siblings.find(&self.store, hash(&f.name)).map_err(transient)? {
+                    Some(record) => record.is_start_of(file, now)?,
+                    None => false,
+                };
+            if is_first {
+                first = Some(f);
+                break;
+            }
+        }
+        let Some(first) = first else { return Ok(None) };
         let is_equal = self.digest_listed(&first)? == Some(digest(file, now.size)?);
         Ok(is_equal.then(|| Record { id: FOREIGN, name: first.name, ..Record::default() }))
     }
