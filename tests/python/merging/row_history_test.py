@@ -47,9 +47,10 @@ class Items:
         directory.mkdir()
         (directory / "entities.yaml").write_text(pack)
         node.cli("pack", "load", str(directory), "--pin")
-        self.config = json.dumps(
-            {"url": str(self.source), "stream": "items", "read_copies": True, **config}
-        )
+        # An older cluster refuses this setting.
+        if "LAKEWRIGHT_CATALOG_LEVEL" not in node.env:
+            config["read_copies"] = True
+        self.config = json.dumps({"url": str(self.source), "stream": "items", **config})
         self.connect()
 
     def connect(self, name: str = "items") -> None:
