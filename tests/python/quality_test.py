@@ -33,11 +33,12 @@ def test_an_unusual_run_says_so_at_its_end(lake):
     odd.write_text("".join(json.dumps(r) + "\n" for r in records))
     run = json.loads(follow(lake).stdout)[0]
     told = {a["kind"]: a for a in run["alerts"]}
-    assert {"anomaly_volume", "anomaly_nulls", "anomaly_values"} == set(told), run["alerts"]
+    assert {"anomaly_volume", "anomaly_nulls", "anomaly_values", "column_missing"} == set(told), run["alerts"]
+    assert "TargetCloseDate" in told["column_missing"]["message"]
     assert "400 records" in told["anomaly_volume"]["message"] and "close_date 100.0%" in told["anomaly_nulls"]["message"]
     assert 'industry = "Tulips"' in told["anomaly_values"]["message"]
     listed = lake.json("quality", "alerts", "--tenant", "acme", "--run", run["id"])
-    assert sorted(a["kind"] for a in listed) == sorted(told) and listed[0]["subject"].startswith("opps/")
+    assert sorted(a["kind"] for a in listed) == sorted(told) and all(a["subject"].startswith("opps/") for a in listed if a["kind"] != "column_missing")
     assert lake.sql("SELECT COUNT(*) FROM system.alerts WHERE kind LIKE 'anomaly%'")[0][0] == 3
 
 
