@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use arrow_schema::{DataType, FieldRef};
+use arrow_schema::{DataType, FieldRef, TimeUnit};
 use datafusion::common::config::ConfigOptions;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::FunctionRegistry;
@@ -47,7 +47,9 @@ impl ScalarUDFImpl for Zoned {
         if made.data_type() == promised {
             Ok(made)
         } else {
-            made.cast_to(&promised, None)
+            // The values are instants, which a direct cast would read as local times.
+            let utc = DataType::Timestamp(TimeUnit::Nanosecond, Some("UTC".into()));
+            made.cast_to(&utc, None)?.cast_to(&promised, None)
         }
     }
 }
