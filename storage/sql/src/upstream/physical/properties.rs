@@ -52,6 +52,7 @@ fn isolate(node: Plan, is_result: bool) -> DfResult<Plan> {
         let child = isolate(Arc::clone(child), is_result)?;
         let is_isolated = misuses_properties(&node, side, &child)
             || misplaces_projection(&child)
+            || (node.is::<SortExec>() && has_window_order(&child))
             || (!is_result && (computes_volatile(&child) || (!is_limit && limits_rows(&child))));
         children.push(if is_isolated { barrier::above(child, Blocks::Everything) } else { child });
     }
@@ -65,6 +66,14 @@ fn offset_below_projection(node: Plan) -> DfResult<Plan> {
     let Some(projection) = input.downcast_ref::<ProjectionExec>() else { return Ok(node) };
     let offset = node.with_new_children(vec![Arc::clone(projection.input())])?;
     input.with_new_children(vec![offset])
+}
+
+/// A sort by a rank and another column moves below the window, and loses the other column.
+fn has_window_order(node: &Plan) -> bool {
+    node.is::<WindowAggExec>()
+        || node.is::<BoundedWindowAggExec>()
+        || (node.children().into_iter().zip(node.maintains_input_order()))
+            .any(|(child, is_maintained)| is_maintained && has_window_order(child))
 }
 
 /// #24958, #25408: an outer sort moves below a limit, which then selects other rows.
