@@ -134,7 +134,10 @@ fn aggregate(mut call: AggregateFunction) -> DfResult<Transformed<Expr>> {
     let (name, params) = (call.func.name(), &mut call.params);
     let may_change = params.filter.is_some() || !params.order_by.is_empty();
     // #24997, #25402: sort keys are taken for arguments by aggregates that ignore the order.
-    if matches!(name, "count" | "sum" | "avg" | "min" | "max" | "bool_and" | "bool_or") {
+    let families = ["bit_", "bool_", "corr", "covar", "regr_", "stddev", "var"];
+    if matches!(name, "count" | "sum" | "avg" | "min" | "max" | "median")
+        || families.iter().any(|family| name.starts_with(family))
+    {
         params.order_by.clear();
     }
     if let Some(filter) = params.filter.as_deref_mut() {
