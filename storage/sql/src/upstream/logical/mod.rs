@@ -8,6 +8,7 @@ mod grouping_keys;
 pub(crate) mod maps;
 pub(crate) mod opaque;
 mod recursive_columns;
+mod short_circuit;
 mod simplify;
 mod union_columns;
 
@@ -44,7 +45,8 @@ pub(crate) fn analyzer_rules() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
 
 /// Returns DataFusion's optimizer rules with their guards.
 pub(crate) fn optimizer_rules() -> Vec<Rule> {
-    Optimizer::new().rules.into_iter().map(guarded).collect()
+    let last: Rule = Arc::new(short_circuit::ShortCircuit);
+    Optimizer::new().rules.into_iter().map(guarded).chain([last]).collect()
 }
 
 fn guarded(rule: Rule) -> Rule {
