@@ -81,7 +81,10 @@ pub async fn adopt(
     inventory: &Inventory,
 ) -> Result<(u64, Vec<(String, String)>), Error> {
     let (mut adopted, mut refused) = (0, Vec::new());
-    let newest = newest(&inventory.gold);
+    let mut newest = newest(&inventory.gold);
+    // An uncommitted file that a fast clock dated would block the builds of all days until then.
+    let today = services.catalog.store().clock()?.0 / 86_400_000_000;
+    newest.retain(|(_, day), _| i64::from(*day) <= today);
     for (table, last) in incomplete(services, inventory)? {
         let later =
             services.catalog.view().previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?;
