@@ -366,3 +366,18 @@ def test_the_next_owner_of_a_key_can_be_deleted(node: Node) -> None:
     assert club.members() == [1, 7]
     club.read([{"id": 7, "v": 4, "op": "delete"}])
     assert (club.members(), club.holders()) == ([1], [])
+
+
+def test_an_overwritten_key_is_erased_only_if_the_name_stays(node: Node) -> None:
+    club = Club(node)
+    people = club.source / "people.csv"
+    for rows in (
+        f"1,Ines Roa,{club.email},Lugo\n2,Ines Roa,{club.email},Lugo\n",
+        "1,Ines Roa,new@x.io,Vigo\n2,Kai Berg,k@x.io,Lugo\n",
+    ):
+        people.write_text("id,name,email,city\n" + rows)
+        node.cli("load", str(people), "--key", "id")
+    assert [e["kind"] for e in club.erase()["exceptions"]] == ["keys"]
+    assert node.sql("SELECT name FROM people") == [("Kai Berg",)]
+    assert holders(node.lake, "Ines Roa") == []
+    node.cli("table", "verify", "people", "--from-bronze")

@@ -1,17 +1,15 @@
 //! Decides which keys of a person's records identify the person, and hashes them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use arrow::array::RecordBatch;
-use lakewright_actors::pipeline::subject::{cells, is_email, ErasureKey, Generation, Subject};
+use lakewright_actors::pipeline::subject::{is_email, ErasureKey, Generation};
 use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::records::TermScope;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::Result;
 
-use crate::derived::traces;
 use crate::rewrite::{Found, RowKey};
 
 /// Maximum keys of Silver rows per request.
@@ -20,9 +18,7 @@ const MAX_KEYS: usize = 250_000;
 const CLAIM_LEVEL: u32 = 14;
 
 /// Hashes the keys of one tenant.
-pub(super) struct Keys<'a> {
-    services: &'a Services,
-    tenant: TenantId,
+pub(super) struct Keys {
     key: ErasureKey,
     pub has_claims: bool,
     /// The key scopes that use positions in files.
@@ -31,8 +27,8 @@ pub(super) struct Keys<'a> {
     keyless: Vec<String>,
 }
 
-impl<'a> Keys<'a> {
-    pub fn new(services: &'a Services, tenant: TenantId, key: &ErasureKey) -> Result<Self> {
+impl Keys {
+    pub fn new(services: &Services, tenant: TenantId, key: &ErasureKey) -> Result<Self> {
         let mut positional = Vec::new();
         for (_, connector) in services.catalog.view().scan::<Connectors>(&tenant)? {
             let config: serde_json::Value =
@@ -57,7 +53,7 @@ impl<'a> Keys<'a> {
             }
         }
         let has_claims = services.catalog.supports_level(CLAIM_LEVEL)?;
-        Ok(Self { services, tenant, key: key.clone(), has_claims, positional, keyless })
+        Ok(Self { key: key.clone(), has_claims, positional, keyless })
     }
 
     /// A later version of the file has someone else at the same position.
@@ -108,50 +104,5 @@ impl<'a> Keys<'a> {
             }
         }
         hashes
-    }
-
-    /// Returns the keys that have also been someone else's: in the column of the subject's email
-    /// address, one of their versions has the address of a row that is not the subject's.
-    pub async fn contested(&self, found: &Found, subject: &Subject) -> Result<BTreeSet<RowKey>> {
-        let mut others = BTreeMap::<(String, String), BTreeMap<String, Vec<RowKey>>>::new();
-        for (of, emails) in &found.keys {
-            let (own, rest): (Vec<_>, Vec<_>) =
-                emails.iter().partition(|(column, email)| subject.cell(&of.table, column, email));
-            for (column, email) in rest {
-                if own.iter().any(|(identifying, _)| identifying == column) {
-                    let by_email = others.entry((of.table.clone(), column.clone())).or_default();
-                    by_email.entry(email.to_lowercase()).or_default().push(of.clone());
-                }
-            }
-        }
-        let mut contested = BTreeSet::new();
-        for ((name, column), by_email) in others {
-            let mut visit = |rows: &RecordBatch| -> Result<()> {
-                let Some(emails) = rows.column_by_name(&column) else { return Ok(()) };
-                let keys = rows.column(rows.schema_ref().index_of("_source_key")?);
-                let mut hits = Vec::new();
-                cells(emails, &mut |row, email| {
-                    hits.extend(by_email.get(&email.trim().to_lowercase()).map(|all| (row, all)));
-                })?;
-                for (row, all) in hits {
-                    // The same key in another generation is no evidence of a second person.
-                    cells(&keys.slice(row, 1), &mut |_, key| {
-                        contested.extend(all.iter().filter(|of| of.key != key).cloned());
-                    })?;
-                }
-                Ok(())
-            };
-            for name in [format!("{name}__changes"), name] {
-                let table = self.services.catalog.view().table_by_name(
-                    self.tenant,
-                    Layer::Silver,
-                    &name,
-                )?;
-                if let Some(table) = table {
-                    traces::scan(self.services, &table, subject, false, &mut visit).await?;
-                }
-            }
-        }
-        Ok(contested)
     }
 }

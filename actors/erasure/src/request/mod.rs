@@ -2,6 +2,7 @@
 
 mod identifiers;
 mod keys;
+mod owners;
 mod survey;
 
 use std::collections::BTreeMap;

@@ -12,6 +12,7 @@ use lakewright_query::QueryEngine;
 use lakewright_storage::pack::Pack;
 
 use super::keys::Keys;
+use super::owners;
 use crate::derived::{gold, traces};
 use crate::journal::Findings;
 use crate::rewrite::{self, Found};
@@ -95,7 +96,8 @@ impl<'a> Person<'a> {
         self.findings.keys.extend(keys.claims(&found, &BTreeSet::new())?);
         if self.findings.keys != recorded {
             found = rewrite::find(services, tenant, &self.subject()).await?;
-            let contested = Box::pin(keys.contested(&found, &self.subject())).await?;
+            let contested =
+                Box::pin(owners::contested(services, tenant, &found, &self.subject())).await?;
             if !contested.is_empty() {
                 self.findings.keys = recorded;
                 self.findings.keys.extend(keys.claims(&found, &contested)?);
