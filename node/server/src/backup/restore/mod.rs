@@ -286,12 +286,11 @@ impl Restore {
             services.catalog.view().cluster().map_err(Error::from)?.and_then(|c| c.held_until);
         // Any later restore must start from this state.
         progress("backing up the restored catalog".to_owned());
-        report.next_backup = Some(
-            Backups::new(Arc::clone(&services), raft.status(), self.config.catalog.backups_kept)
-                .create()
-                .await?
-                .id,
-        );
+        let kept = self.config.catalog.backups_kept;
+        let backups = Arc::new(Backups::new(Arc::clone(&services), raft.status(), kept));
+        report.next_backup = Some(backups.create().await?.id);
+        // The backup's own pin comes after it, and the started node continues from there.
+        backups.open_journal().await;
         Ok(report)
     }
 }
