@@ -17,7 +17,7 @@ use lakewright_catalog::keyspace::{Conditions, Schedules};
 use lakewright_catalog::records::{Alert, ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::time::Rewinding;
-use lakewright_proto::Error;
+use lakewright_proto::{ConnectorId, Error, TenantId};
 use lakewright_storage::clock::{cluster_us, now_us};
 
 use super::links::Links;
@@ -25,6 +25,7 @@ use super::links::Links;
 const INTERVAL: Duration = Duration::from_secs(2);
 /// How often the store is asked about a jump that is in doubt.
 const PROBE_INTERVAL: Duration = Duration::from_secs(600);
+const SCHEDULE_INTERVAL: Duration = Duration::from_secs(20);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 const HOUR_US: i64 = 3_600 * 1_000_000;
 /// A larger jump needs an operator, because nodes and store can share a wrong time source.
@@ -80,9 +81,8 @@ fn span(us: i64) -> String {
     }
 }
 
-/// Sets the catalog to the cluster's clock. Without `operator`, any remaining jump stays in doubt.
-pub async fn rewind(catalog: &Catalog, operator: Option<&str>) -> Result<(), Error> {
-    let to = cluster_us();
+/// Returns the first occurrence after `to` of each schedule that has skipped it.
+fn skipped(catalog: &Catalog, to: i64) -> Result<Vec<(TenantId, ConnectorId, i64)>, Error> {
     let mut schedules = Vec::new();
     let stored = catalog.view().all::<Schedules>()?;
     for ((tenant, connector), schedule) in stored {
@@ -90,6 +90,13 @@ pub async fn rewind(catalog: &Catalog, operator: Option<&str>) -> Result<(), Err
         schedules
             .extend(next.filter(|at| *at < schedule.next_at).map(|at| (tenant, connector, at)));
     }
+    Ok(schedules)
+}
+
+/// Sets the catalog to the cluster's clock. Without `operator`, any remaining jump stays in doubt.
+pub async fn rewind(catalog: &Catalog, operator: Option<&str>) -> Result<(), Error> {
+    let to = cluster_us();
+    let schedules = skipped(catalog, to)?;
     let command = ClockCommand::Rewind { to, is_confirmed: operator.is_some(), schedules };
     let _rewinding = Rewinding::begin();
     catalog.propose(operator.unwrap_or("leader"), Command::Clock(command)).await?;
@@ -136,7 +143,8 @@ pub async fn record_jump(catalog: &Catalog) -> Result<(), Error> {
 
 /// Checks the clock until the node stops.
 pub async fn watch(services: Arc<Services>, links: Links) {
-    let mut watcher = Watcher { services: &services, probed: None };
+    let mut watcher =
+        Watcher { services: &services, probed: None, schedules_checked: Instant::now() };
     loop {
         let has_majority = witnesses::poll_voters(services.node.0, &links).await;
         if links.members.leads() {
@@ -157,6 +165,7 @@ pub async fn watch(services: Arc<Services>, links: Links) {
 struct Watcher<'a> {
     services: &'a Services,
     probed: Option<Instant>,
+    schedules_checked: Instant,
 }
 
 impl Watcher<'_> {
@@ -171,6 +180,13 @@ impl Watcher<'_> {
         if now.clock - now.catalog > HOUR_US {
             // This records a jump at once, and keeps idle time from looking like one.
             catalog.propose("leader", Command::Tick).await?;
+        }
+        if now.catalog <= now.clock && self.schedules_checked.elapsed() > SCHEDULE_INTERVAL {
+            self.schedules_checked = Instant::now();
+            // A schedule that was firing during a repair has advanced by the wrong clock after it.
+            if !skipped(catalog, now.clock + ClockJump::MIN)?.is_empty() {
+                rewind(catalog, None).await?;
+            }
         }
         let jump = Reading::take(catalog)?.jump.filter(|jump| jump.is_in_doubt());
         if let Some(jump) = jump.filter(|jump| jump.by <= MAX_WITNESSED_US && !now.is_behind()) {
