@@ -270,14 +270,16 @@ def test_a_backup_whose_manifests_list_erased_files_is_restored(node: Node) -> N
 
 def test_erasures_of_unknown_people_do_not_displace_backups(node: Node) -> None:
     node.stop()
-    node.settings += ["catalog.backups_kept=3", "catalog.backup_every=0s"]
+    node.settings += ["catalog.backups_kept=4", "catalog.backup_every=0s"]
     node.start()
     club = Club(node)
     backup = back_up(node)
     for n in range(4):
         content = club.erase("--subject", f"{n}@example.com")
         assert content["files"] == []
-        assert [(b["id"], b["expires_at"]) for b in content["backups"]] == [(backup, None)]
+        requested, initial = content["backups"]
+        assert (requested["id"], requested["expires_at"]) == (backup, None)
+        assert initial["id"] < backup
 
 
 def advance(node: Node, days: int) -> None:
