@@ -67,16 +67,19 @@ fn restart(snapshot: &str) -> Fallible<()> {
 fn measure(store: &CatalogStore, dir: &Path) -> Fallible<[f64; 3]> {
     let snapshot = dir.join("snapshot");
     store.export(&mut File::create(&snapshot)?)?;
-    let child = std::process::Command::new(std::env::current_exe()?)
-        .arg("restart")
-        .arg(&snapshot)
-        .output()?;
+    // Other load on the machine only ever adds time.
+    let mut fastest = f64::INFINITY;
+    for _ in 0..5 {
+        let mut child = std::process::Command::new(std::env::current_exe()?);
+        let output = child.arg("restart").arg(&snapshot).output()?;
+        fastest = fastest.min(String::from_utf8(output.stdout)?.trim().parse::<f64>()?);
+    }
     let status = std::fs::read_to_string("/proc/self/status")?;
     let resident = status.split_whitespace().skip_while(|word| *word != "VmRSS:").nth(1);
     Ok([
         mib(snapshot.metadata()?.len()),
         mib(resident.ok_or("VmRSS is missing")?.parse::<u64>()? << 10),
-        String::from_utf8(child.stdout)?.trim().parse()?,
+        fastest,
     ])
 }
 
