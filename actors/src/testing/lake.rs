@@ -21,7 +21,7 @@ use lakewright_storage::clock::now_us;
 use lakewright_storage::deletion_vector::StoredDeletes;
 use lakewright_storage::object::{ClusterMarker, Store};
 use lakewright_storage::pack::Pack;
-use lakewright_storage::parquet::{write_file, Footer, Origin, Owner, Profile, Span};
+use lakewright_storage::parquet::{write_file, Footer, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key, Month};
 use lakewright_storage::table::{schemas, DataFile, OutcomeCounts, SilverDelta};
 use object_store::memory::InMemory;

@@ -57,7 +57,7 @@ proptest! {
         // Delete both packed and unpacked entries.
         let gone: Vec<_> = gone.into_iter().filter(|at| w.model.remove(at).is_some()).map(|(s, at)| Offsets::key(&(ShardId(s), at))).collect();
         let mut changes: BTreeMap<_, _> = gone.iter().map(|key| (key.clone(), None)).collect();
-        w.store.unpack(&gone, &mut changes).unwrap();
+        w.store.unpack(&gone, Vec::new(), &mut changes).unwrap();
         w.store.write(changes.into_iter().collect(), 1_000).unwrap();
         let view = w.store.view();
         prop_assert_eq!(view.all::<Offsets>().unwrap(), w.model.iter().map(entry).collect::<Vec<_>>());
