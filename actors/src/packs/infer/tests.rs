@@ -216,7 +216,7 @@ fn widened(pack: &str, later: RawBatch) -> String {
             parse(&text);
             notices.concat().replace("widened x to ", "")
         }
-        Err(refusal) => format!("misreads {}", refusal.split('"').nth(1).unwrap()),
+        Err((refusal, _)) => format!("misreads {}", refusal.split('"').nth(1).unwrap()),
     }
 }
 
