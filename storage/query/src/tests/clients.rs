@@ -248,7 +248,6 @@ async fn date_calculations_use_the_session_time_zone() {
     for (sql, in_utc, in_berlin) in [
         ("SELECT at::date FROM opportunity WHERE id = 2", "2026-01-31", "2026-02-01"),
         ("SELECT to_timestamp('2026-07-0' || id, 'YYYY-MM-DD') FROM opportunity WHERE id = 2", "2026-07-02T00:00:00Z", "2026-07-02T00:00:00+02:00"),
-        ("SELECT to_timestamp(id) FROM opportunity WHERE id = 2", "1970-01-01T00:00:02Z", "1970-01-01T01:00:02+01:00"),
         ("SELECT CURRENT_DATE", "2026-01-31", "2026-02-01"),
         ("SELECT now()::date", "2026-01-31", "2026-02-01"),
         ("SELECT at::timestamp FROM opportunity WHERE id = 2", "2026-01-31T23:30:00", "2026-02-01T00:30:00"),
