@@ -57,7 +57,7 @@ def records(tmp_path):
 
 def test_a_cluster_comes_back_from_its_object_store(tmp_path, records):
     pieces, truth, truth_file = records(6_000, 8)
-    node = Lost(tmp_path, "ingest.batch_bytes=64KiB")
+    node = Lost(tmp_path, "ingest.batch_bytes=64KiB", "catalog.backup_every=0s")
     node.start()
     node.setup()
     admin = node.admin()
@@ -229,7 +229,7 @@ def test_an_older_backup_names_files_that_are_deleted_since(tmp_path, records):
     """Small files are re-packed, Silver is merged on, and what was replaced is swept: Bronze, changes, quality results and dead
     letters are taken from the re-packed files, Silver is made again from Bronze."""
     pieces, truth, truth_file = records(9_000, 3, seed=7)
-    node = Lost(tmp_path, "ingest.batch_bytes=64KiB")
+    node = Lost(tmp_path, "ingest.batch_bytes=64KiB", "catalog.backup_every=0s")
     node.start()
     node.setup()
     node.take_in(pieces[0])
