@@ -56,7 +56,7 @@ async fn crashing_child() {
 
 fn child(dir: &Path, program: &mut Command) -> Child {
     program
-        .args(["--exact", "raft::tests::crash::crashing_child", "--nocapture"])
+        .args(["--exact", "tests::crash::crashing_child", "--nocapture"])
         .env(DIR_VARIABLE, dir)
         .stdout(Stdio::null())
         .stderr(Stdio::piped())

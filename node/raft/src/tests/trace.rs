@@ -51,7 +51,7 @@ fn an_acknowledged_command_was_fsynced() {
         ])
         .arg(&trace)
         .arg(std::env::current_exe().unwrap())
-        .args(["--exact", "raft::tests::trace::traced_child", "--nocapture"])
+        .args(["--exact", "tests::trace::traced_child", "--nocapture"])
         .env(DIR_VARIABLE, dir.path())
         .output();
     let child = match child {
