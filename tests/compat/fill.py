@@ -132,7 +132,7 @@ def appended(node):
 def revised(node):
     """Stores a replacement, a dismissed dead letter, renamings and an undone load."""
     file = node.dir / "stock.csv"
-    for text, flags in [("71,1\n84,2\n", ["--key", "id"]), ("84,3\n95,4\n,5\n", ["--replace"])]:
+    for text, flags in [("71,1\n84,2\n", ["--key", "id"]), ("84,3\n95,4\n,5\n", ["--replace", "--reject-invalid"])]:
         file.write_text("id,n\n" + text)
         node.cli("load", str(file), *flags)
     node.cli("deadletter", "dismiss", "--all")

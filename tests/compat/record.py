@@ -26,7 +26,7 @@ def store(archive):
     with tempfile.TemporaryDirectory() as directory:
         directory = pathlib.Path(directory)
         kept = directory / "kept"
-        node = Node(directory / "made", settings=["webhooks.allow_private=true", *Meanings().settings])
+        node = Node(directory / "made", settings=["webhooks.allow_private=true", "catalog.keep_records=1", *Meanings().settings])
         try:
             node.start()
             made = {"made": today(), "tokens": fill(node)}
