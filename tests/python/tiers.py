@@ -23,6 +23,7 @@ SEED = int(os.environ.get("LAKEWRIGHT_TEST_SEED", "1"))
 
 # Builds in tests/compat that were recorded between releases. The short tier tests all others fully.
 INTERIM_BUILDS = [
+    "27c92d4",
     "2e064e2",
     "559c0cc",
     "7247b40",
