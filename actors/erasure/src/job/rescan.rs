@@ -67,7 +67,8 @@ impl Detector {
     }
 
     pub fn bytes(&self, bytes: &[u8]) -> bool {
-        self.terms.iter().any(|term| term.shape.length <= bytes.len())
+        // A Latin-1 byte can decode to two.
+        self.terms.iter().any(|term| term.shape.length <= 2 * bytes.len())
             && any_decoding(bytes, &|text| self.terms.iter().any(|term| self.occurs(term, text)))
     }
 
