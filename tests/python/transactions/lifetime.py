@@ -17,6 +17,10 @@ class Lifetime:
         """Changes the table and its model."""
         raise NotImplementedError
 
+    def ingest(self) -> None:
+        """Makes a change that a legal hold permits."""
+        self.step_change()
+
     def check(self) -> None:
         """Compares the table with its model."""
         raise NotImplementedError
@@ -84,7 +88,10 @@ class Lifetime:
     def step_hold(self) -> None:
         self.node.cli("sql", "DROP MATERIALIZED VIEW IF EXISTS size")
         self.node.cli("hold", "create", "audit")
-        self.rng.choice([self.step_change, self.step_restore])()
+        self.ingest()
+        if self.rng.random() < 0.5:
+            self.node.restore()
+            self.resume()
         assert "hold" in self.node.error("table", "delete", self.name, "--yes")
         self.node.cli("hold", "release", "audit")
 

@@ -235,6 +235,9 @@ class Loaded(Lifetime):
     def step_change(self) -> None:
         self.rng.choice([self.step_load, self.step_replace, self.step_undo_or_redo])()
 
+    def ingest(self) -> None:
+        self.step_load()
+
     def attempt_change(self) -> None:
         self.node.error(*self.command(self.draw(replaces=self.rng.random() < 0.5)))
 
