@@ -63,7 +63,7 @@ async fn scan(
 }
 
 /// Lists the last version of each file that is not yet `seen`, newest first. A key such as `a.csv#7`
-/// tells where its file starts, so most records are not read.
+/// shows where its file starts, so most records are not read.
 async fn stored_files(
     lake: &Lake,
     records: &RecordSet,

@@ -1,4 +1,4 @@
-//! Tells a record that exceeds the size limit from one whose closing quote or brace is missing.
+//! Distinguishes an oversized record from one whose closing quote or brace is missing.
 
 use std::io::Read as _;
 
