@@ -2,6 +2,7 @@
 
 pub(crate) mod barrier;
 mod filters;
+mod final_order;
 mod properties;
 mod scans;
 mod top_order;
@@ -28,6 +29,7 @@ pub(crate) fn optimizer_rules() -> Vec<Rule> {
 fn guarded(rule: Rule) -> Rule {
     let guard: Guard = match rule.name() {
         "aggregate_statistics" => scans::aggregate_from_statistics,
+        "OutputRequirements" => final_order::verify,
         "LimitPushdown" => scans::push_limits,
         "FilterPushdown" => filters::push_static,
         "FilterPushdown(Post)" => filters::push_dynamic,
