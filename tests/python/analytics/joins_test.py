@@ -163,3 +163,29 @@ def test_a_mart_can_spill_its_join(engines: Engines) -> None:
     wait_until(
         "it is built", lambda: "200000" in engines.node.cli("sql", built, check=False).stdout, 120
     )
+
+
+NUMBERED = "SELECT *, row_number() OVER (ORDER BY g) AS n FROM facts"
+SAME_ROWS = "SELECT count(*), max(a.k) FROM t a JOIN t b ON a.n = b.n AND a.id = b.id"
+
+
+@pytest.mark.parametrize(
+    ("definition", "query"),
+    [
+        (NUMBERED, SAME_ROWS),
+        (NUMBERED, "SELECT count(*) FROM (SELECT 1 FROM t UNION ALL SELECT 2 FROM t) u"),
+        (NUMBERED, "SELECT id FROM t UNION ALL SELECT n FROM t ORDER BY 1"),
+        (f"{NUMBERED} ORDER BY id DESC", "SELECT id, (SELECT max(n) FROM t) FROM t"),
+        (NUMBERED, "SELECT count(*) FROM t a WHERE id = (SELECT max(id) FROM t WHERE n = a.n)"),
+        ("SELECT DISTINCT ON (g) g AS n, g AS k, id FROM facts", SAME_ROWS),
+        ("SELECT g AS id, g AS k, sum(sqrt(k::float8)) AS n FROM facts GROUP BY g", SAME_ROWS),
+    ],
+)
+def test_a_with_query_that_depends_on_row_order_runs_once(
+    engines: Engines, definition: str, query: str
+) -> None:
+    statement = f"WITH t AS MATERIALIZED ({definition}) {query}"
+    engines.compare(statement)
+    plan = engines.plan(statement)
+    assert plan.count("SharedExec") >= 2
+    assert "label" not in plan, "no reference reads this column"

@@ -2,6 +2,7 @@
 
 pub(crate) mod deferred;
 mod from_items;
+mod input_order;
 pub(crate) mod limits;
 pub(crate) mod order;
 pub(crate) mod shared;

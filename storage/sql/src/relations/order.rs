@@ -26,7 +26,7 @@ use crate::walk::RewritePlan as _;
 const ORDERED_AGGREGATES: [&str; 5] =
     ["array_agg", "string_agg", "first_value", "last_value", "nth_value"];
 /// Window functions that would distinguish rows once they have sort keys.
-const RANKS: [&str; 4] = ["rank", "dense_rank", "percent_rank", "cume_dist"];
+pub(super) const RANKS: [&str; 4] = ["rank", "dense_rank", "percent_rank", "cume_dist"];
 
 /// Moves inner sorts to where they are observed, and removes the others.
 pub(crate) fn propagate(plan: LogicalPlan) -> DfResult<LogicalPlan> {

@@ -1,14 +1,14 @@
 //! Finds the subplans that must run once although the plan contains several copies of them.
 //!
 //! Each reference to a WITH query copies its plan, and so does decorrelation with the outer rows.
-//! The copies return different rows if they call `random()` or have a LIMIT that leaves a choice.
+//! The copies return different rows if they call `random()` or depend on the order of their input.
 //!
 //! ```text
 //! Before: WITH q AS (SELECT random()) SELECT * FROM q a, q b
 //! After:  SELECT * FROM <Shared q> a, <Shared q> b
 //! ```
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
@@ -24,6 +24,7 @@ use datafusion::logical_expr::{
 };
 
 use super::deferred::varies;
+use super::input_order::depends_on_input_order;
 use crate::walk::RewritePlan as _;
 
 /// One copy of a subplan. All copies with the same ID return the rows of one execution.
@@ -31,6 +32,8 @@ use crate::walk::RewritePlan as _;
 pub(super) struct Shared {
     pub(super) id: usize,
     input: LogicalPlan,
+    /// The columns that other copies need, or `None` to keep every column.
+    keep: Option<BTreeSet<Column>>,
 }
 
 impl UserDefinedLogicalNodeCore for Shared {
@@ -50,15 +53,28 @@ impl UserDefinedLogicalNodeCore for Shared {
         Vec::new()
     }
 
+    fn necessary_children_exprs(&self, requested: &[usize]) -> Option<Vec<Vec<usize>>> {
+        let keep = self.keep.as_ref()?;
+        let columns = self.input.schema().columns();
+        let is_needed = |i: &usize| requested.contains(i) || keep.contains(&columns[*i]);
+        Some(vec![(0..columns.len()).filter(is_needed).collect()])
+    }
+
     fn fmt_for_explain(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Shared: id={}", self.id)
     }
 
     fn with_exprs_and_inputs(&self, _: Vec<Expr>, mut inputs: Vec<LogicalPlan>) -> DfResult<Self> {
         match inputs.pop() {
-            Some(input) => Ok(Self { id: self.id, input }),
+            Some(input) => Ok(Self { id: self.id, input, keep: self.keep.clone() }),
             None => internal_err!("Shared requires an input"),
         }
+    }
+}
+
+impl From<Shared> for LogicalPlan {
+    fn from(shared: Shared) -> Self {
+        Self::Extension(Extension { node: Arc::new(shared) })
     }
 }
 
@@ -76,17 +92,23 @@ pub(crate) struct Sharing {
 impl Sharing {
     /// Shares the WITH queries that are referenced more than once.
     pub(crate) fn references(&mut self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
-        let marked = plan.rewrite_all_up(|node| {
-            if !matches!(node, LogicalPlan::SubqueryAlias(_)) || !needs_sharing(&node)? {
-                return Ok(Transformed::no(node));
-            }
-            let id = self.plans.iter().position(|known| is_copy(known, &node));
-            Ok(Transformed::yes(self.mark(node, id)))
+        let marked = plan.rewrite_all_up(|node| match node {
+            LogicalPlan::SubqueryAlias(_) if needs_sharing(&node)? => self.reference(node),
+            _ => Ok(Transformed::no(node)),
         })?;
         if marked.transformed {
             return unmark_single(marked.data);
         }
         Ok(marked.data)
+    }
+
+    /// Marks a WITH query. Its ORDER BY stays above the mark, where `order` can find it.
+    fn reference(&mut self, node: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
+        if only_sorts(&node)? {
+            return node.map_children(|input| self.reference(input));
+        }
+        let id = self.plans.iter().position(|known| is_copy(known, &node));
+        Ok(Transformed::yes(self.mark(node, id)))
     }
 
     /// Shares the subplans that `rewrite` copies.
@@ -115,8 +137,67 @@ impl Sharing {
             self.plans.push(input.clone());
             self.plans.len() - 1
         });
-        LogicalPlan::Extension(Extension { node: Arc::new(Shared { id, input }) })
+        Shared { id, input, keep: None }.into()
     }
+}
+
+/// Returns whether a plan ends with a sort that can be repeated.
+fn only_sorts(plan: &LogicalPlan) -> DfResult<bool> {
+    let has_subquery = plan.apply_subqueries(|_| Ok(TreeNodeRecursion::Stop))?;
+    Ok(has_subquery != TreeNodeRecursion::Stop
+        && match plan {
+            LogicalPlan::Sort(sort) => sort.fetch.is_none() && !is_volatile(plan)?,
+            LogicalPlan::SubqueryAlias(alias) => only_sorts(&alias.input)?,
+            LogicalPlan::Projection(node) => only_sorts(&node.input)? && !is_volatile(plan)?,
+            _ => false,
+        })
+}
+
+/// Applies `prune`, which removes unused columns, so that all copies keep the same columns.
+pub(crate) fn prune_together(
+    plan: LogicalPlan,
+    prune: &dyn Fn(LogicalPlan) -> DfResult<Transformed<LogicalPlan>>,
+) -> DfResult<Transformed<LogicalPlan>> {
+    if columns_of_copies(&plan)?.is_empty() {
+        return prune(plan);
+    }
+    // The first round finds what each copy needs, and the second gives each of them the union.
+    let mut found = ColumnsOfCopies::new();
+    for _ in 0..2 {
+        let pruned = prune(keeping(plan.clone(), Some(&found))?)?;
+        found = columns_of_copies(&pruned.data)?;
+        if found.values().all(|lists| lists.len() == 1) {
+            return pruned.map_data(|plan| keeping(plan, None));
+        }
+    }
+    // DataFusion does not reach the copies in some recursive queries.
+    prune(plan)
+}
+
+/// The distinct column lists among the copies of each subplan.
+type ColumnsOfCopies = HashMap<usize, BTreeSet<Vec<Column>>>;
+
+fn columns_of_copies(plan: &LogicalPlan) -> DfResult<ColumnsOfCopies> {
+    let mut found = ColumnsOfCopies::new();
+    plan.apply_with_subqueries(|node| {
+        if let Some(shared) = as_shared(node) {
+            found.entry(shared.id).or_default().insert(node.schema().columns());
+        }
+        Ok(TreeNodeRecursion::Continue)
+    })?;
+    Ok(found)
+}
+
+fn keeping(plan: LogicalPlan, columns: Option<&ColumnsOfCopies>) -> DfResult<LogicalPlan> {
+    plan.rewrite_all_up(|node| {
+        let Some(Shared { id, input, .. }) = as_shared(&node) else {
+            return Ok(Transformed::no(node));
+        };
+        let keep =
+            columns.map(|all| all.get(id).into_iter().flatten().flatten().cloned().collect());
+        Ok(Transformed::yes(Shared { id: *id, input: input.clone(), keep }.into()))
+    })
+    .data()
 }
 
 /// Removes the marks from subplans that occur once, so that they are optimized with their parents.
@@ -150,16 +231,13 @@ pub(crate) fn is_volatile(plan: &LogicalPlan) -> DfResult<bool> {
     Ok(found)
 }
 
-fn has_limit(plan: &LogicalPlan) -> bool {
-    match plan {
-        LogicalPlan::Limit(_) => true,
-        LogicalPlan::Extension(_) | LogicalPlan::Subquery(_) => false,
-        _ => plan.inputs().into_iter().any(has_limit),
-    }
-}
-
 fn needs_sharing(plan: &LogicalPlan) -> DfResult<bool> {
-    Ok((has_limit(plan) || is_volatile(plan)?) && can_share(plan)?)
+    let mut can_differ = false;
+    plan.apply_with_subqueries(|node| {
+        can_differ = can_differ || depends_on_input_order(node);
+        Ok(as_shared(node).map_or(TreeNodeRecursion::Continue, |_| TreeNodeRecursion::Jump))
+    })?;
+    Ok((can_differ || is_volatile(plan)?) && can_share(plan)?)
 }
 
 fn can_share(plan: &LogicalPlan) -> DfResult<bool> {

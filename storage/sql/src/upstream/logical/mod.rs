@@ -22,6 +22,7 @@ use datafusion::optimizer::{
 };
 
 use super::optional;
+use crate::relations::shared::prune_together;
 use crate::walk::RewritePlan as _;
 
 type Rule = Arc<dyn OptimizerRule + Send + Sync>;
@@ -148,7 +149,7 @@ fn prune_columns(
     config: &dyn OptimizerConfig,
 ) -> Rewritten {
     let plan = plan.rewrite_all_up(separate_equal_projections)?.data;
-    apply(rule, dependencies::corrected(plan)?, config)
+    prune_together(dependencies::corrected(plan)?, &|plan| apply(rule, plan, config))
 }
 
 /// #24686: of two adjacent projections `x + 1 AS x`, only one is kept.
