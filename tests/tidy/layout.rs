@@ -5,10 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{assert_none, tracked};
 
 /// Crates whose modules are mutually recursive: tables such as `pg_catalog` and `search()` resolve
-/// other tables, and a segment caches the vectors that are read from it. Each of the others is one
-/// component, whose modules extend a shared type.
-const RECURSIVE: [&str; 6] =
-    ["storage/query", "storage/search", "storage/catalog", "node/raft", "node/admin", "node/cli"];
+/// other tables, and a segment caches the vectors that are read from it.
+const RECURSIVE: [&str; 2] = ["storage/query", "storage/search"];
 
 /// Returns the crate, path and code of each module, without comments and tests.
 fn modules() -> Vec<(String, Vec<String>, String)> {

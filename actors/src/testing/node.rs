@@ -16,10 +16,10 @@ use lakewright_actors::runs::{self, system_tables};
 use lakewright_actors::runtime::restart::RestartPolicy;
 use lakewright_actors::services::{IngestOptions, Services};
 use lakewright_actors::supervision::root::RootHandle;
+use lakewright_catalog::codec::decode_value;
 use lakewright_catalog::command::*;
 use lakewright_catalog::keyspace::{Connectors, Runs};
 use lakewright_catalog::records::*;
-use lakewright_catalog::state::codec::decode_value;
 use lakewright_catalog::{Catalog, CatalogStore, LocalProposer, Outcome, Proposer, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_proto::*;
@@ -380,6 +380,7 @@ fn tenant_record(slug: &str) -> Tenant {
         plan,
         status: Status::Active,
         created_at: 0,
+        postgres_compatibility: false,
     }
 }
 
@@ -394,6 +395,7 @@ pub fn init() -> Command {
         created_at: 0,
         expires_at: None,
         revoked_at: None,
+        scram: None,
     };
     let admin = User {
         id: user_id,

@@ -4,7 +4,7 @@ use lakewright_catalog::command::{Command, Envelope, Reply, Requester};
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{CreatedObject, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{CommandId, Error, ErrorCode, TenantId};
+use lakewright_proto::{CommandId, Error, ErrorCode, TenantId, UserId};
 use lakewright_server::auth::{authorize, Action, Principal};
 use tonic::Request;
 
@@ -92,5 +92,21 @@ impl AdminService {
             tracing::warn!(principal = principal.email, what, "privileged read");
         }
         Ok(())
+    }
+}
+
+/// Returns the user whose tokens the caller may list or revoke, or `None` for all users. Without
+/// `ManageTokens`, callers are limited to their own.
+pub(crate) fn token_owner_filter(
+    principal: &Principal,
+    tenant: TenantId,
+    requested: Option<UserId>,
+) -> Result<Option<UserId>, Error> {
+    let others = authorize(principal, Action::ManageTokens, tenant);
+    let own = (principal.tenant_id == tenant).then_some(principal.user_id);
+    match (others, requested) {
+        (Ok(()), requested) => Ok(requested),
+        (Err(e), Some(user)) if own != Some(user) => Err(e),
+        (Err(e), _) => own.map(Some).ok_or(e),
     }
 }

@@ -9,9 +9,8 @@ use lakewright_proto::{Error, ErrorCode, TokenId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
-use super::access::{not_found, Caller};
+use super::access::{not_found, token_owner_filter, Caller};
 use super::service::AdminService;
-use super::tenancy::users::token_owner_filter;
 
 /// A planned deletion.
 pub(crate) struct DeletionPlan {

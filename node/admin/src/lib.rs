@@ -14,10 +14,12 @@ mod idempotency;
 mod ingest;
 pub mod ingestion;
 mod lake;
+mod new_tokens;
 mod pages;
 mod push;
 mod run_index;
 mod service;
+mod sql;
 pub mod tenancy;
 
 pub use ingest::BulkIngestEndpoint;

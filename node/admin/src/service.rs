@@ -21,8 +21,8 @@ use lakewright_server::startup::RunningNode;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::new_tokens::NewTokens;
 use crate::run_index::RunIndexes;
-use crate::tenancy::new_tokens::NewTokens;
 
 /// Static information about this node.
 #[derive(Clone, Debug, Default)]

@@ -5,15 +5,17 @@ pub mod commands;
 pub(crate) mod client;
 pub(crate) mod local;
 pub(crate) mod output;
+mod parser;
 
 use std::ffi::OsString;
 use std::io::Write as _;
 use std::process::ExitCode;
 
-pub use client::args::Cli;
-use client::args::{Command, ConfigArgs};
+use client::args::ConfigArgs;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::config::{self, Config};
+pub use parser::Cli;
+use parser::Command;
 
 use lakewright_server::platform::terminal::printable;
 
@@ -33,7 +35,7 @@ pub fn main(
     start: impl FnOnce(Config) -> Result<(), Error>,
 ) -> ExitCode {
     lakewright_server::tls::install_provider();
-    let cli = match client::help::parse(arguments) {
+    let cli = match parser::help::parse(arguments) {
         Ok(cli) => cli,
         Err(e) => {
             // clap prints help to stdout and usage errors to stderr.

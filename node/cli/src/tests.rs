@@ -268,12 +268,12 @@ fn progress_shows_records_bytes_and_rate() {
         rejected: 2,
         ..Default::default()
     };
-    let mut rate = crate::output::progress::Rate::default();
+    let mut rate = crate::commands::progress::Rate::default();
     assert_eq!(rate.of(&p(101, 1000)), (1000.0, 1_024_000.0));
     let smoothed = rate.of(&p(102, 1000)).0;
     assert!((699.0..=701.0).contains(&smoothed), "{smoothed}");
     assert_eq!(
-        crate::output::progress::progress_message(&p(101, 1000), (1000.0, 1_048_576.0)),
+        crate::commands::progress::progress_message(&p(101, 1000), (1000.0, 1_048_576.0)),
         "1,000 records, 1000.00 KiB, 1,000/s, 1.00 MiB/s, running, 2 rejected"
     );
 }
@@ -289,7 +289,7 @@ fn alerts_of_followed_runs_are_deduplicated() {
         api::RunProgress { alerts: vec![alert("a"), alert("b")], ..Default::default() },
         api::RunProgress { alerts: vec![alert("a")], ..Default::default() },
     ];
-    let reported: Vec<_> = crate::output::progress::alerts_of(&ended)
+    let reported: Vec<_> = crate::commands::progress::alerts_of(&ended)
         .iter()
         .map(|a| a["subject"].as_str().unwrap().to_owned())
         .collect();

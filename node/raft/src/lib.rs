@@ -6,7 +6,7 @@
 //!
 //! # Command path
 //! The [`proposer`] batches queued commands into one entry. The [`log_store`] appends and fsyncs
-//! it, Raft commits it, and [`state`] applies it to the [`ReplicatedState`], producing one reply
+//! it, Raft commits it, and [`machine`] applies it to the [`ReplicatedState`], producing one reply
 //! per command. Acknowledged commands are therefore durable even if the state is not.
 //!
 //! # Files
@@ -23,7 +23,9 @@
 
 pub mod codec;
 pub mod election;
+pub mod handover;
 pub mod log_store;
+pub mod machine;
 pub mod members;
 pub mod meta_log;
 pub mod proposer;
@@ -40,7 +42,7 @@ pub mod types;
 #[cfg(test)]
 mod tests;
 
-pub use election::vote_guard::{HardState, HardStateReader, VoteGuard};
+pub use election::vote_guard::{HardStateReader, VoteGuard};
 pub use log_store::{LogOptions, LogStore};
 pub use members::Members;
 pub use meta_log::{Member, MetaLog, Outcome, Proposed};
@@ -51,4 +53,4 @@ pub use runtime::{RaftOptions, RaftRuntime};
 pub use startup::Recovery;
 pub use state::{Applied, ApplyMark, ReplicatedState};
 pub use status::RaftStatus;
-pub use types::{Proposal, ProposalReply, RaftNode};
+pub use types::{HardState, Proposal, ProposalReply, RaftNode};

@@ -13,17 +13,17 @@ use tokio::task::JoinHandle;
 
 use super::election::lead::LeaderTracker;
 use super::election::leadership::{self, ElectionSignals};
-use super::election::vote_guard::{HardState, HardStateReader, VoteGuard};
+use super::election::vote_guard::{HardStateReader, VoteGuard};
 use super::log_store::{LogGrowth, LogOptions, LogStore};
+use super::machine::StateMachine;
 use super::members::Members;
 use super::proposer::RaftMetaLog;
 use super::rpc::network::{Network, NoPeers, RaftPort, RaftTransport};
 use super::snapshot::SnapshotDir;
 use super::startup::{self, Recovery};
-use super::state::machine::StateMachine;
 use super::state::ReplicatedState;
 use super::status::RaftStatus;
-use super::types::{Raft, RaftNode};
+use super::types::{HardState, Raft, RaftNode};
 
 /// Time allowed for queued commands at shutdown.
 const DRAIN_WITHIN: Duration = Duration::from_secs(5);

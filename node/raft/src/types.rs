@@ -57,3 +57,34 @@ pub type StoredMembership = openraft::StoredMembership<u64, RaftNode>;
 pub type SnapshotMeta = openraft::SnapshotMeta<u64, RaftNode>;
 /// A storage error returned to openraft.
 pub type RaftStorageError = openraft::StorageError<u64>;
+
+/// The Raft state that a node must not lose: its vote and last log position.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HardState {
+    /// The term of its vote.
+    pub term: u64,
+    /// The candidate it voted for.
+    pub voted_for: u64,
+    /// The term of the last entry.
+    pub last_term: u64,
+    /// The index of the last entry.
+    pub last_index: u64,
+}
+
+impl HardState {
+    /// Returns whether the vote or log position is ahead of `other`.
+    pub fn exceeds(&self, other: &Self) -> bool {
+        let (vote, last) = ((self.term, self.voted_for), (self.last_term, self.last_index));
+        vote > (other.term, other.voted_for) || last > (other.last_term, other.last_index)
+    }
+}
+
+/// The log positions covered by durable, verified snapshots.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Durable {
+    /// The newest snapshot's position.
+    pub newest: Option<LogId>,
+    /// The position covered by every retained snapshot, and so the safe purge limit. `None` until
+    /// two snapshots exist or one is installed.
+    pub oldest: Option<LogId>,
+}

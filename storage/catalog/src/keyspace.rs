@@ -11,9 +11,9 @@ use lakewright_storage::table::SilverDelta;
 use serde::de::DeserializeOwned;
 use serde::Serialize;
 
-use super::archive::{ArchiveFile, RawKey};
+use super::codec::{decode_value, encode_value, KeyPart};
+use super::records::archive::{ArchiveFile, RawKey};
 use super::records::*;
-use super::state::codec::{decode_value, encode_value, KeyPart};
 
 /// A prefix of the catalog with the types of its keys and values.
 pub trait KeySpace {
@@ -48,9 +48,7 @@ pub trait KeySpace {
     }
 
     /// Decodes a value.
-    fn decode(bytes: &[u8]) -> Result<Self::Value> {
-        decode_value(&format!("a value of {}", Self::NAME), bytes)
-    }
+    fn decode(bytes: &[u8]) -> Result<Self::Value>;
 }
 
 /// The bytes of a key's leading parts, within a space.
@@ -70,6 +68,11 @@ macro_rules! spaces {
             const NAME: &'static str = $label;
             type Key = $key;
             type Value = $value;
+
+            // Not generic, so that other crates do not compile the decoders again.
+            fn decode(bytes: &[u8]) -> Result<$value> {
+                decode_value(concat!("a value of ", $label), bytes)
+            }
         })*
 
         /// Every space's prefix and name, for dumps and for the check that no prefix is used twice.

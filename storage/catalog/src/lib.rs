@@ -4,9 +4,9 @@
 pub mod anomaly;
 pub mod appended;
 pub mod archive;
+pub mod codec;
 pub mod command;
 pub mod invariants;
-pub mod journal;
 pub mod keyspace;
 pub mod quota;
 pub mod records;
@@ -14,14 +14,15 @@ pub mod state;
 pub mod usage;
 
 mod apply;
+mod census;
 pub mod levels;
 mod propose;
 pub mod reads;
 mod wording;
 
 pub use apply::{decode_command, decode_response, encode_command, run_deletion_blocker};
+pub use census::{Census, Count};
 pub use propose::{Catalog, LocalProposer, Outcome, ProposeError, Proposer};
-pub use reads::census::{Census, Count};
 pub use reads::deletable::{is_orphan, written_at, ReferencedFiles, ORPHAN_AGE_US};
 pub use reads::erasable::LATE_US;
 pub use reads::lineage::{Cursor, Direction, EdgePage, LineageEdge, LineageNode};
@@ -33,6 +34,7 @@ pub use reads::work_owners::NodeAssignments;
 pub use reads::{BronzeLookup, SilverFile, TableSnapshot};
 pub use state::copy::snapshot::{read_head, ExportHead};
 pub use state::digests::Digest;
+pub use state::journal;
 pub use state::read_cache::ReadCache;
 pub use state::store::{CatalogStore, Exported, APPLIED_KEY, CACHE_BYTES, MEMBERSHIP_KEY};
 pub use state::transaction::ApplyError;

@@ -11,10 +11,10 @@ use parking_lot::Mutex;
 use super::command::durability::Durability;
 use super::command::statistics::STATISTICS_LEVEL;
 use super::command::{Command, Envelope, Reply, Requester, REQUEST_LEVEL};
-use super::journal::Journal;
 use super::keyspace::Answers;
 use super::levels::{all_support_level, check_command};
 use super::records::CreatedObject;
+use super::state::journal::Journal;
 use super::wording::display_rejection;
 use super::{decode_response, encode_command, CatalogStore, Read as _, View};
 
@@ -149,8 +149,8 @@ impl Catalog {
         let Some(journal) = journal.filter(|_| durability != Durability::Deferred) else {
             return self.propose_at(envelope.level(), envelope).await;
         };
-        if durability == Durability::Required && journal.is_failing() {
-            journal.persist(REQUIRED_WITHIN).await.map_err(|e| {
+        if durability == Durability::Required {
+            journal.check(REQUIRED_WITHIN).await.map_err(|e| {
                 let why = format!(
                     "the change was not made because the lake cannot store it: {}",
                     e.message

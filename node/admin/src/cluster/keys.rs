@@ -2,7 +2,7 @@
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, Reseal};
-use lakewright_catalog::records::sealed::{find_stale_secrets, StaleSecrets};
+use lakewright_catalog::reads::sealed::{find_stale_secrets, StaleSecrets};
 use lakewright_catalog::records::{RingKey, SealedSecret};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::auth::Action;

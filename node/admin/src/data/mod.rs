@@ -10,7 +10,6 @@ pub(crate) mod models;
 pub mod packs;
 pub(crate) mod rebuild;
 pub(crate) mod sinks;
-pub(crate) mod sql;
 pub(crate) mod tables;
 mod undo;
 pub(crate) mod unique_keys;

@@ -19,11 +19,11 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
-use super::sql::Columns;
 use crate::access::{not_found, Caller};
 use crate::follow::{failure, StreamItem};
 use crate::ingestion::connector_delete::{deleted_at, is_predecessor};
 use crate::service::AdminService;
+use crate::sql::Columns;
 
 /// A larger table is not grouped by its key columns if its key index implies the result.
 const MAX_CROSS_CHECKED: u64 = 1_000_000;
@@ -328,7 +328,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         };
         let files = self.with_repair(&table, repair)?;
-        let pack = self.store_pack(caller, files, Some(name), false).await?;
+        let pack = self.store_pack(caller, files.clone(), Some(name), true).await?;
         // An old delete of one spelling could otherwise remove the row of another.
         let effect = preview(services, &table, &Arc::new(pack.pack.clone())).await?;
         let rows = effect.inserted + effect.updated + effect.unchanged;
@@ -341,6 +341,7 @@ impl AdminService {
             );
             return Err(Error::new(ErrorCode::Conflict, message));
         }
+        self.store_pack(caller, files, Some(name), false).await?;
         tx.alter(pack.pack.hash(), Vec::new()).await?;
         Ok(pb::RepairTableResponse { repaired: true, merged_rows: report.duplicates })
     }

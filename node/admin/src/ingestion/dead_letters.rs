@@ -20,10 +20,10 @@ use super::open_letters::{close_resolved, History, ReplaySelection, DISMISSED, R
 use super::quality::next;
 use crate::access::not_found;
 use crate::convert::{self, time};
-use crate::data::sql::{equals, filter, Columns};
 use crate::pages::{limit, offset};
 use crate::run_index::RunFilter;
 use crate::service::AdminService;
+use crate::sql::{equals, filter, Columns};
 
 const PLAIN: &str = "tenant_id, connector_id, ingestion_run_id, entity, address_shard, address_offset, source_key, reason, detail, rule, \
                      location, payload_bytes, payload_sha256, pack, rejected_at";

@@ -6,9 +6,9 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::convert::time;
-use crate::data::sql::{equals, filter, Columns};
 use crate::pages::{limit, offset};
 use crate::service::AdminService;
+use crate::sql::{equals, filter, Columns};
 
 impl AdminService {
     pub(crate) async fn list_quality_scores(

@@ -1,7 +1,6 @@
 //! Tenants, users, tokens and webhooks.
 
 pub(crate) mod delete_tenant;
-pub(crate) mod new_tokens;
 pub(crate) mod tenants;
 pub(crate) mod users;
 pub(crate) mod webhooks;

@@ -5,13 +5,13 @@ use std::time::Instant;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{TokenIds, Tokens, UserEmails, Users};
-use lakewright_catalog::records::{Role, Status, Token, User};
+use lakewright_catalog::records::{Role, ScramKeys, Status, Token, User};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, UserId};
-use lakewright_server::auth::{authorize, Action, Principal, TokenSecret};
+use lakewright_server::auth::{authorize, Action, TokenSecret};
 use tonic::Request;
 
-use crate::access::not_found;
+use crate::access::{not_found, token_owner_filter};
 use crate::convert;
 use crate::pages::page;
 use crate::service::AdminService;
@@ -154,6 +154,7 @@ impl AdminService {
             self.user(caller.tenant.id, &r.user)?
         };
         let secret = TokenSecret::generate();
+        let has_scram = self.services().catalog.supports_level(ScramKeys::LEVEL)?;
         let now = lakewright_storage::clock::now_us();
         let expires_at = caller.principal.cap_expiry(requested_expiry(r.ttl_seconds, now));
         let token = Token {
@@ -164,6 +165,7 @@ impl AdminService {
             created_at: now,
             expires_at,
             revoked_at: None,
+            scram: has_scram.then(|| Box::new(secret.scram_keys())),
         };
         if by.request.is_some() && self.services().catalog.previous_result(&by)?.is_none() {
             // Cache the secret first, because the caller may disconnect during the command.
@@ -250,22 +252,6 @@ fn requested_expiry(ttl_seconds: u64, now: i64) -> Option<i64> {
     (lives > 0).then(|| now.saturating_add(lives))
 }
 
-/// Returns the user whose tokens the caller may list or revoke, or `None` for all users. Without
-/// `ManageTokens`, callers are limited to their own.
-pub(crate) fn token_owner_filter(
-    principal: &Principal,
-    tenant: TenantId,
-    requested: Option<UserId>,
-) -> Result<Option<UserId>, Error> {
-    let others = authorize(principal, Action::ManageTokens, tenant);
-    let own = (principal.tenant_id == tenant).then_some(principal.user_id);
-    match (others, requested) {
-        (Ok(()), requested) => Ok(requested),
-        (Err(e), Some(user)) if own != Some(user) => Err(e),
-        (Err(e), _) => own.map(Some).ok_or(e),
-    }
-}
-
 fn roles(codes: &[i32]) -> Result<Vec<Role>, Error> {
     let bad = |c: &i32| Error::new(ErrorCode::InvalidArgument, format!("{c} is not a role"));
     codes
@@ -278,6 +264,8 @@ fn roles(codes: &[i32]) -> Result<Vec<Role>, Error> {
 mod tests {
     //! Tests for token access and lifetime.
     #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use lakewright_server::auth::Principal;
 
     use super::*;
 

@@ -2,7 +2,6 @@
 
 pub(crate) mod args;
 pub(crate) mod confirm;
-pub(crate) mod help;
 pub(crate) mod suggestions;
 
 use std::error::Error as _;

@@ -8,11 +8,12 @@ use lakewright_api::admin::{
 use lakewright_proto::{Error, RecordAddress};
 use serde_json::{json, Value};
 
+use super::progress;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::client::{explain, pages};
+use crate::output::views;
 use crate::output::Format;
-use crate::output::{progress, views};
 use crate::Context;
 
 #[derive(Debug, Subcommand)]

@@ -26,6 +26,7 @@ pub(crate) mod monitoring;
 pub(crate) mod pack;
 pub(crate) mod pack_diff;
 pub(crate) mod pack_drift;
+pub(crate) mod progress;
 pub(crate) mod prompt;
 pub(crate) mod prompt_input;
 pub(crate) mod quality;

@@ -11,11 +11,12 @@ use lakewright_proto::Error;
 use lakewright_server::config::parse_duration;
 use serde_json::Value;
 
+use super::progress;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::client::{explain, pages};
+use crate::output::views;
 use crate::output::Format;
-use crate::output::{progress, views};
 use crate::Context;
 
 #[derive(Debug, Subcommand)]

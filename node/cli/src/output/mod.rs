@@ -2,7 +2,6 @@
 
 pub(crate) mod explain_views;
 pub(crate) mod grid;
-pub(crate) mod progress;
 pub(crate) mod sql;
 pub(crate) mod sql_table;
 pub(crate) mod views;

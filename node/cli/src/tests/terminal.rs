@@ -2,7 +2,7 @@
 
 use clap::CommandFactory as _;
 
-use crate::client::help::parse;
+use crate::parser::help::parse;
 use crate::Cli;
 
 fn printed(line: &str) -> String {

@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::Arc;
 
 use openraft::storage::RaftLogStorage as _;
-use serde::{Deserialize, Serialize};
 
 use crate::log_store::LogStore;
+use crate::types::HardState;
 
 /// Controls whether this node abstains from elections. Clones share state.
 #[derive(Clone, Debug, Default)]
@@ -41,27 +41,6 @@ impl VoteGuard {
     /// Enables voting once the node is known to have all acknowledged state.
     pub fn end(&self) {
         self.holds.store(false, Ordering::Release);
-    }
-}
-
-/// The Raft state that a node must not lose: its vote and last log position.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HardState {
-    /// The term of its vote.
-    pub term: u64,
-    /// The candidate it voted for.
-    pub voted_for: u64,
-    /// The term of the last entry.
-    pub last_term: u64,
-    /// The index of the last entry.
-    pub last_index: u64,
-}
-
-impl HardState {
-    /// Returns whether the vote or log position is ahead of `other`.
-    pub fn exceeds(&self, other: &Self) -> bool {
-        let (vote, last) = ((self.term, self.voted_for), (self.last_term, self.last_index));
-        vote > (other.term, other.voted_for) || last > (other.last_term, other.last_index)
     }
 }
 

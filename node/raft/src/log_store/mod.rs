@@ -25,9 +25,7 @@ use raft_log::{RaftLog, RaftWalTypes};
 use tokio::sync::{watch, Notify};
 
 use self::disk::{DiskLogId, DiskVote, FlushCallback, LogTypes};
-use super::election::vote_guard::HardState;
-use super::snapshot::Durable;
-use super::types::{LogId, Vote};
+use super::types::{Durable, HardState, LogId, Vote};
 
 /// How long a purge beyond the log waits for the snapshot that replaces it.
 const INSTALL_WAIT: Duration = Duration::from_secs(120);

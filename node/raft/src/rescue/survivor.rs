@@ -11,9 +11,9 @@ use openraft::RaftLogReader as _;
 
 use super::copy::{position, Position};
 use crate::log_store::{LogOptions, LogStore};
+use crate::machine::StateMachine;
 use crate::snapshot::{self, SnapshotDir};
 use crate::startup;
-use crate::state::machine::StateMachine;
 use crate::state::ReplicatedState;
 use crate::types::{LogId, RaftStorageError};
 

@@ -13,22 +13,12 @@ use tokio::sync::watch;
 
 use super::log_store::create_dir;
 use super::state::ReplicatedState;
-use super::types::{LogId, SnapshotMeta};
+use super::types::{Durable, SnapshotMeta};
 
 pub(super) use file::{body, verify, write};
 
 /// How many snapshots are kept.
 const KEEP: usize = 2;
-
-/// The log positions covered by durable, verified snapshots.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Durable {
-    /// The newest snapshot's position.
-    pub newest: Option<LogId>,
-    /// The position covered by every retained snapshot, and so the safe purge limit. `None` until
-    /// [`KEEP`] snapshots exist or one is installed.
-    pub oldest: Option<LogId>,
-}
 
 #[derive(Clone, Debug)]
 struct RetainedSnapshot {

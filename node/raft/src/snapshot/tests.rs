@@ -8,6 +8,7 @@ use super::*;
 use crate::codec;
 use crate::state::ApplyMark;
 use crate::testing::memory_state::MemoryState;
+use crate::types::LogId;
 use crate::types::Proposal;
 
 fn id(index: u64) -> LogId {

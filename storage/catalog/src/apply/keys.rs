@@ -4,7 +4,7 @@ use lakewright_proto::ErrorCode;
 
 use crate::command::{Reply, Reseal, SwapSecret};
 use crate::keyspace::*;
-use crate::records::sealed::find_stale_secrets;
+use crate::reads::sealed::find_stale_secrets;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;

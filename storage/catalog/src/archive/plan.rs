@@ -1,4 +1,7 @@
 //! Selects the records to archive and builds their files. These functions block.
+//!
+//! `apply` sees only resident records. A command that reads an old record of an archived space
+//! needs either a rule in `is_in_use` or an entry in the `recall` module.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -6,13 +9,16 @@ use bytes::Bytes;
 use lakewright_storage::error::Result;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::files::{encode, weight, MAX_WEIGHT};
-use super::read::first_file;
-use super::{spaces, ArchiveStep, RawKey};
-use crate::keyspace::{KeySpace as _, Runs, StaleRecords, ALL};
-use crate::reads::slices::{below, end_of};
+use super::{ArchiveStep, RawKey};
+use crate::codec::{below, end_of};
+use crate::keyspace::*;
+use crate::reads::lake::operations::transaction_of;
+use crate::records::{ClockJump, TableEvent};
+use crate::state::archive::files::{encode, weight, MAX_WEIGHT};
+use crate::state::archive::read::first_file;
+use crate::state::archive::spaces;
 use crate::state::store::{CatalogStore, Pair};
-use crate::Read as _;
+use crate::{run_deletion_blocker, Read as _, View};
 
 /// The most records that one command moves or purges, which bounds the work of `apply`.
 const MAX_STEP: usize = 2_048;
@@ -50,7 +56,7 @@ pub(super) fn due(store: &CatalogStore, group: &[u8], keep: usize) -> Result<Vec
         let Some((last, _)) = page.last() else { break };
         from = [last.as_slice(), &[0]].concat();
         for record in page {
-            if spaces::is_in_use(&view, &record.0, &record.1)? {
+            if is_in_use(&view, &record.0, &record.1)? {
                 continue;
             }
             let run = (group[0] == Runs::PREFIX).then(|| Runs::decode(&record.1)).transpose()?;
@@ -144,4 +150,48 @@ pub(super) fn build(
         contents.push(bytes);
     }
     Ok((step, contents))
+}
+
+/// Returns whether `apply` or every query may still read a record. `view` must be resident.
+fn is_in_use(view: &View<'_>, key: &[u8], value: &[u8]) -> Result<bool> {
+    Ok(match key[0] {
+        Runs::PREFIX => {
+            let run = Runs::decode(value)?;
+            // Empty runs are pruned instead.
+            run.commits == 0
+                || run.ended_at.is_none()
+                || run_deletion_blocker(view, &run)?.is_some()
+                || transaction_of(view, run.tenant_id, run.id)?.is_some()
+        }
+        OperationRuns::PREFIX => {
+            let (tenant, run) = OperationRuns::decode_key(key)?;
+            transaction_of(view, tenant, run)?.is_some()
+        }
+        BronzeCommits::PREFIX => {
+            let commit = BronzeCommits::decode(value)?;
+            for table in commit.feeds {
+                if view.get::<Buckets>(&(table, 0))?.is_some_and(|b| b.watermark <= commit.seq) {
+                    return Ok(true);
+                }
+            }
+            false
+        }
+        Replays::PREFIX => view.get::<BronzeCommits>(&Replays::decode_key(key)?.1)?.is_some(),
+        Operations::PREFIX => {
+            let table = view.get::<TableIds>(&Operations::decode_key(key)?.0)?;
+            let Some(table) = table else { return Ok(false) };
+            // An open run extends its entry each time the source's columns change.
+            let run = view.get::<Runs>(&(table.tenant_id, Operations::decode(value)?.id))?;
+            run.is_some_and(|run| run.ended_at.is_none())
+        }
+        TableEvents::PREFIX => {
+            // The key is a time, which can be corrected only while the event is resident.
+            let now = view.store().clock()?.0.min(lakewright_storage::clock::now_us());
+            let age = now - TableEvents::decode_key(key)?.1 as i64;
+            age < 2 * ClockJump::MAX_DOWNTIME
+                || view.cluster()?.is_some_and(|cluster| cluster.doubts_clock())
+                || !matches!(TableEvents::decode(value)?, TableEvent::Rebuilt { .. })
+        }
+        _ => false,
+    })
 }

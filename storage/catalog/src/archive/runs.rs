@@ -1,17 +1,14 @@
 //! Lists archived runs. Each file is labelled with the filters that match one of its runs, so a
 //! listing skips the other files.
 
-use std::collections::BTreeSet;
-
 use lakewright_proto::{ConnectorId, RunId, TenantId};
 use lakewright_storage::error::Result;
 use uuid::Uuid;
 
+use crate::codec::below;
 use crate::keyspace::{KeySpace as _, Runs};
-use crate::reads::slices::below;
 use crate::records::{Run, RunStatus};
-use crate::state::codec::encode_value;
-use crate::state::store::Pair;
+use crate::state::archive::spaces::label;
 use crate::Catalog;
 
 /// Selects the newest runs that match. Unset fields match all runs.
@@ -36,30 +33,6 @@ impl RunFilter {
             && self.status.is_none_or(|status| status == run.status)
             && self.replay_of.is_none_or(|id| Some(id) == run.replay_of)
     }
-}
-
-/// Hashes a filter. The result is stored.
-fn label(connector: Option<ConnectorId>, status: Option<RunStatus>, replays: bool) -> Result<u32> {
-    Ok(xxhash_rust::xxh3::xxh3_64(&encode_value(&(connector, status, replays))?) as u32)
-}
-
-/// Returns the labels of a file's records.
-pub(super) fn labels(records: &[Pair]) -> Result<BTreeSet<u32>> {
-    let (mut labels, mut seen) = (BTreeSet::new(), BTreeSet::new());
-    for (_, value) in records.iter().filter(|(key, _)| key[0] == Runs::PREFIX) {
-        let run = Runs::decode(value)?;
-        let is_replay = run.replay_of.is_some();
-        if !seen.insert((run.connector_id, run.status as u8, is_replay)) {
-            continue;
-        }
-        for connector in [None, Some(run.connector_id)] {
-            for status in [None, Some(run.status)] {
-                labels.insert(label(connector, status, false)?);
-                labels.insert(label(connector, status, is_replay)?);
-            }
-        }
-    }
-    Ok(labels)
 }
 
 impl Catalog {

@@ -8,12 +8,12 @@ use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::error::Result;
 
-use super::files::{weight, MAX_WEIGHT};
 use super::plan::{self, Built};
 use super::{path, ArchiveCommand, RawKey, LEVEL, ROOT};
+use crate::codec::end_of;
 use crate::command::Command;
 use crate::keyspace::{prefix_key, ArchiveFiles, PastRuns, ReplacedArchiveFiles, Runs};
-use crate::reads::slices::end_of;
+use crate::state::archive::files::{weight, MAX_WEIGHT};
 use crate::{is_orphan, Catalog, CatalogStore, ProposeError, Read as _, LATE_US};
 
 /// The conflicts after which a purge gives up.

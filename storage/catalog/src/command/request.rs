@@ -6,7 +6,7 @@ use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
 use super::Command;
-use crate::archive::Recalled;
+use crate::records::archive::Recalled;
 
 /// The first level that deduplicates commands by request fingerprint.
 pub(crate) const REQUEST_LEVEL: u32 = 5;

@@ -4,10 +4,9 @@
 use lakewright_proto::{ShardId, TableId, TenantId};
 use lakewright_storage::error::Result;
 
-use super::slices::end_of;
+use crate::codec::{end_of, KeyPart};
 use crate::keyspace::*;
 use crate::records::Erasure;
-use crate::state::codec::KeyPart;
 use crate::state::view::{Read, View};
 
 /// How long a partitioned node may keep writing a deleted tenant's objects, in microseconds.

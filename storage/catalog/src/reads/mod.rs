@@ -1,15 +1,16 @@
 //! Shared catalog reads: bucket states, table snapshots, queues and record addresses.
 
 pub(crate) mod audit;
-pub(crate) mod census;
 pub(crate) mod deletable;
 pub(crate) mod erasable;
 pub mod known_at;
 pub mod lake;
 pub(crate) mod lineage;
+mod lineage_facts;
 pub(crate) mod lookups;
 pub mod manifests;
 pub(crate) mod repack_due;
+pub mod sealed;
 pub(crate) mod slices;
 pub(crate) mod waits;
 pub(crate) mod work_owners;

@@ -4,16 +4,14 @@
 use lakewright_proto::TenantId;
 use lakewright_storage::error::Result;
 
+use crate::codec::{below, end_of, KeyPart};
 use crate::keyspace::{prefix_key, KeySpace, Tenants};
 use crate::propose::Catalog;
-use crate::state::codec::KeyPart;
 use crate::state::store::Pair;
 use crate::state::view::{Read as _, View};
 
 /// Pairs read per view.
 const BATCH_SIZE: usize = 500;
-/// A suffix that sorts after every real key suffix.
-const MAX_SUFFIX: [u8; 64] = [0xff; 64];
 
 impl Catalog {
     /// Every tenant.
@@ -93,20 +91,6 @@ impl Catalog {
             }
         }
     }
-}
-
-/// Returns an upper bound for all keys with this prefix.
-pub(crate) fn end_of(prefix: &[u8]) -> Vec<u8> {
-    [prefix, &MAX_SUFFIX].concat()
-}
-
-/// Returns a bound between this key and its predecessor.
-pub(crate) fn below(mut key: Vec<u8>) -> Vec<u8> {
-    if let Some(last) = key.pop().filter(|last| *last > 0) {
-        key.push(last - 1);
-        key.extend(MAX_SUFFIX);
-    }
-    key
 }
 
 #[cfg(test)]

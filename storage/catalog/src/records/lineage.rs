@@ -1,13 +1,10 @@
 //! Facts about runs and builds that await delivery as OpenLineage events.
 
 use lakewright_proto::{Layer, TableId};
-use lakewright_storage::error::Result;
 use serde::{Deserialize, Serialize};
 
 use super::ingest::Run;
 use super::tables::Table;
-use crate::keyspace::{Connectors, Shards, SourceShards, TableIds, Tables};
-use crate::state::view::Read;
 
 /// The numbers of a tenant's queued events. It exists while the tenant has an OpenLineage webhook.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,39 +95,4 @@ pub struct BuildOutput {
     pub is_first: bool,
     /// Whether only changed keys were recomputed.
     pub is_incremental: bool,
-}
-
-impl LineageTable {
-    /// Returns a table's present state, unless it was deleted.
-    pub(crate) fn read(catalog: &impl Read, id: TableId) -> Result<Option<Self>> {
-        let Some(name) = catalog.get::<TableIds>(&id)? else { return Ok(None) };
-        Ok(catalog.get::<Tables>(&(name.tenant_id, name.layer, name.name))?.map(Self::from))
-    }
-}
-
-impl LineageFact {
-    /// Describes the present state of a run.
-    pub fn of_run(catalog: &impl Read, run: &Run) -> Result<Self> {
-        let tenant = run.tenant_id;
-        let connector = catalog.get::<Connectors>(&(tenant, run.connector_id))?;
-        let key = |shard: String| (tenant, run.connector_id, run.entity.clone(), shard);
-        let mut bronze = None;
-        for (_, id) in
-            catalog.between::<SourceShards>(&key(String::new()), &key(char::MAX.into()), 1)?
-        {
-            if let Some(shard) = catalog.get::<Shards>(&id)? {
-                bronze = LineageTable::read(catalog, shard.bronze_table)?;
-            }
-        }
-        let silver = catalog.scan::<Tables>(&(tenant, Layer::Silver))?.into_iter().map(|(_, t)| t);
-        let silver = silver.filter(|t| {
-            t.buckets > 0 && (t.streams.contains(&run.entity) || run.feeds.contains(&t.id))
-        });
-        Ok(Self::Run(Box::new(RunFact {
-            run: run.clone(),
-            connector: connector.map_or_else(|| run.connector_id.to_string(), |c| c.name),
-            bronze,
-            silver: silver.map(LineageTable::from).collect(),
-        })))
-    }
 }

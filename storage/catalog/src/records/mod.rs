@@ -1,5 +1,6 @@
 //! Catalog record types. New fields need a serde default to keep older values readable.
 
+pub(crate) mod archive;
 mod audit_days;
 mod clock;
 mod cluster;
@@ -17,10 +18,10 @@ mod publish;
 mod quality;
 mod quota;
 mod schedule;
-pub mod sealed;
 mod search;
 mod streams;
 mod subject;
+pub(crate) mod table_spec;
 mod tables;
 mod webhook;
 

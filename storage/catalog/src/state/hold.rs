@@ -13,7 +13,7 @@ use parking_lot::{Mutex, MutexGuard, RwLock, RwLockReadGuard};
 
 use super::store::{CatalogStore, Change, Pair, CLOCK_KEY, PIECES};
 use super::view::View;
-use crate::reads::slices::below;
+use crate::codec::below;
 
 /// The budget for the saved values of one thread, in bytes.
 const MAX_SAVED: usize = 32 << 20;

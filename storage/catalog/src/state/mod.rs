@@ -1,10 +1,11 @@
 //! The state on disk: one ordered map, its transactions, views, copies and checksums.
 
+pub(crate) mod archive;
 pub(crate) mod checksum;
-pub mod codec;
 pub mod copy;
 pub(crate) mod digests;
 pub(crate) mod hold;
+pub mod journal;
 mod logical;
 pub(crate) mod open;
 pub(crate) mod packed_commits;

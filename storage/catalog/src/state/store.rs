@@ -14,6 +14,7 @@ use lakewright_storage::table::IndexPins;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::watch;
 
+use super::archive::files::Archive;
 use super::checksum::Checksum;
 use super::copy::export::Export;
 use super::digests::{Digest, Digests};
@@ -22,7 +23,6 @@ use super::open::{self, Opened};
 use super::packed_commits::page_cache::PageCache;
 use super::tenant_changes::TenantChanges;
 use super::view::View;
-use crate::archive::files::Archive;
 
 /// Larger values are split, because sled would write them to blob files that it never syncs.
 const MAX_VALUE: usize = 48 << 10;
@@ -64,7 +64,7 @@ pub struct CatalogStore {
     /// The index versions that this process reads.
     pub pins: IndexPins,
     /// The entries that the journal may still need.
-    pub tail: crate::journal::Tail,
+    pub tail: crate::state::journal::Tail,
 }
 
 /// The Raft metadata of an export.

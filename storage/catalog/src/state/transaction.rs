@@ -10,8 +10,8 @@ use super::store::{
     encode_clock, piece_key, pieces_of, put_changes, CatalogStore, Change, CLOCK_KEY,
 };
 use super::view::Read;
-use crate::archive::Recalled;
 use crate::keyspace::{AnswerExpiry, KeySpace};
+use crate::records::archive::Recalled;
 use crate::records::ClusterRecord;
 
 /// An entry being applied.

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use lakewright_proto::{RunId, TenantId};
 use lakewright_storage::error::Result;
 
-use super::codec::KeyPart;
+use super::archive::spaces::is_archived;
 use super::hold::Hold;
 use super::packed_commits::merged;
 use super::store::{CatalogStore, Pair};
-use crate::archive::spaces::is_archived;
+use crate::codec::end_of;
+use crate::codec::KeyPart;
 use crate::keyspace::{prefix_key, KeySpace, PastRuns, Runs};
-use crate::reads::slices::end_of;
 use crate::records::Run;
 
 /// A consistent view of the state. Reading an archived record can block the thread and fail, but

@@ -8,9 +8,9 @@ use proptest::prelude::*;
 
 use super::world::*;
 use crate::archive::{self, Archiver, RunFilter};
+use crate::codec::{below, end_of};
 use crate::command::*;
 use crate::keyspace::*;
-use crate::reads::slices::{below, end_of};
 use crate::records::*;
 use crate::{invariants, Catalog, CatalogStore, Read as _};
 
@@ -100,7 +100,8 @@ impl Twins {
     fn compare(&mut self) {
         self.follow();
         let (plain, copy) = (self.plain.store.view(), self.catalog.view());
-        for (space, name) in ALL.iter().filter(|(space, _)| archive::spaces::is_archived(&[*space]))
+        for (space, name) in
+            ALL.iter().filter(|(space, _)| crate::state::archive::spaces::is_archived(&[*space]))
         {
             let (prefix, end) = ([*space], end_of(&[*space]));
             let all = plain.raw_scan(&prefix).unwrap();

@@ -5,7 +5,7 @@ use lakewright_proto::*;
 use super::world::*;
 use crate::command::*;
 use crate::keyspace::*;
-use crate::records::sealed::{find_stale_secrets, StaleSecrets};
+use crate::reads::sealed::{find_stale_secrets, StaleSecrets};
 use crate::records::*;
 use crate::Read;
 

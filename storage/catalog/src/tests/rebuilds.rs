@@ -5,11 +5,11 @@ use lakewright_storage::table::*;
 
 use super::commits::merged;
 use super::world::*;
+use crate::codec::encode_value;
 use crate::command::*;
 use crate::invariants;
 use crate::keyspace::RebuildStages;
 use crate::records::*;
-use crate::state::codec::encode_value;
 use crate::Read as _;
 
 #[test]

@@ -46,7 +46,7 @@ Retention:
     Replaced data files: <KEEP_US|micros>
   node/admin/src/idempotency.rs:
     Results for retries with the same `request_id`: <RESULT_RETENTION_US|micros>
-  node/admin/src/tenancy/new_tokens.rs:
+  node/admin/src/new_tokens.rs:
     New token secrets for such retries: <CAPACITY> per node, for <KEPT_FOR|seconds>
 SQL:
   storage/sql/src/rewrite/limits.rs:

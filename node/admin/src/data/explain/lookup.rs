@@ -7,8 +7,8 @@ use lakewright_storage::pack::FieldSource;
 use serde_json::value::to_raw_value;
 
 use super::{json, text, Cells};
-use crate::data::sql::Columns;
 use crate::service::AdminService;
+use crate::sql::Columns;
 
 impl AdminService {
     /// Returns the lookup's chain of rows as JSON, with the value in the last row. Empty if the

@@ -22,10 +22,10 @@ use lakewright_storage::pack::definition;
 use serde_json::value::RawValue;
 use tonic::Request;
 
-use super::sql::{equals, filter, Columns};
 use crate::access::not_found;
 use crate::convert;
 use crate::service::AdminService;
+use crate::sql::{equals, filter, Columns};
 
 /// Maximum payload bytes returned.
 const MAX_PAYLOAD: usize = 1 << 20;

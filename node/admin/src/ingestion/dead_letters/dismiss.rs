@@ -16,8 +16,8 @@ use tonic::Request;
 
 use super::{of_addresses, of_cause};
 use crate::access::not_found;
-use crate::data::sql::{equals, filter};
 use crate::service::AdminService;
+use crate::sql::{equals, filter};
 
 /// The maximum dead letters per catalog command.
 const PER_COMMAND: usize = 10_000;

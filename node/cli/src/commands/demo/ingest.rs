@@ -15,7 +15,7 @@ use tonic::{Code, Response, Status};
 
 use super::records::{self, Stream, CONNECTORS, STREAMS};
 use crate::client::{self, explain, pages, Admin};
-use crate::output::progress;
+use crate::commands::progress;
 use crate::Context;
 
 const PACKS: [&str; 2] = ["aws-partner", "crm"];

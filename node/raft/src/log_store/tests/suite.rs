@@ -6,8 +6,8 @@ use std::sync::Arc;
 use openraft::testing::{StoreBuilder, Suite};
 
 use crate::log_store::{LogOptions, LogStore};
+use crate::machine::StateMachine;
 use crate::snapshot::SnapshotDir;
-use crate::state::machine::StateMachine;
 use crate::testing::memory_state::MemoryState;
 use crate::types::{RaftStorageError, TypeConfig};
 

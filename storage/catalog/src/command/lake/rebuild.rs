@@ -6,8 +6,8 @@ use lakewright_storage::table::SilverDelta;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use crate::codec::encode_value;
 use crate::command::CommitRebuild;
-use crate::state::codec::encode_value;
 
 /// The encoded size of a stage's files, an eighth of the limit for a command.
 const STAGE_BYTES: usize = 512 << 10;

@@ -24,6 +24,9 @@ pub trait Journal: Send + Sync {
     /// Waits until the lake can restore every entry that this node has applied.
     async fn persist(&self, within: Duration) -> Result<(), Error>;
 
+    /// Checks that the lake responds, and that no earlier write is still failing.
+    async fn check(&self, within: Duration) -> Result<(), Error>;
+
     /// Returns whether the last attempt failed.
     fn is_failing(&self) -> bool;
 }

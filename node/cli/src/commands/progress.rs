@@ -15,10 +15,9 @@ use lakewright_server::platform::terminal::printable;
 use serde_json::Value;
 use tonic::{Code, Status, Streaming};
 
-use super::views;
-use super::Format;
 use crate::client::{explain, Admin};
 use crate::commands::run;
+use crate::output::{views, Format};
 use crate::Context;
 
 /// Maximum consecutive disconnects without receiving a message.

@@ -1,7 +1,5 @@
 //! The interface between Raft and the replicated state.
 
-pub mod machine;
-
 use std::io::{self, Read, Write};
 
 use super::types::Proposal;

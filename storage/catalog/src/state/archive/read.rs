@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use lakewright_storage::error::Result;
 
-use super::{spaces, ArchiveFile, RawKey};
+use super::spaces;
+use crate::codec::{below, end_of};
 use crate::keyspace::{ArchiveFiles, KeySpace, StaleRecords};
-use crate::reads::slices::{below, end_of};
+use crate::records::archive::{ArchiveFile, RawKey};
 use crate::state::store::Pair;
 use crate::{Read, View};
 
 /// Returns the first file whose range overlaps `[from, to]`.
-pub(super) fn first_file(
+pub(crate) fn first_file(
     catalog: &impl Read,
     from: &[u8],
     to: &[u8],
@@ -23,7 +24,7 @@ pub(super) fn first_file(
 }
 
 /// Returns whether the archived copy of a record is obsolete.
-pub(super) fn is_stale(catalog: &impl Read, key: &[u8]) -> Result<bool> {
+pub(crate) fn is_stale(catalog: &impl Read, key: &[u8]) -> Result<bool> {
     Ok(catalog.raw(&[&[StaleRecords::PREFIX], key].concat())?.is_some())
 }
 
@@ -37,7 +38,7 @@ impl View<'_> {
     }
 
     /// Returns the last file whose range overlaps `[from, to]`.
-    pub(super) fn last_file(&self, from: &[u8], to: &[u8]) -> Result<Option<ArchiveFile>> {
+    pub(crate) fn last_file(&self, from: &[u8], to: &[u8]) -> Result<Option<ArchiveFile>> {
         let file = match first_file(self, to, to)? {
             None => self.previous::<ArchiveFiles>(&(), &RawKey::copy_from_slice(to))?.map(|f| f.1),
             found => found,

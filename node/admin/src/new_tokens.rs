@@ -62,6 +62,7 @@ mod tests {
             created_at: 0,
             expires_at: None,
             revoked_at: None,
+            scram: None,
         };
         tokens.keep(token, TokenSecret::generate(), now);
         id.to_string()

@@ -1,5 +1,7 @@
 //! Catalog encoding. Keys preserve order, and values have a version byte and a checksum.
 
+mod decoder;
+
 use lakewright_proto::{
     CommandId, CommitSeq, ConnectorId, FileId, Layer, NodeId, RunId, ShardId, TableId, TenantId,
     TokenId, UserId,
@@ -26,24 +28,17 @@ pub fn encode_value<T: Serialize>(value: &T) -> Result<Vec<u8>> {
 
 /// Verifies a value's checksum and decodes it.
 pub fn decode_value<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T> {
-    rmp_serde::from_slice(verify_checksum(what, bytes)?)
-        .map_err(|e| StorageError::corrupt(what, e.to_string()))
+    decode(what, bytes, false)
 }
 
 /// Decodes a value and rejects unknown fields, which would otherwise be lost.
 pub fn decode_strict<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T> {
-    let mut unknown = None;
-    let mut body = rmp_serde::Deserializer::from_read_ref(verify_checksum(what, bytes)?);
-    let value = serde_ignored::deserialize(&mut body, |path| {
-        unknown = unknown.take().or_else(|| Some(path.to_string()))
-    });
-    match (value, unknown) {
-        (Ok(value), None) => Ok(value),
-        (Ok(_), Some(field)) => {
-            Err(StorageError::corrupt(what, format!("this build does not support field {field}")))
-        }
-        (Err(e), _) => Err(StorageError::corrupt(what, e.to_string())),
-    }
+    decode(what, bytes, true)
+}
+
+fn decode<T: DeserializeOwned>(what: &str, bytes: &[u8], is_strict: bool) -> Result<T> {
+    T::deserialize(&mut decoder::Decoder::new(verify_checksum(what, bytes)?, is_strict))
+        .map_err(|e| StorageError::corrupt(what, e.to_string()))
 }
 
 fn verify_checksum<'a>(what: &str, bytes: &'a [u8]) -> Result<&'a [u8]> {
@@ -62,6 +57,23 @@ pub trait KeyPart: Sized {
     fn put(&self, out: &mut Vec<u8>);
     /// Takes the part off the front.
     fn take(bytes: &mut &[u8]) -> Option<Self>;
+}
+
+/// A suffix that sorts after every real key suffix.
+const MAX_SUFFIX: [u8; 64] = [0xff; 64];
+
+/// Returns an upper bound for all keys with this prefix.
+pub(crate) fn end_of(prefix: &[u8]) -> Vec<u8> {
+    [prefix, &MAX_SUFFIX].concat()
+}
+
+/// Returns a bound between this key and its predecessor.
+pub(crate) fn below(mut key: Vec<u8>) -> Vec<u8> {
+    if let Some(last) = key.pop().filter(|last| *last > 0) {
+        key.push(last - 1);
+        key.extend(MAX_SUFFIX);
+    }
+    key
 }
 
 fn take_array<const N: usize>(bytes: &mut &[u8]) -> Option<[u8; N]> {
@@ -237,7 +249,7 @@ mod tests {
         let known = Known { name: "a".into(), inner: vec![KnownInner { count: 1 }], since: 0 };
         assert_eq!(decode_value::<Known>("a value", &newer).unwrap(), known);
         let refusal = decode_strict::<Known>("a command", &newer).unwrap_err().to_string();
-        assert!(refusal.contains("inner.0.added"), "{refusal}");
+        assert!(refusal.contains("does not support field added"), "{refusal}");
         assert_eq!(
             decode_strict::<Known>("a command", &encode_value(&known).unwrap()).unwrap(),
             known

@@ -3,8 +3,8 @@
 use lakewright_proto::{ConnectorId, TenantId};
 use lakewright_storage::error::Result;
 
-use super::{RingKey, SealedSecret};
 use crate::keyspace::{Cluster, Secrets, Webhooks};
+use crate::records::{RingKey, SealedSecret};
 use crate::state::view::Read;
 
 /// Secrets that need re-encryption.

@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory as _, FromArgMatches as _};
 
-use super::args::Cli;
+use super::Cli;
 
 const GROUPS: [(&str, &[&str]); 7] = [
     ("Get started", &["load", "sql", "undo", "table", "console", "demo", "start", "stop"]),

@@ -2,12 +2,12 @@
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::read::{first_file, is_stale};
-use super::spaces::is_archived;
-use super::{path, ArchiveCommand, ArchiveStep, RawKey, Recalled};
-use crate::apply::limits::{decrement, RUNS};
+use super::limits::{decrement, RUNS};
 use crate::command::{Command, Envelope, Reply};
 use crate::keyspace::{ArchiveFiles, KeySpace as _, ReplacedArchiveFiles, Runs, StaleRecords};
+use crate::records::archive::{path, ArchiveCommand, ArchiveStep, RawKey, Recalled};
+use crate::state::archive::read::{first_file, is_stale};
+use crate::state::archive::spaces::is_archived;
 use crate::state::transaction::{ApplyError, Tx};
 use crate::{written_at, Read as _, Rejection, ORPHAN_AGE_US};
 

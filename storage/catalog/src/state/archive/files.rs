@@ -19,11 +19,12 @@ use parquet::basic::{Compression, ZstdLevel};
 use parquet::file::properties::{EnabledStatistics, WriterProperties};
 use tokio::runtime::{Builder, Handle, Runtime, RuntimeFlavor};
 
-use super::{path, runs, spaces, ArchiveFile};
+use super::spaces;
+use crate::records::archive::{path, ArchiveFile};
 use crate::state::store::{CatalogStore, Pair};
 
 /// The weight up to which files are combined. Tests use small files so that reads span several.
-pub(super) const MAX_WEIGHT: usize = if cfg!(test) { 4 << 10 } else { 4 << 20 };
+pub(crate) const MAX_WEIGHT: usize = if cfg!(test) { 4 << 10 } else { 4 << 20 };
 /// The budget for decoded files, in bytes.
 const CACHE_BYTES: u64 = 32 << 20;
 /// The longest wait for a file.
@@ -37,9 +38,9 @@ static FETCHER: LazyLock<std::io::Result<Runtime>> = LazyLock::new(|| {
 /// A node's access to the archive.
 pub(crate) struct Archive {
     lake: Mutex<Option<Store>>,
-    pub(super) cache: Cache<(FileId, Option<i64>), Arc<Vec<Pair>>>,
+    pub(crate) cache: Cache<(FileId, Option<i64>), Arc<Vec<Pair>>>,
     /// The writes to each group since the archiver last examined it.
-    pub(super) writes: Mutex<HashMap<Vec<u8>, usize>>,
+    pub(crate) writes: Mutex<HashMap<Vec<u8>, usize>>,
 }
 
 impl Default for Archive {
@@ -60,12 +61,12 @@ impl CatalogStore {
     }
 }
 
-pub(super) fn unavailable(why: impl std::fmt::Display) -> StorageError {
+pub(crate) fn unavailable(why: impl std::fmt::Display) -> StorageError {
     Error::new(ErrorCode::Unavailable, format!("cannot read the catalog archive: {why}")).into()
 }
 
 impl Archive {
-    pub(super) fn lake(&self) -> Result<Store> {
+    pub(crate) fn lake(&self) -> Result<Store> {
         self.lake.lock().clone().ok_or_else(|| unavailable("the lake is not open"))
     }
 
@@ -105,12 +106,12 @@ impl Archive {
 }
 
 /// Returns the memory that records take, including the allocator's overhead.
-pub(super) fn weight(records: &[Pair]) -> usize {
+pub(crate) fn weight(records: &[Pair]) -> usize {
     records.iter().map(|(key, value)| key.len() + value.len() + 96).sum()
 }
 
 /// Encodes one or more records as a new file.
-pub(super) fn encode(records: &[Pair]) -> Result<(ArchiveFile, Bytes)> {
+pub(crate) fn encode(records: &[Pair]) -> Result<(ArchiveFile, Bytes)> {
     let keys: ArrayRef = Arc::new(BinaryArray::from_iter_values(records.iter().map(|r| &r.0)));
     let values: ArrayRef = Arc::new(BinaryArray::from_iter_values(records.iter().map(|r| &r.1)));
     let batch = RecordBatch::try_from_iter([("key", keys), ("value", values)])?;
@@ -128,7 +129,7 @@ pub(super) fn encode(records: &[Pair]) -> Result<(ArchiveFile, Bytes)> {
         weight: weight(records),
         crc: crc32fast::hash(&bytes),
         not_after: None,
-        labels: runs::labels(records)?,
+        labels: spaces::labels(records)?,
     };
     Ok((file, bytes.into()))
 }

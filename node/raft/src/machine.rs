@@ -11,9 +11,9 @@ use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot, Storag
 use parking_lot::Mutex;
 use tokio::fs::File;
 
-use super::{ApplyMark, ReplicatedState};
 use crate::codec;
 use crate::snapshot::SnapshotDir;
+use crate::state::{ApplyMark, ReplicatedState};
 use crate::types::{
     Entry, LogId, ProposalReply, RaftStorageError, SnapshotMeta, StoredMembership, TypeConfig,
 };
