@@ -3,6 +3,8 @@
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
+use crate::wording::Cause;
+
 /// Parses the settings that remain after `others` were removed.
 ///
 /// # Errors
@@ -11,7 +13,7 @@ pub fn rest<T: DeserializeOwned>(config: Value, others: &[&str]) -> Result<T, Ve
     serde_json::from_value(config).map_err(|e| {
         let message = e.to_string();
         let others: String = others.iter().map(|key| format!(", `{key}`")).collect();
-        vec![if message.starts_with("unknown field") { message + &others } else { message }]
+        vec![if Cause::UnknownField.is_in(&message) { message + &others } else { message }]
     })
 }
 

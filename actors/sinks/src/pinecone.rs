@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
+use lakewright_connector::wording::Cause;
 use lakewright_proto::{Error, ErrorCode};
 use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
@@ -42,7 +43,7 @@ impl Namespace {
         match vectors.list(PROBE, None).await {
             Err(e)
                 if e.code == ErrorCode::InvalidArgument
-                    && e.message.to_lowercase().contains("document") =>
+                    && Cause::DocumentIndex.is_in(&e.message) =>
             {
                 Ok(Self { api: Api::Documents, ..vectors })
             }

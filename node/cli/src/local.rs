@@ -215,13 +215,13 @@ async fn start(ctx: &Context) -> Result<(), Error> {
                 started = None;
             }
         }
-        let log = || fs::read_to_string(dir.join("node.log")).unwrap_or_default();
+        // Another command may have started its node first.
         let is_another =
-            || log().lines().next_back().is_some_and(|l| l.contains("another lakewright process"));
+            || fs::File::open(dir.join("LOCK")).is_ok_and(|lock| lock.try_lock_shared().is_err());
         if begun.elapsed() > TIMEOUT
             || started.is_none() && process(&dir).is_none() && !is_another()
         {
-            let log = log();
+            let log = fs::read_to_string(dir.join("node.log")).unwrap_or_default();
             let last = log.lines().next_back().unwrap_or("the log is empty").to_owned();
             let message =
                 format!("the node did not start: {last} (see {}/node.log)", dir.display());

@@ -3,15 +3,13 @@
 
 use aws_sdk_kinesis::types::{RecordDistributionStrategy, Shard};
 use lakewright_catalog::records::Shard as StoredShard;
+use lakewright_connector::wording::Cause;
 use lakewright_connector::{SourceError, SourceShard};
 
 use super::api::{self, Api};
 use super::position::Position;
 use super::retention::HOUR;
 use crate::common::positions;
-
-/// The error text for a sequence number of another stream.
-const FOREIGN_SEQUENCE: &str = "did not come from this stream";
 
 /// Splits a key into the shard's ID and its generation.
 pub fn parse_key(key: &str) -> (&str, u32) {
@@ -75,7 +73,7 @@ impl Layout {
         }
         let Some((id, sequence)) = probe else { return Ok(false) };
         let iterator = api.iterator(id, api::at(&sequence)).await;
-        Ok(iterator.is_err_and(|e| e.to_string().contains(FOREIGN_SEQUENCE)))
+        Ok(iterator.is_err_and(|e| Cause::ForeignSequence.is_in(&e.to_string())))
     }
 
     /// Returns the shard with a key, unless it has expired or belongs to a deleted stream.

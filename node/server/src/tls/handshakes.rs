@@ -20,6 +20,29 @@ const MAX_CONCURRENT: usize = 256;
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
+#[derive(Debug)]
+struct Failure {
+    peer: String,
+    reason: String,
+}
+
+impl std::fmt::Display for Failure {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "TLS handshake with {} failed: {}", self.peer, self.reason)
+    }
+}
+
+impl std::error::Error for Failure {}
+
+/// Creates the error of a failed handshake.
+pub(super) fn failure(kind: io::ErrorKind, peer: &str, reason: &str) -> io::Error {
+    io::Error::new(kind, Failure { peer: peer.to_owned(), reason: reason.to_owned() })
+}
+
+fn reason(error: &io::Error) -> &str {
+    error.get_ref().and_then(|e| e.downcast_ref::<Failure>()).map_or("", |e| &e.reason)
+}
+
 /// Streams connections upgraded by `accept`. Failures are logged with a description of the peer.
 pub fn incoming<S: Send + 'static, F: Future<Output = io::Result<S>> + Send + 'static>(
     listener: TcpListener,
@@ -47,8 +70,8 @@ pub fn incoming<S: Send + 'static, F: Future<Output = io::Result<S>> + Send + 's
         let stream = done.inspect_err(|e| match e.kind() {
             // This is usually a port probe.
             io::ErrorKind::UnexpectedEof => tracing::debug!(error = %e, "{peer_kind} disconnected before the TLS handshake"),
-            // Rejected peers retry from new ports, so throttle by the reason after the first ": ".
-            _ if refused.is_due(e.to_string().split_once(": ").map_or("", |(_, why)| why)) => {
+            // Rejected peers retry from new ports, so throttle by the reason.
+            _ if refused.is_due(reason(e)) => {
                 tracing::warn!(error = %e, "rejected a connection from {peer_kind} (logged at most once a minute)");
             }
             _ => {}

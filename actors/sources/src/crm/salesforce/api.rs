@@ -27,8 +27,6 @@ const PAGE: usize = 2_000;
 const MAX_QUERY_BYTES: usize = 12_000;
 /// A transaction can commit up to ten minutes after the modification time of its records.
 const LAG: Duration = Duration::from_secs(600);
-/// The error code for an unknown field.
-const NO_FIELD: &str = "INVALID_FIELD";
 /// Backoff after the organisation exhausts its API quota.
 const QUOTA_BACKOFF: Duration = Duration::from_secs(60);
 /// The prefix of the page tokens of a snapshot that uses the REST API, `rest:TIME:ID`.
@@ -182,12 +180,14 @@ impl Crm for Salesforce {
     ) -> Result<Page<Cursor>, RequestError> {
         let known = self.object(object).await?;
         let mut found = self.query(&known, &known.changed(from, PAGE)).await;
-        if matches!(&found, Err(RequestError::Failed(SourceError::Fatal(why))) if why.contains(NO_FIELD))
-        {
-            // A field was deleted after the schema was cached.
+        if matches!(&found, Err(RequestError::Failed(SourceError::Fatal(_)))) {
+            // A field may have been deleted after the schema was cached.
             self.objects.forget(object);
-            let known = self.object(object).await?;
-            found = self.query(&known, &known.changed(from, PAGE)).await;
+            let current = self.object(object).await?;
+            let query = current.changed(from, PAGE);
+            if query != known.changed(from, PAGE) {
+                found = self.query(&current, &query).await;
+            }
         }
         let (mut records, is_done) = found?;
         let last =

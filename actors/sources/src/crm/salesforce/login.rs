@@ -2,6 +2,7 @@
 
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use lakewright_connector::http::{send, RequestError};
+use lakewright_connector::wording::Cause;
 use lakewright_storage::clock::now_us;
 use reqwest::{Client, Url};
 use serde::Deserialize;
@@ -168,8 +169,7 @@ async fn request_token(client: &Client, config: &Config) -> Result<TokenResponse
         let TokenError { error, error_description } = response.json().unwrap_or_default();
         let why =
             format!("Salesforce login failed ({}): {error} {error_description}", response.status);
-        let is_transient =
-            ["retry your request", "rate exceeded"].iter().any(|text| why.contains(text));
+        let is_transient = Cause::LoginThrottled.is_in(&why);
         let is_ours =
             response.status.is_client_error() && !response.is_transient() && !is_transient;
         return Err(if is_ours { RequestError::fatal(why) } else { RequestError::retry(why) });

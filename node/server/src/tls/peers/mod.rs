@@ -146,9 +146,7 @@ impl PeerTls {
         peer: &str,
         handshake: impl Future<Output = io::Result<PeerStream>>,
     ) -> io::Result<PeerStream> {
-        let message = |kind, why: &str| {
-            io::Error::new(kind, format!("TLS handshake with {peer} failed: {why}"))
-        };
+        let message = |kind, why: &str| handshakes::failure(kind, peer, why);
         let limit = self.handshake;
         match tokio::time::timeout(limit, handshake).await {
             Ok(done) => done.map_err(|e| message(e.kind(), &describe_io_error(&e))),
