@@ -3,6 +3,8 @@ SHELL := /bin/bash
 export CARGO_TARGET_DIR ?= $(CURDIR)/target
 VENV := $(CURDIR)/.venv
 
+# The seed selects the sample of long tests and the cases of the property tests.
+export PROPTEST_RNG_SEED ?= $(or $(LAKEWRIGHT_TEST_SEED),1)
 # Tests often wait for a node, so there are more workers than a small machine has cores.
 TEST_JOBS ?= 4
 # Without cached bytecode, every worker and mock server would compile its modules again.
@@ -11,6 +13,7 @@ PYTEST := env -u PYTHONDONTWRITEBYTECODE $(VENV)/bin/python -m pytest -q -ra --d
 # in parallel. A failure in the first pass does not prevent the second.
 pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
+PAUSED_TIME := -p lakewright-paused-time --features paused --tests
 
 .NOTPARALLEL:
 .PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
@@ -37,9 +40,11 @@ test: test-rust test-python ## Test every feature with real clients (LAKEWRIGHT_
 test-build:
 	@tests/tools/setup.sh test
 	@time cargo build --workspace --bins --tests
+	@cargo build $(PAUSED_TIME)
 
 test-rust: test-build ## Run only the Rust part of `make test`
 	@time cargo test --workspace --no-fail-fast
+	@cargo test $(PAUSED_TIME)
 
 test-python: test-build ## Run only the Python part of `make test`
 	@$(call pytest,short)

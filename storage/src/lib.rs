@@ -14,6 +14,7 @@ pub mod clock;
 pub mod crash;
 pub mod deletion_vector;
 pub mod error;
+pub mod jobs;
 pub mod keyindex;
 pub mod nearest;
 pub mod network;
@@ -27,3 +28,4 @@ pub mod silver;
 pub mod table;
 
 pub use error::{Result, StorageError};
+pub use jobs::supervise;

@@ -7,7 +7,7 @@ use std::process::Command;
 use super::{assert_none, root};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 29] = [
+const LAYERS: [&str; 30] = [
     "packaging/workspace-hack",
     "proto",
     "proto/api",
@@ -37,6 +37,7 @@ const LAYERS: [&str; 29] = [
     "node/cli",
     "node",
     "tests",
+    "tests/paused_time",
 ];
 
 fn manifest(folder: &str) -> toml::Table {
