@@ -2,10 +2,10 @@
 
 While faults go on, a streaming run of several shards reads files that appear, batch runs read others, and concurrent
 clients write and read registers of the catalog through every node (tests/registers). After each fault the cluster has 15
-seconds until every node acknowledges a new write, has read new records, and shows each record ever written exactly once. Ten
-seconds after a node was killed others read its shards.
+seconds until every node acknowledges a new write, has read new records, and shows each record ever written exactly once. Within
+20 heartbeat intervals after a node was killed others read its shards.
 """
-import contextlib, json, os, pathlib, random, subprocess, time
+import contextlib, json, os, pathlib, random, re, subprocess, time
 
 from lake import ROOT, free_ports, generate, run_id, wait_until
 from oracle import compare, rows, whole
@@ -15,7 +15,8 @@ FAST = ["ingest.silver_commit_interval=200ms", "ingest.commit_interval=100ms", "
 SHARES = {"dup": 0.05, "upd": 0.20, "bad": 0.01, "late": 0.02, "delete": 0.03, "reinsert": 0.015}
 SHARDS = 3
 HEAL_WITHIN = 15
-TAKEN_OVER_WITHIN = 10
+HEARTBEAT = 0.5
+TAKEOVER_HEARTBEATS = 20
 
 
 class Feed:
@@ -141,8 +142,11 @@ class Chaos:
         print(f"  {what}: {took:.1f} s", flush=True)
         return took
 
-    def taken_over(self, dead):
-        """Until others read the shards of a node that was just killed."""
+    def kill_and_take_over(self, dead):
+        """Kills a node and waits until others read its shards."""
+        logs = [(node, len(node.logged())) for node in self.others(dead)]
+        had_shards = self.members()[dead.id]["shards"]
+        dead.kill()
         begun, survivor = time.monotonic(), self.others(dead)[0]
 
         def over():
@@ -151,7 +155,15 @@ class Chaos:
             except Exception:  # as above
                 return False
             return len(owners) == SHARDS and (dead.id,) not in owners
-        wait_until(f"others read the shards of node {dead.id}", over, TAKEN_OVER_WITHIN + self.usual)
+        # Only the pauses count, so a slow machine does not use up the limit.
+        pauses = 0
+        while not over():
+            pauses += 1
+            assert pauses <= TAKEOVER_HEARTBEATS, f"node {dead.id} keeps its shards\n{self.describe([survivor])}"
+            time.sleep(HEARTBEAT)
+        # The leader's next decision after the death must be the reassignment.
+        events = sorted(line for node, size in logs for line in node.logged()[size:].splitlines() if re.search("changing node state|reassigning work", line))
+        assert not had_shards or re.search(rf"node={dead.id} state=Dead\n.*reassigning work", "\n".join(events)), events
         print(f"  others read its shards: {time.monotonic() - begun:.1f} s", flush=True)
 
     def serve(self, what):

@@ -7,10 +7,11 @@ import os, signal
 
 import pytest
 
+import tiers
 from chaos import FAST, Chaos
 from cluster import Cluster
 
-SEED = int(os.environ.get("LAKEWRIGHT_CHAOS_SEED", 1))
+SEED = int(os.environ.get("LAKEWRIGHT_CHAOS_SEED", tiers.SEED))
 
 
 @pytest.fixture
@@ -35,8 +36,7 @@ def test_processes_that_die_or_stand_still(chaos):
     for role in ["leader", "merger"]:
         victim = chaos.find(role)
         chaos.feed.put()
-        victim.kill()
-        chaos.taken_over(victim)
+        chaos.kill_and_take_over(victim)
         chaos.work(f"the {role} is killed", chaos.others(victim))
         victim.start()
         chaos.work(f"the {role} is back", chaos.cluster.nodes)

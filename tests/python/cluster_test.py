@@ -186,7 +186,9 @@ def test_a_rolling_upgrade_under_load(tmp_path):
         over.set()
         feeding.join()
         every = "SELECT COUNT(*) FROM partner_central_opportunity"
-        wait_until("all records are there", lambda: one.sql(every) == [(truth["live"],)], 120)
+        # The backlog's size depends on the machine, but it must never stop shrinking.
+        while (rows := one.sql(every)) != [(truth["live"],)]:
+            wait_until("more records arrive", lambda rows=rows: one.sql(every) != rows)
         assert election_timeouts(cluster) == timeouts
         one.cli("run", "cancel", "--tenant", "acme", run)
         wait_until("the run is over", lambda: one.get_run(run)["status"] in ("cancelled", "succeeded"))

@@ -97,8 +97,11 @@ def test_delay_and_loss_make_answers_late_and_lose_nothing(link):
     proxy.tell("loss a 40")
     took = [ask(client, b"x" * 100) for _ in range(12)]
     assert max(took) >= 0.2, "with these dice some piece is lost"
+    # If either fault survived, no answer would arrive before the socket times out.
+    proxy.tell("loss a 100")
+    proxy.tell("delay a 3600000")
     proxy.tell("heal a")
-    assert any(all(ask(client, b"fast") < 0.2 for _ in range(12)) for _ in range(10))
+    ask(client, b"healed")
 
 
 def test_a_reset_closes_what_is_open(link):
