@@ -7,7 +7,7 @@ import sys
 import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
-from lake import ROOT, wait_until
+from lake import INGEST_PACK, ROOT, wait_until
 
 sys.path.insert(0, str(pathlib.Path(ROOT) / "tests" / "standin"))
 from answers import instant
@@ -158,7 +158,7 @@ def test_deals_meet_the_opportunities_that_aws_knows(node):
         )
         assert made.returncode == 0, made.stderr
         read(node)
-        node.cli("pack", "load", "aws-partner", "--pin", "--tenant", "acme")
+        node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
         opportunity = {
             "Id": "O1234567",
             "Catalog": "AWS",

@@ -328,18 +328,23 @@ def test_mended_letters_raise_the_score(node):
         node.token = before
 
 
-SLOW = "SELECT count(*) AS n FROM generate_series(1, 6000) a, generate_series(1, 6000) b WHERE (a.value * b.value) % 7 = 3"
+SLOW = "SELECT count(*) AS n FROM generate_series(1, {}) a, generate_series(1, 700) b WHERE (a.value * b.value) % 7 = 3"
 ENDLESS = "SELECT count(*) AS n FROM generate_series(1, 3000000) a, generate_series(1, 3000000) b WHERE (a.value * b.value) % 7 = 3"
 
 
 def test_a_long_query_is_polled_for(connection):
-    with connection.cursor() as cursor:
-        cursor.adbc_statement.set_options(**{"adbc.statement.exec.incremental": "true"})
-        partitions, _ = cursor.adbc_execute_partitions(SLOW)
-        while not partitions:
-            partitions, _ = cursor.adbc_execute_partitions(SLOW)
-        cursor.adbc_read_partition(partitions[0])
-        assert cursor.fetchone()[0] > 0
+    # The query grows until it outlasts the two seconds for which the server holds a poll.
+    rows, took = 700, 0
+    while took < 3:
+        rows, begun = rows * 2, time.monotonic()
+        with connection.cursor() as cursor:
+            cursor.adbc_statement.set_options(**{"adbc.statement.exec.incremental": "true"})
+            partitions, _ = cursor.adbc_execute_partitions(SLOW.format(rows))
+            while not partitions:
+                partitions, _ = cursor.adbc_execute_partitions(SLOW.format(rows))
+            cursor.adbc_read_partition(partitions[0])
+            assert cursor.fetchone()[0] == rows * 600 // 7
+        took = time.monotonic() - begun
 
 
 def test_a_query_is_cancelled_by_its_info(raw):

@@ -5,7 +5,7 @@ import pathlib
 import sys
 
 import pytest
-from lake import ROOT, run_id, wait_until
+from lake import INGEST_PACK, ROOT, run_id, wait_until
 
 sys.path.insert(0, str(pathlib.Path(ROOT) / "tests" / "standin"))
 from marketplace import Marketplace, shop
@@ -110,7 +110,7 @@ def test_a_subscription_finds_its_product_whichever_comes_first(node, first):
 
 
 def test_what_was_metered_is_usage_once(node):
-    node.setup(stream="marketplace_usage")
+    node.setup(pack=INGEST_PACK, stream="marketplace_usage")
     usage = {"Dimension": "seats", "Quantity": 7, "Timestamp": "2026-03-01T10:00:00Z"}
     usage["CustomerAWSAccountId"] = "012345678901"
     usage["CustomerIdentifier"] = "buyer"
@@ -145,7 +145,7 @@ def test_a_first_pass_goes_on_behind_a_kill(node):
 
 
 def test_the_daily_feed_is_corrected_by_what_is_appended(node):
-    node.setup(stream="marketplace_daily_usage")
+    node.setup(pack=INGEST_PACK, stream="marketplace_daily_usage")
     node.cli("pack", "load", "aws-usage", "--pin")
     (feed := node.source / "year=2026" / "month=03" / "data.csv").parent.mkdir(parents=True)
     day, later = "2026-03-01T00:00:00Z", "2026-03-03T00:00:00Z"

@@ -9,7 +9,7 @@ import urllib.request
 
 import pytest
 
-from lake import BINARY, ROOT, Node, generate, wait_until
+from lake import BINARY, INGEST_PACK, ROOT, Node, generate, wait_until
 
 PAGE = "\n".join((ROOT / "docs" / "operations" / page).read_text() for page in ("cluster.md", "upgrades.md", "recovery.md"))
 UNIT = ROOT / "packaging" / "lakewright.service"
@@ -143,7 +143,7 @@ def test_the_commands_of_the_page_make_grow_and_mend_a_cluster(machines):
 def test_the_commands_of_the_page_bring_back_what_was_lost(machines):
     machines.found()
     client = machines.client(1)
-    client.setup()
+    client.setup(pack=INGEST_PACK)
 
     def take_in(client, number):
         generate(client.source / f"{number}.ndjson", 400, seed=number, start_id=1_000 * number)

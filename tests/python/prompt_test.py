@@ -13,7 +13,7 @@ import urllib.request
 
 import pytest
 
-from lake import Node, generate, wait_until
+from lake import INGEST_PACK, Node, generate, wait_until
 
 TABLE = "partner_central_opportunity"
 
@@ -24,7 +24,7 @@ def node(tmp_path_factory):
     node.start()
     try:
         generate(node.source / "opps.ndjson", 50)
-        node.setup("acme")
+        node.setup("acme", pack=INGEST_PACK)
         assert node.settled(node.run("acme"), "acme")["status"] == "succeeded"
         yield node
     finally:

@@ -3,7 +3,7 @@ import json, shutil
 
 import pytest
 
-from lake import INGEST_PACK, ROOT, Node, generate, run_id, wait_until
+from lake import INGEST_PACK, Node, generate, run_id, wait_until
 
 
 @pytest.fixture
@@ -90,7 +90,7 @@ def test_a_mended_letter_is_not_replayed_again(lake, tmp_path):
     assert [d["open"] for d in letters()] == [True] * 4
 
     pack = tmp_path / "pack"
-    shutil.copytree(ROOT / "packs" / "aws-partner", pack)
+    shutil.copytree(INGEST_PACK, pack)
     text = (pack / "entities.yaml").read_text()
     mended = text.replace("from: $.LifeCycle.TargetCloseDate,", "from: $.LifeCycle.TargetCloseDate, on_error: null_and_flag,", 1)
     assert mended != text

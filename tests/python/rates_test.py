@@ -1,9 +1,9 @@
 """Rates of currencies that a tenant gives beside a pack."""
 
-from lake import ROOT, wait_until
+from lake import INGEST_PACK, wait_until
 from gold_test import feed, opportunity
 
-PACK = str(ROOT / "packs" / "aws-partner")
+PACK = str(INGEST_PACK)
 VALUES = "SELECT pc_opportunity_id, expected_revenue_usd FROM silver.partner_central_opportunity"
 
 
@@ -14,7 +14,7 @@ def in_euro(key, close):
 
 
 def test_a_tenant_gives_its_own_rates_and_keeps_them(node, tmp_path):
-    node.setup()
+    node.setup(pack=INGEST_PACK)
     deals = [in_euro("O1", "2026-02-01"), in_euro("O2", "2026-05-15"), in_euro("O3", "2025-12-31"), opportunity("O4", "Prospect", "2026-01-01T00:00:00Z")]
     feed(node, "1.ndjson", deals)
 

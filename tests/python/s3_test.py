@@ -7,7 +7,7 @@ from pyarrow.fs import FileSelector
 
 from bucket import Bucket
 from cluster import Cluster
-from lake import Node, clock, cut, generate, wait_until
+from lake import INGEST_PACK, Node, clock, cut, generate, wait_until
 from stores import FaultProxy, Seaweed
 
 AWAY = 15  # seconds; `make chaos` has a whole minute of it
@@ -84,7 +84,7 @@ def test_a_bucket_whose_names_ascend_is_listed_behind_its_old_objects(moto, tmp_
 
     node.start()
     try:
-        node.setup(**moto.connector("series"), upload_hours=1, ascending_names=True, read_copies=True)
+        node.setup(pack=INGEST_PACK, **moto.connector("series"), upload_hours=1, ascending_names=True, read_copies=True)
         assert read("2026/01", "2026/02 of May") == 2
         last = max(entry.mtime.timestamp() for entry in moto.files().get_file_info(FileSelector("lake/series", recursive=True)) if entry.is_file)
         wait_until("the store dates objects by another second", lambda: time.time() > last + 1)
@@ -169,7 +169,7 @@ def test_an_upload_that_ends_behind_newer_objects_is_read(node, tmp_path):
     truth = generate(path, 3000, seed=6)
     small, large, larger = (piece.read_bytes() for piece in cut(path, tmp_path, 3))
     with Bucket() as bucket:
-        node.setup(**bucket.connector())
+        node.setup(pack=INGEST_PACK, **bucket.connector())
         for name, body, hours_ago in (("small.ndjson", small, 1), ("large.ndjson", large, 5), ("a-larger.ndjson", larger, 50)):
             bucket.put(name, body, hours_ago)
             run = node.settled(node.run())
@@ -182,7 +182,7 @@ def test_what_may_not_be_read_now_is_read_once_it_may(node, tmp_path):
     path = tmp_path / "opps.ndjson"
     truth = generate(path, 200, seed=6)
     with Bucket() as bucket:
-        node.setup(**bucket.connector(), read_copies=True)
+        node.setup(pack=INGEST_PACK, **bucket.connector(), read_copies=True)
         # A wrong clock is nobody's refusal: the run says so, and goes on when it is set.
         live = node.json("run", "start", "--tenant", "acme", "opps", "--mode", "streaming")[0]["id"]
         bucket.refusal = ("RequestTimeTooSkewed", "The difference between the request time and the current time is too large.")

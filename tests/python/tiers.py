@@ -21,7 +21,7 @@ from xdist.scheduler import LoadFileScheduling
 
 SEED = int(os.environ.get("LAKEWRIGHT_TEST_SEED", "1"))
 
-# Builds in tests/compat that were recorded between releases. The short tier tests all others fully.
+# Builds in tests/compat that were recorded between releases.
 INTERIM_BUILDS = [
     "27c92d4",
     "2e064e2",
@@ -33,6 +33,7 @@ INTERIM_BUILDS = [
     "bd3261c",
     "ef5e456",
 ]
+OLDER_RELEASES = ["46285a4", "c4870f5"]
 
 LONG = [
     "*_long",
@@ -127,6 +128,60 @@ SAMPLED: list[tuple[int, list[str]]] = [
     ),
     # Upgrades from interim builds.
     (1, [f"compat::a_stored_lake*[{release}" for release in INTERIM_BUILDS]),
+    # Older releases. The latest is always tested.
+    (1, [f"compat::a_stored_lake*[{release}" for release in OLDER_RELEASES]),
+    (2, ["transactions/model"]),
+    # Slow variations of features that other short tests cover: sources.
+    (
+        4,
+        [
+            "crm::more_changes_at_one_instant",
+            "cdc/shared_slot::tables_need_only_one_slot",
+            "partner_central::a_backfill_goes_on",
+            "partner_central_quota::a_plan_that_cannot_look",
+            "partner_central_reconcile::two_catalogs",
+            "partner_events::events_bring_leads",
+            "partner_events::an_event_brings_a_change_before",
+            "postgres::a_table_is_copied_again",
+            "s3::a_bucket_whose_names_ascend",
+            "s3::an_upload_that_ends_behind",
+            "s3::what_may_not_be_read_now",
+            "streams::messages_stay_hidden",
+            "taps::an_inferred_pack_has_the_key",
+            "taps::floats_and_a_key",
+        ],
+    ),
+    # The same for loads and table maintenance.
+    (
+        3,
+        [
+            "file_formats/file_ledger::files_are_followed_between_shards",
+            "iceberg_tables/published_rows::unchanged_marts",
+            "loading/load_tables::a_table_of_another_pack",
+            "loading/typed_keys::only_the_same_credentials",
+            "merging/row_history::upgrade_keeps_old_rows",
+            "mishaps::what_a_tenant_takes",
+            "quality::an_unusual_run",
+            "scale/key_buckets::queries_see_whole_merges",
+            "scale/key_buckets::three_nodes_merge",
+            "scale/write_budgets::a_snapshot_deletes",
+        ],
+    ),
+    # The same for queries, marts and search.
+    (
+        3,
+        [
+            "analytics/joins::a_range_join_that_exceeds",
+            "analytics/joins::a_spilled_join_is_sorted",
+            "funnel/funnel_marts::marketing_from_connectors",
+            "gold::rows_that_the_grain",
+            "refresh/refresh::status_reports",
+            "retrieval/index_builds::an_upgrade_rebuilds",
+            "retrieval/load_documents::a_reload_deletes",
+            "search::segments_of_many_commits",
+            "vectors::vectors_of_many_commits",
+        ],
+    ),
     # One check repeated over many inputs.
     (1, ["analytics/joins::a_join_that_exceeds"]),
     (1, ["bad_input::a_corrupted_sled"]),

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from lake import ROOT, Node, wait_until
+from lake import INGEST_PACK, Node, wait_until
 
 
 def create(node, name, config, kind="files", check=False):
@@ -50,7 +50,7 @@ def test_each_tenant_reads_its_own_directory_whatever_links_are_in_it(tmp_path):
             done = create(node, f"stolen-{n}", {"url": str(url), "stream": "s"})
             assert done.returncode and "sources.directories" in done.stderr, (url, done.stderr)
         create(node, "mine", {"url": str(data / "acme"), "stream": "s", "read_copies": True}, check=True)
-        node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+        node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
         assert node.settled(node.run(connector="mine"))["status"] == "succeeded"
         assert node.sql("SELECT COUNT(*) FROM bronze.files_s") == [(2,)]
         told = [a["message"] for a in node.json("quality", "alerts", "--tenant", "acme") if "resolves outside the allowed directories" in a["message"]]
@@ -127,10 +127,10 @@ def test_a_long_statement_is_refused_and_the_node_lives(node):
 
 def test_a_pack_is_its_tenants(node, tmp_path):
     node.token = node.tenant("acme")
-    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", "acme")
+    node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
     acme, ours = node.token, node.json("pack", "list")[0]["hash"]
     other = tmp_path / "aws-partner"
-    shutil.copytree(ROOT / "packs" / "aws-partner", other)
+    shutil.copytree(INGEST_PACK, other)
     with open(other / "entities.yaml", "a") as f:
         f.write("# another version\n")
     evil = node.tenant("evil")
@@ -176,7 +176,7 @@ def test_queries_answer_for_the_tokens_tenant_and_say_so_where_another_is_named(
     wrong = node.cli("sql", "--tenant", "other", "SELECT 1", token=acme, check=False)
     assert wrong.returncode and 'the token can only query tenant "acme"' in wrong.stderr, wrong.stderr
     # A pack that is loaded and pinned without a name is the token's tenant's.
-    node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", token=acme)
+    node.cli("pack", "load", str(INGEST_PACK), "--pin", token=acme)
     assert [p["pinned_by"] for p in node.json("pack", "list", token=acme)] == [["acme"]]
 
 

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 from application_tenant import Tenant, serve
-from lake import Node
+from lake import INGEST_PACK, Node
 from marketplace import KEY, Marketplace, instant
 
 
@@ -24,7 +24,7 @@ def market() -> Iterator[Marketplace]:
 @pytest.fixture
 def seller(node: Node, market: Marketplace) -> Tenant:
     access = {"endpoint_url": market.address, "access_key_id": KEY, "secret_access_key": "s"}
-    return Tenant(node, "aws-partner", "marketplace", **access, product_codes=["code-1"])
+    return Tenant(node, str(INGEST_PACK), "marketplace", **access, product_codes=["code-1"])
 
 
 def day(n: int) -> str:
