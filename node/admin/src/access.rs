@@ -24,9 +24,7 @@ pub(super) fn not_found(what: impl std::fmt::Display) -> Error {
 
 /// Returns the principal that the interceptor attached to the request.
 pub(super) fn principal<T>(request: &Request<T>) -> Result<Principal, Error> {
-    let missing =
-        || Error::new(ErrorCode::Unauthenticated, "no token; send `authorization: Bearer TOKEN`");
-    request.extensions().get::<Principal>().cloned().ok_or_else(missing)
+    lakewright_server::auth::principal_of(request).cloned()
 }
 
 impl AdminService {

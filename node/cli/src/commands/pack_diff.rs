@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::HumanCount;
 use lakewright_api::admin::{
     ColumnNumbers, DiffPackReport, DiffPackRequest, EntityDiff, MartDiff, RowDiff,
 };
@@ -33,14 +33,7 @@ pub(crate) async fn diff(
         .diff_pack(DiffPackRequest { tenant: tenant.to_owned(), pack: name, files, records })
         .await?
         .into_inner();
-    let bar = ProgressBar::new(0);
-    bar.set_draw_target(if ctx.out.draws_progress() {
-        ProgressDrawTarget::stderr()
-    } else {
-        ProgressDrawTarget::hidden()
-    });
-    let style = ProgressStyle::with_template("{prefix:20} [{elapsed}] {bar:30} {msg}");
-    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+    let bar = super::progress::bar(ctx, "");
     bar.enable_steady_tick(Duration::from_millis(120));
     let report = loop {
         match stream.message().await {

@@ -1,4 +1,4 @@
-//! Progress bars for ingestion runs.
+//! Progress bars for ingestion runs and table operations.
 
 use std::error::Error as _;
 use std::time::Duration;
@@ -116,6 +116,14 @@ pub(crate) async fn wait_for_run(
     let bars = MultiProgress::with_draw_target(target);
     let ended = follow_one(admin, tenant, id, &bars).await?;
     finished_run(admin, tenant, &ended, report).await
+}
+
+/// Creates the bar of an operation on one table.
+pub(super) fn bar(ctx: &Context, table: &str) -> ProgressBar {
+    let bar = if ctx.out.draws_progress() { ProgressBar::new(0) } else { ProgressBar::hidden() };
+    let style = ProgressStyle::with_template("{prefix:20} [{elapsed}] {bar:30} {msg}");
+    bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
+        .with_prefix(table.to_owned())
 }
 
 /// Returns the run that has `ended`, and passes its alerts to `report`. Fails unless it succeeded.

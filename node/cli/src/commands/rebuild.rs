@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::HumanCount;
 use lakewright_api::admin::{DescribeTableRequest, RebuildTableRequest, TableRebuild};
 use lakewright_proto::Error;
 use serde_json::{json, Value};
@@ -37,15 +37,7 @@ pub(crate) async fn run(
             &shown(table, &response),
         ));
     }
-    let bar = ProgressBar::new(0);
-    bar.set_draw_target(if ctx.out.draws_progress() {
-        ProgressDrawTarget::stderr()
-    } else {
-        ProgressDrawTarget::hidden()
-    });
-    let style = ProgressStyle::with_template("{prefix:20} [{elapsed}] {bar:30} {msg}");
-    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-    bar.set_prefix(table.to_owned());
+    let bar = super::progress::bar(ctx, table);
     let done = loop {
         let response = admin
             .describe_table(DescribeTableRequest {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::{HumanCount, ProgressBar};
 use lakewright_api::admin::{
     RepairTableRequest, VerifyTableFromBronzeRequest, VerifyTableProgress, VerifyTableReport,
     VerifyTableRequest, VerifyTableResponse,
@@ -83,15 +83,7 @@ pub(crate) async fn from_bronze(
     let request =
         VerifyTableFromBronzeRequest { tenant: tenant.to_owned(), table: table.to_owned() };
     let mut stream = admin.verify_table_from_bronze(request).await?.into_inner();
-    let bar = ProgressBar::new(0);
-    bar.set_draw_target(if ctx.out.draws_progress() {
-        ProgressDrawTarget::stderr()
-    } else {
-        ProgressDrawTarget::hidden()
-    });
-    let style = ProgressStyle::with_template("{prefix:20} [{elapsed}] {bar:30} {msg}");
-    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-    bar.set_prefix(table.to_owned());
+    let bar = super::progress::bar(ctx, table);
     bar.enable_steady_tick(Duration::from_millis(120));
     let report = loop {
         match stream.message().await {
