@@ -46,6 +46,46 @@ fn sled_and_openraft_are_named_in_one_place_each() {
     assert_none("sled belongs to storage/catalog/src, openraft to node/raft/src", found);
 }
 
+/// The files that may examine a message, because its source offers nothing else.
+const MESSAGE_READERS: [&str; 9] = [
+    // Services and Serde.
+    "actors/connector/src/aws/clock.rs",
+    "actors/connector/src/wording.rs",
+    // DataFusion and Arrow.
+    "flight/postgres/src/error.rs",
+    "storage/query/src/distributed/stages.rs",
+    "storage/query/src/failure.rs",
+    "storage/query/src/metrics/guard/refusal.rs",
+    // Stored text, which only affects what is displayed.
+    "node/console/src/ingestion/dead_letters.rs",
+    "node/load/src/run/summary.rs",
+    "storage/catalog/src/wording/mod.rs",
+];
+
+#[test]
+fn messages_are_examined_only_at_the_boundaries() {
+    let messages =
+        ["message.", "message().", "detail.", "why.", " e.to_string().", "error.to_string()."];
+    let methods =
+        ["contains(", "starts_with(\"", "ends_with(\"", "split_once(", "strip_", "to_lowercase("];
+    let mut found = Vec::new();
+    for (path, text) in tracked(&[".rs"]) {
+        if path.contains("tests")
+            || path.contains("testing")
+            || MESSAGE_READERS.contains(&path.as_str())
+        {
+            continue;
+        }
+        let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        for call in messages.iter().flat_map(|message| code.split(message).skip(1)) {
+            if methods.iter().any(|method| call.starts_with(method)) {
+                found.push(format!("{path}: {}", call.lines().next().unwrap()));
+            }
+        }
+    }
+    assert_none("branch on an error's code or reason, not on its text", found);
+}
+
 #[test]
 fn files_are_short_and_have_a_module_comment() {
     let mut found = Vec::new();
