@@ -54,7 +54,7 @@ def test_ddl_that_changes_values_causes_a_copy(replicate: Replicate) -> None:
         "UPDATE shirt SET note = 'new'; ALTER TYPE size RENAME VALUE 'l' TO 'large'",
         "ALTER TABLE shirt ALTER note TYPE text USING upper(note)",
     ):
-        db.apply(ddl, "shirt", columns="id, note, sizes")
+        db.apply(ddl, "shirt", columns="id, note, sizes::text[]")
 
 
 @pytest.mark.parametrize("via_root", [False, True])
