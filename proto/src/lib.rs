@@ -2,11 +2,13 @@
 
 pub mod error_code;
 pub mod ids;
+pub mod interval;
 pub mod layer;
 pub mod operation;
 pub mod position;
 pub mod quote;
 pub mod reasons;
+pub mod sql_type;
 pub mod time;
 
 pub use error_code::{Error, ErrorCode};

@@ -3,6 +3,8 @@
 use std::fmt;
 
 use arrow_schema::{DataType, FieldRef, Schema};
+use lakewright_proto::sql_type::SqlType;
+use lakewright_storage::pack::FieldType;
 
 /// A top-level column of a stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,6 +13,29 @@ pub struct DeclaredColumn {
     pub name: String,
     /// The type that the source declares.
     pub declared: DeclaredType,
+    /// The details of a database's type.
+    pub native: NativeType,
+}
+
+impl DeclaredColumn {
+    /// Declares a column without a [`NativeType`].
+    pub fn new(name: String, declared: DeclaredType) -> Self {
+        Self { name, declared, native: NativeType::default() }
+    }
+}
+
+/// Refines a [`DeclaredType`] for new columns. A stored column keeps the type that it has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct NativeType {
+    /// The column's type, if it is more exact. A list arrives as text such as `{a,b}`.
+    pub kind: Option<FieldType>,
+    /// The column's `sql_type`.
+    pub sql_type: Option<SqlType>,
+}
+
+impl NativeType {
+    /// The catalog level from which packs can have these types.
+    pub const LEVEL: u32 = 15;
 }
 
 /// A column of the stream that a reader is reading.
@@ -78,9 +103,8 @@ impl fmt::Display for DeclaredType {
 
 /// Returns the columns of an Arrow schema, except those of the null type.
 pub fn from_arrow(schema: &Schema) -> Vec<DeclaredColumn> {
-    let column = |field: &FieldRef| DeclaredColumn {
-        name: field.name().clone(),
-        declared: declared_type(field.data_type()),
+    let column = |field: &FieldRef| {
+        DeclaredColumn::new(field.name().clone(), declared_type(field.data_type()))
     };
     schema.fields().iter().filter(|field| !field.data_type().is_null()).map(column).collect()
 }

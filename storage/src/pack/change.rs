@@ -162,7 +162,13 @@ fn field_signature(entity: &Entity, field: &FieldDef) -> String {
         }
         other => format!("{other:?}"),
     };
-    format!("{:?} {source} {:?} {}", field.kind, field.on_error, field.payload)
+    format!(
+        "{:?} {source} {:?} {} {}",
+        field.kind,
+        field.on_error,
+        field.payload,
+        field.strips_padding()
+    )
 }
 
 #[cfg(test)]

@@ -3,43 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use arrow_schema::{DataType, Field, Schema, SchemaRef};
+use arrow_schema::{Field, Schema, SchemaRef};
+use lakewright_proto::sql_type::SqlType;
 use regex::bytes::Regex;
 
 use super::format::Format;
 use super::path::Path;
+pub use super::types::FieldType;
 use crate::table::schemas::{
-    change_columns, column, silver_system_columns, text_list, timestamp_type, ELEMENT_ID,
-    FIRST_FIELD_ID,
+    change_columns, column, silver_system_columns, ELEMENT_ID, FIRST_FIELD_ID,
 };
-
-/// A field's type.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FieldType {
-    /// A string, enum or UUID.
-    Text,
-    /// JSON as text.
-    Json,
-    /// 64-bit integer.
-    Int,
-    /// A boolean.
-    Bool,
-    /// A date without a time zone.
-    Date,
-    /// A timestamp.
-    Timestamp,
-    /// An exact number.
-    Decimal {
-        /// Total number of digits.
-        precision: u8,
-        /// Digits after the point.
-        scale: i8,
-    },
-    /// A finite 64-bit floating-point number.
-    Float,
-    /// A list of strings.
-    TextList,
-}
 
 /// Restricts an entity to records with certain values at a path. Deletes always pass.
 #[derive(Clone, Debug)]
@@ -153,6 +126,8 @@ pub struct FieldDef {
     pub name: String,
     /// Its type.
     pub kind: FieldType,
+    /// The type that queries give the column, if it is more specific.
+    pub sql_type: Option<SqlType>,
     /// Where its value comes from.
     pub source: FieldSource,
     /// The action for a value that cannot be parsed.
@@ -172,6 +147,16 @@ pub struct FieldDef {
 }
 
 impl FieldDef {
+    /// Returns whether the column is a list that is read from text such as `{a,b}`.
+    pub fn reads_array_text(&self) -> bool {
+        matches!(&self.source, FieldSource::Path(_, how) if how.format == Some(Format::Array))
+    }
+
+    /// Returns whether trailing spaces are removed from the column's strings.
+    pub fn strips_padding(&self) -> bool {
+        matches!(self.sql_type, Some(SqlType::Char(_)))
+    }
+
     /// Returns the name shown in messages and flags.
     pub fn display_name(&self) -> &str {
         self.name.strip_prefix(OF_RECORD).unwrap_or(&self.name)
@@ -353,9 +338,12 @@ impl Entity {
 
     /// Returns the custom format of the column with this path and type.
     pub fn format_at(&self, path: &Path, kind: FieldType) -> Option<&Format> {
-        self.fields.iter().filter(|f| f.kind == kind).find_map(|f| match &f.source {
-            FieldSource::Path(at, transform) if at == path => transform.format.as_ref(),
-            _ => None,
+        let is_local = |of| (of, kind) == (FieldType::LocalTimestamp, FieldType::Timestamp);
+        self.fields.iter().filter(|f| f.kind == kind || is_local(f.kind)).find_map(|f| {
+            match &f.source {
+                FieldSource::Path(at, transform) if at == path => transform.format.as_ref(),
+                _ => None,
+            }
         })
     }
 
@@ -460,6 +448,9 @@ impl Entity {
             if !d.description.is_empty() {
                 metadata.insert("description".into(), d.description.clone());
             }
+            if let Some(sql_type) = d.sql_type.filter(|_| !d.kind.is_list()) {
+                metadata.insert(SqlType::KEY.into(), sql_type.to_string());
+            }
             if d.pii {
                 metadata.insert("lakewright.pii".into(), "true".into());
             }
@@ -469,21 +460,5 @@ impl Entity {
             field.set_metadata(metadata);
             (d, field)
         })
-    }
-}
-
-impl FieldType {
-    /// Returns the Arrow type, using `element_id` for list elements.
-    pub fn arrow(self, element_id: i32) -> DataType {
-        match self {
-            Self::Text | Self::Json => DataType::Utf8,
-            Self::Int => DataType::Int64,
-            Self::Bool => DataType::Boolean,
-            Self::Date => DataType::Date32,
-            Self::Timestamp => timestamp_type(),
-            Self::Decimal { precision, scale } => DataType::Decimal128(precision, scale),
-            Self::Float => DataType::Float64,
-            Self::TextList => text_list(element_id),
-        }
     }
 }

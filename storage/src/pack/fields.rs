@@ -1,10 +1,13 @@
 //! Validates an entity's columns.
 
+use lakewright_proto::sql_type::SqlType;
+
 use super::entity::*;
 use super::format::Format;
 use super::load::raw::RawField;
 use super::load::Validator;
 use super::path::Segment;
+use super::types::field_type;
 
 impl Validator<'_> {
     /// Validates the column `f`, which is `all[at]`.
@@ -27,7 +30,8 @@ impl Validator<'_> {
                 "type:",
                 format!(
                     "unknown type {:?}; use one of: string, enum, uuid, jsonb, int64, float64, \
-                     bool, date, timestamp, decimal(p,s), list<string>",
+                     bool, date, timestamp, local_timestamp, time, interval, decimal(p,s), \
+                     list<string>, list<TYPE>",
                     f.kind
                 ),
             );
@@ -81,6 +85,7 @@ impl Validator<'_> {
         Some(FieldDef {
             name: f.name.clone(),
             kind,
+            sql_type: f.sql_type.as_deref().and_then(|name| self.sql_type(name, kind)),
             on_error,
             payload: f.payload || matches!(source, FieldSource::Payload),
             source,
@@ -90,6 +95,26 @@ impl Validator<'_> {
             description: f.description.clone().unwrap_or_default(),
             references: f.references.as_deref().and_then(|r| self.reference(r)),
         })
+    }
+
+    fn sql_type(&mut self, name: &str, kind: FieldType) -> Option<SqlType> {
+        let found = SqlType::parse(name).filter(|found| match found {
+            SqlType::SmallInt | SqlType::Integer => kind == FieldType::Int,
+            SqlType::Numeric => matches!(kind, FieldType::Decimal { .. }),
+            SqlType::Real => kind == FieldType::Float,
+            SqlType::Varchar | SqlType::Uuid => kind == FieldType::Text,
+            SqlType::Json | SqlType::Jsonb => kind == FieldType::Json,
+            SqlType::Char(_) => kind.element() == FieldType::Text,
+        });
+        if SqlType::parse(name).is_none() {
+            let why = format!(
+                "unknown sql_type {name:?}; use smallint, integer, numeric, real, char(n), \
+                 varchar, uuid, json or jsonb"
+            );
+            self.error("sql_type:", why);
+        }
+        // An edit of `type` overrides an inferred `sql_type`.
+        found
     }
 
     /// Parses `table.column`. Existence is checked after all entities are read.
@@ -124,7 +149,8 @@ impl Validator<'_> {
             );
         }
         if transformed
-            && (matches!(kind, FieldType::TextList | FieldType::Json)
+            && (kind.is_list()
+                || kind == FieldType::Json
                 || from.starts_with("$") && !from.starts_with("$."))
         {
             self.error(
@@ -143,7 +169,7 @@ impl Validator<'_> {
                 let path = self.path(path)?;
                 let fits = match kind {
                     FieldType::Json => path.0.iter().all(|s| matches!(s, Segment::Field(_))),
-                    FieldType::TextList => path.is_list(),
+                    _ if kind.is_list() && transform.format.is_none() => path.is_list(),
                     _ => !path.is_list(),
                 };
                 (FieldSource::Path(path, transform), fits)
@@ -151,7 +177,9 @@ impl Validator<'_> {
         };
         if !fits {
             let hint = match kind {
-                FieldType::TextList => "list<string> requires a path with [*]",
+                _ if kind.is_list() => {
+                    "a list requires a path with [*] or `format: '{a,b}'`, but not both"
+                }
                 FieldType::Json => "jsonb requires $payload or a path without list selectors",
                 _ => {
                     "use list<string> for a path with [*], uuid for $id and $tenant_id, and jsonb \
@@ -225,44 +253,5 @@ impl Validator<'_> {
             return None;
         }
         Some(FirstOf { choices, rates_at })
-    }
-}
-
-/// Parses a pack type name.
-pub fn field_type(text: &str) -> Option<FieldType> {
-    Some(match text {
-        "string" | "enum" | "uuid" => FieldType::Text,
-        "jsonb" => FieldType::Json,
-        "int64" => FieldType::Int,
-        "float64" => FieldType::Float,
-        "bool" => FieldType::Bool,
-        "date" => FieldType::Date,
-        "timestamp" => FieldType::Timestamp,
-        "list<string>" => FieldType::TextList,
-        other => {
-            let (p, s) = other.strip_prefix("decimal(")?.strip_suffix(')')?.split_once(',')?;
-            let (precision, scale) = (p.trim().parse().ok()?, s.trim().parse().ok()?);
-            if !(1..=38).contains(&precision) || scale < 0 || scale as u8 > precision {
-                return None;
-            }
-            FieldType::Decimal { precision, scale }
-        }
-    })
-}
-
-/// Formats a type as packs spell it.
-impl std::fmt::Display for FieldType {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Self::Decimal { precision, scale } => return write!(f, "decimal({precision},{scale})"),
-            Self::Text => "string",
-            Self::Json => "jsonb",
-            Self::Int => "int64",
-            Self::Bool => "bool",
-            Self::Date => "date",
-            Self::Timestamp => "timestamp",
-            Self::Float => "float64",
-            Self::TextList => "list<string>",
-        })
     }
 }

@@ -79,8 +79,12 @@ impl KeyDetails {
                 FieldType::Float => KeyKind::Float,
                 FieldType::Bool => KeyKind::Bool,
                 FieldType::Date => KeyKind::Date,
-                FieldType::Timestamp => KeyKind::Timestamp,
-                FieldType::Text | FieldType::Json | FieldType::TextList => return None,
+                FieldType::Timestamp | FieldType::LocalTimestamp => KeyKind::Timestamp,
+                FieldType::Time => KeyKind::Time,
+                FieldType::Interval => KeyKind::Interval,
+                FieldType::Text | FieldType::Json | FieldType::TextList | FieldType::List(_) => {
+                    return None
+                }
             };
             let raw = fields.iter().find(|raw| raw.name == column.display_name())?;
             let (format, zone) = (raw.format.clone(), raw.zone.clone());

@@ -1,9 +1,9 @@
 //! Validates an entity's lookups.
 
 use super::entity::*;
-use super::fields::field_type;
 use super::load::raw::{RawEntity, RawField, RawLookup, RawPack};
 use super::load::Validator;
+use super::types::field_type;
 
 const SECTION: &str = "lookups";
 
@@ -169,8 +169,15 @@ impl Validator<'_> {
                     }
                 }
                 let last = lookup.steps.last().map_or("", |s| s.table.as_str());
-                let ordered =
-                    |kind| matches!(kind, FieldType::Timestamp | FieldType::Int | FieldType::Date);
+                let ordered = |kind| {
+                    matches!(
+                        kind,
+                        FieldType::Timestamp
+                            | FieldType::LocalTimestamp
+                            | FieldType::Int
+                            | FieldType::Date
+                    )
+                };
                 if let Some(latest) = &lookup.latest {
                     match column(last, latest) {
                         Some(f) if ordered(f.kind) => self.reject_nested_lookup(last, f, "latest:"),
@@ -192,7 +199,7 @@ impl Validator<'_> {
                 };
                 let last = lookup.steps.last().map_or("", |s| s.table.as_str());
                 match column(last, theirs) {
-                    Some(f) if f.kind == field.kind && !f.payload && f.kind != FieldType::TextList => {
+                    Some(f) if f.kind == field.kind && !f.payload && !f.kind.is_list() => {
                         self.reject_nested_lookup(last, f, "lookup:");
                     }
                     _ => self

@@ -15,6 +15,7 @@ mod path;
 mod platinum;
 mod rates;
 mod rules;
+mod types;
 
 pub use change::EntityChange;
 pub use definition::definition;
@@ -23,14 +24,14 @@ pub use entity::{
     Lookup, LookupStep, OnError, Only, Operation, Rule, RuleCheck, RuleKind, Times, Transform,
     VersionType, FLOAT_RULE_SCALE, OF_RECORD,
 };
-pub use fields::field_type;
-pub use format::Format;
+pub use format::{Format, ARRAY_FORMAT};
 pub use key::{KeyOrigin, KeyRepair, DECLARED_KEY, KEY_REPAIRS};
 pub use load::{Pack, PackFault, PackFaults};
 pub use marts::{Days, Mart, MARTS};
 pub use path::{step, Path, Segment};
 pub use platinum::{Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM};
 pub use rates::RATES;
+pub use types::{field_type, Element};
 
 #[cfg(test)]
 mod tests;

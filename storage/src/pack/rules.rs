@@ -3,10 +3,10 @@
 use regex::bytes::Regex;
 
 use super::entity::*;
-use super::fields::field_type;
 use super::format::numbers::{duration_us, scaled};
 use super::load::raw::{RawField, RawRule};
 use super::load::Validator;
+use super::types::field_type;
 
 impl Validator<'_> {
     /// Validates a rule against the entity's columns.

@@ -164,7 +164,7 @@ entities:
       entities.yaml:9: a key must be a single value, not a list: "$.ids[*]"
       entities.yaml:10: the version type must be timestamp or int64, not "float"
       entities.yaml:12: invalid column name "_id"; use up to 63 bytes of lower-case letters, digits and '_', starting with a letter
-      entities.yaml:13: unknown type "money"; use one of: string, enum, uuid, jsonb, int64, float64, bool, date, timestamp, decimal(p,s), list<string>
+      entities.yaml:13: unknown type "money"; use one of: string, enum, uuid, jsonb, int64, float64, bool, date, timestamp, local_timestamp, time, interval, decimal(p,s), list<string>, list<TYPE>
       entities.yaml:14: duplicate column "total"
       entities.yaml:14: invalid path "total": expected `$` at the start
       entities.yaml:17: "$.tags[*]" is incompatible with type "string"; use list<string> for a path with [*], uuid for $id and $tenant_id, and jsonb for $payload

@@ -4,6 +4,7 @@
 mod constants;
 pub mod footer;
 mod groups;
+mod intervals;
 mod nullable;
 mod origin;
 mod pages;

@@ -10,6 +10,7 @@ use roaring::RoaringTreemap;
 
 use super::footer::Footer;
 use super::groups::{GroupColumn, Groups};
+use super::intervals;
 use super::pages::Pages;
 use super::profile::{file_schema, Profile};
 use super::summaries::Summaries;
@@ -54,7 +55,7 @@ fn cancelled_error() -> StorageError {
 impl FileWriter {
     /// Starts the file `key` of rows with this schema (views allowed).
     pub fn start(store: &Store, key: Key, schema: &Schema, profile: &Profile) -> Result<Self> {
-        let schema = file_schema(schema);
+        let schema = intervals::schema(&file_schema(schema));
         let time_column = schema.index_of(profile.time_column())?;
         Ok(Self {
             parts: PartWriter::new(store, key.to_string()),
@@ -109,6 +110,7 @@ impl FileWriter {
         self.summaries.add(&batch);
         let (schema, profile) = (self.schema.clone(), self.profile.clone());
         self.encode(move |encoder| {
+            let batch = intervals::batch(batch)?;
             let mut groups = match encoder {
                 Some(groups) => groups,
                 None => Box::new(Groups::start(&schema, profile.properties(&batch)?)?),
@@ -123,7 +125,12 @@ impl FileWriter {
     }
 
     /// Adds a complete row group, whose columns may be copied from another file.
-    pub async fn write_group(&mut self, columns: Vec<GroupColumn>, rows: u64) -> Result<()> {
+    pub async fn write_group(&mut self, mut columns: Vec<GroupColumn>, rows: u64) -> Result<()> {
+        for column in &mut columns {
+            if let GroupColumn::Values(values) = column {
+                *values = intervals::column(values)?;
+            }
+        }
         let time = match columns.get(self.time_column) {
             Some(GroupColumn::Values(values)) => Some(values),
             _ => None,

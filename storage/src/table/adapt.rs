@@ -5,10 +5,14 @@ use std::sync::Arc;
 
 use arrow::compute::kernels::cmp::distinct;
 use arrow::compute::{can_cast_types, cast, nullif};
-use arrow_array::{new_null_array, Array as _, ArrayRef, RecordBatch};
+use arrow_array::cast::AsArray as _;
+use arrow_array::{
+    new_null_array, Array as _, ArrayRef, IntervalMonthDayNanoArray, RecordBatch, StringArray,
+};
 use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
 
 use super::evolve::{id_of, widens};
+use super::literals;
 use super::schemas::FIRST_FIELD_ID;
 use crate::error::Result;
 
@@ -76,7 +80,8 @@ pub fn is_lossless(from: &DataType, to: &DataType) -> bool {
     from == to
         || widens(from, to)
         || is_bytes(from) && is_bytes(to)
-        || matches!((from, to), (List(_), List(_)))
+        || matches!((from, to), (List(a), List(b))
+            if a.data_type().is_nested() || is_lossless(a.data_type(), b.data_type()))
 }
 
 /// Returns whether `new` can read every column of `old` by name.
@@ -94,6 +99,31 @@ pub fn convert(column: &ArrayRef, to: &DataType) -> Result<ArrayRef, ArrowError>
         return cast(column, to);
     }
     let is_text = matches!(from, DataType::Utf8 | DataType::Utf8View);
+    match (from, to) {
+        (DataType::Utf8View, _) => return convert(&cast(column, &DataType::Utf8)?, to),
+        (DataType::Time64(_) | DataType::Interval(_), DataType::Utf8) => return cast(column, to),
+        (DataType::Utf8, DataType::Interval(_)) => {
+            let spans = column.as_string::<i32>().iter().map(|text| literals::interval(text?));
+            return cast(&spans.collect::<IntervalMonthDayNanoArray>(), to);
+        }
+        (DataType::Utf8, DataType::List(_)) => {
+            return convert(&(Arc::new(literals::arrays(column.as_string())) as ArrayRef), to);
+        }
+        (DataType::List(_), DataType::List(item)) => {
+            let lists = column.as_list::<i32>();
+            return literals::with_elements(
+                lists,
+                item,
+                convert(lists.values(), item.data_type())?,
+            );
+        }
+        (DataType::List(_), DataType::Utf8) => {
+            let lists = cast(column, &DataType::new_list(DataType::Utf8, true))?;
+            let text = |list: Option<ArrayRef>| Some(literals::array_text(list?.as_string()));
+            return Ok(Arc::new(lists.as_list::<i32>().iter().map(text).collect::<StringArray>()));
+        }
+        _ => {}
+    }
     let is_related = is_text || from.is_temporal() == to.is_temporal();
     if !is_related
         || from.is_nested()

@@ -66,7 +66,8 @@ pub fn evolve(old: &Schema, last_id: i32, wanted: &Schema, empty: bool) -> Evolu
             }
             (Some(existing), _) if !empty => {
                 let (is, wanted) = (existing.data_type().clone(), field.data_type().clone());
-                let list = if widens(&is, &wanted) { &mut out.widened } else { &mut out.refused };
+                let list =
+                    if widened_at_15(&is, &wanted) { &mut out.widened } else { &mut out.refused };
                 list.push(Refused { column: name.clone(), is, wanted });
                 id_of(existing).unwrap_or_default()
             }
@@ -160,6 +161,18 @@ pub fn check(
     }
 }
 
+/// The widening rules from catalog level 15. Revisions and earlier levels use [`widens`].
+pub fn widened_at_15(from: &DataType, to: &DataType) -> bool {
+    use DataType::{Interval, List, Time64, Timestamp, Utf8};
+    match (from, to) {
+        (Time64(_) | Interval(_), Utf8) => true,
+        (List(item), Utf8) => !item.data_type().is_nested(),
+        (List(a), List(b)) => widened_at_15(a.data_type(), b.data_type()),
+        (Timestamp(a, None), Timestamp(b, Some(zone))) => a == b && zone.as_ref() == "UTC",
+        _ => widens(from, to),
+    }
+}
+
 /// Returns whether every value of `from` can be read as `to`. Decimals convert to the nearest
 /// floating-point number.
 pub fn widens(from: &DataType, to: &DataType) -> bool {
@@ -218,7 +231,6 @@ fn same_type(a: &Field, b: &Field) -> bool {
 fn with_id(field: &Field, id: i32) -> Field {
     let data_type = match field.data_type() {
         DataType::List(element) if id >= FIRST_FIELD_ID => match text_list(ELEMENT_ID + id) {
-            // Packs have only lists of text, but a mart can return any list.
             DataType::List(text) => DataType::List(
                 text.as_ref().clone().with_data_type(element.data_type().clone()).into(),
             ),
@@ -262,7 +274,7 @@ mod tests {
     }
 
     fn check(old: &Schema, last_id: i32, new: &Schema, empty: bool) -> Result<i32, String> {
-        super::check(old, last_id, new, empty, widens)
+        super::check(old, last_id, new, empty, widened_at_15)
     }
 
     #[test]
@@ -345,7 +357,7 @@ mod tests {
         #[test]
         fn ids_are_never_used_again(steps in prop::collection::vec((prop::collection::btree_map("[a-f]", kinds(), 1..6), any::<bool>()), 1..8)) {
             let mut table: Option<(Schema, i32)> = None;
-            let mut given: std::collections::HashMap<i32, (String, bool)> = Default::default();
+            let mut given: std::collections::HashMap<i32, String> = Default::default();
             for (columns, empty) in steps {
                 let columns: Vec<(&str, DataType)> = columns.iter().map(|(n, t)| (n.as_str(), t.clone())).collect();
                 let pack = wanted(&columns);
@@ -361,7 +373,7 @@ mod tests {
                     }
                 };
                 for field in schema.fields() {
-                    let what = (field.name().clone(), matches!(field.data_type(), DataType::List(_)));
+                    let what = field.name().clone();
                     let before = given.entry(id_of(field).unwrap()).or_insert(what.clone());
                     prop_assert_eq!(&*before, &what);
                 }
@@ -384,6 +396,8 @@ mod tests {
             (decimal(12, 4), DataType::Utf8, true),
             (DataType::Float64, DataType::Utf8, true),
             (DataType::Timestamp(TimeUnit::Microsecond, None), DataType::Utf8, true),
+            (text_list(0), DataType::Utf8, true),
+            (DataType::Utf8, text_list(0), false),
             (DataType::Utf8, DataType::Int64, false),
         ];
         for (is, wants, fits) in pairs {

@@ -18,6 +18,10 @@ pub enum KeyKind {
     Date,
     /// A timestamp.
     Timestamp,
+    /// A time of day.
+    Time,
+    /// An interval.
+    Interval,
 }
 
 /// The type of the column that reads one part of a key.

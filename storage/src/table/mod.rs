@@ -4,6 +4,7 @@
 pub mod adapt;
 pub mod evolve;
 mod key_type;
+pub mod literals;
 mod outcome;
 mod pin;
 mod record_set;

@@ -5,6 +5,7 @@ import argparse
 import collections
 import concurrent.futures
 import dataclasses
+import functools
 import pathlib
 import sys
 import tempfile
@@ -13,16 +14,21 @@ import time
 from collections.abc import Callable, Iterable
 
 from lake import Node
+from servers import logical
 
 from .constructs import SPILLING
 from .constructs.events import with_events
 from .generator import Generator, Scope, columns_of, generated
 from .postgres import postgres
+from .replicated import ListenerSides, replicate
 from .sides import Sides, Verdict, reason
 from .tree import Piece
 
 WORKERS = 3
 LEAST_MEMORY = "flight.query_memory_bytes=16MiB"
+# A fallback can fail only when several files are read at once.
+SPILLED_FILES = 4
+LARGE_FILES = "SELECT count(*) FROM system.files WHERE schema = 'silver' AND \"table\" = 'event' AND bytes > 1000000"
 
 
 @dataclasses.dataclass
@@ -102,19 +108,25 @@ def main():
     parser.add_argument("--only", type=int, nargs="*", help="numbers of single queries")
     parser.add_argument("--shrink", type=float, default=20, help="seconds to look for a smaller query")
     parser.add_argument("--low-memory", action="store_true", help="make queries spill; a memory error is counted, but is not a fault")
+    parser.add_argument("--replicated", action="store_true", help="use the PostgreSQL connector and listener, and compare result types")
     arguments = parser.parse_args()
-    data = with_events()
+    data = with_events(SPILLED_FILES if arguments.low_memory else 1)
     begun = time.monotonic()
-    with tempfile.TemporaryDirectory(prefix="lakewright-sql-") as directory, postgres() as connect:
-        with connect() as connection:
-            data.load_postgres(connection)
+    with tempfile.TemporaryDirectory(prefix="lakewright-sql-") as directory, (logical if arguments.replicated else postgres)() as server:
         node = Node(pathlib.Path(directory), [LEAST_MEMORY] if arguments.low_memory else [])
         node.start()
         try:
-            data.load_node(node)
+            if arguments.replicated:
+                sides = functools.partial(ListenerSides, replicate(data, node, server.port))
+            else:
+                with server() as connection:
+                    data.load_postgres(connection)
+                data.load_node(node)
+                sides = functools.partial(Sides, node, server, data, both_ways=True)
             numbers = range(arguments.count) if arguments.only is None else arguments.only
-            comparison = Comparison(lambda: Sides(node, connect, data, both_ways=True), arguments.seed, arguments.shrink, arguments.low_memory)
+            comparison = Comparison(sides, arguments.seed, arguments.shrink, arguments.low_memory)
             done = comparison.run(numbers, lambda text: print(text, flush=True))
+            assert not arguments.low_memory or node.sql(LARGE_FILES)[0][0] > 1, "event was compacted into one file"
         finally:
             node.kill()
     counts = ", ".join(f"{count} {kind}" for kind, count in done.counts.most_common())

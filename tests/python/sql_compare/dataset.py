@@ -50,6 +50,11 @@ class Dataset:
         ]
         return json.dumps({"pack": self.name, "entities": entities}, indent=1)
 
+    def deliveries(self) -> list[dict[str, list[dict]]]:
+        """Returns the records of each run, by table."""
+        runs = range(max(map(len, self.files.values())))
+        return [{table: files[run] for table, files in self.files.items() if run < len(files)} for run in runs]
+
     def load_node(self, node: Node) -> str:
         """Loads the tables through the connector `files`, one run for each file, into a tenant of their own; answers its token."""
         node.token = node.tenant(self.name)
@@ -66,16 +71,16 @@ class Dataset:
             (source / table).mkdir(parents=True)
             config = {"url": str(source / table), "stream": table, "settle_ms": 0}
             node.cli("connector", "create", "--tenant", self.name, "--name", table, "--kind", "files", "--config", json.dumps(config))
-        for number in range(max(map(len, self.files.values()))):
+        for number, files in enumerate(self.deliveries()):
             if number == 1 and self.added:
                 pin(())
                 # A later backfill would merge the files that follow.
                 wait_until("the added columns are backfilled", lambda: all(self.is_rebuilt(node, table) for table in self.columns), 300)
-            for table, files in self.files.items():
-                records = ({k: v for k, v in record.items() if number or k not in self.added} for record in files[number])
+            for table, file in files.items():
+                records = ({k: v for k, v in record.items() if number or k not in self.added} for record in file)
                 lines = (json.dumps(record, default=str, ensure_ascii=False) + "\n" for record in records)
                 (source / table / f"{number}.ndjson").write_text("".join(lines))
-            for run in [node.run(self.name, table) for table in self.columns]:
+            for run in [node.run(self.name, table) for table in files]:
                 done = node.settled(run, self.name)
                 assert done["status"] == "succeeded", done
         counts = "SELECT " + ", ".join(f"(SELECT count(*) FROM {table})" for table in self.columns)

@@ -21,14 +21,14 @@ SECONDS = 30  # for one answer
 class Verdict:
     """What came of one query."""
 
-    kind: str  # same, wrong, refused (by the node alone), unfailed (failed in PostgreSQL alone), invalid (PostgreSQL does not take it)
+    kind: str  # same, wrong, mistyped, refused (by the node alone), unfailed (failed in PostgreSQL alone), invalid (PostgreSQL does not take it)
     got: object = None
     want: object = None
     is_optimized: bool = True
 
     @property
     def is_fault(self) -> bool:
-        return self.kind in ("wrong", "refused", "unfailed")
+        return self.kind in ("wrong", "mistyped", "refused", "unfailed")
 
 
 class Sides:
@@ -108,6 +108,8 @@ class Sides:
 
 def reason(verdict: Verdict) -> str:
     """Why a node refused, without names and values: one for each kind."""
+    if verdict.kind == "mistyped":
+        return next((f"{got} for {want}" for got, want in zip(verdict.got, verdict.want) if got != want), "")
     if verdict.kind != "refused":
         return ""
     said = re.sub(r"caused by|Error during planning|DataFusion error|\w+_\w+: \[FlightSQL\]", " ", str(verdict.got))

@@ -35,6 +35,8 @@ fn type_name(kind: &DataType) -> String {
         DataType::Int32 => "integer".into(),
         DataType::Int64 => "bigint".into(),
         DataType::Float64 => "double precision".into(),
+        DataType::Time64(_) => "time".into(),
+        DataType::Interval(_) => "interval".into(),
         DataType::Date32 => "date".into(),
         DataType::Timestamp(_, Some(_)) => "timestamptz".into(),
         DataType::Timestamp(_, None) => "timestamp".into(),

@@ -18,11 +18,6 @@ WITH RECURSIVE publication AS (
 ), used_types AS (
   SELECT DISTINCT a.atttypid AS id FROM described d
   JOIN pg_attribute a ON a.attrelid = d.id AND a.attnum > 0 AND NOT a.attisdropped
-), bases(id, base, modifier) AS (
-  SELECT id, id, -1 FROM used_types
-  UNION ALL
-  SELECT b.id, t.typbasetype, greatest(b.modifier, t.typtypmod)
-  FROM bases b JOIN pg_type t ON t.oid = b.base AND t.typtype = 'd'
 ), members(id, member) AS (
   SELECT id, id FROM used_types
   UNION
@@ -31,8 +26,14 @@ WITH RECURSIVE publication AS (
       || ARRAY(SELECT rngsubtype FROM pg_range WHERE rngtypid = t.oid)
       || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0)) inside
   WHERE inside <> 0
+), bases(id, base, modifier) AS (
+  SELECT DISTINCT member, member, -1 FROM members
+  UNION ALL
+  SELECT b.id, t.typbasetype, greatest(b.modifier, t.typtypmod)
+  FROM bases b JOIN pg_type t ON t.oid = b.base AND t.typtype = 'd'
 ), types AS MATERIALIZED (
-  SELECT b.*, (SELECT string_agg(nullif(concat(
+  SELECT b.*, (SELECT e.oid FROM pg_type e
+    WHERE e.oid = t.typelem AND e.typarray = t.oid AND e.typdelim = ',') AS element, (SELECT string_agg(nullif(concat(
       (SELECT sum(e.xmin::text::int8) FROM pg_enum e WHERE e.enumtypid = y.oid),
       (SELECT array_agg(atttypid ORDER BY attnum) FROM pg_attribute
         WHERE attrelid = y.typrelid AND attnum > 0)), ''), ' ' ORDER BY y.oid)
@@ -51,6 +52,8 @@ SELECT json_build_object(
   'columns', ARRAY(SELECT json_build_object(
       'name', a.attname, 'type_id', a.atttypid::int8, 'modifier', a.atttypmod,
       'base_type', t.base::int8, 'base_modifier', greatest(a.atttypmod, t.modifier),
+      'element', (SELECT json_build_array(e.base::int8, greatest(a.atttypmod, t.modifier, e.modifier))
+        FROM types e WHERE e.id = t.element AND a.attndims <= 1),
       'number', a.attnum, 'version', a.xmin::text, 'type_version', t.version)
     FROM pg_attribute a JOIN types t ON t.id = a.atttypid
     WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped

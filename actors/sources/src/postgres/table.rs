@@ -1,9 +1,11 @@
 //! A published table, and the queries that read its current rows.
 
 use futures::TryStreamExt as _;
-use lakewright_connector::schema::SourceColumn;
+use lakewright_connector::schema::{NativeType, SourceColumn};
 use lakewright_connector::{DeclaredColumn, DeclaredType, SourceError};
 use lakewright_proto::quote;
+use lakewright_proto::sql_type::SqlType;
+use lakewright_storage::pack::FieldType;
 use serde::Deserialize;
 use tokio_postgres::types::Type;
 use tokio_postgres::{Client, SimpleQueryMessage, SimpleQueryRow};
@@ -14,6 +16,8 @@ use super::server::query_error;
 /// The row limit for one page of a copy, followed by the byte limit.
 pub const PAGE_ROWS: usize = 10_000;
 pub const PAGE_BYTES: usize = 2 << 20;
+/// The element type of a `numeric[]` without a scale.
+const OPEN_NUMERIC: FieldType = FieldType::Decimal { precision: 38, scale: 20 };
 
 #[derive(Clone, Debug, Default, Deserialize)]
 pub struct Column {
@@ -25,6 +29,8 @@ pub struct Column {
     /// The type and its modifier after resolving domains.
     pub base_type: u32,
     pub base_modifier: i32,
+    /// The base type and modifier of the elements, if this is an array of one dimension.
+    pub element: Option<(u32, i32)>,
     /// Changes whenever the column is altered.
     pub version: String,
     /// Changes with the enum labels and composite attributes within the type.
@@ -56,7 +62,50 @@ impl Column {
             Type::JSON | Type::JSONB if self.type_id == self.base_type => DeclaredType::Json,
             _ => DeclaredType::Text,
         };
-        DeclaredColumn { name: self.name.clone(), declared }
+        DeclaredColumn { name: self.name.clone(), declared, native: self.native() }
+    }
+
+    fn native(&self) -> NativeType {
+        use FieldType::{
+            Bool, Date, Decimal, Float, Int, Interval, LocalTimestamp, Text, Time, Timestamp,
+        };
+        let (id, modifier) = self.element.unwrap_or((self.base_type, self.base_modifier));
+        let (kind, sql_type) = match Type::from_oid(id).unwrap_or(Type::TEXT) {
+            Type::BOOL => (Bool, None),
+            Type::INT2 => (Int, Some(SqlType::SmallInt)),
+            Type::INT4 => (Int, Some(SqlType::Integer)),
+            Type::INT8 | Type::OID => (Int, None),
+            Type::FLOAT4 => (Float, Some(SqlType::Real)),
+            Type::FLOAT8 => (Float, None),
+            Type::VARCHAR => (Text, Some(SqlType::Varchar)),
+            Type::UUID => (Text, Some(SqlType::Uuid)),
+            Type::JSON if id == self.type_id => (Text, Some(SqlType::Json)),
+            Type::JSONB if id == self.type_id => (Text, Some(SqlType::Jsonb)),
+            Type::NUMERIC => match numeric(modifier) {
+                DeclaredType::Decimal(None) => (OPEN_NUMERIC, Some(SqlType::Numeric)),
+                DeclaredType::Decimal(Some((precision @ 1..=38, scale))) => {
+                    (Decimal { precision, scale: scale as i8 }, None)
+                }
+                _ => (Text, None),
+            },
+            Type::DATE => (Date, None),
+            Type::TIMESTAMPTZ => (Timestamp, None),
+            Type::TIMESTAMP => (LocalTimestamp, None),
+            Type::TIME => (Time, None),
+            Type::INTERVAL => (Interval, None),
+            Type::BPCHAR => (Text, u32::try_from(modifier - 4).ok().map(SqlType::Char)),
+            _ => (Text, None),
+        };
+        match self.element {
+            Some(_) => NativeType {
+                kind: kind.list(),
+                sql_type: sql_type.filter(|_| id == Type::BPCHAR.oid()),
+            },
+            None => NativeType {
+                kind: matches!(kind, LocalTimestamp | Time | Interval).then_some(kind),
+                sql_type,
+            },
+        }
     }
 }
 

@@ -52,9 +52,8 @@ pub fn distinguish(streams: &mut [TapStream]) {
 
 /// Returns the properties of a JSON schema that declare a type.
 pub fn columns(schema: &Value) -> Vec<DeclaredColumn> {
-    let column = |(name, of): (&String, &Value)| {
-        Some(DeclaredColumn { name: name.clone(), declared: declared_type(of)? })
-    };
+    let column =
+        |(name, of): (&String, &Value)| Some(DeclaredColumn::new(name.clone(), declared_type(of)?));
     schema["properties"].as_object().into_iter().flatten().filter_map(column).collect()
 }
 

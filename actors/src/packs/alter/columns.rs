@@ -64,9 +64,11 @@ impl<'a> Column<'a> {
             (FieldType::Bool, FieldType::Int | FieldType::Float | FieldType::Decimal { .. }, _) => {
                 Some("boolean")
             }
-            (FieldType::Timestamp, FieldType::Date, None | Some(Format::Clocks(_))) => {
-                Some("timestamp")
-            }
+            (
+                FieldType::Timestamp | FieldType::LocalTimestamp,
+                FieldType::Date,
+                None | Some(Format::Clocks(_)),
+            ) => Some("timestamp"),
             _ => None,
         }
     }
@@ -167,13 +169,17 @@ impl<'a> Column<'a> {
     }
 
     fn set_type(&self, field: &mut Value, new: &NewType, nulls: bool) {
-        let (old, is_parsed) = (self.def.kind, !NewType::is_text(new.kind));
+        let old = self.def.kind;
+        let reads_text =
+            new.kind.is_list() && (new.format.is_some() || self.def.reads_array_text());
+        let is_parsed = reads_text || !NewType::is_text(new.kind);
         field["type"] = new.name.as_str().into();
         let obsolete = [
             (
                 "format",
                 !new.shares_format(old) || field["format"] == "timestamp" && new.kind != old,
             ),
+            ("sql_type", true),
             ("zone", new.kind != FieldType::Timestamp),
             ("on_error", !is_parsed && !NewType::is_text(old)),
         ];
@@ -192,7 +198,7 @@ impl<'a> Column<'a> {
             field["on_error"] = "null_and_flag".into();
         }
         let Some(from) = field["from"].as_str().map(str::to_owned) else { return };
-        match (old == FieldType::TextList, new.kind == FieldType::TextList) {
+        match (old.is_list() && !self.def.reads_array_text(), new.kind.is_list() && !reads_text) {
             (false, true) => field["from"] = format!("{from}[*]").into(),
             (true, false) => field["from"] = from.trim_end_matches("[*]").into(),
             _ => {}

@@ -4,7 +4,8 @@ use arrow_array::BinaryViewArray;
 use lakewright_connector::csv::{Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::{Error, SourcePosition};
-use lakewright_storage::pack::{field_type, FieldType};
+use lakewright_storage::pack::{field_type, FieldType, ARRAY_FORMAT};
+use lakewright_storage::table::literals;
 
 use super::invalid;
 use crate::packs::infer::{Ambiguity, FormatHints, Inference, Kind, Table};
@@ -25,7 +26,7 @@ fn is_number(kind: FieldType) -> bool {
 }
 
 fn is_time(kind: FieldType) -> bool {
-    matches!(kind, FieldType::Date | FieldType::Timestamp)
+    matches!(kind, FieldType::Date | FieldType::Timestamp | FieldType::LocalTimestamp)
 }
 
 fn infer(values: &[&String]) -> Table {
@@ -55,23 +56,31 @@ impl NewType {
     ) -> Result<Self, Error> {
         let plain = name.to_lowercase().replace(' ', "").replace("numeric", "decimal");
         let is_unsized = matches!(plain.as_str(), "decimal" | "number");
-        let known = match plain.as_str() {
+        let element = plain.strip_suffix("[]");
+        let known = match element.unwrap_or(&plain) {
             "text" | "varchar" => "string",
             "int" | "integer" | "bigint" => "int64",
             "float" | "double" | "doubleprecision" => "float64",
             "boolean" => "bool",
-            "timestamptz" => "timestamp",
+            "timestamptz" | "timestampwithtimezone" => "timestamp",
+            "timestampwithouttimezone" => "local_timestamp",
+            "timewithouttimezone" => "time",
             "json" => "jsonb",
             _ if is_unsized => "decimal(38,2)",
             other => other,
         };
-        let kind = field_type(known).ok_or_else(|| {
+        let known = if element.is_some() { format!("list<{known}>") } else { known.to_owned() };
+        let kind = field_type(&known).ok_or_else(|| {
             invalid(format!(
                 "unknown type {name:?}; use one of: string, int64, decimal, decimal(p,s), float64, \
-                 bool, date, timestamp, jsonb, list<string>"
+                 bool, date, timestamp, local_timestamp, time, interval, jsonb, list<TYPE>"
             ))
         })?;
-        let mut new = Self { name: known.to_owned(), kind, format: format.map(str::to_owned) };
+        let mut new = Self { name: known, kind, format: format.map(str::to_owned) };
+        let is_array = |value: &String| literals::array(value).is_some();
+        if kind.is_list() && old == FieldType::Text && values.iter().any(is_array) {
+            new.format.get_or_insert_with(|| ARRAY_FORMAT.to_owned());
+        }
         let Some(sample) = new.examine(values) else { return Ok(new) };
         let field = sample.fields.first();
         let scale = match field.map(|field| field.kind) {
@@ -122,6 +131,8 @@ impl NewType {
 
     /// Returns whether the formats of another type also apply to this one.
     pub(super) fn shares_format(&self, other: FieldType) -> bool {
-        is_number(self.kind) && is_number(other) || is_time(self.kind) && is_time(other)
+        is_number(self.kind) && is_number(other)
+            || is_time(self.kind) && is_time(other)
+            || self.kind.is_list() && other.is_list()
     }
 }

@@ -33,7 +33,7 @@ fn json(name: &str, values: &str) -> RawBatch {
 }
 
 fn declared(declared: DeclaredType, values: &str) -> RawBatch {
-    let columns = vec![DeclaredColumn { name: "ts".to_owned(), declared }];
+    let columns = vec![DeclaredColumn::new("ts".to_owned(), declared)];
     RawBatch { columns, ..json("ts", values) }
 }
 

@@ -52,7 +52,8 @@ pub(super) fn type_settings(f: &Field, with_unit: bool) -> String {
     let lenient = if f.kind == Kind::Text || f.kind == Kind::Json { "" } else { LENIENT };
     let unit = f.description().filter(|_| with_unit);
     let unit = unit.map(|d| format!(", description: {}", quoted(&d))).unwrap_or_default();
-    format!("{format}{lenient}{unit}")
+    let sql_type = f.sql_type.map(|name| format!(", sql_type: '{name}'")).unwrap_or_default();
+    format!("{format}{lenient}{unit}{sql_type}")
 }
 
 fn field(f: &Field) -> String {

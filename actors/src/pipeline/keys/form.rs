@@ -10,7 +10,7 @@ use arrow_array::{Array as _, StringArray};
 use chrono::DateTime;
 use lakewright_connector::csv::trim;
 use lakewright_storage::pack::{FieldType, Format};
-use lakewright_storage::table::{KeyKind, KeyType};
+use lakewright_storage::table::{literals, KeyKind, KeyType};
 
 use crate::pipeline::values::floats::{round_trips_as_float, without_noise};
 use crate::pipeline::values::lenient::{self, LenientValue};
@@ -88,6 +88,7 @@ impl KeyForm {
         match self.kind {
             KeyKind::Int | KeyKind::Decimal(_) => is_natural(text),
             KeyKind::Float => text.len() < 16 && is_natural(text),
+            KeyKind::Time | KeyKind::Interval => false,
             KeyKind::Bool => matches!(text, "true" | "false"),
             KeyKind::Date | KeyKind::Timestamp => self.format.is_none() && is_day(text.as_bytes()),
         }
@@ -101,6 +102,19 @@ impl KeyForm {
                 _ => None,
             },
             KeyKind::Date | KeyKind::Timestamp => self.write_time(text, out),
+            KeyKind::Time => {
+                let at = parse::time(text).ok()?.filter(|_| !has_nanoseconds(text))?;
+                write!(out, "{}", DateTime::from_timestamp_micros(at)?.time()).ok()
+            }
+            KeyKind::Interval => {
+                let span = literals::interval(text)?;
+                write!(
+                    out,
+                    "{} mons {} days {} nanoseconds",
+                    span.months, span.days, span.nanoseconds
+                )
+                .ok()
+            }
             KeyKind::Int | KeyKind::Decimal(_) | KeyKind::Float => {
                 self.write_number(text, is_csv, out)
             }

@@ -7,6 +7,7 @@ use arrow::compute::cast;
 use arrow_array::cast::AsArray;
 use arrow_array::{Array, ArrayRef};
 use arrow_schema::{ArrowError, DataType};
+use lakewright_storage::table::literals;
 
 use crate::pipeline::scan::json_text::unescape;
 
@@ -119,7 +120,7 @@ fn unescaped(raw: &str) -> Cow<'_, str> {
     raw.into()
 }
 
-/// Visits a text and, if it is JSON, the scalars in it.
+/// Visits a text and, if it is JSON or a PostgreSQL array, the scalars in it.
 pub fn fields(text: &str, visit: &mut dyn FnMut(&str)) {
     fn descend(text: &str, depth: u8, visit: &mut dyn FnMut(&str)) {
         let inner = text.trim_start().trim_start_matches(['[', '{', ' ', '\t', '\r', '\n']);
@@ -132,6 +133,9 @@ pub fn fields(text: &str, visit: &mut dyn FnMut(&str)) {
             scalars(text, &mut |_, scalar| descend(scalar, depth - 1, visit));
         } else {
             visit(text);
+        }
+        for element in literals::array(text).into_iter().flatten().flatten() {
+            visit(&element);
         }
     }
     // Message envelopes hold JSON in strings.

@@ -2,7 +2,8 @@
 
 use arrow_array::cast::AsArray;
 use arrow_array::types::{
-    Date32Type, Decimal128Type, Float64Type, Int64Type, TimestampMicrosecondType,
+    Date32Type, Decimal128Type, Float64Type, Int64Type, IntervalMonthDayNanoType,
+    Time64MicrosecondType, TimestampMicrosecondType,
 };
 use arrow_array::{Array, ArrayRef};
 use arrow_schema::{ArrowError, DataType};
@@ -15,39 +16,14 @@ enum Column<'a> {
     Days(&'a [i32]),
     Wide(&'a [i128]),
     Bool(&'a arrow_array::BooleanArray),
-    List(&'a arrow_array::ListArray, &'a arrow_array::StringArray),
+    List(&'a arrow_array::ListArray, Box<Column<'a>>),
+    Span(&'a [arrow_buffer::IntervalMonthDayNano]),
 }
 
 /// Returns one hash per row. Null tags and length prefixes make the hashed bytes unambiguous.
 pub fn rows(columns: &[&ArrayRef], len: usize) -> Result<Vec<u128>, ArrowError> {
     let nulls: Vec<_> = columns.iter().map(|column| column.nulls()).collect();
-    let columns: Vec<Column<'_>> = columns
-        .iter()
-        .map(|c| {
-            Ok(match c.data_type() {
-                DataType::Utf8 => Column::Text(c.as_string()),
-                DataType::Int64 => Column::Long(c.as_primitive::<Int64Type>().values()),
-                DataType::Timestamp(..) => {
-                    Column::Long(c.as_primitive::<TimestampMicrosecondType>().values())
-                }
-                DataType::Float64 => Column::Float(c.as_primitive::<Float64Type>().values()),
-                DataType::Date32 => Column::Days(c.as_primitive::<Date32Type>().values()),
-                DataType::Decimal128(..) => {
-                    Column::Wide(c.as_primitive::<Decimal128Type>().values())
-                }
-                DataType::Boolean => Column::Bool(c.as_boolean()),
-                DataType::List(_) => {
-                    let list = c.as_list::<i32>();
-                    Column::List(list, list.values().as_string())
-                }
-                other => {
-                    return Err(ArrowError::NotYetImplemented(format!(
-                        "hashing a column of {other}"
-                    )))
-                }
-            })
-        })
-        .collect::<Result<_, ArrowError>>()?;
+    let columns = columns.iter().map(|c| Column::of(c)).collect::<Result<Vec<_>, _>>()?;
     let mut bytes = Vec::with_capacity(4 << 10);
     Ok((0..len)
         .map(|row| {
@@ -66,7 +42,32 @@ pub fn rows(columns: &[&ArrayRef], len: usize) -> Result<Vec<u128>, ArrowError> 
 const NULL: u8 = 0;
 const VALUE: u8 = 1;
 
-impl Column<'_> {
+impl<'a> Column<'a> {
+    fn of(c: &'a ArrayRef) -> Result<Self, ArrowError> {
+        Ok(match c.data_type() {
+            DataType::Utf8 => Self::Text(c.as_string()),
+            DataType::Int64 => Self::Long(c.as_primitive::<Int64Type>().values()),
+            DataType::Timestamp(..) => {
+                Self::Long(c.as_primitive::<TimestampMicrosecondType>().values())
+            }
+            DataType::Time64(_) => Self::Long(c.as_primitive::<Time64MicrosecondType>().values()),
+            DataType::Interval(_) => {
+                Self::Span(c.as_primitive::<IntervalMonthDayNanoType>().values())
+            }
+            DataType::Float64 => Self::Float(c.as_primitive::<Float64Type>().values()),
+            DataType::Date32 => Self::Days(c.as_primitive::<Date32Type>().values()),
+            DataType::Decimal128(..) => Self::Wide(c.as_primitive::<Decimal128Type>().values()),
+            DataType::Boolean => Self::Bool(c.as_boolean()),
+            DataType::List(_) => {
+                let list = c.as_list::<i32>();
+                Self::List(list, Box::new(Self::of(list.values())?))
+            }
+            other => {
+                return Err(ArrowError::NotYetImplemented(format!("hashing a column of {other}")))
+            }
+        })
+    }
+
     fn put(&self, row: usize, out: &mut Vec<u8>) {
         match self {
             Self::Text(a) => text(a.value(row), out),
@@ -74,14 +75,19 @@ impl Column<'_> {
             Self::Float(values) => fixed(&values[row].to_le_bytes(), out),
             Self::Days(values) => fixed(&values[row].to_le_bytes(), out),
             Self::Wide(values) => fixed(&values[row].to_le_bytes(), out),
+            Self::Span(values) => {
+                fixed(&values[row].months.to_le_bytes(), out);
+                fixed(&values[row].days.to_le_bytes(), out);
+                fixed(&values[row].nanoseconds.to_le_bytes(), out);
+            }
             Self::Bool(a) => fixed(&[u8::from(a.value(row))], out),
             Self::List(list, values) => {
                 let (from, to) =
                     (list.value_offsets()[row] as usize, list.value_offsets()[row + 1] as usize);
                 fixed(&((to - from) as u32).to_le_bytes(), out);
                 for i in from..to {
-                    if values.is_valid(i) {
-                        text(values.value(i), out);
+                    if list.values().is_valid(i) {
+                        values.put(i, out);
                     } else {
                         out.push(NULL);
                     }

@@ -1,5 +1,9 @@
 //! Locale-independent parsers for numbers, dates and timestamps. Only floats are rounded.
 
+use arrow::compute::kernels::cast_utils::string_to_time_nanoseconds;
+use arrow_buffer::IntervalMonthDayNano;
+use lakewright_storage::table::literals;
+
 use crate::pipeline::verdict::reject::Reason;
 
 /// The reason code and message of a parse error.
@@ -231,6 +235,27 @@ pub fn timestamp(text: &str) -> Result<Option<i64>, Unreadable> {
         (day * 86_400 + h * 3_600 + mi * 60 + s.min(59) - offset) * 1_000_000
             + if s == 60 { 999_999 } else { micros },
     ))
+}
+
+/// Parses a time such as `17:15:00.5` or `5:15 PM` into microseconds since midnight.
+pub fn time(text: &str) -> Result<Option<i64>, Unreadable> {
+    let text = text.trim();
+    if text.is_empty() {
+        return Ok(None);
+    }
+    match string_to_time_nanoseconds(text) {
+        Ok(nanoseconds @ ..86_400_000_000_000) => Ok(Some(nanoseconds / 1_000)),
+        _ => Err((Reason::Schema, "is not a time from 00:00:00 to 23:59:59")),
+    }
+}
+
+/// Parses an ISO 8601 or PostgreSQL interval. Like a timestamp, it is truncated to microseconds.
+pub fn interval(text: &str) -> Result<Option<IntervalMonthDayNano>, Unreadable> {
+    if text.trim().is_empty() {
+        return Ok(None);
+    }
+    let span = literals::interval(text).ok_or((Reason::Schema, "is not an interval"))?;
+    Ok(Some(IntervalMonthDayNano { nanoseconds: span.nanoseconds / 1_000 * 1_000, ..span }))
 }
 
 /// Parses `true` or `false`, ignoring case.

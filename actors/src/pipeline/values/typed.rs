@@ -4,17 +4,20 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use arrow_array::builder::{PrimitiveBuilder, StringBuilder};
+use arrow_array::cast::AsArray as _;
 use arrow_array::types::{
-    Date32Type, Decimal128Type, Float64Type, Int64Type, TimestampMicrosecondType,
+    Date32Type, Decimal128Type, Float64Type, Int64Type, IntervalMonthDayNanoType,
+    Time64MicrosecondType, TimestampMicrosecondType,
 };
 use arrow_array::{
     Array, ArrayRef, BooleanArray, Date32Array, Decimal128Array, Float64Array, Int64Array,
     PrimitiveArray, RecordBatch, StringArray, TimestampMicrosecondArray,
 };
-use arrow_schema::{ArrowError, DataType, Field};
+use arrow_schema::{ArrowError, DataType, Field, FieldRef};
 use lakewright_storage::pack::{
     FieldDef, FieldSource, FieldType, Format, OnError, Path, Transform,
 };
+use lakewright_storage::table::literals;
 
 use super::extract::{text_lists, texts};
 use super::floats::without_noise;
@@ -76,15 +79,70 @@ pub fn column(
     field: &Field,
     rows: &mut RowState,
 ) -> Result<ArrayRef, ArrowError> {
-    if def.kind == FieldType::TextList {
-        let DataType::List(item) = field.data_type() else {
-            return Err(ArrowError::SchemaError(format!("column {} is not a list", def.name)));
-        };
-        return Ok(Arc::new(text_lists(batch, path, item)?));
+    match field.data_type() {
+        DataType::List(item) => list(batch, def, path, item, rows),
+        _ => scalars(apply_transform(texts(batch, path)?, def, transform, rows), def, rows),
     }
-    let text = apply_transform(texts(batch, path)?, def, transform, rows);
+}
+
+/// Builds a list column. `on_error` applies to the whole list if one element does not fit.
+fn list(
+    batch: &RecordBatch,
+    def: &FieldDef,
+    path: &Path,
+    item: &FieldRef,
+    rows: &mut RowState,
+) -> Result<ArrayRef, ArrowError> {
+    let lists = if def.reads_array_text() {
+        let text = texts(batch, path)?;
+        let lists = literals::arrays(&text);
+        for (row, value) in text.iter().enumerate().filter(|(row, _)| lists.is_null(*row)) {
+            if let Some(value) = value.filter(|value| !value.trim().is_empty()) {
+                let why = "is not a one-dimensional array that starts at index 1";
+                report_parse_error(row, value, def, rows, Reason::Schema, why);
+            }
+        }
+        lists
+    } else {
+        text_lists(batch, path, &Arc::new(Field::new_list_field(DataType::Utf8, true)))?
+    };
+    let (text, offsets) = (lists.values().as_string::<i32>(), lists.value_offsets());
+    let element = FieldDef { kind: def.kind.element(), on_error: OnError::Reject, ..def.clone() };
+    let values: ArrayRef = match element.kind {
+        // A scalar's rounding would need a flag on the row.
+        FieldType::Decimal { precision, scale } => {
+            let exact = text.iter().map(|text| parse::decimal(text?, precision, scale).ok()?);
+            Arc::new(exact.collect::<Decimal128Array>().with_precision_and_scale(precision, scale)?)
+        }
+        _ => scalars(text.clone(), &element, &mut RowState::default())?,
+    };
+    if values.null_count() > text.null_count() {
+        let why = format!("has an element that does not fit {}", element.kind);
+        for row in (0..lists.len()).filter(|row| lists.is_valid(*row)) {
+            let mut places = offsets[row] as usize..offsets[row + 1] as usize;
+            if let Some(at) = places.find(|at| values.is_null(*at) && text.is_valid(*at)) {
+                report_parse_error(row, text.value(at), def, rows, Reason::Schema, &why);
+            }
+        }
+    }
+    literals::with_elements(&lists, item, values)
+}
+
+fn scalars(text: StringArray, def: &FieldDef, rows: &mut RowState) -> Result<ArrayRef, ArrowError> {
     Ok(match def.kind {
-        FieldType::Text | FieldType::Json | FieldType::TextList => Arc::new(text),
+        FieldType::Text if def.strips_padding() => {
+            Arc::new(text.iter().map(|v| Some(v?.trim_end_matches(' '))).collect::<StringArray>())
+        }
+        FieldType::Text | FieldType::Json | FieldType::TextList | FieldType::List(_) => {
+            Arc::new(text)
+        }
+        FieldType::LocalTimestamp => {
+            Arc::new(read::<TimestampMicrosecondType>(&text, def, rows, parse::timestamp))
+        }
+        FieldType::Time => Arc::new(read::<Time64MicrosecondType>(&text, def, rows, parse::time)),
+        FieldType::Interval => {
+            Arc::new(read::<IntervalMonthDayNanoType>(&text, def, rows, parse::interval))
+        }
         FieldType::Int => Arc::new(read::<Int64Type>(&text, def, rows, parse::int)),
         FieldType::Float => Arc::new(read::<Float64Type>(&text, def, rows, parse::float)),
         FieldType::Date => Arc::new(read::<Date32Type>(&text, def, rows, parse::date)),

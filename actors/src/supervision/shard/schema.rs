@@ -12,7 +12,7 @@ use lakewright_catalog::records::{
     Alert, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState, STREAM_STATE_LEVEL,
 };
 use lakewright_catalog::Read as _;
-use lakewright_connector::schema::SourceColumn;
+use lakewright_connector::schema::{NativeType, SourceColumn};
 use lakewright_connector::{RawBatch, SourceNotice};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::pack::Pack;
@@ -113,11 +113,20 @@ impl Validator {
             false => {
                 let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
                 let follows = !self.text.is_empty();
-                Evidence::of(batch, columns.clone(), &output, decoded, &entities, follows)
+                let mut columns = columns.clone();
+                if !self.services.catalog.supports_level(NativeType::LEVEL)? {
+                    columns.iter_mut().for_each(|of| of.column.native = NativeType::default());
+                }
+                Evidence::of(batch, columns, &output, decoded, &entities, follows)
             }
         };
         self.services.work.charge_cpu(tenant, begun.elapsed());
         Ok(Box::new(Checked { output, fetched, evidence, by: self }))
+    }
+
+    /// Returns whether a table's entity is inferred and has not been edited.
+    pub fn is_inferred(&self, table: &str) -> bool {
+        marker::is_inferred(&self.text, table)
     }
 
     /// Returns whether the run should use another pack version.
@@ -307,8 +316,8 @@ impl SchemaGuard {
 
 /// A pack that the user must change before the stream can continue.
 pub(super) struct Mismatch {
-    by: Arc<Validator>,
-    needs: String,
+    pub by: Arc<Validator>,
+    pub needs: String,
 }
 
 impl Mismatch {

@@ -90,6 +90,8 @@ pub(crate) fn relation(name: &str) -> String {
 pub(super) fn type_name(arrow: &str) -> String {
     match arrow.split('(').next().unwrap_or_default() {
         "Utf8" | "LargeUtf8" | "Utf8View" => "string".to_owned(),
+        "Time64" => "time".to_owned(),
+        "Timestamp" if !arrow.contains('"') => "local_timestamp".to_owned(),
         "Date32" => "date".to_owned(),
         "Decimal128" => arrow.replacen("Decimal128", "decimal", 1),
         other => other.to_lowercase(),

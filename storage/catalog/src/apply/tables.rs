@@ -69,6 +69,7 @@ pub(super) fn ensure_table(
             let (old, new) =
                 (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
             let widens = match (all_support_level(tx, 8)?, all_support_level(tx, 3)?) {
+                (true, _) if all_support_level(tx, 15)? => evolve::widened_at_15,
                 (true, _) if all_support_level(tx, 9)? => evolve::widens,
                 (true, _) => evolve::widened_at_8,
                 (_, true) => evolve::widened_at_3,

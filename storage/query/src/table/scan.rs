@@ -53,6 +53,7 @@ const RARE: f64 = 0.001;
 pub(crate) struct SnapshotTable {
     snapshot: TableSnapshot,
     schema: TableSchema,
+    defaults: HashMap<String, Expr>,
     adapter: Option<Arc<dyn PhysicalExprAdapterFactory>>,
     deletes: Arc<dyn DeletedRows>,
     /// The values of [`FILE_VERSION`], if the table has that column.
@@ -97,11 +98,21 @@ impl SnapshotTable {
         Ok(Self {
             snapshot,
             schema: query_schema(&stored).into(),
+            defaults: lakewright_sql::declared::defaults(&stored),
             adapter: altered::adapter(stored),
             deletes,
             versions: HashMap::new(),
             estimate: OnceLock::new(),
         })
+    }
+
+    /// Marks the columns that the pack declares as `jsonb`.
+    pub(crate) fn with_documents(mut self, columns: Vec<String>) -> Self {
+        for name in columns {
+            let marker = lakewright_sql::dialect::json::unlisted_marker();
+            self.defaults.entry(name).or_insert(marker);
+        }
+        self
     }
 
     /// Adds the hidden version column of repacked files, and [`FILE_VERSION`].
@@ -251,6 +262,10 @@ impl TableProvider for SnapshotTable {
 
     fn table_type(&self) -> TableType {
         TableType::Base
+    }
+
+    fn get_column_default(&self, column: &str) -> Option<&Expr> {
+        self.defaults.get(column)
     }
 
     fn supports_filters_pushdown(

@@ -27,6 +27,7 @@ pub fn analysis() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
     let coercion = rules.iter().position(|r| r.name() == "type_coercion").unwrap_or(0);
     rules.insert(coercion + 1, Arc::new(crate::dialect::AfterCoercion));
     rules.insert(coercion, Arc::new(crate::dialect::BeforeCoercion));
+    rules.insert(0, Arc::new(crate::declared::Padding));
     rules
 }
 

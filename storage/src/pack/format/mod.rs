@@ -22,6 +22,8 @@ pub enum Format {
         /// The thousands separator, if any.
         group: Option<char>,
     },
+    /// Lists in the text format of PostgreSQL arrays.
+    Array,
     /// Booleans, which a number reads as 1 and 0.
     Boolean,
     /// Standard timestamps, of which a date reads the day in UTC.
@@ -39,6 +41,9 @@ pub enum Format {
     },
 }
 
+/// The `format` that selects [`Format::Array`].
+pub const ARRAY_FORMAT: &str = "{a,b}";
+
 /// The earliest accepted year, because `%Y` would parse `24` as the year 24.
 const FIRST_YEAR: i32 = 1_000;
 
@@ -54,6 +59,9 @@ impl Format {
     /// # Errors
     /// Fails if the format or zone is invalid or does not apply to the type.
     pub fn new(format: Option<&str>, zone: Option<&str>, kind: FieldType) -> Result<Self, String> {
+        if kind == FieldType::LocalTimestamp && zone.is_some() {
+            return Err("a local_timestamp has no `zone`; use the type timestamp".into());
+        }
         let Some(format) = format else {
             return match (kind, zone) {
                 (FieldType::Timestamp, Some(zone)) => Ok(Self::Clocks(parse_zone(zone)?)),
@@ -74,12 +82,14 @@ impl Format {
                 })
             }
             FieldType::Date if zone.is_none() => time(format, true, None),
-            FieldType::Timestamp => {
+            FieldType::Timestamp | FieldType::LocalTimestamp => {
                 let zone = zone.map(parse_zone).transpose()?;
                 time(format, false, zone)
             }
             _ if zone.is_some() => Err("`zone` applies only to timestamps".into()),
-            _ => Err("`format` applies only to int64, float64, decimal, date and timestamp".into()),
+            _ if kind.is_list() && format == ARRAY_FORMAT => Ok(Self::Array),
+            _ if kind.is_list() => Err(format!("the only `format` of a list is '{ARRAY_FORMAT}'")),
+            _ => Err("`format` applies only to numbers, dates, timestamps and lists".into()),
         }
     }
 
@@ -92,7 +102,7 @@ impl Format {
     pub fn canonicalize(&self, text: &str, out: &mut String) -> bool {
         match self {
             Self::Number { point, group } => normalize_number(text, *point, *group, out),
-            Self::Boolean | Self::Timestamp => false,
+            Self::Array | Self::Boolean | Self::Timestamp => false,
             Self::Clocks(zone) => match NaiveDateTime::parse_from_str(
                 &text.replacen(['T', 't'], " ", 1),
                 "%Y-%m-%d %H:%M:%S%.f",

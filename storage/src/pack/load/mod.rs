@@ -4,7 +4,7 @@ pub(crate) mod lines;
 pub(crate) mod raw;
 
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use serde::de::DeserializeOwned;
 use serde_yaml_ng::Value;
@@ -16,6 +16,7 @@ use super::marts::{self, Mart};
 use super::path::Path;
 use super::platinum::{self, SearchIndex};
 use super::rates;
+use crate::cache::Cache;
 use crate::paths::is_name_letter;
 use lines::{Lines, HEAD};
 use raw::{Missing, RawEntity, RawField, RawPack, RawRule};
@@ -63,6 +64,18 @@ pub struct Pack {
 impl Pack {
     /// Reads a pack's files.
     pub fn parse(files: &[(String, Vec<u8>)]) -> Result<Self, PackFaults> {
+        // Validation, ingestion, queries and metrics all read a new version within moments.
+        static RECENT: LazyLock<Cache<String, Pack>> = LazyLock::new(|| Cache::new(512 << 10));
+        let hash = hash(files);
+        if let Some(pack) = RECENT.get(&hash) {
+            return Ok(pack);
+        }
+        let pack = Self::validate(hash.clone(), files)?;
+        RECENT.put(hash, pack.clone(), files.iter().map(|(_, content)| content.len()).sum());
+        Ok(pack)
+    }
+
+    fn validate(hash: String, files: &[(String, Vec<u8>)]) -> Result<Self, PackFaults> {
         let error = |line, message| {
             PackFaults(vec![PackFault { file: ENTITIES.to_owned(), line, message }])
         };
@@ -95,15 +108,7 @@ impl Pack {
         let mut marts = marts::parse(files).map_err(PackFaults)?;
         let (search, tables) = platinum::parse(files, &entities).map_err(PackFaults)?;
         marts.extend(tables);
-        Ok(Self {
-            hash: hash(files),
-            name: raw.pack,
-            entities,
-            reads: raw.reads,
-            rates,
-            marts,
-            search,
-        })
+        Ok(Self { hash, name: raw.pack, entities, reads: raw.reads, rates, marts, search })
     }
 
     /// Returns the SHA-256 content hash that identifies the version.
@@ -133,6 +138,15 @@ impl Pack {
 
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
+        let has_database_type = |field: &FieldDef| {
+            use FieldType::{Interval, List, LocalTimestamp, Time};
+            matches!(field.kind, LocalTimestamp | Time | Interval | List(_))
+                || field.reads_array_text()
+                || field.sql_type.is_some()
+        };
+        if self.entities.iter().flat_map(Entity::fields).any(has_database_type) {
+            return 15;
+        }
         let converts = |field: &FieldDef| {
             matches!(&field.source, FieldSource::Path(_, Transform { format: Some(format), .. })
                 if format.is_conversion())

@@ -137,6 +137,7 @@ pub(crate) struct RawField {
     pub name: String,
     #[serde(rename = "type")]
     pub kind: String,
+    pub sql_type: Option<String>,
     pub from: Option<String>,
     pub first_of: Option<Vec<RawChoice>>,
     pub lookup: Option<String>,

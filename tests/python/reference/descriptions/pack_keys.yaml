@@ -58,12 +58,13 @@ RawField:
   keys:
     name: Column name. Use lower-case letters of any script, digits and `_`, starting with a letter.
     type: The [column type](../guides/packs.md#types).
+    sql_type: The PostgreSQL type that queries assume. Use `smallint` or `integer` for `int64`, `numeric` for a decimal, `real` for `float64`, `char(n)`, `varchar` or `uuid` for `string`, and `json` or `jsonb` for `jsonb`. It has no effect on another `type`. `char(n)` is stored without trailing spaces.
     from: A path, `$id` (a UUID derived from the key), `$tenant_id` or `$payload` (the entire record).
     first_of: Computes a decimal from the first non-null amount. A failed currency conversion gives null and a warning.
     lookup: Copies `LOOKUP.COLUMN` from another table. A value read by `from` takes precedence.
     currency: For `first_of`, the column with the currency code. Without one, amounts are not converted.
     rates_at: For `first_of`, the date column that selects the rate. Without a date, the latest rate applies.
-    format: A sample number such as `'1.234,56'`, or a strftime pattern for dates and timestamps. `boolean` reads true and false as 1 and 0 in a number, and `timestamp` reads the UTC day into a date.
+    format: A sample number such as `'1.234,56'`, or a strftime pattern for dates and timestamps. `boolean` reads true and false as 1 and 0 in a number, and `timestamp` reads the UTC day into a date. `'{a,b}'` reads a PostgreSQL array into a list.
     zone: Time zone for timestamps without an offset. Defaults to UTC.
     map: Replaces source values before they are parsed.
     otherwise: Default for missing values and for those dropped by `only_mapped`.

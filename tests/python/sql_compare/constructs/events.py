@@ -36,8 +36,8 @@ def event(number: int, r: random.Random) -> dict[str, Any]:
     }
 
 
-def with_events() -> Dataset:
-    """Returns the generator's tables and `event`."""
+def with_events(parts: int = 1) -> Dataset:
+    """Returns the generator's tables and `event`, whose padded rows arrive in `parts` files."""
     r = random.Random("event")
     rows, files = [], [[], [], []]
     for number in range(1, COUNT + 1):
@@ -54,7 +54,7 @@ def with_events() -> Dataset:
         "large",
         {**TABLES.columns, "event": COLUMNS},
         {**TABLES.rows, "event": rows},
-        {**TABLES.files, "event": files},
+        {**TABLES.files, "event": [*(files[0][at::parts] for at in range(parts)), *files[1:]]},
         (*TABLES.added, "weight"),
         {"event": [tuple(record[name] for name in COLUMNS) for record in files[0] + files[1]]},
     )

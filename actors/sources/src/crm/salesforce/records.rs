@@ -57,7 +57,7 @@ impl Object {
         self.fields
             .iter()
             .cloned()
-            .map(|(name, declared)| DeclaredColumn { name, declared })
+            .map(|(name, declared)| DeclaredColumn::new(name, declared))
             .collect()
     }
 

@@ -5,7 +5,7 @@
 //! also takes over its place in the table.
 
 use lakewright_catalog::records::StreamColumn;
-use lakewright_connector::DeclaredType;
+use lakewright_connector::{DeclaredColumn, DeclaredType};
 use lakewright_storage::pack::edit::Value;
 use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, OnError, Path, Segment};
 
@@ -127,6 +127,25 @@ impl Subject<'_> {
         Ok(())
     }
 
+    /// Updates a column's `sql_type`. A column without one never gains it.
+    fn compare_sql_type(&mut self, def: &FieldDef, now: &DeclaredColumn) -> Result<(), String> {
+        let new = now.native.sql_type;
+        let Some(old) = def.sql_type.filter(|old| Some(*old) != new) else { return Ok(()) };
+        let change = format!("{:?} no longer has the type {old}", now.name);
+        if self.draft.is_none() {
+            let message = format!("{change}, so remove the `sql_type` of {}", self.name(def));
+            self.notice("schema_changed", message);
+            return Ok(());
+        }
+        self.review.changes.push(change);
+        self.edit_field(def, |field| {
+            match new {
+                Some(new) => field.insert("sql_type".into(), new.to_string().into()),
+                None => field.shift_remove("sql_type"),
+            };
+        })
+    }
+
     fn compare_type(
         &mut self,
         def: &FieldDef,
@@ -136,19 +155,34 @@ impl Subject<'_> {
         let FieldSource::Path(path, transform) = &def.source else { return Ok(()) };
         let evidence = self.evidence;
         let (now, is_database) = (&evidence.columns[at].column, evidence.columns[at].id.is_some());
+        let has_failed = evidence.has_failed(def);
+        let is_native = is_database
+            && (def.reads_array_text()
+                || matches!(
+                    def.kind,
+                    FieldType::LocalTimestamp | FieldType::Time | FieldType::Interval
+                ));
         let is_converted = transform.map.is_some()
-            || transform.format.is_some() && now.declared == DeclaredType::Text;
+            || transform.format.is_some()
+                && !def.reads_array_text()
+                && now.declared == DeclaredType::Text;
         if path.0.len() > 1 || is_converted || self.is_settled(def) {
             return Ok(());
         }
+        if is_database {
+            self.compare_sql_type(def, now)?;
+        }
         let wanted = match (def.kind, now.declared) {
+            _ if is_native => types::wider_native(def.kind, now, has_failed),
+            (FieldType::Date, DeclaredType::Timestamp) if self.draft.is_some() => {
+                Some(now.native.kind.map_or(Kind::Timestamp, Kind::Native))
+            }
             // The table is copied again, and its strings would otherwise gain quotes.
             (FieldType::Json, DeclaredType::Text) if is_database => Some(Kind::Text),
             (stored, declared) => types::wider(stored, declared),
         };
         let Some(kind) = wanted else { return Ok(()) };
         let changed = old.filter(|old| old.declared != now.declared.to_string());
-        let has_failed = evidence.has_failed(def);
         if self.draft.is_some() {
             // The types of a file are compared by value, as in `load`.
             let applies = evidence.is_of_stream && (is_database || changed.is_some() || has_failed);

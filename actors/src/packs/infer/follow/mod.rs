@@ -15,7 +15,7 @@ use std::collections::{BTreeSet, HashMap};
 use lakewright_catalog::records::{StreamColumn, StreamSchema};
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::SourceNotice;
-use lakewright_storage::pack::edit::{edit, Value};
+use lakewright_storage::pack::edit::{edit, Mapping, Value};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path, Segment};
 
 pub use self::presence::Presence;
@@ -184,17 +184,31 @@ impl Subject<'_> {
         Ok(())
     }
 
+    fn edit_field(
+        &mut self,
+        def: &FieldDef,
+        change: impl FnOnce(&mut Mapping),
+    ) -> Result<(), String> {
+        self.edit(|entity| {
+            let mut fields = entity["fields"].as_sequence_mut().into_iter().flatten();
+            let field = fields.find(|field| field["name"].as_str() == Some(def.name.as_str()));
+            if let Some(field) = field.and_then(Value::as_mapping_mut) {
+                change(field);
+            }
+        })
+    }
+
     fn widen(&mut self, def: &FieldDef, kind: Kind) -> Result<(), String> {
         // A table converts integers to floats only by way of a decimal.
         let is_indirect = def.kind == FieldType::Int && kind == Kind::Float;
         let kind = if is_indirect { Kind::Decimal(0, types::INT_DIGITS) } else { kind };
         let change = format!("widened {} to {kind}", def.name);
         self.review.changes.push(change);
-        self.edit(|entity| {
-            let mut fields = entity["fields"].as_sequence_mut().into_iter().flatten();
-            let field = fields.find(|field| field["name"].as_str() == Some(def.name.as_str()));
-            let Some(field) = field.and_then(Value::as_mapping_mut) else { return };
+        self.edit_field(def, |field| {
             field.insert("type".into(), kind.to_string().into());
+            if def.kind.is_list() {
+                field.shift_remove("sql_type");
+            }
             if matches!(kind, Kind::Text | Kind::Json) {
                 field
                     .retain(|key, _| !matches!(key.as_str(), Some("format" | "zone" | "on_error")));

@@ -168,6 +168,7 @@ impl Subject<'_> {
         }
         added.truncate(MAX_COLUMNS.saturating_sub(entity.fields().len()));
         added.iter_mut().for_each(Field::allow_for_unsampled);
+        added.iter_mut().for_each(|field| field.use_native_type(None));
         if !added.is_empty() {
             let names: Vec<&str> = added.iter().map(|field| field.name.as_str()).collect();
             let change = format!("new columns: {}", names.join(", "));

@@ -1,7 +1,8 @@
 //! Finds the type that holds both a column's stored values and those of a declared type.
 
-use lakewright_connector::DeclaredType as Declared;
+use lakewright_connector::{DeclaredColumn, DeclaredType as Declared};
 use lakewright_storage::pack::FieldType as Stored;
+use lakewright_storage::table::evolve::widened_at_15;
 
 use crate::packs::infer::Kind;
 
@@ -16,9 +17,11 @@ const OPEN_PLACES: u8 = 20;
 /// Returns the type that a column needs, or `None` if the declaration gives no reason to change it.
 pub(super) fn wider(stored: Stored, declared: Declared) -> Option<Kind> {
     match (stored, declared) {
-        (Stored::Json | Stored::TextList, _) => None,
+        (Stored::Json | Stored::TextList | Stored::List(_), _) => None,
         (_, Declared::Json | Declared::Nested) => Some(Kind::Json),
         (Stored::Text, _)
+        | (Stored::Time | Stored::Interval, Declared::Text)
+        | (Stored::LocalTimestamp, Declared::Date | Declared::Timestamp)
         | (Stored::Bool, Declared::Boolean)
         | (Stored::Int, Declared::Integer | Declared::Decimal(Some((..INT_DIGITS, 0))))
         | (Stored::Float, Declared::Float | Declared::Number | Declared::Integer)
@@ -32,6 +35,24 @@ pub(super) fn wider(stored: Stored, declared: Declared) -> Option<Kind> {
             Some(number(precision - places, places, declared))
                 .filter(|kind| *kind != Kind::Decimal(places, precision))
         }
+        _ => Some(Kind::Text),
+    }
+}
+
+/// Like [`wider`], for a column that has a database's native type. `has_failed` states that a value
+/// did not fit, such as the time `24:00` or an array of two dimensions.
+pub(super) fn wider_native(
+    stored: Stored,
+    source: &DeclaredColumn,
+    has_failed: bool,
+) -> Option<Kind> {
+    let widens = |from: Stored, to: Stored| widened_at_15(&from.arrow(0), &to.arrow(0));
+    match (stored, source.native.kind, source.declared) {
+        (Stored::LocalTimestamp, None, Declared::Timestamp) => Some(Kind::Timestamp),
+        (Stored::LocalTimestamp, _, declared) => wider(stored, declared),
+        (_, Some(new), _) if widens(stored, new) => Some(Kind::Native(new)),
+        (_, Some(new), _) if !has_failed && (new == stored || widens(new, stored)) => None,
+        (_, _, Declared::Json) => Some(Kind::Json),
         _ => Some(Kind::Text),
     }
 }

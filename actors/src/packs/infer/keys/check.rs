@@ -246,7 +246,7 @@ fn inferred_type(field: &Field) -> Option<KeyType> {
         Kind::Bool => KeyKind::Bool,
         Kind::Date => KeyKind::Date,
         Kind::Timestamp => KeyKind::Timestamp,
-        Kind::Text | Kind::Json => return None,
+        Kind::Text | Kind::Json | Kind::Native(_) => return None,
     };
     Some(KeyType { path: String::new(), kind, format: field.format.clone(), zone: None })
 }

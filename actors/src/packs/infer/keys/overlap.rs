@@ -20,11 +20,16 @@ fn hash(kind: FieldType, column: usize, text: &str) -> u64 {
         FieldType::Decimal { .. } | FieldType::Float => {
             text.parse::<f64>().ok().map(f64::to_le_bytes)
         }
-        FieldType::Date | FieldType::Timestamp => {
+        FieldType::Time => parse::time(text).ok().flatten().map(i64::to_le_bytes),
+        FieldType::Date | FieldType::Timestamp | FieldType::LocalTimestamp => {
             parse::timestamp(text).ok().flatten().map(i64::to_le_bytes)
         }
         // These have too many spellings to be compared as text.
-        FieldType::Bool | FieldType::Json | FieldType::TextList => return 0,
+        FieldType::Bool
+        | FieldType::Json
+        | FieldType::TextList
+        | FieldType::List(_)
+        | FieldType::Interval => return 0,
     };
     match parsed {
         Some(bytes) => xxh3_64_with_seed(&bytes, column as u64),

@@ -49,7 +49,9 @@ pub fn wider(def: &FieldDef, new: &Field) -> Result<Option<Kind>, String> {
     }
     match (def.kind, new.kind) {
         (FieldType::Text, Kind::Json) => Ok(Some(Kind::Json)),
-        (FieldType::Text | FieldType::Json | FieldType::TextList, _)
+        (FieldType::Text | FieldType::Json | FieldType::TextList | FieldType::List(_), _)
+        | (FieldType::LocalTimestamp, Kind::Date | Kind::Timestamp)
+        | (FieldType::Time | FieldType::Interval, Kind::Text)
         | (FieldType::Int, Kind::Int)
         | (FieldType::Float, Kind::Int | Kind::Decimal(..) | Kind::Float)
         | (FieldType::Bool, Kind::Bool)

@@ -1,5 +1,6 @@
 //! Accumulates what the values of one column reveal about its type, in bounded memory.
 
+use lakewright_connector::schema::NativeType;
 use lakewright_connector::DeclaredType;
 
 use super::numbers::Numbers;
@@ -35,6 +36,7 @@ pub struct Column {
     pub example: String,
     /// The distinct types that the source or its files declare.
     pub declared: Vec<DeclaredType>,
+    pub native: NativeType,
     /// Whether some values come from a file that declares no type.
     pub has_undeclared: bool,
     /// Records with a value.

@@ -43,6 +43,7 @@ impl Columns {
         for column in declared {
             let Some(at) = self.place(&column.name) else { continue };
             self.columns[at].declare(column.declared);
+            self.columns[at].native = column.native;
             places.insert(at);
         }
         places
@@ -187,6 +188,7 @@ impl Columns {
                 example: column.example.clone(),
                 nulls: self.records.saturating_sub(column.values),
                 remark,
+                sql_type: None,
                 size: None,
                 column: Arc::new(column.clone()),
                 hints,

@@ -2,6 +2,10 @@
 
 use std::sync::Arc;
 
+use lakewright_proto::sql_type::SqlType;
+use lakewright_storage::pack::ARRAY_FORMAT;
+use lakewright_storage::table::evolve::widened_at_15;
+
 use super::column::Column;
 use super::kind::Kind;
 use super::numbers::DecimalSeparator;
@@ -38,6 +42,8 @@ pub struct Field {
     pub from: String,
     /// Its type.
     pub kind: Kind,
+    /// Its `sql_type`.
+    pub sql_type: Option<SqlType>,
     /// The custom format, if any.
     pub format: Option<String>,
     /// An example value.
@@ -55,6 +61,23 @@ pub struct Field {
 }
 
 impl Field {
+    /// Applies the details of a database's type, except those that the `stored` column lacks.
+    pub fn use_native_type(&mut self, stored: Option<&arrow_schema::Field>) {
+        let native = self.column.native;
+        if let Some(kind) = native.kind {
+            let new = kind.arrow(0);
+            let old = stored.map(|stored| stored.data_type());
+            if old.is_some_and(|old| !old.equals_datatype(&new) && !widened_at_15(old, &new)) {
+                return;
+            }
+            self.kind = Kind::Native(kind);
+            self.format = kind.is_list().then(|| ARRAY_FORMAT.to_owned());
+        }
+        if native.kind.is_some() || stored.is_none_or(|old| SqlType::of(old.metadata()).is_some()) {
+            self.sql_type = native.sql_type;
+        }
+    }
+
     /// Returns the description for the pack, which keeps the unit that a numeric type omits.
     pub fn description(&self) -> Option<String> {
         let is_number = matches!(self.kind, Kind::Int | Kind::Decimal(..) | Kind::Float);

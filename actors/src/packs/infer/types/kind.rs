@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use lakewright_storage::pack::FieldType;
+
 /// The maximum decimal precision.
 pub(super) const DIGITS: u8 = 38;
 
@@ -24,6 +26,8 @@ pub enum Kind {
     Timestamp,
     /// An object or a list.
     Json,
+    /// A type that only a database declares.
+    Native(FieldType),
 }
 
 impl fmt::Display for Kind {
@@ -36,6 +40,7 @@ impl fmt::Display for Kind {
             Self::Bool => f.write_str("bool"),
             Self::Date => f.write_str("date"),
             Self::Timestamp => f.write_str("timestamp"),
+            Self::Native(kind) => write!(f, "{kind}"),
             Self::Json => f.write_str("jsonb"),
         }
     }

@@ -210,10 +210,17 @@ fn wider(def: &FieldDef, format: Option<&Format>, field: &Field) -> Widening {
     let column = &field.column;
     let is_stated_text = column.declared.contains(&DeclaredType::Text) && !column.is_from_sheet;
     match def.kind {
-        FieldType::Json | FieldType::TextList => Ok(None),
+        FieldType::Json | FieldType::TextList | FieldType::List(_) => Ok(None),
         _ if format.is_some_and(Format::is_conversion) => Ok(None),
         _ if column.has_nested => Ok(Some(Kind::Json)),
         FieldType::Text => Ok(None),
+        FieldType::Time | FieldType::Interval => {
+            let fits = column.samples.iter().all(|(_, text)| match def.kind {
+                FieldType::Time => parse::time(text).is_ok(),
+                _ => parse::interval(text).is_ok(),
+            });
+            Ok((!fits).then_some(Kind::Text))
+        }
         _ if is_stated_text => Ok(Some(Kind::Text)),
         FieldType::Bool => {
             let reads =
@@ -223,7 +230,9 @@ fn wider(def: &FieldDef, format: Option<&Format>, field: &Field) -> Widening {
             Ok((!fits).then_some(Kind::Text))
         }
         _ if column.markers == column.values => Ok(None),
-        FieldType::Date | FieldType::Timestamp => wider_time(def, format, field),
+        FieldType::Date | FieldType::Timestamp | FieldType::LocalTimestamp => {
+            wider_time(def, format, field)
+        }
         FieldType::Int | FieldType::Float | FieldType::Decimal { .. } => {
             wider_number(def, format, field)
         }

@@ -65,8 +65,10 @@ impl AdminService {
         };
         // Stored text is cast without a format, which would read 3.400 as 3.4.
         let has_expired = self.services().catalog.view().retained_offsets(table)?.is_some();
-        if let Some(format) =
-            new.format.as_ref().filter(|_| has_expired && conversion != Some("timestamp"))
+        if let Some(format) = new
+            .format
+            .as_ref()
+            .filter(|_| has_expired && conversion != Some("timestamp") && !new.kind.is_list())
         {
             return refuse(format!(
                 "the format {format} cannot be applied to rows whose source records have expired"

@@ -8,6 +8,7 @@ use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
 use lakewright_actors::runs::source::build_source;
 use lakewright_actors::runs::stream_names;
 use lakewright_api::admin as pb;
+use lakewright_connector::schema::NativeType;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::table::evolve::widens;
@@ -65,7 +66,7 @@ impl AdminService {
         let mut remarks = delays;
         remarks.extend(empty.iter().map(|s| format!("stream {s} is omitted: it has no records")));
         for table in &mut tables {
-            self.keep_stored_numbers(caller.tenant.id, table)?;
+            self.keep_stored_types(caller.tenant.id, table)?;
             remarks.extend(table.guessed_key());
             let columns = table.fields.iter().filter_map(|field| field.remark.as_ref());
             remarks.extend(columns.map(|remark| format!("{}: {remark}", table.name)));
@@ -78,16 +79,20 @@ impl AdminService {
         })
     }
 
-    /// Keeps a table's existing decimal types where the inferred ones could not replace them.
-    fn keep_stored_numbers(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
+    /// Gives new columns their native types, and keeps the types of stored columns where the
+    /// inferred ones could not replace them.
+    fn keep_stored_types(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
+        let has_native_types = self.services().catalog.supports_level(NativeType::LEVEL)?;
         let view = self.services().catalog.view();
         let stored = view.table_by_name(tenant, Layer::Silver, &table.name)?;
-        let Some(stored) = stored.filter(|stored| stored.files > 0) else { return Ok(()) };
-        let schema = decode_schema(&stored.name, &stored.schema_ipc)?;
+        let has_files = stored.as_ref().is_some_and(|stored| stored.files > 0);
+        let schema = stored.map(|of| decode_schema(&of.name, &of.schema_ipc)).transpose()?;
         for field in &mut table.fields {
-            let Ok(old) = schema.field_with_name(&field.name).map(|f| f.data_type()) else {
-                continue;
-            };
+            let old = schema.as_ref().and_then(|schema| schema.field_with_name(&field.name).ok());
+            if has_native_types {
+                field.use_native_type(old);
+            }
+            let Some(old) = old.filter(|_| has_files).map(|old| old.data_type()) else { continue };
             let (&DataType::Decimal128(precision, scale), Kind::Decimal(places, digits)) =
                 (old, field.kind)
             else {

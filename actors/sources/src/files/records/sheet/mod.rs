@@ -87,7 +87,7 @@ impl Sheet {
             .filter(|(at, _)| {
                 cells_of(**at).next().is_some() && cells_of(**at).all(values::is_text)
             })
-            .map(|(_, name)| DeclaredColumn { name: name.clone(), declared: DeclaredType::Text })
+            .map(|(_, name)| DeclaredColumn::new(name.clone(), DeclaredType::Text))
             .collect();
         let origin = grid.origin.unwrap_or(0);
         grid.rows.retain(|row, _| u64::from(row.saturating_sub(origin)) >= at);
