@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from club import Club
+from club import Club, member
 from lake import Node, clock, until_noon
 
 VIEWS = {
@@ -99,6 +99,28 @@ def test_a_key_that_passes_to_another_address_is_kept(node: Node) -> None:
     load(club, f"{header} / 1,Noa,n@x.io / 7,Ines Roa,new@x.io", "--replace")
     assert names(node) == ["Noa"]
     node.cli("table", "verify", "staff", "--from-bronze")
+
+
+def test_any_identifier_spares_the_other_owners_of_a_key(node: Node) -> None:
+    club = Club(node)
+    header, own = "id,name,badge,title", f"Ines Roa,{club.marker},Head of Sales"
+    load(club, f"{header} / 1,{own} / 2,{own} / 3,{own} / 4,Kai,b-4,Clerk")
+    later = "1,Lea,b-1,Head of Sales / 2,Max,,Clerk / 3,Ines Roa,b-3,Director / 5,Kai,b-4,Clerk"
+    load(club, f"{header} / {later} / 4,{own}")
+    assert exceptions(club.erase("--subject", f"badge={club.marker}")) == {"keys": ["silver.staff"]}
+    assert (names(node), club.holders()) == (["Kai", "Kai", "Lea", "Max"], [])
+    assert "erasure" in load(club, f"{header} / 3,Ines Roa,b-9,Clerk")
+    load(club, f"{header} / 3,Noa,b-8,Director")
+    assert names(node)[-1] == "Noa"
+    node.cli("table", "verify", "staff", "--from-bronze")
+
+
+def test_a_version_number_does_not_make_two_people_one(node: Node) -> None:
+    club = Club(node).fill()
+    own = {"email": club.email, "name": club.marker}
+    club.read([member(7, v=4), member(1, v=2, **own), member(2, v=2, fee="x", **own)])
+    assert "keys" in exceptions(club.erase())
+    assert names(node, "member") == ["Member 1", "Member 2", "Member 7"]
 
 
 def test_the_certificate_reports_what_the_selection_misses(node: Node) -> None:

@@ -137,7 +137,7 @@ fn candidates(
 }
 
 /// Visits the subject's rows of a table, or all others, without the columns copied by lookups.
-pub async fn scan(
+async fn scan(
     services: &Services,
     table: &Table,
     subject: &Subject,

@@ -16,11 +16,20 @@ use crate::rewrite::{Found, RowKey};
 const MAX_KEYS: usize = 250_000;
 /// The catalog level from which every node understands claims on keys.
 const CLAIM_LEVEL: u32 = 14;
+/// The catalog level from which every node compares the names of a key's owners.
+const NAME_LEVEL: u32 = 15;
+
+/// Returns whether a key is a number with at most a short prefix, such as `EMP-17`.
+fn is_serial(key: &str) -> bool {
+    let prefix = key.trim_end_matches(|c: char| c.is_ascii_digit());
+    prefix.len() < key.len() && prefix.len() <= 5
+}
 
 /// Hashes the keys of one tenant.
 pub(super) struct Keys {
     key: ErasureKey,
     pub has_claims: bool,
+    has_names: bool,
     /// The key scopes that use positions in files.
     positional: Vec<String>,
     /// The tables whose loads have used them.
@@ -53,7 +62,8 @@ impl Keys {
             }
         }
         let has_claims = services.catalog.supports_level(CLAIM_LEVEL)?;
-        Ok(Self { key: key.clone(), has_claims, positional, keyless })
+        let has_names = services.catalog.supports_level(NAME_LEVEL)?;
+        Ok(Self { key: key.clone(), has_claims, has_names, positional, keyless })
     }
 
     /// A later version of the file has someone else at the same position.
@@ -92,15 +102,29 @@ impl Keys {
     }
 
     /// Returns the hashes that let a source give the person's serial numbers to people with other
-    /// email addresses. `found` must have all versions of the keys.
+    /// names or email addresses. `found` must have all versions of the keys.
     pub fn reusable(&self, found: &Found) -> Vec<[u8; 32]> {
         let mut hashes = Vec::new();
-        for (of, emails) in &found.keys {
-            if self.has_claims && of.key.parse::<u64>().is_ok() && !emails.is_empty() {
+        for (of, identities) in
+            found.keys.iter().filter(|(of, _)| self.has_claims && is_serial(&of.key))
+        {
+            let before = hashes.len();
+            for identity in identities {
+                let emails = identity.cells.iter().filter(|(_, value)| is_email(value));
+                let terms = emails.filter_map(|(_, e)| self.key.term(TermScope::Mention, e));
+                hashes.extend(terms.map(|term| term.hmac));
+                if let Some(name) = self.key.name(identity).filter(|_| self.has_names) {
+                    hashes.push(name);
+                    let columns = identity
+                        .cells
+                        .iter()
+                        .filter(|(_, value)| !value.eq_ignore_ascii_case(&of.key));
+                    hashes.extend(columns.map(|(column, _)| self.key.column(column)));
+                }
+            }
+            if hashes.len() > before {
                 let row = self.key.row(&of.table, &of.scope, &of.key);
                 hashes.push(self.key.reusable(self.key.claim(row, of.generation)));
-                let terms = emails.iter().filter_map(|(_, e)| self.key.term(TermScope::Mention, e));
-                hashes.extend(terms.map(|term| term.hmac));
             }
         }
         hashes

@@ -1,139 +1,104 @@
-//! Finds the keys that a source has given to someone else as well as to the person.
+//! Finds the keys that a source may have given to someone else as well as to the person.
 //!
-//! A key is in question if it has had another email address in the column of the person's. That is
-//! a second owner, and not a change of address, if the address also has another key, or if it is
-//! current and its row shares no name with the person's versions.
+//! An erasure cannot be undone, so a current row without an identifier is the person's only if it has
+//! their name or email address. A superseded version is theirs unless it is evidently someone else's.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use arrow::array::RecordBatch;
 use futures::TryStreamExt as _;
-use lakewright_actors::pipeline::subject::{cells, Subject};
-use lakewright_actors::services::erased::pinned_packs;
+use lakewright_actors::pipeline::subject::{Identity, Subject};
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Layer, TenantId};
-use lakewright_storage::pack::VersionType;
 use lakewright_storage::silver::live_rows;
 use lakewright_storage::Result;
 
-use crate::derived::{is_distinctive, traces};
-use crate::rewrite::{deleted, Found, RowKey};
+use crate::rewrite::{deleted, key_of, Found, RowKey};
 
-/// Keys by their other address, in lower case.
-type Candidates = BTreeMap<String, Vec<RowKey>>;
+/// A matcher and what it has found.
+type Selection<'a> = (&'a Subject, &'a Found);
 
-/// One version of a key, with its texts in lower case.
-#[derive(Clone, Default)]
-struct Version {
-    key: String,
-    email: String,
-    texts: BTreeSet<String>,
-}
-
-fn versions(rows: &RecordBatch, email_column: &str) -> Result<Vec<Version>> {
-    let mut all = vec![Version::default(); rows.num_rows()];
-    for (field, column) in rows.schema_ref().fields().iter().zip(rows.columns()) {
-        let name = field.name().as_str();
-        if name == "_source_key" {
-            cells(column, &mut |row, key| key.clone_into(&mut all[row].key))?;
-        } else if name == email_column {
-            cells(column, &mut |row, email| all[row].email = email.trim().to_lowercase())?;
-        } else if !name.starts_with('_') {
-            cells(column, &mut |row, text| {
-                all[row].texts.extend(is_distinctive(text).then(|| text.trim().to_lowercase()));
-            })?;
-        }
-    }
-    for version in &mut all {
-        version.texts.remove(&version.key.to_lowercase());
-    }
-    Ok(all)
-}
-
-/// Returns the keys with a second owner. `found` and `subject` must cover all their versions.
+/// Returns the keys with a second owner. `named` has the records with an identifier, and `all`
+/// also has the other versions of their keys.
 pub(super) async fn contested(
     services: &Services,
     tenant: TenantId,
-    found: &Found,
-    subject: &Subject,
+    named: Selection<'_>,
+    all: Selection<'_>,
 ) -> Result<BTreeSet<RowKey>> {
-    let mut columns = BTreeMap::<(String, String), Candidates>::new();
-    for (of, emails) in &found.keys {
-        let (own, rest): (Vec<_>, Vec<_>) =
-            emails.iter().partition(|(column, email)| subject.cell(&of.table, column, email));
-        for (column, email) in rest {
-            if own.iter().any(|(identifying, _)| identifying == column) {
-                let candidates = columns.entry((of.table.clone(), column.clone())).or_default();
-                candidates.entry(email.to_lowercase()).or_default().push(of.clone());
-            }
-        }
-    }
+    let names: BTreeSet<&String> = named.1.keys.keys().map(|of| &of.table).collect();
     let mut contested = BTreeSet::new();
-    for ((name, column), candidates) in columns {
-        let table = services.catalog.view().table_by_name(tenant, Layer::Silver, &name)?;
+    for name in names {
+        let table = services.catalog.view().table_by_name(tenant, Layer::Silver, name)?;
         if let Some(table) = table {
-            contested.extend(in_column(services, &table, &column, &candidates, subject).await?);
+            contested.extend(in_table(services, &table, named, all).await?);
         }
     }
     Ok(contested)
 }
 
-/// A source that numbers the versions of a key says that they describe one thing.
-fn numbers_versions(services: &Services, table: &Table) -> Result<bool> {
-    let packs = pinned_packs(services, table.tenant_id)?;
-    let entity = packs.iter().flat_map(|pack| pack.entities()).find(|e| e.table() == table.name);
-    Ok(entity.is_some_and(|entity| matches!(entity.version(), Some((_, VersionType::Int)))))
+/// Returns the whole name and each single value, by which a person is recognized under another key.
+fn labels(of: &Identity) -> Vec<(String, String)> {
+    let name = of.name();
+    let mut labels = of.cells.clone();
+    labels.retain(|(column, _)| !name.contains_key(column.as_str()));
+    if !name.is_empty() {
+        labels.push((String::new(), Vec::from_iter(name.into_values()).join(" ")));
+    }
+    labels
 }
 
-async fn in_column(
+async fn in_table(
     services: &Services,
     table: &Table,
-    column: &str,
-    candidates: &Candidates,
-    subject: &Subject,
+    (by_identifier, named): Selection<'_>,
+    (by_key, all): Selection<'_>,
 ) -> Result<BTreeSet<RowKey>> {
-    let changes = services.catalog.view().table(table.changes.unwrap_or(table.id))?;
-    let mut unique = BTreeSet::new();
-    let mut collect = |rows: &RecordBatch| -> Result<()> {
-        for version in versions(rows, column)? {
-            if subject.cell(&table.name, column, &version.email) {
-                unique.extend(version.texts);
-            }
-        }
-        Ok(())
-    };
-    traces::scan(services, &changes, subject, true, &mut collect).await?;
-
     let mut contested = BTreeSet::new();
-    let mut compare = |rows: &RecordBatch| -> Result<()> {
-        for other in versions(rows, column)? {
-            // The same key in another generation is no evidence of a second person.
-            let keys = candidates.get(&other.email).into_iter().flatten();
-            contested.extend(keys.filter(|of| of.key != other.key).cloned());
-            for text in &other.texts {
-                unique.remove(text);
+    let mut keys = BTreeMap::<(String, String), Vec<&RowKey>>::new();
+    let mut others = BTreeMap::<(String, String), Vec<&RowKey>>::new();
+    for (of, own) in named.keys.iter().filter(|(of, _)| of.table == table.name) {
+        keys.entry((of.scope.clone(), of.key.clone())).or_default().push(of);
+        let identifies = |column: &str| {
+            let mut cells = own.iter().flat_map(|own| &own.cells);
+            cells.any(|(name, value)| name == column && by_identifier.cell(&of.table, name, value))
+        };
+        for other in all.keys.get(of).into_iter().flat_map(|all| all.difference(own)) {
+            if own.iter().all(|own| own.is_unrelated_to(other)) {
+                contested.insert(of.clone());
+            }
+            let is_same = own.iter().any(|own| own.continues_in(other, &of.key));
+            for label in labels(other) {
+                if identifies(&label.0) || label.0.is_empty() && !is_same {
+                    others.entry(label).or_default().push(of);
+                }
             }
         }
-        Ok(())
-    };
-    traces::scan(services, &changes, subject, false, &mut compare).await?;
-    traces::scan(services, table, subject, false, &mut compare).await?;
-    if numbers_versions(services, table)? {
-        return Ok(contested);
     }
 
     let files = services.catalog.view().table_snapshot(table, None)?.files;
     for stored in files {
         let gone = deleted(&services.store, stored.vector.as_ref()).await?;
         let mut batches = live_rows(&services.store, &stored.file, &gone, None).await?;
-        while let Some(batch) = batches.try_next().await? {
-            for current in versions(&batch, column)? {
-                let Some(keys) = candidates.get(&current.email) else { continue };
-                // One word, such as a city, can agree by chance.
-                let shared = current.texts.intersection(&unique);
-                if shared.flat_map(|text| text.split_whitespace()).count() < 2 {
-                    contested.extend(keys.iter().filter(|of| of.key == current.key).cloned());
+        while let Some(rows) = batches.try_next().await? {
+            let (is_named, is_derived) =
+                (by_identifier.rows(&table.name, &rows)?, named.produced(&rows)?);
+            for (row, has_key) in by_key.rows(&table.name, &rows)?.into_iter().enumerate() {
+                if is_named[row] || is_derived[row] || !has_key && others.is_empty() {
+                    continue;
+                }
+                let (scope, key) = key_of(&rows, row)?;
+                let current = Identity::of(&rows, row, &|_, _| false)?;
+                for label in labels(&current) {
+                    // The same key in another generation is no evidence of a second person.
+                    let former = others.get(&label).into_iter().flatten().copied();
+                    contested.extend(former.filter(|of| of.key != key).cloned());
+                }
+                let same = keys.get(&(scope.to_owned(), key.to_owned())).filter(|_| has_key);
+                for &of in same.into_iter().flatten() {
+                    if !named.keys[of].iter().any(|own| own.continues_in(&current, key)) {
+                        contested.insert(of.clone());
+                    }
                 }
             }
             tokio::task::yield_now().await;

@@ -90,14 +90,17 @@ impl<'a> Person<'a> {
     /// Scans the tenant's tables and adds to the findings.
     pub async fn survey(&mut self) -> Result<Found, Error> {
         let (services, tenant) = (self.services, self.tenant);
-        let mut found = rewrite::find(services, tenant, &self.subject()).await?;
+        let by_identifier = self.subject();
+        let mut found = rewrite::find(services, tenant, &by_identifier).await?;
         let keys = Keys::new(services, tenant, &self.key)?;
         let recorded = self.findings.keys.clone();
         self.findings.keys.extend(keys.claims(&found, &BTreeSet::new())?);
         if self.findings.keys != recorded {
-            found = rewrite::find(services, tenant, &self.subject()).await?;
+            let (by_key, named) = (self.subject(), found);
+            found = rewrite::find(services, tenant, &by_key).await?;
             let contested =
-                Box::pin(owners::contested(services, tenant, &found, &self.subject())).await?;
+                owners::contested(services, tenant, (&*by_identifier, &named), (&*by_key, &found));
+            let contested = Box::pin(contested).await?;
             if !contested.is_empty() {
                 self.findings.keys = recorded;
                 self.findings.keys.extend(keys.claims(&found, &contested)?);

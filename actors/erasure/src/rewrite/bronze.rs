@@ -163,7 +163,7 @@ fn collect_keys(
                 Outcome::Rejected(_) => {}
                 Outcome::Row(rows, row) => {
                     if is_only_key || search.matches(name, (rows, row), |c| target.is_mapped(c))? {
-                        search.add_key(name, (rows, row), generation)?;
+                        search.add_key(name, (rows, row), generation, true)?;
                     } else {
                         search.found.shared.insert(name.clone());
                     }

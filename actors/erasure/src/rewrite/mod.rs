@@ -28,6 +28,7 @@ use lakewright_storage::error::Result;
 pub use self::bucket::{paused, BucketRewrite};
 pub(crate) use self::files::{blocking, deleted, describe, CHUNK_BYTES};
 pub use self::files::{unfold, unfold_entry};
+pub(crate) use self::search::key_of;
 use self::search::Search;
 pub use self::search::{Found, Hits, RowKey};
 use self::target::Target;

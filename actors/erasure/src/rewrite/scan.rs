@@ -149,7 +149,7 @@ fn collect_key(
     let generation = if is_own { search.generation(name, address)? } else { None };
     if let Some(generation) = generation.filter(|of| is_match || search.rejected[&id].contains(of))
     {
-        search.add_key(name, (rows, row), generation)?;
+        search.add_key(name, (rows, row), generation, is_match)?;
     }
     Ok(())
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arrow::array::{Int64Array, RecordBatch, StringArray};
-use lakewright_actors::pipeline::subject::{emails, Generation, Generations, Place, Subject};
+use lakewright_actors::pipeline::subject::{Generation, Generations, Identity, Place, Subject};
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::View;
@@ -48,8 +48,8 @@ pub struct RowKey {
 pub struct Found {
     /// The tables that have hits.
     pub tables: BTreeMap<(Layer, String), Hits>,
-    /// The subject's keys, each with the columns and values of the email addresses in its rows.
-    pub keys: BTreeMap<RowKey, BTreeSet<(String, String)>>,
+    /// The subject's keys, each with the identities in its matching rows.
+    pub keys: BTreeMap<RowKey, BTreeSet<Identity>>,
     /// The Silver tables in which the subject's records describe something else, such as a product.
     pub shared: BTreeSet<String>,
     /// The subject's records in Bronze, of which some may have no key.
@@ -64,6 +64,11 @@ impl Found {
     /// Returns whether no table has a hit.
     pub fn is_empty(&self) -> bool {
         self.tables.is_empty()
+    }
+
+    /// Returns which rows of a Silver table came from the subject's records.
+    pub fn produced(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+        Ok(addresses(rows, "_address")?.into_iter().map(|at| self.records.contains(at)).collect())
     }
 
     /// Returns whether two subjects share a key or a record.
@@ -107,7 +112,7 @@ pub(super) fn addresses(rows: &RecordBatch, prefix: &str) -> Result<Vec<Address>
 }
 
 /// Returns the key scope and source key of a Silver or change row.
-pub(super) fn key_of(rows: &RecordBatch, row: usize) -> Result<(&str, &str)> {
+pub(crate) fn key_of(rows: &RecordBatch, row: usize) -> Result<(&str, &str)> {
     let scopes = column::<StringArray>(rows, "_key_scope")?;
     Ok((scopes.value(row), column::<StringArray>(rows, "_source_key")?.value(row)))
 }
@@ -200,13 +205,16 @@ impl Search {
         table: &str,
         (rows, row): (&RecordBatch, usize),
         generation: Generation,
+        is_match: bool,
     ) -> Result<()> {
         let (scope, key) = key_of(rows, row)?;
         let key = RowKey { table: table.into(), scope: scope.into(), key: key.into(), generation };
         let known = self.found.keys.entry(key).or_default();
-        emails(rows, row, &mut |column, email| {
-            known.insert((column.to_owned(), email.to_owned()));
-        })?;
+        if is_match {
+            known.insert(Identity::of(rows, row, &|column, value| {
+                self.subject.cell(table, column, value)
+            })?);
+        }
         Ok(())
     }
 

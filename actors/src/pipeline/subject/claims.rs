@@ -8,6 +8,8 @@
 //! | [`ErasureKey::seen`] | The person has had the key. It avoids the next two for most records. |
 //! | [`ErasureKey::claim`] | The key is the person's in one generation. |
 //! | [`ErasureKey::reusable`] | The source may give that key to someone else. |
+//! | [`ErasureKey::name`] | The person has had the name. |
+//! | [`ErasureKey::column`] | The column has held their name or an identifier. |
 //! | That of a value | The person's rows had the value. |
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -18,8 +20,9 @@ use arrow_schema::ArrowError;
 use parking_lot::Mutex;
 
 use super::generations::{Generations, Place};
+use super::identity::{values, Identity};
 use super::key::ErasureKey;
-use super::text::{cells, fold, is_email};
+use super::text::{fold, is_email};
 
 /// What a key says about a record, from fallback to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,32 +47,6 @@ pub(super) struct Claims {
     pub generations: Option<Arc<Generations>>,
     /// The tables in which a key was met outside the person's generations.
     pub spared: Arc<Mutex<BTreeSet<String>>>,
-}
-
-/// Visits the column name and value of each email address in a row.
-pub fn emails(
-    rows: &RecordBatch,
-    row: usize,
-    visit: &mut dyn FnMut(&str, &str),
-) -> Result<(), ArrowError> {
-    values(rows, row, &mut |column, value| {
-        if is_email(value) {
-            visit(column, value);
-        }
-    })
-}
-
-fn values(
-    rows: &RecordBatch,
-    row: usize,
-    visit: &mut dyn FnMut(&str, &str),
-) -> Result<(), ArrowError> {
-    for (field, column) in rows.schema_ref().fields().iter().zip(rows.columns()) {
-        if !field.name().starts_with('_') {
-            cells(&column.slice(row, 1), &mut |_, value| visit(field.name(), value.trim()))?;
-        }
-    }
-    Ok(())
 }
 
 impl Claims {
@@ -119,10 +96,26 @@ impl Claims {
     }
 
     /// Returns whether a row is the person's. A row with a reusable key is someone else's if it has
-    /// an email address and none of the person's values.
+    /// another name and a second identifying value, or an email address and none of their values.
     pub fn holds(&self, claim: Claim, rows: &RecordBatch, row: usize) -> Result<bool, ArrowError> {
         if matches!(claim, Claim::None | Claim::Certain) {
             return Ok(claim == Claim::Certain);
+        }
+        if claim == Claim::Reusable {
+            let is_marked = |column: &str| self.hashes.contains(&self.key.column(column));
+            let identity = Identity::of(rows, row, &|column, _| is_marked(column))?;
+            if let Some(name) = self.key.name(&identity) {
+                if self.hashes.contains(&name) || identity.emails().any(|email| self.knows(email)) {
+                    return Ok(true);
+                }
+                let mut new = identity
+                    .cells
+                    .iter()
+                    .filter(|(column, value)| is_marked(column) && !self.knows(value));
+                if new.nth(1).is_some() {
+                    return Ok(false);
+                }
+            }
         }
         let mut has_email = false;
         let mut is_known = false;

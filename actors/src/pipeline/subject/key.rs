@@ -7,6 +7,7 @@ use sha2::{Digest, Sha256, Sha512};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::generations::Generation;
+use super::identity::Identity;
 use super::text::{fold, words};
 
 /// The secret from which a tenant's HMACs and its signing key are derived.
@@ -51,6 +52,17 @@ impl ErasureKey {
     /// Returns the mark of a claim on a key that the source may give to someone else.
     pub fn reusable(&self, claim: [u8; 32]) -> [u8; 32] {
         self.hmac(&["reusable", &hex::encode(claim)])
+    }
+
+    /// Returns the mark of a column that has identified a person.
+    pub fn column(&self, name: &str) -> [u8; 32] {
+        self.hmac(&["column", name])
+    }
+
+    /// Hashes the whole name in a row, if it has one.
+    pub fn name(&self, of: &Identity) -> Option<[u8; 32]> {
+        let parts: Vec<&str> = of.name().into_values().collect();
+        (!parts.is_empty()).then(|| self.hmac(&["name", &parts.join(" ")]))
     }
 
     /// Returns whether a text is the value from which a term was hashed.

@@ -4,15 +4,16 @@ mod claims;
 mod encodings;
 mod former;
 mod generations;
+mod identity;
 mod key;
 mod matcher;
 mod records;
 mod text;
 
-pub use claims::emails;
 pub use encodings::{any_decoding, compose};
 pub use former::FormerColumn;
 pub use generations::{Generation, Generations, Place};
+pub use identity::Identity;
 pub use key::ErasureKey;
 pub use matcher::{holds_values, Subject};
 pub use text::{can_identify, cells, fields, is_email};

@@ -1,0 +1,117 @@
+//! The values that say whom a row describes, which tell two owners of one key apart.
+
+use std::collections::BTreeMap;
+
+use arrow_array::RecordBatch;
+use arrow_schema::ArrowError;
+
+use super::text::{cells, fold, is_email, words};
+
+/// Words for the person whom a row describes, unlike `company` or `owner`.
+const PEOPLE: [&str; 9] =
+    ["client", "contact", "customer", "employee", "guest", "member", "patient", "person", "user"];
+const NAMES: [&str; 8] = [
+    "name",
+    "displayname",
+    "familyname",
+    "firstname",
+    "fullname",
+    "givenname",
+    "lastname",
+    "surname",
+];
+const EMAILS: [&str; 5] = ["email", "emailaddress", "mail", "personalemail", "workemail"];
+/// A longer value is a document rather than an identifier.
+const MAX_BYTES: usize = 256;
+
+fn is_one_of(column: &str, names: &[&str]) -> bool {
+    let column = column.replace('_', "");
+    names.contains(&PEOPLE.iter().find_map(|who| column.strip_prefix(*who)).unwrap_or(&column))
+}
+
+/// Returns whether a column conventionally holds the name of the person whom a row describes.
+fn is_name(column: &str) -> bool {
+    PEOPLE.contains(&column) || is_one_of(column, &NAMES)
+}
+
+/// Visits the column name and text of each value in a row.
+pub(super) fn values(
+    rows: &RecordBatch,
+    row: usize,
+    visit: &mut dyn FnMut(&str, &str),
+) -> Result<(), ArrowError> {
+    for (field, column) in rows.schema_ref().fields().iter().zip(rows.columns()) {
+        if !field.name().starts_with('_') {
+            cells(&column.slice(row, 1), &mut |_, value| visit(field.name(), value.trim()))?;
+        }
+    }
+    Ok(())
+}
+
+/// The names, email addresses and requested identifiers in one row.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Identity {
+    /// Each column and its value in lower case.
+    pub cells: Vec<(String, String)>,
+}
+
+impl Identity {
+    /// Reads a row. `identifies` selects further cells by column and value.
+    pub fn of(
+        rows: &RecordBatch,
+        row: usize,
+        identifies: &dyn Fn(&str, &str) -> bool,
+    ) -> Result<Self, ArrowError> {
+        let mut cells = Vec::new();
+        values(rows, row, &mut |column, value| {
+            let fits = (1..=MAX_BYTES).contains(&value.len());
+            if fits && (is_name(column) || is_email(value) || identifies(column, value)) {
+                cells.push((column.to_owned(), fold(value).into_owned()));
+            }
+        })?;
+        Ok(Self { cells })
+    }
+
+    /// Returns the parts of the name by column.
+    pub fn name(&self) -> BTreeMap<&str, &str> {
+        let parts = self.cells.iter().filter(|(column, _)| is_name(column));
+        parts.map(|(column, part)| (column.as_str(), part.as_str())).collect()
+    }
+
+    fn name_words(&self) -> impl Iterator<Item = &str> {
+        self.name().into_values().flat_map(words).map(|(_, word)| word)
+    }
+
+    /// Returns the row's own email addresses, as opposed to that of an account manager.
+    pub fn emails(&self) -> impl Iterator<Item = &str> {
+        let own = self.cells.iter().filter(|(column, _)| is_one_of(column, &EMAILS));
+        own.map(|(_, email)| email.as_str())
+    }
+
+    /// Returns whether a later version of `key` evidently describes the same person.
+    pub fn continues_in(&self, later: &Self, key: &str) -> bool {
+        let (name, key) = (self.name(), fold(key));
+        // A key that is made from a name, such as a login, outlasts changes to the rest of it.
+        let is_in_key = |word: &str| {
+            word.contains(char::is_alphabetic)
+                && !PEOPLE.contains(&word)
+                && words(&key).any(|(_, part)| part == word)
+        };
+        !name.is_empty() && name == later.name()
+            || self.emails().any(|own| later.emails().any(|other| own == other))
+            || later.emails().next().is_none()
+                && self
+                    .name_words()
+                    .any(|own| is_in_key(own) && later.name_words().any(|w| w == own))
+    }
+
+    /// Returns whether both rows have a name and an email address, and share no part of either.
+    pub fn is_unrelated_to(&self, other: &Self) -> bool {
+        let is_complete = |of: &Self| !of.name().is_empty() && of.emails().next().is_some();
+        let is_same_user = |a: &str, b: &str| a.split('@').next() == b.split('@').next();
+        is_complete(self)
+            && is_complete(other)
+            && !self.name_words().any(|a| other.name_words().any(|b| a == b))
+            && !self.emails().any(|a| other.emails().any(|b| is_same_user(a, b)))
+    }
+}
