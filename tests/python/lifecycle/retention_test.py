@@ -57,6 +57,8 @@ def test_current_rows_expire_only_by_choice(aging: AgingNode) -> None:
     aging.go_to(1900)
     shop("retention", "run")
     assert (shop.amounts(), shop.count("sale__changes")) == ({"idle": 1, "changed": 3}, 0)
+    shop("retention", "run")
+    assert shop.count("system.alerts WHERE kind = 'rows_kept' AND message LIKE '2 current%'") == 1
     shop.rebuild()
     assert shop("retention", "show")["current_rows"] == "keep"
     assert "silver.sale" not in shop.due("plan", "--silver", "9d", "--current-rows", "keep")

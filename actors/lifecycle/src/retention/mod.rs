@@ -83,6 +83,9 @@ pub async fn of_table(pass: &Pass, table: &Table, mode: Mode) -> Result<Due> {
     if table.is_append_only() {
         Box::pin(appended::expire(pass, table, before, removes)).await
     } else if table.buckets > 0 {
+        if removes {
+            Box::pin(notice::report_kept(pass, table, before)).await?;
+        }
         Box::pin(silver::expire(pass, table, before, removes)).await
     } else {
         Box::pin(derived::expire(pass, table, before, removes)).await

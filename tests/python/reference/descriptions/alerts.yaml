@@ -52,7 +52,8 @@ sections:
     file_replaced: A previously read file has different content. It is read again from the start.
     file_truncated: A previously read file is truncated. It is read again from the start.
     file_repeated: A file is skipped because [the same content](../guides/sources/file-changes.md) was read under another name.
-    file_ledger_full: The ledger forgot its oldest files, which are read again if they are renamed, copied or touched.
+    file_overlaps: A new file of a table without a key repeats many records of earlier files.
+    file_ledger_full: The ledger reduced its oldest files to [fingerprints](../guides/sources/file-changes.md#the-ledger).
     file_ledger_lost: The ledger of the files that were read is missing or damaged, and is rebuilt from the current files.
     export_ambiguous: Files of one snapshot share keys, but were taken for parts of the same export.
     export_superseded: A run read [several exports](../guides/sources/files.md#modes) and deleted the rows that the latest one lacks.
@@ -104,6 +105,7 @@ sections:
     lake_away: The lake is full or unavailable. Runs wait until it is writable.
     lake_back: The lake is writable again.
     rows_expiring: Retention now applies to current rows, or some rows of a table are about to expire.
+    rows_kept: Current rows of a table have outlived the default Silver period, and the policy does not say whether they expire.
   Webhooks:
     webhook_gone: A webhook returns HTTP 410. It receives no further alerts.
     webhook_test: A user runs `lakewright webhook test`.
