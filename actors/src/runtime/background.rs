@@ -4,6 +4,7 @@ use std::future::Future;
 use std::panic::AssertUnwindSafe;
 
 use futures::FutureExt;
+pub use lakewright_storage::supervise::panic_text;
 use ractor::{ActorRef, Message};
 use tokio::task::AbortHandle;
 
@@ -44,13 +45,4 @@ where
         let _ = actor.cast(to_message(result));
     });
     Work { abort: task.abort_handle() }
-}
-
-/// Returns a panic's message.
-pub fn panic_text(panic: &Box<dyn std::any::Any + Send>) -> String {
-    panic
-        .downcast_ref::<&str>()
-        .map(|s| (*s).to_owned())
-        .or_else(|| panic.downcast_ref::<String>().cloned())
-        .unwrap_or_else(|| "no message".to_owned())
 }

@@ -4,6 +4,7 @@ pub mod background;
 pub mod children;
 pub mod locks;
 pub mod restart;
-pub mod supervise;
 pub mod turns;
 pub mod workers;
+
+pub use lakewright_storage::supervise;

@@ -11,6 +11,7 @@ use std::time::Duration;
 use aws_sdk_sqs::types::DeleteMessageBatchRequestEntry;
 use aws_sdk_sqs::Client;
 use lakewright_storage::network::NetworkPolicy;
+use lakewright_storage::supervise::supervise;
 use parking_lot::Mutex;
 use serde_json::Value;
 use tokio_util::task::AbortOnDropHandle;
@@ -79,20 +80,20 @@ impl Events {
     /// Starts a listener that runs until it is dropped.
     pub fn listen(access: Access, queue: String, own: EventFilter, network: NetworkPolicy) -> Self {
         let event_batches = Arc::new(Mutex::new(EventLog::default()));
-        let declared = Arc::clone(&event_batches);
-        let listening = tokio::spawn(async move {
-            let client = Client::new(&access.service_config(network).await);
-            loop {
-                if let Err(e) = receive_events(&client, &queue, &own, &declared).await {
-                    tracing::warn!(
-                        queue,
-                        why = e,
-                        "cannot receive events; falling back to polling"
-                    );
-                    tokio::time::sleep(RETRY_DELAY).await;
+        let shared = Arc::new((access, queue, own, Arc::clone(&event_batches)));
+        let listening = tokio::spawn(supervise("partner_central_events", move || {
+            let shared = Arc::clone(&shared);
+            async move {
+                let (access, queue, own, log) = &*shared;
+                let client = Client::new(&access.service_config(network).await);
+                loop {
+                    if let Err(why) = receive_events(&client, queue, own, log).await {
+                        tracing::warn!(%queue, why, "cannot receive events; falling back to polling");
+                        tokio::time::sleep(RETRY_DELAY).await;
+                    }
                 }
             }
-        });
+        }));
         Self { event_batches, _listening: AbortOnDropHandle::new(listening) }
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_connector::SourceError;
+use lakewright_storage::supervise::supervise;
 use parking_lot::Mutex;
 use tokio_util::task::AbortOnDropHandle;
 
@@ -21,7 +22,10 @@ impl Receipts {
     /// Starts a task that extends the visibility timeout of all tracked messages.
     pub fn new(api: Api) -> Self {
         let held = Arc::<Mutex<Vec<String>>>::default();
-        let hiding = extend_visibility(api.clone(), Arc::clone(&held));
+        let (queue, tracked) = (api.clone(), Arc::clone(&held));
+        let hiding = supervise("sqs_visibility", move || {
+            extend_visibility(queue.clone(), Arc::clone(&tracked))
+        });
         Self { api, held, _hiding: AbortOnDropHandle::new(tokio::spawn(hiding)) }
     }
 
