@@ -6,8 +6,8 @@ use arrow_array::RecordBatch;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use lakewright_proto::{Error, Layer, TenantId};
-use lakewright_query::views::ViewStatement;
-use lakewright_query::QueryEngine;
+use lakewright_query::views::{Draft, ViewStatement, WriteStatement};
+use lakewright_query::{QueryEngine, QuerySession};
 use tokio_util::sync::CancellationToken;
 
 use crate::execution::parameters::Pending;
@@ -70,6 +70,18 @@ pub trait ViewStore: Send + Sync + 'static {
         first: Option<Layer>,
         statement: &ViewStatement,
     ) -> Result<(), Error>;
+
+    /// Returns a transaction's changes after a statement, given the user's session and first schema.
+    async fn write(
+        &self,
+        user: &SqlUser,
+        session: (&QuerySession, Option<Layer>),
+        draft: &Draft,
+        statement: &WriteStatement,
+    ) -> Result<Draft, Error>;
+
+    /// Commits a transaction's changes.
+    async fn commit(&self, user: &SqlUser, draft: Draft) -> Result<(), Error>;
 }
 
 /// The service's dependencies.

@@ -1,20 +1,42 @@
-//! Executes statements that change views. They commit immediately, even within a transaction.
+//! Executes the view statements of Flight SQL. They commit immediately, even in a transaction.
+
+use std::sync::Arc;
 
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::views::ViewStatement;
+use lakewright_query::{QuerySession, SessionRequest};
 use uuid::Uuid;
 
 use crate::session::store::Caller;
-use crate::state::FlightState;
+use crate::state::{FlightState, ViewStore};
 
 impl FlightState {
+    /// Opens a query session that sees the caller's uncommitted changes.
+    pub(crate) fn open_with_draft(
+        &self,
+        caller: &Caller,
+        request: SessionRequest<'_>,
+    ) -> Result<QuerySession, Error> {
+        let session = self.engine.open(caller.tenant_id, request)?;
+        let draft = Arc::clone(&caller.state.draft.lock());
+        match draft.is_empty() {
+            true => Ok(session),
+            false => session.with_draft(draft.apply(&*session.views()?)?),
+        }
+    }
+
+    pub(crate) fn view_store(&self) -> Result<&dyn ViewStore, Error> {
+        let missing = || Error::new(ErrorCode::InvalidArgument, "this server is read-only");
+        self.views.as_deref().ok_or_else(missing)
+    }
+
     pub(super) async fn change_view(
         &self,
         caller: &Caller,
         statement: &ViewStatement,
     ) -> Result<(), Error> {
         let invalid = |message: &str| Error::new(ErrorCode::InvalidArgument, message);
-        let views = self.views.as_ref().ok_or_else(|| invalid("this server is read-only"))?;
+        let views = self.view_store()?;
         let options = caller.state.options();
         let builds = match statement {
             ViewStatement::Create(create) => create.materialized,

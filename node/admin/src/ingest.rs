@@ -6,10 +6,11 @@ mod staging;
 use async_trait::async_trait;
 use futures::TryStreamExt as _;
 use lakewright_actors::packs::infer::table_name;
-use lakewright_catalog::records::Connector;
+use lakewright_catalog::records::{Connector, Role};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
 use lakewright_load::{delete_upload, Bulk, Lake};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::views::Seed;
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
 use serde_json::Value;
@@ -31,8 +32,13 @@ const ACTIONS: [Action; 3] = [Action::ManagePacks, Action::ManageConnectors, Act
 /// Handles bulk ingestion requests.
 #[derive(Clone)]
 pub struct BulkIngestEndpoint {
-    admin: AdminService,
+    loader: Loader,
     authenticator: Authenticator,
+}
+
+#[derive(Clone)]
+struct Loader {
+    admin: AdminService,
 }
 
 fn invalid(message: impl Into<String>) -> Error {
@@ -42,12 +48,50 @@ fn invalid(message: impl Into<String>) -> Error {
 impl BulkIngestEndpoint {
     /// Creates the endpoint.
     pub fn new(admin: AdminService, authenticator: Authenticator) -> Self {
-        Self { admin, authenticator }
+        Self { loader: Loader { admin }, authenticator }
     }
 
     /// Checks that the principal may use bulk ingestion.
     pub fn admit(by: &Principal) -> Result<(), Error> {
         ACTIONS.into_iter().try_for_each(|action| authorize(by, action, by.tenant_id))
+    }
+}
+
+impl AdminService {
+    /// Replaces the Silver table of a seed.
+    pub(crate) async fn load_seed(&self, by: &Principal, seed: Seed) -> Result<(), Error> {
+        let to = Target { table: seed.table, create_if_missing: true, existing: IfExists::Replace };
+        // Engineers cannot create connectors, but this one reads only the rows that they sent.
+        let by = Principal { roles: vec![Role::Engineer, Role::Operator], ..by.clone() };
+        let rows: Vec<_> = seed.rows.into_iter().map(Ok).collect();
+        let loader = Loader { admin: self.clone() };
+        loader.load(by, to, Box::pin(futures::stream::iter(rows))).await.map(drop)
+    }
+}
+
+impl Loader {
+    async fn load(&self, by: Principal, to: Target, rows: Rows) -> Result<u64, Error> {
+        if by.tenant_slug == SYSTEM {
+            return Err(invalid(
+                "cannot load data into the system tenant; use a token for another tenant",
+            ));
+        }
+        let name = table_name(&to.table);
+        if name != to.table {
+            return Err(invalid(format!("invalid table name {:?}; use {name} instead", to.table)));
+        }
+        self.check(&by, &to)?;
+        let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
+        let place =
+            self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
+        let allows_parquet = self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        let upload = Upload::new(place, allows_parquet);
+        let caller = Caller { tenant: self.admin.tenant(&by, "")?, principal: by.clone() };
+        let lake = load::lake(&self.admin, caller);
+        let written = self.write(&by, &lake, &to, &upload_name, upload, rows).await;
+        // Either the records are now in Bronze or the write has failed.
+        delete_upload(&lake, &upload_name).await;
+        written
     }
 
     /// Checks the table's existence against the ingestion mode.
@@ -115,34 +159,14 @@ impl BulkIngestEndpoint {
 #[async_trait]
 impl BulkIngest for BulkIngestEndpoint {
     fn was_sent(&self, tenant: TenantId, table: &str) -> Result<bool, Error> {
-        let catalog = &self.admin.services().catalog;
+        let catalog = &self.loader.admin.services().catalog;
         let is_there = catalog.view().table_by_name(tenant, Layer::Silver, table)?.is_some();
-        Ok(is_there && self.upload_connector(tenant, table)?.is_some())
+        Ok(is_there && self.loader.upload_connector(tenant, table)?.is_some())
     }
 
     async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<u64, Error> {
         let by = self.authenticator.bearer(token)?;
-        self.admin.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
-        if by.tenant_slug == SYSTEM {
-            return Err(invalid(
-                "cannot load data into the system tenant; use a token for another tenant",
-            ));
-        }
-        let name = table_name(&to.table);
-        if name != to.table {
-            return Err(invalid(format!("invalid table name {:?}; use {name} instead", to.table)));
-        }
-        self.check(&by, &to)?;
-        let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
-        let place =
-            self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
-        let allows_parquet = self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
-        let upload = Upload::new(place, allows_parquet);
-        let caller = Caller { tenant: self.admin.tenant(&by, "")?, principal: by.clone() };
-        let lake = load::lake(&self.admin, caller);
-        let written = self.write(&by, &lake, &to, &upload_name, upload, rows).await;
-        // Either the records are now in Bronze or the write has failed.
-        delete_upload(&lake, &upload_name).await;
-        written
+        self.loader.admin.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
+        self.loader.load(by, to, rows).await
     }
 }

@@ -8,6 +8,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use lakewright_admin::data::packs::views::ViewEndpoint;
 use lakewright_admin::{AdminService, BulkIngestEndpoint};
+use lakewright_catalog::Catalog;
+use lakewright_flight::session::auth::{Account, Proven};
 use lakewright_flight::{
     Authenticate, FlightLimits, FlightParts, ReadBarrier, SqlService, SqlUser,
 };
@@ -18,7 +20,7 @@ use lakewright_raft::MetaLog as _;
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_server::auth::ticket_ring::TicketRing;
-use lakewright_server::auth::{authorize, Action, Authenticator, DenialLog, Principal};
+use lakewright_server::auth::{authorize, scram, Action, Authenticator, DenialLog, Principal};
 use lakewright_server::cluster::log::ClusterLog;
 use lakewright_server::config::Config;
 use lakewright_server::platform::startup_error;
@@ -146,8 +148,10 @@ struct PostgresTls(ClientTls);
 
 #[async_trait]
 impl Tls for PostgresTls {
-    async fn upgrade(&self, tcp: TcpStream) -> std::io::Result<Box<dyn Socket>> {
-        Ok(Box::new(self.0.accept(tcp).await?))
+    async fn upgrade(&self, tcp: TcpStream) -> std::io::Result<(Box<dyn Socket>, Option<Vec<u8>>)> {
+        let (stream, end_point) = self.0.accept_bound(tcp).await?;
+        let socket: Box<dyn Socket> = Box::new(stream);
+        Ok((socket, end_point))
     }
 }
 
@@ -167,10 +171,11 @@ pub fn service(
         ..FlightLimits::default()
     };
     let current = Arc::new(ClusterReadBarrier(parts.links.log.clone()));
+    let catalog = engine.catalog().clone();
     SqlService::from(FlightParts {
         engine,
         current,
-        auth: Arc::new(QueryAuthenticator { authenticator, denials }),
+        auth: Arc::new(QueryAuthenticator { authenticator, denials, catalog }),
         keys: Arc::new(ring),
         tables: Some(Arc::new(tables)),
         views: Some(Arc::new(views)),
@@ -198,9 +203,23 @@ const GUARDED: [(&str, Action); 2] = [("users", Action::ReadUsers), ("audit", Ac
 struct QueryAuthenticator {
     authenticator: Authenticator,
     denials: Arc<DenialLog>,
+    catalog: Catalog,
 }
 
 impl Authenticate for QueryAuthenticator {
+    fn offers_scram(&self, account: &Account) -> Result<bool, Error> {
+        scram::is_offered(&self.catalog, account)
+    }
+
+    fn verify_scram(
+        &self,
+        account: &Account,
+        message: &str,
+        proof: &[u8; 32],
+    ) -> Result<Option<Proven>, Error> {
+        scram::verify(&self.catalog, account, message, proof)
+    }
+
     fn login(&self, protocol: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error> {
         let principal = match user {
             Some(user) => self.authenticator.basic(user, token)?,

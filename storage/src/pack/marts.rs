@@ -55,9 +55,14 @@ pub struct Mart {
     pub requires: Vec<String>,
     /// Whether the definition uses `by`, `days` or `requires`, which older nodes reject.
     pub has_level_10_keys: bool,
+    /// Whether it is in a pack of views with [`Self::PROJECT_FILE`], which allows more names.
+    pub is_in_project: bool,
 }
 
 impl Mart {
+    /// The file that write transactions add to the pack of views.
+    pub const PROJECT_FILE: &str = "views.project.json";
+
     /// Creates a mart without any options.
     pub fn new(layer: Layer, name: impl Into<String>, sql: impl Into<String>) -> Self {
         Self {
@@ -74,12 +79,14 @@ impl Mart {
             days: Days::All,
             requires: Vec::new(),
             has_level_10_keys: false,
+            is_in_project: false,
         }
     }
 
     /// Returns the feature level that every node needs to read the definition.
     pub fn level(&self) -> u32 {
         match self.has_level_10_keys {
+            _ if self.is_in_project => 15,
             true => 10,
             false => 0,
         }
@@ -164,6 +171,7 @@ pub(super) fn validate(
 ) -> Result<Vec<Mart>, Vec<PackFault>> {
     let mut errors = Vec::new();
     let mut marts: Vec<Mart> = Vec::new();
+    let is_in_project = is_project(files);
     for m in raw {
         let line = text
             .lines()
@@ -171,7 +179,9 @@ pub(super) fn validate(
             .map_or(0, |n| n as u32 + 1);
         let mut error =
             |message: String| errors.push(PackFault { file: file.to_owned(), line, message });
-        if let Err(e) = crate::paths::validate_table(&m.name) {
+        // The names of dbt models often contain `__`.
+        let is_model = is_in_project && crate::paths::is_identifier(&m.name);
+        if let (false, Err(e)) = (is_model, crate::paths::validate_table(&m.name)) {
             error(e.message);
         }
         if marts.iter().any(|other| other.name == m.name) {
@@ -218,6 +228,7 @@ pub(super) fn validate(
             days,
             requires: names(m.requires),
             has_level_10_keys,
+            is_in_project,
         });
     }
     if errors.is_empty() {
@@ -225,6 +236,10 @@ pub(super) fn validate(
     } else {
         Err(errors)
     }
+}
+
+fn is_project(files: &[(String, Vec<u8>)]) -> bool {
+    files.iter().any(|(path, _)| path == Mart::PROJECT_FILE)
 }
 
 fn sql(files: &[(String, Vec<u8>)], path: &str) -> Result<String, String> {
@@ -235,6 +250,10 @@ fn sql(files: &[(String, Vec<u8>)], path: &str) -> Result<String, String> {
     let text = std::str::from_utf8(content).map_err(|e| format!("{path} is not UTF-8: {e}"))?;
     if text.len() > MAX_SQL {
         return Err(format!("{path} has {} bytes; the limit is {MAX_SQL}", text.len()));
+    }
+    // The query engine has checked a view, and accepts more syntax than this parser.
+    if is_project(files) {
+        return Ok(text.to_owned());
     }
     let parsed = Parser::parse_sql(&GenericDialect, text).map_err(|e| format!("{path}: {e}"))?;
     match parsed.len() {

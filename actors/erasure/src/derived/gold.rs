@@ -201,7 +201,7 @@ pub(crate) struct Marts<'a> {
 
 impl Marts<'_> {
     fn part(&self, table: &Table, day: &Day) -> Days {
-        match table.layer == Layer::Gold && day.build.date < self.today {
+        match day.build.is_frozen() || table.layer == Layer::Gold && day.build.date < self.today {
             true => Days::Past,
             false => Days::Current,
         }

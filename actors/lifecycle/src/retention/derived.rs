@@ -43,7 +43,7 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
         }
         // The latest build reflects the current rows of Silver, however old it is.
         Definition::Other => drop(builds.pop()),
-        Definition::None => {}
+        Definition::None => drop(builds.pop_if(|(_, last)| last.is_frozen())),
     }
     builds.retain(|(_, build)| build.built_at < before);
     let (mut due, mut days) = (Due::default(), Vec::new());

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_flight::{Options, SqlSession};
+use lakewright_query::views::Draft;
 use pgwire::messages::response::TransactionStatus;
 
 use super::portal::Portal;
@@ -26,6 +27,7 @@ pub(super) struct Checkpoint {
     pub(super) options: Options,
     pub(super) on_commit: Options,
     pub(super) last_portal: u64,
+    pub(super) draft: Arc<Draft>,
 }
 
 pub(super) struct Savepoint {
@@ -46,6 +48,8 @@ pub(crate) struct Connection<'a> {
     pub(super) status: TransactionStatus,
     /// Whether a simple query with several statements is running. They share a transaction.
     pub(super) is_in_script: bool,
+    /// The dbt model for which the last simple query was sent.
+    pub(super) dbt_model: Option<String>,
     /// The options after login, which `RESET` restores.
     pub(super) defaults: Options,
     /// The options without the effects of `SET LOCAL`.
@@ -66,12 +70,14 @@ impl<'a> Connection<'a> {
             cursor_lifetime,
             status: TransactionStatus::Idle,
             is_in_script: false,
+            dbt_model: None,
             defaults: session.options(),
             on_commit: session.options(),
             start: Checkpoint {
                 options: session.options(),
                 on_commit: session.options(),
                 last_portal: 0,
+                draft: Arc::default(),
             },
             savepoints: Vec::new(),
             reported: Vec::new(),

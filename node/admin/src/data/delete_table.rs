@@ -19,8 +19,13 @@ impl AdminService {
     ) -> Result<DeletionPlan, Error> {
         let shown = format!("{}.{}", table.layer, table.name);
         let views = self.views(caller.tenant.id)?;
-        if table.layer == Layer::Gold && views.all.contains_key(&table.name) {
-            let message = format!("{shown} is a materialized view; use DROP VIEW");
+        if let Some(view) = views.all.get(&table.name).filter(|_| table.layer == Layer::Gold) {
+            let message = match view.is_table() {
+                true => {
+                    format!("{shown} was created with SQL; use DROP TABLE in a PostgreSQL client")
+                }
+                false => format!("{shown} is a materialized view; use DROP VIEW"),
+            };
             return Err(Error::new(ErrorCode::Conflict, message));
         }
         let readers = views.readers(|read| read == shown);

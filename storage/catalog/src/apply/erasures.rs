@@ -112,6 +112,7 @@ pub(super) fn begin_table(
     for (_, other) in tx.scan::<Tables>(&tenant)? {
         let newest =
             tx.between::<GoldBuilds>(&(other.id, 0), &(other.id, u32::MAX), usize::MAX)?.pop();
+        let newest = newest.filter(|(_, build)| !build.is_frozen());
         let reads =
             newest.is_some_and(|(_, build)| build.inputs.iter().any(|input| input.table == id));
         if reads

@@ -9,6 +9,7 @@ mod alerts;
 mod alter;
 mod anomalies;
 mod appended;
+mod archive;
 pub(super) mod audit;
 mod clock;
 mod closings;
@@ -67,7 +68,7 @@ const FORGET_PER_ENTRY: usize = 1_024;
 
 /// Encodes a command for the log.
 pub fn encode_command(envelope: &Envelope) -> Result<Vec<u8>> {
-    super::state::codec::encode_value(envelope)
+    super::codec::encode_value(envelope)
 }
 
 /// Decodes a command. Commands from other nodes must pass this check before they enter the log.
@@ -75,7 +76,7 @@ pub fn encode_command(envelope: &Envelope) -> Result<Vec<u8>> {
 /// # Errors
 /// Fails on an unknown command or field, because ignoring it would make replicas diverge.
 pub fn decode_command(bytes: &[u8]) -> Result<Envelope> {
-    super::state::codec::decode_strict(
+    super::codec::decode_strict(
         "a catalog command (if a newer lakewright wrote it, upgrade this node)",
         bytes,
     )
@@ -83,7 +84,7 @@ pub fn decode_command(bytes: &[u8]) -> Result<Envelope> {
 
 /// Decodes a command's response.
 pub fn decode_response(bytes: &[u8]) -> Result<CommandResult> {
-    super::state::codec::decode_value("a catalog response", bytes)
+    super::codec::decode_value("a catalog response", bytes)
 }
 
 impl CatalogStore {
@@ -136,29 +137,28 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
     let envelope = decode_command(bytes)?;
     let content_hash = match envelope.request {
         Some(mark) => mark,
-        None => Sha256::digest(super::state::codec::encode_value(&envelope.command)?).into(),
+        None => Sha256::digest(super::codec::encode_value(&envelope.command)?).into(),
     };
     if let Some(first) = tx.get::<Answers>(&envelope.id)? {
         if first.content_hash == content_hash {
             return Ok(first.reply);
         }
-        return super::state::codec::encode_value(&CommandResult::Err(
-            super::propose::reused_id_error(envelope.id),
-        ));
+        return super::codec::encode_value(&CommandResult::Err(super::propose::reused_id_error(
+            envelope.id,
+        )));
     }
-    let result: CommandResult =
-        match crate::archive::apply::with_archive(tx, &envelope, apply_command) {
-            Ok(reply) => {
-                tx.accept();
-                Ok(reply)
-            }
-            Err(ApplyError::Refused(e)) => {
-                tx.reject();
-                Err(e)
-            }
-            Err(ApplyError::Failed(e)) => return Err(e),
-        };
-    let reply = super::state::codec::encode_value(&result)?;
+    let result: CommandResult = match archive::with_archive(tx, &envelope, apply_command) {
+        Ok(reply) => {
+            tx.accept();
+            Ok(reply)
+        }
+        Err(ApplyError::Refused(e)) => {
+            tx.reject();
+            Err(e)
+        }
+        Err(ApplyError::Failed(e)) => return Err(e),
+    };
+    let reply = super::codec::encode_value(&result)?;
     // Store rejections too, so that a delayed duplicate cannot succeed later.
     let made = (envelope.request.is_some() && result.is_ok())
         .then(|| CreatedObject { id: envelope.command.created_id(), at: tx.now });
@@ -185,6 +185,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::UpdateUser { tenant, user, display_name, roles, status } => {
             control::update_user(tx, (*tenant, *user), display_name, roles, *status)
         }
+        Command::SetPostgresCompatibility(id, is_on) => control::set_compatibility(tx, *id, *is_on),
         Command::CreateToken { token, hash } => control::create_token(tx, token, hash),
         Command::RevokeToken { tenant, token } => control::revoke_token(tx, *tenant, *token),
         Command::CreateConnector { connector, secrets } => {
@@ -204,7 +205,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
         Command::Clock(c) => clock::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),
-        Command::Archive(c) => crate::archive::apply::apply(tx, c),
+        Command::Archive(c) => archive::apply(tx, c),
         Command::Index(c) => index::apply(tx, c),
         Command::Lifecycle(c) => lifecycle::apply(tx, c),
         Command::Publish(c) => publish::apply(tx, c),

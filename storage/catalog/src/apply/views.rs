@@ -2,8 +2,8 @@
 
 use lakewright_proto::{ErrorCode, Layer, TenantId};
 
-use super::{clock, deletions, erasures, gold, lineage, tables};
-use crate::command::{CommitGold, PinViews, Reply};
+use super::{clock, deletions, erasures, gold, limits, lineage, tables};
+use crate::command::{Command, CommitGold, PinViews, Reply, TableBuild};
 use crate::keyspace::{GoldBuilds, PackPins, Packs, Tables, ViewVersions};
 use crate::records::{ClockJump, Pack};
 use crate::state::transaction::{refuse, ApplyError, Tx};
@@ -25,6 +25,18 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
         }
     }
     retain_recent(tx, c.tenant, &c.pack.hash)?;
+    for TableBuild { pack, commit } in &c.tables {
+        limits::admit(tx, &Command::PutPack(pack.clone()))?;
+        tables::put_pack(tx, pack)?;
+        // As the oldest version, it is deleted once no table has its rows.
+        let mut versions = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
+        versions.retain(|hash| *hash != pack.hash);
+        versions.insert(0, pack.hash.clone());
+        tx.put::<ViewVersions>(&c.tenant, &versions)?;
+        check_build(tx, commit)?;
+        gold::commit(tx, commit)?;
+        lineage::note_build(tx, commit)?;
+    }
     for build in &c.builds {
         if !is_overtaken(tx, build)? {
             check_build(tx, build)?;
@@ -74,7 +86,7 @@ pub(super) fn check_build(tx: &Tx<'_>, c: &CommitGold) -> Result<(), ApplyError>
     let Some(pinned) = versions.last().filter(|pinned| **pinned != c.build.pack) else {
         return Ok(());
     };
-    if !versions.contains(&c.build.pack) && tx.has::<Packs>(&c.build.pack)? {
+    if c.build.is_frozen() || !versions.contains(&c.build.pack) && tx.has::<Packs>(&c.build.pack)? {
         return Ok(());
     }
     let path = PinViews::query_path(&c.spec.name);

@@ -17,6 +17,9 @@ impl fmt::Display for Command {
             Self::UpdateTenant { tenant, status, .. } => {
                 write!(f, "update tenant {tenant}{}", status_set(status))
             }
+            Self::SetPostgresCompatibility(tenant, is_on) => {
+                write!(f, "set postgres_compatibility of tenant {tenant} to {is_on}")
+            }
             Self::CreateUser(u) => write!(f, "create user {}", u.email),
             Self::UpdateUser { user, status, .. } => {
                 write!(f, "update user {user}{}", status_set(status))
@@ -236,6 +239,7 @@ impl Command {
             }
             Self::RevokeToken { tenant, .. }
             | Self::UpdateTenant { tenant, .. }
+            | Self::SetPostgresCompatibility(tenant, _)
             | Self::UpdateUser { tenant, .. }
             | Self::SetConnectorStatus { tenant, .. }
             | Self::DeleteConnector { tenant, .. }

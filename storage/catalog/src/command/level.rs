@@ -11,8 +11,11 @@ impl Command {
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
-            Self::Archive(_) => crate::archive::LEVEL,
+            Self::SetPostgresCompatibility(..) => 15,
+            Self::CreateToken { token, .. } if token.scram.is_some() => 15,
+            Self::Archive(_) => crate::records::archive::LEVEL,
             Self::Clock(_) | Self::Lifecycle(LifecycleCommand::Announce(..)) => 14,
+            Self::PinViews(c) if !c.tables.is_empty() => 15,
             Self::PinViews(c) if !c.builds.is_empty() => 14,
             Self::Lifecycle(LifecycleCommand::SetPolicy { new, .. })
                 if new.current_rows.is_some() =>

@@ -13,7 +13,6 @@ mod request;
 mod restore;
 mod sinks;
 pub(super) mod statistics;
-mod table_spec;
 mod views;
 
 use lakewright_proto::{
@@ -22,6 +21,7 @@ use lakewright_proto::{
 };
 use serde::{Deserialize, Serialize};
 
+pub use crate::records::table_spec::TableSpec;
 pub use clock::ClockCommand;
 pub use commits::*;
 pub use delete::*;
@@ -31,8 +31,7 @@ pub use reply::*;
 pub use request::*;
 pub use restore::*;
 pub use sinks::SettleSink;
-pub use table_spec::TableSpec;
-pub use views::PinViews;
+pub use views::{PinViews, TableBuild};
 
 use super::records::*;
 
@@ -89,6 +88,8 @@ pub enum Command {
         /// Active or suspended.
         status: Option<Status>,
     },
+    /// Sets a tenant's default for the session option `postgres_compatibility`.
+    SetPostgresCompatibility(TenantId, bool),
     /// Creates a user.
     CreateUser(User),
     /// Updates the given fields of a user.
@@ -473,7 +474,7 @@ pub enum Command {
     /// Merges or pins key index runs.
     Index(IndexCommand),
     /// Moves old records to the lake.
-    Archive(crate::archive::ArchiveCommand),
+    Archive(crate::records::archive::ArchiveCommand),
     /// Commits a rebuild in stages.
     Rebuild(RebuildCommand),
     /// Records a stream's source schema or a request to copy its rows again.

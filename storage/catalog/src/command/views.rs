@@ -22,11 +22,25 @@ pub struct PinViews {
     /// Builds of the new version, which commit with it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub builds: Vec<CommitGold>,
+    /// The tables that the change fills.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tables: Vec<TableBuild>,
+}
+
+/// The rows of a table that a statement creates.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TableBuild {
+    /// The pack with the table's query. It is kept as long as the rows, and never pinned.
+    pub pack: Pack,
+    /// The build.
+    pub commit: CommitGold,
 }
 
 impl PinViews {
     /// The catalog level that supports `builds`.
     pub const BUILDS_LEVEL: u32 = 14;
+    /// The catalog level that supports write transactions.
+    pub const TABLES_LEVEL: u32 = 15;
     /// The name of the pack.
     pub const PACK: &str = "views";
 

@@ -77,6 +77,9 @@ pub struct Refresh {
     pub keys: u64,
     /// A hash of the query plan and of its inputs' columns.
     pub definition: u64,
+    /// Whether a statement built the table, which nothing then refreshes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub frozen: bool,
 }
 
 impl GoldBuild {
@@ -88,6 +91,11 @@ impl GoldBuild {
     /// Returns whether the mart had `days: latest`.
     pub fn is_latest_only(&self) -> bool {
         self.refresh.as_ref().is_some_and(|r| r.latest)
+    }
+
+    /// Returns whether the rows stay until a statement replaces them.
+    pub fn is_frozen(&self) -> bool {
+        self.refresh.as_ref().is_some_and(|r| r.frozen)
     }
 
     /// Returns `incremental` or `full`.

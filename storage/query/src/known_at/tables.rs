@@ -20,6 +20,7 @@ use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use super::appended::{Appended, ADDED};
 use super::{external, require_retained, silver, unknown};
 use crate::failure::query_error;
+use crate::marts::last_build;
 use crate::system::pages::in_catalog;
 use crate::system::{audit_days_at, SystemTable};
 use crate::{QuerySession, Relation, Substitute};
@@ -69,6 +70,9 @@ impl PastTables {
         if self.since.is_none() {
             require_retained(scope, &table, at)?;
         }
+        // An erasure changes a frozen table's rows for all times.
+        let frozen = last_build(&scope.catalog.view(), table.id)?.filter(|last| last.is_frozen());
+        let changed_at = frozen.map_or(table.updated_at, |last| last.built_at);
         match layer {
             Layer::Silver => self.silver(&table).await.map(Some),
             Layer::System => {
@@ -77,10 +81,10 @@ impl PastTables {
                 let rows = Appended::open(scope, table.clone()).await?.scan(&versions);
                 self.relation(&table, rows, &BTreeMap::new()).map(Some)
             }
-            _ if table.updated_at <= at => Ok(None),
+            _ if changed_at <= at => Ok(None),
             _ => {
                 let why = "its earlier rows are not kept";
-                Err(unknown(&format!("{layer}.{name}"), at, why, Some(table.updated_at)))
+                Err(unknown(&format!("{layer}.{name}"), at, why, Some(changed_at)))
             }
         }
     }

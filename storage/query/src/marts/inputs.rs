@@ -56,9 +56,10 @@ impl MartShape {
     /// Returns the state of the mart's inputs other than marts.
     pub fn inputs(&self, view: &View<'_>, tenant: TenantId) -> Result<Vec<Input>, Error> {
         let mut inputs: Vec<Input> = Vec::new();
-        for (layer, name) in
-            self.reads.iter().filter(|(l, _)| matches!(l, Layer::Silver | Layer::System))
-        {
+        let is_table = |(layer, name): &&(Layer, String)| {
+            matches!(layer, Layer::Silver | Layer::System) || self.frozen.contains(name)
+        };
+        for (layer, name) in self.reads.iter().filter(is_table) {
             let input =
                 Input::of(view, tenant, *layer, name)?.filter(|_| !self.lent.contains(name));
             let input = input.filter(|new| inputs.iter().all(|known| known.state != new.state));

@@ -142,7 +142,11 @@ impl Scope {
 
     /// Returns whether an unqualified name means this mart only if no other table has the name.
     pub(crate) fn yields(&self, layer: Layer, name: &str) -> StorageResult<bool> {
-        if self.overlay.is_in(layer, name) {
+        // A model can have the name of its source, which other packs must still find.
+        let hides_source = layer == Layer::Gold
+            && self.is_in_other_pack()
+            && self.saved_views()?.all.contains_key(name);
+        if hides_source || self.overlay.is_in(layer, name) {
             return Ok(true);
         }
         Ok(self.definition(layer, name)?.is_some_and(|(pack, mart)| {

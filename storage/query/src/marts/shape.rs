@@ -38,6 +38,8 @@ pub struct MartShape {
     pub reads: Vec<(Layer, String)>,
     /// The empty Silver tables among them that `reads:` lends.
     pub lent: Vec<String>,
+    /// The Gold tables among them that only SQL statements change.
+    pub frozen: Vec<String>,
     /// Likely mistakes in its query.
     pub notices: Vec<String>,
     /// Whether its rows depend on the metrics or rates of other packs.
@@ -101,7 +103,13 @@ impl Scope {
         let reads = session.tables_of(&planned)?;
         let summed = days::summed_over_days(planned.plan());
         let (mut lent, mut notices, mut depth) = (Vec::new(), Vec::new(), 1);
+        let (views, mut frozen) = (self.saved_views()?, Vec::new());
         for (layer, name) in &reads {
+            let saved = views.all.get(days::base(*layer, name)).filter(|_| *layer == Layer::Gold);
+            if saved.is_some_and(|view| view.is_table()) {
+                frozen.push(name.clone());
+                continue;
+            }
             if matches!(layer, Layer::Silver | Layer::System) {
                 lent.extend(self.lent(name)?.map(|table| table.name));
                 continue;
@@ -129,7 +137,7 @@ impl Scope {
             None => session.schema(&planned).await?,
         };
         let uses_definitions = self.overlay.uses_definitions.load(Ordering::Relaxed);
-        Ok(MartShape { schema, reads, lent, notices, uses_definitions, depth })
+        Ok(MartShape { schema, reads, lent, frozen, notices, uses_definitions, depth })
     }
 
     /// Returns the rows of a mart that the session does not read from its table.

@@ -46,7 +46,7 @@ async fn check(session: &QuerySession, candidate: &LoadedPack) -> Result<Vec<Pac
         let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
         let view = joined.chain([(&model.schema, &model.table)]).find(|(schema, table)| {
             schema.as_deref().is_none_or(|schema| schema == "gold")
-                && views.all.contains_key(table.trim_end_matches("__days"))
+                && views.all.get(table.trim_end_matches("__days")).is_some_and(|v| !v.is_model())
         });
         if let Some((_, view)) = view {
             let cause = format!("it cannot read view {view}, which an analyst may change");

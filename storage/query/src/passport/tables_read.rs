@@ -124,6 +124,12 @@ fn passport(scope: &Scope, tables: &[(Layer, String)], summed: &[String]) -> Res
         if summed.contains(name) && days::reads_several(&view, &table)? {
             out.notices.push(days::notice(name));
         }
+        if scope.session_settings.has_implicit_snapshot && table.version > scope.version {
+            out.notices.push(format!(
+                "{layer}.{name} has changed since this transaction's snapshot; to read the latest \
+                 data, end the transaction or turn on postgres_compatibility"
+            ));
+        }
         out.tables.push(TablePassport::read(&view, &table, out.at)?);
     }
     Ok(out)
@@ -239,7 +245,8 @@ impl Inputs {
     fn add(&mut self, view: &View<'_>, layer: Layer, build: &GoldBuild) -> Result<()> {
         let is_of_today =
             layer == Layer::Platinum || i64::from(build.date) >= self.at.div_euclid(DAY);
-        self.found.stale |= !is_of_today || !self.pins.contains(&build.pack);
+        let is_pinned = self.pins.contains(&build.pack);
+        self.found.stale |= !(build.is_frozen() || is_of_today && is_pinned);
         for input in &build.inputs {
             let is_new = self.seen.insert(input.table);
             if !input.is_table() {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use arrow_schema::{DataType, Schema};
+use arrow_schema::Schema;
 use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
 use futures::FutureExt as _;
@@ -12,19 +12,24 @@ use lakewright_sql::rewrite::limits;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use lakewright_storage::paths::validate_table;
 use lakewright_storage::table::evolve::widens;
+use lakewright_storage::table::schemas::gold_columns;
 
 use super::expand::{check_size, check_text, positions, system_source};
 use super::invalid;
+use super::names::{base, key};
 use super::saved::{SavedView, Views, DAY_COLUMN};
+use crate::client::ResultColumns;
 use crate::engine::SessionRequest;
 use crate::failure::query_error;
 use crate::session::QuerySession;
-use crate::table::resolve::search;
+use crate::table::resolve::{search, SEARCH};
 
 /// Maximum plain views per tenant.
 const MAX_VIEWS: usize = 1_000;
 /// Maximum materialized views per tenant.
-const MAX_MATERIALIZED_VIEWS: usize = 20;
+const MAX_MATERIALIZED_VIEWS: usize = 200;
+/// Maximum tables per tenant that SQL creates.
+const MAX_TABLES: usize = 1_000;
 
 /// A checked change to a tenant's views.
 pub struct ViewChange {
@@ -42,11 +47,15 @@ impl QuerySession {
         check_counts(&views)?;
         let names = old.all.keys().chain(views.all.keys());
         let changed: BTreeSet<String> =
-            names.filter(|name| old.all.get(*name) != views.all.get(*name)).cloned().collect();
+            names.filter(|name| !old.defines_alike(&views, name)).cloned().collect();
         let affected = views.in_order(with_readers(&views, &changed));
         for name in &affected {
-            if !old.all.contains_key(name) {
-                self.require_free_name(name)?;
+            match views.all.get(name).filter(|_| !old.all.contains_key(name)) {
+                Some(view) if view.is_model() => {
+                    self.require_no_redirection(&views, name).boxed().await?
+                }
+                Some(_) => self.require_free_name(name)?,
+                None => {}
             }
             match self.check_view(&mut views, name).await {
                 Err(e) if changed.len() > 1 || !changed.contains(name) => {
@@ -56,19 +65,68 @@ impl QuerySession {
                 checked => checked?,
             }
         }
-        let stored = |views: &Views, name: &String| {
-            views.all.get(name).filter(|view| view.materialized).map(|view| view.schema())
-        };
-        let is_reshaped = |name: &&String| {
-            let new = stored(&views, name);
-            stored(old, name).is_some_and(|old| new.is_none_or(|new| !keeps_table(&old, &new)))
-        };
-        let reshaped: BTreeSet<String> = affected.iter().filter(is_reshaped).cloned().collect();
-        let mut drops = old.in_order(with_readers(old, &reshaped));
-        drops.retain(|name| stored(old, name).is_some());
+        self.check_metrics_of(&views, &affected).boxed().await?;
+        let reshaped = affected.iter().filter(|name| old.drops_table(&views, name));
+        let mut drops = old.in_order(with_readers(old, &reshaped.cloned().collect()));
+        drops.retain(|name| old.all.get(name).is_some_and(|view| view.materialized));
         drops.reverse();
-        let builds = affected.into_iter().filter(|name| stored(&views, name).is_some()).collect();
+        let mut builds = affected;
+        builds.retain(|name| views.all.get(name).is_some_and(|view| view.is_mart()));
         Ok(ViewChange { views, drops, builds })
+    }
+
+    /// Fails if a metric that reads one of the `changed` models could no longer be planned.
+    async fn check_metrics_of(&self, views: &Views, changed: &[String]) -> Result<(), Error> {
+        if views.project.is_none() {
+            return Ok(());
+        }
+        let mut packs = BTreeSet::new();
+        for model in &self.definitions()?.models {
+            let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
+            let mut tables = joined.chain([(&model.schema, &model.table)]);
+            if tables.any(|(schema, name)| changed.contains(&key(schema.as_deref(), base(name)))) {
+                packs.insert(model.origin.pack.clone());
+            }
+        }
+        let mut session = self.among(views.clone());
+        session.scope.views.is_checking = true;
+        for pack in self.packs()?.iter() {
+            if !packs.contains(pack.pack.name()) {
+                continue;
+            }
+            if let Some(fault) = session.check_metrics(pack).await?.first() {
+                let (pack, why) = (pack.pack.name(), &fault.message);
+                return Err(invalid(format!(
+                    "the change would break the metrics of pack {pack}: {why}"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// A model can have the name of its source, unless a view names that without its schema.
+    async fn require_no_redirection(&self, views: &Views, name: &str) -> Result<(), Error> {
+        self.require_free_key(name)?;
+        let Some(layer) = self.scope.locate(&SEARCH[1..], name)? else { return Ok(()) };
+        let (hidden, after) = (format!("{layer}.{name}"), self.among(views.clone()));
+        for (reader, view) in &views.all {
+            if view.reads.contains(&hidden)
+                && self.relations_in(&view.sql, None).await?
+                    != after.relations_in(&view.sql, None).await?
+            {
+                let message = format!("gold.{name} would hide a table from view {reader}; write {hidden} there in full");
+                return Err(Error::new(ErrorCode::AlreadyExists, message));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if Gold cannot store a new model under this key.
+    pub(super) fn require_free_key(&self, key: &str) -> Result<(), Error> {
+        match key.starts_with("pg_") || self.scope.locate(&[Layer::Gold], key)?.is_some() {
+            true => self.require_free_name(key),
+            false => Ok(()),
+        }
     }
 
     /// Plans views against the session's tables and updates their types. Returns those that fail.
@@ -86,11 +144,14 @@ impl QuerySession {
         broken
     }
 
-    async fn check_view(&self, views: &mut Views, name: &str) -> Result<(), Error> {
+    pub(super) async fn check_view(&self, views: &mut Views, name: &str) -> Result<(), Error> {
         let Some(mut view) = views.all.get(name).map(|view| SavedView::clone(view)) else {
             return Ok(());
         };
-        view.reads = self.relations_in(&view.sql, None).await?;
+        if view.is_table() && view.stored_as(name).is_some() {
+            return Ok(());
+        }
+        view.reads = self.among(views.clone()).relations_in(&view.sql, None).await?;
         let mut candidate = views.clone();
         candidate.all.insert(name.to_owned(), Arc::new(view.clone()));
         let session = self.checking(candidate, name)?;
@@ -100,12 +161,8 @@ impl QuerySession {
         }
         let types = session.schema(&planned).await?;
         let positions = positions(&view, planned.plan().schema())?;
-        for ((column, kind), at) in view.columns.iter_mut().zip(positions) {
-            let data_type = types.field(at).data_type();
-            if view.materialized && matches!(data_type, DataType::Interval(_)) {
-                return Err(invalid(format!("a materialized view cannot store the interval {column}; use extract(epoch FROM ...)")));
-            }
-            *kind = data_type.to_string();
+        for ((_, kind), at) in view.columns.iter_mut().zip(positions) {
+            *kind = types.field(at).data_type().to_string();
         }
         // Metrics and searches read tables that the text does not name.
         let stored = session.tables_of(&planned)?;
@@ -114,23 +171,27 @@ impl QuerySession {
         Ok(())
     }
 
-    /// Returns the column names of a new view's query.
+    /// Returns the name of each column in a new view's query, and its default name in the view.
     pub(super) async fn output_names(
         &self,
         views: &Views,
         name: &str,
         view: &SavedView,
-    ) -> Result<Vec<String>, Error> {
+    ) -> Result<Vec<(String, String)>, Error> {
         let (session, sql) = (self.checking(views.clone(), name)?, view.sql.clone());
         let names = async move {
             let plan = session.logical_plan(&sql).await?;
             check_size(&plan)?;
-            Ok(plan
-                .schema()
-                .fields()
-                .iter()
-                .map(|field| shown_name(field.name()).to_owned())
-                .collect())
+            let written = match lakewright_sql::dialect::parse(&sql) {
+                Ok(DfStatement::Statement(s)) if session.is_in_model()? => ResultColumns::of(&s),
+                _ => ResultColumns::default(),
+            };
+            let fields = plan.schema().fields();
+            let names = fields.iter().enumerate().map(|(at, field)| {
+                let own = shown_name(field.name());
+                (own.to_owned(), written.name_at(at, fields.len()).unwrap_or(own).to_owned())
+            });
+            Ok(names.collect())
         };
         self.run_on_query_pool(names.boxed()).await
     }
@@ -149,16 +210,21 @@ impl QuerySession {
         }
         let columns = views.all.get(name).into_iter().flat_map(|view| &view.columns);
         let mut reserved = columns.filter(|(column, _)| {
-            column == DAY_COLUMN || column.starts_with('_') && column != "_extra"
+            column == DAY_COLUMN
+                || match views.project {
+                    Some(_) => gold_columns().iter().any(|own| own.name() == column),
+                    None => column.starts_with('_') && column != "_extra",
+                }
         });
         if let Some((column, _)) = reserved.next().filter(|_| is_materialized) {
             return Err(invalid(format!(
-                "the column name {column} is reserved in a materialized view; rename it with AS"
+                "the column name {column} is reserved in a materialized view or table; rename it with AS"
             )));
         }
         check_text(&views, name, self.state.config().options().sql_parser.dialect.as_ref())?;
         let mut session = self.inside_view(name)?;
-        session.scope.views.candidate = Some(Arc::new(views));
+        session.scope.views.unsaved = Some(Arc::new(views));
+        session.scope.views.is_checking = true;
         Ok(session)
     }
 
@@ -180,10 +246,15 @@ impl QuerySession {
         if !matches!(&statement, DfStatement::Statement(s) if matches!(**s, Statement::Query(_))) {
             return Err(invalid("a view must be defined by a query"));
         }
-        let mut found = BTreeSet::new();
+        let (mut found, mut scope) = (BTreeSet::new(), self.scope.clone());
+        scope.search = search(first);
         for named in self.state.resolve_table_references(&statement).map_err(|e| query_error(&e))? {
+            if let Some((key, _)) = scope.view_named(named.schema(), named.table())? {
+                found.insert(format!("gold.{key}"));
+                continue;
+            }
             let table = base(named.table());
-            let schema = match named.schema() {
+            let schema = match named.schema().filter(|schema| *schema != "public") {
                 Some(schema) => schema,
                 None => self.layer_of(table, first)?.unwrap_or(Layer::Gold).as_str(),
             };
@@ -220,20 +291,31 @@ fn keeps_table(old: &Schema, new: &Schema) -> bool {
         })
 }
 
-/// Removes a suffix such as `__history`, whose relation exists as long as its table.
-fn base(name: &str) -> &str {
-    name.split_once("__").map_or(name, |(table, _)| table)
+impl Views {
+    /// Returns whether a view's stored table must be dropped for its definition in `new`.
+    pub fn drops_table(&self, new: &Self, name: &str) -> bool {
+        let [old, new] =
+            [self, new].map(|views| views.all.get(name).filter(|view| view.materialized));
+        old.is_some_and(|old| {
+            new.is_none_or(|new| {
+                old.is_table() != new.is_table() || !keeps_table(&old.schema(), &new.schema())
+            })
+        })
+    }
 }
 
 fn with_readers(views: &Views, names: &BTreeSet<String>) -> BTreeSet<String> {
-    names | &views.readers(|read| read.strip_prefix("gold.").is_some_and(|v| names.contains(v)))
+    names | &views.readers_of(names)
 }
 
 fn check_counts(views: &Views) -> Result<(), Error> {
-    let materialized = views.all.values().filter(|view| view.materialized).count();
+    let materialized = views.all.values().filter(|view| view.is_mart()).count();
+    let tables = views.all.values().filter(|view| view.is_table()).count();
     let limit = if materialized > MAX_MATERIALIZED_VIEWS {
         format!("{MAX_MATERIALIZED_VIEWS} materialized views")
-    } else if views.all.len() - materialized > MAX_VIEWS {
+    } else if tables > MAX_TABLES {
+        format!("{MAX_TABLES} tables that SQL created")
+    } else if views.all.len() - materialized - tables > MAX_VIEWS {
         format!("{MAX_VIEWS} views")
     } else {
         return Ok(());

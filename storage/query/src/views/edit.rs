@@ -1,6 +1,6 @@
 //! Applies a user's statement to a copy of the tenant's views, and enforces ownership.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_proto::{Error, ErrorCode, Layer, UserId};
@@ -23,12 +23,14 @@ pub struct Author {
     pub hidden: Vec<&'static str>,
     /// The first schema on the user's search path.
     pub first: Option<Layer>,
+    /// Whether every node supports [`SavedView::postgres_division`].
+    pub postgres_division: bool,
 }
 
 impl Author {
     /// Fails unless the user may change a view.
     pub fn require_owner(&self, name: &str, view: &SavedView) -> Result<(), Error> {
-        if self.may_change_all || view.owner == self.user {
+        if self.may_change_all || view.owner == self.user && !view.is_model() {
             return Ok(());
         }
         let message = format!("only its owner or an engineer can change view {name}");
@@ -48,7 +50,10 @@ impl QuerySession {
         let owner = match views.all.get(name) {
             None => by.user,
             Some(_) if create.if_not_exists => return Ok(()),
-            Some(old) if create.or_replace => by.require_owner(name, old).map(|()| old.owner)?,
+            Some(old) if create.or_replace => {
+                old.require_kind(name, false, false)?;
+                by.require_owner(name, old).map(|()| old.owner)?
+            }
             Some(_) => {
                 let message = format!("view {name} already exists; use CREATE OR REPLACE");
                 return Err(Error::new(ErrorCode::AlreadyExists, message));
@@ -57,33 +62,48 @@ impl QuerySession {
         if !views.all.contains_key(name) {
             self.require_free_name(name)?;
         }
-        let reads = self.relations_in(&create.sql, None).await?;
-        if let Some(other) =
-            self.relations_in(&create.sql, by.first).await?.difference(&reads).next()
-        {
+        let model = views.all.get(name).and_then(|old| old.model.clone());
+        let view = SavedView { owner, model, ..SavedView::new(create, by) };
+        self.define(views, (name, view), &create.columns, by).await
+    }
+
+    /// Returns the relations that a query names. Fails if they depend on the user's search path.
+    pub(super) async fn default_reads(
+        &self,
+        views: &Views,
+        sql: &str,
+        by: &Author,
+    ) -> Result<BTreeSet<String>, Error> {
+        let session = self.among(views.clone());
+        let reads = session.relations_in(sql, None).await?;
+        if let Some(other) = session.relations_in(sql, by.first).await?.difference(&reads).next() {
             return Err(invalid(format!(
                 "views use the default search path; write {other} in full"
             )));
         }
-        let view = SavedView {
-            sql: create.sql.clone(),
-            materialized: create.materialized,
-            owner,
-            columns: Vec::new(),
-            renamed_from: Vec::new(),
-            reads,
-        };
+        Ok(reads)
+    }
+
+    /// Adds a view and names its columns.
+    pub(super) async fn define(
+        &self,
+        views: &mut Views,
+        (name, mut view): (&str, SavedView),
+        listed: &[String],
+        by: &Author,
+    ) -> Result<(), Error> {
+        view.reads = self.default_reads(views, &view.sql, by).await?;
         views.all.insert(name.to_owned(), Arc::new(view.clone()));
         require_readable(views, name, &by.hidden)?;
-        let mut own = self.output_names(views, name, &view).await?;
-        if view.materialized
-            && create.columns.len() < own.len()
-            && self.reads_one_day(views, name)?
-        {
+        let mut names = self.output_names(views, name, &view).await?;
+        if view.materialized && listed.len() < names.len() && self.reads_one_day(views, name)? {
             // As in a mart, `*` omits the day of another mart's build.
-            own.retain(|column| column != DAY_COLUMN);
+            names.retain(|(column, _)| column != DAY_COLUMN);
         }
-        views.all.insert(name.to_owned(), Arc::new(with_columns(view, own, &create.columns)?));
+        let (own, shown): (Vec<_>, Vec<_>) = names.into_iter().unzip();
+        let listed: Vec<_> =
+            listed.iter().chain(shown.iter().skip(listed.len())).cloned().collect();
+        views.all.insert(name.to_owned(), Arc::new(with_columns(view, own, listed)?));
         Ok(())
     }
 
@@ -111,10 +131,8 @@ impl QuerySession {
         for name in &drop.names {
             let name = name.in_gold(&self.slug)?;
             match views.all.get(name) {
-                Some(view) if drop.materialized && !view.materialized => {
-                    return Err(invalid(format!("{name} is not materialized; use DROP VIEW")));
-                }
                 Some(view) => {
+                    view.require_kind(name, false, drop.materialized)?;
                     by.require_owner(name, view)?;
                     names.insert(name.to_owned());
                 }
@@ -128,35 +146,81 @@ impl QuerySession {
                 }
             }
         }
-        let readers = views.readers(|r| r.strip_prefix("gold.").is_some_and(|v| names.contains(v)));
-        let readers = &readers - &names;
-        if !readers.is_empty() && !drop.cascade {
+        views.remove(&names, drop.cascade, by)
+    }
+}
+
+impl SavedView {
+    pub(super) fn new(create: &CreateView, by: &Author) -> Self {
+        Self {
+            sql: create.sql.clone(),
+            materialized: create.materialized,
+            owner: by.user,
+            columns: Vec::new(),
+            renamed_from: Vec::new(),
+            reads: BTreeSet::new(),
+            postgres_division: by.postgres_division,
+            model: None,
+            table: None,
+            description: String::new(),
+            comments: BTreeMap::new(),
+            pending: None,
+        }
+    }
+
+    /// Fails unless the view is of the kind that a statement names.
+    pub(super) fn require_kind(
+        &self,
+        name: &str,
+        is_table: bool,
+        materialized: bool,
+    ) -> Result<(), Error> {
+        let why = match (self.is_table(), is_table) {
+            (true, false) => "a table, not a view",
+            (false, true) => "a view; use DROP VIEW",
+            _ if materialized && !self.materialized => "not materialized; use DROP VIEW",
+            _ => return Ok(()),
+        };
+        Err(invalid(format!("{name} is {why}")))
+    }
+}
+
+impl Views {
+    /// Removes views, and with `cascade` the views that read them.
+    pub(super) fn remove(
+        &mut self,
+        names: &BTreeSet<String>,
+        cascade: bool,
+        by: &Author,
+    ) -> Result<(), Error> {
+        let mut readers = &self.readers_of(names) - names;
+        readers.retain(|name| self.all.get(name).is_some_and(|view| !view.is_table()));
+        if !readers.is_empty() && !cascade {
             let message = format!(
                 "other views read {}; drop {} first, or use CASCADE",
-                Views::list(&names),
+                Views::list(names),
                 Views::list(&readers)
             );
             return Err(Error::new(ErrorCode::Conflict, message));
         }
         for name in names.union(&readers) {
-            views.all.remove(name).map_or(Ok(()), |view| by.require_owner(name, &view))?;
+            self.all.remove(name).map_or(Ok(()), |view| by.require_owner(name, &view))?;
         }
         Ok(())
     }
 }
 
-/// Names a view's columns. As in PostgreSQL, a column list may be shorter than the query's output.
-fn with_columns(view: SavedView, own: Vec<String>, listed: &[String]) -> Result<SavedView, Error> {
+/// Names a view's columns.
+fn with_columns(view: SavedView, own: Vec<String>, names: Vec<String>) -> Result<SavedView, Error> {
     if own.is_empty() {
         return Err(invalid("a view must have at least one column"));
     }
-    if listed.len() > own.len() {
-        let (listed, own) = (listed.len(), own.len());
+    if names.len() > own.len() {
+        let (listed, own) = (names.len(), own.len());
         return Err(invalid(format!(
             "the view names {listed} columns, but its query returns {own}"
         )));
     }
-    let names: Vec<String> = listed.iter().chain(&own[listed.len()..]).cloned().collect();
     let mut seen = BTreeSet::new();
     if let Some(twice) = names.iter().find(|name| !seen.insert((*name).clone())) {
         return Err(invalid(format!(

@@ -1,14 +1,14 @@
 //! Expands views. Each is planned on its own, with the reader's rights, so the enclosing statement
 //! cannot change what its names refer to. DataFusion then inlines the plan.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow_schema::{DataType, Field, Schema};
 use async_trait::async_trait;
 use datafusion::catalog::{
-    CatalogProvider, CatalogProviderList as _, MemoryCatalogProviderList, SchemaProvider,
-    TableProvider,
+    CatalogProvider, CatalogProviderList as _, MemoryCatalogProviderList, MemorySchemaProvider,
+    SchemaProvider, TableProvider,
 };
 use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::common::{Column, DFSchema};
@@ -18,25 +18,28 @@ use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection};
 use datafusion::sql::parser::Statement;
-use lakewright_catalog::command::PinViews;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use datafusion::sql::sqlparser::ast::ObjectName;
+use lakewright_proto::{reasons, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
-use super::invalid;
 use super::saved::{SavedView, Views, DAY_COLUMN};
+use super::{invalid, INSERTED};
 use crate::failure::query_error;
 use crate::opaque::Opaque;
-use crate::session::QuerySession;
-use crate::table::resolve::{search, SEARCH_PATH};
+use crate::session::{normalized, QuerySession};
+use crate::table::resolve::{search, TenantCatalog, SEARCH_PATH};
+use crate::Relation;
 
 /// Maximum nesting of views.
 const MAX_VIEW_DEPTH: usize = 32;
 /// Maximum plan nodes of an expanded view. Each level of nesting can multiply them.
 const MAX_VIEW_NODES: usize = 2_000;
 
-type Providers = BTreeMap<String, Arc<dyn TableProvider>>;
+type Provider = Arc<dyn TableProvider>;
+/// Providers by schema and name.
+type Providers = BTreeMap<String, BTreeMap<String, Provider>>;
 
 impl QuerySession {
     /// Returns a state in which the statement's views resolve, or `state` if it reads none.
@@ -50,15 +53,14 @@ impl QuerySession {
             let message = format!("views can be nested at most {MAX_VIEW_DEPTH} deep");
             return Err(invalid(message).because(NAMES_VIEW, &[]));
         }
+        if views.all.is_empty() && self.scope.views.unsaved.is_none() {
+            return Ok(state);
+        }
         let mut providers = Providers::new();
-        for name in self.views_in(&views, statement)? {
-            let Some(view) = views.all.get(&name) else { continue };
-            if let Some(empty) = self.stand_in(&name, view)? {
-                providers.insert(name, empty);
-            } else if !view.materialized {
-                require_readable(&views, &name, &self.scope.hidden)?;
-                let plan = self.expand(&name, view).await.map_err(|e| within(&name, &e))?;
-                providers.insert(name, plan);
+        for named in self.state.resolve_table_references(statement).map_err(|e| query_error(&e))? {
+            if let Some(found) = self.view_provider(&views, named.schema(), named.table()).await? {
+                let schema = named.schema().unwrap_or(SEARCH_PATH).to_owned();
+                providers.entry(schema).or_default().insert(named.table().to_owned(), found);
             }
         }
         if providers.is_empty() {
@@ -67,20 +69,68 @@ impl QuerySession {
         Ok(Some(self.state_with(state.as_ref().unwrap_or(&self.state), &Arc::new(providers))))
     }
 
-    /// Returns the views that a statement names.
-    fn views_in(&self, views: &Views, statement: &Statement) -> Result<BTreeSet<String>, Error> {
-        // Analysts must not be able to change the marts and metrics of other packs.
-        let own = self.scope.overlay.pack.as_ref();
-        if views.all.is_empty() || own.is_some_and(|own| own.pack.name() != PinViews::PACK) {
-            return Ok(BTreeSet::new());
+    /// Returns the rows of a name, unless the tenant's catalog resolves it correctly.
+    async fn view_provider(
+        &self,
+        views: &Views,
+        schema: Option<&str>,
+        name: &str,
+    ) -> Result<Option<Provider>, Error> {
+        let own = &self.scope.views;
+        if let Some(rows) = own.inserted.as_ref().filter(|_| name == INSERTED) {
+            return Ok(Some(rows.provider()));
         }
-        let named = self.state.resolve_table_references(statement).map_err(|e| query_error(&e))?;
-        let in_gold = named.iter().filter(|r| r.schema().is_none_or(|schema| schema == "gold"));
-        Ok(in_gold.map(|r| r.table().to_owned()).filter(|n| views.all.contains_key(n)).collect())
+        let is_gold = schema.is_none_or(|schema| schema == "gold");
+        let Some((key, view)) = self.scope.view_named(schema, name)? else {
+            // The table of a dropped view exists until the commit.
+            let is_dropped = own.unsaved.as_ref().is_some_and(|new| !new.all.contains_key(name))
+                && Views::of(&self.packs()?).all.contains_key(name)
+                && (schema.is_some() || self.layer_of(name, None)? == Some(Layer::Gold));
+            return match is_gold && is_dropped {
+                true => Err(invalid(format!("relation {name} does not exist"))
+                    .because(reasons::UNDEFINED_TABLE, &[])),
+                false => Ok(None),
+            };
+        };
+        match view.stored_as(&key) {
+            _ if own.is_checking && view.materialized => Ok(Some(stand_in(&key, &view))),
+            Some(table) if is_gold && table == name => Ok(None),
+            Some(table) => {
+                let Some(gold) = TenantCatalog(self.scope.clone()).schema("gold") else {
+                    return Ok(None);
+                };
+                gold.table(table).await.map_err(|e| query_error(&e))
+            }
+            None => {
+                require_readable(views, &key, &self.scope.hidden)?;
+                self.expand(&key, &view).await.map(Some).map_err(|e| within(&key, &e))
+            }
+        }
+    }
+
+    /// Returns the columns that `*` omits, if a name refers to a view.
+    pub(crate) fn hidden_in_view(
+        &self,
+        name: &ObjectName,
+        extra: Option<&str>,
+    ) -> Result<Option<Vec<String>>, Error> {
+        let parts: Vec<_> =
+            name.0.iter().filter_map(|part| part.as_ident()).map(normalized).collect();
+        let Some((name, qualifiers)) = parts.split_last() else { return Ok(None) };
+        let found = self.scope.view_named(qualifiers.last().map(String::as_str), name)?;
+        Ok(found.map(|(key, view)| {
+            let extra = extra.filter(|extra| view.columns.iter().any(|(name, _)| name == extra));
+            let own = build_columns(&key, &view).into_iter().map(|field| field.name().clone());
+            own.chain(extra.map(str::to_owned)).collect()
+        }))
     }
 
     async fn expand(&self, name: &str, view: &SavedView) -> Result<Arc<dyn TableProvider>, Error> {
-        let inner = self.inside_view(name)?;
+        let mut inner = self.inside_view(name)?;
+        if let rows @ [first, ..] = view.inserted() {
+            inner.scope.views.inserted =
+                Some(Relation::from_batches(first.schema(), rows.to_vec())?);
+        }
         let plan = inner.logical_plan(&view.sql).await?;
         check_size(&plan)?;
         let column = |(at, (own, name)): (usize, (&String, &String))| {
@@ -97,28 +147,6 @@ impl QuerySession {
         Ok(Arc::new(ViewTable::new(LogicalPlan::Projection(plan), None)))
     }
 
-    /// Returns an empty table that represents a materialized view while a change is checked, because
-    /// its stored columns may be outdated.
-    fn stand_in(
-        &self,
-        name: &str,
-        view: &SavedView,
-    ) -> Result<Option<Arc<dyn TableProvider>>, Error> {
-        if self.scope.views.candidate.is_none() {
-            return Ok(None);
-        }
-        let hidden = self.scope.hidden_in_mart(Layer::Gold, name)?;
-        if hidden.is_none() && !view.materialized {
-            return Ok(None);
-        }
-        // `*` excludes a mart's own columns by name, so they must exist.
-        let mut fields = gold_columns();
-        fields.push(Field::new(DAY_COLUMN, DataType::Date32, true));
-        fields.retain(|field| hidden.iter().flatten().any(|name| name == field.name()));
-        fields.extend(view.schema().fields().iter().map(|field| field.as_ref().clone()));
-        Ok(Some(Arc::new(EmptyTable::new(query_schema(&Schema::new(fields))))))
-    }
-
     /// Returns the session that plans a view's query, which uses the default search path.
     pub(super) fn inside_view(&self, name: &str) -> Result<Self, Error> {
         let mut scope = self.scope.clone();
@@ -126,6 +154,7 @@ impl QuerySession {
         // A view has the same columns for every protocol.
         Arc::make_mut(&mut scope.session_settings).is_postgres = false;
         scope.search = search(None);
+        scope.overlay.pack.take_if(|_| self.scope.is_in_other_pack());
         scope.session()
     }
 
@@ -143,6 +172,20 @@ impl QuerySession {
         state.register_catalog_list(Arc::new(catalogs));
         Opaque::new(state)
     }
+}
+
+/// Returns the columns that a build has added to a view's own.
+fn build_columns(key: &str, view: &SavedView) -> Vec<Field> {
+    let all = gold_columns().into_iter().chain([Field::new(DAY_COLUMN, DataType::Date32, true)]);
+    all.filter(|_| view.stored_as(key).is_some()).collect()
+}
+
+/// Returns an empty table that represents a materialized view while a change is checked, because
+/// its stored columns may be outdated.
+fn stand_in(key: &str, view: &SavedView) -> Provider {
+    let mut fields = build_columns(key, view);
+    fields.extend(view.schema().fields().iter().map(|field| field.as_ref().clone()));
+    Arc::new(EmptyTable::new(query_schema(&Schema::new(fields))))
 }
 
 /// The reason of an error that needs no further view name.
@@ -189,10 +232,14 @@ pub(super) fn positions(view: &SavedView, output: &DFSchema) -> Result<Vec<usize
 
 /// Applies the limits of one statement to a view together with the views that it expands.
 pub(super) fn check_text(views: &Views, name: &str, dialect: &str) -> Result<(), Error> {
-    let sources = views.sources(name);
-    let inner = sources.iter().filter_map(|s| views.all.get(s.strip_prefix("gold.")?));
-    let all = inner.filter(|view| !view.materialized).chain(views.all.get(name));
-    let texts: Vec<&str> = all.map(|view| view.sql.as_str()).collect();
+    let (mut expanded, mut pending) = (BTreeMap::new(), vec![name]);
+    while let Some(key) = pending.pop() {
+        let view = views.all.get(key).filter(|view| key == name || view.stored_as(key).is_none());
+        if let Some(view) = view.filter(|view| expanded.insert(key, view.sql.as_str()).is_none()) {
+            pending.extend(view.reads.iter().filter_map(|read| read.strip_prefix("gold.")));
+        }
+    }
+    let texts: Vec<&str> = expanded.into_values().collect();
     limits::check_text(&texts.join("\n"), dialect)
         .map_err(|e| invalid(format!("including the views that it reads, {}", e.message)))
 }
@@ -219,27 +266,26 @@ pub(super) fn check_size(plan: &LogicalPlan) -> Result<(), Error> {
 
 /// A catalog or schema to which a statement's views are added.
 #[derive(Debug)]
-struct WithViews<T> {
+struct WithViews<T, V> {
     inner: T,
-    views: Arc<Providers>,
+    views: V,
 }
 
-impl CatalogProvider for WithViews<Arc<dyn CatalogProvider>> {
+impl CatalogProvider for WithViews<Arc<dyn CatalogProvider>, Arc<Providers>> {
     fn schema_names(&self) -> Vec<String> {
         self.inner.schema_names()
     }
 
     fn schema(&self, name: &str) -> Option<Arc<dyn SchemaProvider>> {
-        let inner = self.inner.schema(name)?;
-        if name != "gold" && name != SEARCH_PATH {
-            return Some(inner);
-        }
-        Some(Arc::new(WithViews { inner, views: Arc::clone(&self.views) }))
+        let inner = self.inner.schema(name);
+        let Some(views) = self.views.get(name).cloned() else { return inner };
+        let inner = inner.unwrap_or_else(|| Arc::new(MemorySchemaProvider::new()));
+        Some(Arc::new(WithViews { inner, views }))
     }
 }
 
 #[async_trait]
-impl SchemaProvider for WithViews<Arc<dyn SchemaProvider>> {
+impl SchemaProvider for WithViews<Arc<dyn SchemaProvider>, BTreeMap<String, Provider>> {
     fn table_names(&self) -> Vec<String> {
         self.inner.table_names().into_iter().chain(self.views.keys().cloned()).collect()
     }

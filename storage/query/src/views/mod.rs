@@ -4,8 +4,11 @@
 mod check;
 mod edit;
 mod expand;
+mod names;
 mod saved;
 mod statement;
+mod tokens;
+mod write;
 
 use std::sync::Arc;
 
@@ -14,12 +17,17 @@ use lakewright_proto::{Error, ErrorCode};
 
 pub use check::ViewChange;
 pub use edit::Author;
-pub use saved::{SavedView, Views, VIEWS_FILE};
+pub use names::base;
+pub use saved::{Project, SavedView, Views};
 pub use statement::{CreateView, DropViews, ViewName, ViewStatement};
+pub use write::{Draft, Seed, TableEdit, WriteStatement, IN_PLACE_HINT};
 
-use crate::marts::LoadedPack;
+use crate::marts::{LoadedPack, Relation};
 use crate::session::QuerySession;
 use crate::table::resolve::Scope;
+
+/// The name under which a query reads [`ViewScope::inserted`].
+const INSERTED: &str = "lakewright_inserted_rows";
 
 fn invalid(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
@@ -28,10 +36,14 @@ fn invalid(message: impl Into<String>) -> Error {
 /// A session's access to views.
 #[derive(Clone, Default)]
 pub(crate) struct ViewScope {
-    /// Unsaved views that are being checked.
-    candidate: Option<Arc<Views>>,
+    /// Views that replace the saved ones.
+    unsaved: Option<Arc<Views>>,
+    /// Whether they are only planned, and not run.
+    is_checking: bool,
+    /// The rows of `INSERT` statements.
+    inserted: Option<Relation>,
     /// The views that enclose the statement being planned.
-    enclosing: Vec<String>,
+    pub(crate) enclosing: Vec<String>,
 }
 
 impl ViewScope {
@@ -44,8 +56,12 @@ impl ViewScope {
 impl Scope {
     /// Returns the tenant's views. Like table definitions, they do not depend on the snapshot.
     pub(crate) fn saved_views(&self) -> lakewright_storage::Result<Arc<Views>> {
-        if let Some(candidate) = &self.views.candidate {
-            return Ok(Arc::clone(candidate));
+        // A build expands the views of its own version.
+        if let Some(own) = self.overlay.pack.as_ref().filter(|_| !self.is_in_other_pack()) {
+            return Ok(Views::of(std::slice::from_ref(own)));
+        }
+        if let Some(unsaved) = &self.views.unsaved {
+            return Ok(Arc::clone(unsaved));
         }
         Ok(Views::of(&self.packs()?))
     }
@@ -55,8 +71,7 @@ impl Views {
     /// Returns the views among a tenant's pinned packs.
     pub fn of(packs: &[Arc<LoadedPack>]) -> Arc<Self> {
         let parse = |loaded: &LoadedPack| {
-            let file = loaded.files.iter().find(|(path, _)| path == VIEWS_FILE);
-            let views = file.and_then(|(_, content)| Self::parse(content).ok());
+            let views = Self::parse(&loaded.files).ok().flatten();
             let (hash, is_foreign) = (Some(loaded.pack.hash().to_owned()), views.is_none());
             Self { hash, is_foreign, ..views.unwrap_or_default() }
         };
@@ -69,6 +84,27 @@ impl QuerySession {
     /// Returns a session that hides no `system` table, for checking the views of all users.
     pub fn without_restrictions(&self) -> Result<Self, Error> {
         Scope { hidden: Arc::from([]), ..self.scope.clone() }.session()
+    }
+
+    /// Returns a session that reads these views instead of the saved ones.
+    pub fn with_draft(&self, views: Views) -> Result<Self, Error> {
+        self.among(views).scope.session()
+    }
+
+    /// Returns whether the SQL being planned is a model's, which was written for PostgreSQL.
+    pub(crate) fn is_in_model(&self) -> Result<bool, Error> {
+        let mart = self.scope.overlay.chain.last().map(|(_, name)| name);
+        let own =
+            self.scope.views.enclosing.last().or(mart).filter(|_| !self.scope.is_in_other_pack());
+        let Some(own) = own else { return Ok(false) };
+        Ok(self.views()?.all.get(own).is_some_and(|view| view.is_model()))
+    }
+
+    /// Like [`Self::with_draft`], but cheaper, because `pg_catalog` keeps the saved views.
+    fn among(&self, views: Views) -> Self {
+        let mut session = self.clone();
+        session.scope.views.unsaved = Some(Arc::new(views));
+        session
     }
 
     /// Returns the tenant's views.

@@ -3,24 +3,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use arrow_array::RecordBatch;
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::PinViews;
 use lakewright_proto::{quote, Error, ErrorCode, UserId};
-use lakewright_storage::pack::MARTS;
+use lakewright_storage::pack::{Mart, MARTS};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::invalid;
 
 /// The pack file that holds the definitions.
-pub const VIEWS_FILE: &str = "views.json";
+const VIEWS_FILE: &str = "views.json";
 /// The column in which a mart stores the day of its build.
 pub(super) const DAY_COLUMN: &str = "as_of_date";
 /// Maximum size of the pack, which must fit in one catalog command.
 const MAX_PACK_BYTES: usize = 3 << 20;
 
 /// A view's definition.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedView {
     /// The query as it was written.
     pub sql: String,
@@ -34,14 +35,109 @@ pub struct SavedView {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) renamed_from: Vec<String>,
     /// The relations that the query reads, as `schema.name`.
-    pub(super) reads: BTreeSet<String>,
+    pub(crate) reads: BTreeSet<String>,
+    /// Whether its quotients have PostgreSQL's types, which those of older views did not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub postgres_division: bool,
+    /// The schema and name, if a write transaction created it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) model: Option<(String, String)>,
+    /// Set for a table, which is temporary unless it is materialized.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) table: Option<SavedTable>,
+    /// The text of `COMMENT ON`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub description: String,
+    /// The comments by column.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) comments: BTreeMap<String, String>,
+    /// The rows that the open transaction has yet to store.
+    #[serde(skip)]
+    pub(super) pending: Option<Pending>,
+}
+
+/// A table. Once it is built, its query is kept only in the pack that its build names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct SavedTable {
+    /// Changes with the rows, so that concurrent writes conflict.
+    pub revision: String,
+    /// The SQL types of the columns, if they were declared.
+    pub types: Vec<String>,
+    pub constraints: Vec<Constraint>,
+    /// The Silver table into which its inserted rows were loaded.
+    pub seed: Option<String>,
+}
+
+/// A condition or a list of expressions, in SQL.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Constraint {
+    Check(String),
+    Unique(Vec<String>),
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Pending {
+    Query,
+    /// Inserted rows, as text.
+    Rows(Vec<RecordBatch>),
+    /// The rows of the stored table with this key.
+    Copy(String),
+}
+
+/// The state that write transactions add to the pack.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Project {
+    pub(super) schemas: BTreeSet<String>,
+    /// The views that dbt believes to have dropped, and will create again.
+    pub(super) replaceable: BTreeSet<String>,
+    /// The table that this version builds, if it is not a version of all views.
+    pub builds: Option<String>,
 }
 
 impl SavedView {
+    /// Returns whether this is a table, whose rows change only through statements.
+    pub fn is_table(&self) -> bool {
+        self.table.is_some()
+    }
+
+    /// Returns whether this is a materialized view.
+    pub fn is_mart(&self) -> bool {
+        self.materialized && !self.is_table()
+    }
+
+    /// Returns whether only engineers can change it.
+    pub(crate) fn is_model(&self) -> bool {
+        self.model.is_some()
+    }
+
+    /// Returns the schema and name of the view with this key.
+    pub(crate) fn address<'a>(&'a self, key: &'a str) -> (&'a str, &'a str) {
+        self.model.as_ref().map_or(("gold", key), |(schema, name)| (schema.as_str(), name.as_str()))
+    }
+
+    /// Returns the Gold table that has the rows, unless they come from the query.
+    pub(super) fn stored_as<'a>(&'a self, key: &'a str) -> Option<&'a str> {
+        match &self.pending {
+            None => self.materialized.then_some(key),
+            Some(Pending::Copy(from)) => Some(from.as_str()),
+            Some(_) => None,
+        }
+    }
+
+    pub(super) fn inserted(&self) -> &[RecordBatch] {
+        match &self.pending {
+            Some(Pending::Rows(rows)) => rows.as_slice(),
+            _ => &[],
+        }
+    }
+
     /// Returns the view's columns.
     pub(crate) fn schema(&self) -> SchemaRef {
         let field = |(name, kind): &(String, String)| {
+            let comment =
+                self.comments.get(name).map(|text| ("description".to_owned(), text.clone()));
             Field::new(name, kind.parse().unwrap_or(DataType::Null), true)
+                .with_metadata(comment.into_iter().collect())
         };
         Arc::new(Schema::new(self.columns.iter().map(field).collect::<Vec<_>>()))
     }
@@ -78,21 +174,48 @@ impl SavedView {
 /// All views of a tenant.
 #[derive(Clone, Debug, Default)]
 pub struct Views {
-    /// The views by name.
+    /// The views and tables by key.
     pub all: BTreeMap<String, Arc<SavedView>>,
     /// The pinned version of the pack, if any.
     pub hash: Option<String>,
     /// Whether the tenant has an ordinary pack with the same name.
     pub is_foreign: bool,
+    /// Set from the first write transaction on.
+    pub project: Option<Project>,
 }
 
 impl Views {
-    /// Parses [`VIEWS_FILE`].
-    pub fn parse(content: &[u8]) -> Result<Self, Error> {
+    /// Parses the files of a pack. Returns `None` if it holds no views.
+    pub fn parse(files: &[(String, Vec<u8>)]) -> Result<Option<Self>, Error> {
+        let file =
+            |name: &str| files.iter().find(|file| file.0 == name).map(|file| file.1.as_slice());
+        let Some(content) = file(VIEWS_FILE) else { return Ok(None) };
         let all: BTreeMap<String, SavedView> =
             serde_json::from_slice(content).map_err(|e| invalid(format!("{VIEWS_FILE}: {e}")))?;
         let all = all.into_iter().map(|(name, view)| (name, Arc::new(view))).collect();
-        Ok(Self { all, ..Self::default() })
+        let project = file(Mart::PROJECT_FILE).map(serde_json::from_slice::<Project>).transpose();
+        let project = project.map_err(|e| invalid(format!("{}: {e}", Mart::PROJECT_FILE)))?;
+        Ok(Some(Self { all, project, ..Self::default() }))
+    }
+
+    /// Returns the schemas that users have created.
+    pub fn schemas(&self) -> impl Iterator<Item = &str> {
+        self.project.iter().flat_map(|project| &project.schemas).map(String::as_str)
+    }
+
+    /// Returns whether the readers of a view need no new check in `other`.
+    pub(super) fn defines_alike(&self, other: &Self, key: &str) -> bool {
+        let [a, b] = [self, other].map(|views| {
+            let v = views.all.get(key)?;
+            let kind = (v.materialized, v.is_table(), v.postgres_division);
+            Some((kind, &v.sql, &v.columns, &v.renamed_from, &v.reads))
+        });
+        a == b
+    }
+
+    /// Returns the views that read those with these keys, directly or through other views.
+    pub fn readers_of(&self, keys: &BTreeSet<String>) -> BTreeSet<String> {
+        self.readers(|read| read.strip_prefix("gold.").is_some_and(|key| keys.contains(key)))
     }
 
     /// Returns the files of the pack.
@@ -103,16 +226,29 @@ impl Views {
         for (name, view) in &self.all {
             let text = serde_json::to_string(view.as_ref()).map_err(|e| invalid(e.to_string()))?;
             lines.push(format!("  {}: {text}", json!(name)));
-            if view.materialized {
+            if view.is_mart() {
                 let path = PinViews::query_path(name);
+                let is_table = self.project.as_ref().is_some_and(|p| p.builds.is_some());
+                let description = match view.description.as_str() {
+                    "" if is_table => "Table".to_owned(),
+                    "" => "Materialized view".to_owned(),
+                    text => json!(text).to_string(),
+                };
+                let columns = match view.comments.is_empty() {
+                    true => String::new(),
+                    false => format!(", columns: {}", json!(view.comments)),
+                };
                 marts.push(format!(
-                    "  - {{name: {}, description: Materialized view, sql: {path}, days: latest}}\n",
+                    "  - {{name: {}, description: {description}, sql: {path}, days: latest{columns}}}\n",
                     json!(name)
                 ));
                 files.push((path, view.mart_query()));
             }
         }
         files.push((VIEWS_FILE.to_owned(), format!("{{\n{}\n}}\n", lines.join(",\n"))));
+        files.extend(
+            self.project.iter().map(|p| (Mart::PROJECT_FILE.to_owned(), json!(p).to_string())),
+        );
         if !marts.is_empty() {
             files.push((MARTS.to_owned(), format!("marts:\n{}", marts.concat())));
         }
@@ -175,6 +311,8 @@ impl Views {
     pub fn may_be_read_by(&self, sql: &str) -> bool {
         let mut words =
             sql.split(|c: char| c.is_whitespace() || c.is_ascii_punctuation() && c != '_');
-        !self.all.is_empty() && words.any(|word| self.all.contains_key(&word.to_lowercase()))
+        // A name in another schema differs from its key.
+        self.project.is_some()
+            || !self.all.is_empty() && words.any(|word| self.all.contains_key(&word.to_lowercase()))
     }
 }

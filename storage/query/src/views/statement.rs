@@ -1,19 +1,29 @@
 //! Parses `CREATE VIEW`, `DROP VIEW` and `REFRESH MATERIALIZED VIEW`. The query is kept as text.
 
-use datafusion::sql::sqlparser::dialect::GenericDialect;
-use datafusion::sql::sqlparser::tokenizer::{Location, Token, TokenWithSpan, Tokenizer};
+use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::Error;
 
 use super::invalid;
+use super::tokens::{tokenize, Tokens};
 
 /// Maximum length of a statement in bytes.
 const MAX_VIEW_SQL: usize = 60 << 10;
 
 /// A view's name as written, with its optional catalog and schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ViewName(Vec<String>);
+pub struct ViewName(pub(super) Vec<String>);
 
 impl ViewName {
+    /// Returns the schema, if one was written, and the unqualified name.
+    pub(super) fn split(&self, catalog: &str) -> Result<(Option<&str>, &str), Error> {
+        match self.0.as_slice() {
+            [name] => Ok((None, name.as_str())),
+            [schema, name] => Ok((Some(schema.as_str()), name.as_str())),
+            [own, schema, name] if own == catalog => Ok((Some(schema.as_str()), name.as_str())),
+            parts => Err(invalid(format!("{} is not in database {catalog}", parts.join(".")))),
+        }
+    }
+
     /// Returns the unqualified name, or an error if it is not in the catalog's `gold` schema.
     pub fn in_gold(&self, catalog: &str) -> Result<&str, Error> {
         match self.0.as_slice() {
@@ -64,20 +74,8 @@ pub enum ViewStatement {
 impl ViewStatement {
     /// Parses a statement. Returns `None` if it is not about a view.
     pub fn parse(sql: &str) -> Result<Option<Self>, Error> {
-        if sql.len() > MAX_VIEW_SQL {
-            let length = sql.len();
-            return Err(invalid(format!(
-                "the statement is {length} bytes long; the limit for views is {MAX_VIEW_SQL}"
-            )));
-        }
-        // The query planner reports tokenizer errors.
-        let Ok(mut tokens) = Tokenizer::new(&GenericDialect, sql).tokenize_with_location() else {
-            return Ok(None);
-        };
-        tokens.retain(|t| !matches!(t.token, Token::Whitespace(_)));
-        while tokens.last().is_some_and(|t| t.token == Token::SemiColon) {
-            tokens.pop();
-        }
+        check_length(sql)?;
+        let Some(tokens) = tokenize(sql) else { return Ok(None) };
         let mut rest = Tokens(&tokens);
         let statement = if rest.words("create") {
             rest.create(sql)?.map(Self::Create)
@@ -92,15 +90,19 @@ impl ViewStatement {
         } else {
             None
         };
-        if statement.is_some() && !rest.0.is_empty() {
-            return Err(rest.expected("the end of the statement"));
-        }
-        Ok(statement)
+        statement.map(|statement| rest.end().map(|()| statement)).transpose()
     }
 }
 
-/// The tokens that remain to be parsed.
-struct Tokens<'a>(&'a [TokenWithSpan]);
+pub(super) fn check_length(sql: &str) -> Result<(), Error> {
+    if sql.len() > MAX_VIEW_SQL {
+        let length = sql.len();
+        return Err(invalid(format!(
+            "the statement is {length} bytes long; the limit for views is {MAX_VIEW_SQL}"
+        )));
+    }
+    Ok(())
+}
 
 impl Tokens<'_> {
     fn create(&mut self, sql: &str) -> Result<Option<CreateView>, Error> {
@@ -124,22 +126,31 @@ impl Tokens<'_> {
                 return Err(self.expected(")"));
             }
         }
-        if !self.words("as") {
-            return Err(self.expected("AS"));
-        }
+        let sql = self.query(sql)?;
+        Ok(Some(CreateView { name, materialized, or_replace, if_not_exists, columns, sql }))
+    }
+
+    /// Parses `AS query`.
+    pub(super) fn query(&mut self, sql: &str) -> Result<String, Error> {
+        self.require("as")?;
         if self.last_words("with no data") {
             return Err(invalid(
                 "WITH NO DATA is not supported; views are refreshed automatically",
             ));
         }
         self.last_words("with data");
-        let query = std::mem::take(&mut self.0);
-        let (Some(first), Some(last)) = (query.first(), query.last()) else {
-            return Err(self.expected("a query"));
-        };
-        let text = sql.get(offset(sql, first.span.start)..offset(sql, last.span.end));
-        let sql = text.unwrap_or_default().to_owned();
-        Ok(Some(CreateView { name, materialized, or_replace, if_not_exists, columns, sql }))
+        self.rest(sql)
+    }
+
+    /// Consumes the remaining tokens as a query, without the parentheses around it.
+    pub(super) fn rest(&mut self, sql: &str) -> Result<String, Error> {
+        let all = *self;
+        let query = self.group().filter(|_| self.0.is_empty()).unwrap_or(all);
+        self.0 = &[];
+        match query.text(sql) {
+            "" => Err(self.expected("a query")),
+            text => Ok(text.to_owned()),
+        }
     }
 
     fn drop_views(&mut self) -> Result<Option<DropViews>, Error> {
@@ -147,79 +158,20 @@ impl Tokens<'_> {
         if !self.words("view") {
             return Ok(None);
         }
+        self.dropped(materialized).map(Some)
+    }
+
+    pub(super) fn dropped(&mut self, materialized: bool) -> Result<DropViews, Error> {
         let if_exists = self.words("if exists");
         let names = self.list(&Token::Comma, Self::name)?;
-        let cascade = !self.words("restrict") && self.words("cascade");
-        Ok(Some(DropViews { names, materialized, if_exists, cascade }))
+        Ok(DropViews { names, materialized, if_exists, cascade: self.cascade() })
     }
 
-    fn name(&mut self) -> Result<ViewName, Error> {
+    pub(super) fn cascade(&mut self) -> bool {
+        !self.words("restrict") && self.words("cascade")
+    }
+
+    pub(super) fn name(&mut self) -> Result<ViewName, Error> {
         self.list(&Token::Period, Self::identifier).map(ViewName)
     }
-
-    fn list<T>(
-        &mut self,
-        separator: &Token,
-        item: fn(&mut Self) -> Result<T, Error>,
-    ) -> Result<Vec<T>, Error> {
-        let mut items = vec![item(self)?];
-        while self.symbol(separator) {
-            items.push(item(self)?);
-        }
-        Ok(items)
-    }
-
-    fn identifier(&mut self) -> Result<String, Error> {
-        let [TokenWithSpan { token: Token::Word(word), .. }, rest @ ..] = self.0 else {
-            return Err(self.expected("a name"));
-        };
-        self.0 = rest;
-        Ok(match word.quote_style {
-            Some(_) => word.value.clone(),
-            None => word.value.to_ascii_lowercase(),
-        })
-    }
-
-    fn symbol(&mut self, symbol: &Token) -> bool {
-        let is_next = self.0.first().is_some_and(|t| t.token == *symbol);
-        self.0 = &self.0[usize::from(is_next)..];
-        is_next
-    }
-
-    /// Consumes the keywords if they all come next.
-    fn words(&mut self, keywords: &str) -> bool {
-        let mut rest = self.0.iter();
-        let are_next = keywords.split(' ').all(|keyword| is_keyword(rest.next(), keyword));
-        if are_next {
-            self.0 = rest.as_slice();
-        }
-        are_next
-    }
-
-    /// Consumes the keywords if they end the statement.
-    fn last_words(&mut self, keywords: &str) -> bool {
-        let mut rest = self.0.iter();
-        let are_last = keywords.rsplit(' ').all(|keyword| is_keyword(rest.next_back(), keyword));
-        if are_last {
-            self.0 = rest.as_slice();
-        }
-        are_last
-    }
-
-    fn expected(&self, what: &str) -> Error {
-        let found = self.0.first().map_or_else(|| "its end".to_owned(), |t| t.token.to_string());
-        invalid(format!("the statement cannot be parsed: expected {what}, found {found}"))
-    }
-}
-
-fn is_keyword(token: Option<&TokenWithSpan>, keyword: &str) -> bool {
-    let Some(Token::Word(word)) = token.map(|t| &t.token) else { return false };
-    word.quote_style.is_none() && word.value.eq_ignore_ascii_case(keyword)
-}
-
-/// Converts a line and a column, both counted from 1, to a byte offset.
-fn offset(sql: &str, at: Location) -> usize {
-    let before = |n: u64| usize::try_from(n.saturating_sub(1)).unwrap_or(usize::MAX);
-    let line: usize = sql.split_inclusive('\n').take(before(at.line)).map(str::len).sum();
-    line + sql[line..].chars().take(before(at.column)).map(char::len_utf8).sum::<usize>()
 }

@@ -8,7 +8,7 @@ use lakewright_catalog::records::Table;
 use lakewright_marts::check;
 use lakewright_proto::Error;
 use lakewright_query::marts::VIEWS;
-use lakewright_query::views::Views;
+use lakewright_query::views::{base, Views};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::Mart;
 
@@ -39,11 +39,6 @@ pub(super) fn refuse_broken(change: &str, broken: &[String]) -> Result<(), Error
         "cannot {change}, because other objects depend on it; change or drop them first:\n- {}",
         broken.join("\n- ")
     )))
-}
-
-/// Removes a suffix such as `__changes`.
-fn base(name: &str) -> &str {
-    name.split_once("__").map_or(name, |(table, _)| table)
 }
 
 impl AdminService {

@@ -13,6 +13,7 @@ use lakewright_api::admin::alter_table_request::Change;
 use lakewright_catalog::command::{AlterTable, Command, TableChange};
 use lakewright_catalog::records::{HoldScope, OperationKind, Table};
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::views::TableEdit;
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::Action;
 use tokio::sync::mpsc;
@@ -91,6 +92,34 @@ impl AdminService {
             let _ = sender.send(done.map_err(Status::from)).await;
         });
         Ok(ReceiverStream::new(result))
+    }
+
+    /// Runs `DROP TABLE` or `ALTER TABLE` on a Silver table, or only checks it.
+    pub(crate) async fn edit_table(
+        &self,
+        caller: &Caller,
+        name: &str,
+        edit: &TableEdit,
+        is_plan: bool,
+    ) -> Result<(), Error> {
+        let table = self.table(caller.tenant.id, &format!("silver.{name}"))?;
+        let change = match edit.clone() {
+            TableEdit::Drop => {
+                let by = caller.principal.email.as_str().into();
+                return Box::pin(self.drop_table(caller, &by, &table, is_plan)).await.map(drop);
+            }
+            TableEdit::Rename(new) => {
+                return Box::pin(self.rename_table(caller, &table, &new, is_plan)).await.map(drop);
+            }
+            TableEdit::DropColumn(column, _) => Change::DropColumn(column),
+            TableEdit::RenameColumn(column, name) => {
+                Change::RenameColumn(pb::ColumnRename { column, name })
+            }
+            TableEdit::RetypeColumn(column, new_type) => {
+                Change::RetypeColumn(pb::ColumnRetype { column, new_type, ..Default::default() })
+            }
+        };
+        Box::pin(self.alter_column(caller, &table, &change, is_plan)).await.map(drop)
     }
 
     /// Returns the pinned pack that defines a Silver table.

@@ -5,7 +5,10 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_catalog::Read as _;
+use lakewright_marts::Status;
 use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
+use lakewright_query::TablePassport;
+use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Mart;
 
 use super::{all_columns, cell, json, list, one_batch, require_column, text};
@@ -20,11 +23,18 @@ impl AdminService {
         table: &Table,
         r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
-        let pinned = self.mart(tenant, &format!("{}.{}", table.layer, table.name))?;
-        let mut status = self.mart_status(tenant, &pinned).await?;
         let (build, version) = self.build_of(table, &r.date)?;
         let session = self.engine().session(tenant, Some(version))?;
         let (_, mart) = self.engine().session_of_build(table, &build, true)?;
+        let mut status = if build.is_frozen() {
+            let passport = TablePassport::read(&self.services().catalog.view(), table, now_us())?;
+            let is_stale = passport.build.is_some_and(|build| build.stale);
+            let (pack, mart, reads) = (String::new(), mart.clone(), Vec::new());
+            Status { pack, mart, last: None, is_stale, error: None, waiting: None, reads }
+        } else {
+            let pinned = self.mart(tenant, &format!("{}.{}", table.layer, table.name))?;
+            self.mart_status(tenant, &pinned).await?
+        };
         let columns = all_columns(&session, table)?;
         require_column(table, &columns, &r.column)?;
         let key = key_of(&mart, &r.key)?;

@@ -1,5 +1,6 @@
 //! Pack RPCs.
 
+mod commit;
 pub(crate) mod delete;
 pub(crate) mod diff;
 mod follow;
@@ -271,7 +272,7 @@ impl AdminService {
     ) -> Result<pb::PlanPackResponse, Error> {
         if let Some(change) = Box::pin(self.restored_views(tenant, pack)).await? {
             let action = format!("restore views from pack {}", pack.pack.hash());
-            Box::pin(self.pin_views(by, tenant, &change, action)).await?;
+            Box::pin(self.pin_views(by, tenant, &change, Vec::new(), action)).await?;
             if let Some(by) = stores {
                 self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
             }

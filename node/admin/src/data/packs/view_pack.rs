@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use futures::FutureExt as _;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, CommitGold, PinViews, Requester, TableSpec};
+use lakewright_catalog::command::{
+    Command, CommitGold, PinViews, Requester, TableBuild, TableSpec,
+};
 use lakewright_marts::{check, Staging};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
-use lakewright_query::views::{ViewChange, Views, VIEWS_FILE};
+use lakewright_query::views::{Draft, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_storage::pack::Pack;
 
@@ -30,6 +32,13 @@ fn tables_of(pack: &Pack) -> BTreeSet<String> {
     let marts = pack.marts().iter().map(|m| format!("{}.{}", m.layer, m.name));
     let indexes = pack.search().iter().map(|i| format!("platinum.{}", i.name));
     entities.chain(marts).chain(indexes).collect()
+}
+
+/// Returns the pack that stores views.
+pub(super) fn load(views: &Views) -> Result<Arc<LoadedPack>, Error> {
+    let files = views.files()?;
+    let pack = Pack::parse(&files).map_err(|e| invalid(format!("the views have {e}")))?;
+    Ok(LoadedPack::new(pack, files))
 }
 
 fn unqualified(name: &str) -> &str {
@@ -64,6 +73,7 @@ impl AdminService {
         by: &Requester,
         tenant: TenantId,
         change: &ViewChange,
+        tables: Vec<TableBuild>,
         action: String,
     ) -> Result<(), Error> {
         if tenant == self.services().cluster.system_tenant {
@@ -76,20 +86,19 @@ impl AdminService {
                 "views are stored in the pack `views`, but another pack has that name",
             ));
         }
-        let files = change.views.files()?;
-        let pack = Pack::parse(&files).map_err(|e| invalid(format!("the views have {e}")))?;
-        let pack = LoadedPack::new(pack, files);
-        let staging = Staging {
-            tenant,
-            pack: Arc::clone(&pack),
-            changed: change.builds.clone(),
-            dropped: change.drops.clone(),
-        };
-        // Encoding files is CPU-intensive, so keep it off the request threads.
-        let stage = self.clone().stage(staging).boxed();
-        let builds = self.services().work.clone().of_tenant(tenant, stage).await?;
+        let pack = load(&change.views)?;
+        // A view can read a table's new rows only once they have committed.
+        let later = change
+            .views
+            .readers_of(&tables.iter().map(|table| table.commit.spec.name.clone()).collect());
+        let changed = change.builds.iter().filter(|name| !later.contains(*name)).cloned().collect();
+        let staging =
+            Staging { tenant, pack: Arc::clone(&pack), changed, dropped: change.drops.clone() };
+        let builds = self.stage(staging, "view").await?;
+        let staged: Vec<String> = builds.iter().map(|build| build.spec.name.clone()).collect();
         let command = PinViews {
             builds,
+            tables,
             tenant,
             pack: new_record(&pack, tenant),
             replaces: change.views.hash.clone(),
@@ -98,7 +107,8 @@ impl AdminService {
         };
         self.make(by, Command::PinViews(command)).await?;
         for name in &change.builds {
-            if let Err(e) = self.finish_view(tenant, name, pack.pack.hash()).boxed().await {
+            let built_by = staged.contains(name).then_some(pack.pack.hash());
+            if let Err(e) = self.finish_view(tenant, name, built_by).boxed().await {
                 // The change has committed, and the mart job retries and reports this build.
                 tracing::warn!(view = name, error = %e, "cannot build a changed view; will retry");
             }
@@ -107,13 +117,27 @@ impl AdminService {
     }
 
     /// Builds all changed views, and returns the builds that can commit with the change.
-    async fn stage(self, staging: Staging) -> Result<Vec<CommitGold>, Error> {
+    pub(super) async fn stage(
+        &self,
+        staging: Staging,
+        kind: &'static str,
+    ) -> Result<Vec<CommitGold>, Error> {
+        // Encoding files is CPU-intensive, so keep it off the request threads.
+        let (work, tenant) = (self.services().work.clone(), staging.tenant);
+        work.of_tenant(tenant, self.clone().build_staged(staging, kind).boxed()).await
+    }
+
+    async fn build_staged(
+        self,
+        staging: Staging,
+        kind: &'static str,
+    ) -> Result<Vec<CommitGold>, Error> {
         let mut builds = Vec::new();
         for name in &staging.changed {
             let built = staging.build(self.services(), self.engine(), name).boxed().await;
             builds.extend(built.map_err(|e| {
                 let message =
-                    format!("cannot build view {name}: {e}; the statement was rolled back");
+                    format!("cannot build {kind} {name}: {e}; the statement was rolled back");
                 Error { message, ..e }
             })?);
         }
@@ -123,9 +147,14 @@ impl AdminService {
     }
 
     /// Builds a view, unless its build has committed with this version of the pack.
-    async fn finish_view(&self, tenant: TenantId, name: &str, pack: &str) -> Result<(), Error> {
+    async fn finish_view(
+        &self,
+        tenant: TenantId,
+        name: &str,
+        pack: Option<&str>,
+    ) -> Result<(), Error> {
         let table = self.services().catalog.view().table_by_name(tenant, Layer::Gold, name)?;
-        if table.is_some_and(|table| table.pack.as_deref() == Some(pack)) {
+        if table.is_some_and(|table| pack.is_some() && table.pack.as_deref() == pack) {
             return Ok(());
         }
         self.build_view(tenant, name).await
@@ -152,7 +181,7 @@ impl AdminService {
             return Ok(None);
         }
         let current = self.views(tenant)?;
-        let Some((_, content)) = pack.files.iter().find(|(path, _)| path == VIEWS_FILE) else {
+        let Some(mut old) = Views::parse(&pack.files)? else {
             return match current.hash.is_none() || current.is_foreign {
                 true => Ok(None),
                 false => {
@@ -160,7 +189,17 @@ impl AdminService {
                 }
             };
         };
-        let views = Views { all: Views::parse(content)?.all, ..Views::clone(&current) };
+        if let Some(table) = old.project.as_ref().and_then(|project| project.builds.as_ref()) {
+            return Err(invalid(format!("this version only records the query of table {table}")));
+        }
+        // A version does not have the rows of its tables, so the current ones stay.
+        old.all.retain(|_, view| !view.is_table());
+        old.all.extend(current.all.clone().into_iter().filter(|(_, view)| view.is_table()));
+        let mut views = Views { all: old.all, ..Views::clone(&current) };
+        if old.project.is_some() {
+            self.services().catalog.require_level(PinViews::TABLES_LEVEL)?;
+            views = Draft::default().apply(&views)?;
+        }
         self.view_session(tenant)?.check_views(&current, views).await.map(Some)
     }
 
@@ -242,6 +281,6 @@ impl AdminService {
         let mut change = session.check_views(&before, views).await?;
         // The tables may still be rebuilding, so the mart job builds the views.
         change.builds.clear();
-        self.pin_views(&"node".into(), tenant, &change, "update views".to_owned()).await
+        self.pin_views(&"node".into(), tenant, &change, Vec::new(), "update views".to_owned()).await
     }
 }

@@ -5,24 +5,28 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_catalog::command::PinViews;
 use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::Read as _;
 use lakewright_flight::{SqlUser, ViewStore};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId, TokenId};
-use lakewright_query::views::{Author, ViewStatement, Views};
+use lakewright_query::views::{Author, Draft, ViewStatement, Views, WriteStatement};
+use lakewright_query::QuerySession;
 use lakewright_server::auth::{authorize, Action, Principal};
 use parking_lot::Mutex;
 use uuid::Uuid;
 
-use crate::access::not_found;
+use crate::access::{not_found, Caller};
 use crate::service::AdminService;
 
 /// Attempts of a statement that loses the race against a change on another node.
 const MAX_ATTEMPTS: u64 = 30;
 
-/// Changes views on behalf of Flight SQL.
+/// Changes views and tables on behalf of the SQL listeners.
 pub struct ViewEndpoint {
-    admin: AdminService,
+    pub(super) admin: AdminService,
     /// Serializes each tenant's changes on this node, which would otherwise conflict.
     locks: Mutex<HashMap<TenantId, Weak<tokio::sync::Mutex<()>>>>,
 }
@@ -36,12 +40,7 @@ impl ViewStore for ViewEndpoint {
         statement: &ViewStatement,
     ) -> Result<(), Error> {
         let by = self.principal(user)?;
-        let author = Author {
-            user: by.user_id,
-            may_change_all: authorize(&by, Action::ManagePacks, by.tenant_id).is_ok(),
-            hidden: user.hidden.clone(),
-            first,
-        };
+        let author = self.author(&by, user, first)?;
         let call = match statement {
             ViewStatement::Create(_) => "create_view",
             ViewStatement::Drop(_) => "drop_view",
@@ -50,12 +49,64 @@ impl ViewStore for ViewEndpoint {
         let result = self.execute(&by, &author, statement).await;
         self.admin.denials().audit(&by, call, result)
     }
+
+    async fn write(
+        &self,
+        user: &SqlUser,
+        (reader, first): (&QuerySession, Option<Layer>),
+        draft: &Draft,
+        statement: &WriteStatement,
+    ) -> Result<Draft, Error> {
+        let by = self.writer(user)?;
+        let author = self.author(&by.principal, user, first)?;
+        let new = self
+            .admin
+            .view_session(user.tenant_id)?
+            .write(reader, &author, draft, statement)
+            .await?;
+        if let Some((table, edit)) = new.silver.as_ref().filter(|_| draft.silver.is_none()) {
+            self.admin.edit_table(&by, table, edit, true).boxed().await?;
+        }
+        Ok(new)
+    }
+
+    async fn commit(&self, user: &SqlUser, draft: Draft) -> Result<(), Error> {
+        self.commit_draft(&self.writer(user)?, draft).boxed().await
+    }
 }
 
 impl ViewEndpoint {
     /// Creates the endpoint.
     pub fn new(admin: AdminService) -> Self {
         Self { admin, locks: Mutex::default() }
+    }
+
+    fn author(
+        &self,
+        by: &Principal,
+        user: &SqlUser,
+        first: Option<Layer>,
+    ) -> Result<Author, Error> {
+        Ok(Author {
+            user: by.user_id,
+            may_change_all: authorize(by, Action::ManagePacks, by.tenant_id).is_ok(),
+            hidden: user.hidden.clone(),
+            first,
+            postgres_division: self
+                .admin
+                .services()
+                .catalog
+                .supports_level(PinViews::TABLES_LEVEL)?,
+        })
+    }
+
+    /// Authorizes a write transaction.
+    fn writer(&self, user: &SqlUser) -> Result<Caller, Error> {
+        let principal = self.principal(user)?;
+        let allowed = authorize(&principal, Action::ManagePacks, principal.tenant_id);
+        self.admin.denials().audit(&principal, "write_sql", allowed)?;
+        self.admin.services().catalog.require_level(PinViews::TABLES_LEVEL)?;
+        Ok(Caller { tenant: self.admin.tenant(&principal, "")?, principal })
     }
 
     fn principal(&self, user: &SqlUser) -> Result<Principal, Error> {
@@ -82,12 +133,12 @@ impl ViewEndpoint {
         if let ViewStatement::Refresh(name) = statement {
             let name = name.in_gold(&by.tenant_slug)?;
             let views = self.admin.views(by.tenant_id)?;
-            let view = views.all.get(name).filter(|view| view.materialized);
+            let view = views.all.get(name).filter(|view| view.is_mart());
             let view = view.ok_or_else(|| not_found(format_args!("materialized view {name}")))?;
             author.require_owner(name, view)?;
             return self.admin.build_view(by.tenant_id, name).await;
         }
-        self.save(by, author, statement).await
+        self.in_turn(by.tenant_id, |before| self.save(by, author, statement, before).boxed()).await
     }
 
     fn lock_of(&self, tenant: TenantId) -> Arc<tokio::sync::Mutex<()>> {
@@ -98,19 +149,19 @@ impl ViewEndpoint {
         lock
     }
 
-    async fn save(
+    /// Runs a change of the current views, and repeats it if another node replaces them meanwhile.
+    pub(super) async fn in_turn<'a>(
         &self,
-        by: &Principal,
-        author: &Author,
-        statement: &ViewStatement,
+        tenant: TenantId,
+        change: impl Fn(Arc<Views>) -> BoxFuture<'a, Result<(), Error>>,
     ) -> Result<(), Error> {
-        let _turn = self.lock_of(by.tenant_id).lock_owned().await;
+        let _turn = self.lock_of(tenant).lock_owned().await;
         let mut attempt = 0;
         loop {
-            let before = self.admin.views(by.tenant_id)?;
-            let result = Box::pin(self.try_save(by, author, statement, &before)).await;
+            let before = self.admin.views(tenant)?;
+            let result = change(Arc::clone(&before)).await;
             let is_outdated = matches!(&result, Err(e) if e.code == ErrorCode::Conflict)
-                && self.admin.views(by.tenant_id)?.hash != before.hash;
+                && self.admin.views(tenant)?.hash != before.hash;
             attempt += 1;
             if !is_outdated || attempt == MAX_ATTEMPTS {
                 return result;
@@ -119,15 +170,15 @@ impl ViewEndpoint {
         }
     }
 
-    async fn try_save(
+    async fn save(
         &self,
         by: &Principal,
         author: &Author,
         statement: &ViewStatement,
-        before: &Views,
+        before: Arc<Views>,
     ) -> Result<(), Error> {
         let session = self.admin.view_session(by.tenant_id)?;
-        let mut views = before.clone();
+        let mut views = Views::clone(&before);
         let action = match statement {
             ViewStatement::Create(create) => {
                 session.create_view(&mut views, create, author).await?;
@@ -142,10 +193,12 @@ impl ViewEndpoint {
             }
             ViewStatement::Refresh(_) => return Ok(()),
         };
-        let change = session.check_views(before, views).await?;
+        let change = session.check_views(&before, views).await?;
         if change.views.all == before.all {
             return Ok(());
         }
-        self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await
+        self.admin
+            .pin_views(&by.email.as_str().into(), by.tenant_id, &change, Vec::new(), action)
+            .await
     }
 }

@@ -70,6 +70,7 @@ fn restored(last: &GoldBuild) -> Option<Box<Refresh>> {
     let latest = last.refresh.as_ref()?.latest;
     Some(Box::new(Refresh {
         latest,
+        frozen: last.is_frozen(),
         reason: "restored from a backup".to_owned(),
         ..Refresh::default()
     }))
@@ -129,6 +130,10 @@ pub async fn adopt(
         };
         let last = services.catalog.view().previous::<GoldBuilds>(&table, &(table, u32::MAX))?;
         let last = last.map(|(_, last)| last);
+        // The file may be that of a transaction that was rolled back.
+        if last.as_ref().is_some_and(|last| last.is_frozen() && !last.files.is_empty()) {
+            continue;
+        }
         // The daily verification replaces a build with one of the same snapshot.
         if last.as_ref().is_some_and(|last| (last.date, last.snapshot) > (date, snapshot)) {
             continue;

@@ -1,0 +1,50 @@
+//! The write transaction of a session.
+
+use std::sync::Arc;
+
+use lakewright_proto::Error;
+use lakewright_query::views::{Draft, WriteStatement};
+use uuid::Uuid;
+
+use super::SqlSession;
+use crate::execution::ticket::Use;
+
+impl SqlSession {
+    /// Returns the uncommitted changes.
+    pub fn draft(&self) -> Arc<Draft> {
+        Arc::clone(&self.caller.state.draft.lock())
+    }
+
+    /// Replaces the uncommitted changes.
+    pub fn set_draft(&self, draft: Arc<Draft>) {
+        *self.caller.state.draft.lock() = draft;
+    }
+
+    /// Adds a statement to the uncommitted changes.
+    pub async fn write(&self, statement: &WriteStatement) -> Result<(), Error> {
+        let (service, caller) = (&self.service, self.current_caller()?);
+        let _slot = service.running.begin(&caller, Uuid::new_v4())?;
+        // The statement may depend on a model that was just built through another node.
+        service.current.catch_up().await?;
+        let claims = service.new_claims(&caller, Use::Ticket, String::new(), None, None);
+        let reader =
+            service.open_session(&caller, &claims, Some(service.engine.version()?), None)?;
+        let (first, draft) = (claims.options.schema, self.draft());
+        let draft =
+            service.view_store()?.write(&caller, (&reader, first), &draft, statement).await?;
+        self.set_draft(Arc::new(draft));
+        Ok(())
+    }
+
+    /// Commits the changes, or discards them if that fails.
+    pub async fn commit(&self) -> Result<(), Error> {
+        let draft = std::mem::take(&mut *self.caller.state.draft.lock());
+        if draft.is_empty() {
+            return Ok(());
+        }
+        let caller = self.current_caller()?;
+        let _slot = self.service.running.begin(&caller, Uuid::new_v4())?;
+        self.service.current.catch_up().await?;
+        self.service.view_store()?.commit(&caller, Arc::unwrap_or_clone(draft)).await
+    }
+}

@@ -1,0 +1,367 @@
+//! Applies a statement to a transaction's draft.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_proto::{reasons, Error, ErrorCode, Layer};
+
+use super::parse::{Columns, Source, TableEdit, Write, WriteStatement};
+use super::rows::no_rows;
+use super::{Draft, IN_PLACE_HINT};
+use crate::session::QuerySession;
+use crate::views::names::{is_builtin, key};
+use crate::views::saved::{Pending, SavedTable, SavedView, Views};
+use crate::views::statement::{CreateView, DropViews, ViewName, ViewStatement};
+use crate::views::{invalid, Author};
+
+/// The suffix of the name that dbt gives to a model while it replaces it.
+const BACKUP: &str = "__dbt_backup";
+
+/// Maximum relations and schemas that one transaction changes.
+const MAX_CHANGES: usize = 2_500;
+
+/// What a name refers to.
+enum Found {
+    Saved(String, Arc<SavedView>),
+    Silver(String),
+}
+
+struct Execution<'a> {
+    /// The user's session, with the draft as it was before the statement.
+    reader: QuerySession,
+    planner: &'a QuerySession,
+    by: &'a Author,
+    views: Views,
+    draft: Draft,
+}
+
+impl QuerySession {
+    /// Returns the draft after a statement of the user of `reader`. This session must hide no table.
+    pub fn write<'a>(
+        &'a self,
+        reader: &'a Self,
+        by: &'a Author,
+        draft: &'a Draft,
+        statement: &'a WriteStatement,
+    ) -> BoxFuture<'a, Result<Draft, Error>> {
+        Box::pin(async move {
+            let before = draft.apply(&*self.views()?)?;
+            // The rows that an `INSERT` keeps must not be older than the table's revision.
+            let mut reader = reader.clone();
+            reader.scope.version = self.scope.engine.version()?;
+            let reader = reader.with_draft(before.clone())?;
+            let mut execution = Execution {
+                reader,
+                planner: self,
+                by,
+                views: before.clone(),
+                draft: draft.clone(),
+            };
+            execution.run(&statement.0).boxed().await?;
+            let Execution { views, mut draft, .. } = execution;
+            let changed = draft.record(&before, &views);
+            if draft.edits.len() + draft.schemas.len() > MAX_CHANGES {
+                let message = format!("a transaction can change at most {MAX_CHANGES} relations");
+                return Err(Error::new(ErrorCode::ResourceExhausted, message));
+            }
+            if draft.silver.is_some() && !(draft.edits.is_empty() && draft.schemas.is_empty()) {
+                return Err(not_alone());
+            }
+            // A table's query runs at the commit, and must read the rows that it would read now.
+            let is_changed = |name: &&String| match (before.all.get(*name), views.all.get(*name)) {
+                (Some(old), Some(new)) => old.sql != new.sql || old.pending != new.pending,
+                _ => true,
+            };
+            for name in changed.iter().filter(is_changed) {
+                let mut readers = views.readers_of(&[name.clone()].into());
+                readers.retain(|reader| views.all.get(reader).is_some_and(|view| view.is_table()));
+                if !readers.is_empty() {
+                    return Err(invalid(format!(
+                        "cannot change {name}, because the new table {} reads it; run COMMIT first",
+                        Views::list(&readers)
+                    )));
+                }
+            }
+            Ok(draft)
+        })
+    }
+}
+
+fn not_alone() -> Error {
+    invalid("a change to a Silver table must be the only change of its transaction")
+}
+
+fn exists(what: &str, name: &str) -> Error {
+    Error::new(ErrorCode::AlreadyExists, format!("{what} {name} already exists"))
+}
+
+fn no_schema(name: &str) -> Error {
+    Error::new(ErrorCode::NotFound, format!("schema {name} does not exist"))
+}
+
+fn read_only(message: String) -> Error {
+    invalid(message).because(reasons::READ_ONLY, &[])
+}
+
+impl Execution<'_> {
+    async fn run(&mut self, write: &Write) -> Result<(), Error> {
+        match write {
+            Write::View(ViewStatement::Create(create)) => self.create(create, None).boxed().await?,
+            Write::CreateTable { create, columns, is_temporary } => {
+                self.create(create, Some((columns, *is_temporary))).boxed().await?;
+            }
+            Write::View(ViewStatement::Drop(drop)) => self.remove(drop, false)?,
+            Write::DropTables(drop) => self.remove(drop, true)?,
+            Write::View(ViewStatement::Refresh(name)) => {
+                let (key, view) = self.saved(name)?;
+                if !view.is_mart() {
+                    return Err(invalid(format!("{key} is not a materialized view")));
+                }
+                self.put(key, SavedView { pending: Some(Pending::Query), ..view });
+            }
+            Write::Alter { name, if_exists, is_view, edit } => {
+                match (self.find(name, *if_exists)?, edit) {
+                    (None, _) => {}
+                    (Some(Found::Silver(table)), _) => self.change_silver(table, *is_view, edit)?,
+                    (Some(Found::Saved(key, view)), TableEdit::Rename(new)) => {
+                        self.rename(key, &view, new)?;
+                    }
+                    (Some(Found::Saved(key, _)), _) => {
+                        return Err(invalid(format!(
+                            "changing the columns of {key} is not supported; create it again"
+                        )))
+                    }
+                }
+            }
+            Write::Insert { name, columns, source } => {
+                let (key, mut table) = self.saved(name)?;
+                self.reader.insert((&key, &mut table), columns, source).boxed().await?;
+                self.put(key.clone(), table);
+                if let Source::Query(sql) = source {
+                    self.planner.default_reads(&self.views, sql, self.by).await?;
+                    self.planner.check_view(&mut self.views, &key).boxed().await?;
+                }
+            }
+            Write::Truncate(names) => {
+                for name in names {
+                    let (key, mut table) = self.saved(name)?;
+                    table.truncate(&key)?;
+                    self.put(key, table);
+                }
+            }
+            Write::Comment { name, column, text } => {
+                let (key, mut view) = self.saved(name)?;
+                match column {
+                    None => view.description.clone_from(text),
+                    Some(column) if view.columns.iter().all(|(name, _)| name != column) => {
+                        return Err(invalid(format!("column {column} of {key} does not exist")));
+                    }
+                    Some(column) if text.is_empty() => _ = view.comments.remove(column),
+                    Some(column) => _ = view.comments.insert(column.clone(), text.clone()),
+                }
+                self.put(key, view);
+            }
+            Write::Index { name, unique } => {
+                let (key, mut view) = self.saved(name)?;
+                if !view.is_table() || view.pending.is_none() {
+                    let mut fresh = self.views.clone();
+                    // dbt creates the indexes that it misses instead of refreshing the view.
+                    view.pending = view.is_mart().then_some(Pending::Query);
+                    fresh.all.insert(key.clone(), Arc::new(view.clone()));
+                    self.reader.with_draft(fresh)?.verify(&key, unique.as_slice()).boxed().await?;
+                }
+                if let Some(table) = &mut view.table {
+                    let new = unique.clone().filter(|new| !table.constraints.contains(new));
+                    table.constraints.extend(new);
+                }
+                self.put(key, view);
+            }
+            // Every build records its statistics.
+            Write::Analyze => {}
+            Write::CreateSchema { name, if_not_exists } => {
+                if !self.has_schema(name) {
+                    self.draft.schemas.insert(name.clone(), true);
+                } else if !if_not_exists {
+                    return Err(exists("schema", name));
+                }
+            }
+            Write::DropSchema { name, if_exists, cascade } => {
+                let own = self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
+                let own: BTreeSet<String> = own.map(|(key, _)| key.clone()).collect();
+                if is_builtin(name) {
+                    return Err(read_only(format!("schema {name} is built in")));
+                } else if !self.has_schema(name) {
+                    return if *if_exists { Ok(()) } else { Err(no_schema(name)) };
+                } else if !own.is_empty() && !cascade {
+                    return Err(invalid(format!("schema {name} is not empty; use CASCADE")));
+                }
+                self.views.remove(&own, true, self.by)?;
+                self.draft.schemas.insert(name.clone(), false);
+            }
+        }
+        Ok(())
+    }
+
+    fn put(&mut self, key: String, view: SavedView) {
+        self.views.all.insert(key, Arc::new(view));
+    }
+
+    fn has_schema(&self, name: &str) -> bool {
+        is_builtin(name) || name == "public" || self.views.schemas().any(|known| known == name)
+    }
+
+    fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<Found>, Error> {
+        let (scope, (schema, name)) = (&self.reader.scope, written.split(&self.reader.slug)?);
+        if let Some((key, view)) = scope.view_named(schema, name)? {
+            return Ok(Some(Found::Saved(key, view)));
+        }
+        let is_dropped = self.draft.edits.contains_key(name);
+        let mut layers = scope.search.to_vec();
+        layers.retain(|layer| schema.is_none_or(|schema| schema == layer.as_str()));
+        match scope.locate(&layers, name)?.filter(|layer| *layer != Layer::Gold || !is_dropped) {
+            Some(Layer::Silver) => Ok(Some(Found::Silver(name.to_owned()))),
+            Some(layer) => Err(read_only(format!("{layer}.{name} is read-only in SQL"))),
+            None if is_optional => Ok(None),
+            None => {
+                let message = format!("relation {} does not exist", written.0.join("."));
+                Err(Error::new(ErrorCode::NotFound, message).because(reasons::UNDEFINED_TABLE, &[]))
+            }
+        }
+    }
+
+    fn saved(&self, name: &ViewName) -> Result<(String, SavedView), Error> {
+        match self.find(name, false)? {
+            Some(Found::Saved(key, view)) => Ok((key, SavedView::clone(&view))),
+            _ => Err(read_only(format!(
+                "{} is a Silver table, whose rows are read-only in SQL; use `lakewright load`",
+                name.0.join(".")
+            ))),
+        }
+    }
+
+    /// Returns the key for a new relation, and the relation that is in its way.
+    fn place(&self, schema: &str, name: &str) -> Result<(String, Option<Arc<SavedView>>), Error> {
+        if is_builtin(schema) && schema != "gold" {
+            return Err(read_only(format!(
+                "schema {schema} is read-only in SQL; create {name} in gold or in a new schema"
+            )));
+        } else if !self.has_schema(schema) {
+            return Err(no_schema(schema));
+        }
+        let key = key(Some(schema), name);
+        let old = self.views.all.get(&key).cloned();
+        match old.as_ref().map(|old| old.address(&key)) {
+            Some(other) if other != (schema, name) => {
+                let message = format!(
+                    "{schema}.{name} and {}.{} would both be stored as gold.{key}; rename one",
+                    other.0, other.1
+                );
+                return Err(Error::new(ErrorCode::AlreadyExists, message));
+            }
+            None if !self.draft.edits.contains_key(&key) => self.planner.require_free_key(&key)?,
+            _ => {}
+        }
+        let is_free = self.views.project.as_ref().is_some_and(|p| p.replaceable.contains(&key));
+        Ok((key, old.filter(|_| !is_free)))
+    }
+
+    async fn create(
+        &mut self,
+        create: &CreateView,
+        table: Option<(&Columns, bool)>,
+    ) -> Result<(), Error> {
+        let (schema, name) = create.name.split(&self.reader.slug)?;
+        let schema = schema.unwrap_or("gold");
+        let (key, old) = self.place(schema, name)?;
+        let is_temporary = table.is_some_and(|(_, is_temporary)| is_temporary);
+        match &old {
+            _ if is_temporary && self.views.all.contains_key(&key) => {
+                return Err(exists("relation", name))
+            }
+            Some(_) if create.if_not_exists => return Ok(()),
+            Some(old) if !create.or_replace || old.is_table() => {
+                return Err(exists("relation", name))
+            }
+            _ => {}
+        }
+        let mut view = SavedView::new(create, self.by);
+        view.model = Some((schema.to_owned(), name.to_owned()));
+        view.pending = (view.materialized || is_temporary).then_some(Pending::Query);
+        if let Some((Columns { names, types, constraints }, _)) = table {
+            let (types, constraints) = (types.clone(), constraints.clone());
+            if view.sql.is_empty() {
+                (view.sql, view.pending) =
+                    (no_rows(names, &types), Some(Pending::Rows(Vec::new())));
+            }
+            view.table = Some(SavedTable { types, constraints, ..SavedTable::default() });
+        }
+        self.planner
+            .define(&mut self.views, (&key, view), &create.columns, self.by)
+            .boxed()
+            .await?;
+        // Later runs of a snapshot would fail, so the first must not appear to keep history.
+        if table.is_some() && create.sql.contains(") as dbt_scd_id") {
+            return Err(invalid(format!("dbt snapshots are not supported: {IN_PLACE_HINT}")));
+        }
+        self.planner.check_view(&mut self.views, &key).boxed().await
+    }
+
+    fn remove(&mut self, drop: &DropViews, is_table: bool) -> Result<(), Error> {
+        let mut keys = BTreeSet::new();
+        for name in &drop.names {
+            match self.find(name, drop.if_exists)? {
+                Some(Found::Saved(key, view)) => {
+                    view.require_kind(&key, is_table, drop.materialized)?;
+                    keys.insert(key);
+                }
+                Some(Found::Silver(table)) => {
+                    self.change_silver(table, !is_table, &TableEdit::Drop)?
+                }
+                None => {}
+            }
+        }
+        self.views.remove(&keys, drop.cascade, self.by)
+    }
+
+    fn rename(&mut self, old: String, view: &SavedView, name: &str) -> Result<(), Error> {
+        let schema = view.address(&old).0.to_owned();
+        let (key, None) = self.place(&schema, name)? else { return Err(exists("relation", name)) };
+        let pending = match &view.pending {
+            Some(Pending::Copy(from)) if *from == key => None,
+            None if view.is_table() => Some(Pending::Copy(old.clone())),
+            None if view.materialized => Some(Pending::Query),
+            pending => pending.clone(),
+        };
+        self.views.all.remove(&old);
+        if name.ends_with(BACKUP) {
+            self.draft.backups.insert(old, key.clone());
+        }
+        self.put(
+            key,
+            SavedView { model: Some((schema, name.to_owned())), pending, ..view.clone() },
+        );
+        Ok(())
+    }
+
+    fn change_silver(
+        &mut self,
+        table: String,
+        as_view: bool,
+        edit: &TableEdit,
+    ) -> Result<(), Error> {
+        if as_view {
+            return Err(invalid(format!("{table} is a table, not a view")));
+        } else if self.draft.silver.is_some() {
+            return Err(not_alone());
+        }
+        if let TableEdit::DropColumn(column, true) = edit {
+            if self.reader.table_schema(Layer::Silver, &table)?.index_of(column).is_err() {
+                return Ok(());
+            }
+        }
+        self.draft.silver = Some((table, edit.clone()));
+        Ok(())
+    }
+}
