@@ -126,7 +126,7 @@ def test_a_node_that_still_runs_ends_when_its_cluster_is_restored_elsewhere(tmp_
     new = Lost(tmp_path)
     new.data = tmp_path / "elsewhere"
     new.token = old.token
-    report = new.restore("--from", str(file), "--yes", "--skip-journal")
+    report = new.restore("--from", str(file), "--yes")
     assert report["lost"] and all("is not in the backup" in lost["why"] for lost in report["lost"]), report["lost"]
     wait_until("the old node ends", lambda: not old.alive(), 60)
     assert "restored elsewhere" in old.tail(200)

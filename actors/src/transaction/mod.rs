@@ -6,9 +6,9 @@
 //! rolled back by a revision too.
 
 mod history;
-pub mod journal;
 mod losses;
 mod recovery;
+pub mod restore;
 mod revision;
 mod text_key;
 mod trial;
@@ -19,7 +19,7 @@ use std::sync::Arc;
 use lakewright_catalog::command::{Command, OperationStep as Step, OPERATION_LEVEL};
 use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::records::{
-    Connector, OpenOperation, OperationState, Revision, RunMode, RunScope, Table,
+    Connector, OpenOperation, OperationState, RecordSet, Revision, RunMode, RunScope, Table,
 };
 pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
 use lakewright_catalog::{ProposeError, Read as _, View};
@@ -29,9 +29,9 @@ use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
 
 pub use self::history::{history, is_blank, loads};
-pub use self::losses::{losses, Loss, MAX_SAMPLES};
+pub use self::losses::{changed_values, losses, records_of_keys, Loss, MAX_SAMPLES};
 use self::recovery::{conclude, is_abandoned, merged, rebuilt, take_over};
-pub use self::recovery::{fail_interrupted, watch};
+pub use self::recovery::{discard_pack, fail_interrupted, watch};
 pub use self::text_key::compare_as_text;
 pub use self::trial::{preview, Trial};
 pub use self::undo::Undo;
@@ -56,6 +56,8 @@ pub struct Transaction {
     id: RunId,
     /// False during an upgrade from below level 13, when a load is only queued on this node.
     is_logged: bool,
+    /// The earlier records that a replacement leaves in effect.
+    pub kept: RecordSet,
     turn: Option<OwnedMutexGuard<()>>,
 }
 
@@ -89,6 +91,7 @@ impl Transaction {
             tenant,
             table: table.to_owned(),
             id: RunId::generate(),
+            kept: RecordSet::default(),
             is_logged: services.catalog.supports_level(OPERATION_LEVEL)?,
         };
         if tx.is_logged {
@@ -203,8 +206,8 @@ impl Transaction {
                 services.wait_for(|view| rebuilt(view, self.tenant, &self.table)).await?;
             }
             self.step(Step::Run(run, own.config_json)).await?;
-            let (table, open) = self.state()?;
-            journal::write(services, &table, &open).await?;
+            // Otherwise, a restore would adopt the run's records as if they had been committed.
+            services.catalog.persist().await?;
         } else {
             let mut config = config.clone();
             if let Some(scope) = connector.configured_scope() {
@@ -254,7 +257,7 @@ impl Transaction {
         let mut revision = revision::of(
             &self.services,
             &table,
-            Operation { files, ..operation },
+            Operation { files, boundary: operation.boundary.without(&self.kept), ..operation },
             OperationState::Committed,
         )?;
         if pack != revision.from_pack {
@@ -292,15 +295,23 @@ impl Transaction {
     /// Rebuilds the table with a pack version that may change any column or the key, and commits.
     pub async fn alter(self, hash: &str, renames: Vec<(String, String)>) -> Result<Effect, Error> {
         let (table, open) = self.state()?;
+        let (services, since) = (Arc::clone(&self.services), open.operation.started_at);
         let operation = Operation {
             kind: OperationKind::Alter,
             pack_after: Some(hash.to_owned()),
             ..open.operation
         };
-        let mut revision =
-            revision::of(&self.services, &table, operation, OperationState::Committed)?;
-        revision::set_pack(&self.services, &table, &mut revision, hash, &renames)?;
-        self.revise_own(revision).await
+        let revise = async {
+            let mut revision =
+                revision::of(&services, &table, operation, OperationState::Committed)?;
+            revision::set_pack(&services, &table, &mut revision, hash, &renames)?;
+            self.revise_own(revision).await
+        };
+        let outcome = Box::pin(revise).await;
+        if outcome.is_err() {
+            Box::pin(discard_pack(&services, table.tenant_id, hash, since)).await;
+        }
+        outcome
     }
 
     /// Carries out a revision that was planned from the pack version at the transaction's start.

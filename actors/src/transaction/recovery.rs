@@ -3,15 +3,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_catalog::command::{Command, OperationStep as Step};
-use lakewright_catalog::keyspace::{Alerts, Nodes, OpenOperations, Queue};
+use lakewright_catalog::command::{Command, Deletion, OperationStep as Step};
+use lakewright_catalog::keyspace::{Alerts, Nodes, OpenOperations, Packs, Queue};
 use lakewright_catalog::records::{
     Alert, NodeState, OpenOperation, OperationKind, OperationState, Revision, Table,
 };
 use lakewright_catalog::{ProposeError, Read as _, View};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
 
-use super::{journal, revision};
+use super::revision;
 use crate::services::Services;
 
 /// The interval between searches for the transactions of failed nodes.
@@ -72,6 +72,32 @@ async fn step(services: &Services, key: Key<'_>, step: Step) -> Result<(), Error
     }
 }
 
+/// Deletes the pack version of a failed change, unless it was stored before `since` or is in use.
+/// It would otherwise be the pack's latest version.
+pub async fn discard_pack(services: &Services, tenant: TenantId, hash: &str, since: i64) {
+    let is_unused = || -> Result<bool, Error> {
+        let view = services.catalog.view();
+        let open = view.scan::<OpenOperations>(&tenant)?;
+        Ok(view.get::<Packs>(&hash.to_owned())?.is_some_and(|pack| pack.created_at >= since)
+            && open.iter().flat_map(|(_, of)| &of.revision).all(|of| of.pack != hash))
+    };
+    if is_unused().unwrap_or(false) {
+        let delete = Command::Delete { tenant, what: Deletion::Pack(hash.to_owned()) };
+        if let Err(e) = services.catalog.propose("node", delete).await {
+            tracing::info!(hash, error = %Error::from(e), "a failed change keeps its pack version");
+        }
+    }
+}
+
+/// Marks a transaction as failed, which cancels its revision.
+async fn fail(services: &Services, key: Key<'_>, open: &OpenOperation) -> Result<(), Error> {
+    step(services, key, Step::Fail(INTERRUPTED.to_owned())).await?;
+    if let (Some(revision), OperationKind::Alter) = (&open.revision, open.operation.kind) {
+        Box::pin(discard_pack(services, key.0, &revision.pack, open.operation.started_at)).await;
+    }
+    Ok(())
+}
+
 /// Stops the runs and revisions that this node left open. Call this before it starts any work.
 pub async fn fail_interrupted(services: &Services) -> Result<(), Error> {
     let all = services.catalog.view().all::<OpenOperations>()?;
@@ -80,7 +106,7 @@ pub async fn fail_interrupted(services: &Services) -> Result<(), Error> {
             && open.failure.is_none()
             && open.operation.state == OperationState::Open
         {
-            step(services, (tenant, &table, open.id), Step::Fail(INTERRUPTED.to_owned())).await?;
+            fail(services, (tenant, &table, open.id), &open).await?;
         }
     }
     Ok(())
@@ -146,11 +172,14 @@ pub(super) async fn conclude(services: &Services, key: Key<'_>) -> Result<(), Er
         let has_changes =
             !of.runs.is_empty() || of.pack_before != of.pack_after || open.revision.is_some();
         let next = match table {
-            Some(table) if of.state != OperationState::Open => {
-                journal::write(services, &table, &open).await?;
+            Some(_) if of.state != OperationState::Open => {
+                services.catalog.persist().await?;
                 Step::Release
             }
-            Some(_) if has_changes && open.failure.is_none() => Step::Fail(INTERRUPTED.to_owned()),
+            Some(_) if has_changes && open.failure.is_none() => {
+                fail(services, key, &open).await?;
+                continue;
+            }
             Some(table) if has_changes => match roll_back(services, &table, &open) {
                 Err(e) if e.code == ErrorCode::Conflict => keep(services, &table, &e).await?,
                 planned => planned?,

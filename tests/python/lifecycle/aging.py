@@ -119,7 +119,7 @@ class AgingNode(Node):
         self.kill()
         self.data.rename(self.dir / "lost")
         command = [self.binary, "--output", "json", "backup", "restore", *self.configured()]
-        command += [] if journal else ["--skip-journal"]
+        command += ["--replay-journal"] if journal else []
         done = subprocess.run(
             [*command, "--from", backup, "--yes"], env=self.env, capture_output=True, text=True
         )

@@ -10,9 +10,9 @@ from lake import wait_until
 from .server import Server
 
 
-def load(node: Server, text: str) -> None:
+def load(node: Server, text: str, *options: str) -> None:
     (path := node.source / "deals.csv").write_text("id,amount\n" + text)
-    node.cli("load", str(path))
+    node.cli("load", str(path), *options)
 
 
 def segments(node: Server) -> list[Path]:
@@ -47,11 +47,34 @@ def test_a_restore_needs_no_scheduled_backup(tmp_path: Path) -> None:
         assert state() == before
 
 
+def test_going_back_keeps_transactions_revocations_and_holds(tmp_path: Path) -> None:
+    with Server(tmp_path, "catalog.backup_every=0s", "catalog.backups_kept=1") as node:
+        token, file = node.new_token(), str(tmp_path / "early.backup")
+        load(node, "1,10\n2,20\n")
+        node.cli("backup", "create", "--to", file, token=node.admin)
+        load(node, "3,30.5\n", "--replace")
+        node.cli("token", "revoke", token["id"])
+        # This deletes the journal so far, which leaves only the table's log.
+        node.back_up()
+        load(node, "4,40\n")
+        node.cli("undo", "deals", "--yes")
+        node.cli("table", "delete", "deals", "--yes")
+        node.cli("hold", "create", "lawsuit", "--subject", "kim@example.com")
+        assert not list(node.lake.rglob("_operations"))
+
+        assert not node.restore("--from", file)["gone"]
+        node.settle("deals")
+        assert node.sql("SELECT id, amount FROM deals") == [(3, 30.5)]
+        assert [hold["name"] for hold in node.json("hold", "list")] == ["lawsuit"]
+        node.error("sql", "SELECT 1", token=token["secret"])
+
+
 def test_only_a_revocation_is_acknowledged_without_the_lake(tmp_path: Path) -> None:
     with Server(tmp_path) as node:
         token = node.new_token()
         written = segments(node)
         with node.outage():
+            assert "was not made" in node.error("hold", "create", "lawsuit")
             node.cli("token", "revoke", token["id"])
             node.error("sql", "SELECT 1", token=token["secret"])
             assert "was not made" in node.error("hold", "create", "lawsuit")
@@ -85,6 +108,17 @@ def test_verify_finds_each_damaged_object(tmp_path: Path) -> None:
         segments(node)[1].unlink()
         report = node.restore()
         assert "is missing" in report["journal"]["gap"] and "revoke them" in str(report["next"])
+
+
+def test_a_restore_notices_that_the_journal_ends_early(tmp_path: Path) -> None:
+    with Server(tmp_path, "catalog.backup_every=0s") as node:
+        load(node, "1,10\n")
+        kept = len(segments(node))
+        load(node, "2,20\n", "--replace")
+        node.kill()
+        for path in segments(node)[kept:]:
+            path.unlink()
+        assert "end of the journal" in node.restore()["journal"]["gap"]
 
 
 def test_a_scheduled_verification_alerts_and_renews_the_backup(tmp_path: Path) -> None:

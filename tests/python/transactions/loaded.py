@@ -7,6 +7,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
+import psycopg
+
 from .lifetime import Lifetime
 from .server import Server
 
@@ -92,7 +94,18 @@ class Loaded(Lifetime):
     def alter(self, command: str, *arguments: str) -> None:
         if command in ("rename", "delete"):
             self.node.cli("sql", "DROP MATERIALIZED VIEW IF EXISTS size")
-        self.node.cli("table", command, self.name, *arguments, "--yes")
+        if self.rng.random() < 0.5:
+            self.node.cli("table", command, self.name, *arguments, "--yes")
+        else:
+            statement = {
+                "rename-column": "ALTER TABLE {} RENAME COLUMN {} TO {}",
+                "retype-column": "ALTER TABLE {} ALTER COLUMN {} TYPE {}",
+                "drop-column": "ALTER TABLE {} DROP COLUMN {}",
+                "rename": "ALTER TABLE {} RENAME TO {}",
+                "delete": "DROP TABLE {}",
+            }[command]
+            with psycopg.connect(**self.node.postgres()) as connection:
+                connection.execute(statement.format(self.name, *arguments))
         self.changes += 1
 
     def undo(self, *flags: str) -> None:
@@ -232,6 +245,13 @@ class Loaded(Lifetime):
             self.check()
         self.node.settle(self.name)
 
+    def step_interrupted_alter(self) -> None:
+        packs = self.node.json("pack", "list")
+        rename = ("table", "rename-column", self.name, self.amount, "never", "--yes")
+        self.node.crash("rebuild.swap.before", *rename)
+        self.node.settle(self.name)
+        assert self.node.json("pack", "list") == packs
+
     def step_change(self) -> None:
         self.rng.choice([self.step_load, self.step_replace, self.step_undo_or_redo])()
 
@@ -244,7 +264,7 @@ class Loaded(Lifetime):
     def step_restore_without_journal(self) -> None:
         backup = self.node.back_up()
         self.step_change()
-        self.node.restore("--from", backup, "--skip-journal")
+        self.node.restore("--from", backup)
         self.resume()
 
     def step_erase(self) -> None:

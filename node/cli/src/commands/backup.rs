@@ -71,11 +71,15 @@ pub(crate) enum Cmd {
 pub(crate) struct RestoreArgs {
     #[command(flatten)]
     config: ConfigArgs,
-    /// Backup ID or file. Defaults to the newest valid backup in the object store.
+    /// Backup ID or file to return to. Defaults to the newest valid backup in the object store,
+    /// followed by the journal.
     #[arg(long, value_name = "BACKUP|FILE")]
     from: Option<String>,
-    /// Discard the administrative changes after the backup, including revocations and legal holds.
-    /// Later records are still recovered.
+    /// Also repeat all changes after the backup. This is the default without --from.
+    #[arg(long, conflicts_with = "skip_journal")]
+    replay_journal: bool,
+    /// Discard the administrative changes after the backup, except revocations, legal holds and
+    /// erasures. Later records are still recovered. This is the default with --from.
     #[arg(long)]
     skip_journal: bool,
     /// Skip the confirmation prompt.
@@ -299,7 +303,7 @@ pub(crate) fn restore(ctx: &Context, args: &RestoreArgs) -> Result<(), Error> {
     telemetry::init_logs(&config.log)?;
     threads::serving()?.block_on(Box::pin(async {
         let mut restore = Restore::prepare(config, args.from.as_deref()).await?;
-        restore.replays_journal = !args.skip_journal;
+        restore.replays_journal = args.replay_journal || args.from.is_none() && !args.skip_journal;
         for damaged in &restore.passed_over {
             ctx.out.remark(&format!("damaged: {damaged}"));
         }

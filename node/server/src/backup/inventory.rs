@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::keyspace::{
-    ArchiveFiles, DeletionVectors, EndedFiles, Files, IndexRuns, Manifests, Shards,
+    ArchiveFiles, Connectors, DeletionVectors, EndedFiles, Files, IndexRuns, Manifests, Shards,
 };
 use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::{FileEntry, RunStatus};
@@ -134,6 +134,26 @@ pub async fn missing_archives(state: &CatalogStore, store: &Store) -> Result<Vec
 }
 
 impl Inventory {
+    /// Returns whether a file from after `time` shows that the end of the journal is lost. A
+    /// connector or a load is in the journal before it writes anything.
+    pub fn outruns_journal(&self, catalog: &Catalog, time: i64) -> Result<bool, Error> {
+        let view = catalog.view();
+        for file in self.bronze.iter().filter(|file| written_at(&file.path) > Some(time)) {
+            let (tenant, origin) = (file.footer.tenant, file.footer.origin.as_ref());
+            let Some((origin, run)) = origin.filter(|of| !of.packed).zip(file.footer.run) else {
+                continue;
+            };
+            let connector = view.get::<Connectors>(&(tenant, origin.connector))?;
+            if connector.is_none_or(|of| of.config_json.contains("\"upload:"))
+                && view.operation_run(tenant, run)?.is_none()
+                && view.run(tenant, run)?.is_none()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// Forgets the files that the catalog has rejected or deleted by `time`, its last command.
     pub fn discard_settled(&mut self, catalog: &Catalog, time: i64) -> Result<(), Error> {
         let view = catalog.view();

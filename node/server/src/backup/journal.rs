@@ -43,15 +43,20 @@ pub(super) fn checksum_at(entries: &[Arc<Entry>], index: u64) -> Option<u64> {
 impl Journal for Backups {
     async fn persist(&self, within: Duration) -> Result<(), Error> {
         let outcome = tokio::time::timeout(within, Box::pin(self.store_entries())).await;
-        let outcome = outcome.unwrap_or_else(|_| {
-            let why = format!("{} did not respond within {within:?}", self.services.store);
-            Err(Error::new(ErrorCode::Unavailable, why))
-        });
+        let outcome = outcome.unwrap_or_else(|_| Err(self.timed_out(within)));
         let was_failing = self.journal.is_failing.swap(outcome.is_err(), Ordering::Relaxed);
         if let (Err(e), false) = (&outcome, was_failing) {
             tracing::warn!(error = %e, "failed to write the catalog's journal; will retry");
         }
         outcome
+    }
+
+    async fn check(&self, within: Duration) -> Result<(), Error> {
+        if self.is_failing() {
+            return self.persist(within).await;
+        }
+        let outcome = tokio::time::timeout(within, self.services.check_store()).await;
+        outcome.unwrap_or_else(|_| Err(self.timed_out(within)))
     }
 
     fn is_failing(&self) -> bool {
@@ -60,6 +65,11 @@ impl Journal for Backups {
 }
 
 impl Backups {
+    fn timed_out(&self, within: Duration) -> Error {
+        let why = format!("{} did not respond within {within:?}", self.services.store);
+        Error::new(ErrorCode::Unavailable, why)
+    }
+
     /// Makes commands wait for the journal, and gives a new cluster its first backup.
     pub async fn open_journal(self: &Arc<Self>) {
         self.services.catalog.attach(Arc::<Self>::downgrade(self));

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use futures::{stream, StreamExt as _, TryStreamExt as _};
+use lakewright_catalog::codec::{decode_value, encode_value};
 use lakewright_catalog::journal::Entry;
-use lakewright_catalog::state::codec::{decode_value, encode_value};
 use lakewright_catalog::CatalogStore;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::object::Store;
@@ -84,6 +84,9 @@ pub(super) struct Replayed {
     pub gap: Option<String>,
 }
 
+/// Reads the catalog after each entry.
+pub(super) type Observer = Arc<dyn Fn(&CatalogStore) -> Result<(), Error> + Send + Sync>;
+
 /// Applies the entries after `index`, up to `until`.
 pub(super) async fn replay(
     store: &Store,
@@ -91,6 +94,7 @@ pub(super) async fn replay(
     incarnation: u32,
     mut index: u64,
     until: u64,
+    observer: Option<Observer>,
 ) -> Result<Replayed, Error> {
     let mut segments = list(store).await?;
     segments.retain(|s| s.incarnation == incarnation && s.last > index && s.first <= until);
@@ -115,11 +119,14 @@ pub(super) async fn replay(
             }
             entries => entries?,
         };
-        let state = Arc::clone(state);
+        let (state, observer) = (Arc::clone(state), observer.clone());
         index = blocking(move || {
             for entry in entries {
                 if entry.index == index + 1 && index < until && state.redo(entry)? {
                     index += 1;
+                    if let Some(observe) = &observer {
+                        observe(&state)?;
+                    }
                 }
             }
             Ok(index)

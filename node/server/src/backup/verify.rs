@@ -73,7 +73,8 @@ impl Backups {
             }
             state => state?,
         };
-        let replayed = segment::replay(store, &state, incarnation, backup.log_index, until).await?;
+        let replayed =
+            segment::replay(store, &state, incarnation, backup.log_index, until, None).await?;
         let (time, version) = state.clock()?;
         (result.version, result.catalog_time) = (version, Some(lakewright_api::time(time)));
         match (replayed.gap, checksum_at(&live, replayed.index)) {

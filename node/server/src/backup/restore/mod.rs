@@ -11,6 +11,7 @@ pub mod appended;
 pub mod chain;
 pub(crate) mod draft;
 pub mod gold;
+mod later;
 pub mod plan;
 pub mod repair;
 pub mod report;
@@ -23,6 +24,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use lakewright_actors::services::Services;
+use lakewright_actors::transaction::restore::reinstate;
 use lakewright_catalog::command::{Command, Restored};
 use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards, Tenants};
 use lakewright_catalog::records::{Run, RunStatus};
@@ -162,8 +164,9 @@ impl Restore {
         let cache = self.config.caches().catalog_state.0;
         let state = archive::load(self.copy.0.clone(), data.join("catalog"), cache).await?;
         let until = if self.replays_journal { u64::MAX } else { self.backup.log_index };
-        let replay =
-            |after| segment::replay(&self.store, &state, self.backup.incarnation, after, until);
+        let replay = |after| {
+            segment::replay(&self.store, &state, self.backup.incarnation, after, until, None)
+        };
         let replayed = replay(self.backup.log_index).await?;
         // The key may have been rotated since the backup.
         let cluster = state.view().cluster()?;
@@ -221,7 +224,7 @@ impl Restore {
         has_journal: bool,
     ) -> Result<Option<String>, Error> {
         if !self.replays_journal {
-            return Ok(Some("the journal was skipped".to_owned()));
+            return Ok(Some("the journal was skipped; --replay-journal repeats it".to_owned()));
         }
         let reached = (self.backup.incarnation, replayed.index);
         let listing = archive::list(&self.store).await?;
@@ -253,6 +256,8 @@ impl Restore {
         let is_current = report.journal_gap.is_none();
         if is_current {
             inventory.discard_settled(&catalog, report.catalog_time)?;
+            let is_cut = inventory.outruns_journal(&catalog, report.catalog_time)?;
+            report.journal_gap = is_cut.then(|| "the end of the journal is missing".to_owned());
         }
         let version = catalog.view().version()?;
         let restored = restored(&self.backup, report.incarnation, &inventory, now_us());
@@ -276,10 +281,21 @@ impl Restore {
         report.repaired = Box::pin(repair::repair(&services, &inventory, &erased)).await?;
         (report.gold_days, report.gold_refused) = gold::adopt(&services, &inventory).await?;
         adopt(&services, &inventory, plan, &mut report, progress).await?;
-        let packs = Box::pin(lakewright_actors::transaction::journal::reinstate(
-            &services, version, is_current,
-        ))
-        .await?;
+        let mut later = later::Later::default();
+        if !is_current {
+            let read =
+                later::read(&self.store, &self.backup, &self.copy.0, services.catalog.store());
+            later = Box::pin(read).await?;
+            later.passed_over.retain(|backup| !report.passed_over.contains(backup));
+            report.passed_over.append(&mut later.passed_over);
+        }
+        let packs = Box::pin(reinstate(&services, version, is_current, later.transactions)).await?;
+        for command in later.restrictions {
+            let what = command.to_string();
+            if let Err(e) = services.catalog.propose("restore", command).await {
+                report.repaired.lost.push((what, e.to_string()));
+            }
+        }
         report.replaced_packs.retain(|hash, _| !packs.contains(hash));
         report.runs = end_runs(&services).await?;
         report.held_until =

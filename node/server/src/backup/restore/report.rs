@@ -209,8 +209,9 @@ impl Report {
         if self.journal_gap.is_some() {
             out.push(format!(
                 "repeat any changes made after {since} to tenants, users, roles, connectors, \
-                 packs, views, legal holds and schedules, and any dead letter replays. Tokens \
-                 revoked since then are valid again; revoke them"
+                 packs, views and schedules, and any dead letter replays. If the journal is \
+                 damaged or absent, also repeat loads, undos and legal holds; tokens revoked \
+                 since then are valid again in that case, so revoke them"
             ));
         }
         if let Some(until) = self.held_until {

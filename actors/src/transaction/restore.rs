@@ -1,18 +1,17 @@
-//! A copy of each transaction in the object store. Bronze alone does not show which records were
-//! replaced or undone, so a restore needs the entries where the catalog's journal is skipped or
-//! incomplete.
+//! Repeats the transactions that followed a backup, for a restore that returns to it. Bronze alone
+//! does not show which records were replaced or undone, so they are read from later catalogs.
 
 use std::collections::BTreeMap;
 
 use futures::TryStreamExt as _;
 use lakewright_catalog::command::{Command, OperationStep as Step};
-use lakewright_catalog::keyspace::{OpenOperations, Operations, Packs, TableIds};
+use lakewright_catalog::keyspace::{OpenOperations, Operations, Packs, TableIds, Tables};
 use lakewright_catalog::records::{
-    Alert, OpenOperation, Operation, OperationKind, OperationState, Pack, RecordSet, Table,
+    Alert, Operation, OperationKind, OperationState, Pack, RecordSet, Table,
 };
-use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, RunId, TableId, TenantId};
-use serde::{Deserialize, Serialize};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{Error, ErrorCode, Layer, RunId, TableId, TenantId};
+use serde::Deserialize;
 
 use super::history::Commits;
 use super::revision;
@@ -20,10 +19,11 @@ use super::undo::store_for;
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::offsets_of;
 
+/// Where nodes below catalog level 15 wrote a copy of each transaction.
 const FOLDER: &str = "_operations";
 
 /// An operation, and the state in which it left its table.
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
 struct Entry {
     table: TableId,
     operation: Operation,
@@ -31,27 +31,56 @@ struct Entry {
     pack: Option<Pack>,
 }
 
-/// Writes or replaces a transaction's entry.
-pub(super) async fn write(
-    services: &Services,
-    table: &Table,
-    open: &OpenOperation,
-) -> Result<(), Error> {
-    let entry = {
-        let (view, operation) = (services.catalog.view(), open.operation.clone());
-        let hash = if operation.state == OperationState::Open {
-            &operation.pack_before
-        } else {
-            &table.pack
-        };
+impl Entry {
+    fn of(view: &View<'_>, table: &Table, operation: Operation) -> Result<Self, Error> {
+        let is_open = operation.state == OperationState::Open;
+        let hash = if is_open { &operation.pack_before } else { &table.pack };
         let pack = hash.as_ref().map(|hash| view.get::<Packs>(hash)).transpose()?.flatten();
         let pack = pack.map(|pack| Pack { tenants: [table.tenant_id].into(), ..pack });
-        Entry { table: table.id, operation, withdrawn: view.withdrawn_from(table)?, pack }
-    };
-    let path = format!("system/tenant_id={}/{FOLDER}/{:020}.json", table.tenant_id, open.number);
-    let bytes = serde_json::to_vec(&entry)
-        .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot encode {path}: {e}")))?;
-    Ok(services.store.put(&path, bytes.into()).await?)
+        Ok(Self { table: table.id, operation, withdrawn: view.withdrawn_from(table)?, pack })
+    }
+}
+
+/// Transactions by tenant and number.
+#[derive(Default)]
+pub struct Transactions(BTreeMap<(TenantId, u64), Entry>);
+
+impl Transactions {
+    /// Adds those that hold a table. Call this after each entry of the catalog's journal.
+    pub fn observe(&mut self, view: &View<'_>) -> Result<(), Error> {
+        for ((tenant, name), open) in view.all::<OpenOperations>()? {
+            let of = open.operation;
+            let has_changes = of.state != OperationState::Open || !of.runs.is_empty();
+            let table = view.table_by_name(tenant, Layer::Silver, &name)?;
+            if let Some(table) = table.filter(|_| has_changes) {
+                self.0.insert((tenant, open.number), Entry::of(view, &table, of)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds those in the tables' logs from version `first` on, where the journal has a gap.
+    pub fn catch_up(&mut self, view: &View<'_>, first: u64) -> Result<(), Error> {
+        for (_, table) in view.all::<Tables>()?.into_iter().filter(|(_, table)| table.buckets > 0) {
+            let mut replaced_later = RecordSet::default();
+            for operation in view.operations(table.id) {
+                let of = operation?;
+                let number = of.number.max(of.reversed);
+                if number < first || of.kind == OperationKind::Run && of.reversed == 0 {
+                    continue;
+                }
+                let mut entry = Entry::of(view, &table, of)?;
+                if entry.operation.reversed == 0 {
+                    entry.withdrawn = entry.withdrawn.without(&replaced_later);
+                }
+                if entry.operation.is_boundary() {
+                    replaced_later = replaced_later.with(&entry.operation.replaced);
+                }
+                self.0.insert((table.tenant_id, number), entry);
+            }
+        }
+        Ok(())
+    }
 }
 
 /// Returns the tenant and the number of an entry's path.
@@ -67,18 +96,25 @@ pub async fn reinstate(
     services: &Services,
     backup: u64,
     is_current: bool,
+    Transactions(mut later): Transactions,
 ) -> Result<Vec<String>, Error> {
     let open = services.catalog.view().all::<OpenOperations>()?;
     let mut tables: BTreeMap<TableId, BTreeMap<u64, Entry>> = BTreeMap::new();
+    let is_later = |number: u64| number > backup || open.iter().any(|(_, of)| of.number == number);
+    later.retain(|(_, number), _| is_later(*number));
     let mut objects = services.store.list("system");
     while let Some(object) = objects.try_next().await? {
         let path = object.location.to_string();
         let Some((tenant, number)) = parse(&path) else { continue };
-        if number <= backup && open.iter().all(|(_, open)| open.number != number) {
+        let seen = later.get(&(tenant, number)).map(|entry| entry.operation.state);
+        if !is_later(number) || seen.is_some_and(|state| state != OperationState::Open) {
             continue;
         }
         let entry: Entry = serde_json::from_slice(&services.store.get(&path).await?)
             .map_err(|e| Error::new(ErrorCode::DataLoss, format!("{path} cannot be read: {e}")))?;
+        later.insert((tenant, number), entry);
+    }
+    for ((tenant, number), entry) in later {
         // If the catalog knows as much as the entry, the node recovers as it does after a crash.
         let known =
             open.iter().find(|(_, open)| open.number == number).map(|(_, of)| &of.operation);

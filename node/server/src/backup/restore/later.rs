@@ -1,0 +1,109 @@
+//! Reads what a restore keeps although it returns to an earlier backup: table transactions,
+//! revocations and legal holds.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use lakewright_actors::transaction::restore::Transactions;
+use lakewright_catalog::command::{Command, LifecycleCommand, SubjectCommand};
+use lakewright_catalog::keyspace::{Holds, OpenOperations, Secrets, Tenants, Tokens};
+use lakewright_catalog::records::SubjectErasure;
+use lakewright_catalog::{CatalogStore, Read as _, View, CACHE_BYTES};
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::object::Store;
+use parking_lot::Mutex;
+
+use crate::backup::survivor::Scratch;
+use crate::backup::{archive, segment, Backup};
+
+/// Changes that the restored catalog lacks.
+#[derive(Default)]
+pub(super) struct Later {
+    pub transactions: Transactions,
+    /// The commands that revoke tokens and place holds.
+    pub restrictions: Vec<Command>,
+    /// Later backups that cannot be read, with reasons.
+    pub passed_over: Vec<String>,
+}
+
+/// Follows the journal from `start`, whose file is `copy`, in a scratch catalog. After a gap, it
+/// continues from the next backup.
+pub(super) async fn read(
+    store: &Store,
+    start: &Backup,
+    copy: &Path,
+    restored: &CatalogStore,
+) -> Result<Later, Error> {
+    let transactions = Arc::new(Mutex::new(Transactions::default()));
+    let seen = Arc::clone(&transactions);
+    let observe: segment::Observer =
+        Arc::new(move |state: &CatalogStore| seen.lock().observe(&state.view()));
+    let mut backups = archive::list(store).await?.backups;
+    backups.retain(|backup| backup.cluster_id == start.cluster_id);
+    backups.push(start.clone());
+    let scratch = Scratch::next_to(copy)?;
+    let (mut later, mut reached, mut first) = (Later::default(), None, 0);
+    while let Some(backup) = backups.pop() {
+        if Some((backup.incarnation, backup.log_index)) <= reached {
+            continue;
+        }
+        let own = Scratch::next_to(&scratch.0.join(backup.id.to_string()))?;
+        let file = if reached.is_some() { own.0.join("backup") } else { copy.to_owned() };
+        let loaded = async {
+            if reached.is_some() {
+                archive::fetch(store, &backup, &file).await?;
+            }
+            let state = archive::load(file.clone(), own.0.join("catalog"), CACHE_BYTES).await?;
+            state.attach_lake(store.clone());
+            if reached.is_some() {
+                transactions.lock().catch_up(&state.view(), first)?;
+            }
+            observe(&state).map(|()| state)
+        };
+        let state = match loaded.await {
+            Err(e) if matches!(e.code, ErrorCode::DataLoss | ErrorCode::NotFound) => {
+                later.passed_over.push(format!("{}: {e}", backup.id));
+                continue;
+            }
+            state => state?,
+        };
+        let (incarnation, observer) = (backup.incarnation, Some(Arc::clone(&observe)));
+        let replayed =
+            segment::replay(store, &state, incarnation, backup.log_index, u64::MAX, observer)
+                .await?;
+        reached = Some((incarnation, replayed.index));
+        let view = state.view();
+        let open = view.all::<OpenOperations>()?.into_iter().map(|(_, open)| open.number);
+        first = open.min().unwrap_or(view.version()? + 1);
+        later.restrictions = restrictions(&restored.view(), &view)?;
+    }
+    later.transactions = std::mem::take(&mut *transactions.lock());
+    Ok(later)
+}
+
+fn restrictions(restored: &View<'_>, latest: &View<'_>) -> Result<Vec<Command>, Error> {
+    let mut commands = Vec::new();
+    for (hash, token) in restored.all::<Tokens>()? {
+        let is_revoked = match latest.get::<Tokens>(&hash)? {
+            Some(token) => token.revoked_at.is_some(),
+            // A deleted tenant comes back with its tokens.
+            None => latest.get::<Tenants>(&token.tenant_id)?.is_some(),
+        };
+        if is_revoked && token.revoked_at.is_none() {
+            commands.push(Command::RevokeToken { tenant: token.tenant_id, token: token.id });
+        }
+    }
+    for (tenant, _) in restored.all::<Tenants>()? {
+        // A hold on a subject is hashed with this key.
+        let at = SubjectErasure::secret_key(tenant);
+        if let (None, Some(key)) = (restored.get::<Secrets>(&at)?, latest.get::<Secrets>(&at)?) {
+            commands.push(Command::Subject(SubjectCommand::CreateKey(tenant, key)));
+        }
+        for (name, hold) in latest.scan::<Holds>(&tenant)? {
+            if restored.get::<Holds>(&name)?.is_none() {
+                commands.push(Command::Lifecycle(LifecycleCommand::PlaceHold(tenant, hold)));
+            }
+        }
+    }
+    Ok(commands)
+}
