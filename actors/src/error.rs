@@ -75,6 +75,7 @@ impl From<SourceError> for WorkError {
     fn from(e: SourceError) -> Self {
         match e {
             SourceError::Retry { message, .. } => Self::Source(message),
+            SourceError::Persistent(message) => Self::Restart(message),
             SourceError::Fatal(message) => Self::Broken(message),
         }
     }

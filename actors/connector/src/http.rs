@@ -104,7 +104,10 @@ pub fn client(network: NetworkPolicy) -> Result<Client, Error> {
 /// Sends a request and reads the entire response.
 pub async fn send(request: RequestBuilder) -> Result<Response, RequestError> {
     // Omit the URL, which may contain a query.
-    let failed = |e: reqwest::Error| RequestError::retry(causes(&e.without_url()));
+    let failed = |e: reqwest::Error| {
+        let is_persistent = e.is_builder() || is_tls_mismatch(&e);
+        RequestError::Failed(SourceError::retry(causes(&e.without_url()), is_persistent))
+    };
     let mut response = request.send().await.map_err(failed)?;
     let (status, headers) = (response.status(), response.headers().clone());
     let mut body = BytesMut::new();
@@ -124,6 +127,28 @@ pub async fn send(request: RequestBuilder) -> Result<Response, RequestError> {
 pub fn causes(e: &(dyn std::error::Error + 'static)) -> String {
     let messages = std::iter::successors(Some(e), |e| e.source()).map(ToString::to_string);
     messages.collect::<Vec<_>>().join(": ")
+}
+
+/// Returns whether the peers disagree about TLS. A certificate's dates do not count, because a
+/// renewal or a corrected clock needs no change to the connector.
+pub fn is_tls_mismatch(e: &(dyn std::error::Error + 'static)) -> bool {
+    use rustls::{AlertDescription, CertificateError as Why, Error as Tls};
+    // The `source` of an I/O error skips the error that it wraps.
+    if let Some(inner) = e.downcast_ref::<std::io::Error>().and_then(|e| e.get_ref()) {
+        return is_tls_mismatch(inner);
+    }
+    match e.downcast_ref::<Tls>() {
+        Some(Tls::InvalidCertificate(why)) => !matches!(
+            why,
+            Why::Expired
+                | Why::ExpiredContext { .. }
+                | Why::NotValidYet
+                | Why::NotValidYetContext { .. }
+        ),
+        Some(Tls::AlertReceived(alert)) => *alert != AlertDescription::InternalError,
+        Some(other) => matches!(other, Tls::InvalidMessage(_) | Tls::PeerIncompatible(_)),
+        None => e.source().is_some_and(is_tls_mismatch),
+    }
 }
 
 /// How far the local clock is ahead of the vendor's clock, which timestamps the changes.

@@ -17,6 +17,7 @@ pub mod postgres;
 pub mod python;
 pub mod schema;
 pub mod settings;
+pub mod wording;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -207,12 +208,30 @@ pub enum SourceError {
         /// The delay that the source requested, if any.
         after: Option<Duration>,
     },
+    /// A denied request, an untrusted certificate or damaged state. It is retried only up to the
+    /// restart limit, which gives a change of permissions time to take effect.
+    #[error("{0}")]
+    Persistent(String),
     /// An error that requires user action, such as fixing credentials or settings.
     #[error("{0}")]
     Fatal(String),
 }
 
 impl SourceError {
+    /// Creates a retryable error.
+    pub fn retry(message: String, is_persistent: bool) -> Self {
+        match is_persistent {
+            true => Self::Persistent(message),
+            false => Self::Retry { message, after: None },
+        }
+    }
+
+    /// Classifies a failure to use the lake or the catalog.
+    pub fn of_state(message: String, code: ErrorCode) -> Self {
+        use ErrorCode::{DataLoss, Internal, InvalidArgument, NotFound};
+        Self::retry(message, matches!(code, DataLoss | Internal | InvalidArgument | NotFound))
+    }
+
     /// Creates the error for an unknown stream.
     pub fn no_stream(name: &str, known: &[&str]) -> Self {
         let known = known.join(", ");

@@ -18,6 +18,7 @@ use tokio_postgres::config::{Host, SslMode};
 use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
+use crate::http::is_tls_mismatch;
 use crate::SourceError;
 
 /// Timeout per address, including authentication.
@@ -130,7 +131,14 @@ pub async fn connect(
                 return Ok(client);
             }
             Ok(Err(e)) if e.code().is_some() => return Err(postgres_error(e)),
-            Ok(Err(e)) => retry(format!("{host}: {}", describe(&e))),
+            Ok(Err(e)) => {
+                // Other causes than I/O are a missing password and a server without TLS.
+                let is_setting = e.source().is_some_and(|cause| !cause.is::<std::io::Error>());
+                SourceError::retry(
+                    format!("{host}: {}", describe(&e)),
+                    is_setting || is_tls_mismatch(&e),
+                )
+            }
             Err(_) => retry(format!("{host} did not respond within {CONNECT_TIMEOUT:?}")),
         };
     }

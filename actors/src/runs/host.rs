@@ -160,8 +160,8 @@ impl SourceHost for NodeHost {
 }
 
 fn read_error(e: StorageError) -> SourceError {
-    SourceError::Retry {
-        message: format!("cannot read the stored ingestion state: {e}"),
-        after: None,
-    }
+    // The Parquet reader wraps the errors of the store.
+    let code =
+        if e.is_store_unavailable() { lakewright_proto::ErrorCode::Unavailable } else { e.code() };
+    SourceError::of_state(format!("cannot read the stored ingestion state: {e}"), code)
 }

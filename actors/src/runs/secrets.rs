@@ -73,7 +73,7 @@ impl CatalogSecrets {
 }
 
 fn failed(field: &str, e: &Error) -> SourceError {
-    SourceError::Retry { message: format!("cannot access the stored {field}: {e}"), after: None }
+    SourceError::of_state(format!("cannot access the stored {field}: {e}"), e.code)
 }
 
 #[async_trait]

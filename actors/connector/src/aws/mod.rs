@@ -16,6 +16,7 @@ use aws_sdk_sts::config::{
     ConfigBag, Credentials, Intercept, RuntimeComponents, SharedCredentialsProvider,
 };
 use aws_sdk_sts::error::{BoxError, ProvideErrorMetadata, SdkError};
+use aws_sdk_sts::operation::assume_role::AssumeRoleError;
 use bytes::Bytes;
 use lakewright_proto::TenantId;
 use lakewright_storage::network::NetworkPolicy;
@@ -230,14 +231,34 @@ impl Access {
 }
 
 /// Classifies a failed call. It is fatal only if the service rejected the request itself.
-pub fn source_error<E: ProvideErrorMetadata>(e: &SdkError<E>, message: String) -> SourceError {
-    let status = e.raw_response().map(|response| response.status().as_u16());
-    // AWS reports throttling and expired sessions with status 400 or 403.
-    let passes = |code: &str| code.contains("Throttl") || code.contains("Expired");
-    if matches!(status, None | Some(..400 | 408 | 429 | 500..)) || e.code().is_some_and(passes) {
-        return SourceError::Retry { message, after: None };
+pub fn source_error<E>(e: &SdkError<E>, message: String) -> SourceError
+where
+    E: ProvideErrorMetadata + std::error::Error + 'static,
+{
+    match is_rejection(e) {
+        true => SourceError::Fatal(message),
+        false => SourceError::retry(message, is_persistent(e)),
     }
-    SourceError::Fatal(message)
+}
+
+fn is_rejection<E: ProvideErrorMetadata>(e: &SdkError<E>) -> bool {
+    // AWS also reports these temporary conditions with status 400 or 403.
+    const TEMPORARY: [&str; 5] = ["Throttl", "Expired", "Exceeded", "OverLimit", "InUse"];
+    let status = e.raw_response().map(|response| response.status().as_u16());
+    !matches!(status, None | Some(..400 | 408 | 429 | 500..))
+        && !e.code().is_some_and(|code| TEMPORARY.iter().any(|part| code.contains(part)))
+}
+
+/// Returns whether the request, its role or the server's certificate was rejected.
+pub fn is_persistent<E>(e: &SdkError<E>) -> bool
+where
+    E: ProvideErrorMetadata + std::error::Error + 'static,
+{
+    let first: &(dyn std::error::Error + 'static) = e;
+    let role = std::iter::successors(Some(first), |e| e.source())
+        .find_map(|cause| cause.downcast_ref::<SdkError<AssumeRoleError>>());
+    let is_rejected = is_rejection(e) || role.is_some_and(is_rejection);
+    is_rejected && !clock::is_skew_error(&causes(e)) || crate::http::is_tls_mismatch(e)
 }
 
 /// An unparsed response.

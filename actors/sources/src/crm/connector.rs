@@ -144,7 +144,9 @@ impl<V: Vendor> Configured for CrmConfig<V> {
             }
             (Ok(account), _) => account,
             // Keep the configured account, which existing records may already use.
-            (Err(SourceError::Retry { .. }), Some(configured)) => configured,
+            (Err(SourceError::Retry { .. } | SourceError::Persistent(_)), Some(configured)) => {
+                configured
+            }
             (Err(e), _) => {
                 let message = format!("cannot look up the account: {e}");
                 return Err(Error::new(ErrorCode::Unavailable, message));

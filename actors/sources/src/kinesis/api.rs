@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use aws_sdk_kinesis::error::SdkError;
+use aws_sdk_kinesis::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_kinesis::operation::get_records::{GetRecordsError, GetRecordsOutput};
 use aws_sdk_kinesis::operation::subscribe_to_shard::{
     SubscribeToShardError, SubscribeToShardOutput,
@@ -47,6 +47,15 @@ impl Api {
         SourceError::Retry { message, after: None }
     }
 
+    /// Classifies a failed call.
+    pub fn call_error<E>(&self, operation: &str, e: &SdkError<E>) -> SourceError
+    where
+        E: ProvideErrorMetadata + std::error::Error + 'static,
+    {
+        let message = self.error(operation, &aws::describe_error(e)).to_string();
+        SourceError::retry(message, aws::is_persistent(e))
+    }
+
     /// Lists all shards that have not expired.
     pub async fn list(&self) -> Result<Vec<Shard>, SourceError> {
         let (mut shards, mut token) = (Vec::new(), None::<String>);
@@ -61,8 +70,7 @@ impl Api {
                 }
             };
             let response = Box::pin(request.send()).await;
-            let response =
-                response.map_err(|e| self.error("ListShards", &aws::describe_error(&e)))?;
+            let response = response.map_err(|e| self.call_error("ListShards", &e))?;
             shards.extend(response.shards.unwrap_or_default());
             token = response.next_token;
             if token.is_none() {
@@ -84,10 +92,11 @@ impl Api {
         let request = self.client.get_shard_iterator().shard_id(shard).shard_iterator_type(kind);
         let request = request.set_stream_name(name).set_stream_arn(arn);
         let request = request.set_starting_sequence_number(sequence).set_timestamp(time);
-        let failed = |why: &str| self.error("GetShardIterator", why);
         let response = Box::pin(request.send()).await;
-        let response = response.map_err(|e| failed(&aws::describe_error(&e)))?;
-        response.shard_iterator.ok_or_else(|| failed("the response has no iterator"))
+        let response = response.map_err(|e| self.call_error("GetShardIterator", &e))?;
+        response
+            .shard_iterator
+            .ok_or_else(|| self.error("GetShardIterator", "the response has no iterator"))
     }
 
     /// Reads up to `limit` records.
@@ -103,7 +112,7 @@ impl Api {
     /// Returns the sequence number of the first record at `start`.
     pub async fn peek(&self, shard: &str, start: Start) -> Result<Option<String>, SourceError> {
         let response = self.records(self.iterator(shard, start).await?, 1).await;
-        let response = response.map_err(|e| self.error("GetRecords", &aws::describe_error(&e)))?;
+        let response = response.map_err(|e| self.call_error("GetRecords", &e))?;
         Ok(response.records.into_iter().next().map(|record| record.sequence_number))
     }
 
@@ -124,7 +133,7 @@ impl Api {
                     SubscribeToShardError::ResourceInUseException(_)
                     | SubscribeToShardError::LimitExceededException(_),
                 ) => Ok(None),
-                _ => Err(failed(&aws::describe_error(&e))),
+                _ => Err(self.call_error("SubscribeToShard", &e)),
             },
         }
     }

@@ -94,7 +94,15 @@ impl ShardReader for FanOutReader {
                 Some(cause) if cause.is_resource_in_use_exception() => self.subscription = None,
                 cause => {
                     let why = cause.map_or_else(|| e.to_string(), ToString::to_string);
-                    return Err(self.cursor.api.error("SubscribeToShard", &why));
+                    let is_denied = cause.is_some_and(|e| {
+                        e.is_kms_access_denied_exception()
+                            || e.is_kms_disabled_exception()
+                            || e.is_kms_invalid_state_exception()
+                            || e.is_kms_not_found_exception()
+                            || e.is_kms_opt_in_required()
+                    });
+                    let message = self.cursor.api.error("SubscribeToShard", &why).to_string();
+                    return Err(SourceError::retry(message, is_denied));
                 }
             },
             Err(_) if lingers => {

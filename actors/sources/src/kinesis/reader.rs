@@ -9,7 +9,6 @@ use lakewright_proto::SourcePosition;
 use tokio::time::Instant;
 
 use super::cursor::Cursor;
-use crate::common::aws;
 
 /// Kinesis allows five reads per second per shard across all consumers.
 const PACE: Duration = Duration::from_millis(250);
@@ -78,7 +77,7 @@ impl KinesisReader {
                         "the shard's read throughput limit was exceeded".into(),
                     ))
                 }
-                _ => Err(self.cursor.api.error("GetRecords", &aws::describe_error(&e))),
+                _ => Err(self.cursor.api.call_error("GetRecords", &e)),
             },
         }
     }

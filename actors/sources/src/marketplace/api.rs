@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::config::Config;
 use super::records::{entity, parse_timestamp, Listed, Stream, SERVICES};
 use super::{cbor, terms};
-use crate::common::aws::{describe_error, Capture};
+use crate::common::aws::{describe_error, is_persistent, Capture};
 use crate::common::clock;
 
 /// Some of these calls are limited to five per second.
@@ -116,7 +116,7 @@ where
         "AccessDeniedException" | "InvalidParameterException" | "UnrecognizedClientException" => {
             RequestError::Failed(SourceError::Fatal(message))
         }
-        _ => RequestError::Failed(SourceError::Retry { message, after: None }),
+        _ => RequestError::Failed(SourceError::retry(message, is_persistent(e))),
     }
 }
 

@@ -50,10 +50,7 @@ pub struct PushReader {
 }
 
 fn inbox_error(e: StorageError) -> SourceError {
-    SourceError::Retry {
-        message: format!("cannot access pending requests in the lake: {e}"),
-        after: None,
-    }
+    SourceError::of_state(format!("cannot access pending requests in the lake: {e}"), e.code())
 }
 
 impl PushReader {

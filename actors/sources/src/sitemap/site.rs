@@ -66,6 +66,9 @@ impl Site {
                     why = format!("the server returned {}", response.status);
                     pause = response.retry_after().unwrap_or(pause);
                 }
+                Err(SourceError::Persistent(why) | SourceError::Fatal(why)) => {
+                    return Err(SourceError::Persistent(format!("{url}: {why}")))
+                }
                 Err(e) => why = e.to_string(),
             }
             pause = pause.min(LONGEST_PAUSE).max(self.config.pace());

@@ -139,12 +139,15 @@ impl Api {
                 Ok(found) => {
                     messages.extend(found.messages.into_iter().flatten().map(Received::new))
                 }
-                Err(e) => failed = Some(self.call_error("ReceiveMessage", &e).to_string()),
+                Err(e) => {
+                    let message = self.call_error("ReceiveMessage", &e).to_string();
+                    failed = Some(SourceError::retry(message, aws::is_persistent(&e)));
+                }
             }
         }
         match failed.filter(|_| messages.is_empty()) {
             // Nothing has been received, so even a denied request is safe to repeat.
-            Some(message) => Err(SourceError::Retry { message, after: None }),
+            Some(e) => Err(e),
             None => Ok(messages),
         }
     }

@@ -20,6 +20,7 @@ use cpu_time::ThreadTime;
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_connector::access::{lake_access_message, SourceReach};
 use lakewright_connector::SourceError;
+use lakewright_proto::ErrorCode;
 use lakewright_storage::object::{OwnBucket, Store, StoreConfig, StoreUrl};
 use lakewright_storage::shares::TenantShare;
 use parking_lot::Mutex;
@@ -438,9 +439,18 @@ impl Listing {
             // The store's health check produces a clearer message.
             let clear =
                 self.settings.as_ref().and_then(|s| handle.block_on(Store::check_source(s)).err());
+            let is_persistent = lakewright_connector::http::is_tls_mismatch(&e)
+                || clear.as_ref().is_some_and(|c| {
+                    matches!(
+                        c.code(),
+                        ErrorCode::NotFound
+                            | ErrorCode::InvalidArgument
+                            | ErrorCode::PermissionDenied
+                    )
+                });
             let reported =
                 clear.map_or_else(|| format!("{store} cannot be listed: {e}"), |c| c.to_string());
-            SourceError::Retry { message: reported, after: None }
+            SourceError::retry(reported, is_persistent)
         })
     }
 }

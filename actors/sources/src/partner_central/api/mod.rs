@@ -15,9 +15,10 @@ use aws_sdk_partnercentralselling::types::{
     SolutionSort, SolutionSortName, SortOrder,
 };
 use aws_sdk_partnercentralselling::Client;
+use lakewright_connector::wording::Cause;
 
 pub use crate::common::aws::Response;
-use crate::common::aws::{describe_error, is_credentials_error, Capture};
+use crate::common::aws::{describe_error, is_credentials_error, is_persistent, Capture};
 use crate::common::clock;
 
 /// The API's maximum page size for associations.
@@ -99,6 +100,8 @@ pub enum CallError {
     Clock(String),
     /// A transient error.
     Again(String),
+    /// The role or the server's certificate was rejected.
+    Persistent(String),
     /// An error that requires user action.
     Fatal(String),
 }
@@ -195,6 +198,9 @@ where
         Ok(_) if is_whole => Ok(response),
         Ok(_) => Err(CallError::Again(format!("{}: the response is not valid JSON", call.label()))),
         Err(SdkError::ResponseError(_)) if is_whole => Ok(response),
+        Err(e) if e.raw_response().is_none() && is_persistent(&e) => {
+            Err(CallError::Persistent(format!("{}: {}", call.label(), describe_error(&e))))
+        }
         Err(e) => {
             let meta = e.as_service_error().map(ProvideErrorMetadata::meta);
             let code = meta.and_then(|m| m.code()).unwrap_or_default();
@@ -241,7 +247,7 @@ fn classify(
         "AccessDeniedException" | "ValidationException" if call.is_get() => {
             CallError::Refused(text)
         }
-        "ValidationException" if message.contains("oken") => CallError::BadToken,
+        "ValidationException" if Cause::InvalidPageToken.is_in(message) => CallError::BadToken,
         "AccessDeniedException" | "ValidationException" | "UnknownOperationException" => {
             CallError::Fatal(text)
         }

@@ -64,7 +64,7 @@ pub(crate) fn refuses_all<'a>(
         "access was denied to all {refusals} listed records; check the connector's IAM \
          permissions ({first})"
     );
-    Some(RequestError::Failed(SourceError::Retry { message, after: Some(Duration::from_secs(30)) }))
+    Some(RequestError::Failed(SourceError::Persistent(message)))
 }
 
 /// An authenticated client and its renewal count.
@@ -125,6 +125,9 @@ impl ApiClient {
                 Err(CallError::NotFound) => return Err(RequestError::NotFound),
                 Err(CallError::Refused(why)) => return Err(RequestError::Refused(why)),
                 Err(CallError::BadToken) => return Err(RequestError::BadToken),
+                Err(CallError::Persistent(why)) => {
+                    return Err(RequestError::Failed(SourceError::Persistent(why)))
+                }
                 Err(CallError::Fatal(why)) => {
                     return Err(RequestError::Failed(SourceError::Fatal(why)))
                 }
@@ -232,7 +235,7 @@ mod tests {
         let refused = || Err(RequestError::Refused("AccessDenied".into()));
         assert!(matches!(
             refuses_all([refused(), refused(), refused()].iter()),
-            Some(RequestError::Failed(SourceError::Retry { .. }))
+            Some(RequestError::Failed(SourceError::Persistent(_)))
         ));
         assert!(
             refuses_all([refused(), refused()].iter()).is_none(),

@@ -95,7 +95,8 @@ impl Estimator<'_> {
         let response = self.source.caller.call(call, QuotaClass::Live, 1).await.map_err(|e| {
             self.is_cut_off |= matches!(
                 e,
-                RequestError::Failed(SourceError::Retry { .. }) | RequestError::Unknown(_)
+                RequestError::Failed(SourceError::Retry { .. } | SourceError::Persistent(_))
+                    | RequestError::Unknown(_)
             );
             to_source_error(e)
         })?;
