@@ -7,7 +7,7 @@ use datafusion::execution::{SendableRecordBatchStream, SessionState};
 use datafusion::logical_expr::LogicalPlan;
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::sql::parser::Statement as DfStatement;
-use datafusion::sql::sqlparser::ast::Statement;
+use datafusion::sql::sqlparser::ast::{ObjectName, Statement};
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
@@ -112,7 +112,7 @@ impl QuerySession {
             Ok(plan) => plan,
             Err(error) => return Err(self.explain_bare_metric(sql, error).await),
         };
-        let planned = self.expand_metrics(plan).await?;
+        let planned = self.expand_metrics(plan).await?.returning(self.result_types());
         // Optimize on the query pool, because it can be slow. Errors are reported when the plan is
         // used.
         let _ = planned.optimized(&self.state);
@@ -154,22 +154,34 @@ impl QuerySession {
         if let Some(s) = written {
             limits::check_relations(s)?;
             refuse_updates(s)?;
+            if is_result {
+                client::qualify(s, &self.scope)?;
+            }
             // Number the parameters before the search rewrite removes some from the statement.
             // Searches and history tables are expanded before the general rewrites.
             number_placeholders(s);
+            self.resolve_public(s)?;
             let with_searches = self.search(s).await?;
             self.expand_history_tables(s)?;
             limits::check_relations(s)?;
-            client::rewrite(s, &self.state, is_postgres);
+            let is_model = self.is_in_model()?;
+            client::rewrite(s, &self.state, is_postgres || is_model);
+            let is_strict = is_postgres && self.scope.session_settings.has_postgres_types();
+            if is_strict {
+                dialect::disable_extensions(s);
+            }
             let resolved = DfStatement::Statement(s.clone());
             state = self.with_views(&resolved, with_searches).await?;
-            let hides_extra = is_result && !self.scope.session_settings.is_on("select_extra");
-            self.rewrite(s, sql, state.as_ref().unwrap_or(&self.state), hides_extra).await?;
+            let hides_extra =
+                is_model || is_result && !self.scope.session_settings.is_on("select_extra");
+            self.rewrite(s, sql, state.as_ref().unwrap_or(&self.state), hides_extra, is_strict)
+                .await?;
         }
         let plan = plan_statement(state.as_ref().unwrap_or(&self.state), statement)
             .await
             .map_err(|e| with_tables(planning_error(&e), || self.table_names()))?;
         read_only(&plan)?;
+        let plan = self.keep_stored_types(plan)?;
         columns.apply(plan, &self.state).map_err(|e| query_error(&e))
     }
 
@@ -180,17 +192,21 @@ impl QuerySession {
         sql: &str,
         state: &SessionState,
         hides_extra: bool,
+        is_strict: bool,
     ) -> Result<(), Error> {
         let tables = match Tables::are_needed(statement) {
             true => Tables::of(statement, state, &self.hidden(statement, hides_extra)?).await,
             false => Ok(Tables::default()),
         };
-        let tables = tables.map_err(|e| query_error(&e))?;
+        let mut tables = tables.map_err(|e| query_error(&e))?;
+        if sql.to_ascii_lowercase().contains("group") {
+            tables = tables.with_keys(|name| self.key_of(name))?;
+        }
         if hides_extra {
             keep_name(statement, EXTRA);
         }
         dialect::rewrite(statement).map_err(|e| query_error(&e))?;
-        lakewright_sql::normalize(statement, &tables).map_err(|e| query_error(&e))?;
+        lakewright_sql::normalize(statement, &tables, is_strict).map_err(|e| query_error(&e))?;
         self.omit_hidden(statement, sql, hides_extra)
     }
 
@@ -231,12 +247,18 @@ impl QuerySession {
         for name in names {
             let parts: Vec<String> =
                 name.0.iter().filter_map(|p| p.as_ident()).map(normalized).collect();
-            let (layers, table) = match parts.as_slice() {
-                [table] => (self.scope.search.to_vec(), table),
-                [schema, table] => (layer(schema), table),
-                [catalog, schema, table] if *catalog == self.slug => (layer(schema), table),
-                _ => continue,
-            };
+            if let Some(columns) = client::system_columns(&self.scope, &parts) {
+                hidden.insert(name.to_string(), columns);
+                continue;
+            }
+            if let Some(columns) = self.hidden_in_view(&name, hides_extra.then_some(EXTRA))? {
+                if !columns.is_empty() {
+                    hidden.insert(name.to_string(), columns);
+                }
+                continue;
+            }
+            let Some((layers, table)) = self.candidates(&name) else { continue };
+            let table = &table;
             if let Some(columns) = self.scope.hidden_columns(&layers, table).map_err(Error::from)? {
                 hidden.insert(name.to_string(), columns.into_iter().collect());
             }
@@ -247,24 +269,47 @@ impl QuerySession {
         Ok(hidden)
     }
 
-    /// Returns whether a table or view has the column `_extra`.
+    /// Returns the layers in which a name is looked up, and its last part.
+    fn candidates(&self, name: &ObjectName) -> Option<(Vec<Layer>, String)> {
+        let mut parts: Vec<String> =
+            name.0.iter().filter_map(|p| p.as_ident()).map(normalized).collect();
+        let table = parts.pop()?;
+        match parts.as_slice() {
+            [] => Some((self.scope.search.to_vec(), table)),
+            [schema] => Some((layer(schema), table)),
+            [catalog, schema] if *catalog == self.slug => Some((layer(schema), table)),
+            _ => None,
+        }
+    }
+
+    /// Returns the business key of the table that a name refers to.
+    fn key_of(&self, name: &ObjectName) -> Result<Vec<String>, Error> {
+        if self.hidden_in_view(name, None)?.is_some() {
+            return Ok(Vec::new());
+        }
+        match self.candidates(name) {
+            Some((layers, table)) if self.scope.locate(&layers, &table)? == Some(Layer::Silver) => {
+                self.business_key(Layer::Silver, &table)
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    /// Returns whether a table has the column `_extra`.
     fn has_extra(&self, layers: &[Layer], name: &str) -> Result<bool, Error> {
         Ok(match self.scope.locate(layers, name)? {
             Some(layer) => self.table_schema(layer, name).is_ok_and(|s| s.index_of(EXTRA).is_ok()),
-            None => {
-                let views = self.views()?;
-                views.all.get(name).is_some_and(|view| view.columns.iter().any(|c| c.0 == EXTRA))
-            }
+            None => false,
         })
     }
 
     /// Returns the result schema of a query without running it.
     pub async fn schema(&self, planned: &Planned) -> Result<SchemaRef, Error> {
-        if let Some(known) = planned.cached_optimized() {
-            return Ok(client_schema(known.schema().as_arrow()));
+        if let Some(known) = planned.cached_schema() {
+            return Ok(known);
         }
         let (session, planned) = (self.clone(), planned.clone());
-        self.run_on_query_pool(async move { Ok(client_schema(planned.optimized(&session.state)?.schema().as_arrow())) }.boxed()).await
+        self.run_on_query_pool(async move { planned.schema(&session.state) }.boxed()).await
     }
 
     /// Returns a table's primary key columns in order. Empty if it has no key or does not exist.
@@ -287,7 +332,9 @@ impl QuerySession {
         cancel: &CancelToken,
     ) -> Result<SendableRecordBatchStream, Error> {
         let expanded = match planned.deferred() {
-            Some(plan) => Some(self.expand_metrics(plan.clone()).await?),
+            Some(plan) => {
+                Some(self.expand_metrics(plan.clone()).await?.returning(self.result_types()))
+            }
             None => None,
         };
         let plan = expanded.as_ref().unwrap_or(planned).optimized(&self.state)?;

@@ -4,7 +4,8 @@
 //!
 //! 1. [`normalize`] applies the syntax rewrites in [`rewrite`] to the parsed statement.
 //! 2. [`functions`] provides the functions and planners that DataFusion lacks.
-//! 3. [`prepare`] applies the plan rewrites in [`relations`] and [`subqueries`].
+//! 3. [`typing`] gives the plan PostgreSQL's types.
+//!    [`prepare`] then applies the plan rewrites in [`relations`] and [`subqueries`].
 //! 4. [`rules`] adds analyzer and optimizer rules, and [`upstream`] guards DataFusion's own.
 //! 5. [`cancel`] makes long-running joins cancellable.
 //! 6. [`codec`] encodes the parts of the plan that run on other nodes.
@@ -13,14 +14,18 @@
 
 pub mod cancel;
 pub mod codec;
+pub mod declared;
 pub mod dialect;
 pub mod functions;
 pub mod relations;
 pub mod rewrite;
 pub mod rules;
 pub mod subqueries;
+pub mod typing;
 pub mod upstream;
 pub mod walk;
+
+use std::ops::ControlFlow;
 
 use datafusion::common::config::ConfigOptions;
 use datafusion::error::Result as DfResult;
@@ -30,7 +35,7 @@ use datafusion::sql::sqlparser::ast::Statement;
 use relations::shared::Sharing;
 use rewrite::names::{aggregates, columns, star, unions};
 use rewrite::relations::{queries, shadowing, using, Tables};
-use rewrite::{constant_keys, from_clause, json_arrow_precedence, precedence, row_values};
+use rewrite::{constant_keys, from_clause, precedence, row_values};
 use rules::set_operations::rewrite_multiset_operations;
 
 /// Applies the settings that correct results depend on.
@@ -47,23 +52,31 @@ pub fn prepare(plan: LogicalPlan) -> DfResult<LogicalPlan> {
     let plan = sharing.references(plan)?;
     let plan = relations::limits::expand(subqueries::expose_sort_references(plan)?)?;
     let plan = rewrite_multiset_operations(relations::order::propagate(plan)?)?;
-    match subqueries::has_subqueries(&plan)? {
-        true => sharing.across(plan, subqueries::unnest),
-        false => Ok(plan),
-    }
+    dialect::json::resolve(match subqueries::has_subqueries(&plan)? {
+        true => sharing.across(plan, subqueries::unnest)?,
+        false => plan,
+    })
 }
 
 /// Rewrites a statement so that DataFusion plans it with PostgreSQL's semantics.
-pub fn normalize(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
+///
+/// With `is_strict`, `*` lists the keys of every USING join first, and the difference of
+/// `date + interval` and a date is an interval.
+pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
     // Syntax is expanded first, so that the name passes see the final expressions.
-    json_arrow_precedence::fix_arrow_precedence(statement);
     shadowing::rename(statement);
     queries::expand(statement)?;
+    if is_strict {
+        let _: ControlFlow<()> = walk::visit_expressions_mut(statement, |expr| {
+            functions::syntax::subtract_as_timestamps(expr);
+            ControlFlow::Continue(())
+        });
+    }
     functions::rewrite(statement);
     row_values::expand(statement);
 
     if Tables::are_needed(statement) {
-        using::resolve(statement, tables)?;
+        using::resolve(statement, tables, is_strict)?;
         // The key of a full join is now an alias, which can shadow a sort key.
         functions::sorted::rewrite(statement);
     }
@@ -75,5 +88,6 @@ pub fn normalize(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
     constant_keys::remove(statement);
     precedence::normalize(statement);
     star::strip_passport_call(statement);
+    dialect::literals::add_notes(statement);
     Ok(())
 }

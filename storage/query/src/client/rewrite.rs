@@ -10,13 +10,14 @@
 mod catalog_types;
 pub(super) mod result;
 mod sets;
+mod system;
 
 use std::ops::ControlFlow;
 
 use datafusion::execution::SessionState;
 use datafusion::sql::sqlparser::ast::{
-    AccessExpr, ArrayElemTypeDef, BinaryOperator, CastKind, DataType, Expr, FunctionArg,
-    FunctionArgExpr, FunctionArguments, Ident, ObjectName, ObjectNamePart, Select, SelectItem,
+    AccessExpr, ArrayElemTypeDef, CastKind, DataType, Expr, FunctionArg, FunctionArgExpr,
+    FunctionArguments, Ident, ObjectName, ObjectNamePart, Select, SelectItem,
     SelectItemQualifiedWildcardKind, Statement, Subscript, TableFactor, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
@@ -25,7 +26,6 @@ use lakewright_sql::functions::forms::from_template;
 use lakewright_sql::rewrite::precedence::{call, take_expr};
 use lakewright_sql::walk::Walk as _;
 
-use super::functions::values::JSON_FIELD;
 use crate::session::normalized;
 use catalog_types::CatalogTypes;
 
@@ -46,6 +46,7 @@ pub(crate) fn rewrite(statement: &mut Statement, state: &SessionState, is_postgr
         *statement = query;
     }
     let types = CatalogTypes::of(statement);
+    let _ = statement.walk_mut(&mut system::SystemFunctions { types: &types, is_postgres });
     let _: ControlFlow<()> = statement.walk_mut(&mut Rewrite { state, types, is_postgres });
 }
 
@@ -114,25 +115,14 @@ impl VisitorMut for Rewrite<'_> {
                     *expr = call(known, Vec::new());
                 }
             }
-            Expr::Function(call) => {
-                without_catalog(&mut call.name);
-                if last(&call.name) == "json_build_object" {
-                    mark_json(&mut call.args);
-                }
-            }
+            Expr::Function(call) => without_catalog(&mut call.name),
             // Strings are already compared bytewise, as in these collations.
             Expr::Collate { expr: value, collation }
                 if ["default", "c", "posix"].contains(&last(collation).as_str()) =>
             {
                 *expr = take_expr(value)
             }
-            Expr::BinaryOp { op, .. } => {
-                if let BinaryOperator::PGCustomBinaryOperator(parts) = op {
-                    if let Some(known) = parts.last().and_then(|name| operator(name)) {
-                        *op = known;
-                    }
-                }
-            }
+
             Expr::Cast {
                 kind: CastKind::Cast | CastKind::DoubleColon,
                 expr: value,
@@ -198,29 +188,6 @@ fn as_call(expr: &Expr) -> Option<(String, &[FunctionArg])> {
     Some((last(&call.name), list.args.as_slice()))
 }
 
-/// Marks the arguments that are JSON, because their type does not distinguish them from strings.
-fn mark_json(args: &mut FunctionArguments) {
-    fn is_json(value: &Expr) -> bool {
-        match value {
-            Expr::Nested(inner) => is_json(inner),
-            Expr::Cast { data_type, .. } => matches!(data_type, DataType::JSON | DataType::JSONB),
-            Expr::BinaryOp { op, .. } => {
-                matches!(op, BinaryOperator::Arrow | BinaryOperator::HashArrow)
-            }
-            _ => as_call(value).is_some_and(|(name, _)| name == "json_build_object"),
-        }
-    }
-    let FunctionArguments::List(list) = args else { return };
-    for arg in &mut list.args {
-        match arg {
-            FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) if is_json(value) => {
-                wrap(value, &format!("named_struct('{JSON_FIELD}', $1)"));
-            }
-            _ => {}
-        }
-    }
-}
-
 /// Returns the last part of a name in lower case.
 pub(super) fn last(name: &ObjectName) -> String {
     name.0
@@ -244,24 +211,6 @@ fn without_catalog(name: &mut ObjectName) {
     }
 }
 
-fn operator(name: &str) -> Option<BinaryOperator> {
-    Some(match name {
-        "=" => BinaryOperator::Eq,
-        "<>" | "!=" => BinaryOperator::NotEq,
-        "<" => BinaryOperator::Lt,
-        "<=" => BinaryOperator::LtEq,
-        ">" => BinaryOperator::Gt,
-        ">=" => BinaryOperator::GtEq,
-        "~" => BinaryOperator::PGRegexMatch,
-        "~*" => BinaryOperator::PGRegexIMatch,
-        "!~" => BinaryOperator::PGRegexNotMatch,
-        "!~*" => BinaryOperator::PGRegexNotIMatch,
-        "~~" => BinaryOperator::PGLikeMatch,
-        "||" => BinaryOperator::StringConcat,
-        _ => return None,
-    })
-}
-
 /// Rewrites a cast to a PostgreSQL-specific type. Returns `None` to keep the cast, whose type may
 /// have been replaced.
 fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
@@ -279,7 +228,7 @@ fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
     };
     *data_type = match name.as_str() {
         REGCLASS | REGTYPE | REGNAMESPACE => return Some(call(&name, vec![take_expr(value)])),
-        "regproc" | "regprocedure" | "regrole" => {
+        "regproc" | "regprocedure" | "regrole" | "regoper" | "regoperator" | "regcollation" => {
             if let Expr::Value(literal) = value {
                 if let Value::SingleQuotedString(name) = &mut literal.value {
                     *name = name.trim_start_matches("pg_catalog.").to_owned();
@@ -302,9 +251,8 @@ fn replace_type(data_type: &mut DataType) {
         DataType::Character(length) => DataType::Char(*length),
         DataType::Custom(name, words) if words.is_empty() => match last(name).as_str() {
             "oid" | "xid" | "cardinal_number" => DataType::BigInt(None),
-            "name" | "char" | "bpchar" | "sql_identifier" | "character_data" | "yes_or_no" => {
-                DataType::Text
-            }
+            "name" | "aclitem" | "char" | "bpchar" | "sql_identifier" | "character_data"
+            | "yes_or_no" => DataType::Text,
             // The parser recognizes built-in types only without a schema and quotes.
             bare => match Parser::new(&GenericDialect)
                 .try_with_sql(bare)

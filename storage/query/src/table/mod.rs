@@ -7,6 +7,7 @@ pub(crate) mod disk_cache;
 pub(crate) mod footers;
 pub(crate) mod keys;
 pub(crate) mod prune;
+mod public;
 mod read_ahead;
 pub(crate) mod resolve;
 pub(crate) mod row_selection;

@@ -15,6 +15,7 @@ use lakewright_search::segments::Segments;
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::error::{Result, StorageError};
+use lakewright_storage::pack::FieldType;
 use lakewright_storage::paths::Key;
 use lakewright_storage::table::stored_schema::decode_schema;
 use object_store::ObjectStore;
@@ -231,6 +232,15 @@ impl Scope {
         }
     }
 
+    /// Returns the `jsonb` columns of a Silver table.
+    fn documents(&self, table: &Table) -> Result<Vec<String>> {
+        let hash = table.pack.as_ref().filter(|_| table.layer == Layer::Silver);
+        let pack = hash.map(|hash| self.keys.pack(&self.catalog, hash)).transpose()?.flatten();
+        let entities = pack.iter().flat_map(|loaded| loaded.pack.entities());
+        let fields = entities.filter(|e| e.table() == table.name).flat_map(|e| e.fields());
+        Ok(fields.filter(|f| f.kind == FieldType::Json).map(|f| f.name.clone()).collect())
+    }
+
     /// Returns the provider of a table as it is stored, ignoring replacements.
     pub(crate) async fn stored(
         &self,
@@ -263,7 +273,9 @@ impl Scope {
         if is_latest_only && !is_days {
             snapshot.keep_newest_day();
         }
-        let table = Arc::new(SnapshotTable::new(snapshot, self.tenant, self.deletes.clone())?);
+        let documents = self.documents(&snapshot.table)?;
+        let table = SnapshotTable::new(snapshot, self.tenant, self.deletes.clone())?;
+        let table = Arc::new(table.with_documents(documents));
         if is_days {
             return Ok(Some(Arc::new(Named::new(layer, name, table))));
         }

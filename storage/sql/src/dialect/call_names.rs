@@ -10,25 +10,34 @@ use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    Expr, Ident, OrderByKind, Query, SelectItem, SetExpr, Statement, VisitorMut,
+    BinaryOperator, Expr, GroupByExpr, Ident, OrderByKind, Query, SelectItem, SetExpr, Statement,
+    VisitorMut,
 };
 
+use crate::functions::forms::text;
+use crate::functions::sorted::{contains, OR_OUTPUT};
+use crate::rewrite::names::aggregates::is_aggregate;
 use crate::rewrite::precedence::take_expr;
 use crate::walk::{visit_expressions, Walk as _};
 
 /// Resolves references to the calls in select lists.
 pub(super) fn resolve(statement: &mut Statement) {
-    let mut used = HashSet::new();
+    let (mut used, mut uses_all) = (HashSet::new(), false);
     let _: ControlFlow<()> = visit_expressions(&*statement, |expr| {
         used.extend(column(expr));
+        uses_all |= function(expr).is_some_and(|name| {
+            name.contains("to_json") || name.starts_with("json") && name.ends_with("_agg")
+        });
         ControlFlow::Continue(())
     });
-    let _: ControlFlow<()> = statement.walk_mut(&mut Calls { used, depth: 0 });
+    let _: ControlFlow<()> = statement.walk_mut(&mut Calls { used, uses_all, depth: 0 });
 }
 
 struct Calls {
     /// The column names that occur anywhere in the statement.
     used: HashSet<String>,
+    /// Whether a whole row may become a JSON object, which shows its names.
+    uses_all: bool,
     depth: usize,
 }
 
@@ -42,24 +51,51 @@ impl VisitorMut for Calls {
 
     fn post_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
         self.depth -= 1;
-        let SetExpr::Select(select) = query.body.as_mut() else { return ControlFlow::Continue(()) };
-        // A wildcard may include a column of the same name.
-        let names: Option<Vec<String>> = select.projection.iter().map(output_name).collect();
-        let names = names.unwrap_or_default();
-        for (item, name) in select.projection.iter_mut().zip(&names) {
-            let SelectItem::UnnamedExpr(call @ Expr::Function(_)) = item else { continue };
-            if !self.used.contains(name) || names.iter().filter(|other| *other == name).count() > 1
+        let is_union = matches!(*query.body, SetExpr::SetOperation { .. });
+        let mut body = query.body.as_mut();
+        while let SetExpr::SetOperation { left, .. } = body {
+            body = left;
+        }
+        let SetExpr::Select(select) = body else { return ControlFlow::Continue(()) };
+        let names: Vec<Option<String>> = select.projection.iter().map(output_name).collect();
+        for (item, own) in select.projection.iter_mut().zip(&names) {
+            let (SelectItem::UnnamedExpr(call), Some(name)) = (&mut *item, own) else { continue };
+            let is_used = self.uses_all || self.used.contains(name);
+            if !is_used
+                || function(call).is_none()
+                || names.iter().filter(|other| *other == own).count() > 1
             {
                 continue;
             }
-            if self.depth > 0 {
+            let is_name = |key: &Expr| matches!(key, Expr::Identifier(_)) && column(key) == *own;
+            let reads_name = contains(call, |e| column(e) == *own);
+            let is_window = contains(call, |e| matches!(e, Expr::Function(f) if f.over.is_some()));
+            // A wildcard may include a column of the same name.
+            if names.contains(&None) && (reads_name || !is_window) {
+                continue;
+            }
+            let is_key = !reads_name
+                && !is_window
+                && !contains(call, |e| matches!(e, Expr::Function(f) if is_aggregate(f)));
+            if let (GroupByExpr::Expressions(keys, _), true) = (&mut select.group_by, is_key) {
+                for key in keys.iter_mut().filter(|key| is_name(key)) {
+                    *key = Expr::BinaryOp {
+                        left: Box::new(text(name)),
+                        op: BinaryOperator::Custom(OR_OUTPUT.to_owned()),
+                        right: Box::new(call.clone()),
+                    };
+                }
+            }
+            let sorts_union =
+                is_union && query.order_by.as_ref().is_some_and(|order| contains(order, is_name));
+            if self.depth > 0 || sorts_union {
                 let alias = Ident::with_quote('"', name);
                 *item = SelectItem::ExprWithAlias { expr: take_expr(call), alias };
             } else if let Some(OrderByKind::Expressions(keys)) =
                 query.order_by.as_mut().map(|order| &mut order.kind)
             {
                 for key in keys.iter_mut().map(|key| &mut key.expr) {
-                    if matches!(key, Expr::Identifier(_)) && column(key).as_ref() == Some(name) {
+                    if is_name(key) {
                         *key = call.clone();
                     }
                 }
@@ -67,6 +103,21 @@ impl VisitorMut for Calls {
         }
         ControlFlow::Continue(())
     }
+}
+
+/// Returns the name of the function that an expression calls, beneath any casts.
+fn function(expr: &Expr) -> Option<String> {
+    let keyword = match expr {
+        Expr::Function(call) => return Some(call.name.to_string().to_lowercase()),
+        Expr::Cast { expr: inner, .. } | Expr::Nested(inner) => return function(inner),
+        Expr::Ceil { .. } => "ceil",
+        Expr::Extract { .. } => "extract",
+        Expr::Floor { .. } => "floor",
+        Expr::Substring { shorthand: true, .. } => "substr",
+        Expr::Substring { .. } => "substring",
+        _ => return None,
+    };
+    Some(keyword.to_owned())
 }
 
 fn column(expr: &Expr) -> Option<String> {
@@ -80,8 +131,9 @@ fn column(expr: &Expr) -> Option<String> {
 fn output_name(item: &SelectItem) -> Option<String> {
     match item {
         SelectItem::ExprWithAlias { alias, .. } => Some(alias.value.to_lowercase()),
-        SelectItem::UnnamedExpr(Expr::Function(call)) => Some(call.name.to_string().to_lowercase()),
-        SelectItem::UnnamedExpr(other) => Some(column(other).unwrap_or_default()),
+        SelectItem::UnnamedExpr(other) => {
+            Some(function(other).or_else(|| column(other)).unwrap_or_default())
+        }
         _ => None,
     }
 }

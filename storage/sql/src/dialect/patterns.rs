@@ -21,7 +21,8 @@ pub(super) fn rewrite(mut expr: Expr) -> Transformed<Expr> {
             (e.right.as_mut(), false)
         }
         Expr::ScalarFunction(call) if call.name().starts_with("regexp_") && call.args.len() > 1 => {
-            let options = if call.name() == "regexp_replace" { 3 } else { 2 };
+            let options =
+                if matches!(call.name(), "regexp_replace" | "regexp_substitute") { 3 } else { 2 };
             let mut flags = call.args.iter().skip(options).filter_map(string_literal);
             let is_by_line = flags.any(|flags| flags.contains(['m', 'n']));
             (&mut call.args[1], is_by_line)
@@ -34,8 +35,50 @@ pub(super) fn rewrite(mut expr: Expr) -> Transformed<Expr> {
 }
 
 fn translate(pattern: &str, is_by_line: bool) -> String {
+    let pattern = pattern.replace("[[:<:]]", "\\m").replace("[[:>:]]", "\\M");
     let (mut out, mut rest, mut has_dot) = (String::new(), pattern.chars(), false);
+    let mut in_set = false;
+    // For each open group, the start of each alternative.
+    let mut groups = vec![vec![0]];
     while let Some(next) = rest.next() {
+        let after = rest.as_str();
+        // PostgreSQL reads these characters literally.
+        let is_literal = match next {
+            '[' if in_set && after.starts_with(':') => {
+                let class: String = rest.by_ref().take_while(|c| *c != ']').collect();
+                // The crate's own classes cover only ASCII.
+                match class.trim_matches(':') {
+                    "alnum" => out.push_str("\\p{Alphabetic}0-9"),
+                    name @ ("alpha" | "lower" | "upper") => out.extend(["\\p{", name, "}"]),
+                    _ => out.extend(["[", class.as_str(), "]"]),
+                }
+                continue;
+            }
+            '[' => std::mem::replace(&mut in_set, true),
+            ']' => {
+                in_set &= (out.ends_with('[') && !out.ends_with("\\[")) || out.ends_with("[^");
+                false
+            }
+            '&' | '~' => in_set,
+            '{' => {
+                !after.starts_with(|c: char| c.is_ascii_digit())
+                    && out
+                        .chars()
+                        .nth_back(1)
+                        .zip(out.chars().next_back())
+                        .is_none_or(|(a, b)| a != '\\' || !"bpPuUx".contains(b))
+            }
+            '\\' if after.starts_with(['<', '>']) => continue,
+            _ => false,
+        };
+        match next {
+            _ if in_set => {}
+            '(' => groups.push(vec![out.len() + if after.starts_with("?:") { 3 } else { 1 }]),
+            '|' => groups.last_mut().into_iter().for_each(|starts| starts.push(out.len() + 1)),
+            ')' => prefer_longer(&mut out, &groups.pop().unwrap_or_default()),
+            _ => {}
+        }
+        out.extend(is_literal.then_some('\\'));
         out.push(next);
         has_dot |= next == '.';
         if next == '\\' {
@@ -49,8 +92,32 @@ fn translate(pattern: &str, is_by_line: bool) -> String {
             }));
         }
     }
+    prefer_longer(&mut out, &groups.pop().unwrap_or_default());
     if has_dot && !is_by_line {
         out.insert_str(0, "(?s)");
     }
     out
+}
+
+/// Turns `Mr|Mrs` at the end of a pattern into `Mrs|Mr`. PostgreSQL takes the longest match, whereas
+/// the `regex` crate takes the first.
+fn prefer_longer(pattern: &mut String, starts: &[usize]) {
+    const MAX_ALTERNATIVES: usize = 1_000;
+    let [first, _, ..] = *starts else { return };
+    let ends = starts[1..].iter().map(|next| next - 1).chain([pattern.len()]);
+    // Moving a group would change its number.
+    if starts.len() > MAX_ALTERNATIVES
+        || pattern[first..].contains('(')
+        || pattern[first..].starts_with('?')
+    {
+        return;
+    }
+    let mut ordered: Vec<&str> = Vec::new();
+    for own in starts.iter().zip(ends).map(|(start, end)| &pattern[*start..end]) {
+        let at =
+            ordered.iter().position(|shorter| own.starts_with(*shorter)).unwrap_or(ordered.len());
+        ordered.insert(at, own);
+    }
+    let ordered = ordered.join("|");
+    pattern.replace_range(first.., &ordered);
 }

@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use arrow_schema::{DataType, IntervalUnit};
+use arrow_schema::DataType;
 use datafusion::common::tree_node::Transformed;
 use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
@@ -20,7 +20,12 @@ use datafusion::logical_expr::{
 use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
 use super::expressions::string_literal;
+use crate::functions::casts::convert;
 use crate::functions::forms::{arguments, literal};
+use crate::functions::numeric::notes::noted;
+use crate::functions::spans::{DIVIDE_INTERVAL, INTERVAL, MULTIPLY_INTERVAL};
+use crate::functions::syntax::AS_TIMESTAMP;
+use crate::functions::time::zones::LOCAL_TIMESTAMP;
 use crate::rewrite::precedence::take_expr;
 
 /// Functions whose arguments have a common type.
@@ -50,7 +55,14 @@ pub(super) fn pair_with_sibling(expr: &mut ast::Expr) {
         ast::Expr::Function(call) if UNIFORM.contains(&&*call.name.to_string().to_lowercase()) => {
             arguments(call).unwrap_or_default()
         }
-        ast::Expr::IsDistinctFrom(left, right) | ast::Expr::IsNotDistinctFrom(left, right) => {
+        ast::Expr::BinaryOp { left, op: BinaryOperator::PGOverlap, right }
+        | ast::Expr::IsDistinctFrom(left, right)
+        | ast::Expr::IsNotDistinctFrom(left, right) => {
+            vec![left.as_mut(), right.as_mut()]
+        }
+        ast::Expr::BinaryOp { left, op: BinaryOperator::StringConcat, right }
+            if literal(right).is_some_and(|text| text.starts_with('{')) =>
+        {
             vec![left.as_mut(), right.as_mut()]
         }
         _ => return,
@@ -61,6 +73,8 @@ pub(super) fn pair_with_sibling(expr: &mut ast::Expr) {
         text.trim().parse::<f64>().is_ok()
             || converts(text, &DataType::Boolean)
             || takes_dates && converts(text, &DataType::Date32)
+            || text.starts_with('{')
+            || converts(text, &INTERVAL)
     };
     if quoted.is_empty() || !quoted.iter().all(|value| literal(value).is_some_and(is_value)) {
         return;
@@ -92,6 +106,24 @@ impl ExprPlanner for QuotedOperands {
             And, Custom, Divide, Eq, Gt, GtEq, Lt, LtEq, Minus, Modulo, Multiply, NotEq, Or, Plus,
         };
         match &e.op {
+            Multiply | Divide
+                if e.right.get_type(schema).is_ok_and(|own| own.is_numeric())
+                    && !matches!(e.left, Expr::BinaryExpr(_))
+                    && matches!(e.left.get_type(schema), Ok(DataType::Time64(_))) =>
+            {
+                let scale = if e.op == Multiply { &MULTIPLY_INTERVAL } else { &DIVIDE_INTERVAL };
+                return Ok(PlannerResult::Planned(
+                    scale.call(vec![cast(e.left, INTERVAL), e.right]),
+                ));
+            }
+            Custom(name) if name == AS_TIMESTAMP => {
+                let is_date = e.left.get_type(schema)? == DataType::Date32;
+                return Ok(PlannerResult::Planned(if is_date {
+                    cast(e.left, LOCAL_TIMESTAMP)
+                } else {
+                    e.left
+                }));
+            }
             Custom(name) if name == TYPED_AS => {
                 unify(vec![&mut e.left, &mut e.right], schema);
                 return Ok(PlannerResult::Planned(match e.right.get_type(schema) {
@@ -99,19 +131,40 @@ impl ExprPlanner for QuotedOperands {
                     _ => e.left,
                 }));
             }
-            Eq | NotEq | Lt | LtEq | Gt | GtEq | And | Or | Plus | Minus | Multiply | Divide
-            | Modulo => {
+            Eq
+            | NotEq
+            | Lt
+            | LtEq
+            | Gt
+            | GtEq
+            | And
+            | Or
+            | Plus
+            | Minus
+            | Multiply
+            | Divide
+            | Modulo
+            | BinaryOperator::AtArrow
+            | BinaryOperator::ArrowAt => {
                 unify(vec![&mut e.left, &mut e.right], schema);
             }
             _ => {}
         }
-        if string_literal(&e.right).is_some() {
-            match (&e.op, e.left.get_type(schema)) {
-                (Plus, Ok(DataType::Timestamp(..))) => {
-                    e.right = cast(e.right, DataType::Interval(IntervalUnit::MonthDayNano));
-                }
-                (Minus, Ok(DataType::Date32)) => e.right = cast(e.right, DataType::Date32),
-                _ => {}
+        let (quoted, other) = match string_literal(&e.right) {
+            Some(_) => (&mut e.right, &e.left),
+            None => (&mut e.left, &e.right),
+        };
+        if string_literal(quoted).is_some() {
+            let wanted = match (&e.op, other.get_type(schema)) {
+                (Plus, Ok(DataType::Timestamp(..))) => Some(INTERVAL),
+                (
+                    Minus,
+                    Ok(time @ (DataType::Date32 | DataType::Timestamp(..) | DataType::Time64(_))),
+                ) => Some(time),
+                _ => None,
+            };
+            if let Some(wanted) = wanted {
+                *quoted = cast(std::mem::take(quoted), wanted);
             }
         }
         Ok(PlannerResult::Original(e))
@@ -144,7 +197,7 @@ pub(super) fn resolve(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
 }
 
 /// Types the quoted output columns in the branches of a union.
-pub(super) fn resolve_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
+pub(crate) fn resolve_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
     let LogicalPlan::Union(union) = &plan else { return Ok(Transformed::no(plan)) };
     let [first, second] = union.inputs.as_slice() else { return Ok(Transformed::no(plan)) };
     let inputs = match (typed_branch(first, second)?, typed_branch(second, first)?) {
@@ -193,13 +246,19 @@ fn typed(value: &Expr, wanted: &DataType) -> Option<Expr> {
         DataType::Decimal128(_, scale) if places > *scale || !converts(text, wanted) => {
             DataType::Decimal128(38, places.max(*scale))
         }
+        DataType::Duration(_) | DataType::Interval(_) => INTERVAL,
+        DataType::List(_) if text.starts_with('{') => return Some(cast(lit(text), wanted.clone())),
         _ if wanted.is_numeric() || *wanted == DataType::Boolean => wanted.clone(),
         _ => return None,
     };
-    converts(text, &wanted).then(|| cast(lit(text), wanted))
+    converts(text, &wanted).then(|| match wanted.is_numeric() {
+        true => noted(lit(text), wanted, text),
+        false => cast(lit(text), wanted),
+    })
 }
 
 fn converts(text: &str, wanted: &DataType) -> bool {
     // Arrow reads '', '-' and '.' as the decimal 0.
-    text.contains(char::is_alphanumeric) && ScalarValue::from(text).cast_to(wanted).is_ok()
+    text.contains(char::is_alphanumeric)
+        && ScalarValue::from(text).to_array().and_then(|text| convert(&text, wanted)).is_ok()
 }

@@ -5,6 +5,8 @@
 //! After:  WITH q AS (…) … RANGE '1 day' PRECEDING
 //! ```
 
+mod grammar;
+
 use datafusion::common::{not_impl_err, plan_err};
 use datafusion::error::Result as DfResult;
 use datafusion::sql::parser::{DFParserBuilder, Statement};
@@ -19,7 +21,10 @@ use super::windows::exclusion::Exclusion;
 pub fn parse(sql: &str) -> DfResult<Statement> {
     let tokens =
         Tokenizer::new(&GenericDialect, sql).tokenize_with_location().map_err(ParserError::from)?;
-    let mut statements = DFParserBuilder::new(adapt(tokens)).build()?.parse_statements()?;
+    let mut statements = DFParserBuilder::new(adapt(tokens))
+        .with_dialect(&grammar::Grammar)
+        .build()?
+        .parse_statements()?;
     match (statements.pop_front(), statements.is_empty()) {
         (Some(statement), true) => Ok(statement),
         (Some(_), false) => not_impl_err!("a query must be a single SQL statement"),
@@ -29,7 +34,16 @@ pub fn parse(sql: &str) -> DfResult<Statement> {
 
 fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
     let (mut out, mut open) = (Vec::with_capacity(tokens.len()), Vec::new());
-    for token in tokens {
+    let mut rest = tokens.into_iter();
+    // The position of the parenthesis that was closed last.
+    let mut closed = 0;
+    while let Some(mut token) = rest.next() {
+        if !matches!(token.token, Token::Whitespace(_)) {
+            let next = significant(rest.as_slice()).next().map_or(&Token::EOF, |(_, next)| next);
+            if !respell(&mut token.token, &mut out, next) {
+                continue;
+            }
+        }
         if token.token == Token::RParen
             || is_any(&token.token, &["ORDER", "ROWS", "RANGE", "GROUPS"])
         {
@@ -50,8 +64,14 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
                 if let Some(start) = open.pop() {
                     move_exclusion(&mut out, start + 1);
                     enclose_patterns(&mut out, start);
+                    closed = start;
+                    enclose_values(&mut out, start);
+                    if unwrap_operator(&mut out, start) {
+                        continue;
+                    }
                 }
             }
+            Token::Comma => enclose_first_item(&mut out, closed),
             word if is_any(word, &["PRECEDING", "FOLLOWING"]) => drop_offset_cast(&mut out),
             word if is_any(word, &["ISNULL", "NOTNULL"]) && ends_with_operand(&out) => {
                 let test = if is_any(word, &["ISNULL"]) { "IS NULL" } else { "IS NOT NULL" };
@@ -65,6 +85,128 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
         out.push(token);
     }
     out
+}
+
+/// Adapts one token, given the tokens around it. Returns whether it is kept.
+fn respell(token: &mut Token, out: &mut Vec<TokenWithSpan>, next: &Token) -> bool {
+    let last = significant(out).next_back().map_or(&Token::EOF, |(_, last)| last);
+    let ends_name = is_any(
+        next,
+        &[
+            "AND", "AS", "ASC", "DESC", "FROM", "GROUP", "IS", "JOIN", "LIMIT", "ON", "ORDER",
+            "WHERE",
+        ],
+    );
+    let precedes_name = matches!(next, Token::Word(_)) && !ends_name;
+    let is_name = match () {
+        () if is_any(token, &["TOP"]) => !matches!(next, Token::Number(..)),
+        () if is_any(token, &["INTERVAL"])
+            && *last != Token::DoubleColon
+            && !is_any(last, &["AS"]) =>
+        {
+            ends_name
+                || matches!(
+                    next,
+                    Token::Comma
+                        | Token::RParen
+                        | Token::EOF
+                        | Token::Eq
+                        | Token::Gt
+                        | Token::Lt
+                        | Token::SemiColon
+                )
+        }
+        () => false,
+    };
+    let starts_query = matches!(last, Token::EOF | Token::LParen | Token::RParen)
+        || is_any(last, &["ALL", "EXCEPT", "INTERSECT", "UNION"]);
+    if is_any(token, &["TABLE"]) && starts_query && precedes_name {
+        out.extend(select_all());
+        return false;
+    }
+    // `trim(leading from x)` and `trim(from x)` remove spaces.
+    let in_trim = significant(out).rev().take(3).position(|(_, t)| is_any(t, &["TRIM"]));
+    let lacks_characters = in_trim == Some(1) && *last == Token::LParen
+        || in_trim == Some(2) && is_any(last, &["BOTH", "LEADING", "TRAILING"]);
+    if is_any(token, &["FROM"]) && lacks_characters {
+        out.push(TokenWithSpan::wrap(Token::SingleQuotedString(" ".into())));
+        return true;
+    }
+    if is_any(token, &["ONLY"]) && is_any(last, &["FROM", "JOIN"]) && precedes_name {
+        return false;
+    }
+    match token {
+        Token::Word(word) if is_name => word.keyword = Keyword::NoKeyword,
+        Token::EscapedStringLiteral(text) | Token::UnicodeStringLiteral(text) => {
+            *token = Token::SingleQuotedString(std::mem::take(text))
+        }
+        Token::DollarQuotedString(text) => {
+            *token = Token::SingleQuotedString(std::mem::take(&mut text.value))
+        }
+        Token::Lt | Token::Gt => {
+            if let Some(at) = suffix(out, "USING") {
+                out.truncate(at);
+                *token = Token::make_keyword(if *token == Token::Lt { "ASC" } else { "DESC" });
+            }
+        }
+        _ => {}
+    }
+    true
+}
+
+fn select_all() -> [TokenWithSpan; 3] {
+    [Token::make_keyword("SELECT"), Token::Mul, Token::make_keyword("FROM")]
+        .map(TokenWithSpan::wrap)
+}
+
+/// Returns whether the parenthesis at `start` is followed by a keyword.
+fn opens(tokens: &[TokenWithSpan], start: usize, keyword: &str) -> bool {
+    significant(tokens.get(start..).unwrap_or_default())
+        .nth(1)
+        .is_some_and(|(_, t)| is_any(t, &[keyword]))
+}
+
+/// Makes the list in `= ANY (VALUES …)` a subquery.
+fn enclose_values(tokens: &mut Vec<TokenWithSpan>, start: usize) {
+    if opens(tokens, start, "VALUES")
+        && ["ALL", "ANY", "SOME"].iter().any(|word| suffix(&tokens[..start], word).is_some())
+    {
+        tokens.splice(
+            start..start,
+            [TokenWithSpan::wrap(Token::LParen)].into_iter().chain(select_all()),
+        );
+        tokens.push(TokenWithSpan::wrap(Token::RParen));
+    }
+}
+
+/// Keeps the parser from reading the list in `IN ((SELECT …), …)` as a subquery.
+fn enclose_first_item(tokens: &mut Vec<TokenWithSpan>, start: usize) {
+    if !matches!(significant(tokens).next_back(), Some((_, Token::RParen)))
+        || !opens(tokens, start, "SELECT")
+    {
+        return;
+    }
+    let before: Vec<_> = significant(&tokens[..start]).rev().take(2).collect();
+    if matches!(before[..], [(_, Token::LParen), (_, word)] if is_any(word, &["IN"])) {
+        tokens.splice(
+            start..start,
+            [Token::make_keyword("coalesce"), Token::LParen].map(TokenWithSpan::wrap),
+        );
+        tokens.push(TokenWithSpan::wrap(Token::RParen));
+    }
+}
+
+/// Replaces `OPERATOR(pg_catalog.=` with `=`. Returns whether it did.
+fn unwrap_operator(tokens: &mut Vec<TokenWithSpan>, start: usize) -> bool {
+    let Some(first) = tokens.get(..start).and_then(|before| suffix(before, "OPERATOR")) else {
+        return false;
+    };
+    let sign = significant(tokens)
+        .next_back()
+        .filter(|(at, t)| *at > start && !matches!(t, Token::Word(_)));
+    let Some((at, _)) = sign else { return false };
+    tokens.drain(first..at);
+    true
 }
 
 /// Returns the tokens other than whitespace and comments, with their positions.

@@ -20,28 +20,36 @@ use datafusion::sql::sqlparser::ast::{
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
+use lakewright_proto::interval::normalize_interval_literal;
 
-use super::spans::texts::normalize_interval_literal;
 use super::spans::{MAKE_INTERVAL, PARTS};
 use super::time::clock::{Unit, DAY};
 use super::time::texts::expand_timestamp_literal;
 use crate::rewrite::precedence::take_expr;
-use crate::walk::Walk as _;
+use crate::walk::{visit_expressions, Walk as _};
 
 /// Rewrites the function calls in a statement.
 pub(super) fn rewrite(statement: &mut Statement) {
     let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls);
 }
 
+/// Names the columns under casts, before other rewrites replace the casts.
+pub(super) fn alias_casts(statement: &mut Statement) {
+    struct Selects;
+    impl VisitorMut for Selects {
+        type Break = ();
+        fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
+            alias_cast_columns(select);
+            ControlFlow::Continue(())
+        }
+    }
+    let _: ControlFlow<()> = statement.walk_mut(&mut Selects);
+}
+
 struct RewriteCalls;
 
 impl VisitorMut for RewriteCalls {
     type Break = ();
-
-    fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
-        alias_cast_columns(select);
-        ControlFlow::Continue(())
-    }
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         let replacement = match expr {
@@ -89,10 +97,19 @@ impl VisitorMut for RewriteCalls {
     }
 }
 
-/// Parses an expression template and substitutes the operands for `$1`, `$2` and so on. Only short
-/// operands may be repeated, or nested calls would grow exponentially.
+/// Returns whether an operand is small enough to copy. Nested calls would grow exponentially.
+pub(super) fn can_repeat(operand: &Expr) -> bool {
+    let mut budget = 0..2_000;
+    visit_expressions(operand, |_| {
+        budget.next().map_or(ControlFlow::Break(()), |_| ControlFlow::Continue(()))
+    })
+    .is_continue()
+}
+
+/// Parses an expression template and substitutes the operands for `$1`, `$2` and so on. Returns
+/// `None` if that would repeat a large operand.
 pub fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<Expr> {
-    struct Substitute<'a>(&'a mut [Expr]);
+    struct Substitute<'a>(&'a mut [Expr], Vec<String>);
     impl VisitorMut for Substitute<'_> {
         type Break = ();
 
@@ -104,6 +121,10 @@ pub fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<Expr> {
                 .and_then(|n| n.parse::<usize>().ok())
                 .and_then(|n| self.0.get(n.checked_sub(1)?));
             if let Some(operand) = operand.cloned() {
+                if self.1.contains(name) && !can_repeat(&operand) {
+                    return ControlFlow::Break(());
+                }
+                self.1.push(name.clone());
                 *expr = operand;
             }
             ControlFlow::Continue(())
@@ -111,8 +132,7 @@ pub fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<Expr> {
     }
     let mut shaped =
         Parser::new(&GenericDialect {}).try_with_sql(template).ok()?.parse_expr().ok()?;
-    let _: ControlFlow<()> = shaped.walk_mut(&mut Substitute(&mut operands));
-    Some(shaped)
+    shaped.walk_mut(&mut Substitute(&mut operands, Vec::new())).is_continue().then_some(shaped)
 }
 
 pub(crate) fn text(value: &str) -> Expr {
@@ -135,7 +155,10 @@ pub(crate) fn literal(value: &Expr) -> Option<&str> {
 fn normalize_interval(span: &mut Interval) {
     let Some(written) = literal(&span.value) else { return };
     let words = match (&span.leading_field, &span.last_field) {
-        (None, None) => normalize_interval_literal(written),
+        (None, None) => {
+            let words = written.replace(", ", " ");
+            normalize_interval_literal(&words).or(Some(words))
+        }
         (Some(DateTimeField::Minute), Some(DateTimeField::Second)) => {
             normalize_interval_literal(&format!("0:{written}"))
         }
@@ -149,7 +172,7 @@ fn normalize_interval(span: &mut Interval) {
 }
 
 /// Returns the arguments of a call, or `None` if any is named or a wildcard.
-pub(crate) fn arguments(call: &mut Function) -> Option<Vec<&mut Expr>> {
+pub fn arguments(call: &mut Function) -> Option<Vec<&mut Expr>> {
     let FunctionArguments::List(list) = &mut call.args else { return None };
     let value = |arg| match arg {
         &mut FunctionArg::Unnamed(FunctionArgExpr::Expr(ref mut value)) => Some(value),
@@ -201,9 +224,7 @@ fn rewrite_call(call: &mut Function) -> Option<Expr> {
         ("age", 1) => "age(current_date(), $1)",
         ("iff" | "if", 3) => "CASE WHEN $1 THEN $2 ELSE $3 END",
         // Truncate in the given time zone.
-        ("date_trunc", 3) if literal(args[2]).is_some() => {
-            "timezone($3, date_trunc($1, timezone($3, $2)))"
-        }
+        ("date_trunc", 3) => "timezone($3, date_trunc($1, timezone($3, $2)))",
         ("make_timestamp", 6) => {
             "(CAST(make_date($1, $2, $3) AS TIMESTAMP) + make_interval(0, 0, 0, 0, $4, $5, $6))"
         }

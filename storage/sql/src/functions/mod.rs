@@ -4,19 +4,23 @@
 //!   handles intervals.
 //! - The other modules implement functions, with shared helpers in [`scalar`] and `time`.
 
+pub(crate) mod casts;
 mod extras;
 pub(crate) mod finished;
 pub mod forms;
 pub mod json;
+pub mod numeric;
 pub mod operands;
 mod pivot;
 pub(crate) mod postgres;
 mod replace;
-pub mod rounding;
+mod rows;
 pub(crate) mod scalar;
 pub(crate) mod series;
+mod sets;
 pub(crate) mod sorted;
 pub(crate) mod spans;
+pub(crate) mod syntax;
 pub mod time;
 mod to_char;
 pub mod total;
@@ -28,6 +32,7 @@ use std::sync::Arc;
 
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
+use datafusion::functions_aggregate::average::avg_udaf;
 use datafusion::logical_expr::ScalarUDF;
 use datafusion::sql::sqlparser::ast::Statement;
 
@@ -44,6 +49,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
     {
         state.register_udf(Arc::new(function))?;
     }
+    state.register_udaf(spans::total::with_intervals(avg_udaf()))?;
     state.register_udwf(Arc::new(time::amortize::amortize()))?;
     state.register_udtf("generate_series", Arc::new(series::SeriesTable { has_end: true }));
     state.register_udtf("range", Arc::new(series::SeriesTable { has_end: false }));
@@ -54,11 +60,8 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
 }
 
 /// Returns the functions that only rewrites can call.
-pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 10] {
-    let rounding::RoundIntegerCasts { up, to_even } = rounding::RoundIntegerCasts::default();
+pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 8] {
     [
-        up,
-        to_even,
         Arc::clone(&postgres::texts::TEXT),
         Arc::clone(&spans::MULTIPLY_INTERVAL),
         Arc::clone(&spans::DIVIDE_INTERVAL),
@@ -72,7 +75,10 @@ pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 10] {
 
 /// Rewrites syntax that DataFusion cannot plan.
 pub(super) fn rewrite(statement: &mut Statement) {
+    sets::rewrite(statement);
     series::names::rewrite(statement);
+    forms::alias_casts(statement);
+    syntax::rewrite(statement);
     forms::rewrite(statement);
     extras::rewrite(statement);
     sorted::rewrite(statement);

@@ -29,7 +29,7 @@ use crate::rewrite::precedence::take_expr;
 use crate::walk::{visit_expressions, Walk};
 
 /// An internal operator: `'x' OR OUTPUT e` is the input column `x` if there is one, and else `e`.
-const OR_OUTPUT: &str = "OR OUTPUT";
+pub(crate) const OR_OUTPUT: &str = "OR OUTPUT";
 
 /// Rewrites queries whose keys DataFusion would resolve differently.
 pub(crate) fn rewrite(statement: &mut Statement) {
@@ -140,13 +140,13 @@ fn is_column(expr: &Expr, name: &Ident) -> bool {
     last(expr).is_some_and(|own| folded(own) == folded(name))
 }
 
-fn position(key: &Expr) -> Option<usize> {
+pub(super) fn position(key: &Expr) -> Option<usize> {
     let Expr::Value(value) = key else { return None };
     let Value::Number(place, _) = &value.value else { return None };
     place.parse().ok()
 }
 
-fn contains(node: &impl Walk, wanted: impl Fn(&Expr) -> bool) -> bool {
+pub(crate) fn contains(node: &impl Walk, wanted: impl Fn(&Expr) -> bool) -> bool {
     let visit =
         |part: &Expr| if wanted(part) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) };
     visit_expressions(node, visit).is_break()

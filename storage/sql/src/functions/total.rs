@@ -1,11 +1,11 @@
-//! An integer `sum` that fails on 64-bit overflow. DataFusion's wraps around.
+//! A `sum` of integers or decimals that fails on overflow. DataFusion's wraps around.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 
 use arrow::array::AsArray as _;
-use arrow::datatypes::Int64Type;
-use arrow_array::{Array as _, ArrayRef, BooleanArray};
+use arrow::datatypes::{ArrowNativeTypeOp as _, Decimal128Type, Int64Type};
+use arrow_array::{Array as _, ArrayRef, ArrowPrimitiveType, BooleanArray};
 use arrow_schema::{DataType, FieldRef};
 use datafusion::common::{exec_err, ScalarValue};
 use datafusion::error::Result as DfResult;
@@ -21,25 +21,32 @@ use datafusion_functions_aggregate_common::aggregate::groups_accumulator::prim_o
 
 use super::finished::{over_distinct, Finished};
 
-/// Field metadata key that marks an integer sum. PostgreSQL returns `numeric` for it, so division
-/// must not truncate.
+/// Field metadata key that marks an integer sum. PostgreSQL returns `numeric` for it, so a quotient
+/// is declared as a float.
 pub const TOTAL: &str = "lakewright.total";
 
 /// Returns the replacement for DataFusion's `sum`.
 pub fn sum() -> AggregateUDF {
-    AggregateUDF::from(Sum(sum_udaf()))
+    AggregateUDF::from(Sum(super::spans::total::with_intervals(sum_udaf())))
 }
 
-fn overflow_error<T>() -> DfResult<T> {
-    exec_err!("sum is out of range for a 64-bit integer; cast the values to decimal(38, 0)")
+fn overflow_error<T>(result: &DataType) -> DfResult<T> {
+    match result {
+        DataType::Decimal128(_, scale) => exec_err!(
+            "sum is out of range for decimal(38, {scale}); cast the values to decimal(76, {scale})"
+        ),
+        _ => {
+            exec_err!("sum is out of range for a 64-bit integer; cast the values to decimal(38, 0)")
+        }
+    }
 }
 
-/// Delegates to DataFusion's `sum` for all types except integers.
+/// Delegates to DataFusion's `sum` where it cannot overflow.
 #[derive(Debug, PartialEq, Eq, Hash)]
 struct Sum(Arc<AggregateUDF>);
 
-fn has_integer_type(args: &AccumulatorArgs<'_>) -> bool {
-    !args.is_distinct && *args.return_field.data_type() == DataType::Int64
+fn is_checked(args: &AccumulatorArgs<'_>) -> bool {
+    !args.is_distinct && matches!(args.return_type(), DataType::Int64 | DataType::Decimal128(38, _))
 }
 
 impl AggregateUDFImpl for Sum {
@@ -70,9 +77,9 @@ impl AggregateUDFImpl for Sum {
     }
 
     fn accumulator(&self, args: AccumulatorArgs<'_>) -> DfResult<Box<dyn Accumulator>> {
-        if has_integer_type(&args) {
-            Ok(Box::<Total>::default())
-        } else if *args.return_field.data_type() == DataType::Int64 {
+        if is_checked(&args) {
+            Ok(Total::boxed(args.return_type()))
+        } else if matches!(args.return_type(), DataType::Int64 | DataType::Decimal128(38, _)) {
             Ok(Box::new(Finished {
                 inner: self.0.accumulator(args)?,
                 finish: over_distinct::<Total>,
@@ -86,8 +93,8 @@ impl AggregateUDFImpl for Sum {
         &self,
         args: AccumulatorArgs<'_>,
     ) -> DfResult<Box<dyn Accumulator>> {
-        if has_integer_type(&args) {
-            Ok(Box::<Total>::default())
+        if is_checked(&args) {
+            Ok(Total::boxed(args.return_type()))
         } else {
             self.0.create_sliding_accumulator(args)
         }
@@ -101,8 +108,11 @@ impl AggregateUDFImpl for Sum {
         &self,
         args: AccumulatorArgs<'_>,
     ) -> DfResult<Box<dyn GroupsAccumulator>> {
-        if has_integer_type(&args) {
-            Ok(Box::new(Totals::new()))
+        if is_checked(&args) {
+            Ok(Box::new(match args.return_type() {
+                DataType::Int64 => Totals::new::<Int64Type>(&DataType::Int64),
+                decimal => Totals::new::<Decimal128Type>(decimal),
+            }))
         } else {
             self.0.create_groups_accumulator(args)
         }
@@ -121,7 +131,7 @@ impl AggregateUDFImpl for Sum {
     }
 
     fn set_monotonicity(&self, data_type: &DataType) -> SetMonotonicity {
-        self.0.inner().set_monotonicity(data_type)
+        sum_udaf().inner().set_monotonicity(data_type)
     }
 
     fn simplify_expr_op_literal(
@@ -132,39 +142,58 @@ impl AggregateUDFImpl for Sum {
         lit: &Expr,
         is_left: bool,
     ) -> DfResult<Option<Expr>> {
-        self.0.inner().simplify_expr_op_literal(call, arg, op, lit, is_left)
+        // DataFusion casts the count to the literal's type, which a decimal cannot hold.
+        match lit.as_literal().is_some_and(|value| value.data_type() == DataType::Int64) {
+            true => sum_udaf().inner().simplify_expr_op_literal(call, arg, op, lit, is_left),
+            false => Ok(None),
+        }
     }
 }
 
-/// Accumulates in 128 bits, so that intermediate sums cannot overflow.
+/// Accumulates in 128 bits, so that intermediate sums of integers cannot overflow.
 #[derive(Debug, Default)]
 struct Total {
     sum: i128,
     values: i64,
+    /// `None` for integers.
+    scale: Option<i8>,
 }
 
 impl Total {
-    fn add(&mut self, values: &[ArrayRef], sign: i64) {
-        let Some(values) = values.first() else { return };
-        let values = values.as_primitive::<Int64Type>();
+    fn boxed(result: &DataType) -> Box<dyn Accumulator> {
+        let scale = if let DataType::Decimal128(_, scale) = result { Some(*scale) } else { None };
+        Box::new(Self { scale, ..Self::default() })
+    }
+
+    fn add(&mut self, values: &[ArrayRef], sign: i64) -> DfResult<()> {
+        let Some(values) = values.first() else { return Ok(()) };
         self.values += sign * (values.len() - values.null_count()) as i64;
-        let sum: i128 = match values.null_count() {
-            0 => values.values().iter().map(|v| i128::from(*v)).sum(),
-            _ => values.iter().flatten().map(i128::from).sum(),
+        let sum: Option<i128> = match values.as_primitive_opt::<Int64Type>() {
+            Some(all) if all.null_count() == 0 => {
+                Some(all.values().iter().map(|v| i128::from(*v)).sum())
+            }
+            Some(all) => Some(all.iter().flatten().map(i128::from).sum()),
+            None => {
+                let all = values.as_primitive::<Decimal128Type>();
+                self.scale = Some(all.scale());
+                arrow::compute::sum_checked(all).ok().map(Option::unwrap_or_default)
+            }
         };
-        self.sum += i128::from(sign) * sum;
+        match sum.and_then(|sum| self.sum.checked_add(sum.checked_mul(sign.into())?)) {
+            Some(sum) => self.sum = sum,
+            None => return overflow_error(values.data_type()),
+        }
+        Ok(())
     }
 }
 
 impl Accumulator for Total {
     fn update_batch(&mut self, values: &[ArrayRef]) -> DfResult<()> {
-        self.add(values, 1);
-        Ok(())
+        self.add(values, 1)
     }
 
     fn retract_batch(&mut self, values: &[ArrayRef]) -> DfResult<()> {
-        self.add(values, -1);
-        Ok(())
+        self.add(values, -1)
     }
 
     fn supports_retract_batch(&self) -> bool {
@@ -172,14 +201,18 @@ impl Accumulator for Total {
     }
 
     fn merge_batch(&mut self, states: &[ArrayRef]) -> DfResult<()> {
-        self.add(states, 1);
-        Ok(())
+        self.add(states, 1)
     }
 
     fn evaluate(&mut self) -> DfResult<ScalarValue> {
-        match i64::try_from(self.sum) {
-            Ok(sum) => Ok(ScalarValue::Int64((self.values > 0).then_some(sum))),
-            Err(_) => overflow_error(),
+        let sum = (self.values > 0).then_some(self.sum);
+        match (self.scale, sum.map(i64::try_from).transpose()) {
+            (Some(scale), _) if self.sum.unsigned_abs() < 10_u128.pow(38) => {
+                Ok(ScalarValue::Decimal128(sum, 38, scale))
+            }
+            (Some(scale), _) => overflow_error(&DataType::Decimal128(38, scale)),
+            (None, Ok(sum)) => Ok(ScalarValue::Int64(sum)),
+            (None, Err(_)) => overflow_error(&DataType::Int64),
         }
     }
 
@@ -196,28 +229,27 @@ impl Accumulator for Total {
 struct Totals {
     sums: Box<dyn GroupsAccumulator>,
     overflowed: Arc<AtomicBool>,
+    result: DataType,
 }
 
 impl Totals {
-    fn new() -> Self {
+    fn new<T: ArrowPrimitiveType + Send>(result: &DataType) -> Self {
         let overflowed = Arc::new(AtomicBool::new(false));
         let note = Arc::clone(&overflowed);
-        let add = move |sum: &mut i64, value: i64| {
-            let (added, overflows) = sum.overflowing_add(value);
-            *sum = added;
-            if overflows {
-                note.store(true, Ordering::Relaxed);
-            }
+        let add = move |sum: &mut T::Native, value: T::Native| match sum.add_checked(value) {
+            Ok(added) => *sum = added,
+            Err(_) => note.store(true, Ordering::Relaxed),
         };
         Self {
-            sums: Box::new(PrimitiveGroupsAccumulator::<Int64Type, _>::new(&DataType::Int64, add)),
+            sums: Box::new(PrimitiveGroupsAccumulator::<T, _>::new(result, add)),
+            result: result.clone(),
             overflowed,
         }
     }
 
     fn checked(&self) -> DfResult<()> {
         if self.overflowed.load(Ordering::Relaxed) {
-            overflow_error()
+            overflow_error(&self.result)
         } else {
             Ok(())
         }
@@ -248,7 +280,14 @@ impl GroupsAccumulator for Totals {
     }
 
     fn evaluate(&mut self, emit: EmitTo) -> DfResult<ArrayRef> {
-        self.sums.evaluate(emit)
+        let sums = self.sums.evaluate(emit)?;
+        match sums
+            .as_primitive_opt::<Decimal128Type>()
+            .map(|all| all.validate_decimal_precision(38))
+        {
+            Some(Err(_)) => overflow_error(&self.result),
+            _ => Ok(sums),
+        }
     }
 
     fn state(&mut self, emit: EmitTo) -> DfResult<Vec<ArrayRef>> {

@@ -10,10 +10,11 @@ use std::sync::Arc;
 
 use datafusion::common::{plan_err, TableReference};
 use datafusion::error::Result as DfResult;
+use datafusion::functions::math::expr_fn::random;
 use datafusion::logical_expr::planner::{
     PlannedRelation, RelationPlanner, RelationPlannerContext, RelationPlanning,
 };
-use datafusion::logical_expr::{Expr, LogicalPlan, Projection, SubqueryAlias};
+use datafusion::logical_expr::{lit, Expr, Filter, LogicalPlan, Projection, SubqueryAlias};
 use datafusion::sql::sqlparser::ast::{
     TableAlias, TableFactor, TableSample, TableSampleKind, TableSampleModifier,
 };
@@ -47,6 +48,7 @@ impl RelationPlanner for FromItems {
         else {
             return Ok(RelationPlanning::Original(Box::new(relation)));
         };
+        let share = take_share(sample);
         if !is_first_visit(sample)? {
             return Ok(RelationPlanning::Original(Box::new(relation)));
         }
@@ -58,6 +60,9 @@ impl RelationPlanner for FromItems {
         if let (Some(call), LogicalPlan::TableScan(scan)) = (call, &plan) {
             let name = scan.table_name.clone();
             plan = aliased(aliased(plan, TableReference::bare(call))?, name)?;
+        }
+        if let Some(share) = share {
+            plan = LogicalPlan::Filter(Filter::try_new(random().lt(lit(share)), Arc::new(plan))?);
         }
         match is_subquery && is_volatile(&plan)? {
             true => planned(made_unique(plan)?, alias),
@@ -71,6 +76,18 @@ fn planned(plan: LogicalPlan, alias: Option<TableAlias>) -> DfResult<RelationPla
     Ok(RelationPlanning::Planned(Box::new(relation)))
 }
 
+/// Removes `TABLESAMPLE method (percentage)`, and returns the share of the rows that it keeps.
+fn take_share(sample: &mut Option<TableSampleKind>) -> Option<f64> {
+    let Some(TableSampleKind::AfterTableAlias(clause)) = sample else { return None };
+    let quantity = clause.quantity.as_ref().filter(|quantity| {
+        quantity.unit.is_none() && clause.name.is_some() && clause.seed.is_none()
+    })?;
+    let percentage =
+        quantity.value.to_string().parse::<f64>().ok().filter(|n| (0.0..=100.0).contains(n))?;
+    *sample = None;
+    Some(percentage / 100.0)
+}
+
 /// `context.plan` calls this planner again. An empty TABLESAMPLE, which SQL cannot express, marks
 /// the relation as visited.
 fn is_first_visit(sample: &mut Option<TableSampleKind>) -> DfResult<bool> {
@@ -78,7 +95,7 @@ fn is_first_visit(sample: &mut Option<TableSampleKind>) -> DfResult<bool> {
     if let Some(BeforeTableAlias(sample) | AfterTableAlias(sample)) = sample.take() {
         if sample.quantity.is_some() || sample.bucket.is_some() {
             return plan_err!(
-                "{} is not supported; use ORDER BY random() LIMIT 1000 to sample rows",
+                "this form of {} is not supported; use TABLESAMPLE BERNOULLI (percentage)",
                 sample.modifier
             );
         }

@@ -158,6 +158,20 @@ impl Orders {
                 Aggregate::try_new(Arc::new(input), node.group_expr, calls.collect())
                     .map(LogicalPlan::Aggregate)
             }
+            LogicalPlan::Distinct(Distinct::On(on))
+                if on.sort_expr.is_none() && has_order(&on.input) =>
+            {
+                let (input, keys) = self.expose_keys(on.input)?;
+                let order = on
+                    .on_expr
+                    .iter()
+                    .map(|key| key.clone().sort(true, false))
+                    .chain(keys)
+                    .collect();
+                let on =
+                    DistinctOn::try_new(on.on_expr, on.select_expr, Some(order), Arc::new(input))?;
+                Ok(LogicalPlan::Distinct(Distinct::On(on)))
+            }
             LogicalPlan::Aggregate(_)
             | LogicalPlan::Distinct(_)
             | LogicalPlan::Join(_)

@@ -16,6 +16,7 @@ use datafusion::sql::sqlparser::dialect::PostgreSqlDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
 use super::precedence::call;
+use super::relations::table_alias;
 use crate::walk::Walk as _;
 
 /// Rewrites FROM items so that DataFusion can plan them.
@@ -76,7 +77,7 @@ fn is_series(name: &str) -> bool {
     name.eq_ignore_ascii_case("generate_series")
 }
 
-fn values(args: &[FunctionArg]) -> Option<Vec<Expr>> {
+pub(crate) fn values(args: &[FunctionArg]) -> Option<Vec<Expr>> {
     let value = |arg: &FunctionArg| match arg {
         FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) => Some(value.clone()),
         _ => None,
@@ -138,6 +139,10 @@ fn subquery(
         .map(|(i, list)| item(list, names.get(i).cloned().unwrap_or_else(|| other(i))))
         .collect();
     select.projection.extend(numbers);
-    let alias = alias.map(|a| TableAlias { columns: vec![], ..a });
+    // Without an alias, `*` could not be expanded table by table.
+    let alias = Some(
+        alias
+            .map_or_else(|| table_alias(Ident::new(name)), |a| TableAlias { columns: vec![], ..a }),
+    );
     Some(TableFactor::Derived { lateral: is_lateral, subquery: query, alias, sample: None })
 }

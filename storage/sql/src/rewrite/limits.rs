@@ -32,7 +32,7 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
     // The parser reports tokenizer errors before it builds an AST.
     let dialect = dialect_from_str(dialect).unwrap_or_else(|| Box::new(GenericDialect {}));
     let Ok(tokens) = Tokenizer::new(dialect.as_ref(), sql).tokenize() else { return Ok(()) };
-    let operators = tokens.iter().filter(|t| is_operator(t)).count();
+    let operators = count_operators(tokens);
     if operators > MAX_OPERATORS {
         let hint = "for a long list of values, use `IN (...)`, `VALUES` or a join";
         return Err(too_large(format!(
@@ -41,6 +41,31 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
         .because(reasons::STATEMENT_LIMIT, &[]));
     }
     Ok(())
+}
+
+/// Counts operators, except in short alternatives such as `OR (a = 1 AND b = 2)`. BI tools send
+/// hundreds of these, and each adds only one level.
+fn count_operators(mut tokens: Vec<Token>) -> usize {
+    const SHORT: usize = 64;
+    let is = |token: &Token, keyword| matches!(token, Token::Word(word) if word.keyword == keyword);
+    tokens.retain(|token| !matches!(token, Token::Whitespace(_)));
+    let (mut count, mut rest) = (0, tokens.as_slice());
+    while let Some((token, after)) = rest.split_first() {
+        count += usize::from(is_operator(token));
+        rest = after;
+        if is(token, Keyword::OR) {
+            let mut depth = 0;
+            let mut plain = rest.iter().take(SHORT).take_while(|t| {
+                !is(t, Keyword::OR) && !is(t, Keyword::NOT) && !is(t, Keyword::SELECT)
+            });
+            let end = plain.position(|t| {
+                depth += i32::from(*t == Token::LParen) - i32::from(*t == Token::RParen);
+                depth <= 0
+            });
+            rest = &rest[end.unwrap_or(0)..];
+        }
+    }
+    count
 }
 
 fn is_operator(token: &Token) -> bool {

@@ -2,7 +2,6 @@
 
 pub(crate) mod constant_keys;
 pub(crate) mod from_clause;
-pub(crate) mod json_arrow_precedence;
 pub mod limits;
 pub mod names;
 pub mod precedence;

@@ -9,8 +9,9 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, Expr, FunctionArg, FunctionArgExpr, FunctionArguments, Query, SetExpr,
-    Statement, TableAliasColumnDef, TableFactor, UnaryOperator, Value, VisitorMut,
+    BinaryOperator, Expr, FunctionArg, FunctionArgExpr, FunctionArguments, Query, Select,
+    SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor, UnaryOperator, Value,
+    VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::PostgreSqlDialect;
 use datafusion::sql::sqlparser::parser::Parser;
@@ -28,7 +29,32 @@ struct Expand;
 impl VisitorMut for Expand {
     type Break = ();
 
+    fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
+        for item in &mut select.projection {
+            if let SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. } = item {
+                keep_unknown(expr);
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        if let Expr::BinaryOp { left, op: BinaryOperator::Eq, right } = expr {
+            if let (Expr::Tuple(_), Expr::Subquery(query)) = (&**left, &**right) {
+                *expr = Expr::InSubquery {
+                    expr: left.clone(),
+                    subquery: query.clone(),
+                    negated: false,
+                };
+            }
+        }
+        if let Expr::Between { expr: row, negated, low, high } = expr {
+            if fields(row).is_some() {
+                let above = binary(Expr::clone(row), BinaryOperator::GtEq, take_expr(low));
+                let below = binary(take_expr(row), BinaryOperator::LtEq, take_expr(high));
+                *expr = nested(negated_if(*negated, binary(above, BinaryOperator::And, below)));
+            }
+        }
         if let Expr::UnaryOp { op: UnaryOperator::Not, expr: operand } = expr {
             if let Some(opposite) = negate_in_subquery(operand) {
                 *expr = opposite;
@@ -73,6 +99,20 @@ impl VisitorMut for Expand {
             *expr = Expr::Nested(Box::new(expanded));
         }
         ControlFlow::Continue(())
+    }
+}
+
+/// Makes a selected `(a, b) IN (query)` null if neither it nor its opposite holds.
+fn keep_unknown(expr: &mut Expr) {
+    let is_small = matches!(expr, Expr::InSubquery { .. } | Expr::Nested(_))
+        && expr.to_string().matches(" IN (").count() < 4;
+    if let Some(opposite) = is_small.then(|| negate_in_subquery(&mut expr.clone())).flatten() {
+        let unknown = binary(
+            negated_if(true, Expr::IsTrue(Box::new(opposite))),
+            BinaryOperator::And,
+            Expr::value(Value::Null),
+        );
+        *expr = binary(take_expr(expr), BinaryOperator::Or, nested(unknown));
     }
 }
 

@@ -18,7 +18,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::functions_window::row_number::row_number;
 use datafusion::logical_expr::expr::Sort as SortExpr;
 use datafusion::logical_expr::logical_plan::{FetchType, SkipType};
-use datafusion::logical_expr::utils::split_conjunction_owned;
+use datafusion::logical_expr::utils::{merge_schema, split_conjunction_owned};
 use datafusion::logical_expr::{
     binary_expr, BinaryExpr, Distinct, DistinctOn, Expr, ExprSchemable as _, Filter, LogicalPlan,
     Operator, Projection, Sort, SubqueryAlias, Union, Unnest as UnnestPlan, Values, Window,
@@ -31,13 +31,19 @@ use super::plans::{
 use super::{filtered, Unnest};
 use crate::relations::deferred::varies;
 use crate::relations::shared::is_volatile;
+use crate::walk::failures::{can_fail, Input};
 use crate::walk::Rewrite as _;
+
+/// Maximum CASE conditions that restrict the outer values of a subquery.
+const MAX_GUARDS: usize = 64;
 
 /// The outer columns that a subquery references.
 pub(super) struct OuterColumns {
     pub(super) columns: Vec<(FieldRef, Column)>,
     /// Their distinct values.
     rows: LogicalPlan,
+    /// Whether the subquery can fail, and so must not be computed for other values.
+    can_fail: bool,
 }
 
 /// A decorrelated plan that computes the results for all outer rows.
@@ -130,14 +136,23 @@ impl Unnest {
             .iter()
             .enumerate()
             .map(|(i, (_, c))| Expr::Column(c.clone()).alias(format!("__outer_{i}")));
+        let fails = |exprs: &[Expr], inputs: &[&LogicalPlan]| {
+            let schema = merge_schema(inputs);
+            exprs.iter().any(|e| can_fail(e, &schema, Input::Ordinary))
+        };
+        let can_fail = fails(exprs, &[plan])
+            || plan.exists(|node| Ok(fails(&node.expressions(), &node.inputs())))?;
+        let is_usable = |guard: &&Expr| can_fail && !guard.is_volatile() && !is_correlated(guard);
+        let guards =
+            self.guards.iter().rev().take(MAX_GUARDS).rev().filter(is_usable).cloned().collect();
         let rows = match found.is_empty() {
             true => LogicalPlan::default(),
             false => LogicalPlan::Distinct(Distinct::All(Arc::new(projected(
-                input.clone(),
+                filtered(input.clone(), guards)?,
                 values.collect(),
             )?))),
         };
-        Ok(OuterColumns { columns: found, rows })
+        Ok(OuterColumns { columns: found, rows, can_fail })
     }
 
     /// Like [`Self::outer`], but numbers the rows of `input` if the subquery calls `random()`, so
@@ -217,7 +232,7 @@ impl Unnest {
             }
             LogicalPlan::Filter(Filter { predicate, input, .. }) => {
                 let input = Arc::unwrap_or_clone(input);
-                if !outer.is_referenced_by(&input)? {
+                if !outer.can_fail && !outer.is_referenced_by(&input)? {
                     if let Some(found) = self.by_equality(&predicate, &input, outer)? {
                         return Ok(found);
                     }
@@ -312,6 +327,7 @@ impl Unnest {
             LogicalPlan::Union(Union { inputs, schema }) => {
                 self.push_union(inputs, &schema.columns(), outer)
             }
+            LogicalPlan::RecursiveQuery(query) => self.push_recursive(query, outer),
             LogicalPlan::Join(join) => self.push_join(join, outer),
             LogicalPlan::Unnest(UnnestPlan { input, exec_columns, options, .. }) => {
                 let below = self.push(Arc::unwrap_or_clone(input), outer)?;
@@ -390,7 +406,6 @@ impl Unnest {
 
 fn kind(plan: &LogicalPlan) -> &'static str {
     match plan {
-        LogicalPlan::RecursiveQuery(_) => "WITH RECURSIVE",
         LogicalPlan::TableScan(_) => "a table scan filter",
         _ => "this clause",
     }

@@ -14,6 +14,7 @@ mod nodes;
 pub(crate) mod only_row;
 mod plans;
 mod predicates;
+mod recursive;
 mod values;
 
 use std::collections::BTreeSet;
@@ -26,12 +27,12 @@ use datafusion::common::{Column, TableReference};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::utils::{conjunction, split_conjunction_owned};
 use datafusion::logical_expr::{
-    Aggregate, Distinct, DistinctOn, Expr, Filter, Join, JoinType, LogicalPlan, Operator,
+    Aggregate, Case, Distinct, DistinctOn, Expr, Filter, Join, JoinType, LogicalPlan, Operator,
     Projection, Sort, Window,
 };
 
 use crate::relations::shared::Sharing;
-use crate::walk::{Rewrite as _, RewritePlan as _};
+use crate::walk::RewritePlan as _;
 use plans::{has_subquery, named, select_columns};
 use predicates::SubqueryPredicate;
 
@@ -42,7 +43,7 @@ pub(crate) fn has_subqueries(plan: &LogicalPlan) -> DfResult<bool> {
 
 /// Replaces correlated subqueries and subquery predicates with joins.
 pub(crate) fn unnest(plan: LogicalPlan, sharing: Sharing) -> DfResult<LogicalPlan> {
-    Unnest { named: 0, sharing }.plan(plan)
+    Unnest { named: 0, sharing, guards: Vec::new() }.plan(plan)
 }
 
 /// Adds the columns that subqueries in ORDER BY reference to the projection below the sort.
@@ -72,6 +73,8 @@ pub(crate) fn expose_sort_references(plan: LogicalPlan) -> DfResult<LogicalPlan>
 struct Unnest {
     named: usize,
     sharing: Sharing,
+    /// The CASE conditions under which the current subquery is evaluated.
+    guards: Vec<Expr>,
 }
 
 impl Unnest {
@@ -84,6 +87,13 @@ impl Unnest {
     /// Rewrites inner subqueries first. References to more distant queries move into the resulting
     /// joins.
     fn plan(&mut self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
+        let guards = std::mem::take(&mut self.guards);
+        let plan = self.node(plan);
+        self.guards = guards;
+        plan
+    }
+
+    fn node(&mut self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
         let plan = values::mark_nested_lateral(plan);
         let plan = plan.map_children(|child| self.plan(child).map(Transformed::yes)).data()?;
         match plan {
@@ -225,17 +235,43 @@ impl Unnest {
 
     /// Replaces the subqueries in an expression with columns that are added to `input`.
     fn embed(&mut self, expr: Expr, input: &mut LogicalPlan) -> DfResult<Expr> {
-        let embedded = expr.rewrite_up(|e| match e {
-            Expr::Exists(_) | Expr::InSubquery(_) | Expr::SetComparison(_) => {
-                match SubqueryPredicate::of(e) {
-                    Ok(test) => self.evaluate(test, input).map(Transformed::yes),
-                    Err(e) => Ok(Transformed::no(e)),
+        let embedded = expr.transform_down(|e| {
+            let value = match e {
+                Expr::Case(case) => self.embed_case(case, input)?,
+                Expr::ScalarSubquery(subquery) => self.value(subquery, input)?,
+                test if plans::is_subquery(&test) => {
+                    let test =
+                        test.map_children(|e| self.embed(e, input).map(Transformed::yes))?.data;
+                    SubqueryPredicate::of(test)
+                        .map_or_else(Ok, |test| self.evaluate(test, input))?
                 }
-            }
-            Expr::ScalarSubquery(subquery) => self.value(subquery, input).map(Transformed::yes),
-            other => Ok(Transformed::no(other)),
+                other => return Ok(Transformed::no(other)),
+            };
+            Ok(Transformed::new(value, true, TreeNodeRecursion::Jump))
         });
         embedded.data()
+    }
+
+    fn embed_case(&mut self, mut case: Case, input: &mut LogicalPlan) -> DfResult<Expr> {
+        let outer = self.guards.len();
+        let mut embed = |this: &mut Self, part: &mut Expr| {
+            this.embed(std::mem::take(part), input).map(|new| *part = new)
+        };
+        case.expr.iter_mut().try_for_each(|operand| embed(self, operand))?;
+        for (test, result) in &mut case.when_then_expr {
+            embed(self, test)?;
+            let holds = case
+                .expr
+                .iter()
+                .fold(Expr::clone(test), |value, operand| value.eq(Expr::clone(operand)));
+            self.guards.push(holds.clone());
+            embed(self, result)?;
+            self.guards.pop();
+            self.guards.push(holds.is_not_true());
+        }
+        case.else_expr.iter_mut().try_for_each(|result| embed(self, result))?;
+        self.guards.truncate(outer);
+        Ok(Expr::Case(case))
     }
 
     /// Rewrites lateral joins and subqueries in ON.

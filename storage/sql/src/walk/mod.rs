@@ -4,6 +4,7 @@
 //! compiles another copy: about 6,000 functions for a statement.
 
 pub mod columns;
+pub(crate) mod failures;
 mod plans;
 mod syntax;
 

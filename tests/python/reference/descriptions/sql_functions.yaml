@@ -1,5 +1,5 @@
 # Functions that only the planner's rewrites call.
-internal: [is_among, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||"]
+internal: [is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||"]
 
 # Lakewright's own functions. A key lists one or more calls, separated by semicolons.
 sections:
@@ -7,8 +7,14 @@ sections:
     generate_subscripts(array, dimension): One row per subscript of the array.
     search(index, query [, k, filter, mode]): The rows that best match a string or vector. See [Search text](../guides/search.md#query-an-index).
     similar(index, key [, k, filter, mode]): The rows most similar to the row with this key.
-    generate_series(start, stop [, step]): Integers or timestamps up to and including `stop`. Outside `FROM`, returns a list.
+    generate_series(start, stop [, step]): Numbers or timestamps up to and including `stop`. Outside `FROM`, returns a list.
     range(start, stop [, step]): The same, excluding `stop`.
+    json_array_elements(json); jsonb_array_elements(json); json_array_elements_text(json); jsonb_array_elements_text(json): One row per element, in the column `value`.
+    json_each(json); jsonb_each(json); json_each_text(json); jsonb_each_text(json): One row per member, in the columns `key` and `value`.
+    jsonb_object_keys(json): One row per key.
+    json_to_record(json); jsonb_to_record(json); json_to_recordset(json); jsonb_to_recordset(json): One row per object. Requires a column list, such as `AS t (a int, b text)`.
+    regexp_matches(text, pattern [, flags]): The groups of the first match or, with the flag `g`, of each match.
+    regexp_split_to_table(text, pattern [, flags]); string_to_table(text, separator [, null_string]): One row per part.
     system.passport(): The [passport](passport.md) of the session's last query.
   Date and time:
     date(value): Casts to a date.
@@ -28,12 +34,23 @@ sections:
     last_day(time [, unit]): The last day of the month or of the given unit.
     make_interval([years, months, weeks, days, hours, mins, secs]): An interval. Arguments can be named, as in `days => 10`.
     make_timestamp(year, month, day, hour, minute, second): A timestamp without a time zone.
+    make_timestamptz(year, month, day, hour, minute, second [, zone]): A timestamp in the given zone or the session's.
+    localtime; localtimestamp; timeofday(): The statement's start time as a local time, a local timestamp or text.
+    isfinite(time): True unless the value is null, because there are no infinite dates.
     months_between(end, start): The difference in fractional months.
     now(); current_timestamp: The statement's start time, with microsecond precision.
     timezone(zone, time): Equivalent to `time AT TIME ZONE zone`.
     to_char(value, pattern); date_format(value, pattern): Formats a timestamp or number with a pattern such as `'YYYY-MM-DD'` or `'999D99'`.
   JSON:
-    json_build_object(key, value, ...): An object. Cast a value to `json` in the call to embed it instead of quoting it.
+    to_json(value); to_jsonb(value); row_to_json(row); array_to_json(array): Converts any value. A table's name stands for its row.
+    json_build_object(key, value, ...); jsonb_build_object(key, value, ...): An object.
+    json_build_array(value, ...); jsonb_build_array(value, ...): An array.
+    json_object(keys [, values]); jsonb_object(keys [, values]): An object from two text arrays, or from one with alternating keys and values.
+    json_typeof(json); jsonb_typeof(json): The type of the outermost value, such as `object` or `number`.
+    json_strip_nulls(json); jsonb_strip_nulls(json): Removes the members whose value is null.
+    jsonb_set(json, path, value [, create]); jsonb_insert(json, path, value [, after]): Replaces or inserts the value at a path.
+    jsonb_exists(json, key); jsonb_exists_any(json, keys); jsonb_exists_all(json, keys): Whether the keys are present at the top level.
+    jsonb_pretty(json): The document as indented text.
     json_array_length(json); jsonb_array_length(json): The number of elements.
     json_extract_path(json, key, ...); jsonb_extract_path(json, key, ...): The value at a path, as JSON.
     json_extract_path_text(json, key, ...); jsonb_extract_path_text(json, key, ...): The value at a path, as text.
@@ -43,23 +60,31 @@ sections:
     json_get_array(json, key, ...): An array's elements, as a list of JSON strings.
     json_contains(json, key, ...): Whether the path exists.
     json_length(json [, key, ...]); json_len(json [, key, ...]): The number of elements or fields.
-    json_object_keys(json [, key, ...]); json_keys(json [, key, ...]): An object's field names, as a list.
+    json_object_keys(json [, key, ...]); json_keys(json [, key, ...]): An object's field names, as a list. `json_object_keys` returns rows in `FROM` and on the PostgreSQL listener.
   Other scalar functions:
     array_lower(array, dimension): 1, or null for an empty array.
+    scale(number): The number of decimal places.
+    min_scale(number): The number of decimal places without trailing zeros.
+    trim_scale(number): The same number, without trailing zeros as text.
     ceiling(number): The same as `ceil`.
     div(a, b): The quotient, truncated to an integer.
     gen_random_uuid(): A random UUID, as a string.
     num_nulls(value, ...); num_nonnulls(value, ...): The number of arguments that are null, or not null.
     quote_nullable(value): Like `quote_literal`, but returns the string `NULL` for null.
+    array_fill(value, ARRAY[length]): An array that repeats the value.
+    trim_array(array, n): Removes the last `n` elements.
+    bool(value); float4(value); float8(value); int2(value); int4(value); int8(value); text(value): Casts to the type.
+    convert_from(bytes, 'UTF8'); convert_to(text, 'UTF8'): Converts between bytes and text.
+    sind(x); cosd(x); tand(x); cotd(x); asind(x); acosd(x); atand(x); atan2d(y, x): Trigonometric functions in degrees.
+    regexp_count(text, pattern [, start, flags]): The number of matches.
     regexp_match(text, pattern [, flags]): The groups of the first match, or the match itself if the pattern has none.
     regexp_split_to_array(text, pattern [, flags]): The parts between the matches.
-    regexp_split_to_table(text, pattern); string_to_table(text, separator): One row per part. Allowed only in the select list.
     regexp_substr(text, pattern [, start, occurrence, flags, group]): A match or one of its groups.
     to_number(text, pattern): Reads a number with a pattern such as `9G999D99S`. More integer digits than the pattern has are an error.
     width_bucket(value, low, high, count); width_bucket(value, bounds): The number of the histogram bucket that contains the value.
     array_length(list, dimension); array_upper(list, dimension): The length of a list in that dimension.
     decode(value, search, result, ... [, default]): The result for the first matching search value. Null matches null.
-    format(pattern, value, ...): Substitutes values for `%s`, `%I` and `%L` in a constant pattern. `%%` is a percent sign.
+    format(pattern, value, ...): Substitutes values for `%s`, `%I` and `%L` in a constant pattern. `%%` is a percent sign. `%2$-8s` states a position and a width.
     iff(condition, a, b); if(condition, a, b): Returns `a` if the condition is true, and otherwise `b`.
     mod(a, b): Equivalent to `a % b`.
     quote_ident(string); quote_literal(value): Quotes a SQL identifier or literal.
@@ -68,6 +93,8 @@ sections:
     any_value(value): One of the values that are not null.
     mode() WITHIN GROUP (ORDER BY value): The most frequent value, or the first of several.
     rank(value, ...) WITHIN GROUP (ORDER BY key, ...): The rank that a row with these values would have. `dense_rank`, `percent_rank` and `cume_dist` have the same form.
+    json_agg(value); jsonb_agg(value): The values as a JSON array.
+    json_object_agg(key, value); jsonb_object_agg(key, value): The pairs as a JSON object.
     every(condition): Equivalent to `bool_and`.
     listagg(value [, separator]) [WITHIN GROUP (ORDER BY key)]: Concatenates the values as strings.
     percentile_cont(fraction) WITHIN GROUP (ORDER BY value); quantile_cont(value, fraction): The interpolated percentile, for a constant fraction from 0 to 1.
@@ -103,9 +130,18 @@ sections:
     pg_indexes_size(table); pg_my_temp_schema(); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
     pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid); pg_get_serial_sequence(table, column): Null, because these objects cannot be created.
     pg_encoding_to_char(encoding): Always `UTF8`.
-    pg_is_in_recovery(): Always true, because SQL cannot change tables.
+    pg_is_in_recovery(): False on the PostgreSQL listener, and true on Flight SQL.
+    set_config(name, value, is_local): Like `SET [LOCAL]`, from the next statement on. Only on the PostgreSQL listener.
+    pg_sleep(seconds): Delays the result. Only on the PostgreSQL listener.
+    pg_cancel_backend(pid): Cancels the query of one of the user's PostgreSQL connections to this node.
+    inet_client_addr(); inet_client_port(); inet_server_addr(); inet_server_port(): The addresses of a PostgreSQL connection.
+    pg_postmaster_start_time(): When the node's PostgreSQL listener started.
+    pg_stat_get_snapshot_timestamp(): The time of the statement.
+    txid_current(): The catalog version that the query reads.
+    acldefault(kind, owner): The privileges that the catalog reports for every table.
+    obj_description(oid [, catalog]): The description of a mart, view or metric model.
     pg_get_viewdef(view): The query that defines a view.
-    obj_description(oid [, catalog]); shobj_description(oid, catalog); pg_get_expr(expression, oid); pg_get_partkeydef(oid): Always null. Provided for PostgreSQL clients.
+    shobj_description(oid, catalog); pg_get_expr(expression, oid); pg_get_partkeydef(oid): Always null. Provided for PostgreSQL clients.
 
 # Arguments of the DataFusion functions for which the node reports no syntax, or a wrong one.
 overrides:
@@ -130,7 +166,7 @@ overrides:
   lpad: str, length [, fill]
   make_array, make_list: element, ...
   overlay: str PLACING new FROM start [FOR count]
-  regexp_replace: str, pattern, new [, flags]
+  regexp_replace: str, pattern, new [, start, occurrence] [, flags]
   repeat: str, count
   replace: str, old, new
   reverse: str

@@ -21,6 +21,7 @@ UNREGISTERED = {
     "storage/sql/src/functions/forms.rs": MATCH_ARM,
     "storage/sql/src/functions/postgres/forms.rs": MATCH_ARM,
     "storage/sql/src/functions/extras/forms.rs": MATCH_ARM,
+    "storage/sql/src/functions/syntax.rs": MATCH_ARM,
     "storage/sql/src/functions/mod.rs": r'register_udtf\(\s*"\w+"',
     "storage/query/src/client/rewrite.rs": r'\(name\) == "\w+"',
     "storage/query/src/client/rewrite/sets.rs": r'"generate_subscripts"',
@@ -32,6 +33,17 @@ UNREGISTERED = {
 def unregistered() -> Iterator[str]:
     for path, pattern in UNREGISTERED.items():
         yield from re.findall(r'"(\w+)"', " ".join(re.findall(pattern, rust.source(path))))
+
+
+def json_names() -> Iterator[str]:
+    """Yields the set-returning and JSON functions. Rewrites match `jsonb` names as `json`."""
+    for path in ("sets.rs", "json/forms.rs"):
+        source = rust.source(f"storage/sql/src/functions/{path}")
+        arms = re.findall(r'^ +\(?((?:"\w+"(?: \| )?)+).* =>', source, re.M)
+        for name in re.findall(r"\w+", " ".join(arms)):
+            yield name
+            if not name.endswith("_to_json"):
+                yield name.replace("json", "jsonb")
 
 
 def registered() -> list[tuple[str, str, str | None]]:
@@ -65,7 +77,7 @@ def render() -> Iterator[str]:
     documented = {name for name, _, syntax in functions if syntax}
     descriptions.require_match(
         FILE,
-        [*(name for name, _, _ in functions), *unregistered()],
+        [*(name for name, _, _ in functions), *unregistered(), *json_names()],
         [*own, *overrides, *documented, *described["internal"]],
     )
 

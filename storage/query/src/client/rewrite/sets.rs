@@ -5,8 +5,9 @@ use std::ops::ControlFlow;
 use datafusion::execution::SessionState;
 use datafusion::sql::sqlparser::ast::{
     BinaryOperator, DataType, Expr, Ident, Select, SelectItem, TableAlias, TableFactor,
+    TableFunctionArgs,
 };
-use lakewright_sql::functions::forms::from_template;
+use lakewright_sql::functions::forms::{arguments, from_template};
 use lakewright_sql::rewrite::precedence::{call, take_expr};
 use lakewright_sql::walk::visit_expressions;
 
@@ -15,6 +16,21 @@ use super::{as_call, last, operands, without_catalog};
 use crate::client::table::KEYWORDS;
 
 const SERIES: &str = "generate_series";
+/// Common functions that do not accept a list.
+const OF_VALUES: [&str; 12] = [
+    "abs",
+    "chr",
+    "date",
+    "date_part",
+    "date_trunc",
+    "lpad",
+    "make_date",
+    "md5",
+    "power",
+    "round",
+    "sqrt",
+    "to_char",
+];
 
 /// Returns the list of the rows that a set-returning function produces.
 fn as_list(name: &str, args: Vec<Expr>, types: &CatalogTypes) -> Option<Expr> {
@@ -67,15 +83,20 @@ pub(super) fn rewrite_series(select: &mut Select, returns_rows: bool) {
     }
 }
 
-/// Finds a series under casts, arithmetic and concatenation.
+/// Finds a series under casts, functions, arithmetic and concatenation.
 fn series_operand(expr: &mut Expr) -> Option<&mut Expr> {
     use BinaryOperator::{Divide, Minus, Modulo, Multiply, Plus, StringConcat};
-    if as_call(expr).is_some_and(|(name, _)| name == SERIES) {
+    if as_call(expr).is_some_and(|(name, _)| name == SERIES || name == "json_object_keys") {
         return Some(expr);
     }
     match expr {
         Expr::Cast { data_type: DataType::Array(_), .. } => None,
-        Expr::Nested(inner) | Expr::Cast { expr: inner, .. } => series_operand(inner),
+        Expr::Nested(inner)
+        | Expr::Cast { expr: inner, .. }
+        | Expr::Extract { expr: inner, .. } => series_operand(inner),
+        Expr::Function(f) if OF_VALUES.contains(&last(&f.name).as_str()) => {
+            arguments(f)?.into_iter().find_map(series_operand)
+        }
         Expr::BinaryOp {
             left,
             op: Divide | Minus | Modulo | Multiply | Plus | StringConcat,
@@ -90,11 +111,17 @@ fn correlated_series(factor: &TableFactor) -> Option<TableFactor> {
         return None;
     };
     let series = call(SERIES, operands(&args.args).filter(|_| last(name) == SERIES)?);
-    let mut has_column = false;
+    // A bare name in a nested call can be a unit, as in `dateadd(day, …)`.
+    let is_name = |e: &Expr| matches!(e, Expr::Identifier(_));
+    let mut has_column = operands(&args.args)?.iter().any(is_name);
     let subquery = visit_expressions(&series, |expr| {
         has_column |= matches!(expr, Expr::CompoundIdentifier(_));
         match expr {
             Expr::Subquery(_) => ControlFlow::Break(()),
+            Expr::BinaryOp { left, right, .. } => {
+                has_column |= is_name(left) || is_name(right);
+                ControlFlow::Continue(())
+            }
             _ => ControlFlow::Continue(()),
         }
     });
@@ -118,14 +145,30 @@ pub(super) fn from_function(
     state: &SessionState,
     types: &CatalogTypes,
 ) -> Option<TableFactor> {
-    let TableFactor::Table { name, args, alias, with_ordinality, .. } = factor else { return None };
-    let values = operands(&args.as_ref()?.args)?;
-    without_catalog(name);
-    let name = last(name);
-    if name == KEYWORDS {
-        *args = None;
-        return None;
-    }
+    let (name, values, alias, with_ordinality) = match factor {
+        TableFactor::Table { name, args, .. } if args.is_some() && last(name) == KEYWORDS => {
+            without_catalog(name);
+            *args = None;
+            return None;
+        }
+        TableFactor::Table {
+            name,
+            args: Some(TableFunctionArgs { args, .. }),
+            alias,
+            with_ordinality,
+            ..
+        }
+        | TableFactor::Function { name, args, alias, with_ordinality, .. } => {
+            without_catalog(name);
+            (last(name), operands(args)?, alias, with_ordinality)
+        }
+        _ => return None,
+    };
+    let lateral = visit_expressions(&values, |e| match e {
+        Expr::Identifier(_) | Expr::CompoundIdentifier(_) => ControlFlow::Break(()),
+        _ => ControlFlow::Continue(()),
+    })
+    .is_break();
     let alias = alias.clone().unwrap_or_else(|| TableAlias {
         explicit: true,
         name: Ident::new(&name),
@@ -144,12 +187,9 @@ pub(super) fn from_function(
         return None;
     }
     match from_template(&format!("(SELECT $1 AS {})", alias.name), vec![call(&name, values)])? {
-        Expr::Subquery(subquery) => Some(TableFactor::Derived {
-            lateral: false,
-            subquery,
-            alias: Some(alias),
-            sample: None,
-        }),
+        Expr::Subquery(subquery) => {
+            Some(TableFactor::Derived { lateral, subquery, alias: Some(alias), sample: None })
+        }
         _ => None,
     }
 }

@@ -65,9 +65,7 @@ async fn expressions_match_other_databases() {
     }
     let rollup = format!("SELECT count(*)::bigint FROM (SELECT money::int, count(*) FROM {rows} GROUP BY ROLLUP (money::int))");
     assert_eq!(ints(&lake, &t, &rollup).await, [2]);
-    let refused =
-        lake.engine.session(t.id, None).unwrap().collect("SELECT 2 ^ 3").await.unwrap_err();
-    assert!(refused.message.contains("power(a, b)"), "{refused}");
+    assert_eq!(ints(&lake, &t, "SELECT (2 ^ 3)::bigint").await, [8]);
 }
 
 #[tokio::test]

@@ -1,5 +1,6 @@
 //! `date + integer`, which DataFusion limits to 292 years, and casts to `timestamp(0)` and
-//! `timestamp(3)`, which it truncates instead of rounding.
+//! `timestamp(3)`, which it truncates instead of rounding. A written cast to `timestamp` also
+//! ignores an offset.
 //!
 //! ```text
 //! Before: at::timestamp(0)
@@ -16,13 +17,16 @@ use arrow::temporal_conversions::date32_to_datetime;
 use arrow_array::{ArrayRef, Date32Array, TimestampMicrosecondArray};
 use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::tree_node::Transformed;
-use datafusion::common::{exec_datafusion_err, DFSchema};
+use datafusion::common::{exec_datafusion_err, DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{
     cast, lit, BinaryExpr, Cast, Expr, ExprSchemable as _, Operator, ScalarUDF,
 };
 
+use super::expressions::string_literal;
+use crate::functions::casts::{self, written::Written};
 use crate::functions::scalar::{RowValues, Scalar};
+use crate::functions::time::zones::ADD_IN_ZONE;
 
 /// 2000-01-01 in microseconds. PostgreSQL rounds ties away from this instant.
 const EPOCH: i64 = 946_684_800_000_000;
@@ -34,22 +38,23 @@ const ADD_DAYS: Scalar = Scalar {
     work: add_days,
 };
 
-/// Returns the functions that [`rewrite`] inserts.
-pub(super) fn functions() -> [ScalarUDF; 2] {
-    [ADD_DAYS.udf(), rounding()]
+/// Returns the functions that the rewrites of dates and casts insert.
+pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
+    casts::FUNCTIONS.into_iter().chain([ADD_DAYS, ADD_IN_ZONE]).map(Scalar::udf).chain([rounding()])
 }
 
 fn rounding() -> ScalarUDF {
     Scalar::internal("round_time", round_time)
 }
 
-/// Rewrites an expression of either form.
+/// Rewrites an expression of one of these forms.
 pub(super) fn rewrite(expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
     let new = match &expr {
         Expr::BinaryExpr(e) if matches!(e.op, Operator::Plus | Operator::Minus) => {
             shifted(e, schema)
         }
-        Expr::Cast(e) => rounded(e, schema),
+        Expr::Cast(e) => rounded(e, schema).or_else(|| without_offset(e, schema)),
+
         _ => None,
     };
     new.map_or(Transformed::no(expr), Transformed::yes)
@@ -102,4 +107,18 @@ fn round_time(columns: &[ArrayRef], _: usize) -> DfResult<ArrayRef> {
         moved.saturating_sub(moved.rem_euclid(step))
     });
     Ok(Arc::new(rounded.with_timezone_opt(times.timezone())))
+}
+
+/// A written cast to `timestamp` ignores an offset, whereas an implicit one converts to UTC.
+fn without_offset(e: &Cast, schema: &DFSchema) -> Option<Expr> {
+    let to @ DataType::Timestamp(_, None) = e.field.data_type() else { return None };
+    match string_literal(&e.expr) {
+        Some(text) => Written::read(text)?.zone.map(drop)?,
+        None => e.expr.get_type(schema).ok()?.is_string().then_some(())?,
+    }
+    Some(
+        casts::PARSE_LOCAL
+            .udf()
+            .call(vec![Expr::clone(&e.expr), lit(ScalarValue::try_from(to).ok()?)]),
+    )
 }

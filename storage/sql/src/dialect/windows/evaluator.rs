@@ -1,5 +1,7 @@
 //! Window functions that compute each row from its frame, without the result of the previous row.
 
+pub(super) mod local;
+
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -36,6 +38,8 @@ pub(crate) enum Kind<F = Arc<AggregateUDF>> {
     Nth,
     /// `lag` for -1 and `lead` for 1.
     Shift(i64),
+    /// Another kind, over a frame in local time.
+    Local(Box<Kind<F>>, local::Offsets),
 }
 
 impl<F> Kind<F> {
@@ -46,6 +50,9 @@ impl<F> Kind<F> {
                 Kind::Aggregate { function: convert(function)?, is_distinct, has_filter, streams }
             }
             Self::Nth => Kind::Nth,
+            Self::Local(ref kind, offsets) => {
+                Kind::Local(Box::new(kind.try_map(convert)?), offsets)
+            }
             Self::Shift(direction) => Kind::Shift(direction),
         })
     }
@@ -86,9 +93,13 @@ impl WindowUDFImpl for Call {
         args: PartitionEvaluatorArgs<'_>,
     ) -> DfResult<Box<dyn PartitionEvaluator>> {
         let arguments = args.input_exprs().len();
-        let segments = match &self.kind {
+        let (kind, bounds) = match &self.kind {
+            Kind::Local(kind, offsets) => (&**kind, Some(local::Bounds::new(*offsets))),
+            kind => (kind, None),
+        };
+        let segments = match kind {
             Kind::Shift(direction) => return Ok(Box::new(Shift(*direction))),
-            Kind::Nth => None,
+            Kind::Nth | Kind::Local(..) => None,
             Kind::Aggregate { function, is_distinct, has_filter, .. } => {
                 let fields = args.input_fields();
                 let mut values =
@@ -111,6 +122,7 @@ impl WindowUDFImpl for Call {
         let streams = matches!(self.kind, Kind::Aggregate { streams: true, .. });
         Ok(Box::new(Frames {
             segments,
+            bounds,
             streams,
             exclusion: self.exclusion,
             arguments,
@@ -124,6 +136,7 @@ impl WindowUDFImpl for Call {
 #[derive(Debug)]
 struct Frames {
     segments: Option<Segments>,
+    bounds: Option<local::Bounds>,
     streams: bool,
     exclusion: Exclusion,
     /// The number of arguments. The sort keys follow them.
@@ -148,7 +161,9 @@ impl PartitionEvaluator for Frames {
         if matches!(self.exclusion, Exclusion::Group | Exclusion::Ties) && row == self.peers.end {
             self.peers = row..end_of_peers(keys, row, values[0].len())?;
         }
-        let parts = self.exclusion.apply(frame, row, &self.peers);
+        let narrowed =
+            self.bounds.as_mut().map(|bounds| bounds.narrow(frame, &keys[0], row)).transpose()?;
+        let parts = self.exclusion.apply(narrowed.as_ref().unwrap_or(frame), row, &self.peers);
         if let Some(segments) = &mut self.segments {
             return segments.evaluate(values, parts);
         }

@@ -131,10 +131,6 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
     let other = match name.as_str() {
         "any_value" => Some("min"),
         "gen_random_uuid" => Some("uuid"),
-        "json_extract_path" => Some("json_get_json"),
-        "jsonb_extract_path" => Some("json_get_json"),
-        "json_extract_path_text" => Some("json_as_text"),
-        "jsonb_extract_path_text" => Some("json_as_text"),
         _ => None,
     };
     if let Some(other) = other {
@@ -157,9 +153,7 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
         ("ceiling", 1) => "ceil($1)",
         ("json_array_length" | "jsonb_array_length", 1) => "CAST(json_length($1) AS BIGINT)",
         ("quote_nullable", 1) => "coalesce(quote_literal($1), 'NULL')",
-        ("regexp_split_to_table", 2) => "unnest(regexp_split_to_array($1, $2))",
         ("statement_timestamp" | "transaction_timestamp" | "clock_timestamp", 0) => "now()",
-        ("string_to_table", 2) => "unnest(string_to_array($1, $2))",
         ("to_date", 2) if has_fields => "to_date(left(parse_time($1, $2), 10))",
         // The default year, 1 BC, is outside the range of `to_timestamp`.
         ("to_timestamp", 2) if lacks_year => "CAST(parse_time($1, $2) AS TIMESTAMPTZ)",

@@ -1,135 +1,184 @@
 //! Regular expression functions. DataFusion's `regexp_match` omits the groups that did not match,
-//! which shifts the others.
+//! which shifts the others, and its `regexp_count` returns 0 for null.
 
-use std::sync::Arc;
+use std::ops::Range;
 
-use arrow::array::{ListBuilder, StringBuilder};
-use arrow::datatypes::Int64Type;
 use arrow_array::ArrayRef;
-use arrow_schema::DataType::{self, Int64, Utf8};
+use arrow_schema::DataType::{Int64, Utf8};
 use datafusion::common::{exec_datafusion_err, exec_err};
 use datafusion::error::Result as DfResult;
-use regex::{Regex, RegexBuilder};
+use regex::{Captures, Regex, RegexBuilder};
 
-use crate::functions::scalar::{expect_arguments, RowStrings, RowValues, Scalar};
+use crate::functions::rows::{check_size, map_rows, Output, Row, Texts};
+use crate::functions::scalar::{expect_arguments, Scalar};
 
-pub(super) const FUNCTIONS: [Scalar; 3] = [
-    Scalar {
-        name: "regexp_match",
-        coerce: |types| expect_arguments("regexp_match", types, 2, &[Utf8, Utf8, Utf8]),
-        returns: |_| DataType::new_list(Utf8, true),
-        work: groups,
-    },
-    Scalar {
-        name: "regexp_split_to_array",
-        coerce: |types| expect_arguments("regexp_split_to_array", types, 2, &[Utf8, Utf8, Utf8]),
-        returns: |_| DataType::new_list(Utf8, true),
-        work: split,
-    },
-    Scalar {
-        name: "regexp_substr",
-        coerce: |types| {
-            expect_arguments("regexp_substr", types, 2, &[Utf8, Utf8, Int64, Int64, Utf8, Int64])
-        },
-        returns: |_| Utf8,
-        work: substring,
-    },
+/// Defines a function of a string and a pattern, given the position of its flags.
+macro_rules! matching {
+    ($name:expr, $types:expr, $flags:expr, $result:ty, $body:expr) => {
+        Scalar {
+            name: $name,
+            coerce: |given| expect_arguments($name, given, 2, &$types),
+            returns: |_| <$result as Output>::data_type(),
+            work: |columns, rows| for_each_row::<$result>(columns, rows, $flags, $body),
+        }
+    };
+}
+
+pub(super) const FUNCTIONS: [Scalar; 6] = [
+    // `regexp_replace` with a replacement, flags, a start and an occurrence.
+    matching!("regexp_substitute", [Utf8, Utf8, Utf8, Utf8, Int64, Int64], 3, String, substitute),
+    matching!("regexp_count", [Utf8, Utf8, Int64, Utf8], 3, i64, |row, pattern| {
+        Ok(Some(pattern.all(row.text(0), index(row, 2, 1)?).count() as i64))
+    }),
+    matching!("regexp_match", [Utf8, Utf8, Utf8], 2, Texts, |row, pattern| {
+        if pattern.is_global {
+            return exec_err!("regexp_match does not support the flag 'g'; use regexp_matches");
+        }
+        Ok(pattern.regex.captures(row.text(0)).as_ref().map(groups))
+    }),
+    matching!("regexp_match_list", [Utf8, Utf8, Utf8], 2, Vec<Option<Texts>>, match_list),
+    matching!("regexp_split_to_array", [Utf8, Utf8, Utf8], 2, Texts, split),
+    matching!("regexp_substr", [Utf8, Utf8, Int64, Int64, Utf8, Int64], 4, String, substring),
 ];
 
-/// Calls `visit` with each row's string and compiled pattern, or with `None` if either is NULL.
-fn for_each_row(
+struct Pattern {
+    regex: Regex,
+    is_global: bool,
+}
+
+impl Pattern {
+    fn new(pattern: &str, flags: &str) -> DfResult<Self> {
+        let mut builder = RegexBuilder::new(pattern);
+        for flag in "s".chars().chain(flags.chars()) {
+            match flag {
+                'g' => continue,
+                'i' | 'c' => builder.case_insensitive(flag == 'i'),
+                's' | 'm' | 'n' => {
+                    builder.dot_matches_new_line(flag == 's').multi_line(flag != 's')
+                }
+                'R' => builder.crlf(true),
+                'U' => builder.swap_greed(true),
+                'x' => builder.ignore_whitespace(true),
+                _ => return exec_err!("unsupported regular expression flag {flag:?}"),
+            };
+        }
+        let regex =
+            builder.build().map_err(|e| exec_datafusion_err!("invalid regular expression: {e}"))?;
+        Ok(Self { regex, is_global: flags.contains('g') })
+    }
+
+    /// Returns the matches after a number of characters, including an empty one after another match.
+    fn all<'a>(
+        &'a self,
+        text: &'a str,
+        skipped: usize,
+    ) -> impl Iterator<Item = (Range<usize>, Captures<'a>)> + 'a {
+        let mut start = text.char_indices().map(|(at, _)| at).chain([text.len()]).nth(skipped);
+        std::iter::from_fn(move || {
+            let found = self.regex.captures_at(text, start.take()?)?;
+            let whole = found.get(0)?;
+            start = (whole.end() + usize::from(whole.is_empty())..=text.len())
+                .find(|at| text.is_char_boundary(*at));
+            Some((whole.range(), found))
+        })
+    }
+}
+
+/// Returns the groups, or the whole match if there are none.
+fn groups(found: &Captures<'_>) -> Texts {
+    found
+        .iter()
+        .skip(usize::from(found.len() > 1))
+        .map(|group| Some(group?.as_str().to_owned()))
+        .collect()
+}
+
+fn for_each_row<T: Output>(
     columns: &[ArrayRef],
-    flags: Option<&ArrayRef>,
     rows: usize,
-    mut visit: impl FnMut(usize, Option<(&str, &Regex)>) -> DfResult<()>,
-) -> DfResult<()> {
-    let (texts, patterns) = (RowStrings::new(&columns[0]), RowStrings::new(&columns[1]));
-    let (mut source, mut compiled) = (None, None);
-    for row in 0..rows {
-        let own = patterns.at(row).zip(flags.map_or(Some(""), |f| RowStrings::new(f).at(row)));
-        if own != source {
-            (source, compiled) = (own, own.map(compile).transpose()?);
-        }
-        visit(row, texts.at(row).zip(compiled.as_ref()))?;
-    }
-    Ok(())
-}
-
-fn compile((pattern, flags): (&str, &str)) -> DfResult<Regex> {
-    let mut builder = RegexBuilder::new(pattern);
-    for flag in "s".chars().chain(flags.chars()) {
-        match flag {
-            'i' | 'c' => builder.case_insensitive(flag == 'i'),
-            's' | 'm' | 'n' => builder.dot_matches_new_line(flag == 's').multi_line(flag != 's'),
-            'R' => builder.crlf(true),
-            'U' => builder.swap_greed(true),
-            'x' => builder.ignore_whitespace(true),
-            _ => return exec_err!("unsupported regular expression flag {flag:?}"),
+    flags: usize,
+    body: fn(Row<'_>, &Pattern) -> DfResult<Option<T>>,
+) -> DfResult<ArrayRef> {
+    let mut last: Option<(String, String, Pattern)> = None;
+    map_rows(columns, rows, &mut |row| {
+        let (source, flags) = (row.text(1), row.text(flags));
+        let known = match last.take() {
+            Some(known) if known.0 == source && known.1 == flags => known,
+            _ => (source.to_owned(), flags.to_owned(), Pattern::new(source, flags)?),
         };
+        body(row, &last.insert(known).2)
+    })
+}
+
+/// Returns an optional argument, counted from zero.
+fn index(row: Row<'_>, at: usize, first: i64) -> DfResult<usize> {
+    let given = row.integer(at).unwrap_or(first);
+    usize::try_from(given.saturating_sub(first)).map_err(|_| {
+        exec_datafusion_err!(
+            "a position in a regular expression function must be at least {first}, but got {given}"
+        )
+    })
+}
+
+fn match_list(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Vec<Option<Texts>>>> {
+    let (mut list, mut bytes) = (Vec::new(), 0);
+    for (_, found) in
+        pattern.all(row.text(0), 0).take(if pattern.is_global { usize::MAX } else { 1 })
+    {
+        let groups = groups(&found);
+        bytes += groups.bytes();
+        check_size(bytes)?;
+        list.push(Some(groups));
     }
-    builder.build().map_err(|e| exec_datafusion_err!("invalid regular expression: {e}"))
+    Ok(Some(list))
 }
 
-fn groups(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let mut out = ListBuilder::new(StringBuilder::new());
-    for_each_row(columns, columns.get(2), rows, |_, input| {
-        let found = input.and_then(|(text, regex)| regex.captures(text));
-        out.append_option(found.as_ref().map(|all| {
-            all.iter().skip(usize::from(all.len() > 1)).map(|group| group.map(|g| g.as_str()))
-        }));
-        Ok(())
-    })?;
-    Ok(Arc::new(out.finish()))
-}
-
-fn split(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let mut out = ListBuilder::new(StringBuilder::new());
-    for_each_row(columns, columns.get(2), rows, |_, input| {
-        if let Some((text, regex)) = input {
-            let mut start = 0;
-            for found in regex.find_iter(text) {
-                // An empty match does not split at either end or directly after another match.
-                if found.end() > start && found.start() < text.len() {
-                    out.values().append_value(&text[start..found.start()]);
-                    start = found.end();
-                }
-            }
-            out.values().append_value(&text[start..]);
+fn split(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Texts>> {
+    let (text, mut start, mut parts) = (row.text(0), 0, Texts::new());
+    for (found, _) in pattern.all(text, 0) {
+        // An empty match does not split at either end or directly after another match.
+        if found.end > start && found.start < text.len() {
+            parts.push(text.get(start..found.start).map(str::to_owned));
+            check_size(size_of_val(parts.as_slice()))?;
+            start = found.end;
         }
-        out.append(input.is_some());
-        Ok(())
-    })?;
-    Ok(Arc::new(out.finish()))
+    }
+    parts.push(Some(text[start..].to_owned()));
+    Ok(Some(parts))
 }
 
-fn substring(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let mut out = StringBuilder::new();
-    for_each_row(columns, columns.get(4), rows, |row, input| {
-        // Returns an optional argument, counted from zero.
-        let index = |at: usize, first: i64| {
-            let value =
-                columns.get(at).map_or(Some(first), |c| RowValues::<Int64Type>::new(c).at(row));
-            value.map(|n| usize::try_from(n.saturating_sub(first))).transpose().map_err(|_| {
-                exec_datafusion_err!(
-                    "argument {} of regexp_substr must be at least {first}",
-                    at + 1
-                )
-            })
-        };
-        let (start, occurrence, group) = (index(2, 1)?, index(3, 1)?, index(5, 0)?);
-        out.append_option(input.and_then(|(text, regex)| {
-            let mut at = text.char_indices().map(|(at, _)| at).chain([text.len()]).nth(start?)?;
-            for _ in 0..occurrence? {
-                let found = regex.find_at(text, at)?;
-                at = found.end();
-                if found.is_empty() {
-                    at += text[at..].chars().next()?.len_utf8();
-                }
+fn substring(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
+    let (occurrence, group) = (index(row, 3, 1)?, index(row, 5, 0)?);
+    Ok(pattern.all(row.text(0), index(row, 2, 1)?).nth(occurrence).and_then(|(_, found)| {
+        let group = if found.len() == 1 && group == 1 { 0 } else { group };
+        Some(found.get(group)?.as_str().to_owned())
+    }))
+}
+
+fn substitute(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
+    // Occurrence 0 stands for all.
+    let occurrence =
+        row.integer(5).map_or(Ok(usize::from(!pattern.is_global)), |_| index(row, 5, 0))?;
+    let (text, mut copied, mut out) = (row.text(0), 0, String::new());
+    for (number, (whole, found)) in (1..).zip(pattern.all(text, index(row, 4, 1)?)) {
+        if number < occurrence {
+            continue;
+        }
+        out.extend(text.get(copied..whole.start));
+        copied = whole.end;
+        let mut rest = row.text(2).chars().peekable();
+        while let Some(next) = rest.next() {
+            match rest.next_if(|c| next == '\\' && matches!(c, '0'..='9' | '&' | '\\')) {
+                None | Some('\\') => out.push(next),
+                Some(group) => out.extend(
+                    found.get(group.to_digit(10).unwrap_or(0) as usize).map(|own| own.as_str()),
+                ),
             }
-            let group = if regex.captures_len() == 1 && group? == 1 { 0 } else { group? };
-            Some(regex.captures_at(text, at)?.get(group)?.as_str())
-        }));
-        Ok(())
-    })?;
-    Ok(Arc::new(out.finish()))
+            check_size(out.len())?;
+        }
+        if number == occurrence {
+            break;
+        }
+    }
+    Ok(Some(out + &text[copied..]))
 }

@@ -1,18 +1,20 @@
 //! Rewrites PostgreSQL function calls and casts for DataFusion.
 //!
-//! - `CAST(x AS varchar(3))` truncates the string, and JSON types become TEXT.
+//! - `CAST(x AS varchar(3))` truncates the string.
 //! - `x SIMILAR TO '%(a|b)'` and `substring(x from '^a+')` become regular expression matches.
 //! - Duplicate sort keys in an aggregate or window are removed, because DataFusion fails on them.
 //! - `mod`, `sign`, `every`, `format`, `quote_literal` and `percentile_disc` are expressed with
 //!   existing functions.
 //!
 //! ```text
-//! Before: every(won), payload::jsonb
-//! After:  bool_and(won), payload::text
+//! Before: every(won)
+//! After:  bool_and(won)
 //! ```
 
 use std::ops::ControlFlow;
 
+use arrow_schema::DataType::{Int64, Utf8};
+use datafusion::common::exec_err;
 use datafusion::sql::sqlparser::ast::{
     BinaryOperator, CharacterLength, DataType, Expr, Function, FunctionArg, FunctionArgExpr,
     FunctionArgumentClause, FunctionArguments, Ident, ObjectName, OrderByExpr, Statement, Value,
@@ -22,11 +24,28 @@ use lakewright_proto::quote;
 
 use super::among::AMONG;
 use crate::functions::forms::{arguments, from_template, literal, text};
+use crate::functions::rows::by_row;
+use crate::functions::scalar::Scalar;
 use crate::rewrite::precedence::take_expr;
 use crate::walk::Walk as _;
 
 /// The template of `quote_literal`.
 const QUOTED: &str = "('''' || replace(CAST($1 AS VARCHAR), '''', '''''') || '''')";
+
+/// Converts a SIMILAR TO pattern that is not a constant.
+pub(super) const SIMILAR: Scalar = by_row!("similar_to_escape", 2, [Utf8, Utf8], String, |row| {
+    Ok(Some(similar(row.text(0), row.text(1).chars().next())))
+});
+
+/// Checks the fraction of `percentile_disc`, and returns its position among a number of values.
+pub(super) const POSITION: Scalar = by_row!("percentile_position", 2, [Utf8, Int64], i64, |row| {
+    match row.text(0).parse::<f64>() {
+        Ok(share @ 0.0..=1.0) => {
+            Ok(row.integer(1).map(|n| (share * n as f64).ceil().max(1.0) as i64))
+        }
+        _ => exec_err!("percentile value {} is not between 0 and 1", row.text(0)),
+    }
+});
 
 /// Rewrites the function calls and casts in a statement.
 pub(super) fn rewrite(statement: &mut Statement) {
@@ -41,17 +60,21 @@ impl VisitorMut for RewriteCalls {
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         let replacement = match expr {
             Expr::Cast { expr: value, data_type, .. } => truncate_cast(value, data_type),
-            Expr::TypedString(typed) if is_json(&typed.data_type) => {
-                typed.data_type = DataType::Text;
-                None
-            }
+
             Expr::SimilarTo { negated, expr: value, pattern, escape_char } => {
                 let escape = match escape_char.as_ref().map(|escape| &escape.value) {
                     None => Some('\\'),
                     Some(Value::SingleQuotedString(escape)) => escape.chars().next(),
                     Some(_) => None,
                 };
-                literal(pattern).map(|pattern| text(&similar(pattern, escape))).map(|pattern| {
+                let pattern = match literal(pattern) {
+                    Some(pattern) => Some(text(&similar(pattern, escape))),
+                    None => from_template(
+                        "similar_to_escape($1, $2)",
+                        vec![take_expr(pattern), text(&String::from_iter(escape))],
+                    ),
+                };
+                pattern.map(|pattern| {
                     let op = if *negated {
                         BinaryOperator::PGRegexNotMatch
                     } else {
@@ -69,7 +92,9 @@ impl VisitorMut for RewriteCalls {
                 substring_from: Some(from),
                 substring_for: None,
                 ..
-            } if literal(from).is_some() => {
+            } if literal(from).is_some()
+                || matches!(**from, Expr::BinaryOp { op: BinaryOperator::StringConcat, .. }) =>
+            {
                 from_template("(regexp_match($1, $2))[1]", vec![take_expr(value), take_expr(from)])
             }
             Expr::AnyOp { left, compare_op: BinaryOperator::Eq, right, .. } => among(left, right),
@@ -83,15 +108,8 @@ impl VisitorMut for RewriteCalls {
     }
 }
 
-fn is_json(data_type: &DataType) -> bool {
-    matches!(data_type, DataType::JSON | DataType::JSONB)
-}
-
 /// Rewrites a cast to a string type so that it truncates to the declared length.
 fn truncate_cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
-    if is_json(data_type) {
-        *data_type = DataType::Text;
-    }
     let length = match data_type {
         DataType::Varchar(length)
         | DataType::CharacterVarying(length)
@@ -192,7 +210,7 @@ fn rewrite_call(call: &mut Function) -> Option<Expr> {
         // The length of an empty array is NULL.
         ("array_length", 2) => "nullif(CAST(array_length($1, $2) AS BIGINT), 0)",
         ("format", 1..) => {
-            let template = format_template(literal(args[0])?)?;
+            let template = format_template(literal(args[0])?, args.len() - 1)?;
             args.remove(0);
             return from_template(&template, args.into_iter().map(take_expr).collect());
         }
@@ -224,27 +242,34 @@ fn dedupe_sort_keys(call: &mut Function) {
 
 /// Converts a `format` pattern to a `concat` template. Returns `None` for specifiers other than
 /// `%s`, `%I`, `%L` and `%%`.
-fn format_template(pattern: &str) -> Option<String> {
+fn format_template(pattern: &str, count: usize) -> Option<String> {
     let (mut parts, mut place) = (vec!["''".to_owned()], 0);
     let mut rest = pattern;
     while let Some((before, after)) = rest.split_once('%') {
         parts.push(quote::literal(before));
-        let sign = after.chars().next()?;
-        match sign {
-            's' | 'I' | 'L' => {
-                place += 1;
-                parts.push(match sign {
-                    'I' => format!("quote_ident(${place})"),
-                    'L' => {
-                        format!("coalesce({}, 'NULL')", QUOTED.replace("$1", &format!("${place}")))
-                    }
-                    _ => format!("${place}"),
-                });
-            }
-            '%' => parts.push("'%'".to_owned()),
-            _ => return None,
-        }
+        let (options, after) = after.split_at(after.find(['s', 'I', 'L', '%'])?);
         rest = &after[1..];
+        let (position, width) =
+            options.split_once('$').map_or((None, options), |(a, b)| (Some(a), b));
+        if after.starts_with('%') {
+            parts.push("'%'".to_owned());
+            continue;
+        }
+        place = position
+            .map_or(Some(place + 1), |at| at.parse::<usize>().ok())
+            .filter(|at| (1..=count).contains(at))?;
+        let value = match &after[..1] {
+            "I" => format!("quote_ident(${place})"),
+            "L" => format!("coalesce({}, 'NULL')", QUOTED.replace("$1", &format!("${place}"))),
+            _ => format!("${place}"),
+        };
+        let padding =
+            |width: i32| format!("repeat(' ', {} - length(concat({value})))", width.unsigned_abs());
+        parts.push(match width.parse::<i32>() {
+            _ if width.is_empty() => value,
+            Ok(width @ ..0) => format!("{value}, {}", padding(width)),
+            width => format!("{}, {value}", padding(width.ok()?)),
+        });
     }
     parts.push(quote::literal(rest));
     Some(format!("concat({})", parts.join(", ")))
@@ -261,7 +286,10 @@ fn rewrite_percentile_disc(call: &mut Function) -> Option<Expr> {
     let order = if by.options.asc == Some(false) { " DESC" } else { "" };
     let (also, only) =
         if call.filter.is_some() { (" AND $3", " FILTER (WHERE $3)") } else { ("", "") };
-    let place = format!("greatest(1, CAST(ceil($2 * count($1){only}) AS BIGINT))");
+    let place = match share.to_string().parse::<f64>() {
+        Ok(0.0..=1.0) => format!("greatest(1, CAST(ceil($2 * count($1){only}) AS BIGINT))"),
+        _ => format!("percentile_position($2, count($1){only})"),
+    };
     let template = format!("array_element(array_agg($1 ORDER BY $1{order}) FILTER (WHERE $1 IS NOT NULL{also}), {place})");
     let mut operands = vec![take_expr(&mut by.expr), take_expr(share)];
     operands.extend(call.filter.take().map(Expr::Nested));

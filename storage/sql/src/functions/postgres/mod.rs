@@ -28,6 +28,8 @@ pub(crate) fn rewrite(statement: &mut Statement) {
 /// Adds the functions and operators to a session.
 pub(crate) fn register(state: &mut SessionState) -> DfResult<()> {
     state.register_udf(Arc::new(among::is_among()))?;
+    state.register_udf(Arc::new(forms::SIMILAR.udf()))?;
+    state.register_udf(Arc::new(forms::POSITION.udf()))?;
     to_timestamp::register(state)?;
     state.register_udaf(Arc::new(percentile::percentile_cont()))?;
     for function in ordered::functions() {

@@ -3,24 +3,30 @@
 use std::sync::Arc;
 
 use arrow::array::AsArray as _;
+use arrow::compute::cast;
 use arrow::datatypes::Float64Type;
 use arrow_array::ArrayRef;
-use arrow_schema::{DataType, Field, FieldRef};
-use datafusion::common::{exec_err, ScalarValue};
+use arrow_schema::{DataType, Field, FieldRef, TimeUnit};
+use datafusion::common::{exec_err, plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::functions_aggregate::percentile_cont::percentile_cont_udaf;
 use datafusion::logical_expr::function::{AccumulatorArgs, StateFieldsArgs};
 use datafusion::logical_expr::utils::format_state_name;
-use datafusion::logical_expr::{Accumulator, AggregateUDF, AggregateUDFImpl, Signature};
+use datafusion::logical_expr::{
+    Accumulator, AggregateUDF, AggregateUDFImpl, Signature, Volatility,
+};
 use datafusion::physical_expr::expressions::Literal;
 
 /// Returns the replacement for DataFusion's `percentile_cont`.
 pub(super) fn percentile_cont() -> AggregateUDF {
-    AggregateUDF::from(PercentileCont(percentile_cont_udaf()))
+    AggregateUDF::from(PercentileCont(
+        percentile_cont_udaf(),
+        Signature::user_defined(Volatility::Immutable),
+    ))
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct PercentileCont(Arc<AggregateUDF>);
+struct PercentileCont(Arc<AggregateUDF>, Signature);
 
 impl AggregateUDFImpl for PercentileCont {
     fn name(&self) -> &str {
@@ -32,11 +38,21 @@ impl AggregateUDFImpl for PercentileCont {
     }
 
     fn signature(&self) -> &Signature {
-        self.0.signature()
+        &self.1
     }
 
-    fn return_type(&self, _: &[DataType]) -> DfResult<DataType> {
-        Ok(DataType::Float64)
+    fn coerce_types(&self, types: &[DataType]) -> DfResult<Vec<DataType>> {
+        Ok(vec![self.return_type(types)?, DataType::Float64])
+    }
+
+    fn return_type(&self, types: &[DataType]) -> DfResult<DataType> {
+        match types {
+            [DataType::Duration(_) | DataType::Interval(_), _] => {
+                Ok(DataType::Duration(TimeUnit::Microsecond))
+            }
+            [value, _] if value.is_numeric() || value.is_null() => Ok(DataType::Float64),
+            _ => plan_err!("percentile_cont requires a fraction, and numbers or intervals"),
+        }
     }
 
     fn state_fields(&self, args: StateFieldsArgs<'_>) -> DfResult<Vec<FieldRef>> {
@@ -64,6 +80,7 @@ impl AggregateUDFImpl for PercentileCont {
         let is_descending = args.order_bys.first().is_some_and(|by| by.options.descending);
         Ok(Box::new(PercentileAccumulator {
             values: Vec::new(),
+            is_interval: args.return_field.data_type().is_temporal(),
             fraction: if is_descending { 1.0 - fraction } else { fraction },
         }))
     }
@@ -77,12 +94,14 @@ impl AggregateUDFImpl for PercentileCont {
 #[derive(Debug)]
 struct PercentileAccumulator {
     values: Vec<f64>,
+    is_interval: bool,
     fraction: f64,
 }
 
 impl Accumulator for PercentileAccumulator {
     fn update_batch(&mut self, values: &[ArrayRef]) -> DfResult<()> {
-        self.values.extend(values[0].as_primitive::<Float64Type>().iter().flatten());
+        let values = cast(&values[0], &DataType::Float64)?;
+        self.values.extend(values.as_primitive::<Float64Type>().iter().flatten());
         Ok(())
     }
 
@@ -100,7 +119,11 @@ impl Accumulator for PercentileAccumulator {
     }
 
     fn evaluate(&mut self) -> DfResult<ScalarValue> {
-        Ok(ScalarValue::Float64(between(&mut self.values, self.fraction)))
+        let value = between(&mut self.values, self.fraction);
+        Ok(match self.is_interval {
+            true => ScalarValue::DurationMicrosecond(value.map(|micros| micros.round() as i64)),
+            false => ScalarValue::Float64(value),
+        })
     }
 
     fn size(&self) -> usize {

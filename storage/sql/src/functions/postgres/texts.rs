@@ -28,6 +28,8 @@ use datafusion::logical_expr::{
     Signature, Volatility,
 };
 
+use crate::functions::casts::has_own_format;
+use crate::functions::casts::text::to_text;
 use crate::functions::scalar::over_columns;
 
 const DAY: i64 = 86_400_000_000;
@@ -60,8 +62,28 @@ impl FunctionRewrite for AsText {
             {
                 return Ok(Transformed::yes(TEXT.call(vec![std::mem::take(to.expr.as_mut())])));
             }
+            Expr::ScalarFunction(call)
+                if call.name() == "array_to_string" && !call.args.is_empty() =>
+            {
+                let list = &mut call.args[0];
+                changes = matches!(list.get_type(schema), Ok(DataType::List(item)) if has_own_format(item.data_type(), &DataType::Utf8));
+                if changes {
+                    *list = std::mem::take(list)
+                        .cast_to(&DataType::new_list(DataType::Utf8, true), schema)?;
+                }
+            }
             Expr::ScalarFunction(call) if JOINS.contains(&call.func.name()) => {
-                for arg in call.args.iter_mut().filter(|arg| needs_formatting(arg, schema)) {
+                let is_special = |arg: &Expr| {
+                    matches!(
+                        arg.get_type(schema),
+                        Ok(DataType::Boolean | DataType::List(_) | DataType::Time64(_))
+                    )
+                };
+                for arg in call
+                    .args
+                    .iter_mut()
+                    .filter(|arg| needs_formatting(arg, schema) || is_special(arg))
+                {
                     *arg = TEXT.call(vec![std::mem::take(arg)]);
                     changes = true;
                 }
@@ -108,7 +130,7 @@ impl ScalarUDFImpl for Text {
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
-        over_columns(&args, |columns, _| format_array(&columns[0]))
+        over_columns(&args, |columns, _| to_text(&columns[0]))
     }
 }
 

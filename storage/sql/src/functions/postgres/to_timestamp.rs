@@ -1,8 +1,10 @@
-//! Makes `to_timestamp(text, pattern)` return its declared type. For column input, DataFusion's
-//! version omits the time zone and fails.
+//! Corrects `to_timestamp`. DataFusion's reads an integer as a local time, saturates on overflow,
+//! rejects the local times around a daylight saving transition, and can omit the time zone.
 
 use std::sync::Arc;
 
+use arrow::array::AsArray as _;
+use arrow::datatypes::Float64Type;
 use arrow_schema::{DataType, FieldRef, TimeUnit};
 use datafusion::common::config::ConfigOptions;
 use datafusion::error::Result as DfResult;
@@ -10,6 +12,10 @@ use datafusion::execution::FunctionRegistry;
 use datafusion::logical_expr::{
     ColumnarValue, ReturnFieldArgs, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature,
 };
+
+use crate::functions::casts::{checked, convert, from_micros};
+use crate::functions::scalar::over_columns;
+use crate::functions::time::between::timestamp_out_of_range;
 
 /// Replaces DataFusion's `to_timestamp`.
 pub(super) fn register(registry: &mut dyn FunctionRegistry) -> DfResult<()> {
@@ -43,6 +49,19 @@ impl ScalarUDFImpl for Zoned {
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
         let promised = args.return_field.data_type().clone();
+        if let [value] = args.args.as_slice() {
+            return over_columns(&args, |columns, _| {
+                if !value.data_type().is_numeric() {
+                    return convert(&columns[0], &promised);
+                }
+                let micros = |seconds: f64| match seconds.abs() < 1e12 {
+                    true => Ok(seconds as i64 * 1_000_000 + (seconds.fract() * 1e6).round() as i64),
+                    false => Err(timestamp_out_of_range()),
+                };
+                let seconds = checked(&columns[0], &DataType::Float64)?;
+                from_micros(&seconds.as_primitive::<Float64Type>().try_unary(micros)?, &promised)
+            });
+        }
         let made = self.0.inner().invoke_with_args(args)?;
         if made.data_type() == promised {
             Ok(made)

@@ -1,12 +1,14 @@
 //! `generate_series` and `range` over dates and microsecond timestamps, as array and table
-//! functions. Numeric series are delegated to DataFusion.
+//! functions. Integer series are delegated to DataFusion.
 //!
 //! As in PostgreSQL, each step is added to the previous value. A zero step is rejected, and a step
 //! in the wrong direction returns no rows. DataFusion's versions run until memory is exhausted.
 
+mod fractions;
 pub(crate) mod names;
 
 use std::any::Any;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -28,12 +30,14 @@ use datafusion::logical_expr::{
 };
 use datafusion::physical_plan::memory::{LazyBatchGenerator, LazyMemoryExec};
 use datafusion::physical_plan::ExecutionPlan;
+use lakewright_proto::sql_type::SqlType;
 use parking_lot::RwLock;
 
+use super::casts::convert;
 use super::scalar::{over_columns, RowValues};
 use super::spans::INTERVAL;
 use super::time::between::{as_time, timestamp_out_of_range};
-use super::time::clock::{add_interval, DAY};
+use super::time::clock::DAY;
 use super::time::zones::Zone;
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
@@ -69,14 +73,7 @@ impl Steps {
     }
 
     fn after(&self, at: i64) -> DfResult<i64> {
-        let next = match self.zone {
-            None => add_interval(at, self.step),
-            Some(zone) => zone
-                .utc_to_local(at)
-                .and_then(|wall| add_interval(wall, self.step))
-                .and_then(|wall| zone.local_to_utc(wall)),
-        };
-        next.ok_or_else(timestamp_out_of_range)
+        self.zone.unwrap_or(Zone::Fixed(0)).add(at, self.step).ok_or_else(timestamp_out_of_range)
     }
 
     fn is_past_end(&self, at: i64) -> bool {
@@ -109,15 +106,6 @@ impl Iterator for Steps {
     }
 }
 
-fn zone_of(own: &DataType) -> DfResult<Option<Zone>> {
-    match own {
-        DataType::Timestamp(_, Some(zone)) if !matches!(zone.as_ref(), "UTC" | "+00:00") => {
-            Zone::named(zone).map(Some)
-        }
-        _ => Ok(None),
-    }
-}
-
 /// Returns the replacements for DataFusion's array-valued functions.
 pub(crate) fn lists() -> [ScalarUDF; 2] {
     let list = |inner, has_end| {
@@ -137,15 +125,15 @@ fn is_time(own: &DataType) -> bool {
     matches!(own, DataType::Timestamp(..) | DataType::Date32 | DataType::Date64)
 }
 
-/// Returns the coerced argument types, or `None` for a numeric series.
-fn coerce_time_args(types: &[DataType]) -> DfResult<Option<Vec<DataType>>> {
+/// Returns the coerced argument types, or `None` for a series of integers.
+fn coerce_args(types: &[DataType]) -> DfResult<Option<Vec<DataType>>> {
     let [begin, rest @ ..] = types else { return Ok(None) };
     let has_time = types.iter().any(is_time)
         || rest
             .last()
             .is_some_and(|step| matches!(step, DataType::Interval(_) | DataType::Duration(_)));
     if !has_time {
-        return Ok(None);
+        return Ok(fractions::common_type(types).map(|own| vec![own; types.len()]));
     }
     let [end, _] = rest else {
         return plan_err!(
@@ -173,7 +161,7 @@ impl ScalarUDFImpl for Series {
     }
 
     fn coerce_types(&self, types: &[DataType]) -> DfResult<Vec<DataType>> {
-        match coerce_time_args(types) {
+        match coerce_args(types) {
             Ok(Some(coerced)) => Ok(coerced),
             Ok(None) => {
                 let fields: Vec<_> =
@@ -189,7 +177,7 @@ impl ScalarUDFImpl for Series {
     }
 
     fn return_type(&self, types: &[DataType]) -> DfResult<DataType> {
-        match coerce_time_args(types)? {
+        match coerce_args(types)? {
             Some(coerced) => {
                 Ok(DataType::List(Arc::new(Field::new_list_field(coerced[0].clone(), true))))
             }
@@ -198,6 +186,11 @@ impl ScalarUDFImpl for Series {
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
+        if args.args.first().is_some_and(|begin| begin.data_type().is_decimal()) {
+            return over_columns(&args, |columns, rows| {
+                fractions::lists(columns, rows, self.has_end)
+            });
+        }
         if !args.args.first().is_some_and(|begin| is_time(&begin.data_type())) {
             return self.inner.invoke_with_args(args);
         }
@@ -208,7 +201,7 @@ impl ScalarUDFImpl for Series {
 impl Series {
     fn lists(&self, columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         let own = columns[0].data_type();
-        let zone = zone_of(own)?;
+        let zone = Zone::of(own)?;
         let days = *own == DataType::Date32;
         let at = |column: &ArrayRef, row: usize| {
             if days {
@@ -223,6 +216,11 @@ impl Series {
         for row in 0..rows {
             let all = at(&columns[0], row).zip(at(&columns[1], row)).zip(steps.at(row));
             if let Some(((begin, end), step)) = all {
+                if days && step.nanoseconds % (DAY * 1_000) != 0 {
+                    return plan_err!(
+                        "a series of dates needs a step of whole days; cast a bound to timestamp"
+                    );
+                }
                 for time in Steps::new(begin, end, step, self.has_end, zone)? {
                     values.push(time?);
                 }
@@ -271,7 +269,7 @@ impl TableFunctionImpl for SeriesTable {
             .collect();
         let types = given.iter().flatten().map(ScalarValue::data_type).collect::<Vec<_>>();
         let (Some(given), Some(coerced)) =
-            (given, if types.is_empty() { None } else { coerce_time_args(&types)? })
+            (given, if types.is_empty() { None } else { coerce_args(&types)? })
         else {
             // DataFusion accepts only 64-bit integers.
             let mut bounds = args.exprs().to_vec();
@@ -284,27 +282,79 @@ impl TableFunctionImpl for SeriesTable {
                 }
             }
             let args = TableFunctionArgs::new(&bounds, args.session());
-            return if self.has_end {
-                GenerateSeriesFunc {}.call_with_args(args)
-            } else {
-                RangeFunc {}.call_with_args(args)
+            if !self.has_end {
+                return RangeFunc {}.call_with_args(args);
+            }
+            let rows = GenerateSeriesFunc {}.call_with_args(args)?;
+            let is_small = |bound: &Expr| {
+                bound.as_literal().is_some_and(|n| n.cast_to(&DataType::Int32).is_ok())
             };
+            return Ok(if bounds.iter().all(is_small) {
+                Arc::new(Integers::new(rows))
+            } else {
+                rows
+            });
         };
+        if coerced[0].is_decimal() {
+            return fractions::table(&given, &coerced[0], self.has_end);
+        }
         // The step between two dates may be shorter than a day.
         let own =
             if coerced[0] == DataType::Date32 { as_time(&coerced[0])? } else { coerced[0].clone() };
-        let number = |value: &ScalarValue| match value.cast_to(&own)?.cast_to(&DataType::Int64)? {
+        let typed = |value: &ScalarValue, to: &DataType| {
+            ScalarValue::try_from_array(&convert(&value.to_array()?, to)?, 0)
+        };
+        let number = |value: &ScalarValue| match typed(value, &own)?.cast_to(&DataType::Int64)? {
             ScalarValue::Int64(at) => Ok::<_, DataFusionError>(at),
             _ => Ok(None),
         };
-        let steps = match (number(&given[0])?, number(&given[1])?, given[2].cast_to(&INTERVAL)?) {
+        let steps = match (number(&given[0])?, number(&given[1])?, typed(&given[2], &INTERVAL)?) {
             (Some(begin), Some(end), ScalarValue::IntervalMonthDayNano(Some(step))) => {
-                Some(Steps::new(begin, end, step, self.has_end, zone_of(&own)?)?)
+                Some(Steps::new(begin, end, step, self.has_end, Zone::of(&own)?)?)
             }
             _ => None,
         };
         let schema = Arc::new(Schema::new(vec![Field::new("value", own, false)]));
         Ok(Arc::new(TimesTable { schema, steps }))
+    }
+}
+
+/// A series whose column has PostgreSQL's type `integer`.
+#[derive(Debug)]
+struct Integers {
+    rows: Arc<dyn TableProvider>,
+    default: Expr,
+}
+
+impl Integers {
+    fn new(rows: Arc<dyn TableProvider>) -> Self {
+        let metadata = BTreeMap::from([(SqlType::KEY.to_owned(), SqlType::Integer.to_string())]);
+        Self { rows, default: Expr::Literal(ScalarValue::Null, Some(metadata.into())) }
+    }
+}
+
+#[async_trait]
+impl TableProvider for Integers {
+    fn schema(&self) -> SchemaRef {
+        self.rows.schema()
+    }
+
+    fn table_type(&self) -> TableType {
+        TableType::Base
+    }
+
+    fn get_column_default(&self, _: &str) -> Option<&Expr> {
+        Some(&self.default)
+    }
+
+    async fn scan(
+        &self,
+        state: &dyn Session,
+        projection: Option<&Vec<usize>>,
+        filters: &[Expr],
+        limit: Option<usize>,
+    ) -> DfResult<Arc<dyn ExecutionPlan>> {
+        self.rows.scan(state, projection, filters, limit).await
     }
 }
 

@@ -12,18 +12,20 @@
 //! After:  FROM (SELECT unnest(generate_series(1, (SELECT max(n) FROM t))) …) AS d
 //! ```
 
+use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
     DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName,
     OrderByKind, Query, Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor,
-    Value, VisitorMut,
+    TableFunctionArgs, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
-use crate::functions::forms::{column, from_template};
-use crate::rewrite::precedence::take_expr;
+use crate::functions::forms::{arguments, column, from_template, literal, text};
+use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::relations::table_alias;
 use crate::walk::{visit_expressions, Walk as _};
 
 /// The column of a series.
@@ -31,18 +33,65 @@ const VALUE: &str = "value";
 
 /// Rewrites series so that DataFusion can plan them.
 pub(crate) fn rewrite(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.walk_mut(&mut Series { named: Vec::new() });
+    let mut used = HashSet::new();
+    let _: ControlFlow<()> = visit_expressions(&*statement, |expr| {
+        used.extend(column(expr).map(|(name, _)| normalize_ident(&name)));
+        ControlFlow::Continue(())
+    });
+    let _: ControlFlow<()> = statement.walk_mut(&mut Series { named: Vec::new(), used, depth: 0 });
 }
 
 struct Series {
     /// For each enclosing SELECT, the series that have no column alias.
     named: Vec<Vec<String>>,
+    /// The column names that occur anywhere in the statement.
+    used: HashSet<String>,
+    /// The number of enclosing queries.
+    depth: usize,
+}
+
+impl Series {
+    /// Gives a function's column its PostgreSQL name if the statement uses that name.
+    fn name_column(&self, factor: &mut TableFactor, is_passed_on: bool) {
+        let (alias, function) = match factor {
+            TableFactor::Table { name, args: Some(_), alias, .. } if is_series(name) => {
+                (alias, "generate_series")
+            }
+            TableFactor::UNNEST { alias, array_exprs, .. } if array_exprs.len() == 1 => {
+                (alias, "unnest")
+            }
+            _ => return,
+        };
+        let mut own = alias.clone().unwrap_or_else(|| table_alias(Ident::new(function)));
+        let renames = alias.is_none() || is_passed_on && !self.used.contains(VALUE);
+        if renames && own.columns.is_empty() && self.used.contains(&normalize_ident(&own.name)) {
+            own.columns.push(TableAliasColumnDef { name: own.name.clone(), data_type: None });
+            *alias = Some(own);
+        }
+    }
+}
+
+/// Makes a series start at a timestamp if its step is shorter than a day.
+fn start_at_time(mut args: Vec<&mut Expr>) {
+    let [begin, _, step] = args.as_mut_slice() else { return };
+    let step = step.to_string().to_lowercase();
+    let is_short = ["hour", "hr", "min", "sec", "0:"].iter().any(|unit| step.contains(unit));
+    if is_short && step.contains('\'') && !step.contains('(') && literal(begin).is_none() {
+        **begin = call("date_trunc", vec![text("microsecond"), take_expr(begin)]);
+    }
 }
 
 impl VisitorMut for Series {
     type Break = ();
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
+        let has_star = select.projection.iter().any(|item| matches!(item, SelectItem::Wildcard(_)));
+        for from in &mut select.from {
+            let joined = from.joins.iter_mut().map(|join| &mut join.relation);
+            joined
+                .chain([&mut from.relation])
+                .for_each(|factor| self.name_column(factor, has_star && self.depth > 1));
+        }
         self.named.push(without_column_alias(select));
         for item in &mut select.projection {
             let (SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. }) =
@@ -65,7 +114,13 @@ impl VisitorMut for Series {
         ControlFlow::Continue(())
     }
 
+    fn pre_visit_query(&mut self, _: &mut Query) -> ControlFlow<()> {
+        self.depth += 1;
+        ControlFlow::Continue(())
+    }
+
     fn post_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
+        self.depth -= 1;
         let SetExpr::Select(select) = query.body.as_ref() else { return ControlFlow::Continue(()) };
         let is_output = |name: &String| {
             select.projection.iter().any(|item| matches!(item, SelectItem::ExprWithAlias { alias, .. } if normalize_ident(alias) == *name))
@@ -94,6 +149,17 @@ impl VisitorMut for Series {
                     .push(TableAliasColumnDef { name: alias.name.clone(), data_type: None });
             }
         }
+        if let TableFactor::Table { name, args: Some(TableFunctionArgs { args, .. }), .. }
+        | TableFactor::Function { name, args, .. } = factor
+        {
+            let values = args.iter_mut().filter_map(|arg| match arg {
+                FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) if is_series(name) => {
+                    Some(value)
+                }
+                _ => None,
+            });
+            start_at_time(values.collect());
+        }
         if let Some(computed) = to_subquery(factor) {
             *factor = computed;
         }
@@ -102,6 +168,10 @@ impl VisitorMut for Series {
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         let name = match expr {
+            Expr::Function(series) if is_series(&series.name) => {
+                start_at_time(arguments(series).unwrap_or_default());
+                return ControlFlow::Continue(());
+            }
             Expr::Identifier(name) => name,
             Expr::CompoundIdentifier(parts) if matches!(parts.as_slice(), [of, name] if normalize_ident(of) == normalize_ident(name)) => {
                 &parts[0]
@@ -166,6 +236,8 @@ fn classify_args(args: &[FunctionArg]) -> (bool, bool) {
             has_column |= matches!(part, Expr::Identifier(_) | Expr::CompoundIdentifier(_));
             is_computed |= match part {
                 Expr::Subquery(_) => true,
+                // A table function's arguments are evaluated with Arrow's casts, which need ISO dates.
+                _ if literal(part).is_some_and(|text| text.contains(['/', ','])) => true,
                 Expr::Value(value) => matches!(value.value, Value::Placeholder(_)),
                 _ => false,
             };

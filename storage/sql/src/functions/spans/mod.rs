@@ -2,7 +2,7 @@
 //! days and a day has 24 hours.
 
 pub(crate) mod compared;
-pub(crate) mod texts;
+pub(crate) mod total;
 
 use std::sync::{Arc, LazyLock};
 
@@ -22,7 +22,7 @@ use datafusion::logical_expr::ScalarUDF;
 use super::scalar::{RowValues, Scalar};
 
 /// The interval type.
-pub(super) const INTERVAL: DataType = DataType::Interval(IntervalUnit::MonthDayNano);
+pub(crate) const INTERVAL: DataType = DataType::Interval(IntervalUnit::MonthDayNano);
 /// The type of the difference between two timestamps.
 const TIME: DataType = DataType::Duration(TimeUnit::Microsecond);
 const NANOS_OF_DAY: i64 = 86_400_000_000_000;
@@ -232,11 +232,14 @@ fn scale_intervals(columns: &[ArrayRef], rows: usize, by: Scale) -> DfResult<Arr
     Ok(Arc::new((0..rows).map(at).collect::<DfResult<IntervalMonthDayNanoArray>>()?))
 }
 
-/// Scales an interval, carrying fractional months into days and fractional days into hours.
 fn times(span: IntervalMonthDayNano, by: impl Fn(f64) -> f64) -> Option<IntervalMonthDayNano> {
+    scale_fields([span.months.into(), span.days.into(), span.nanoseconds as f64 / 1e3].map(by))
+}
+
+/// Carries fractional months into days, and fractional days into microseconds.
+fn scale_fields([months, days, clock]: [f64; 3]) -> Option<IntervalMonthDayNano> {
     let count = |n: f64| (n.abs() <= f64::from(i32::MAX)).then_some(n as i32);
     let micros = |n: f64| (n * 1e6).round_ties_even() / 1e6;
-    let (months, days) = (by(span.months.into()), by(span.days.into()));
     let days_of_months = micros(months.fract() * 30.0);
     let mut seconds = micros((days.fract() + days_of_months.fract()) * 86_400.0);
     let mut all_days = i64::from(count(days)?) + i64::from(count(days_of_months)?);
@@ -244,8 +247,7 @@ fn times(span: IntervalMonthDayNano, by: impl Fn(f64) -> f64) -> Option<Interval
         all_days += (seconds / 86_400.0) as i64;
         seconds %= 86_400.0;
     }
-    let clock =
-        round_to_i64(by(span.nanoseconds as f64 / 1e3) + seconds * 1e6)?.checked_mul(1_000)?;
+    let clock = round_to_i64(clock + seconds * 1e6)?.checked_mul(1_000)?;
     Some(IntervalMonthDayNano::new(count(months)?, i32::try_from(all_days).ok()?, clock))
 }
 
@@ -256,7 +258,7 @@ fn coerce_intervals(types: &[DataType]) -> DfResult<Vec<DataType>> {
     Ok(types.iter().map(|_| INTERVAL).collect())
 }
 
-fn length(span: IntervalMonthDayNano) -> i128 {
+pub(super) fn length(span: IntervalMonthDayNano) -> i128 {
     let days = i64::from(span.months) * 30 + i64::from(span.days);
     i128::from(days) * i128::from(NANOS_OF_DAY) + i128::from(span.nanoseconds)
 }

@@ -1,8 +1,7 @@
 //! `date_bin(stride, time, origin)`, which returns the start of the bin that contains a timestamp.
 //!
-//! DataFusion's version requires a nanosecond origin and counts days in UTC. This one uses local
-//! time, so `date_bin(interval '1 day', at AT TIME ZONE 'Europe/Berlin')` has a 23-hour day in
-//! spring. The stride may also be in months.
+//! DataFusion's version requires a nanosecond origin. As in PostgreSQL, bins have a fixed length. The
+//! forms that PostgreSQL lacks, without an origin or with a stride in months, use local time.
 
 use std::sync::Arc;
 
@@ -22,7 +21,7 @@ use datafusion::logical_expr::{
 use super::between::{as_time, timestamp_out_of_range};
 use super::clock::{date, days, shift_months, DAY};
 use super::microseconds::is_text;
-use super::zones::{to_local_times, Zone};
+use super::zones::Zone;
 use crate::functions::scalar::{over_columns, RowValues};
 use crate::functions::spans::INTERVAL;
 
@@ -100,20 +99,20 @@ impl ScalarUDFImpl for DateBin {
 fn bin_timestamps(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let spans = RowValues::<IntervalMonthDayNanoType>::new(&columns[0]);
     let own = columns[1].as_primitive::<TimestampMicrosecondType>().timezone();
-    let zone =
-        own.filter(|zone| !matches!(*zone, "UTC" | "+00:00")).map(Zone::named).transpose()?;
-    let times: ArrayRef = Arc::new(to_local_times(&columns[1])?);
-    let times = RowValues::<TimestampMicrosecondType>::new(&times);
-    let origins: Option<ArrayRef> = columns
-        .get(2)
-        .map(|origins| to_local_times(origins).map(|o| Arc::new(o) as ArrayRef))
-        .transpose()?;
-    let origins = origins.as_ref().map(RowValues::<TimestampMicrosecondType>::new);
+    let zone = Zone::of(columns[1].data_type())?;
+    let times = RowValues::<TimestampMicrosecondType>::new(&columns[1]);
+    let origins = columns.get(2).map(RowValues::<TimestampMicrosecondType>::new);
     let at = |row: usize| {
         let (Some(span), Some(time)) = (spans.at(row), times.at(row)) else { return Ok(None) };
         let Some(origin) = origins.as_ref().map_or(Some(0), |origins| origins.at(row)) else {
             return Ok(None);
         };
+        let zone = zone.filter(|_| origins.is_none() || span.months != 0);
+        let local = |at: i64| {
+            zone.map_or(Some(at), |zone| zone.utc_to_local(at)).ok_or_else(timestamp_out_of_range)
+        };
+        let (time, origin) =
+            (local(time)?, if origins.is_some() { local(origin)? } else { origin });
         let begin = match (span.months, span.days, span.nanoseconds / 1_000) {
             (0, days, clock) => {
                 let Some(length) = i64::from(days)

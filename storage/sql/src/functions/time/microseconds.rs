@@ -4,12 +4,10 @@
 
 use std::sync::Arc;
 
-use arrow::array::AsArray as _;
-use arrow::compute::{max, min};
-use arrow::datatypes::TimestampMicrosecondType;
-use arrow_array::{ArrayRef, PrimitiveArray};
+use arrow::datatypes::{Int64Type, IntervalMonthDayNano, IntervalMonthDayNanoType};
+use arrow_array::{ArrayRef, IntervalMonthDayNanoArray};
 use arrow_schema::{DataType, Field, FieldRef, TimeUnit};
-use chrono::{DateTime, Datelike as _, Days, NaiveDate, NaiveTime};
+use chrono::NaiveDate;
 use datafusion::common::{exec_datafusion_err, plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::functions::datetime;
@@ -20,11 +18,15 @@ use datafusion::logical_expr::{
     ScalarUDFImpl, Signature, Volatility,
 };
 
+use super::between::{timestamp_out_of_range, units};
+use super::clock::{days, Unit, DAY};
+use super::zones::Zone;
+use crate::functions::casts::{from_micros, micros};
+use crate::functions::scalar::{over_columns, RowValues};
+use crate::functions::spans::INTERVAL;
 use crate::rewrite::precedence::WHOLE_SECONDS;
 
 const MICROS: DataType = DataType::Timestamp(TimeUnit::Microsecond, None);
-/// The largest microsecond value that fits in nanoseconds, less a year of margin for truncation.
-const NANOS_FIT: i64 = i64::MAX / 1_000 - 366 * 86_400_000_000;
 
 /// Returns the time functions, some of which replace DataFusion's.
 pub fn functions() -> impl Iterator<Item = ScalarUDF> {
@@ -139,7 +141,7 @@ impl ScalarUDFImpl for WholeSeconds {
     }
 }
 
-/// `date_trunc(unit, time)`. Delegates to DataFusion within the nanosecond range.
+/// `date_trunc(unit, time)`. Delegates to DataFusion for a time of day.
 #[derive(Debug, PartialEq, Eq, Hash)]
 struct DateTrunc {
     inner: Arc<ScalarUDF>,
@@ -164,7 +166,8 @@ impl ScalarUDFImpl for DateTrunc {
     }
 
     fn return_field_from_args(&self, args: ReturnFieldArgs<'_>) -> DfResult<FieldRef> {
-        self.inner.return_field_from_args(args)
+        let own = args.arg_fields.get(1).map_or(MICROS, |time| time.data_type().clone());
+        Ok(Arc::new(Field::new(self.name(), own, args.arg_fields.iter().any(|f| f.is_nullable()))))
     }
 
     fn coerce_types(&self, types: &[DataType]) -> DfResult<Vec<DataType>> {
@@ -175,6 +178,7 @@ impl ScalarUDFImpl for DateTrunc {
             DataType::Timestamp(..) | DataType::Time32(_) | DataType::Time64(_) => time.clone(),
             DataType::Date32 | DataType::Date64 | DataType::Null => MICROS,
             text if is_text(text) => MICROS,
+            DataType::Duration(_) | DataType::Interval(_) => INTERVAL,
             other => {
                 return plan_err!("date_trunc requires a timestamp, date or time, but got {other}")
             }
@@ -189,16 +193,9 @@ impl ScalarUDFImpl for DateTrunc {
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
-        let beyond = match args.args.as_slice() {
-            [ColumnarValue::Scalar(part), time] => beyond_nanos(part, time)?,
-            _ => None,
-        };
-        match (beyond, &args.args[..]) {
-            (Some(cut), [_, ColumnarValue::Scalar(_)]) => {
-                Ok(ColumnarValue::Scalar(ScalarValue::try_from_array(&cut, 0)?))
-            }
-            (Some(cut), _) => Ok(ColumnarValue::Array(cut)),
-            (None, _) => self.inner.invoke_with_args(args),
+        match args.return_field.data_type() {
+            DataType::Time32(_) | DataType::Time64(_) => self.inner.invoke_with_args(args),
+            _ => over_columns(&args, truncate),
         }
     }
 
@@ -211,58 +208,50 @@ pub(crate) fn is_text(t: &DataType) -> bool {
     matches!(t, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View)
 }
 
-/// Truncates the timestamps if any is outside the nanosecond range. Returns `None` to delegate to
-/// DataFusion.
-fn beyond_nanos(part: &ScalarValue, time: &ColumnarValue) -> DfResult<Option<ArrayRef>> {
-    let zone = match time.data_type() {
-        DataType::Timestamp(TimeUnit::Microsecond, zone)
-            if zone.as_deref().is_none_or(|z| matches!(z, "UTC" | "+00:00")) =>
-        {
-            zone
-        }
-        _ => return Ok(None),
-    };
-    let Some(part) = part.try_as_str().flatten().map(str::to_ascii_lowercase) else {
-        return Ok(None);
-    };
-    let times = time.to_array(1)?;
-    let times: &PrimitiveArray<TimestampMicrosecondType> = times.as_primitive();
-    let fits = |t: Option<i64>| t.is_none_or(|t| (-NANOS_FIT..=NANOS_FIT).contains(&t));
-    if fits(min(times)) && fits(max(times)) {
-        return Ok(None);
+fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
+    let names = arrow::compute::cast(&columns[0], &DataType::Utf8)?;
+    let (unit, own) = (units(&names)?, columns[1].data_type());
+    if *own == INTERVAL {
+        let spans = RowValues::<IntervalMonthDayNanoType>::new(&columns[1]);
+        let cut = |(unit, span): (Unit, IntervalMonthDayNano)| match unit {
+            Unit::Calendar(months) => {
+                Ok(IntervalMonthDayNano::new(span.months / months * months, 0, 0))
+            }
+            Unit::Clock(DAY, _) => Ok(IntervalMonthDayNano { nanoseconds: 0, ..span }),
+            Unit::Clock(length, 0) => Ok(IntervalMonthDayNano {
+                nanoseconds: span.nanoseconds - span.nanoseconds % (length * 1_000),
+                ..span
+            }),
+            Unit::Clock(..) => plan_err!("an interval cannot be truncated to weeks"),
+        };
+        let spans = (0..rows).map(|row| unit(row).zip(spans.at(row)).map(cut).transpose());
+        return Ok(Arc::new(spans.collect::<DfResult<IntervalMonthDayNanoArray>>()?));
     }
-    let cut = |t: i64| {
-        cut(&part, t).ok_or_else(|| {
-            exec_datafusion_err!(
-                "cannot truncate timestamp ({t} microseconds since 1970) to unit {part}"
-            )
-        })
-    };
-    let cut: PrimitiveArray<TimestampMicrosecondType> = times.try_unary(cut)?;
-    Ok(Some(Arc::new(cut.with_timezone_opt(zone))))
+    let (zone, times) = (Zone::of(own)?.unwrap_or(Zone::Fixed(0)), micros(&columns[1])?);
+    let cut = |(unit, time)| start_of(unit, time, zone).ok_or_else(timestamp_out_of_range);
+    if let Some(unit) = (names.len() == 1).then(|| unit(0)).flatten() {
+        return from_micros(&times.try_unary(|time| cut((unit, time)))?, own);
+    }
+    let times: ArrayRef = Arc::new(times);
+    let times = RowValues::<Int64Type>::new(&times);
+    let starts = (0..rows).map(|row| unit(row).zip(times.at(row)).map(cut).transpose());
+    from_micros(&starts.collect::<DfResult<_>>()?, own)
 }
 
-/// Truncates a timestamp to a unit.
-fn cut(part: &str, micros: i64) -> Option<i64> {
-    let clock = match part {
-        "microsecond" => Some(1),
-        "millisecond" => Some(1_000),
-        "second" => Some(1_000_000),
-        "minute" => Some(60_000_000),
-        "hour" => Some(3_600_000_000),
-        "day" => Some(86_400_000_000),
-        _ => None,
-    };
-    if let Some(length) = clock {
-        return micros.checked_sub(micros.rem_euclid(length));
+/// Returns the start of the unit that contains an instant.
+fn start_of(unit: Unit, instant: i64, zone: Zone) -> Option<i64> {
+    let local = zone.utc_to_local(instant)?;
+    match unit {
+        // Within a day, the offset stays the same.
+        Unit::Clock(length, _) if length < DAY => instant.checked_sub(local.rem_euclid(length)),
+        Unit::Clock(length, before) => {
+            zone.local_to_utc(unit.number(local)?.checked_mul(length)?.checked_sub(before)?)
+        }
+        Unit::Calendar(months) => {
+            let month = unit.number(local)? as i32 * months + if months < 1_200 { 0 } else { 12 };
+            let first =
+                NaiveDate::from_ymd_opt(month.div_euclid(12), month.rem_euclid(12) as u32 + 1, 1)?;
+            zone.local_to_utc(days(first) * DAY)
+        }
     }
-    let day = DateTime::from_timestamp_micros(micros)?.date_naive();
-    let day = match part {
-        "week" => day.checked_sub_days(Days::new(day.weekday().num_days_from_monday().into()))?,
-        "month" => day.with_day(1)?,
-        "quarter" => NaiveDate::from_ymd_opt(day.year(), day.month0() / 3 * 3 + 1, 1)?,
-        "year" => NaiveDate::from_ymd_opt(day.year(), 1, 1)?,
-        _ => return None,
-    };
-    Some(day.and_time(NaiveTime::MIN).and_utc().timestamp_micros())
 }

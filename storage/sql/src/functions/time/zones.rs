@@ -9,16 +9,21 @@
 use std::sync::Arc;
 
 use arrow::array::AsArray as _;
-use arrow::datatypes::{IntervalMonthDayNanoType, TimestampMicrosecondType};
+use arrow::datatypes::{Int64Type, IntervalMonthDayNanoType, TimestampMicrosecondType};
 use arrow_array::{Array as _, ArrayRef, PrimitiveArray};
+use arrow_buffer::IntervalMonthDayNano;
 use arrow_schema::{DataType, IntervalUnit, TimeUnit};
 use chrono::{DateTime, NaiveDateTime, Offset as _, TimeDelta, TimeZone as _};
 use chrono_tz::{Tz, TZ_VARIANTS};
 use datafusion::common::{exec_datafusion_err, plan_err};
 use datafusion::error::Result as DfResult;
 
+use super::between::timestamp_out_of_range;
+use super::clock::add_interval;
 use super::microseconds::is_text;
+use crate::functions::casts::{convert as cast, from_micros, micros};
 use crate::functions::scalar::{RowStrings, RowValues, Scalar};
+use crate::functions::spans::INTERVAL;
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 
@@ -106,6 +111,36 @@ impl Zone {
         offset(&text[letters..]).map(|west| Self::Fixed(-west)).ok_or_else(unknown)
     }
 
+    /// Returns the zone of a timestamp type, unless it is UTC. There, `CET` is not an abbreviation.
+    pub(crate) fn of(own: &DataType) -> DfResult<Option<Self>> {
+        match own {
+            DataType::Timestamp(_, Some(zone)) if !matches!(&**zone, "UTC" | "+00:00" | "Z") => {
+                zone.parse().map(Self::Named).or_else(|_| Self::named(zone)).map(Some)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Adds months and days in local time, and the rest as elapsed time.
+    pub(crate) fn add(self, mut instant: i64, span: IntervalMonthDayNano) -> Option<i64> {
+        for (months, days) in [(span.months, 0), (0, span.days)] {
+            if months != 0 || days != 0 {
+                let step = IntervalMonthDayNano::new(months, days, 0);
+                instant = self.local_to_utc(add_interval(self.utc_to_local(instant)?, step)?)?;
+            }
+        }
+        instant.checked_add(span.nanoseconds / 1_000)
+    }
+
+    /// Returns a name such as `CEST`.
+    pub(crate) fn abbreviation(self, instant: i64) -> Option<String> {
+        let Self::Named(zone) = self else { return None };
+        Some(
+            zone.offset_from_utc_datetime(&DateTime::from_timestamp_micros(instant)?.naive_utc())
+                .to_string(),
+        )
+    }
+
     /// Converts a UTC timestamp to local time.
     pub(crate) fn utc_to_local(self, instant: i64) -> Option<i64> {
         let east = match self {
@@ -152,7 +187,7 @@ fn offset(text: &str) -> Option<i64> {
     };
     let (hours, minutes) = match (digits.split_once(':'), digits.len()) {
         (Some(parts), _) => parts,
-        (None, 3..=4) => digits.split_at(digits.len() - 2),
+        (None, 3..=4) => digits.split_at_checked(digits.len() - 2)?,
         (None, _) => (digits, "0"),
     };
     let number = |text: &str| {
@@ -266,13 +301,33 @@ fn zones_of(zones: &ArrayRef) -> DfResult<ZoneAt<'_>> {
 /// Converts timestamps to the local time of their zone.
 pub(crate) fn to_local_times(times: &ArrayRef) -> DfResult<Times> {
     let own = times.as_primitive::<TimestampMicrosecondType>();
-    match own.timezone() {
-        None | Some("UTC" | "+00:00" | "Z") => Ok(own.clone().with_timezone_opt(None::<&str>)),
-        Some(zone) => {
-            let zone = Zone::named(zone)?;
-            Ok(own.unary_opt(|at| zone.utc_to_local(at)))
-        }
+    Ok(match Zone::of(times.data_type())? {
+        None => own.clone().with_timezone_opt(None::<&str>),
+        Some(zone) => own.unary_opt(|at| zone.utc_to_local(at)),
+    })
+}
+
+/// `timestamptz + interval`, or the difference if the third argument is true.
+pub(crate) const ADD_IN_ZONE: Scalar = Scalar {
+    name: "add_in_zone",
+    coerce: |types| Ok(types.to_vec()),
+    returns: |types| types[0].clone(),
+    work: add_in_zone,
+};
+
+fn add_in_zone(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
+    let own = columns[0].data_type();
+    let Some(zone) = Zone::of(own)? else { return Ok(arrow_array::new_null_array(own, rows)) };
+    let (times, mut spans): (ArrayRef, _) =
+        (Arc::new(micros(&columns[0])?), cast(&columns[1], &INTERVAL)?);
+    if columns[2].as_boolean().true_count() > 0 {
+        spans = arrow::compute::kernels::numeric::neg(&spans)?;
     }
+    let (times, spans) =
+        (RowValues::<Int64Type>::new(&times), RowValues::<IntervalMonthDayNanoType>::new(&spans));
+    let add = |(time, span)| zone.add(time, span).ok_or_else(timestamp_out_of_range);
+    let sums = (0..rows).map(|row| times.at(row).zip(spans.at(row)).map(add).transpose());
+    from_micros(&sums.collect::<DfResult<_>>()?, own)
 }
 
 #[cfg(test)]

@@ -25,6 +25,7 @@ use datafusion::logical_expr::{
     ColumnarValue, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
 };
 
+use super::casts::{from_micros, micros};
 use super::scalar::{over_columns, RowStrings, RowValues};
 use super::spans::INTERVAL;
 use super::time::clock::DAY;
@@ -111,7 +112,7 @@ impl ScalarUDFImpl for ToChar {
                 patterns.as_string::<i32>().iter().flatten().any(|p| is_for_datafusion(&own, p))
             }
         };
-        if has_percent || matches!(own, DataType::Time32(_) | DataType::Time64(_)) {
+        if has_percent {
             return self.inner.invoke_with_args(args);
         }
         over_columns(&args, |columns, rows| {
@@ -142,7 +143,13 @@ fn format_rows(columns: &[ArrayRef], rows: usize) -> DfResult<arrow_array::Strin
             })
         }
         _ => {
-            let moment = fields_by_row(values)?;
+            let values = match values.data_type() {
+                DataType::Time32(_) | DataType::Time64(_) => {
+                    from_micros(&micros(values)?, &DataType::Duration(TimeUnit::Microsecond))?
+                }
+                _ => Arc::clone(values),
+            };
+            let moment = fields_by_row(&values)?;
             by_pattern(&patterns, rows, times::Pattern::read, |pattern, row, out, _| {
                 let Some(moment) = moment(row)? else { return Ok(false) };
                 match pattern.write(out, &moment)? {
@@ -192,7 +199,8 @@ fn fields_by_row(values: &ArrayRef) -> DfResult<FieldsAt<'_>> {
         DataType::Date32 => {
             let dates = RowValues::<Date32Type>::new(values);
             let moment = move |day: i32| {
-                TimeFields::time(i64::from(day) * DAY, None).ok_or_else(timestamp_out_of_range)
+                TimeFields::time(i64::from(day) * DAY, Some((Zone::Fixed(0), i64::from(day) * DAY)))
+                    .ok_or_else(timestamp_out_of_range)
             };
             Box::new(move |row| dates.at(row).map(moment).transpose())
         }
@@ -211,13 +219,13 @@ fn fields_by_row(values: &ArrayRef) -> DfResult<FieldsAt<'_>> {
             })
         }
         DataType::Timestamp(_, zone) => {
-            let zone = zone.as_deref().map(Zone::named).transpose()?;
+            let zone = Zone::of(values.data_type())?.or(zone.as_ref().map(|_| Zone::Fixed(0)));
             let times = RowValues::<TimestampMicrosecondType>::new(values);
             let moment = move |at: i64| {
                 let wall = zone
                     .map_or(Some(at), |zone| zone.utc_to_local(at))
                     .ok_or_else(timestamp_out_of_range)?;
-                TimeFields::time(wall, zone.map(|_| (wall - at) / 1_000_000))
+                TimeFields::time(wall, zone.map(|zone| (zone, at)))
                     .ok_or_else(timestamp_out_of_range)
             };
             Box::new(move |row| times.at(row).map(moment).transpose())

@@ -8,6 +8,7 @@ use std::fmt::{self, Write};
 use chrono::{Datelike as _, NaiveDate};
 
 use crate::functions::time::clock::{self, DAY};
+use crate::functions::time::zones::Zone;
 
 /// Maximum pattern length in bytes.
 const MAX_PATTERN_BYTES: usize = 255;
@@ -42,14 +43,25 @@ pub(super) struct TimeFields {
     date: Option<NaiveDate>,
     /// The offset in seconds east of UTC, if there is a time zone.
     east: Option<i64>,
+    /// The time zone and the instant.
+    zone: Option<(Zone, i64)>,
 }
 
 impl TimeFields {
-    /// Creates the fields from a local timestamp and its UTC offset.
-    pub(super) fn time(wall: i64, east: Option<i64>) -> Option<Self> {
+    /// Creates the fields from a local timestamp and, if it has a zone, its instant.
+    pub(super) fn time(wall: i64, zone: Option<(Zone, i64)>) -> Option<Self> {
+        let east = zone.map(|(_, at)| (wall - at) / 1_000_000);
         let date = clock::date(wall)?;
         let (years, months, days) = (date.year().into(), date.month().into(), date.day().into());
-        Some(Self { years, months, days, clock: wall.rem_euclid(DAY), date: Some(date), east })
+        Some(Self {
+            years,
+            months,
+            days,
+            clock: wall.rem_euclid(DAY),
+            date: Some(date),
+            east,
+            zone,
+        })
     }
 
     /// Creates the fields from an interval.
@@ -61,6 +73,7 @@ impl TimeFields {
             clock,
             date: None,
             east: None,
+            zone: None,
         }
     }
 
@@ -78,11 +91,13 @@ enum Kind {
     Fraction(u32),
     /// A name in the pattern's letter case, padded to this width.
     Name(fn(&TimeFields) -> Option<&'static str>, usize),
-    /// The UTC offset. Minutes are included if they are nonzero or the flag is set.
+    /// The UTC offset, with any minutes if the flag is set.
     Offset(bool),
     /// The minutes of the UTC offset.
     OffsetMinutes,
-    /// `UTC`, or the offset if it is nonzero.
+    /// The year with a comma.
+    Thousands,
+    /// The abbreviation of the zone, or else its offset.
     Zone,
 }
 
@@ -90,7 +105,7 @@ use Kind::{Fraction, Name, Number};
 
 /// Pattern keywords. Each must precede any keyword that is its prefix.
 const PARTS: [(&str, Kind); 52] = [
-    ("TZH:TZM", Kind::Offset(true)),
+    ("Y,YYY", Kind::Thousands),
     ("SSSSS", Number(|m| Some(m.clock / 1_000_000), 1)),
     ("SSSS", Number(|m| Some(m.clock / 1_000_000), 1)),
     ("MONTH", Name(|m| MONTHS.get(usize::try_from(m.date?.month0()).ok()?).copied(), 9)),
@@ -149,7 +164,7 @@ const PARTS: [(&str, Kind); 52] = [
     ("BC", Name(|m| Some(if m.date?.year() > 0 { "ad" } else { "bc" }), 0)),
     ("RM", Name(|m| ROMAN.get(usize::try_from(m.months - 1).ok()?).copied(), 4)),
     ("ID", Number(|m| Some(m.date?.weekday().number_from_monday().into()), 1)),
-    ("OF", Kind::Offset(false)),
+    ("OF", Kind::Offset(true)),
     ("TZ", Kind::Zone),
     ("J", Number(|m| Some(clock::days(m.date?) + 2_440_588), 1)),
     ("Q", Number(|m| Some((m.months - 1) / 3 + 1), 1)),
@@ -340,22 +355,30 @@ fn part(
             write!(out, "{:width$}", "")?;
         }
         Kind::Offset(has_minutes) => {
-            let Some(east) = moment.east else { return Ok(false) };
+            let Some(east) = moment.east.or(moment.date.map(|_| 0)) else { return Ok(false) };
             let minutes = east.abs() / 60 % 60;
             write!(out, "{}{:02}", if east < 0 { '-' } else { '+' }, east.abs() / 3_600)?;
-            if has_minutes || minutes != 0 {
+            if has_minutes && minutes != 0 {
                 write!(out, ":{minutes:02}")?;
             }
         }
-        Kind::Zone => match moment.east {
-            None => {}
-            Some(0) => {
-                out.write_str(if matches!(letters, LetterCase::Small) { "utc" } else { "UTC" })?
-            }
-            Some(_) => return part(out, moment, Kind::Offset(false), letters, fill_mode, ordinal),
-        },
+        Kind::Thousands => write!(out, "{},{:03}", year(moment) / 1_000, year(moment) % 1_000)?,
+        Kind::Zone => {
+            let name = match (moment.zone.and_then(|(zone, at)| zone.abbreviation(at)), moment.east)
+            {
+                (Some(name), _) => name,
+                (_, None) => String::new(),
+                (_, Some(0)) => "UTC".to_owned(),
+                _ => return part(out, moment, Kind::Offset(true), letters, fill_mode, ordinal),
+            };
+            out.write_str(&if matches!(letters, LetterCase::Small) {
+                name.to_lowercase()
+            } else {
+                name
+            })?;
+        }
         Kind::OffsetMinutes => {
-            let Some(east) = moment.east else { return Ok(false) };
+            let Some(east) = moment.east.or(moment.date.map(|_| 0)) else { return Ok(false) };
             write!(out, "{:02}", east.abs() / 60 % 60)?;
         }
     }

@@ -15,6 +15,7 @@ use datafusion::sql::sqlparser::ast::{
     VisitorMut, WildcardAdditionalOptions,
 };
 
+use crate::rewrite::relations::folded;
 use crate::walk::Walk as _;
 
 /// System columns that `SELECT *` includes: unmapped fields and change table metadata.
@@ -35,7 +36,7 @@ pub type Hidden = HashMap<String, Vec<String>>;
 
 /// Rewrites the wildcards of a statement.
 pub fn omit_hidden(statement: &mut Statement, hidden: &Hidden) {
-    let mut v = Omit { hidden, ctes: Vec::new() };
+    let mut v = Omit { hidden, ctes: Vec::new(), is_early: false };
     let _: ControlFlow<()> = statement.walk_mut(&mut v);
 }
 
@@ -43,14 +44,34 @@ struct Omit<'a> {
     hidden: &'a Hidden,
     /// Names of common table expressions in scope, innermost query last.
     ctes: Vec<Vec<String>>,
+    /// Whether this visits a WITH query ahead of the main traversal.
+    is_early: bool,
 }
 
 impl VisitorMut for Omit<'_> {
     type Break = ();
 
     fn pre_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
-        let with = query.with.iter().flat_map(|w| &w.cte_tables);
-        self.ctes.push(with.map(|c| c.alias.name.value.clone()).collect());
+        let mut names = Vec::new();
+        if let Some(with) = &mut query.with {
+            for cte in &mut with.cte_tables {
+                // Unless it is recursive, a WITH query does not hide a table from itself.
+                let name = folded(&cte.alias.name);
+                if !with.recursive
+                    && !self.is_early
+                    && self
+                        .hidden
+                        .keys()
+                        .any(|table| table.trim_matches('"').eq_ignore_ascii_case(&name))
+                {
+                    let ctes = self.ctes.iter().chain([&names]).cloned().collect();
+                    let _ =
+                        cte.query.walk_mut(&mut Omit { hidden: self.hidden, ctes, is_early: true });
+                }
+                names.push(name);
+            }
+        }
+        self.ctes.push(names);
         ControlFlow::Continue(())
     }
 
@@ -87,7 +108,7 @@ impl Omit<'_> {
     fn factor(&self, factor: &TableFactor, out: &mut Vec<Relation>) {
         match factor {
             TableFactor::Table { name, alias, .. } => {
-                let shadowed = matches!(name.0.as_slice(), [one] if one.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == i.value)));
+                let shadowed = matches!(name.0.as_slice(), [one] if one.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == folded(i))));
                 let hidden = if shadowed {
                     Vec::new()
                 } else {
@@ -101,7 +122,28 @@ impl Omit<'_> {
             TableFactor::NestedJoin { table_with_joins, alias: None, .. } => {
                 self.relations(table_with_joins, out)
             }
-            TableFactor::Derived { alias, .. } => {
+            TableFactor::NestedJoin { table_with_joins, alias: Some(alias), .. } => {
+                let (mut inner, mut counts) = (Vec::new(), HashMap::<String, usize>::new());
+                self.relations(table_with_joins, &mut inner);
+                // DataFusion numbers the repeated names under one alias.
+                let unique = |name: String| match *counts
+                    .entry(name.clone())
+                    .and_modify(|n| *n += 1)
+                    .or_default()
+                {
+                    0 => name,
+                    n => format!("{name}:{n}"),
+                };
+                let hidden =
+                    inner.into_iter().flat_map(|relation| relation.hidden).map(unique).collect();
+                out.push(Relation {
+                    qualifier: Some(ObjectName::from(vec![alias.name.clone()])),
+                    hidden,
+                });
+            }
+            TableFactor::Derived { alias, .. }
+            | TableFactor::Function { alias, .. }
+            | TableFactor::UNNEST { alias, .. } => {
                 let qualifier = alias.as_ref().map(|a| ObjectName::from(vec![a.name.clone()]));
                 out.push(Relation { qualifier, hidden: Vec::new() });
             }
@@ -123,11 +165,11 @@ fn rewrite(item: SelectItem, relations: &[Relation]) -> Vec<SelectItem> {
             SelectItemQualifiedWildcardKind::ObjectName(name),
             mut options,
         ) => {
-            let sql_name = name.to_string();
+            let parts = |name: &ObjectName| {
+                Vec::from_iter(name.0.iter().filter_map(|p| p.as_ident()).map(folded))
+            };
             let same = |r: &&Relation| {
-                r.qualifier.as_ref().is_some_and(|q| {
-                    q.to_string() == sql_name || q.to_string().ends_with(&format!(".{sql_name}"))
-                })
+                r.qualifier.as_ref().is_some_and(|q| parts(q).ends_with(&parts(&name)))
             };
             if let Some(r) = relations.iter().find(same) {
                 exclude(&mut options, &r.hidden);

@@ -1,5 +1,6 @@
 //! Rewrites of joins and subqueries that DataFusion cannot plan, or resolves wrongly.
 
+mod grouping;
 mod namespace;
 pub(crate) mod queries;
 pub(crate) mod shadowing;
@@ -7,5 +8,5 @@ mod syntax;
 mod tables;
 pub(crate) mod using;
 
-pub(crate) use syntax::alias_of;
+pub(crate) use syntax::{alias_of, folded, table_alias};
 pub use tables::Tables;

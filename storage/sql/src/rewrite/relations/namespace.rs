@@ -7,6 +7,7 @@ use datafusion::sql::sqlparser::ast::{
     SelectItemQualifiedWildcardKind, TableAlias, Value, WildcardAdditionalOptions,
 };
 
+use super::grouping::Reference;
 use super::syntax::{folded, quoted, Side};
 use crate::rewrite::names::star::is_extra;
 use crate::rewrite::precedence::call;
@@ -20,6 +21,12 @@ pub(super) struct Columns {
     pub(super) hidden: Vec<String>,
     /// Whether there may be other columns, which only the planner knows.
     pub(super) is_partial: bool,
+    /// The primary key of a stored table.
+    pub(super) key: Vec<String>,
+    /// Whether this is a function's only column, which then stands for the whole row.
+    pub(super) is_scalar: bool,
+    /// Whether an outer join can supply a row of nulls.
+    pub(super) is_optional: bool,
 }
 
 impl Columns {
@@ -33,6 +40,9 @@ impl Columns {
 
     /// Applies a column alias list, which skips `_extra` unless it covers all columns.
     pub(super) fn rename(&mut self, alias: &TableAlias) {
+        if !alias.columns.is_empty() {
+            self.key.clear();
+        }
         let is_short = alias.columns.len() < self.names.len() + self.hidden.len();
         let mut new = alias.columns.iter().map(|column| folded(&column.name));
         let old = self.names.iter_mut().filter(|name| !(is_short && is_extra(name)));
@@ -118,6 +128,48 @@ impl Namespace {
         }
     }
 
+    fn tables(&self) -> impl Iterator<Item = (String, &[Ident], &Columns)> {
+        self.0.iter().filter_map(|part| match part {
+            Part::Table { qualifier, columns, .. } => {
+                Some((folded(qualifier.last()?), qualifier.as_slice(), columns))
+            }
+            Part::Key { .. } => None,
+        })
+    }
+
+    pub(super) fn make_optional(&mut self) {
+        for part in &mut self.0 {
+            if let Part::Table { columns, .. } = part {
+                columns.is_optional = true;
+            }
+        }
+    }
+
+    /// Returns a table's columns and their values, if all are known.
+    pub(super) fn row(&self, table: &str) -> Option<(&Columns, Vec<Expr>)> {
+        let (_, qualifier, columns) = self.tables().find(|own| own.0 == table)?;
+        let values =
+            columns.names.iter().map(|name| (!name.is_empty()).then(|| column(qualifier, name)));
+        Some((columns, values.collect::<Option<_>>().filter(|_| !columns.is_partial)?))
+    }
+
+    /// Returns the `used` columns of the tables whose primary key is among `keys`.
+    pub(super) fn determined(&self, keys: &[Reference], used: &[Reference]) -> Vec<Expr> {
+        let mut found = Vec::new();
+        for (table, qualifier, columns) in self.tables() {
+            let is_among =
+                |all: &[Reference], name: &str| all.iter().any(|own| own.covers(&table, name));
+            if !columns.key.is_empty() && columns.key.iter().all(|name| is_among(keys, name)) {
+                let missing = columns
+                    .names
+                    .iter()
+                    .filter(|name| is_among(used, name) && !is_among(keys, name));
+                found.extend(missing.map(|name| column(qualifier, name)));
+            }
+        }
+        found
+    }
+
     /// Removes a column that a join merges, and returns its value.
     fn take(&mut self, name: &str, side: &str) -> DfResult<Expr> {
         let at = match self.providers(name)[..] {
@@ -144,6 +196,7 @@ impl Namespace {
         mut right: Self,
         constraint: &mut JoinConstraint,
         side: Side,
+        is_strict: bool,
     ) -> DfResult<()> {
         let names = match &*constraint {
             JoinConstraint::Using(names) => Some(names.iter().map(last_name).collect()),
@@ -155,7 +208,8 @@ impl Namespace {
             return Ok(());
         };
         // Inner and left joins with USING keep the column order of their first table.
-        let keys_lead = side != Side::Left
+        let keys_lead = is_strict
+            || side != Side::Left
             || *constraint == JoinConstraint::Natural
             || self.0.iter().any(|part| matches!(part, Part::Key { is_listed: true, .. }));
         let (mut keys, mut conditions) = (Vec::new(), Vec::new());

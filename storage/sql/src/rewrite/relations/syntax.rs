@@ -3,13 +3,14 @@
 use datafusion::common::internal_err;
 use datafusion::error::Result as DfResult;
 use datafusion::sql::sqlparser::ast::{
-    Ident, JoinConstraint, JoinOperator, Query, SetExpr, TableAlias, TableFactor, TableWithJoins,
+    Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, JoinConstraint,
+    JoinOperator, Query, SetExpr, TableAlias, TableFactor, TableWithJoins,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
 /// Folds an unquoted identifier to lower case.
-pub(super) fn folded(name: &Ident) -> String {
+pub(crate) fn folded(name: &Ident) -> String {
     match name.quote_style {
         Some(_) => name.value.clone(),
         None => name.value.to_ascii_lowercase(),
@@ -20,7 +21,7 @@ pub(super) fn quoted(name: &str) -> Ident {
     Ident::with_quote('"', name)
 }
 
-pub(super) fn table_alias(name: Ident) -> TableAlias {
+pub(crate) fn table_alias(name: Ident) -> TableAlias {
     TableAlias { explicit: true, name, columns: Vec::new(), at: None }
 }
 
@@ -88,4 +89,19 @@ pub(super) fn select_from(items: &str, relation: TableFactor) -> DfResult<Box<Qu
 
 pub(super) fn derived(subquery: Box<Query>, alias: TableAlias) -> TableFactor {
     TableFactor::Derived { lateral: false, subquery, alias: Some(alias), sample: None }
+}
+
+/// Returns the arguments of the form `t.*`, with the name of each table.
+pub(super) fn row_arguments(expr: &mut Expr) -> Vec<(String, &mut FunctionArgExpr)> {
+    let Expr::Function(Function { name, args: FunctionArguments::List(list), .. }) = expr else {
+        return Vec::new();
+    };
+    // DataFusion plans `count(t.*)` itself.
+    let is_count = name.to_string().eq_ignore_ascii_case("count");
+    let rows = list.args.iter_mut().filter(|_| !is_count).filter_map(|arg| {
+        let FunctionArg::Unnamed(value) = arg else { return None };
+        let FunctionArgExpr::QualifiedWildcard(table) = &*value else { return None };
+        Some((folded(table.0.last()?.as_ident()?), value))
+    });
+    rows.collect()
 }

@@ -1,4 +1,4 @@
-//! Looks up the column names that USING and NATURAL joins are resolved against.
+//! Looks up the column names and keys that some rewrites depend on.
 
 use std::collections::{BTreeSet, HashMap};
 use std::ops::ControlFlow;
@@ -6,10 +6,13 @@ use std::ops::ControlFlow;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::sql::planner::object_name_to_table_reference;
-use datafusion::sql::sqlparser::ast::{ObjectName, Select, Statement, VisitorMut};
+use datafusion::sql::sqlparser::ast::{
+    Expr, ObjectName, OrderByKind, Query, Select, SetExpr, Statement, TableFactor, VisitorMut,
+};
 
-use super::namespace::Columns;
-use super::syntax::joins_by_name;
+use super::grouping::ungrouped;
+use super::namespace::{last_name, Columns, Namespace};
+use super::syntax::{alias_of, folded, joins_by_name, row_arguments};
 use crate::rewrite::names::star::Hidden;
 use crate::walk::{visit_relations, Walk as _};
 
@@ -18,9 +21,21 @@ use crate::walk::{visit_relations, Walk as _};
 pub struct Tables(HashMap<ObjectName, Columns>);
 
 impl Tables {
-    /// Returns whether a statement has a USING or NATURAL join.
+    /// Returns whether a statement joins by name, or may use a whole row or an ungrouped column.
     pub fn are_needed(statement: &mut Statement) -> bool {
-        statement.walk_mut(&mut FindJoinByName).is_break()
+        let mut search = Search::default();
+        statement.walk_mut(&mut search).is_break() || !search.tables.is_disjoint(&search.values)
+    }
+
+    /// Adds the primary keys.
+    pub fn with_keys<E>(
+        mut self,
+        key: impl Fn(&ObjectName) -> Result<Vec<String>, E>,
+    ) -> Result<Self, E> {
+        for (name, columns) in &mut self.0 {
+            columns.key = key(name)?;
+        }
+        Ok(self)
     }
 
     /// Looks up a statement's tables. Missing ones are left for the planner to report.
@@ -43,7 +58,7 @@ impl Tables {
             let mut names: Vec<String> =
                 table.schema().fields().iter().map(|f| f.name().clone()).collect();
             names.retain(|name| !hidden.contains(name));
-            tables.insert(name, Columns { names, hidden, is_partial: false });
+            tables.insert(name, Columns { names, hidden, ..Columns::default() });
         }
         Ok(Self(tables))
     }
@@ -53,13 +68,48 @@ impl Tables {
     }
 }
 
-struct FindJoinByName;
+#[derive(Default)]
+struct Search {
+    tables: BTreeSet<String>,
+    /// The unqualified names in expressions.
+    values: BTreeSet<String>,
+}
 
-impl VisitorMut for FindJoinByName {
+impl VisitorMut for Search {
     type Break = ();
 
+    fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
+        match (alias_of(factor).and_then(|alias| Some(folded(&alias.as_ref()?.name))), factor) {
+            (None, TableFactor::Table { name, .. }) => self.tables.extend([last_name(name)]),
+            (alias, _) => self.tables.extend(alias),
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        match expr {
+            Expr::Identifier(name) => self.values.extend([folded(name)]),
+            other => self.values.extend(row_arguments(other).into_iter().map(|(table, _)| table)),
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn pre_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
+        if let (SetExpr::Select(select), Some(OrderByKind::Expressions(keys))) =
+            (&*query.body, query.order_by.as_ref().map(|order| &order.kind))
+        {
+            let order = Vec::from_iter(keys.iter().map(|key| &key.expr));
+            if !ungrouped(select, &order, &Namespace::default()).is_empty() {
+                return ControlFlow::Break(());
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
-        match select.from.iter_mut().any(joins_by_name) {
+        match select.from.iter_mut().any(joins_by_name)
+            || !ungrouped(select, &[], &Namespace::default()).is_empty()
+        {
             true => ControlFlow::Break(()),
             false => ControlFlow::Continue(()),
         }

@@ -1,4 +1,5 @@
-//! Rewrites USING and NATURAL joins to ON, and resolves the references to their keys.
+//! Rewrites USING and NATURAL joins to ON, and resolves the references to their keys and to
+//! whole rows.
 //!
 //! In `a FULL JOIN b USING (id)`, `id` is whichever side is present. DataFusion has no such column:
 //! it picks one side or, in a subquery, an outer column of that name.
@@ -11,20 +12,32 @@
 use std::ops::ControlFlow;
 
 use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::sql::sqlparser::ast::helpers::attached_token::AttachedToken;
 use datafusion::sql::sqlparser::ast::{
-    Distinct, Expr, JoinOperator, OrderByKind, Query, Select, SelectItem,
-    SelectItemQualifiedWildcardKind, SetExpr, Statement, TableFactor, TableWithJoins, VisitorMut,
+    AccessExpr, BinaryOperator, CaseWhen, Distinct, Expr, FunctionArgExpr, JoinOperator,
+    OrderByKind, Query, Select, SelectItem, SelectItemQualifiedWildcardKind, SetExpr, Statement,
+    TableFactor, TableWithJoins, Value, VisitorMut,
 };
 
 use super::namespace::{excluded, last_name, Columns, Namespace};
-use super::syntax::{alias_of, constraint_of, folded, joins_by_name, quoted, table_alias};
+use super::syntax::{
+    alias_of, constraint_of, folded, joins_by_name, quoted, row_arguments, table_alias, Side,
+};
 use super::tables::Tables;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::precedence::{call, take_expr};
 use crate::walk::Walk;
 
-/// Rewrites the USING and NATURAL joins of a statement.
-pub(crate) fn resolve(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
-    Resolver { tables, ctes: Vec::new(), scopes: Vec::new(), named: 0 }.references(statement)?;
+/// Rewrites a statement. With `is_strict`, `*` always lists the keys of a join first.
+pub(crate) fn resolve(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
+    Resolver {
+        tables,
+        ctes: Vec::new(),
+        scopes: Vec::new(),
+        named: 0,
+        outputs: Vec::new(),
+        is_strict,
+    }
+    .references(statement)?;
     Ok(())
 }
 
@@ -36,6 +49,9 @@ struct Resolver<'a> {
     scopes: Vec<Namespace>,
     /// The number of generated table aliases.
     named: usize,
+    /// The visible output names, which hide tables.
+    outputs: Vec<String>,
+    is_strict: bool,
 }
 
 impl Resolver<'_> {
@@ -46,6 +62,23 @@ impl Resolver<'_> {
             ControlFlow::Break(error) => Err(error),
             ControlFlow::Continue(()) => Ok(visitor.is_computed),
         }
+    }
+
+    /// Returns the row that a name stands for, if no column has that name.
+    fn row(&self, name: &Expr) -> Option<(&Columns, Vec<Expr>)> {
+        let Expr::Identifier(name) = name else { return None };
+        let name = folded(name);
+        let is_column =
+            self.outputs.contains(&name) || self.scopes.iter().any(|scope| scope.provides(&name));
+        if is_column {
+            None
+        } else {
+            self.table(&name)
+        }
+    }
+
+    fn table(&self, name: &str) -> Option<(&Columns, Vec<Expr>)> {
+        self.scopes.iter().rev().find_map(|scope| scope.row(name))
     }
 
     fn within<T>(&mut self, scope: &Namespace, work: impl FnOnce(&mut Self) -> T) -> T {
@@ -103,7 +136,7 @@ impl Resolver<'_> {
         }
     }
 
-    fn select(&mut self, select: &mut Select, order: Vec<&mut Expr>) -> DfResult<Columns> {
+    fn select(&mut self, select: &mut Select, mut order: Vec<&mut Expr>) -> DfResult<Columns> {
         let needs_aliases = select.from.iter_mut().any(joins_by_name);
         let mut scope = Namespace::default();
         for from in &mut select.from {
@@ -115,23 +148,26 @@ impl Resolver<'_> {
             for item in std::mem::take(&mut select.projection) {
                 select.projection.extend(this.item(item, &scope)?);
             }
+            this.references(&mut select.selection)?;
+            let outer = this.outputs.len();
+            this.outputs.extend(columns.names.iter().cloned());
             let distinct: &mut [Expr] = match &mut select.distinct {
                 Some(Distinct::On(keys)) => keys,
                 _ => &mut [],
             };
-            for key in order.into_iter().chain(distinct) {
+            for key in order.iter_mut().map(|key| &mut **key).chain(distinct) {
                 // Output names take precedence in these clauses.
                 if !matches!(&*key, Expr::Identifier(name) if columns.names.contains(&folded(name)))
                 {
                     this.references(key)?;
                 }
             }
-            this.references(&mut select.selection)?;
             this.references(&mut select.group_by)?;
             this.references(&mut select.having)?;
             this.references(&mut select.named_window)?;
-            this.references(&mut select.qualify)
+            this.references(&mut select.qualify).map(|_| this.outputs.truncate(outer))
         })?;
+        super::grouping::complete(select, &Vec::from_iter(order.iter().map(|key| &**key)), &scope);
         Ok(columns)
     }
 
@@ -162,7 +198,16 @@ impl Resolver<'_> {
         for join in &mut from.joins {
             let mut visible = preceding.clone();
             visible.extend(left.clone());
-            let right = self.factor(&mut join.relation, &visible, needs_aliases)?;
+            let mut right = self.factor(&mut join.relation, &visible, needs_aliases)?;
+            if matches!(
+                join.join_operator,
+                JoinOperator::Left(_) | JoinOperator::LeftOuter(_) | JoinOperator::FullOuter(_)
+            ) {
+                right.make_optional();
+            }
+            if constraint_of(&mut join.join_operator).is_some_and(|(_, side)| side != Side::Left) {
+                left.make_optional();
+            }
             let mut both = left.clone();
             both.extend(right.clone());
             self.within(&both, |this| this.references(&mut join.join_operator))?;
@@ -170,7 +215,9 @@ impl Resolver<'_> {
                 JoinOperator::LeftSemi(_) | JoinOperator::LeftAnti(_) => {}
                 JoinOperator::RightSemi(_) | JoinOperator::RightAnti(_) => left = right,
                 other => match constraint_of(other) {
-                    Some((constraint, side)) => left.join(right, constraint, side)?,
+                    Some((constraint, side)) => {
+                        left.join(right, constraint, side, self.is_strict)?
+                    }
                     None => left = both,
                 },
             }
@@ -228,9 +275,13 @@ fn function_columns(factor: &TableFactor) -> Columns {
         TableFactor::Table { name, alias: Some(alias), with_ordinality: false, .. }
             if last_name(name) == "generate_series" && !alias.columns.is_empty() =>
         {
-            Columns::default()
+            Columns { is_scalar: true, ..Columns::default() }
         }
-        TableFactor::UNNEST { alias: Some(_), with_ordinality: false, .. } => Columns::default(),
+        TableFactor::UNNEST { alias: Some(alias), with_ordinality, array_exprs, .. }
+            if !with_ordinality || alias.columns.len() > array_exprs.len() =>
+        {
+            Columns { is_scalar: alias.columns.len() == 1, ..Columns::default() }
+        }
         _ => Columns::unknown(),
     }
 }
@@ -295,6 +346,37 @@ impl VisitorMut for References<'_, '_> {
         ControlFlow::Continue(())
     }
 
+    fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<DataFusionError> {
+        let counted = if matches!(expr, Expr::IsNull(_)) { "num_nonnulls" } else { "num_nulls" };
+        match expr {
+            _ if self.depth > 0 => {}
+            Expr::IsNull(name) | Expr::IsNotNull(name) => {
+                if let Some((_, values)) = self.resolver.row(name) {
+                    *expr = compare_count(counted, values, BinaryOperator::Eq);
+                }
+            }
+            // In `t.tags[1]`, neither name is a value of its own.
+            Expr::CompoundFieldAccess { root, access_chain } => {
+                if let (Expr::Identifier(table), Some(AccessExpr::Dot(Expr::Identifier(column)))) =
+                    (&**root, access_chain.first())
+                {
+                    if matches!(access_chain.get(1), Some(AccessExpr::Subscript(_))) {
+                        **root = Expr::CompoundIdentifier(vec![table.clone(), column.clone()]);
+                        access_chain.remove(0);
+                    }
+                }
+            }
+            other => {
+                for (table, arg) in row_arguments(other) {
+                    if let Some(row) = self.resolver.table(&table) {
+                        *arg = FunctionArgExpr::Expr(row_value(row));
+                    }
+                }
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<DataFusionError> {
         if let (0, Expr::Identifier(name)) = (self.depth, &*expr) {
             let name = folded(name);
@@ -302,8 +384,40 @@ impl VisitorMut for References<'_, '_> {
             if let Some(value) = scope.and_then(|scope| scope.key(&name)) {
                 self.is_computed |= matches!(value, Expr::Function(_));
                 *expr = value.clone();
+            } else if let Some(row) = self.resolver.row(expr) {
+                self.is_computed = true;
+                *expr = row_value(row);
             }
         }
         ControlFlow::Continue(())
+    }
+}
+
+/// Compares the result of a function with zero.
+fn compare_count(function: &str, values: Vec<Expr>, op: BinaryOperator) -> Expr {
+    let zero = Expr::value(Value::Number("0".to_owned(), false));
+    Expr::BinaryOp { left: Box::new(call(function, values)), op, right: Box::new(zero) }
+}
+
+/// Builds the value of a whole row.
+fn row_value((columns, mut values): (&Columns, Vec<Expr>)) -> Expr {
+    if columns.is_scalar {
+        return values.swap_remove(0);
+    }
+    let names =
+        columns.names.iter().map(|name| Expr::value(Value::SingleQuotedString(name.clone())));
+    let result = call("named_struct", names.zip(values.clone()).flat_map(<[_; 2]>::from).collect());
+    if !columns.is_optional {
+        return result;
+    }
+    Expr::Case {
+        case_token: AttachedToken::empty(),
+        end_token: AttachedToken::empty(),
+        operand: None,
+        conditions: vec![CaseWhen {
+            condition: compare_count("num_nonnulls", values, BinaryOperator::Gt),
+            result,
+        }],
+        else_result: None,
     }
 }

@@ -9,17 +9,18 @@ use std::cell::LazyCell;
 
 use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::config::ConfigOptions;
-use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNode as _};
+use datafusion::common::tree_node::{Transformed, TransformedResult as _};
 use datafusion::common::DFSchema;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::{AggregateFunction, InList};
 use datafusion::logical_expr::{
-    lit, not, when, Case, Cast, Expr, ExprSchemable as _, LogicalPlan, Operator, ScalarUDF, TryCast,
+    lit, not, when, Case, Cast, Expr, ExprSchemable as _, LogicalPlan, ScalarUDF, TryCast,
 };
 use datafusion::optimizer::AnalyzerRule;
 
 use super::maps::Broadcast;
-use super::opaque::{exactly, is_variable, rewrite_expressions};
+use super::opaque::{exactly, rewrite_expressions};
+use crate::walk::failures::{can_fail, is_variable, Input};
 use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// Runs after type coercion, so that all casts are explicit.
@@ -88,19 +89,13 @@ fn changes_values(from: &DataType, to: &DataType) -> bool {
     }
 }
 
-fn can_fail(expr: &Expr) -> bool {
-    let fails = |expr: &Expr| match expr {
-        Expr::BinaryExpr(binary) => matches!(binary.op, Operator::Divide | Operator::Modulo),
-        Expr::Cast(_) | Expr::ScalarFunction(_) => is_variable(expr),
-        _ => false,
-    };
-    expr.exists(|expr| Ok(fails(expr))).unwrap_or(true)
-}
-
 fn protects_boolean_branch(case: &Case, type_of: &dyn Fn(&Expr) -> DataType) -> bool {
     let parts = case.when_then_expr.iter().flat_map(|(condition, value)| [condition, value]);
     case.expr.is_none()
-        && parts.skip(1).chain(&case.else_expr).any(|part| can_fail(part))
+        && parts
+            .skip(1)
+            .chain(&case.else_expr)
+            .any(|part| can_fail(part, &DFSchema::empty(), Input::Any))
         && case.when_then_expr.first().is_some_and(|(_, value)| type_of(value) == DataType::Boolean)
 }
 
@@ -143,7 +138,11 @@ fn aggregate(mut call: AggregateFunction) -> DfResult<Transformed<Expr>> {
     if let Some(filter) = params.filter.as_deref_mut() {
         // #24444, #26184: arguments are evaluated for the rows that FILTER rejects.
         if params.order_by.is_empty() && !filter.is_volatile() {
-            for arg in params.args.iter_mut().filter(|arg| is_variable(arg) && can_fail(arg)) {
+            for arg in params
+                .args
+                .iter_mut()
+                .filter(|arg| is_variable(arg) && can_fail(arg, &DFSchema::empty(), Input::Any))
+            {
                 *arg = when(filter.clone(), std::mem::take(arg)).end()?;
             }
         }

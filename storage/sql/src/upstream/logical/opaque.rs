@@ -22,11 +22,6 @@ pub(crate) fn exactly() -> ScalarUDF {
     Identity { name: "exactly", signature: Signature::any(1, Volatility::Immutable) }.into()
 }
 
-/// Returns whether an expression has no value until the query runs.
-pub(super) fn is_variable(expr: &Expr) -> bool {
-    expr.any_column_refs() || expr.contains_scalar_subquery() || expr.is_volatile()
-}
-
 /// Rewrites the expressions of a node, preserving its column names.
 pub(super) fn rewrite_expressions(
     node: LogicalPlan,

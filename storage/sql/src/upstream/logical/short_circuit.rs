@@ -10,15 +10,14 @@ use datafusion::common::DFSchema;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::utils::{conjunction, merge_schema, split_conjunction_owned};
 use datafusion::logical_expr::TableProviderFilterPushDown::Inexact;
-use datafusion::logical_expr::{lit, Case, Expr, ExprSchemable as _, LogicalPlan, Operator};
+use datafusion::logical_expr::{lit, Case, Expr, LogicalPlan, Operator};
 use datafusion::optimizer::{ApplyOrder, OptimizerConfig, OptimizerRule};
 
-use super::opaque::{is_variable, rewrite_expressions};
+use super::opaque::rewrite_expressions;
 use super::Rewritten;
+use crate::walk::failures::{can_fail, Input::Ordinary};
 use crate::walk::Rewrite as _;
 
-/// Functions that reject some ordinary values.
-const PARTIAL: [&str; 5] = ["make_date", "parse_time", "to_date", "to_number", "to_timestamp"];
 /// The largest operand that is copied, in nodes. Nested conditions would grow exponentially.
 const MAX_COPIED: usize = 256;
 
@@ -48,7 +47,8 @@ impl OptimizerRule for ShortCircuit {
                         .supports_filters_pushdown(&[filter])
                         .is_ok_and(|how| how == [Inexact])
                 };
-                scan.filters.retain(|filter| !can_fail(filter, &schema) || !is_hint(filter));
+                scan.filters
+                    .retain(|filter| !can_fail(filter, &schema, Ordinary) || !is_hint(filter));
             }
             return Ok(Transformed::no(LogicalPlan::TableScan(scan)));
         }
@@ -57,7 +57,7 @@ impl OptimizerRule for ShortCircuit {
         }
         let schema = merge_schema(&node.inputs());
         let is_filter = matches!(node, LogicalPlan::Filter(_) | LogicalPlan::Join(_));
-        rewrite_expressions(node, |expr| match can_fail(&expr, &schema) {
+        rewrite_expressions(node, |expr| match can_fail(&expr, &schema, Ordinary) {
             true if is_filter => condition(expr, &schema),
             true => value(expr, &schema),
             false => Ok(Transformed::no(expr)),
@@ -71,20 +71,6 @@ fn contains(expr: &Expr, test: &mut dyn FnMut(&Expr) -> bool) -> bool {
 
 fn is_connective(expr: &Expr) -> bool {
     matches!(expr, Expr::BinaryExpr(both) if matches!(both.op, Operator::And | Operator::Or))
-}
-
-fn can_fail(expr: &Expr, schema: &DFSchema) -> bool {
-    contains(expr, &mut |part| match part {
-        Expr::BinaryExpr(both) => {
-            matches!(both.op, Operator::Divide | Operator::Modulo) && is_variable(&both.right)
-        }
-        Expr::Cast(cast) => {
-            !cast.field.data_type().is_string()
-                && cast.expr.get_type(schema).is_ok_and(|from| from.is_string())
-        }
-        Expr::ScalarFunction(call) => PARTIAL.contains(&call.name()),
-        _ => false,
-    })
 }
 
 /// The simplifier would turn a CASE without an operand back into AND and OR.
@@ -101,7 +87,7 @@ fn condition(expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Expr>> {
     };
     let (unguarded, safe): (Vec<Expr>, Vec<Expr>) = split_conjunction_owned(expr.clone())
         .into_iter()
-        .partition(|part| can_fail(part, schema) && !is_guarded(part));
+        .partition(|part| can_fail(part, schema, Ordinary) && !is_guarded(part));
     if unguarded.is_empty() {
         return Ok(Transformed::no(expr));
     }
@@ -124,7 +110,7 @@ fn value(expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Expr>> {
         match expr {
             Expr::BinaryExpr(both)
                 if matches!(both.op, Operator::And | Operator::Or)
-                    && can_fail(&both.right, schema)
+                    && can_fail(&both.right, schema, Ordinary)
                     && !contains(&both.right, &mut |_| nodes.next().is_none()) =>
             {
                 let decides = both.op == Operator::Or;

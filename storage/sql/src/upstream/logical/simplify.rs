@@ -10,7 +10,8 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, Operator, Volatility};
 use datafusion::optimizer::{OptimizerConfig, OptimizerRule};
 
-use super::opaque::{is_variable, rewrite_expressions, wrap};
+use super::opaque::{rewrite_expressions, wrap};
+use crate::walk::failures::is_variable;
 use crate::walk::Rewrite as _;
 
 const HIDDEN: &str = "__hidden";

@@ -1,0 +1,107 @@
+//! Replaces casts, and operations whose result depends on final types, with PostgreSQL's.
+//!
+//! ```text
+//! Before: CAST(note AS date), string_agg(DISTINCT kind, ',')
+//! After:  parse(note, <date>), string_agg(DISTINCT kind, ',' ORDER BY kind)
+//! ```
+
+use arrow_schema::DataType;
+use datafusion::common::config::{ConfigExtension, ConfigOptions};
+use datafusion::common::tree_node::Transformed;
+use datafusion::common::{extensions_options, DFSchema};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{lit, Expr, ExprSchemable as _, LogicalPlan, Operator};
+use datafusion::optimizer::AnalyzerRule;
+
+use super::expressions::rewrite_expressions;
+use crate::functions::casts;
+use crate::functions::time::zones::{Zone, ADD_IN_ZONE};
+use crate::walk::{Rewrite as _, RewritePlan as _};
+
+extensions_options! {
+    /// The order of the fields in a written date.
+    struct DateOrder {
+        /// Whether `1/2/2026` is in February.
+        is_day_first: bool, default = false
+    }
+}
+
+impl ConfigExtension for DateOrder {
+    const PREFIX: &'static str = "date_order";
+}
+
+/// Makes a session read dates as with `DateStyle` set to `DMY`.
+pub fn read_day_first(options: &mut ConfigOptions) {
+    options.extensions.insert(DateOrder { is_day_first: true });
+}
+
+/// Runs after the rules that add or inspect casts. It changes no types.
+#[derive(Debug)]
+pub(super) struct Conversions;
+
+impl AnalyzerRule for Conversions {
+    fn name(&self) -> &'static str {
+        "conversions"
+    }
+
+    fn analyze(&self, plan: LogicalPlan, config: &ConfigOptions) -> DfResult<LogicalPlan> {
+        let is_day_first =
+            config.extensions.get::<DateOrder>().is_some_and(|order| order.is_day_first);
+        let node = |plan| {
+            rewrite_expressions(plan, |expr, schema| {
+                expr.rewrite_up(|e| {
+                    Ok(replacement(&e, schema, is_day_first)
+                        .map_or(Transformed::no(e), Transformed::yes))
+                })
+            })
+        };
+        Ok(plan.rewrite_all_up(node)?.data)
+    }
+}
+
+fn replacement(expr: &Expr, schema: &DFSchema, is_day_first: bool) -> Option<Expr> {
+    let swapped = |text: &Expr| casts::SWAP_DAY.udf().call(vec![text.clone()]);
+    match expr {
+        Expr::Cast(cast) => {
+            let (from, to) = (cast.expr.get_type(schema).ok()?, cast.field.data_type());
+            let function = casts::function(&from, to)?;
+            match to {
+                DataType::Date32 | DataType::Timestamp(..) if is_day_first && from.is_string() => {
+                    casts::apply(function, &swapped(&cast.expr), to)
+                }
+                _ => casts::apply(function, &cast.expr, to),
+            }
+        }
+        Expr::ScalarFunction(call) if is_day_first && call.name() == casts::PARSE_LOCAL.name => {
+            Some(call.func.call(vec![swapped(&call.args[0]), call.args[1].clone()]))
+        }
+        // Arrow fails if the sum is a local time that is skipped or repeated.
+        Expr::BinaryExpr(e) if matches!(e.op, Operator::Plus | Operator::Minus) => {
+            let (time, span) = match e.right.get_type(schema).ok()? {
+                DataType::Timestamp(..) => (&*e.right, &*e.left),
+                DataType::Interval(_) | DataType::Duration(_) => (&*e.left, &*e.right),
+                _ => return None,
+            };
+            Zone::of(&time.get_type(schema).ok()?).ok()??;
+            matches!(span.get_type(schema).ok()?, DataType::Interval(_) | DataType::Duration(_))
+                .then(|| {
+                    ADD_IN_ZONE.udf().call(vec![
+                        time.clone(),
+                        span.clone(),
+                        lit(e.op == Operator::Minus),
+                    ])
+                })
+        }
+        // PostgreSQL finds distinct values by sorting, and queries rely on that order.
+        Expr::AggregateFunction(call)
+            if call.params.distinct
+                && call.params.order_by.is_empty()
+                && matches!(call.func.name(), "array_agg" | "string_agg") =>
+        {
+            let mut sorted = call.clone();
+            sorted.params.order_by.push(call.params.args.first()?.clone().sort(true, false));
+            Some(Expr::AggregateFunction(sorted))
+        }
+        _ => None,
+    }
+}
