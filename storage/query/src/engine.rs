@@ -37,7 +37,7 @@ use super::table::deletes::CachedDeletes;
 use super::table::disk_cache::DiskCache;
 use super::table::footers::Footers;
 use super::table::keys::KeyCache;
-use super::table::resolve::{search, Scope, TableOverrides, TenantCatalog, SEARCH_PATH};
+use super::table::resolve::{Scope, TableOverrides, TenantCatalog, SEARCH_PATH};
 use super::table::scan::STORE_URL;
 use super::table::snapshots::Snapshots;
 use super::views::ViewScope;
@@ -326,10 +326,10 @@ impl QueryEngine {
             views: ViewScope::default(),
             definitions: None,
             overlay: Overlay::new(now_us, partitions, overrides.is_some()),
+            search: session_settings.search(first),
             session_settings: Arc::new(session_settings),
             version,
             hidden: hidden.into(),
-            search: search(first),
             last,
             keys: self.keys.clone(),
             overrides: overrides.unwrap_or_default(),
@@ -398,9 +398,6 @@ impl QueryEngine {
         lakewright_sql::dialect::register(&mut state).map_err(|e| query_error(&e))?;
         client::register(&mut state).map_err(|e| query_error(&e))?;
         super::metrics::register(&mut state).map_err(|e| query_error(&e))?;
-        state
-            .register_function_rewrite(Arc::new(functions::rounding::RoundIntegerCasts::default()))
-            .map_err(|e| query_error(&e))?;
         let base = SessionTemplate {
             slug: slug.to_owned(),
             state: Opaque::new(state.clone()),

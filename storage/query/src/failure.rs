@@ -36,7 +36,7 @@ pub fn query_error(e: &DataFusionError) -> Error {
             let message = match e.as_ref() {
                 SchemaError::FieldNotFound { field, valid_fields } => {
                     return Error::new(ErrorCode::InvalidArgument, no_column(field, valid_fields))
-                        .because(reasons::UNDEFINED_COLUMN, &[]);
+                        .because(reasons::UNDEFINED_COLUMN, &[&field.flat_name()]);
                 }
                 e => strip_search_path(&e.to_string()),
             };
@@ -201,7 +201,7 @@ pub(super) fn with_tables(e: Error, known: impl FnOnce() -> Vec<(Layer, String)>
         format!("did you mean {}?", suggestions.join(" or "))
     };
     Error::new(e.code, format!("table {wanted:?} not found; {hint}"))
-        .because(reasons::UNDEFINED_TABLE, &[])
+        .because(reasons::UNDEFINED_TABLE, &[&wanted])
 }
 
 fn store_error(e: &object_store::Error) -> Error {

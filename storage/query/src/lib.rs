@@ -19,6 +19,7 @@ mod options;
 mod passport;
 mod pausing;
 mod planned;
+mod result_types;
 mod search;
 mod session;
 mod statistics;
@@ -27,9 +28,12 @@ mod system;
 pub mod table;
 pub mod views;
 
-pub use client::listing::{TableListing, SCHEMA_NAMES};
+pub use client::backend::{Backend, Control, Effects};
+pub use client::listing::TableListing;
+pub use client::origins::origin;
 pub use client::{
-    pg_type, pg_type_named, setting, time_zone, SessionSettings, Setting, POSTGRES_VERSION,
+    pg_field_type, pg_type, pg_type_named, posix_zone, setting, time_zone, SessionSettings,
+    Setting, COMPATIBILITY, POSTGRES_VERSION,
 };
 pub use distributed::{WorkerService, Workers};
 pub use engine::{Budget, QueryEngine, SessionRequest};

@@ -12,12 +12,12 @@ use datafusion::logical_expr::{
 };
 
 use super::functions::{
-    absent, as_integer, as_string, catalog_functions, oid_functions, session_functions, values,
-    Function,
+    absent, as_integer, as_string, catalog_functions, connection, oid_functions, session_functions,
+    values, Function,
 };
 use super::identifiers::parts;
 use super::pg_catalog::keys::{keys, Key, SILVER};
-use super::relations::{find, relations, Relation};
+use super::relations::{find, relations, schema_oid, schemas, Relation};
 use super::session_settings::SessionExtension;
 use super::table::Metadata;
 use crate::table::resolve::Scope;
@@ -32,7 +32,7 @@ pub(super) struct CallContext<'a> {
     keys: OnceCell<Vec<Key>>,
 }
 
-fn external_error(e: lakewright_storage::error::StorageError) -> DataFusionError {
+pub(super) fn external_error(e: lakewright_storage::error::StorageError) -> DataFusionError {
     DataFusionError::External(Box::new(e))
 }
 
@@ -56,6 +56,15 @@ impl<'a> CallContext<'a> {
             (None, Some(name)) => find(self.scope, all, &name),
             (None, None) => None,
         })
+    }
+
+    /// Looks up a schema by OID or name.
+    pub(super) fn schema(&self, value: &ScalarValue) -> DfResult<Option<String>> {
+        let (oid, name) = (as_integer(value), as_string(value));
+        let is_it = |s: &String| {
+            Some(schema_oid(s)) == oid || name.iter().any(|n| n == s || parts(n) == [s.as_str()])
+        };
+        Ok(schemas(self.scope).map_err(external_error)?.into_iter().find(is_it))
     }
 
     pub(super) fn keys(&self) -> DfResult<&[Key]> {
@@ -90,11 +99,15 @@ pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
         catalog_functions(),
         oid_functions(),
         absent::functions(),
+        connection::functions(),
         values::functions(),
     ];
     all.into_iter().flatten().map(|function| {
         // Not immutable, because results depend on the user and the catalog version.
         let signature = match *function.arguments.end() {
+            _ if connection::VOLATILE.contains(&function.name) => {
+                Signature::variadic_any(Volatility::Volatile)
+            }
             0 => Signature::nullary(Volatility::Stable),
             _ => Signature::variadic_any(Volatility::Stable),
         };
@@ -189,7 +202,8 @@ impl ScalarUDFImpl for InfoFunction {
             };
             evaluate(&context, &args.args.iter().map(value).collect::<DfResult<Vec<_>>>()?)
         };
-        if args.args.iter().all(|arg| matches!(arg, ColumnarValue::Scalar(_))) {
+        let is_stable = self.signature.volatility == Volatility::Stable;
+        if is_stable && args.args.iter().all(|arg| matches!(arg, ColumnarValue::Scalar(_))) {
             return Ok(ColumnarValue::Scalar(row(0)?));
         }
         if args.number_rows == 0 {

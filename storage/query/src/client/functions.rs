@@ -2,18 +2,19 @@
 //! `format_type(...)`.
 
 pub(super) mod absent;
+pub(super) mod connection;
 pub(super) mod values;
 
 use std::ops::RangeInclusive;
 
 use arrow_schema::DataType;
 use datafusion::common::{plan_err, ScalarValue};
-use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::error::Result as DfResult;
 
-use super::evaluate::{CallContext, Evaluate};
-use super::relations::{is_visible, schema_oid, schemas, Relation};
+use super::evaluate::{external_error, CallContext, Evaluate};
+use super::relations::{is_visible, path, schema_oid, Relation};
 use super::rewrite::{REGCLASS, REGNAMESPACE, REGTYPE};
-use super::{identifiers, pg_catalog, settings, types};
+use super::{identifiers, names, pg_catalog, settings, types};
 
 /// The definition of a system information function.
 pub(super) struct Function {
@@ -104,13 +105,11 @@ pub(super) fn session_functions() -> Vec<Function> {
     vec![
         one("current_database", 0..=0, Utf8, catalog),
         one("current_catalog", 0..=0, Utf8, catalog),
-        one("current_schema", 0..=0, Utf8, |a, _| {
-            maybe(a.scope.search.first().map(|l| l.as_str()))
-        }),
+        one("current_schema", 0..=0, Utf8, |a, _| maybe(path(a.scope).first())),
         one("current_schemas", 1..=1, DataType::new_list(Utf8, true), |a, args| {
             let implied =
                 matches!(first(args), ScalarValue::Boolean(Some(true))).then_some("pg_catalog");
-            let path = implied.into_iter().chain(a.scope.search.iter().map(|l| l.as_str()));
+            let path = implied.into_iter().chain(path(a.scope));
             Ok(ScalarValue::List(ScalarValue::new_list_nullable(
                 &path.map(ScalarValue::from).collect::<Vec<_>>(),
                 &Utf8,
@@ -127,8 +126,7 @@ pub(super) fn session_functions() -> Vec<Function> {
             }
         }),
         one("pg_backend_pid", 0..=0, DataType::Int32, |a, _| {
-            let pid = a.scope.session_settings.settings.get("backend_pid");
-            Ok(ScalarValue::Int32(pid.and_then(|pid| pid.parse().ok())))
+            Ok(ScalarValue::Int32(a.scope.session_settings.backend.as_ref().map(|own| own.pid)))
         }),
         one("getdatabaseencoding", 0..=0, Utf8, |_, _| text("UTF8")),
         one("pg_client_encoding", 0..=0, Utf8, |_, _| text("UTF8")),
@@ -154,17 +152,19 @@ pub(super) fn session_functions() -> Vec<Function> {
         one("current_setting", 1..=2, Utf8, |a, args| {
             let name = as_string(first(args)).unwrap_or_default();
             match settings::value(a.scope, &name) {
-                Some(value) => text(value),
+                Some(value) => match settings::setting(&name) {
+                    Some(known) => text(known.display(value)),
+                    None => text(value),
+                },
                 None if matches!(args.get(1), Some(ScalarValue::Boolean(Some(true)))) => {
                     maybe(None::<String>)
                 }
-                None => plan_err!(
-                    "unknown setting {name:?}; see pg_settings for the available settings"
-                ),
+                None => plan_err!("unrecognized configuration parameter {name:?}; see pg_settings"),
             }
         }),
-        // Reports the server as read-only.
-        one("pg_is_in_recovery", 0..=0, Boolean, |_, _| flag(Some(true))),
+        one("pg_is_in_recovery", 0..=0, Boolean, |a, _| {
+            flag(Some(!a.scope.session_settings.is_postgres))
+        }),
         one("pg_encoding_to_char", 1..=1, Utf8, |_, _| text("UTF8")),
         one("pg_get_userbyid", 1..=1, Utf8, |a, args| match as_integer(first(args)) {
             Some(pg_catalog::OWNER) => user(a, args),
@@ -174,14 +174,13 @@ pub(super) fn session_functions() -> Vec<Function> {
         one("has_database_privilege", 2..=3, Boolean, |_, args| {
             has_privilege(args, "connect", true)
         }),
-        one("has_schema_privilege", 2..=3, Boolean, |_, args| {
-            let (oid, name) = (as_integer(from_end(args, 2)), as_string(from_end(args, 2)));
-            has_privilege(
-                args,
-                "usage",
-                schemas()
-                    .any(|(known, number)| Some(number) == oid || Some(known) == name.as_deref()),
-            )
+        one("has_schema_privilege", 2..=3, Boolean, |a, args| {
+            has_privilege(args, "usage", a.schema(from_end(args, 2))?.is_some())
+        }),
+        // Equal to `relacl`, so that a dump contains no grants.
+        one("acldefault", 2..=2, DataType::new_list(Utf8, true), |a, _| {
+            let item = ScalarValue::from(format!("{0}=r/{0}", a.scope.session_settings.user));
+            Ok(ScalarValue::List(ScalarValue::new_list_nullable(&[item], &Utf8)))
         }),
         one("quote_ident", 1..=1, Utf8, |_, args| {
             maybe(as_string(first(args)).map(|name| identifiers::quoted(&name)))
@@ -216,12 +215,27 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             else {
                 return maybe(None::<String>);
             };
-            let columns = r.columns().map_err(|e| DataFusionError::External(Box::new(e)))?;
+            let columns = r.columns(a.scope).map_err(external_error)?;
             let column = usize::try_from(at - 1).ok().and_then(|at| columns.fields().get(at));
             maybe(column.and_then(|f| f.metadata().get("description")))
         }),
+        one("obj_description", 1..=2, Utf8, |a, args| {
+            let is_class = args.get(1).and_then(as_string).is_none_or(|of| of == "pg_class");
+            match a.relation(first(args))?.filter(|_| is_class) {
+                Some(r) => maybe(r.description(a.scope).map_err(external_error)?),
+                None => maybe(None::<String>),
+            }
+        }),
         one("pg_get_viewdef", 1..=2, Utf8, |a, args| {
-            maybe(a.relation(first(args))?.and_then(|r| r.view.as_ref()).map(|view| &view.sql))
+            let Some(view) = a.relation(first(args))?.and_then(Relation::query) else {
+                return maybe(None::<String>);
+            };
+            if !path(a.scope).is_empty() {
+                return text(&view.sql);
+            }
+            let qualified = names::qualified_query(a.scope, &a.known()?.relations, &view.sql);
+            // `pg_dump` removes the last character.
+            text(format!("{};", qualified.as_ref().unwrap_or(&view.sql)))
         }),
         one("pg_get_constraintdef", 1..=2, Utf8, |a, args| {
             let (known, oid) = (a.known()?, as_integer(first(args)));
@@ -259,8 +273,8 @@ pub(super) fn oid_functions() -> Vec<Function> {
         one("to_regtype", 1..=1, Int64, |_, args| {
             number(as_integer(first(args)).or_else(|| types::by_name(&as_string(first(args))?)))
         }),
-        one("to_regnamespace", 1..=1, Int64, |_, args| {
-            number(as_integer(first(args)).or_else(|| schema_oid(&as_string(first(args))?)))
+        one("to_regnamespace", 1..=1, Int64, |a, args| {
+            number(as_integer(first(args)).or(a.schema(first(args))?.as_deref().map(schema_oid)))
         }),
         one("to_regproc", 1..=1, Int64, |_, args| {
             number(
@@ -304,14 +318,11 @@ pub(super) fn oid_functions() -> Vec<Function> {
             })
         },
         Function {
-            names: Some(|_, args| {
-                let oid = as_integer(first(args));
-                maybe(schemas().find(|(_, known)| Some(*known) == oid).map(|(name, _)| name))
-            }),
-            ..one(REGNAMESPACE, 1..=1, Int64, |_, args| {
-                match as_string(first(args)).map(|name| (schema_oid(&name), name)) {
-                    Some((None, name)) => plan_err!("schema {name:?} does not exist"),
-                    found => number(found.and_then(|(oid, _)| oid)),
+            names: Some(|a, args| maybe(a.schema(first(args))?)),
+            ..one(REGNAMESPACE, 1..=1, Int64, |a, args| {
+                match (a.schema(first(args))?, as_string(first(args))) {
+                    (None, Some(name)) => plan_err!("schema {name:?} does not exist"),
+                    (found, _) => number(found.as_deref().map(schema_oid)),
                 }
             })
         },

@@ -4,21 +4,21 @@ use std::sync::Arc;
 
 use arrow_schema::{FieldRef, Schema};
 use futures::FutureExt as _;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Layer};
+use lakewright_storage::table::stored_schema::query_schema;
 
-use super::relations::{plan_models, relations, Relation, METRICS};
+use super::relations::{plan_models, relations, schemas, Relation, METRICS};
+use super::table::SCHEMAS;
 use crate::session::QuerySession;
 use crate::stream::client_schema;
 use crate::system::pages::in_catalog;
-
-/// The schemas that hold a tenant's data, in alphabetical order.
-pub const SCHEMA_NAMES: [&str; 6] = ["bronze", "gold", METRICS, "platinum", "silver", "system"];
+use crate::table::resolve::Scope;
 
 /// An entry in a table listing.
 #[derive(Clone, Debug)]
 pub struct TableListing {
     /// The table's schema.
-    pub schema: &'static str,
+    pub schema: String,
     /// The table's name.
     pub name: String,
     /// `TABLE`, `VIEW` or `SYSTEM TABLE`.
@@ -28,6 +28,23 @@ pub struct TableListing {
 }
 
 impl QuerySession {
+    /// Returns the schemas that hold the tenant's data, in alphabetical order.
+    pub fn schema_names(&self) -> Result<Vec<String>, Error> {
+        let mut names = schemas(&self.scope)?;
+        names.retain(|name| !SCHEMAS.contains(&name.as_str()));
+        names.sort_unstable();
+        Ok(names)
+    }
+
+    /// Returns the columns that hold the source's key. Empty unless they identify a row.
+    pub fn business_key(&self, layer: Layer, table: &str) -> Result<Vec<String>, Error> {
+        if layer != Layer::Silver {
+            return Ok(Vec::new());
+        }
+        let mut all = self.scope.keys.business(&self.scope.catalog, self.scope.tenant)?;
+        Ok(all.remove(table).unwrap_or_default())
+    }
+
     /// Lists the tenant's tables, with the columns of those whose schema and name are selected.
     pub async fn tables(
         &self,
@@ -37,28 +54,29 @@ impl QuerySession {
         let list = async move {
             let listed = scope.clone();
             let mut all = in_catalog(move || relations(&listed)).await?;
-            all.retain(|r| SCHEMA_NAMES.contains(&r.schema));
+            all.retain(|r| !SCHEMAS.contains(&r.schema.as_str()));
             plan_models(&scope, &mut all, &|model| with_columns(METRICS, &model.name)).await?;
-            all.iter().map(|r| listing(r, with_columns(r.schema, &r.name))).collect()
+            all.iter().map(|r| listing(&scope, r, with_columns(&r.schema, &r.name))).collect()
         };
         self.run_on_query_pool(list.boxed()).await
     }
 }
 
-fn listing(relation: &Relation, with_columns: bool) -> Result<TableListing, Error> {
+fn listing(scope: &Scope, relation: &Relation, with_columns: bool) -> Result<TableListing, Error> {
     let mut fields: Vec<FieldRef> = Vec::new();
     if with_columns {
-        let (typed, described) = (client_schema(relation.types()?.as_ref()), relation.columns()?);
+        let described = relation.columns(scope)?;
+        let typed = client_schema(&query_schema(&described));
         for (field, described) in typed.fields().iter().zip(described.fields()) {
             fields
                 .push(Arc::new(field.as_ref().clone().with_metadata(described.metadata().clone())));
         }
     }
-    let kind = match relation.schema {
+    let kind = match relation.schema.as_str() {
         "system" => "SYSTEM TABLE",
-        _ if relation.view.is_some() => "VIEW",
+        _ if relation.query().is_some() => "VIEW",
         _ => "TABLE",
     };
-    let (schema, name) = (relation.schema, relation.name.clone());
+    let (schema, name) = (relation.schema.clone(), relation.name.clone());
     Ok(TableListing { schema, name, kind, columns: Schema::new(fields) })
 }

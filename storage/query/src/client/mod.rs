@@ -1,11 +1,14 @@
 //! Introspection and session support for editors, BI tools and drivers: `pg_catalog`,
 //! `information_schema`, system information functions and time zones.
 
+pub(crate) mod backend;
 mod evaluate;
 mod functions;
 mod identifiers;
 pub(crate) mod information;
 pub(crate) mod listing;
+mod names;
+pub(crate) mod origins;
 pub(crate) mod pg_catalog;
 mod relations;
 mod rewrite;
@@ -24,11 +27,12 @@ use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
 
 pub(crate) use evaluate::InfoFunction;
+pub(super) use names::{qualify, system_columns};
 pub(super) use rewrite::result::ResultColumns;
 pub(super) use rewrite::rewrite;
 pub use session_settings::SessionSettings;
-pub use settings::{setting, Setting, POSTGRES_VERSION};
-pub use types::{pg_type, pg_type_named};
+pub use settings::{posix_zone, setting, Setting, COMPATIBILITY, POSTGRES_VERSION};
+pub use types::{pg_field_type, pg_type, pg_type_named};
 pub use zone::time_zone;
 pub(crate) use zone::LocalTime;
 
@@ -48,6 +52,10 @@ pub(super) fn begin(state: &mut SessionState, scope: &Scope) -> DfResult<()> {
     options.extensions.insert(session_settings::SessionExtension(Arc::new(scope.clone())));
     if !scope.session_settings.is_on("optional_optimizations") {
         lakewright_sql::upstream::disable_optional(options);
+    }
+    if scope.session_settings.settings.get("datestyle").is_some_and(|style| style.ends_with("DMY"))
+    {
+        lakewright_sql::dialect::read_day_first(options);
     }
     let Some(zone) = &scope.session_settings.zone else { return Ok(()) };
     options.execution.time_zone = Some(zone.to_string());
@@ -71,11 +79,15 @@ pub(super) async fn table(
     schema: &str,
     name: &str,
 ) -> DfResult<Option<Arc<dyn TableProvider>>> {
-    match table::table(schema, name) {
-        Some(table) => Ok(Some(Arc::new(table::MetaProvider { table, scope: scope.clone() }))),
-        None if schema == information::NAME => information::of_engine(name).await,
-        None => Ok(None),
+    let table = table::table(schema, name).filter(|table| table.exists(scope));
+    if schema == information::NAME {
+        let standard = table.map(|table| table.arrow_schema(scope));
+        if let Some(found) = information::of_engine(name, standard).await? {
+            return Ok(Some(found));
+        }
     }
+    let Some(table) = table else { return Ok(None) };
+    Ok(Some(Arc::new(table::MetaProvider { table, scope: scope.clone() })))
 }
 
 /// Looks up `pg_catalog` or `information_schema`, ignoring case.
@@ -96,7 +108,7 @@ impl SchemaProvider for MetaSchema {
     fn table_names(&self) -> Vec<String> {
         let of_engine =
             information::ENGINE_TABLES.into_iter().filter(|_| self.name == information::NAME);
-        let own = table::TABLES.iter().filter(|t| t.schema == self.name);
+        let own = table::TABLES.iter().filter(|t| t.schema == self.name && t.exists(&self.scope));
         own.map(|t| t.name).chain(of_engine).map(str::to_owned).collect()
     }
 

@@ -3,15 +3,16 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
-use arrow_schema::SchemaRef;
+use arrow_schema::{Fields, Schema, SchemaRef};
 use datafusion::catalog::CatalogProvider as _;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::error::Result;
-use lakewright_storage::table::stored_schema::{decode_schema, query_schema, user_columns_first};
+use lakewright_storage::table::stored_schema::{decode_schema, user_columns_first};
 
 use super::identifiers::{parts, quoted};
-use super::table::{KEYWORDS, TABLES};
+use super::table::{FIRST_VIEW, KEYWORDS, TABLES};
+use crate::marts::days;
 use crate::statistics::ColumnEstimate;
 use crate::system::cells::schema;
 use crate::system::SystemTable;
@@ -36,8 +37,10 @@ enum Source {
 /// A table.
 pub(super) struct Relation {
     pub(super) oid: i64,
-    pub(super) schema: &'static str,
+    pub(super) schema: String,
     pub(super) name: String,
+    /// The layer and name under which it is stored. A view can be listed in another schema.
+    pub(super) stored: Option<(Layer, String)>,
     /// The definition, if the relation is a view.
     pub(super) view: Option<Arc<SavedView>>,
     /// The estimates by column name. Loaded only for `pg_stats`.
@@ -46,22 +49,51 @@ pub(super) struct Relation {
 }
 
 impl Relation {
-    /// Returns the columns in display order, with system columns last.
-    pub(super) fn columns(&self) -> Result<SchemaRef> {
+    /// Returns the columns that `*` returns. Flight SQL lists all, with system columns last.
+    pub(super) fn columns(&self, scope: &Scope) -> Result<SchemaRef> {
         if let Some(view) = &self.view {
-            return Ok(view.schema());
+            return visible(scope, None, &view.schema());
         }
         let schema = match &self.source {
             Source::Derived(schema) => return Ok(Arc::clone(schema)),
             Source::Stored(table) => decode_schema(&table.name, &table.schema_ipc)?,
             Source::System(table) => schema(table.columns()),
         };
-        Ok(Arc::new(user_columns_first(&schema)))
+        match scope.session_settings.is_postgres {
+            true => visible(scope, self.stored.as_ref(), &schema),
+            false => Ok(Arc::new(user_columns_first(&schema))),
+        }
     }
 
-    /// Returns the columns with the types that queries see.
-    pub(super) fn types(&self) -> Result<SchemaRef> {
-        Ok(query_schema(self.columns()?.as_ref()))
+    /// Returns the `relkind`: a table, a view or a materialized view.
+    pub(super) fn kind(&self) -> &'static str {
+        match self.query() {
+            Some(view) if view.materialized => "m",
+            Some(_) => "v",
+            None if (FIRST_VIEW..FIRST_SCHEMA).contains(&self.oid) => "v",
+            None => "r",
+        }
+    }
+
+    /// Returns the definition, unless the relation appears as a table.
+    pub(super) fn query(&self) -> Option<&SavedView> {
+        self.view.as_deref().filter(|view| !view.is_table())
+    }
+
+    /// Returns the description of a view, mart or metric model.
+    pub(super) fn description(&self, scope: &Scope) -> Result<Option<String>> {
+        let text = match (&self.view, &self.stored) {
+            (Some(view), _) => Some(view.description.clone()),
+            (None, Some((layer, name))) => {
+                scope.definition(*layer, name)?.map(|(_, mart)| mart.description)
+            }
+            (None, None) if self.schema == METRICS => {
+                let all = lakewright_metrics::for_tenant(&scope.catalog.view(), scope.tenant)?;
+                all.models.iter().find(|m| m.name == self.name).map(|m| m.description.clone())
+            }
+            (None, None) => None,
+        };
+        Ok(text.filter(|text| !text.is_empty()))
     }
 
     /// Returns the live row count, or -1 if it is unknown.
@@ -80,8 +112,23 @@ impl Relation {
     }
 }
 
-/// Returns the schemas and their OIDs.
-pub(super) fn schemas() -> impl Iterator<Item = (&'static str, i64)> {
+/// Removes the columns that `*` omits on the PostgreSQL listener.
+pub(super) fn visible(
+    scope: &Scope,
+    stored: Option<&(Layer, String)>,
+    all: &SchemaRef,
+) -> Result<SchemaRef> {
+    let mut hidden = match stored {
+        _ if !scope.session_settings.is_postgres => return Ok(Arc::clone(all)),
+        Some((layer, name)) => scope.hidden_columns(&[*layer], name)?.unwrap_or_default(),
+        None => Vec::new(),
+    };
+    hidden.extend((!scope.session_settings.is_on("select_extra")).then(|| "_extra".to_owned()));
+    let shown = all.fields().iter().filter(|field| !hidden.contains(field.name()));
+    Ok(Arc::new(Schema::new(shown.cloned().collect::<Fields>())))
+}
+
+fn builtin_schemas() -> impl Iterator<Item = (&'static str, i64)> {
     let own = SEARCH
         .iter()
         .map(|l| l.as_str())
@@ -90,37 +137,58 @@ pub(super) fn schemas() -> impl Iterator<Item = (&'static str, i64)> {
     own.chain([("pg_catalog", PG_CATALOG)])
 }
 
+/// Returns the names of all schemas.
+pub(super) fn schemas(scope: &Scope) -> Result<Vec<String>> {
+    let mut names: Vec<String> = builtin_schemas().map(|(name, _)| name.to_owned()).collect();
+    names.extend(scope.saved_views()?.schemas().map(str::to_owned));
+    Ok(names)
+}
+
 /// Returns the OID of a schema.
-pub(super) fn schema_oid(name: &str) -> Option<i64> {
-    schemas().find(|(known, _)| *known == name).map(|(_, oid)| oid)
+pub(super) fn schema_oid(name: &str) -> i64 {
+    builtin_schemas()
+        .find(|(known, _)| *known == name)
+        .map_or_else(|| oid_of(name, ""), |(_, oid)| oid)
 }
 
-/// Hashes a name to an OID that is stable across nodes and restarts. On a collision, uses the next
-/// free OID.
-fn assign_oid(taken: &mut HashSet<i64>, schema: &str, name: &str) -> i64 {
-    let hash = xxhash_rust::xxh3::xxh3_64(format!("{schema}.{name}").as_bytes());
-    let mut oid = FIRST + (hash % (i32::MAX as u64 / 2)) as i64;
-    while !taken.insert(oid) {
-        oid += 1;
+/// Returns the existing schemas that `search_path` lists, followed by the other layers. An empty
+/// path stays empty, because that is how `pg_dump` asks for qualified names.
+pub(super) fn path(scope: &Scope) -> Vec<&str> {
+    let mut path: Vec<&str> = scope.session_settings.listed_schemas().collect();
+    if path == [""] && scope.session_settings.is_postgres {
+        return Vec::new();
     }
-    oid
+    if !path.is_empty() {
+        let known = schemas(scope).unwrap_or_default();
+        path.retain(|name| known.iter().any(|known| known == name));
+    }
+    for layer in scope.search.iter() {
+        if !path.contains(&layer.as_str()) {
+            path.push(layer.as_str());
+        }
+    }
+    path
 }
 
-/// Lists the relations that the session can read, by schema and name.
+/// Hashes a name to an OID that is stable across nodes and restarts.
+pub(super) fn oid_of(schema: &str, name: &str) -> i64 {
+    let hash = xxhash_rust::xxh3::xxh3_64(format!("{schema}.{name}").as_bytes());
+    FIRST + (hash % (i32::MAX as u64 / 2)) as i64
+}
+
+/// Lists the relations that the session can read.
 pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
     let views = scope.saved_views()?;
-    let (mut taken, mut out) = (HashSet::new(), Vec::new());
-    let mut add = |schema: &'static str, name: String, source: Source| {
-        let view = views.all.get(&name).filter(|_| schema == Layer::Gold.as_str()).cloned();
-        out.push(Relation {
-            oid: assign_oid(&mut taken, schema, &name),
-            schema,
-            name,
-            view,
-            statistics: Vec::new(),
-            source,
-        });
+    let new = |oid: i64, schema: &str, name: &str, source: Source| Relation {
+        oid,
+        schema: schema.to_owned(),
+        name: name.to_owned(),
+        stored: None,
+        view: None,
+        statistics: Vec::new(),
+        source,
     };
+    let mut out = Vec::new();
     for layer in SEARCH {
         let mut names: BTreeSet<String> = scope.names(layer)?.into_iter().collect();
         if layer == Layer::Gold {
@@ -134,14 +202,30 @@ pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
                 (None, None, Some(view)) => Source::Derived(view.schema()),
                 (None, None, None) => continue,
             };
-            add(layer.as_str(), name, source);
+            let base = days::base(layer, &name);
+            let view = views.all.get(base).filter(|_| layer == Layer::Gold);
+            let (schema, shown) = match view {
+                Some(view) if base == name => view.address(base),
+                Some(view) if view.is_table() || view.address(base).0 != layer.as_str() => continue,
+                _ => (layer.as_str(), name.as_str()),
+            };
+            let relation = new(oid_of(schema, shown), schema, shown, source);
+            let view = view.filter(|_| base == name).cloned();
+            out.push(Relation { view, stored: Some((layer, name)), ..relation });
         }
     }
     for (name, columns) in crate::metrics::untyped_models(scope) {
-        add(METRICS, name, Source::Derived(columns));
+        out.push(new(oid_of(METRICS, &name), METRICS, &name, Source::Derived(columns)));
     }
-    for table in TABLES.iter().filter(|table| table.name != KEYWORDS) {
-        add(table.schema, table.name.to_owned(), Source::Derived(table.arrow_schema(scope)));
+    let mut taken = HashSet::new();
+    for relation in &mut out {
+        while !taken.insert(relation.oid) {
+            relation.oid += 1;
+        }
+    }
+    for table in TABLES.iter().filter(|table| table.name != KEYWORDS && table.exists(scope)) {
+        let columns = Source::Derived(table.listed_columns(scope));
+        out.push(new(table.oid, table.schema, table.name, columns));
     }
     Ok(out)
 }
@@ -169,10 +253,11 @@ pub(super) async fn plan_models(
 pub(super) fn find<'a>(scope: &Scope, all: &'a [Relation], written: &str) -> Option<&'a Relation> {
     let mut parts = parts(written);
     let name = parts.pop()?;
-    let in_schema = |schema: &str| all.iter().find(|r| r.schema == schema && r.name == name);
+    let named: Vec<&Relation> = all.iter().filter(|r| r.name == name).collect();
+    let in_schema = |schema: &str| named.iter().copied().find(|r| r.schema == schema);
     match parts.pop() {
         Some(schema) => in_schema(&schema),
-        None => scope.search.iter().map(|l| l.as_str()).chain(["pg_catalog"]).find_map(in_schema),
+        None => path(scope).into_iter().chain(["pg_catalog"]).find_map(in_schema),
     }
 }
 

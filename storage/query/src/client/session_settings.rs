@@ -7,8 +7,11 @@ use std::time::Duration;
 use datafusion::common::config::{ConfigEntry, ConfigExtension, ExtensionOptions};
 use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
+use lakewright_proto::Layer;
 
-use crate::table::resolve::Scope;
+use super::backend::Backend;
+use super::settings::COMPATIBILITY;
+use crate::table::resolve::{search, Scope, SEARCH};
 
 /// The user and session settings under which a query runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,9 +27,35 @@ pub struct SessionSettings {
     /// Whether the client uses the PostgreSQL protocol, and so expects PostgreSQL's version, type
     /// names and result column names.
     pub is_postgres: bool,
+    /// The connection, on the PostgreSQL listener.
+    pub backend: Option<Arc<Backend>>,
+    /// Whether the transaction reads one snapshot although the client did not ask for that.
+    pub has_implicit_snapshot: bool,
 }
 
 impl SessionSettings {
+    /// Returns whether `postgres_compatibility` is on.
+    pub fn has_postgres_types(&self) -> bool {
+        self.backend.is_some()
+            && self.settings.get(COMPATIBILITY).is_some_and(|value| value == "on")
+    }
+
+    /// Returns the schemas that `search_path` lists, which need not exist.
+    pub(super) fn listed_schemas(&self) -> impl Iterator<Item = &str> {
+        self.settings.get("search_path").into_iter().flat_map(|path| path.split(", "))
+    }
+
+    /// Returns the layers in the order in which they are searched: first those that are listed.
+    pub(crate) fn search(&self, first: Option<Layer>) -> Arc<[Layer]> {
+        if self.listed_schemas().next().is_none() {
+            return search(first);
+        }
+        let mut layers = SEARCH;
+        layers
+            .sort_by_key(|l| self.listed_schemas().take_while(|name| *name != l.as_str()).count());
+        layers.into()
+    }
+
     /// Returns the value of a switch that is on by default.
     pub(crate) fn is_on(&self, name: &str) -> bool {
         self.settings.get(name).is_none_or(|value| value == "on")

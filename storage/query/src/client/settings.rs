@@ -1,21 +1,35 @@
-//! PostgreSQL settings that clients set or read when they connect.
+//! The settings of PostgreSQL, and Lakewright's additions.
 //!
-//! The time zone, search path, statement timeout and switches take effect. Settings that would change
-//! the result format accept only the value that matches the actual behaviour.
+//! A setting that would change results either takes effect or accepts only the value that matches
+//! the actual behaviour. The others are validated and have no effect.
+
+pub(super) mod standard;
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use standard::{switch, Standard, STANDARD};
 
 use crate::table::resolve::Scope;
 
+/// The option that selects PostgreSQL's result types and `READ COMMITTED`.
+pub const COMPATIBILITY: &str = "postgres_compatibility";
 /// The version that the PostgreSQL listener reports. Clients choose their catalog queries by it.
 pub const POSTGRES_VERSION: &str = "15.0";
 
 /// The values that a setting accepts.
+#[derive(Clone, Copy)]
 enum Accepts {
     /// Any value, because the setting has no effect.
     Anything,
     /// One of these values, ignoring case. Others would change the result format.
     Words(&'static [&'static str]),
-    /// Any value with this prefix.
-    Beginning(&'static str),
+    /// The ISO format, with any order of day and month.
+    IsoDates,
+    /// What PostgreSQL accepts.
+    Typed,
+    /// Any spelling of the default.
+    OnlyDefault,
     /// No value, because the setting is read-only.
     Nothing,
     /// A Boolean, which is stored as `on` or `off`.
@@ -27,6 +41,7 @@ enum Accepts {
 }
 
 /// A setting.
+#[derive(Clone, Copy)]
 pub struct Setting {
     /// The name in lower case.
     pub name: &'static str,
@@ -37,6 +52,7 @@ pub struct Setting {
     /// A short description.
     pub about: &'static str,
     accepts: Accepts,
+    pub(super) standard: Option<&'static Standard>,
 }
 
 /// Maximum value length in bytes. Longer values are truncated, like identifiers.
@@ -48,18 +64,15 @@ const fn one(
     accepts: Accepts,
     about: &'static str,
 ) -> Setting {
-    Setting { name, shown: name, default, about, accepts }
+    Setting { name, shown: name, default, about, accepts, standard: None }
 }
 
-const fn shown(shown: &'static str, of: Setting) -> Setting {
-    Setting { name: of.name, shown, default: of.default, about: of.about, accepts: of.accepts }
-}
+use Accepts::{Anything, Choice, IsoDates, Nothing, OnlyDefault, Own, Switch, Typed, Words};
 
-use Accepts::{Anything, Beginning, Choice, Nothing, Own, Switch, Words};
-
-/// All recognized settings.
-pub static SETTINGS: [Setting; 44] = [
+/// The settings that take effect, or whose default or values differ from PostgreSQL's.
+static SPECIFIC: &[Setting] = &[
     one("application_name", "", Anything, "The name of the client application."),
+    one("array_nulls", "on", OnlyDefault, "`NULL` in an array literal is a null value."),
     one("bytea_output", "hex", Words(&["hex"]), "The text format of binary values."),
     one(
         "client_encoding",
@@ -73,32 +86,28 @@ pub static SETTINGS: [Setting; 44] = [
         Anything,
         "`warning` and `error` suppress notices on the PostgreSQL listener.",
     ),
-    shown(
-        "DateStyle",
-        one("datestyle", "ISO, MDY", Beginning("iso"), "Dates are always formatted as ISO 8601."),
+    one(
+        "datestyle",
+        "ISO, MDY",
+        IsoDates,
+        "Dates are shown as ISO 8601, and read as `MDY` or `DMY`.",
     ),
-    one("default_table_access_method", "heap", Nothing, "The nominal access method of tables."),
-    one("default_tablespace", "", Anything, "Has no effect; SQL is read-only."),
+    one("default_table_access_method", "heap", OnlyDefault, "The nominal access method of tables."),
     one(
         "default_transaction_isolation",
         "repeatable read",
         Own,
         "Whether new transactions read one snapshot or a new snapshot per query.",
     ),
-    one("default_transaction_read_only", "on", Anything, "Has no effect; SQL is read-only."),
+    one("default_transaction_read_only", "on", Switch, "Whether new transactions reject writes."),
     one(
         "distributed_queries",
         "auto",
         Choice(&["auto", "always", "never"]),
         "Whether queries run on several nodes: `auto` for large ones, `always` or `never`.",
     ),
-    one("escape_string_warning", "on", Anything, "Has no effect."),
-    one(
-        "extra_float_digits",
-        "1",
-        Anything,
-        "Has no effect; floats are returned at full precision.",
-    ),
+    one("exit_on_error", "off", OnlyDefault, "An error never ends the session."),
+    one("extra_float_digits", "1", Typed, "Floats are always returned at full precision."),
     one("geqo", "off", Anything, "Has no effect."),
     one(
         "idle_in_transaction_session_timeout",
@@ -108,10 +117,7 @@ pub static SETTINGS: [Setting; 44] = [
     ),
     one("idle_session_timeout", "0", Anything, "Has no effect; sessions hold no locks."),
     one("integer_datetimes", "on", Nothing, "Timestamps are stored as integer microseconds."),
-    shown(
-        "IntervalStyle",
-        one("intervalstyle", "postgres", Words(&["postgres"]), "The text format of intervals."),
-    ),
+    one("intervalstyle", "postgres", Words(&["postgres"]), "The text format of intervals."),
     one("is_superuser", "off", Nothing, "No SQL user is a superuser."),
     one("jit", "off", Anything, "Has no effect; queries are not JIT-compiled."),
     one("lc_collate", "C", Nothing, "Strings are compared bytewise."),
@@ -129,6 +135,15 @@ pub static SETTINGS: [Setting; 44] = [
         Switch,
         "Whether the planner applies the optimizations that queries can run without.",
     ),
+    one(
+        COMPATIBILITY,
+        "off",
+        Switch,
+        "Whether the session uses PostgreSQL's result types and `READ COMMITTED`.",
+    ),
+    one("quote_all_identifiers", "off", OnlyDefault, "Identifiers are quoted only if necessary."),
+    one("restrict_nonsystem_relation_kind", "", Typed, "`view` rejects queries that read a view."),
+    one("role", "none", Words(&["none"]), "A session cannot change its user."),
     one("row_security", "on", Anything, "Has no effect; a tenant can read only its own tables."),
     one("search_path", "", Own, "The schemas that are searched for unqualified table names."),
     one("select_extra", "on", Switch, "Whether `SELECT *` includes the column `_extra`."),
@@ -145,6 +160,7 @@ pub static SETTINGS: [Setting; 44] = [
         Nothing,
         "The PostgreSQL version whose catalog is provided.",
     ),
+    one("session_authorization", "", Nothing, "A session cannot change its user."),
     one("ssl_renegotiation_limit", "0", Words(&["0"]), "TLS is never renegotiated."),
     one(
         "standard_conforming_strings",
@@ -158,16 +174,13 @@ pub static SETTINGS: [Setting; 44] = [
         Own,
         "The maximum query duration in milliseconds; 0 uses the node's limit.",
     ),
-    one("synchronous_commit", "on", Anything, "Has no effect; SQL is read-only."),
-    shown(
-        "TimeZone",
-        one(
-            "timezone",
-            "UTC",
-            Own,
-            "The time zone for date calculations and for timestamps without an offset.",
-        ),
+    one(
+        "timezone",
+        "UTC",
+        Own,
+        "The time zone for date calculations and for timestamps without an offset.",
     ),
+    one("timezone_abbreviations", "Default", OnlyDefault, "The set of abbreviations is fixed."),
     one("transaction_deferrable", "off", Anything, "Has no effect; transactions never wait."),
     one(
         "transaction_isolation",
@@ -175,7 +188,8 @@ pub static SETTINGS: [Setting; 44] = [
         Own,
         "Whether the transaction reads one snapshot or a new snapshot per query.",
     ),
-    one("transaction_read_only", "on", Anything, "Has no effect; SQL is read-only."),
+    one("transaction_read_only", "on", Switch, "Whether the transaction rejects writes."),
+    one("transform_null_equals", "off", OnlyDefault, "`x = NULL` is always null."),
     one(
         "work_mem",
         "0",
@@ -184,12 +198,41 @@ pub static SETTINGS: [Setting; 44] = [
     ),
 ];
 
+/// All settings by name.
+pub(super) static SETTINGS: LazyLock<BTreeMap<&'static str, Setting>> = LazyLock::new(|| {
+    let mut all: BTreeMap<_, _> = SPECIFIC.iter().map(|s| (s.name, *s)).collect();
+    for standard in STANDARD.iter() {
+        let name = standard.name.as_str();
+        let accepts = if standard.context == "user" { Typed } else { Nothing };
+        let inert = one(name, standard.default, accepts, "Has no effect.");
+        let known = all.entry(name).or_insert(inert);
+        (known.shown, known.standard) = (standard.shown, Some(standard));
+    }
+    all
+});
+
 /// Looks up a setting by name, ignoring case.
 pub fn setting(name: &str) -> Option<&'static Setting> {
-    SETTINGS.iter().find(|s| s.name.eq_ignore_ascii_case(name))
+    SETTINGS.get(name.to_ascii_lowercase().as_str())
+}
+
+/// Returns a fixed offset in POSIX notation, which counts west of Greenwich. Names are unchanged.
+pub fn posix_zone(zone: &str) -> String {
+    let short = zone.strip_suffix(":00").unwrap_or(zone);
+    match short.split_at_checked(1) {
+        Some(("+", offset)) => format!("<{short}>-{offset}"),
+        Some(("-", offset)) => format!("<{short}>+{offset}"),
+        _ => zone.to_owned(),
+    }
 }
 
 impl Setting {
+    /// Formats a stored value for `SHOW`.
+    pub fn display(&self, value: String) -> String {
+        let standard = self.standard.filter(|_| matches!(self.accepts, Typed | Nothing));
+        standard.and_then(|standard| standard.with_unit(&value)).unwrap_or(value)
+    }
+
     /// Returns whether the setting is read-only.
     pub fn is_fixed(&self) -> bool {
         matches!(self.accepts, Nothing)
@@ -198,22 +241,30 @@ impl Setting {
     /// Validates a value and returns it as it will be stored.
     pub fn validate(&self, value: &str) -> Result<String, String> {
         let small = value.trim().to_lowercase();
+        let parsed = || self.standard.and_then(|standard| standard.parse(value));
         let can = match self.accepts {
             Anything | Own => true,
             Words(words) => words.contains(&small.as_str()),
-            Beginning(word) => small.starts_with(word),
-            Nothing => false,
+            IsoDates => match date_order(&small) {
+                Some(order) => return Ok(format!("ISO, {order}")),
+                None => false,
+            },
+            Typed => {
+                return parsed()
+                    .ok_or_else(|| format!("invalid value for {}: {value:?}", self.shown))
+            }
+            OnlyDefault if parsed().is_some_and(|v| v.eq_ignore_ascii_case(self.default)) => {
+                return Ok(self.default.to_owned())
+            }
+            Nothing | OnlyDefault => false,
             Choice(words) if words.contains(&small.as_str()) => return Ok(small),
             Choice(words) => {
                 let words = words.join(", ");
                 return Err(format!("{} must be one of {words}, not {value:?}", self.shown));
             }
             Switch => {
-                return match small.as_str() {
-                    "on" | "true" | "yes" | "1" => Ok("on".to_owned()),
-                    "off" | "false" | "no" | "0" => Ok("off".to_owned()),
-                    _ => Err(format!("{} must be on or off, not {value:?}", self.shown)),
-                }
+                let wrong = || format!("{} must be on or off, not {value:?}", self.shown);
+                return switch(&small).map(str::to_owned).ok_or_else(wrong);
             }
         };
         if !can {
@@ -230,13 +281,29 @@ impl Setting {
     }
 }
 
+/// Returns the field order of a date style, if the style is supported.
+fn date_order(style: &str) -> Option<&'static str> {
+    let mut words = style.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty());
+    words.try_fold("MDY", |order, word| match word {
+        "iso" => Some(order),
+        "mdy" | "us" | "noneuro" | "noneuropean" => Some("MDY"),
+        "dmy" | "euro" | "european" => Some("DMY"),
+        _ => None,
+    })
+}
+
 /// Returns the session's value of a setting, or `None` if the name is unknown.
 pub(super) fn value(scope: &Scope, name: &str) -> Option<String> {
-    let known = setting(name)?;
+    let session = &scope.session_settings;
+    let Some(known) = setting(name) else {
+        return session.settings.get(&name.to_lowercase()).cloned();
+    };
     let now = match known.name {
-        "search_path" => {
-            Some(scope.search.iter().map(|l| l.as_str()).collect::<Vec<_>>().join(", "))
-        }
+        "search_path" => Some(super::relations::path(scope).join(", ")),
+        "session_authorization" => Some(session.user.clone()),
+        "ssl" => session.backend.as_ref().filter(|b| b.is_encrypted).map(|_| "on".to_owned()),
+        "port" => session.backend.as_ref().map(|backend| backend.server.port().to_string()),
+        "timezone" if session.has_postgres_types() => session.zone.as_deref().map(posix_zone),
         "server_version" if scope.session_settings.is_postgres => Some(POSTGRES_VERSION.to_owned()),
         "timezone" => scope.session_settings.zone.as_ref().map(|z| z.to_string()),
         name => scope.session_settings.settings.get(name).cloned(),

@@ -15,7 +15,7 @@ use datafusion::logical_expr::{Expr, Operator, TableProviderFilterPushDown, Tabl
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_storage::error::Result;
 
-pub(super) use definition::{table, MetaTable, KEYWORDS, SCHEMAS, TABLES};
+pub(super) use definition::{table, MetaTable, FIRST_VIEW, KEYWORDS, SCHEMAS, TABLES};
 
 use super::functions::{as_integer, as_string};
 use super::pg_catalog::statistics;
@@ -65,6 +65,10 @@ impl TableProvider for MetaProvider {
         TableType::View
     }
 
+    fn get_column_default(&self, column: &str) -> Option<&Expr> {
+        self.table.narrow.get(column).filter(|_| self.scope.session_settings.has_postgres_types())
+    }
+
     fn supports_filters_pushdown(
         &self,
         filters: &[&Expr],
@@ -93,7 +97,10 @@ impl TableProvider for MetaProvider {
                 projection.cloned(),
             )?);
         }
-        let all = in_catalog(move || relations(&scope)).await;
+        let all = match table.lists_relations() {
+            true => in_catalog(move || relations(&scope)).await,
+            false => Ok(Vec::new()),
+        };
         let mut all = all.map_err(|e| DataFusionError::External(Box::new(e)))?;
         let is_selected = |r: &Relation| {
             filters.iter().filter_map(equality).all(|(column, value)| match column {
@@ -112,10 +119,15 @@ impl TableProvider for MetaProvider {
             planned.map_err(|e| DataFusionError::External(Box::new(e)))?;
         }
         let scope = self.scope.clone();
-        let read =
-            in_catalog(move || table.read(&Metadata { scope: &scope, relations: all })).await;
+        let projection =
+            projection.cloned().unwrap_or_else(|| (0..self.schema().fields().len()).collect());
+        let read = in_catalog(move || {
+            table.read(&Metadata { scope: &scope, relations: all }, &projection)
+        })
+        .await;
         let batch = read.map_err(|e| DataFusionError::External(Box::new(e)))?;
-        Ok(MemorySourceConfig::try_new_exec(&[vec![batch]], self.schema(), projection.cloned())?)
+        let schema = batch.schema();
+        Ok(MemorySourceConfig::try_new_exec(&[vec![batch]], schema, None)?)
     }
 }
 

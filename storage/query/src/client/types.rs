@@ -1,6 +1,7 @@
 //! PostgreSQL names and OIDs for column types.
 
-use arrow_schema::DataType;
+use arrow_schema::{DataType, Field};
+use lakewright_proto::sql_type::SqlType;
 
 /// A type's OID, short and SQL names, array type OID, size in bytes (-1 if variable) and
 /// `typcategory`.
@@ -109,6 +110,23 @@ pub fn pg_type(data_type: &DataType) -> (u32, i32) {
     (oid.try_into().unwrap_or_default(), modifier.try_into().unwrap_or(-1))
 }
 
+/// Like [`pg_type`], but prefers the type that the field's metadata names.
+pub fn pg_field_type(field: &Field) -> (u32, i32) {
+    let named = field.metadata().get("pg_type").and_then(|name| pg_type_named(name));
+    named.map_or_else(|| pg_type(field.data_type()), |oid| (oid, -1))
+}
+
+/// Returns the OID and modifier of a table's column, optionally as its source declared it.
+pub(super) fn of_column(field: &Field, is_declared: bool) -> (i64, i64) {
+    let declared =
+        SqlType::of(field.metadata()).filter(|_| is_declared && !field.data_type().is_nested());
+    match declared.and_then(|declared| Some((by_name(declared.pg_name())?, declared))) {
+        Some((oid, SqlType::Char(length))) => (oid, i64::from(length) + 4),
+        Some((oid, _)) => (oid, -1),
+        None => of(field.data_type()),
+    }
+}
+
 /// Returns the OID of a PostgreSQL type, given its short or SQL name.
 pub fn pg_type_named(name: &str) -> Option<u32> {
     by_name(name)?.try_into().ok()
@@ -166,6 +184,7 @@ pub(super) fn sql_name(oid: i64, digits: Option<i64>) -> String {
         (Some(t), Some(d)) if t.oid == 1_700 => {
             format!("numeric({},{}){suffix}", (d - 4) >> 16, (d - 4) & 0xffff)
         }
+        (Some(t), Some(d)) if t.category == "S" => format!("{}({}){suffix}", t.sql_name, d - 4),
         (Some(t), _) => format!("{}{suffix}", t.sql_name),
         (None, _) if oid == 0 => "-".to_owned(),
         (None, _) => "???".to_owned(),

@@ -1,15 +1,15 @@
 //! Primary and foreign keys declared in packs. They let clients display relationships; queries do
 //! not enforce them.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use lakewright_catalog::keyspace::Packs;
+use lakewright_catalog::keyspace::{Connectors, Packs, SourceShards};
 use lakewright_catalog::{Catalog, Read};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::Result;
-use lakewright_storage::pack::{Pack, SearchIndex, VersionType};
+use lakewright_storage::pack::{Entity, FieldSource, KeyScope, Pack, SearchIndex, VersionType};
 
 use crate::marts::LoadedPack;
 
@@ -30,6 +30,8 @@ pub struct ForeignKey {
 #[derive(Debug, Default)]
 struct PackKeys {
     primary: HashMap<String, Vec<String>>,
+    /// The columns that hold the source's key, and the streams that the table reads.
+    business: HashMap<String, (Vec<String>, Vec<String>)>,
     foreign: Vec<ForeignKey>,
     search: Vec<SearchIndex>,
     traits: HashMap<String, TableTraits>,
@@ -102,6 +104,33 @@ impl KeyCache {
         Ok(self.of(catalog, &hash)?.primary.get(table).cloned().unwrap_or_default())
     }
 
+    /// Returns the business keys by Silver table. A table with rows from several key scopes has none,
+    /// because each scope can use the same key.
+    pub(crate) fn business(
+        &self,
+        catalog: &Catalog,
+        tenant: TenantId,
+    ) -> Result<HashMap<String, Vec<String>>> {
+        let connectors = catalog.view().scan::<Connectors>(&tenant)?;
+        let connectors: HashMap<_, _> =
+            connectors.iter().map(|(_, c)| (c.id, c.key_scope())).collect();
+        let mut scopes = HashMap::<String, HashSet<&String>>::new();
+        for ((_, connector, stream, _), _) in catalog.view().scan::<SourceShards>(&tenant)? {
+            scopes.entry(stream).or_default().extend(connectors.get(&connector));
+        }
+        let (tables, mut out) = (catalog.view().tables(tenant)?, HashMap::new());
+        for table in tables.into_iter().filter(|table| table.layer == Layer::Silver) {
+            let Some(hash) = &table.pack else { continue };
+            let keys = self.of(catalog, hash)?;
+            let Some((columns, streams)) = keys.business.get(&table.name) else { continue };
+            let used: HashSet<_> = streams.iter().filter_map(|s| scopes.get(s)).flatten().collect();
+            if used.len() <= 1 {
+                out.insert(table.name, columns.clone());
+            }
+        }
+        Ok(out)
+    }
+
     /// Returns the properties of a Silver table.
     pub(crate) fn traits(
         &self,
@@ -145,9 +174,29 @@ impl KeyCache {
     }
 }
 
+/// Returns the columns that hold an entity's key unchanged, if every part of it has one.
+fn business_key(entity: &Entity) -> Option<Vec<String>> {
+    let scope = match entity.scope() {
+        _ if entity.is_per_record() => return None,
+        KeyScope::Path(path) => Some(path),
+        KeyScope::Connector => None,
+    };
+    let parts = scope.into_iter().chain([entity.key()]).chain(entity.key_and());
+    let columns = parts.map(|part| {
+        let field = entity.fields().iter().find(|field| {
+            matches!(&field.source, FieldSource::Path(path, how) if path == part && how.map.is_none())
+        });
+        field.map(|field| field.name.clone())
+    });
+    columns.collect()
+}
+
 fn keys(pack: &Pack) -> PackKeys {
+    let business =
+        |e: &Entity| Some((e.table().to_owned(), (business_key(e)?, e.streams().to_vec())));
+    let business = pack.entities().iter().filter_map(business).collect();
     let primary = pack.entities().iter().map(|e| (e.table().to_owned(), e.primary_key())).collect();
-    let of_entity = |e: &lakewright_storage::pack::Entity| -> Vec<ForeignKey> {
+    let of_entity = |e: &Entity| -> Vec<ForeignKey> {
         let refers =
             e.fields().iter().filter_map(|f| f.references.as_ref().map(|(t, c)| (f, t, c)));
         let key = |(f, t, c): (&lakewright_storage::pack::FieldDef, &String, &String)| ForeignKey {
@@ -159,11 +208,11 @@ fn keys(pack: &Pack) -> PackKeys {
         refers.map(key).collect()
     };
     let foreign = pack.entities().iter().flat_map(of_entity).collect();
-    let traits = |e: &lakewright_storage::pack::Entity| {
+    let traits = |e: &Entity| {
         let words = e.fields().iter().filter(|f| f.enumerated).map(|f| f.name.clone()).collect();
         let is_dated = matches!(e.version(), Some((_, VersionType::Timestamp)));
         (e.table().to_owned(), TableTraits { is_dated, keeps_versions: e.keeps_versions(), words })
     };
     let traits = pack.entities().iter().map(traits).collect();
-    PackKeys { primary, foreign, search: pack.search().to_vec(), traits }
+    PackKeys { primary, business, foreign, search: pack.search().to_vec(), traits }
 }

@@ -135,6 +135,7 @@ impl Lake {
                 created_at: 0,
                 expires_at: None,
                 revoked_at: None,
+                scram: None,
             },
             token_hash: [7; 32],
             ticket_key: RingKey { id: 1, sealed: vec![1], created_at: 0 },
@@ -144,14 +145,9 @@ impl Lake {
     }
 
     fn tenant_record(&self, id: TenantId, slug: &str) -> Tenant {
-        Tenant {
-            id,
-            slug: slug.into(),
-            name: slug.into(),
-            plan: "standard".into(),
-            status: Status::Active,
-            created_at: 0,
-        }
+        let (slug, name, plan) = (slug.into(), slug.into(), "standard".into());
+        let status = Status::Active;
+        Tenant { id, slug, name, plan, status, created_at: 0, postgres_compatibility: false }
     }
 
     pub async fn propose(&self, command: Command) -> Reply {

@@ -6,8 +6,7 @@ use datafusion::common::ScalarValue;
 
 use super::{first, flag, maybe, number, one, Function};
 
-const DEFINITIONS: [&str; 14] = [
-    "obj_description",
+const DEFINITIONS: [&str; 13] = [
     "shobj_description",
     "pg_get_expr",
     "pg_get_function_arguments",

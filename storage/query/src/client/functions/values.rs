@@ -1,15 +1,10 @@
 //! Functions that catalog queries use to parse and format values.
 
-use arrow::util::display::array_value_to_string;
 use arrow_schema::DataType::{self, Utf8};
 use datafusion::common::{exec_err, ScalarValue};
-use datafusion::error::Result as DfResult;
 
 use super::{as_integer, as_string, first, maybe, one, text, Function};
 use crate::client::{identifiers, types};
-
-/// The only field of a struct that marks a string as JSON.
-pub(in crate::client) const JSON_FIELD: &str = "__json";
 
 pub(in crate::client) fn functions() -> Vec<Function> {
     vec![
@@ -34,7 +29,6 @@ pub(in crate::client) fn functions() -> Vec<Function> {
                 Err(e) => exec_err!("invalid input syntax for type uuid: {e}"),
             }
         }),
-        one("json_build_object", 2..=100, Utf8, |_, args| text(json_object(args)?)),
     ]
 }
 
@@ -49,49 +43,4 @@ fn pretty_size(bytes: i64) -> String {
         }
     }
     format!("{} {unit}", halves / 2 + halves % 2)
-}
-
-fn json_object(args: &[ScalarValue]) -> DfResult<String> {
-    let member = |pair: &[ScalarValue]| match pair {
-        [key, value] if !key.is_null() => {
-            Ok(format!("{} : {}", serde_json::Value::String(display(key)?), json(value)?))
-        }
-        _ => exec_err!("json_build_object requires pairs of a non-null key and a value"),
-    };
-    Ok(format!("{{{}}}", args.chunks(2).map(member).collect::<DfResult<Vec<_>>>()?.join(", ")))
-}
-
-fn json(value: &ScalarValue) -> DfResult<String> {
-    match value {
-        _ if value.is_null() => Ok("null".to_owned()),
-        ScalarValue::Struct(marked) if marked.column_names() == [JSON_FIELD] => {
-            let inner = ScalarValue::try_from_array(marked.column(0), 0)?;
-            if inner.is_null() {
-                json(&inner)
-            } else {
-                display(&inner)
-            }
-        }
-        ScalarValue::List(list) => {
-            let elements = list.value(0);
-            let all =
-                (0..elements.len()).map(|at| json(&ScalarValue::try_from_array(&elements, at)?));
-            Ok(format!("[{}]", all.collect::<DfResult<Vec<_>>>()?.join(",")))
-        }
-        ScalarValue::Boolean(_) => display(value),
-        _ if value.data_type().is_nested() => {
-            exec_err!("json_build_object does not support the type {}", value.data_type())
-        }
-        _ => {
-            let shown = display(value)?;
-            // NaN and the infinities become strings.
-            let is_number =
-                value.data_type().is_numeric() && shown.parse().is_ok_and(f64::is_finite);
-            Ok(if is_number { shown } else { serde_json::Value::String(shown).to_string() })
-        }
-    }
-}
-
-fn display(value: &ScalarValue) -> DfResult<String> {
-    Ok(array_value_to_string(&value.to_array()?, 0)?)
 }

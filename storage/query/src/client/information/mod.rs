@@ -4,12 +4,16 @@ pub(crate) mod keys;
 
 use std::sync::Arc;
 
-use arrow_schema::DataType;
+use arrow_schema::{DataType, SchemaRef};
 use datafusion::catalog::information_schema::InformationSchemaProvider;
 use datafusion::catalog::{MemoryCatalogProviderList, SchemaProvider as _, TableProvider};
+use datafusion::common::ScalarValue;
+use datafusion::datasource::{provider_as_source, ViewTable};
 use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{lit, Expr, LogicalPlanBuilder};
 use lakewright_proto::Layer;
 use lakewright_storage::error::Result;
+use lakewright_storage::table::stored_schema::query_schema;
 
 use super::pg_catalog::keys::{is_required, keys as all_keys};
 use super::relations::{schemas, Relation};
@@ -22,12 +26,27 @@ pub(super) const NAME: &str = "information_schema";
 /// The tables that DataFusion provides, which describe functions and engine settings.
 pub(super) const ENGINE_TABLES: [&str; 3] = ["df_settings", "routines", "parameters"];
 
-/// Looks up a table that DataFusion provides.
-pub(super) async fn of_engine(name: &str) -> DfResult<Option<Arc<dyn TableProvider>>> {
+/// Looks up a table that DataFusion provides, and adds the `standard` columns that it lacks.
+pub(super) async fn of_engine(
+    name: &str,
+    standard: Option<SchemaRef>,
+) -> DfResult<Option<Arc<dyn TableProvider>>> {
     if !ENGINE_TABLES.iter().any(|known| known.eq_ignore_ascii_case(name)) {
         return Ok(None);
     }
-    InformationSchemaProvider::new(Arc::new(MemoryCatalogProviderList::new())).table(name).await
+    let engine = InformationSchemaProvider::new(Arc::new(MemoryCatalogProviderList::new()));
+    let (table, standard) = match (engine.table(name).await?, standard) {
+        (Some(table), Some(standard)) => (table, standard),
+        (table, _) => return Ok(table),
+    };
+    let scan = LogicalPlanBuilder::scan(name, provider_as_source(table), None)?;
+    let mut columns: Vec<Expr> = scan.schema().columns().into_iter().map(Expr::Column).collect();
+    for field in standard.fields() {
+        if !scan.schema().has_column_with_unqualified_name(field.name()) {
+            columns.push(lit(ScalarValue::try_from(field.data_type())?).alias(field.name()));
+        }
+    }
+    Ok(Some(Arc::new(ViewTable::new(scan.project(columns)?.build()?, None))))
 }
 
 pub(super) static TABLES: &[Generator] = &[
@@ -36,10 +55,10 @@ pub(super) static TABLES: &[Generator] = &[
         name: "views",
         rows: |known| {
             let row = |r: &Relation| {
-                let sql = &r.view.as_ref()?.sql;
+                let sql = &r.query()?.sql;
                 Some(vec![
                     ("table_catalog", text(&known.scope.slug)),
-                    ("table_schema", text(r.schema)),
+                    ("table_schema", text(&r.schema)),
                     ("table_name", text(&r.name)),
                     ("definition", text(sql)),
                     ("view_definition", text(sql)),
@@ -56,6 +75,16 @@ pub(super) static TABLES: &[Generator] = &[
     Generator { name: "constraint_column_usage", rows: keys::used_columns },
     Generator { name: "table_privileges", rows: privileges },
     Generator { name: "role_table_grants", rows: privileges },
+    Generator { name: "column_privileges", rows: column_privileges },
+    Generator { name: "role_column_grants", rows: column_privileges },
+    Generator {
+        name: "enabled_roles",
+        rows: |known| Ok(vec![vec![("role_name", text(&known.scope.session_settings.user))]]),
+    },
+    Generator {
+        name: "information_schema_catalog_name",
+        rows: |known| Ok(vec![vec![("catalog_name", text(&known.scope.slug))]]),
+    },
     Generator {
         name: "character_sets",
         rows: |_| {
@@ -72,26 +101,37 @@ pub(super) static TABLES: &[Generator] = &[
 /// views, so its clients add them from `pg_class` and would see them twice.
 fn listed<'a>(known: &'a Metadata<'a>) -> impl Iterator<Item = &'a Relation> {
     let is_postgres = known.scope.session_settings.is_postgres;
-    known.relations.iter().filter(move |r| {
-        r.schema != "pg_catalog"
-            && !(is_postgres && r.view.as_ref().is_some_and(|v| v.materialized))
-    })
+    known
+        .relations
+        .iter()
+        .filter(move |r| r.schema != "pg_catalog" && !(is_postgres && r.kind() == "m"))
+}
+
+fn grant(known: &Metadata<'_>, r: &Relation, last: (&'static str, Cell)) -> SparseRow {
+    vec![
+        ("grantor", text(&known.scope.session_settings.user)),
+        ("grantee", text(&known.scope.session_settings.user)),
+        ("table_catalog", text(&known.scope.slug)),
+        ("table_schema", text(&r.schema)),
+        ("table_name", text(&r.name)),
+        ("privilege_type", text("SELECT")),
+        ("is_grantable", text("NO")),
+        last,
+    ]
 }
 
 fn privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let row = |r: &Relation| {
-        vec![
-            ("grantor", text(&known.scope.session_settings.user)),
-            ("grantee", text(&known.scope.session_settings.user)),
-            ("table_catalog", text(&known.scope.slug)),
-            ("table_schema", text(r.schema)),
-            ("table_name", text(&r.name)),
-            ("privilege_type", text("SELECT")),
-            ("is_grantable", text("NO")),
-            ("with_hierarchy", text("YES")),
-        ]
-    };
-    Ok(listed(known).map(row).collect())
+    Ok(listed(known).map(|r| grant(known, r, ("with_hierarchy", text("YES")))).collect())
+}
+
+fn column_privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let mut out = Vec::new();
+    for r in listed(known).filter(|r| r.schema != NAME) {
+        for field in r.columns(known.scope)?.fields() {
+            out.push(grant(known, r, ("column_name", text(field.name()))));
+        }
+    }
+    Ok(out)
 }
 
 fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
@@ -113,27 +153,39 @@ fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("is_typed", text("NO")),
         ]
     };
-    let own = listed(known).map(|r| row(r.schema, &r.name, r.view.is_some()));
+    let own =
+        listed(known).filter(|r| r.schema != NAME || !ENGINE_TABLES.contains(&r.name.as_str()));
+    let own = own.map(|r| row(&r.schema, &r.name, r.query().is_some()));
     Ok(own.chain(ENGINE_TABLES.iter().map(|name| row(NAME, name, false))).collect())
 }
 
 fn schemata(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut names: Vec<&str> = schemas()
-        .map(|(name, _)| name)
-        .filter(|name| ![NAME, "pg_catalog"].contains(name))
-        .collect();
+    let mut names = schemas(known.scope)?;
+    names.retain(|name| name != NAME && name != "pg_catalog");
     names.sort_unstable();
     let row =
-        |name: &str| vec![("catalog_name", text(&known.scope.slug)), ("schema_name", text(name))];
+        |name: String| vec![("catalog_name", text(&known.scope.slug)), ("schema_name", text(name))];
     Ok(names.into_iter().map(row).collect())
 }
 
 fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let (keys, mut out) = (all_keys(known)?, Vec::new());
     for r in listed(known).filter(|r| r.schema != NAME) {
-        for (field, at) in r.types()?.fields().iter().zip(1i64..) {
-            let (precision, radix, scale) = digits(field.data_type());
-            let (oid, _) = types::of(field.data_type());
+        let stored = r.columns(known.scope)?;
+        for ((field, stored), at) in
+            query_schema(&stored).fields().iter().zip(stored.fields()).zip(1i64..)
+        {
+            let (oid, modifier) =
+                types::of_column(stored, known.scope.session_settings.has_postgres_types());
+            let name = types::name(oid);
+            let (precision, radix, scale) = match name.as_deref() {
+                _ if (oid, modifier) == types::of(field.data_type()) => digits(field.data_type()),
+                Some("int2") => digits(&DataType::Int16),
+                Some("int4") => digits(&DataType::Int32),
+                Some("float4") => digits(&DataType::Float32),
+                other => (None, (other == Some("numeric")).then_some(10), None),
+            };
+            let length = (name.as_deref() == Some("bpchar")).then_some(modifier - 4);
             // DataFusion's client dialects expect the Arrow type name.
             let type_name = match known.scope.session_settings.is_postgres {
                 true => text(types::by_oid(oid).map_or("ARRAY", |t| t.sql_name)),
@@ -145,7 +197,7 @@ fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             };
             out.push(vec![
                 ("table_catalog", text(&known.scope.slug)),
-                ("table_schema", text(r.schema)),
+                ("table_schema", text(&r.schema)),
                 ("table_name", text(&r.name)),
                 ("column_name", text(field.name())),
                 ("ordinal_position", Cell::Number(at)),
@@ -157,7 +209,8 @@ fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 ("numeric_scale", maybe_number(scale)),
                 ("udt_catalog", text(&known.scope.slug)),
                 ("udt_schema", text("pg_catalog")),
-                ("udt_name", maybe(types::name(oid))),
+                ("udt_name", maybe(name)),
+                ("character_maximum_length", maybe_number(length)),
                 ("is_identity", text("NO")),
                 ("is_generated", text("NEVER")),
                 ("is_updatable", text("NO")),

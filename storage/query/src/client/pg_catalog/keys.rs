@@ -4,9 +4,10 @@
 use std::slice::from_ref;
 
 use arrow_schema::Field;
+use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::error::Result;
 
-use super::catalog_oid;
+use super::views::{self, dependency};
 use crate::client::identifiers::quoted;
 use crate::client::relations::{find, schema_oid, Relation};
 use crate::client::table::{Generator, Metadata, SparseRow};
@@ -21,7 +22,7 @@ pub(crate) const SILVER: &str = "silver";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum KeyKind {
     Primary,
-    /// A column that a foreign key references.
+    /// A business key beside a generated ID, or a column that a foreign key references.
     Unique,
     /// A reference to the given table and column.
     Foreign {
@@ -82,14 +83,23 @@ impl Key {
     }
 }
 
-/// Returns all primary, unique and foreign keys, in that order.
+/// Returns all keys. Those on the PostgreSQL listener have only the columns that it lists.
 pub(crate) fn keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
     let (scope, mut out) = (known.scope, Vec::new());
     let silver: Vec<&Relation> = known.relations.iter().filter(|r| r.schema == SILVER).collect();
+    let is_postgres = scope.session_settings.is_postgres;
+    let mut business =
+        is_postgres.then(|| scope.keys.business(&scope.catalog, scope.tenant)).transpose()?;
     for r in &silver {
-        let columns = scope.keys.primary(&scope.catalog, scope.tenant, &r.name)?;
-        if !columns.is_empty() {
-            add(&mut out, r, KeyKind::Primary, columns);
+        let primary = scope.keys.primary(&scope.catalog, scope.tenant, &r.name)?;
+        let mut unique = vec![primary];
+        if let Some(business) = &mut business {
+            unique.extend(business.remove(&r.name));
+            unique.retain(|columns| !columns.iter().any(|name| is_hidden(name)));
+        }
+        unique.retain(|columns| !columns.is_empty());
+        for (columns, kind) in unique.into_iter().zip([KeyKind::Primary, KeyKind::Unique]) {
+            add(&mut out, r, kind, columns);
         }
     }
     let foreign = scope.keys.foreign(&scope.catalog, scope.tenant)?;
@@ -118,7 +128,7 @@ pub(crate) fn is_required(all: &[Key], table: i64, field: &Field) -> bool {
     let is_in = |k: &Key| {
         k.table == table && k.kind == KeyKind::Primary && k.columns.contains(field.name())
     };
-    !field.is_nullable() || all.iter().any(is_in)
+    all.iter().any(is_in)
 }
 
 fn add(all: &mut Vec<Key>, table: &Relation, kind: KeyKind, columns: Vec<String>) {
@@ -163,15 +173,9 @@ fn index_definitions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let all = keys(known)?;
     let row = |key: &Key| {
-        Some(vec![
-            ("refobjid", number(key.target(&all)?.index?)),
-            ("refclassid", number(catalog_oid(known, "pg_class"))),
-            ("objid", number(key.oid)),
-            ("classid", number(catalog_oid(known, "pg_constraint"))),
-            ("deptype", text("n")),
-        ])
+        Some(dependency(("pg_constraint", key.oid), ("pg_class", key.target(&all)?.index?), "n"))
     };
-    Ok(all.iter().filter_map(row).collect())
+    Ok(all.iter().filter_map(row).chain(views::dependencies(known)).collect())
 }
 
 fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
@@ -185,7 +189,7 @@ fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         let mut row = vec![
             ("oid", number(key.oid)),
             ("conname", text(&key.name)),
-            ("connamespace", schema_oid(SILVER).map_or(Cell::Null, number)),
+            ("connamespace", number(schema_oid(SILVER))),
             ("contype", text(kind)),
             ("convalidated", Cell::Flag(key.kind == KeyKind::Primary)),
             ("conrelid", number(key.table)),
@@ -241,7 +245,7 @@ fn indexes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 /// Returns the `pg_attribute.attnum` of each column.
 fn places(known: &Metadata<'_>, table: i64, columns: &[String]) -> Result<Cell> {
     let Some(r) = known.relations.iter().find(|r| r.oid == table) else { return Ok(Cell::Null) };
-    let schema = r.columns()?;
+    let schema = r.columns(known.scope)?;
     Ok(Cell::Numbers(
         columns.iter().filter_map(|c| Some(schema.index_of(c).ok()? as i64 + 1)).collect(),
     ))

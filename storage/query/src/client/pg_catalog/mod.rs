@@ -1,135 +1,66 @@
-//! The `pg_catalog` tables for schemas, tables, columns, settings and the current user.
+//! The `pg_catalog` tables for relations, columns and their descriptions.
 
 pub(crate) mod keys;
+pub(crate) mod server;
 pub(crate) mod statistics;
 pub(crate) mod type_names;
 pub(crate) mod views;
 
 use arrow_schema::Field;
-use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
 use lakewright_storage::error::Result;
 
-use super::relations::{schema_oid, schemas, Relation};
-use super::settings::{value, Setting, SETTINGS};
-use super::table::{Generator, Metadata, SparseRow, KEYWORDS};
-use super::{identifiers, types};
+use super::relations::{schema_oid, Relation};
+use super::table::{table, Generator, Metadata, SparseRow};
+use super::types;
 use crate::system::cells::{number, text, Cell};
 
 /// The OID of the current user, who is reported as the owner of every object.
 pub(super) const OWNER: i64 = 10;
-/// The OID of the only database, which is the tenant's catalog.
-pub(super) const DATABASE: i64 = 5;
+/// The OID of the only database, which is the tenant's catalog. Tools hide those below 16,384.
+pub(super) const DATABASE: i64 = 20_000;
 /// PostgreSQL's OIDs for the default tablespace and access methods, which clients join on.
 const TABLESPACE: i64 = 1_663;
 const HEAP: i64 = 2;
 const BTREE: i64 = 403;
 
 pub(super) static TABLES: &[Generator] = &[
-    Generator {
-        name: "pg_namespace",
-        rows: |_| {
-            let row = |(name, oid): (&str, i64)| {
-                vec![("oid", number(oid)), ("nspname", text(name)), ("nspowner", number(OWNER))]
-            };
-            Ok(schemas().map(row).collect())
-        },
-    },
     Generator { name: "pg_class", rows: classes },
     Generator { name: "pg_attribute", rows: attributes },
     Generator { name: "pg_description", rows: descriptions },
-    Generator { name: "pg_type", rows: |_| Ok(type_names::rows()) },
-    Generator { name: "pg_proc", rows: |_| Ok(type_names::procedures()) },
     Generator { name: "pg_stats", rows: |known| Ok(statistics::rows(known)) },
-    Generator { name: KEYWORDS, rows: |_| Ok(ALL_KEYWORDS.iter().copied().map(keyword).collect()) },
-    Generator {
-        name: "pg_am",
-        rows: |_| {
-            let row = |oid: i64, name: &str, kind: &str| {
-                vec![("oid", number(oid)), ("amname", text(name)), ("amtype", text(kind))]
-            };
-            Ok(vec![row(HEAP, "heap", "t"), row(BTREE, "btree", "i")])
-        },
-    },
-    Generator {
-        name: "pg_tablespace",
-        rows: |_| {
-            Ok(vec![vec![
-                ("oid", number(TABLESPACE)),
-                ("spcname", text("pg_default")),
-                ("spcowner", number(OWNER)),
-            ]])
-        },
-    },
-    Generator { name: "pg_database", rows: databases },
     Generator {
         name: "pg_tables",
         rows: |known| {
             let owner = &known.scope.session_settings.user;
             let row = |r: &Relation| {
                 vec![
-                    ("schemaname", text(r.schema)),
+                    ("schemaname", text(&r.schema)),
                     ("tablename", text(&r.name)),
                     ("tableowner", text(owner)),
                 ]
             };
-            Ok(known.relations.iter().filter(|r| r.view.is_none()).map(row).collect())
+            Ok(known.relations.iter().filter(|r| r.kind() == "r").map(row).collect())
         },
     },
-    Generator {
-        name: "pg_stat_user_tables",
-        rows: |known| {
-            let row = |r: &Relation| {
-                vec![
-                    ("relid", number(r.oid)),
-                    ("schemaname", text(r.schema)),
-                    ("relname", text(&r.name)),
-                    ("n_live_tup", number(r.rows())),
-                ]
-            };
-            Ok(known.relations.iter().filter(|r| r.rows() >= 0).map(row).collect())
-        },
-    },
-    Generator {
-        name: "pg_settings",
-        rows: |known| {
-            let row = |s: &Setting| {
-                let now = value(known.scope, s.name).unwrap_or_default();
-                vec![
-                    ("name", text(s.shown)),
-                    ("source", text(if now == s.default { "default" } else { "session" })),
-                    ("setting", text(now)),
-                    ("short_desc", text(s.about)),
-                    ("context", text(if s.is_fixed() { "internal" } else { "user" })),
-                    ("vartype", text("string")),
-                    ("boot_val", text(s.default)),
-                    ("reset_val", text(s.default)),
-                ]
-            };
-            Ok(SETTINGS.iter().map(row).collect())
-        },
-    },
-    Generator { name: "pg_roles", rows: role },
-    Generator {
-        name: "pg_user",
-        rows: |known| {
-            Ok(vec![vec![
-                ("usename", text(&known.scope.session_settings.user)),
-                ("usesysid", number(OWNER)),
-            ]])
-        },
-    },
+    Generator { name: "pg_stat_all_tables", rows: row_counts },
+    Generator { name: "pg_stat_user_tables", rows: row_counts },
 ];
 
-fn keyword(word: &str) -> SparseRow {
-    let word = word.to_lowercase();
-    let (code, category) =
-        if identifiers::is_reserved(&word) { ("R", "reserved") } else { ("U", "unreserved") };
-    vec![("word", text(word)), ("catcode", text(code)), ("catdesc", text(category))]
+fn row_counts(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |r: &Relation| {
+        vec![
+            ("relid", number(r.oid)),
+            ("schemaname", text(&r.schema)),
+            ("relname", text(&r.name)),
+            ("n_live_tup", number(r.rows())),
+        ]
+    };
+    Ok(known.relations.iter().filter(|r| r.rows() >= 0).map(row).collect())
 }
 
 /// Returns the OID of a table in `pg_catalog`.
-pub(super) fn catalog_oid(known: &Metadata<'_>, name: &str) -> i64 {
-    known.relations.iter().find(|r| r.schema == "pg_catalog" && r.name == name).map_or(0, |r| r.oid)
+pub(super) fn catalog_oid(name: &str) -> i64 {
+    table("pg_catalog", name).map_or(0, |table| table.oid)
 }
 
 /// Lists tables and key indexes.
@@ -143,7 +74,7 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         vec![
             ("oid", number(oid)),
             ("relname", text(name)),
-            ("relnamespace", schema_oid(schema).map_or(Cell::Null, number)),
+            ("relnamespace", number(schema_oid(schema))),
             ("relowner", number(OWNER)),
             ("reltuples", Cell::Real(rows as f64)),
             ("relpersistence", text("p")),
@@ -158,8 +89,12 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let user = &known.scope.session_settings.user;
     let mut out = Vec::with_capacity(known.relations.len());
     for r in &known.relations {
-        let kind = r.view.as_ref().map_or("r", |view| if view.materialized { "m" } else { "v" });
-        let mut row = class(r.oid, r.schema, &r.name, kind, r.columns()?.fields().len(), r.rows());
+        let width = r.columns(known.scope)?.fields().len();
+        let mut row = class(r.oid, &r.schema, &r.name, r.kind(), width, r.rows());
+        // Clients would divide a table with pages into ranges of `ctid`, which does not exist.
+        if !known.scope.session_settings.is_postgres {
+            row.push(("relpages", number(r.bytes().unsigned_abs().div_ceil(8_192))));
+        }
         row.push((
             "relhasindex",
             Cell::Flag(keys.iter().any(|k| k.index.is_some() && k.table == r.oid)),
@@ -173,7 +108,7 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         };
         row.extend([
             ("relhastriggers", Cell::Flag(keys.iter().any(is_linked))),
-            ("relpages", number(r.bytes().unsigned_abs().div_ceil(8_192))),
+            ("relhasrules", Cell::Flag(r.query().is_some())),
             ("relacl", Cell::Texts(vec![format!("{user}=r/{user}")])),
         ]);
         out.push(row);
@@ -189,23 +124,23 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 fn attributes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let (keys, mut out) = (keys::keys(known)?, Vec::new());
     for r in &known.relations {
-        let schema = r.types()?;
+        let schema = r.columns(known.scope)?;
         for (field, at) in schema.fields().iter().zip(1..) {
-            let mut row = attribute(r.oid, field, at);
+            let mut row = attribute(known, r.oid, field, at);
             row.push(("attnotnull", Cell::Flag(keys::is_required(&keys, r.oid, field))));
             out.push(row);
         }
         for key in keys.iter().filter(|key| key.table == r.oid) {
             let Some(index) = key.index else { continue };
             let fields = key.columns.iter().filter_map(|name| schema.field_with_name(name).ok());
-            out.extend(fields.zip(1..).map(|(field, at)| attribute(index, field, at)));
+            out.extend(fields.zip(1..).map(|(field, at)| attribute(known, index, field, at)));
         }
     }
     Ok(out)
 }
 
-fn attribute(relation: i64, field: &Field, position: i64) -> SparseRow {
-    let (oid, digits) = types::of(field.data_type());
+fn attribute(known: &Metadata<'_>, relation: i64, field: &Field, position: i64) -> SparseRow {
+    let (oid, digits) = types::of_column(field, known.scope.session_settings.has_postgres_types());
     let scalar = types::by_oid(oid);
     vec![
         ("attrelid", number(relation)),
@@ -221,13 +156,17 @@ fn attribute(relation: i64, field: &Field, position: i64) -> SparseRow {
     ]
 }
 
-/// Lists the field descriptions from packs.
+/// Lists the descriptions of relations and columns.
 fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let class = catalog_oid(known, "pg_class");
+    let class = catalog_oid("pg_class");
     let mut out = Vec::new();
     for r in &known.relations {
-        for (field, at) in r.columns()?.fields().iter().zip(1..) {
-            let Some(description) = field.metadata().get("description") else { continue };
+        let columns = r.columns(known.scope)?;
+        let of_columns = columns.fields().iter().map(|f| f.metadata().get("description").cloned());
+        for (description, at) in
+            [r.description(known.scope)?].into_iter().chain(of_columns).zip(0..)
+        {
+            let Some(description) = description else { continue };
             out.push(vec![
                 ("objoid", number(r.oid)),
                 ("classoid", number(class)),
@@ -237,31 +176,4 @@ fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         }
     }
     Ok(out)
-}
-
-fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    Ok(vec![vec![
-        ("oid", number(DATABASE)),
-        ("datname", text(&known.scope.slug)),
-        ("datdba", number(OWNER)),
-        // UTF-8.
-        ("encoding", number(6)),
-        ("datlocprovider", text("c")),
-        ("datallowconn", Cell::Flag(true)),
-        ("datconnlimit", number(-1)),
-        ("dattablespace", number(TABLESPACE)),
-        ("datcollate", text("C")),
-        ("datctype", text("C")),
-    ]])
-}
-
-/// Lists only the current user.
-fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    Ok(vec![vec![
-        ("oid", number(OWNER)),
-        ("rolname", text(&known.scope.session_settings.user)),
-        ("rolinherit", Cell::Flag(true)),
-        ("rolcanlogin", Cell::Flag(true)),
-        ("rolconnlimit", number(-1)),
-    ]])
 }

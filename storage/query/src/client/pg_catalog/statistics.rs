@@ -7,15 +7,14 @@ use lakewright_storage::error::Result;
 use crate::client::relations::Relation;
 use crate::client::table::{Metadata, SparseRow};
 use crate::system::cells::{text, Cell};
-use crate::table::resolve::{Scope, SEARCH};
+use crate::table::resolve::Scope;
 use crate::table::scan::SnapshotTable;
 
 /// Loads the estimates of the stored tables that have rows.
 pub(in crate::client) async fn load(scope: &Scope, relations: &mut [Relation]) -> Result<()> {
     for r in relations {
-        let layer = SEARCH.into_iter().find(|layer| layer.as_str() == r.schema && r.rows() > 0);
-        let Some(layer) = layer else { continue };
-        let Some(provider) = scope.stored(layer, &r.name).await? else { continue };
+        let Some((layer, name)) = r.stored.clone().filter(|_| r.rows() > 0) else { continue };
+        let Some(provider) = scope.stored(layer, &name).await? else { continue };
         if let Some(table) = (provider.as_ref() as &dyn Any).downcast_ref::<SnapshotTable>() {
             let schema = provider.schema();
             let names = schema.fields().iter().map(|field| field.name().clone());
@@ -38,7 +37,7 @@ pub(super) fn rows(known: &Metadata<'_>) -> Vec<SparseRow> {
                 _ => (distinct.round(), column.width / present),
             };
             out.push(vec![
-                ("schemaname", text(r.schema)),
+                ("schemaname", text(&r.schema)),
                 ("tablename", text(&r.name)),
                 ("attname", text(name)),
                 ("null_frac", Cell::Real(column.null_fraction)),

@@ -6,7 +6,7 @@ use super::OWNER;
 use crate::client::relations::schema_oid;
 use crate::client::table::SparseRow;
 use crate::client::types::{storage, PgType, TYPES};
-use crate::system::cells::{maybe_number, number, text, Cell};
+use crate::system::cells::{number, text, Cell};
 
 /// The columns that name a function, and the suffix of each name.
 const CONVERSIONS: [(&str, &str); 4] =
@@ -38,7 +38,7 @@ pub(super) fn procedures() -> Vec<SparseRow> {
         vec![
             ("oid", number(*oid)),
             ("proname", text(name)),
-            ("pronamespace", maybe_number(schema_oid("pg_catalog"))),
+            ("pronamespace", number(schema_oid("pg_catalog"))),
             ("proowner", number(OWNER)),
             ("prokind", text("f")),
         ]
@@ -64,7 +64,7 @@ fn row(oid: i64, name: &str, category: &str, prefix: &str) -> SparseRow {
     let mut row = vec![
         ("oid", number(oid)),
         ("typname", text(name)),
-        ("typnamespace", maybe_number(schema_oid("pg_catalog"))),
+        ("typnamespace", number(schema_oid("pg_catalog"))),
         ("typowner", number(OWNER)),
         ("typtype", text(if matches!(category, "P" | "X") { "p" } else { "b" })),
         ("typcategory", text(category)),

@@ -48,7 +48,7 @@ impl CatalogTypes {
         types
     }
 
-    fn declared(&self, expr: &Expr) -> Option<&'static str> {
+    pub(super) fn declared(&self, expr: &Expr) -> Option<&'static str> {
         let name = match expr {
             Expr::Identifier(name) => name,
             Expr::CompoundIdentifier(parts) => parts.last()?,
@@ -85,6 +85,12 @@ impl CatalogTypes {
                     _ => return None,
                 };
                 match subscript {
+                    Subscript::Index { index } if self.declared(list) == Some("name") => {
+                        let index = index.clone();
+                        access_chain.pop();
+                        let template = format!("substr({expr}, ($1) + 1, 1)");
+                        return from_template(&template, vec![index]);
+                    }
                     _ if !self.starts_at_zero(list) => {}
                     Subscript::Index { index } => wrap(index, "($1) + 1"),
                     Subscript::Slice { lower_bound, upper_bound, .. } => {
@@ -99,6 +105,11 @@ impl CatalogTypes {
                 expr: value, data_type: DataType::Text | DataType::Varchar(_), ..
             } if self.vector(value).is_some() => {
                 wrap(value, "array_to_string($1, ' ')");
+            }
+            Expr::Cast { expr: value, data_type: DataType::Custom(name, _), .. }
+                if last(name) == "oid" && self.declared(value) == Some("regproc") =>
+            {
+                wrap(value, "coalesce(to_regproc($1), 0)");
             }
             Expr::BinaryOp { left, op: BinaryOperator::Eq | BinaryOperator::NotEq, right } => {
                 self.compare(left, right);

@@ -1,0 +1,207 @@
+//! The `pg_catalog` tables that do not depend on the tenant's relations.
+
+use std::collections::BTreeMap;
+
+use chrono::{Days, Offset as _, TimeZone as _, Utc};
+use chrono_tz::{OffsetComponents as _, OffsetName as _, TzOffset, TZ_VARIANTS};
+use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
+use lakewright_storage::error::Result;
+
+use super::{type_names, BTREE, DATABASE, HEAP, OWNER, TABLESPACE};
+use crate::client::backend::Backend;
+use crate::client::identifiers;
+use crate::client::relations::{schema_oid, schemas};
+use crate::client::settings::{value, Setting, SETTINGS};
+use crate::client::table::{Generator, Metadata, SparseRow, KEYWORDS};
+use crate::system::cells::{maybe, number, text, Cell};
+
+pub(crate) static TABLES: &[Generator] = &[
+    Generator {
+        name: "pg_namespace",
+        rows: |known| {
+            let row = |name: &String| {
+                vec![
+                    ("oid", number(schema_oid(name))),
+                    ("nspname", text(name)),
+                    ("nspowner", number(OWNER)),
+                ]
+            };
+            Ok(schemas(known.scope)?.iter().map(row).collect())
+        },
+    },
+    Generator { name: "pg_type", rows: |_| Ok(type_names::rows()) },
+    Generator { name: "pg_proc", rows: |_| Ok(type_names::procedures()) },
+    Generator { name: KEYWORDS, rows: |_| Ok(ALL_KEYWORDS.iter().copied().map(keyword).collect()) },
+    Generator {
+        name: "pg_am",
+        rows: |_| {
+            let row = |oid: i64, name: &str, kind: &str| {
+                vec![("oid", number(oid)), ("amname", text(name)), ("amtype", text(kind))]
+            };
+            Ok(vec![row(HEAP, "heap", "t"), row(BTREE, "btree", "i")])
+        },
+    },
+    Generator {
+        name: "pg_tablespace",
+        rows: |_| {
+            Ok(vec![vec![
+                ("oid", number(TABLESPACE)),
+                ("spcname", text("pg_default")),
+                ("spcowner", number(OWNER)),
+            ]])
+        },
+    },
+    Generator { name: "pg_database", rows: databases },
+    Generator {
+        name: "pg_settings",
+        rows: |known| Ok(SETTINGS.values().map(|s| setting(known, s)).collect()),
+    },
+    Generator { name: "pg_stat_activity", rows: |known| connection(known, activity) },
+    Generator { name: "pg_stat_gssapi", rows: |known| connection(known, |_, _| Vec::new()) },
+    Generator {
+        name: "pg_stat_ssl",
+        rows: |known| connection(known, |_, own| vec![("ssl", Cell::Flag(own.is_encrypted))]),
+    },
+    Generator {
+        name: "pg_stat_database",
+        rows: |known| {
+            Ok(vec![vec![("datid", number(DATABASE)), ("datname", text(&known.scope.slug))]])
+        },
+    },
+    Generator { name: "pg_timezone_names", rows: |_| Ok(zones()) },
+    Generator { name: "pg_timezone_abbrevs", rows: |_| Ok(abbreviations()) },
+    Generator { name: "pg_roles", rows: role },
+    Generator {
+        name: "pg_user",
+        rows: |known| {
+            Ok(vec![vec![
+                ("usename", text(&known.scope.session_settings.user)),
+                ("usesysid", number(OWNER)),
+            ]])
+        },
+    },
+];
+
+fn keyword(word: &str) -> SparseRow {
+    let word = word.to_lowercase();
+    let (code, category) =
+        if identifiers::is_reserved(&word) { ("R", "reserved") } else { ("U", "unreserved") };
+    vec![("word", text(word)), ("catcode", text(code)), ("catdesc", text(category))]
+}
+
+fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |(name, oid): (&String, i64)| {
+        vec![
+            ("oid", number(oid)),
+            ("datname", text(name)),
+            ("datdba", number(OWNER)),
+            // UTF-8.
+            ("encoding", number(6)),
+            ("datlocprovider", text("c")),
+            ("datallowconn", Cell::Flag(true)),
+            ("datconnlimit", number(-1)),
+            ("dattablespace", number(TABLESPACE)),
+            ("datcollate", text("C")),
+            ("datctype", text("C")),
+        ]
+    };
+    let backend = known.scope.session_settings.backend.as_ref();
+    let alias = backend.and_then(|backend| backend.database_alias.as_ref());
+    Ok([&known.scope.slug].into_iter().chain(alias).zip(DATABASE..).map(row).collect())
+}
+
+/// Lists only the current user.
+fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    Ok(vec![vec![
+        ("oid", number(OWNER)),
+        ("rolname", text(&known.scope.session_settings.user)),
+        ("rolinherit", Cell::Flag(true)),
+        ("rolcanlogin", Cell::Flag(true)),
+        ("rolconnlimit", number(-1)),
+    ]])
+}
+
+fn setting(known: &Metadata<'_>, s: &Setting) -> SparseRow {
+    let now = value(known.scope, s.name).unwrap_or_default();
+    let mut row = vec![
+        ("name", text(s.shown)),
+        ("source", text(if now == s.default { "default" } else { "session" })),
+        ("setting", text(now)),
+        ("short_desc", text(s.about)),
+        ("context", text(if s.is_fixed() { "internal" } else { "user" })),
+        ("vartype", text(s.standard.map_or("string", |standard| standard.kind))),
+        ("boot_val", text(s.default)),
+        ("reset_val", text(s.default)),
+    ];
+    if let Some(standard) = s.standard {
+        let limits =
+            [("unit", standard.unit), ("min_val", standard.min), ("max_val", standard.max)];
+        row.extend(limits.map(|(column, v)| (column, maybe(Some(v).filter(|v| !v.is_empty())))));
+        if standard.kind == "enum" {
+            row.push((
+                "enumvals",
+                Cell::Texts(standard.choices.split(',').map(str::to_owned).collect()),
+            ));
+        }
+    }
+    row
+}
+
+/// Lists only the current connection.
+fn connection(
+    known: &Metadata<'_>,
+    columns: fn(&Metadata<'_>, &Backend) -> SparseRow,
+) -> Result<Vec<SparseRow>> {
+    let row = |own: &Backend| [vec![("pid", number(own.pid))], columns(known, own)].concat();
+    Ok(known.scope.session_settings.backend.as_deref().map(row).into_iter().collect())
+}
+
+fn activity(known: &Metadata<'_>, own: &Backend) -> SparseRow {
+    let mut row = vec![
+        ("datid", number(DATABASE)),
+        ("datname", text(&known.scope.slug)),
+        ("usesysid", number(OWNER)),
+        ("usename", text(&known.scope.session_settings.user)),
+        ("application_name", maybe(value(known.scope, "application_name"))),
+        ("client_addr", text(own.client.ip())),
+        ("client_port", number(own.client.port())),
+        ("backend_start", number(own.connected_at)),
+        ("state", text("active")),
+        ("backend_type", text("client backend")),
+    ];
+    row.extend(["leader_pid", "backend_xid", "backend_xmin", "query_id"].map(|c| (c, Cell::Null)));
+    row
+}
+
+fn offset_row(offset: &TzOffset) -> SparseRow {
+    vec![
+        ("abbrev", text(offset)),
+        ("utc_offset", text(format!("{} seconds", offset.fix().local_minus_utc()))),
+        ("is_dst", Cell::Flag(!offset.dst_offset().is_zero())),
+    ]
+}
+
+fn zones() -> Vec<SparseRow> {
+    let now = Utc::now().naive_utc();
+    let rows = TZ_VARIANTS.iter().map(|zone| {
+        [vec![("name", text(zone.name()))], offset_row(&zone.offset_from_utc_datetime(&now))]
+            .concat()
+    });
+    rows.collect()
+}
+
+/// Lists the abbreviations of both seasons. An ambiguous one has its most common meaning.
+fn abbreviations() -> Vec<SparseRow> {
+    let (now, mut all) = (Utc::now().naive_utc(), BTreeMap::<String, Vec<TzOffset>>::new());
+    for at in [0, 120, 240].map(|days| now + Days::new(days)) {
+        for offset in TZ_VARIANTS.iter().map(|zone| zone.offset_from_utc_datetime(&at)) {
+            if let Some(name) = offset.abbreviation() {
+                all.entry(name.to_owned()).or_default().push(offset);
+            }
+        }
+    }
+    let common = all.values().filter_map(|uses| {
+        uses.iter().max_by_key(|one| uses.iter().filter(|other| other.fix() == one.fix()).count())
+    });
+    common.map(offset_row).collect()
+}
