@@ -1,5 +1,7 @@
 //! Sessions for other protocols, with the authentication, limits and plan cache of Flight SQL.
 
+mod write;
+
 use std::sync::Arc;
 
 use arrow_schema::{DataType, SchemaRef};
@@ -102,7 +104,7 @@ impl SqlSession {
 
     /// Ends the transaction, if any.
     pub fn end_transaction(&self) {
-        self.caller.state.transact(false, None);
+        self.caller.state.transact(None, None);
     }
 
     /// Returns the names of a query's parameters and the types that can be inferred.
@@ -113,7 +115,7 @@ impl SqlSession {
     /// Returns the columns of a query, which may have unbound parameters.
     pub async fn describe(&self, sql: &str) -> Result<SchemaRef, Error> {
         let (query, planned) = self.plan(sql).await?;
-        query.schema(&planned).await
+        query.schema_with_origins(&planned).await
     }
 
     async fn plan(&self, sql: &str) -> Result<(QuerySession, Planned), Error> {
@@ -129,9 +131,11 @@ impl SqlSession {
     /// session.
     pub async fn bind(&self, sql: &str, handle: Option<Uuid>) -> Result<BoundQuery, Error> {
         let caller = self.current_caller()?;
+        self.service.pin_snapshot(&caller.state).await?;
         let claims = self.service.new_claims(&caller, Use::Ticket, sql.to_owned(), None, None);
+        let handle = handle.filter(|_| self.draft().is_empty());
         let ready = Box::pin(self.service.plan_latest(&caller, &claims, handle)).await?;
-        let schema = ready.query.schema(&ready.planned).await?;
+        let schema = ready.query.schema_with_origins(&ready.planned).await?;
         Ok(BoundQuery { schema, passport: Arc::clone(&ready.passport), ready })
     }
 

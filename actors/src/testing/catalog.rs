@@ -135,6 +135,7 @@ impl World {
             plan: "standard".into(),
             status: Status::Active,
             created_at: 0,
+            postgres_compatibility: false,
         };
         let system = record(1, "system");
         let admin = User {
@@ -154,6 +155,7 @@ impl World {
             created_at: 0,
             expires_at: None,
             revoked_at: None,
+            scram: None,
         };
         let ticket_key = RingKey { id: 1, sealed: vec![1], created_at: 0 };
         let id = ClusterId::generate();

@@ -346,6 +346,7 @@ fn tenant_record(slug: &str) -> Tenant {
         plan,
         status: Status::Active,
         created_at: 0,
+        postgres_compatibility: false,
     }
 }
 

@@ -63,7 +63,14 @@ impl SqlState {
     pub(crate) const DATA_CORRUPTED: Self = Self("XX001");
 
     pub(crate) fn error(self, message: impl Into<String>) -> SqlError {
-        SqlError { state: self, message: message.into(), is_fatal: false, routine: None }
+        SqlError {
+            state: self,
+            message: message.into(),
+            is_fatal: false,
+            routine: None,
+            subject: None,
+            position: None,
+        }
     }
 
     pub(crate) fn fatal(self, message: impl Into<String>) -> SqlError {
@@ -80,6 +87,10 @@ pub(crate) struct SqlError {
     pub(crate) is_fatal: bool,
     /// The function of PostgreSQL that reports this error, if drivers check it.
     pub(crate) routine: Option<&'static str>,
+    /// The name or value that the error is about.
+    pub(crate) subject: Option<String>,
+    /// The number of the character in the client's text at which the error occurs, from 1.
+    pub(crate) position: Option<usize>,
 }
 
 impl SqlError {
@@ -91,12 +102,14 @@ impl SqlError {
 
     /// Returns the fields of an `ErrorResponse` or `NoticeResponse`.
     pub(crate) fn fields(&self, severity: &str) -> Vec<(u8, String)> {
+        let position = self.position.map(|at| at.to_string());
         let mut fields = vec![
             (b'S', severity),
             (b'V', severity),
             (b'C', self.state.0),
             (b'M', self.message.as_str()),
         ];
+        fields.extend(position.as_deref().map(|at| (b'P', at)));
         fields.extend(self.routine.map(|routine| (b'R', routine)));
         fields.into_iter().map(|(kind, text)| (kind, text.replace('\0', "\\0"))).collect()
     }
@@ -146,6 +159,7 @@ const PHRASES: &[(&[&str], SqlState)] = &[
     (&["regular expression"], SqlState::INVALID_REGEX),
     (&["is not a variable"], SqlState::UNDEFINED_OBJECT),
     (&["unrecognized configuration"], SqlState::UNDEFINED_OBJECT),
+    (&["unknown session option"], SqlState::UNDEFINED_OBJECT),
     (&["unsupported sql type"], SqlState::UNDEFINED_OBJECT),
     (&["; the limit is"], SqlState::LIMIT_EXCEEDED),
     (&["not implemented"], SqlState::NOT_SUPPORTED),
@@ -174,7 +188,9 @@ impl From<Error> for SqlError {
             ErrorCode::DataLoss => SqlState::DATA_CORRUPTED,
             ErrorCode::Internal => SqlState::INTERNAL,
         };
-        state.error(e.message)
+        let name = e.arguments(reasons::UNDEFINED_COLUMN).or(e.arguments(reasons::UNDEFINED_TABLE));
+        let subject = name.and_then(|name| name.first().cloned());
+        Self { subject, ..state.error(e.message) }
     }
 }
 

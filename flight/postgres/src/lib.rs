@@ -1,4 +1,4 @@
-//! A read-only PostgreSQL listener on the sessions of `lakewright_flight`.
+//! A PostgreSQL listener on the sessions of `lakewright_flight`.
 //!
 //! `pgwire` encodes and decodes the messages. The connection loop is here, because it limits
 //! message sizes, watches for disconnects during a query, and shares portals with SQL cursors.
@@ -6,6 +6,7 @@
 mod connection;
 mod error;
 mod registry;
+mod scram;
 mod server;
 mod startup;
 mod statement;

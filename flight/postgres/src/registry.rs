@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::TenantId;
+use lakewright_proto::{TenantId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -23,6 +23,7 @@ pub struct Limits {
 
 struct Entry {
     tenant: TenantId,
+    user: UserId,
     secret: i32,
     cancel: watch::Sender<()>,
 }
@@ -40,7 +41,12 @@ pub(crate) struct Registration {
 }
 
 impl Registry {
-    pub(crate) fn admit(&self, tenant: TenantId, limits: &Limits) -> Result<Registration> {
+    pub(crate) fn admit(
+        &self,
+        tenant: TenantId,
+        user: UserId,
+        limits: &Limits,
+    ) -> Result<Registration> {
         let mut all = self.0.lock();
         let own = all.values().filter(|entry| entry.tenant == tenant).count();
         for (open, limit, setting) in [
@@ -61,8 +67,15 @@ impl Registry {
             }
         };
         let (secret, (cancel, cancelled)) = (rand::random(), watch::channel(()));
-        all.insert(pid, Entry { tenant, secret, cancel });
+        all.insert(pid, Entry { tenant, user, secret, cancel });
         Ok(Registration { pid, secret, cancelled, registry: self.clone() })
+    }
+
+    /// Cancels the query of a user's connection, and returns whether there is such a connection.
+    pub(crate) fn cancel_own(&self, pid: i32, owner: (TenantId, UserId)) -> bool {
+        let all = self.0.lock();
+        let entry = all.get(&pid).filter(|entry| (entry.tenant, entry.user) == owner);
+        entry.inspect(|entry| entry.cancel.send_replace(())).is_some()
     }
 
     pub(crate) fn cancel(&self, pid: i32, secret: Option<i32>) {

@@ -30,7 +30,9 @@ pub async fn serve(
     limits: Limits,
     stop: CancellationToken,
 ) {
-    let listener = Arc::new(Listener { sql, tls, limits, registry: Registry::default() });
+    let started_at = chrono::Utc::now().timestamp_micros();
+    let listener =
+        Arc::new(Listener { sql, tls, limits, started_at, registry: Registry::default() });
     let logins = Arc::new(Semaphore::new(MAX_LOGINS));
     while let Ok(permit) = Arc::clone(&logins).acquire_owned().await {
         match stop.run_until_cancelled(sockets.next()).await.flatten() {
@@ -62,9 +64,9 @@ async fn run(
     stop: CancellationToken,
 ) -> Result<()> {
     let deadline = Instant::now() + LOGIN_TIMEOUT;
-    let (mut reader, mut writer, is_encrypted) =
+    let (mut reader, mut writer, channel) =
         timeout_at(deadline, listener.negotiate(tcp)).await.map_err(io::Error::from)??;
-    let login = timeout_at(deadline, listener.login(&mut reader, &mut writer, is_encrypted)).await;
+    let login = timeout_at(deadline, listener.login(&mut reader, &mut writer, &channel)).await;
     let ended = match login.map_err(io::Error::from)? {
         Ok(Some((session, registration))) => {
             drop(permit);

@@ -1,8 +1,13 @@
 //! The start of a connection: TLS negotiation, authentication and startup options.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
 
+use lakewright_flight::session::auth::Account;
 use lakewright_flight::{Options, SqlService, SqlSession};
+use lakewright_query::{Backend, COMPATIBILITY};
+use parking_lot::Mutex;
 use pgwire::messages::startup::{
     Authentication, GssEncRequest, NegotiateProtocolVersion, SslRequest,
 };
@@ -10,9 +15,10 @@ use pgwire::messages::{PgWireFrontendMessage as Frontend, ProtocolVersion};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use crate::connection::settings::set_option;
+use crate::connection::settings::{set_option, UserControl};
 use crate::error::{Result, SqlError, SqlState};
 use crate::registry::{Limits, Registration, Registry};
+use crate::scram;
 use crate::transport::{split, Reader, Tls, Writer};
 
 /// The user name that matches the owner of any token.
@@ -29,11 +35,24 @@ pub(crate) struct Listener {
     pub(crate) tls: Option<Box<dyn Tls>>,
     pub(crate) limits: Limits,
     pub(crate) registry: Registry,
+    /// In microseconds since 1970.
+    pub(crate) started_at: i64,
+}
+
+/// How a client is connected.
+pub(crate) struct Channel {
+    server: SocketAddr,
+    client: SocketAddr,
+    is_encrypted: bool,
+    /// The certificate's hash for channel binding.
+    end_point: Option<Vec<u8>>,
 }
 
 impl Listener {
-    /// Handles encryption requests, and returns the connection and whether it is encrypted.
-    pub(crate) async fn negotiate(&self, mut tcp: TcpStream) -> Result<(Reader, Writer, bool)> {
+    /// Handles encryption requests.
+    pub(crate) async fn negotiate(&self, mut tcp: TcpStream) -> Result<(Reader, Writer, Channel)> {
+        let (server, client) = (tcp.local_addr()?, tcp.peer_addr()?);
+        let plain = Channel { server, client, is_encrypted: false, end_point: None };
         let mut head = [0; 8];
         tcp.peek(&mut head).await?;
         let direct = self.tls.as_ref().filter(|_| head[0] == TLS_HANDSHAKE);
@@ -50,12 +69,13 @@ impl Listener {
             }
             if !wants_tls && !GssEncRequest::is_gss_enc_request_packet(&head) {
                 let (reader, writer) = split(Box::new(tcp), &head, self.limits.query_timeout);
-                return Ok((reader, writer, false));
+                return Ok((reader, writer, plain));
             }
             tcp.write_all(b"N").await?;
         };
-        let (reader, writer) = split(tls.upgrade(tcp).await?, &[], self.limits.query_timeout);
-        Ok((reader, writer, true))
+        let (socket, end_point) = tls.upgrade(tcp).await?;
+        let (reader, writer) = split(socket, &[], self.limits.query_timeout);
+        Ok((reader, writer, Channel { is_encrypted: true, end_point, ..plain }))
     }
 
     /// Authenticates the client. Returns `None` after a cancel request.
@@ -63,7 +83,7 @@ impl Listener {
         &self,
         reader: &mut Reader,
         writer: &mut Writer,
-        is_encrypted: bool,
+        channel: &Channel,
     ) -> Result<Option<(SqlSession, Registration)>> {
         let startup = match reader.next().await?.message {
             Frontend::Startup(startup) => startup,
@@ -74,7 +94,7 @@ impl Listener {
             }
             _ => return Err(SqlState::PROTOCOL_VIOLATION.fatal("expected a startup message")),
         };
-        if self.tls.is_some() && !is_encrypted {
+        if self.tls.is_some() && !channel.is_encrypted {
             return Err(SqlState::INVALID_AUTHORIZATION
                 .fatal("this server requires TLS; connect with sslmode=verify-full"));
         }
@@ -88,17 +108,29 @@ impl Listener {
                 .send(&NegotiateProtocolVersion::new(version, extensions.into_keys().collect()))?;
         }
         let user = parameters.remove("user").unwrap_or_default();
-        let session = self.authenticate(reader, writer, &user).await?;
-        let slug = session.user().slug.as_str();
         let database = parameters.remove("database").unwrap_or_default();
+        let session = self.authenticate(reader, writer, channel, &user, &database).await?;
+        let slug = session.user().slug.as_str();
         // Clients default to the user name.
         if ![slug, ANY_DATABASE, user.as_str(), ""].contains(&database.as_str()) {
             return Err(SqlState::UNDEFINED_DATABASE.fatal(format!(
                 "database {database:?} does not exist; this token can access only {slug:?}"
             )));
         }
-        let registration = self.registry.admit(session.user().tenant_id, &self.limits)?;
-        let mut options = Options::postgres(registration.pid);
+        let who = session.user();
+        let registration = self.registry.admit(who.tenant_id, who.user_id, &self.limits)?;
+        let mut options = Options::postgres(Arc::new(Backend {
+            pid: registration.pid,
+            database_alias: Some(database).filter(|name| !name.is_empty() && name != slug),
+            server: channel.server,
+            client: channel.client,
+            is_encrypted: channel.is_encrypted,
+            listening_since: self.started_at,
+            connected_at: chrono::Utc::now().timestamp_micros(),
+            control: Box::new(UserControl { user: who.clone(), registry: self.registry.clone() }),
+            effects: Mutex::default(),
+        }));
+        options.set(slug, COMPATIBILITY, self.sql.is_compatible(who.tenant_id)?.then_some("on"))?;
         let switches = parse_switches(&parameters.remove("options").unwrap_or_default())?;
         for (name, value) in switches.into_iter().chain(parameters) {
             set_option(&mut options, slug, &name.to_lowercase(), Some(&value))?;
@@ -112,26 +144,44 @@ impl Listener {
         &self,
         reader: &mut Reader,
         writer: &mut Writer,
+        channel: &Channel,
         user: &str,
+        database: &str,
     ) -> Result<SqlSession> {
-        // The catalog has only the token's hash, from which no SCRAM verifier can be derived.
-        writer.send(&Authentication::CleartextPassword)?;
-        writer.flush().await?;
-        let Frontend::PasswordMessageFamily(message) = reader.next().await?.message else {
-            return Err(SqlState::PROTOCOL_VIOLATION.fatal("expected a password"));
+        let failed = |why: &str| {
+            SqlState::INVALID_PASSWORD.fatal(format!(
+                "password authentication failed: {why} (the password is an API token, and the user \
+                 is its owner's e-mail address or {ANY_USER:?})"
+            ))
         };
-        let token = message.into_password()?.password;
+        let token = match account(user, database) {
+            Some(account) if self.sql.offers_scram(account.clone()).await? => {
+                let end_point = channel.end_point.as_deref();
+                let proven = scram::exchange(&self.sql, reader, writer, account, end_point).await?;
+                proven.ok_or_else(|| failed("invalid token, user name or database"))?
+            }
+            _ => {
+                scram::ask(reader, writer, Authentication::CleartextPassword)
+                    .await?
+                    .into_password()?
+                    .password
+            }
+        };
         let session =
             self.sql.connect("postgres", (user != ANY_USER).then_some(user), &token).await;
         session.map_err(|e| match SqlError::from(e) {
-            e if e.state == SqlState::INVALID_PASSWORD => e.state.fatal(format!(
-                "password authentication failed: {} (the password is an API token, and the user \
-                 is its owner's e-mail address or {ANY_USER:?})",
-                e.message
-            )),
+            e if e.state == SqlState::INVALID_PASSWORD => failed(&e.message),
             e => e,
         })
     }
+}
+
+/// Returns what a login says about its token's owner, if anything.
+fn account(user: &str, database: &str) -> Option<Account> {
+    let (tenant, email) = user.split_once('/').unwrap_or((database, user));
+    let tenant = (![ANY_DATABASE, user, ""].contains(&tenant)).then(|| tenant.to_owned());
+    let email = (user != ANY_USER).then(|| email.to_owned());
+    (tenant.is_some() || email.is_some()).then_some(Account { tenant, email })
 }
 
 /// Parses `-c name=value` and `--name=value`. A backslash escapes the next character.

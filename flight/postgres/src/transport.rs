@@ -17,6 +17,8 @@ use crate::error::{Result, SqlError, SqlState};
 
 /// Maximum size of a client's message, and of a statement with its parameters.
 pub(crate) const MAX_MESSAGE_BYTES: usize = 1 << 20;
+/// Maximum size of a simple query. dbt sends 10,000 rows of a seed in one.
+const MAX_SCRIPT_BYTES: usize = 4 << 20;
 /// Output is sent once this much has accumulated.
 const FLUSH_BYTES: usize = 64 << 10;
 const READ_BYTES: usize = 8 << 10;
@@ -31,8 +33,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> Socket for S {}
 /// Encrypts connections.
 #[async_trait]
 pub trait Tls: Send + Sync {
-    /// Performs the server's side of the handshake.
-    async fn upgrade(&self, tcp: TcpStream) -> io::Result<Box<dyn Socket>>;
+    /// Performs the server's side of the handshake. Also returns the certificate's hash for channel
+    /// binding, if its signature algorithm defines one.
+    async fn upgrade(&self, tcp: TcpStream) -> io::Result<(Box<dyn Socket>, Option<Vec<u8>>)>;
 }
 
 /// Splits a connection whose first bytes, `received`, were already read.
@@ -105,10 +108,10 @@ impl Reader {
         if !self.context.awaiting_frontend_startup {
             let Some(&[kind, a, b, c, d]) = self.buffer.get(..5) else { return Ok(None) };
             let length = u32::from_be_bytes([a, b, c, d]) as usize;
-            if length > MAX_MESSAGE_BYTES {
-                return Err(SqlState::LIMIT_EXCEEDED.fatal(format!(
-                    "the message has {length} bytes; the limit is {MAX_MESSAGE_BYTES}"
-                )));
+            let limit = if kind == b'Q' { MAX_SCRIPT_BYTES } else { MAX_MESSAGE_BYTES };
+            if length > limit {
+                return Err(SqlState::LIMIT_EXCEEDED
+                    .fatal(format!("the message has {length} bytes; the limit is {limit}")));
             }
             if let (b'Q' | b'P', Some(body)) = (kind, self.buffer.get(5..=length)) {
                 is_utf8 = body.split(|byte| *byte == 0).take(2).all(|s| str::from_utf8(s).is_ok());

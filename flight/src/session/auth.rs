@@ -1,5 +1,7 @@
 //! Authentication by a basic-auth handshake or an `authorization` header on each call.
 
+use std::num::NonZeroU32;
+
 use base64::prelude::{Engine, BASE64_STANDARD_NO_PAD};
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
 use tonic::metadata::MetadataMap;
@@ -7,6 +9,28 @@ use tonic::Status;
 
 /// The name of this listener in the audit log.
 pub(crate) const PROTOCOL: &str = "flight_sql";
+
+/// The salt and iteration count of every SCRAM verifier. Stored tokens depend on them.
+pub const SCRAM_SALT: &[u8] = b"lakewright-token";
+/// See [`SCRAM_SALT`].
+pub const SCRAM_ITERATIONS: NonZeroU32 = NonZeroU32::MIN.saturating_add(4_095);
+
+/// What a login says about its token's owner.
+#[derive(Clone, Debug)]
+pub struct Account {
+    /// The tenant's slug.
+    pub tenant: Option<String>,
+    /// The user's e-mail address.
+    pub email: Option<String>,
+}
+
+/// The result of a valid SCRAM proof.
+pub struct Proven {
+    /// Takes the place of the token within this process.
+    pub credential: String,
+    /// The server's proof for the client.
+    pub signature: [u8; 32],
+}
 
 /// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +54,21 @@ pub trait Authenticate: Send + Sync + 'static {
     /// Authenticates an API token. If `user` is given, as `email` or `tenant/email`, the token must
     /// belong to that user. Denials are audited under the name `protocol`.
     fn login(&self, protocol: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error>;
+
+    /// Returns whether an account logs in with SCRAM. This may block.
+    fn offers_scram(&self, _account: &Account) -> Result<bool, Error> {
+        Ok(false)
+    }
+
+    /// Checks a client's proof of a SCRAM exchange. This may block.
+    fn verify_scram(
+        &self,
+        _account: &Account,
+        _message: &str,
+        _proof: &[u8; 32],
+    ) -> Result<Option<Proven>, Error> {
+        Ok(None)
+    }
 }
 
 /// Authenticates a request.

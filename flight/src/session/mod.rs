@@ -1,7 +1,9 @@
 //! Client authentication and session state.
 
-pub(crate) mod auth;
+pub mod auth;
 pub(crate) mod connection;
 pub(crate) mod dropped;
 pub(crate) mod options;
 pub(crate) mod store;
+pub mod transaction;
+mod values;

@@ -9,8 +9,11 @@ use std::time::Duration;
 use arrow_array::{RecordBatch, StringArray};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_proto::{Error, ErrorCode, Layer};
-use lakewright_query::{Requirements, SessionSettings};
+use lakewright_query::{posix_zone, Backend, Requirements, SessionSettings, COMPATIBILITY};
 use serde::{Deserialize, Serialize};
+
+use super::transaction::{Block, Modes};
+use super::values::{self, isolation, milliseconds, parse_bool, parse_duration, parse_ratio};
 
 /// A session's options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -39,9 +42,11 @@ pub struct Options {
     /// The transaction's catalog version. If `None`, each query reads the latest.
     #[serde(default)]
     pub(crate) snapshot: Option<u64>,
-    /// Whether the client uses the PostgreSQL protocol, which has no tickets.
     #[serde(skip)]
-    pub(crate) is_postgres: bool,
+    pub(crate) block: Block,
+    /// The connection, on the PostgreSQL listener, which has no tickets.
+    #[serde(skip)]
+    pub(crate) backend: Option<Arc<Backend>>,
 }
 
 /// The supported option names.
@@ -55,7 +60,10 @@ pub(crate) const NAMES: [&str; 7] = [
     "statement_timeout",
 ];
 /// The setting that holds the default isolation level.
-const ISOLATION: &str = "default_transaction_isolation";
+pub(crate) const ISOLATION: &str = "default_transaction_isolation";
+pub(crate) const READ_ONLY: &str = "default_transaction_read_only";
+/// Maximum total size of the names and values of a session's settings.
+const MAX_SETTING_BYTES: usize = 32 << 10;
 const LAYERS: [Layer; 5] =
     [Layer::Bronze, Layer::Silver, Layer::Gold, Layer::Platinum, Layer::System];
 
@@ -77,16 +85,45 @@ impl From<SetOptionError> for Error {
 
 impl Options {
     /// Returns the defaults of a PostgreSQL connection.
-    pub fn postgres(backend_pid: i32) -> Self {
-        let settings =
-            [("select_extra", "off".to_owned()), ("backend_pid", backend_pid.to_string())];
-        let settings = settings.map(|(name, value)| (name.to_owned(), value)).into();
-        Self { is_postgres: true, settings, ..Self::default() }
+    pub fn postgres(backend: Arc<Backend>) -> Self {
+        let settings = [("select_extra".to_owned(), "off".to_owned())].into();
+        Self { backend: Some(backend), settings, ..Self::default() }
     }
 
-    /// Returns whether the transaction reads a single snapshot.
-    pub fn has_snapshot(&self) -> bool {
+    /// Returns the modes that the client gave the transaction, without its snapshot.
+    pub fn modes(&self) -> Modes {
+        Modes { snapshot: None, ..self.block.modes }
+    }
+
+    /// Returns whether the client has asked for writes to be rejected.
+    pub fn is_read_only(&self) -> bool {
+        self.block.modes.is_read_only.unwrap_or_else(|| self.is_on(READ_ONLY))
+    }
+
+    pub(crate) fn is_on(&self, name: &str) -> bool {
+        self.settings.get(name).is_some_and(|value| value == "on")
+    }
+
+    /// Returns whether the transaction reads one snapshot although the client did not ask for that.
+    pub(crate) fn has_implicit_snapshot(&self) -> bool {
         self.snapshot.is_some()
+            && self.block.modes.is_repeatable.is_none()
+            && !self.settings.contains_key(ISOLATION)
+    }
+
+    /// Returns the connection, on the PostgreSQL listener.
+    pub fn backend(&self) -> Option<&Backend> {
+        self.backend.as_deref()
+    }
+
+    /// Returns whether dates and times are read as in every other session with the defaults.
+    pub(crate) fn has_default_dates(&self) -> bool {
+        self.zone.is_none() && !self.settings.contains_key("datestyle")
+    }
+
+    /// Returns the time zone in Arrow's format.
+    pub fn zone(&self) -> &str {
+        self.zone.as_deref().unwrap_or("UTC")
     }
 
     /// Returns the statement timeout.
@@ -123,6 +160,7 @@ impl Options {
                     .filter(|v| !v.is_empty())
                     .map(|v| layer(v).ok_or_else(|| wrong(v)))
                     .transpose()?;
+                self.settings.remove("search_path");
             }
             "fresh" => self.fresh = value.map_or(Ok(false), parse_bool)?,
             "require_quality" => self.require.quality = value.map(parse_ratio).transpose()?,
@@ -130,64 +168,93 @@ impl Options {
                 self.require.freshness = value.map(parse_duration).transpose()?
             }
             "timezone" => {
-                let zone = value
-                    .map(lakewright_query::time_zone)
-                    .transpose()
-                    .map_err(SetOptionError::Value)?
-                    .flatten();
-                self.zone = zone.map(|z| z.to_string());
+                let is_posix = self.backend.is_some() && self.is_on(COMPATIBILITY);
+                self.zone = value.map(|v| values::time_zone(v, is_posix)).transpose()?.flatten();
             }
             "statement_timeout" => {
                 self.timeout = value.map(milliseconds).transpose()?.filter(|ms| *ms > 0)
             }
-            "search_path" => self.schema = value.and_then(first_of_path),
-            "transaction_isolation" | ISOLATION => {
-                self.settings_set(ISOLATION, value.map(isolation).transpose()?)
+            "search_path" => {
+                let path = value.map(values::search_path);
+                self.settings_set(name, path.as_ref().map(|path| path.join(", ")))?;
+                let layer = |name: &String| LAYERS.into_iter().find(|l| l.as_str() == name);
+                self.schema = path.iter().flatten().find_map(layer);
             }
+            "transaction_isolation" | ISOLATION => {
+                self.settings_set(ISOLATION, value.map(isolation).transpose()?)?
+            }
+            custom if is_custom(custom) => self.settings_set(custom, value.map(str::to_owned))?,
             other => {
                 let known = lakewright_query::setting(other).ok_or_else(|| {
                     SetOptionError::Name(format!(
-                        "unknown session option {other:?}; valid options are {}",
+                        "unknown session option {other:?}; valid options are {} and those in pg_settings",
                         NAMES.join(", ")
                     ))
                 })?;
+                // A date style without a field order keeps the current one.
+                let value = value.map(|value| match self.settings.get(other) {
+                    Some(current) if other == "datestyle" => format!("{current}, {value}"),
+                    _ => value.to_owned(),
+                });
                 self.settings_set(
                     known.name,
-                    value.map(|v| known.validate(v)).transpose().map_err(SetOptionError::Value)?,
-                );
+                    value.map(|v| known.validate(&v)).transpose().map_err(SetOptionError::Value)?,
+                )?;
             }
         }
         Ok(())
     }
 
-    fn settings_set(&mut self, name: &str, value: Option<String>) {
+    fn settings_set(&mut self, name: &str, value: Option<String>) -> Result<(), SetOptionError> {
+        let others = self.settings.iter().filter(|(other, _)| *other != name);
+        let used: usize = others.map(|(name, value)| name.len() + value.len()).sum();
+        if value.as_ref().is_some_and(|value| used + name.len() + value.len() > MAX_SETTING_BYTES) {
+            return Err(SetOptionError::Value(format!(
+                "a session's settings are limited to {MAX_SETTING_BYTES} bytes; reset some"
+            )));
+        }
         match value {
             Some(value) => self.settings.insert(name.to_owned(), value),
             None => self.settings.remove(name),
         };
+        Ok(())
     }
 
     /// Returns whether transactions read a single snapshot by default.
     pub(crate) fn reads_one_snapshot(&self) -> bool {
-        self.settings.get(ISOLATION).is_none_or(|level| level == "repeatable read")
+        self.settings
+            .get(ISOLATION)
+            .map_or(!self.is_on(COMPATIBILITY), |level| level == "repeatable read")
     }
 
     /// Returns the user and settings visible to SQL session functions.
     pub(crate) fn session_settings(&self, user: &str) -> SessionSettings {
         let mut settings = self.settings.clone();
         settings.extend(self.timeout.map(|ms| ("statement_timeout".to_owned(), ms.to_string())));
-        let level = match self.snapshot {
-            Some(_) => None,
-            None if self.transaction => Some("read committed".to_owned()),
-            None => self.settings.get(ISOLATION).cloned(),
-        };
-        settings.extend(level.map(|level| ("transaction_isolation".to_owned(), level)));
+        let by_default = self.reads_one_snapshot();
+        let is_repeatable = if self.transaction { self.snapshot.is_some() } else { by_default };
+        for (name, is_repeatable) in
+            [(ISOLATION, by_default), ("transaction_isolation", is_repeatable)]
+        {
+            settings
+                .extend((!is_repeatable).then(|| (name.to_owned(), "read committed".to_owned())));
+        }
+        let is_postgres = self.backend.is_some();
+        if is_postgres {
+            for (name, is_on) in
+                [(READ_ONLY, self.is_on(READ_ONLY)), ("transaction_read_only", self.is_read_only())]
+            {
+                settings.insert(name.to_owned(), if is_on { "on" } else { "off" }.to_owned());
+            }
+        }
         SessionSettings {
             user: user.to_owned(),
             zone: self.zone.as_deref().map(Arc::from),
             // The PostgreSQL listener times each fetch of a cursor separately.
-            timeout: self.statement_timeout().filter(|_| !self.is_postgres),
-            is_postgres: self.is_postgres,
+            timeout: self.statement_timeout().filter(|_| !is_postgres),
+            is_postgres,
+            backend: self.backend.clone(),
+            has_implicit_snapshot: self.has_implicit_snapshot(),
             settings,
         }
     }
@@ -200,97 +267,22 @@ impl Options {
             "fresh" => self.fresh.then(|| "true".to_owned()),
             "require_quality" => self.require.quality.map(|q| q.to_string()),
             "require_freshness" => self.require.freshness.map(|us| format!("{}s", us as f64 / 1e6)),
+            "timezone" if self.backend.is_some() => self.zone.as_deref().map(posix_zone),
             "timezone" => self.zone.clone(),
             "statement_timeout" => self.timeout.map(|ms| ms.to_string()),
-            "search_path" => self.get(catalog, "schema"),
+            "search_path" if self.backend.is_none() || !self.settings.contains_key(name) => {
+                self.get(catalog, "schema")
+            }
             name => self.settings.get(name).cloned(),
         }
     }
 }
 
-/// Returns the first existing schema in a search path. As in PostgreSQL, unknown schemas (here
-/// including `public`) are skipped.
-fn first_of_path(path: &str) -> Option<Layer> {
-    let names = path.split(',').map(|name| name.trim().trim_matches(['"', '\'']));
-    names
-        .filter_map(|name| LAYERS.into_iter().find(|l| l.as_str().eq_ignore_ascii_case(name)))
-        .next()
-}
-
-fn isolation(level: &str) -> Result<String, SetOptionError> {
-    match level.to_ascii_lowercase().as_str() {
-        "serializable" | "repeatable read" => Ok("repeatable read".to_owned()),
-        "read committed" | "read uncommitted" => Ok("read committed".to_owned()),
-        _ => Err(SetOptionError::Value(format!(
-            "invalid isolation level {level:?}; use REPEATABLE READ or READ COMMITTED"
-        ))),
-    }
-}
-
-/// Parses a duration. A number without a unit means milliseconds.
-fn milliseconds(text: &str) -> Result<u64, SetOptionError> {
-    let wrong = || {
-        SetOptionError::Value(format!(
-            "statement_timeout must be a number of milliseconds or a duration such as '30s', \
-             not {text:?}"
-        ))
-    };
-    let amount = text.trim().trim_end_matches(char::is_alphabetic).trim_end();
-    if amount == "0" {
-        return Ok(0);
-    }
-    text.trim().parse().or_else(|_| {
-        parse_duration(text).map_err(|_| wrong()).map(|us| (us / 1_000).unsigned_abs())
-    })
-}
-
-fn parse_bool(text: &str) -> Result<bool, SetOptionError> {
-    match text.to_ascii_lowercase().as_str() {
-        "true" | "on" | "1" => Ok(true),
-        "false" | "off" | "0" | "" => Ok(false),
-        _ => Err(SetOptionError::Value(format!("fresh must be true or false, not {text:?}"))),
-    }
-}
-
-fn parse_ratio(text: &str) -> Result<f64, SetOptionError> {
-    let number = text.parse::<f64>().ok().filter(|q| (0.0..=1.0).contains(q));
-    number.ok_or_else(|| {
-        SetOptionError::Value(format!(
-            "require_quality must be a number from 0 to 1 such as 0.98, not {text:?}"
-        ))
-    })
-}
-
-/// Parses a duration such as `90s` or `1h 30m` into microseconds.
-fn parse_duration(text: &str) -> Result<i64, SetOptionError> {
-    let wrong = || {
-        SetOptionError::Value(format!(
-            "require_freshness must be a duration such as '90s', '15m', '1h 30m' or '2d', not \
-             {text:?}"
-        ))
-    };
-    let mut rest = text.trim();
-    let mut total = 0f64;
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !(c.is_ascii_digit() || c == '.')).ok_or_else(wrong)?;
-        let number: f64 = rest[..digits].parse().map_err(|_| wrong())?;
-        rest = rest[digits..].trim_start();
-        let letters = rest.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(rest.len());
-        let unit = match rest[..letters].to_ascii_lowercase().as_str() {
-            "ms" => 1e3,
-            "s" | "sec" | "second" | "seconds" => 1e6,
-            "m" | "min" | "minute" | "minutes" => 60e6,
-            "h" | "hour" | "hours" => 3_600e6,
-            "d" | "day" | "days" => 86_400e6,
-            _ => return Err(wrong()),
-        };
-        total += number * unit;
-        rest = rest[letters..].trim_start();
-    }
-    if total <= 0.0 || total > i64::MAX as f64 {
-        return Err(wrong());
-    }
-    Ok(total as i64)
+/// Returns whether a name is an application's own, such as `app.user_id`.
+pub(crate) fn is_custom(name: &str) -> bool {
+    let is_word =
+        |part: &str| !part.is_empty() && part.chars().all(|c| c.is_alphanumeric() || c == '_');
+    name.contains('.') && name.split('.').all(is_word) && !name.starts_with("datafusion.")
 }
 
 /// Returns the result schema of session statements.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_query::views::Draft;
 use lakewright_query::Passport;
 use parking_lot::Mutex;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
@@ -15,6 +16,7 @@ use uuid::Uuid;
 use super::auth::SqlUser;
 use super::dropped::PendingDrops;
 use super::options::Options;
+use super::transaction::Block;
 
 /// The cookie name used by Flight SQL drivers.
 const COOKIE: &str = "arrow_flight_session_id";
@@ -29,6 +31,7 @@ pub(crate) struct Session {
     options: Mutex<Options>,
     last: Mutex<Option<Arc<Passport>>>,
     pub(crate) dropped: Mutex<PendingDrops>,
+    pub(crate) draft: Mutex<Arc<Draft>>,
 }
 
 impl Default for Session {
@@ -38,6 +41,7 @@ impl Default for Session {
             options: Mutex::default(),
             last: Mutex::default(),
             dropped: Mutex::default(),
+            draft: Mutex::default(),
         }
     }
 }
@@ -59,17 +63,22 @@ impl Session {
         Ok(())
     }
 
-    /// Begins a transaction that reads this version, or ends one.
-    pub(crate) fn transact(&self, transaction: bool, snapshot: Option<u64>) {
+    /// Begins or changes a transaction that reads `snapshot`, or ends it if there is no `block`.
+    pub(crate) fn transact(&self, block: Option<Block>, snapshot: Option<u64>) {
         let mut options = self.options.lock();
-        (options.transaction, options.snapshot) = (transaction, snapshot);
+        (options.transaction, options.snapshot) = (block.is_some(), snapshot);
+        options.block = block.unwrap_or_default();
     }
 
     /// Replaces all options without ending the transaction.
     pub(crate) fn restore(&self, saved: Options) {
         let mut options = self.options.lock();
-        *options =
-            Options { transaction: options.transaction, snapshot: options.snapshot, ..saved };
+        *options = Options {
+            transaction: options.transaction,
+            snapshot: options.snapshot,
+            block: options.block,
+            ..saved
+        };
     }
 
     pub(crate) fn last(&self) -> Option<Arc<Passport>> {

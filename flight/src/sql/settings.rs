@@ -9,8 +9,9 @@ use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::views::ViewStatement;
 use tonic::metadata::{Ascii, MetadataValue};
 
-use crate::session::options::{self, Options, NAMES};
+use crate::session::options::{self, is_custom, Options, ISOLATION, NAMES, READ_ONLY};
 use crate::session::store::Caller;
+use crate::session::transaction::Modes;
 use crate::state::FlightState;
 
 /// A session statement.
@@ -22,10 +23,12 @@ pub enum Setting {
     Show(String),
     /// `RESET ALL`, `DISCARD ALL`.
     Reset,
-    /// `BEGIN`, and whether it requests snapshot isolation, if specified.
-    Begin(Option<bool>),
-    /// `SET TRANSACTION`, with the same argument as `Begin`.
-    Transaction(Option<bool>),
+    /// `BEGIN`.
+    Begin(Modes),
+    /// `SET TRANSACTION`.
+    Transaction(Modes),
+    /// `SET SESSION CHARACTERISTICS` with more than one effect, as names and values.
+    Several(Vec<(String, Option<String>)>),
     /// `COMMIT`, `ROLLBACK`.
     End,
     /// `DROP TABLE name`, deferred until a replacement is ingested.
@@ -87,40 +90,22 @@ impl FlightState {
                 state.change(|o| o.set(&caller.slug, name, value.as_deref()))?
             }
             Setting::Reset => state.restore(Options::default()),
-            Setting::Begin(one) => {
-                state.transact(true, self.transaction_snapshot(&options, *one).await?)
-            }
-            // Outside a transaction, or without an isolation level, it changes nothing.
-            Setting::Transaction(one @ Some(_)) if options.transaction => {
-                state.transact(true, self.transaction_snapshot(&options, *one).await?)
+            Setting::Several(all) => state.change(|o| {
+                all.iter().try_for_each(|(name, value)| o.set(&caller.slug, name, value.as_deref()))
+            })?,
+            Setting::Begin(modes) => self.set_modes(state, *modes).await?,
+            Setting::Transaction(modes) if options.transaction || modes.snapshot.is_some() => {
+                self.set_modes(state, *modes).await?
             }
             Setting::Transaction(_) => {}
             Setting::End => {
-                state.transact(false, None);
+                state.transact(None, None);
                 state.dropped.lock().end()?;
             }
             Setting::View(view) => self.change_view(caller, view).await?,
             Setting::Drop(table) => self.drop_table(caller, table)?,
         }
         Ok(())
-    }
-
-    /// Returns the transaction's snapshot version, or `None` for READ COMMITTED.
-    async fn transaction_snapshot(
-        &self,
-        options: &Options,
-        one: Option<bool>,
-    ) -> Result<Option<u64>, Error> {
-        if !one.unwrap_or_else(|| options.reads_one_snapshot()) {
-            return Ok(None);
-        }
-        if options.snapshot.is_some() {
-            return Ok(options.snapshot);
-        }
-        if options.fresh {
-            self.current.catch_up().await?;
-        }
-        self.engine.version().map(Some)
     }
 }
 
@@ -145,6 +130,7 @@ pub fn setting(sql: &str) -> Result<Option<Setting>, Error> {
         "show" if NAMES.contains(&name(rest).as_str()) && !is_postgres(&name(rest)) => {
             Some(Setting::Show(name(rest)))
         }
+        "show" if is_custom(&name(rest)) => Some(Setting::Show(name(rest))),
         "begin" => Some(Setting::Begin(modes(
             strip_word(rest, "work").or_else(|| strip_word(rest, "transaction")).unwrap_or(rest),
         )?)),
@@ -168,7 +154,7 @@ pub fn setting(sql: &str) -> Result<Option<Setting>, Error> {
 }
 
 fn name(text: &str) -> String {
-    text.trim().trim_matches('"').to_ascii_lowercase()
+    text.trim().replace('"', "").to_ascii_lowercase()
 }
 
 /// Parses an optionally quoted `name` or `silver.name`.
@@ -183,7 +169,7 @@ fn table_of_silver(text: &str) -> Option<String> {
 }
 
 fn is_postgres(name: &str) -> bool {
-    lakewright_query::setting(name).is_some()
+    lakewright_query::setting(name).is_some() || is_custom(name)
 }
 
 fn reset(rest: &str) -> Setting {
@@ -198,32 +184,41 @@ fn set(rest: &str) -> Result<Setting, Error> {
     let bad =
         || invalid(format!("expected SET name = value; session options are {}", NAMES.join(", ")));
     if let Some(rest) = strip_word(rest, "session characteristics as transaction") {
-        let isolation = modes(rest)?
-            .map(|one| if one { "repeatable read" } else { "read committed" }.to_owned());
-        // Without an isolation level this has no effect, as transactions are read-only.
-        let name = if isolation.is_some() {
-            "default_transaction_isolation"
-        } else {
-            "default_transaction_read_only"
-        };
-        return Ok(Setting::Set(name.to_owned(), isolation));
+        let Modes { is_repeatable, is_read_only, .. } = modes(rest)?;
+        let level = is_repeatable
+            .map(|one| (ISOLATION, if one { "repeatable read" } else { "read committed" }));
+        let access = is_read_only.map(|is_on| (READ_ONLY, if is_on { "on" } else { "off" }));
+        let all = level.into_iter().chain(access);
+        let all: Vec<_> =
+            all.map(|(name, value)| (name.to_owned(), Some(value.to_owned()))).collect();
+        return Ok(match all.as_slice() {
+            [(name, value)] => Setting::Set(name.clone(), value.clone()),
+            _ => Setting::Several(all),
+        });
+    }
+    if let Some(id) = strip_word(rest, "transaction snapshot") {
+        let version = id
+            .trim_matches('\'')
+            .parse()
+            .map_err(|_| invalid(format!("invalid snapshot identifier {id}")))?;
+        return Ok(Setting::Transaction(Modes { snapshot: Some(version), ..Modes::default() }));
     }
     if let Some(rest) = strip_word(rest, "transaction") {
         return Ok(Setting::Transaction(modes(rest)?));
     }
     let rest = ["session", "local"].iter().find_map(|w| strip_word(rest, w)).unwrap_or(rest);
     if let Some(value) = strip_word(rest, "time zone") {
-        let value = strip_word(value, "interval").unwrap_or(value);
+        let (kind, value) = strip_word(value, "interval").map_or(("", value), |v| ("INTERVAL ", v));
         // Ignore an interval's field qualifier, such as HOUR TO MINUTE.
         let value = value
             .strip_prefix('\'')
             .and_then(|v| v.split_once('\''))
-            .map_or(value, |(inner, _)| inner);
+            .map_or(value.trim_matches('"'), |(inner, _)| inner);
         let is_own = ["local", "default"].iter().any(|w| value.eq_ignore_ascii_case(w));
         return if value.is_empty() {
             Err(bad())
         } else {
-            Ok(Setting::Set("timezone".to_owned(), (!is_own).then(|| value.to_owned())))
+            Ok(Setting::Set("timezone".to_owned(), (!is_own).then(|| format!("{kind}{value}"))))
         };
     }
     for (word, option) in [("names", "client_encoding"), ("schema", "schema")] {
@@ -259,32 +254,30 @@ fn strip_word<'a>(text: &'a str, words: &str) -> Option<&'a str> {
     Some(rest)
 }
 
-/// Parses transaction modes and returns whether they request snapshot isolation, if specified.
-fn modes(text: &str) -> Result<Option<bool>, Error> {
-    let mut one = None;
+fn modes(text: &str) -> Result<Modes, Error> {
+    let mut modes = Modes::default();
     for mode in text.split(',') {
         let mut rest = mode.trim();
         while !rest.is_empty() {
+            let level = |one| Modes { is_repeatable: Some(one), ..modes };
             let known = [
-                ("isolation level repeatable read", Some(true)),
-                ("isolation level serializable", Some(true)),
-                ("isolation level snapshot", Some(true)),
-                ("isolation level read committed", Some(false)),
-                ("isolation level read uncommitted", Some(false)),
-                ("read only", one),
-                // Write statements are rejected individually.
-                ("read write", one),
-                ("not deferrable", one),
-                ("deferrable", one),
+                ("isolation level repeatable read", level(true)),
+                ("isolation level serializable", level(true)),
+                ("isolation level snapshot", level(true)),
+                ("isolation level read committed", level(false)),
+                ("isolation level read uncommitted", level(false)),
+                ("read only", Modes { is_read_only: Some(true), ..modes }),
+                ("read write", Modes { is_read_only: Some(false), ..modes }),
+                ("not deferrable", modes),
+                ("deferrable", modes),
             ];
-            let found = known
-                .into_iter()
-                .find_map(|(words, is_one)| Some((strip_word(rest, words)?, is_one)));
-            (rest, one) =
+            let found =
+                known.into_iter().find_map(|(words, new)| Some((strip_word(rest, words)?, new)));
+            (rest, modes) =
                 found.ok_or_else(|| invalid(format!("invalid transaction mode {rest:?}")))?;
         }
     }
-    Ok(one)
+    Ok(modes)
 }
 
 /// Unquotes a value. `NONE`, `NULL`, `OFF` and `DEFAULT` reset an option; only `DEFAULT` resets a
@@ -362,7 +355,7 @@ mod tests {
         for (sql, expected) in [
             ("SET TIME ZONE 'Europe/Berlin'", set("timezone", "Europe/Berlin")),
             ("set session time zone -5", set("timezone", "-5")),
-            ("SET TIME ZONE INTERVAL '+02:00' HOUR TO MINUTE", set("timezone", "+02:00")),
+            ("SET TIME ZONE INTERVAL '+02:00' HOUR TO MINUTE", set("timezone", "INTERVAL +02:00")),
             ("SET TIMEZONE TO 'UTC'", set("timezone", "UTC")),
             ("SET TIME ZONE LOCAL", reset("timezone")),
             ("SET TIME ZONE DEFAULT", reset("timezone")),
@@ -376,7 +369,7 @@ mod tests {
             ("SET jit = off", set("jit", "off")),
             (
                 "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY",
-                reset("default_transaction_read_only"),
+                set("default_transaction_read_only", "on"),
             ),
             (
                 "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL READ COMMITTED",
@@ -391,18 +384,20 @@ mod tests {
 
     #[test]
     fn transactions_begin_and_end() {
+        let read_only =
+            |is_repeatable| Modes { is_repeatable, is_read_only: Some(true), snapshot: None };
         for (sql, expected) in [
-            ("BEGIN", Some(Setting::Begin(None))),
-            ("begin work;", Some(Setting::Begin(None))),
+            ("BEGIN", Some(Setting::Begin(Modes::default()))),
+            ("begin work;", Some(Setting::Begin(Modes::default()))),
             (
                 "BEGIN TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY",
-                Some(Setting::Begin(Some(true))),
+                Some(Setting::Begin(read_only(Some(true)))),
             ),
             (
                 "START TRANSACTION READ ONLY ISOLATION LEVEL READ COMMITTED",
-                Some(Setting::Begin(Some(false))),
+                Some(Setting::Begin(read_only(Some(false)))),
             ),
-            ("SET TRANSACTION READ ONLY", Some(Setting::Transaction(None))),
+            ("SET TRANSACTION READ ONLY", Some(Setting::Transaction(read_only(None)))),
             ("COMMIT", Some(Setting::End)),
             ("ROLLBACK TRANSACTION", Some(Setting::End)),
             ("END;", Some(Setting::End)),

@@ -119,6 +119,8 @@ impl FlightState {
             || ready.query.version() != version
             || ready.query.tenant() != caller.tenant_id
             || ready.query.withheld() != caller.hidden.as_slice()
+            // The passport must report a snapshot that has become outdated.
+            || options.has_implicit_snapshot() && version != self.engine.version()?
             // Views can change while a transaction keeps its version.
             || options.snapshot.is_some() && ready.query.views()?.may_be_read_by(&claims.sql)
         {
@@ -173,9 +175,10 @@ impl FlightState {
             first: options.schema,
             last,
             session_settings,
+            now_us: options.block.now_us,
             ..SessionRequest::default()
         };
-        self.engine.open(caller.tenant_id, ask).map_err(|e| match (e.code, options.snapshot) {
+        self.open_with_draft(caller, ask).map_err(|e| match (e.code, options.snapshot) {
             (ErrorCode::Unmet, Some(_)) => Error::new(
                 e.code,
                 format!(
@@ -368,7 +371,7 @@ impl FlightState {
         } else if let Some(constant) = self
             .plans
             .constant(caller.tenant_id, &claims.sql)
-            .filter(|_| claims.options.zone.is_none())
+            .filter(|_| claims.options.has_default_dates())
         {
             self.plans.keep(claims.query, claims.options.clone(), constant.ready);
             constant.schemas
@@ -383,8 +386,7 @@ impl FlightState {
             if is_reusable(&claims.sql, &planned)? {
                 let passport = Arc::new(query.passport(&planned).await?);
                 let ready = PlannedQuery { query, planned, passport };
-                // The result may depend on the time zone.
-                if claims.options.zone.is_none() && ready.is_constant(&claims.sql)? {
+                if claims.options.has_default_dates() && ready.is_constant(&claims.sql)? {
                     let constant = Constant { ready: ready.clone(), schemas: schemas.clone() };
                     self.plans.keep_constant(caller.tenant_id, &claims.sql, constant);
                 }

@@ -21,6 +21,7 @@ pub(super) fn tenant(t: &Tenant, pack: String) -> pb::Tenant {
         } as i32,
         created_at: Some(time(t.created_at)),
         pack,
+        postgres_compatibility: t.postgres_compatibility,
     }
 }
 

@@ -69,6 +69,7 @@ fn init(tenant_id: TenantId) -> Command {
             plan: name(),
             status,
             created_at: 0,
+            postgres_compatibility: false,
         },
         admin: User {
             id: user_id,
@@ -87,6 +88,7 @@ fn init(tenant_id: TenantId) -> Command {
             created_at: 0,
             expires_at: None,
             revoked_at: None,
+            scram: None,
         },
         token_hash: [0; 32],
         ticket_key: RingKey { id: 1, sealed: vec![0; 60], created_at: 0 },

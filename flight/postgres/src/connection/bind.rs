@@ -8,7 +8,7 @@ use super::settings::current;
 use super::state::Connection;
 use crate::error::{Result, SqlState};
 use crate::statement::command::Command;
-use crate::values::columns::{check_unchanged, Column, Formats};
+use crate::values::columns::{Column, Formats};
 
 impl Connection<'_> {
     /// Creates a portal for a statement without parameters, which may be derived from `prepared`.
@@ -39,9 +39,11 @@ impl Connection<'_> {
             Command::Query { sql, tag } => {
                 let (cursor, columns) =
                     self.plan(&sql, prepared.and_then(Prepared::cache_key)).await?;
-                let known = prepared.map_or(columns.as_slice(), |p| p.fix_columns(&columns));
-                check_unchanged(known, &columns)?;
-                (Some(known.to_vec()), Action::Query { cursor, tag })
+                let columns = match prepared {
+                    Some(prepared) => prepared.fix_columns(columns)?,
+                    None => columns,
+                };
+                (Some(columns), Action::Query { cursor, tag })
             }
             other => (self.columns_of(&other).await?, Action::Other(Some(other))),
         };
@@ -54,7 +56,8 @@ impl Connection<'_> {
         sql: &str,
         cache_key: Option<Uuid>,
     ) -> Result<(Cursor, Vec<Column>)> {
-        let query = self.session.bind(sql, cache_key).await?;
+        let sql = Box::pin(self.with_explain_options(sql)).await?;
+        let query = self.session.bind(&sql, cache_key).await?;
         for notice in &query.passport.notices {
             let level = current(&self.session, "client_min_messages").to_lowercase();
             if !matches!(level.as_str(), "warning" | "error") {
@@ -67,7 +70,7 @@ impl Connection<'_> {
 
     /// Returns the columns of a statement whose parameters have no values yet.
     pub(super) async fn describe(&mut self, prepared: &Prepared) -> Result<Option<Vec<Column>>> {
-        if let Some(known) = prepared.columns.get() {
+        if let Some(known) = prepared.columns.get().filter(|_| prepared.parameters.is_empty()) {
             return Ok(Some(known.clone()));
         }
         let written = Command::parse(&prepared.template.sql)?;
@@ -82,15 +85,23 @@ impl Connection<'_> {
             }
             columns => columns?,
         };
-        Ok(columns.map(|columns| prepared.fix_columns(&columns).to_vec()))
+        let Some(mut columns) = columns else { return Ok(None) };
+        if let Some(sql) = prepared.resampled(&columns)? {
+            let other = self.columns_of(&Command::parse(&sql)?).await.ok().flatten();
+            let mut other = other.iter().flatten();
+            columns = columns.into_iter().map(|column| column.agreeing(other.next())).collect();
+        }
+        // After an execution, its types count, even if the samples give others.
+        Ok(prepared.fix_columns(columns).ok().or_else(|| prepared.columns.get().cloned()))
     }
 
     async fn columns_of(&mut self, command: &Command) -> Result<Option<Vec<Column>>> {
         Ok(match command {
-            Command::Query { sql, .. } => Some(Column::all(&*self.session.describe(sql).await?)?),
-            Command::Show(column) | Command::SetConfig { column, .. } => {
-                Some(vec![Column::text(column)])
+            Command::Query { sql, .. } => {
+                let sql = Box::pin(self.with_explain_options(sql)).await?;
+                Some(Column::all(&*self.session.describe(&sql).await?)?)
             }
+            Command::Show(column) => Some(vec![Column::text(column)]),
             Command::Fetch { name, is_move: false, .. } => {
                 self.portals.get(name).and_then(|p| p.columns.clone())
             }

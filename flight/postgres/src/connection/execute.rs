@@ -41,17 +41,13 @@ impl Connection<'_> {
     async fn run_command(&mut self, command: Command, formats: &Formats) -> Result<()> {
         let tag = match command {
             Command::Empty => return self.out.send(&EmptyQueryResponse::new()),
+            Command::Write(statement) => return self.write(&statement).await,
             Command::Copy { sql, format } => return self.copy(&sql, &format).await,
             Command::Fetch { name, direction, is_move } => {
                 return self.fetch(name, direction, (!is_move).then_some(formats)).await
             }
             Command::Session(command) => self.change_session(command).await?,
             Command::Show(name) => self.send_option(&name).map(|()| "SHOW")?,
-            Command::SetConfig { assignment, .. } => {
-                self.assign(&assignment).await?;
-                self.send_option(&assignment.name)?;
-                "SELECT 1"
-            }
             Command::Declare { name, sql, is_binary, is_held } => {
                 if !is_held && !self.is_in_script {
                     self.require_transaction("DECLARE CURSOR")?;
@@ -90,8 +86,9 @@ impl Connection<'_> {
         kind: u8,
         mut put: impl FnMut(&mut BytesMut, &[Cells], usize) + Send,
     ) -> Result<usize> {
-        let (zone, mut count) = (current(&self.session, "timezone"), 0);
+        let (zone, mut count) = (self.session.options().zone().to_owned(), 0);
         while let Some(batch) = cursor.next(&self.session, limit - count).await? {
+            self.apply_effects().await?;
             let mut cells = Vec::with_capacity(columns.len());
             for (at, (values, column)) in batch.columns().iter().zip(columns).enumerate() {
                 cells.push(encode(values, &column.of, formats.is_binary(at), &zone)?);
@@ -102,6 +99,7 @@ impl Connection<'_> {
             }
             count += batch.num_rows();
         }
+        self.apply_effects().await?;
         Ok(count)
     }
 
@@ -128,6 +126,7 @@ impl Connection<'_> {
             }
             None => ("MOVE", cursor.skip(&self.session, limit).await?),
         };
+        self.apply_effects().await?;
         self.portals.insert(name, portal);
         self.out.complete(format!("{verb} {count}"))
     }

@@ -20,9 +20,11 @@ use super::portal::Action;
 use super::prepared::Prepared;
 use super::settings::reported;
 use super::state::Connection;
+use super::write::dbt_model;
 use crate::error::{Result, SqlError, SqlState};
 use crate::registry::Registration;
 use crate::statement::command::Command;
+use crate::statement::position::start_of;
 use crate::statement::template::Template;
 use crate::statement::tokens::{split, truncate_name};
 use crate::transport::{Reader, Request};
@@ -110,6 +112,7 @@ impl Connection<'_> {
         if error.is_fatal {
             return Err(error);
         }
+        self.take_effects();
         match self.status {
             TransactionStatus::Idle => self.finish_transaction(false),
             _ => self.status = TransactionStatus::Error,
@@ -153,21 +156,24 @@ impl Connection<'_> {
         }
     }
 
-    async fn on_query(&mut self, sql: &str) -> Result<()> {
+    async fn on_query(&mut self, script: &str) -> Result<()> {
         self.session.check_access()?;
         self.statements.remove("");
         self.portals.remove("");
-        let statements = split(sql)?;
+        let statements = split(script).map_err(|e| e.within(script, 0))?;
         if statements.is_empty() {
             return self.out.send(&EmptyQueryResponse::new());
         }
         self.is_in_script = statements.len() > 1;
+        self.dbt_model = dbt_model(script);
         for sql in statements {
             let limit = self.session.options().statement_timeout();
-            within(limit, self.run_simple(sql).boxed()).await?;
+            let done = within(limit, self.run_simple(sql).boxed()).await;
+            done.map_err(|e| e.within(sql, start_of(sql, script)))?;
             tokio::task::consume_budget().await;
         }
-        Ok(())
+        let limit = self.session.options().statement_timeout();
+        within(limit, self.autocommit().boxed()).await
     }
 
     async fn run_simple(&mut self, sql: &str) -> Result<()> {
@@ -184,7 +190,7 @@ impl Connection<'_> {
         if name.is_empty() {
             self.statements.remove("");
         }
-        let sql = match split(&message.query)?[..] {
+        let sql = match split(&message.query).map_err(|e| e.within(&message.query, 0))?[..] {
             [] => "",
             [sql] => sql,
             _ => {
@@ -196,10 +202,13 @@ impl Connection<'_> {
             self.check_usable(Some(&Command::parse(sql)?))?;
         }
         let types = message.type_oids.into_iter().map(Type::from_oid).collect();
-        let prepared = Prepared::new(&self.session, sql, types, !name.is_empty()).await?;
+        let start = start_of(sql, &message.query);
+        let prepared = Prepared::new(&self.session, sql, types, !name.is_empty()).await;
+        let mut prepared = prepared.map_err(|e| e.within(sql, start))?;
+        prepared.template.start = start;
         // Other statements are validated when they are bound or described.
         if prepared.cache_key().is_some() {
-            self.describe(&prepared).await?;
+            self.describe(&prepared).await.map_err(|e| e.within(sql, start))?;
         }
         self.add_statement(name, prepared)?;
         self.out.send(&ParseComplete::new())
@@ -213,7 +222,9 @@ impl Connection<'_> {
         for (parameter, value) in prepared.parameters.iter().zip(&message.parameters) {
             values.push(parameter.constant(value.as_deref(), formats.is_binary(values.len()))?);
         }
-        let mut portal = self.open(&prepared.template.fill(&values)?, Some(&*prepared)).await?;
+        let portal = self.open(&prepared.template.fill(&values)?, Some(&*prepared)).await;
+        let mut portal =
+            portal.map_err(|e| e.within(&prepared.template.sql, prepared.template.start))?;
         if let Some(columns) = &portal.columns {
             portal.formats = Formats::new(message.result_column_format_codes, columns.len())?;
         }
@@ -225,7 +236,9 @@ impl Connection<'_> {
         let name = name_of(message.name);
         let description = if is_statement(message.target_type)? {
             let prepared = self.statement(&name)?;
-            let columns = self.describe(&prepared).await?;
+            let columns = self.describe(&prepared).await;
+            let columns =
+                columns.map_err(|e| e.within(&prepared.template.sql, prepared.template.start))?;
             let types = prepared.parameters.iter().map(|parameter| parameter.of.oid());
             self.out.send(&ParameterDescription::new(types.collect()))?;
             columns.map(|columns| Formats::default().describe(&columns))

@@ -3,11 +3,13 @@
 
 mod bind;
 mod execute;
+mod explain;
 mod messages;
 mod portal;
 mod prepared;
 pub(crate) mod settings;
 mod state;
 mod transaction;
+mod write;
 
 pub(crate) use state::Connection;

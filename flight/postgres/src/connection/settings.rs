@@ -1,9 +1,31 @@
 //! Session options as PostgreSQL clients write and read them.
 
-use lakewright_flight::{Options, SqlSession};
-use lakewright_query::{setting, POSTGRES_VERSION};
+use lakewright_flight::{Options, SetOptionError, SqlSession, SqlUser};
+use lakewright_proto::Error;
+use lakewright_query::{posix_zone, setting, Control, POSTGRES_VERSION};
 
-use crate::error::Result;
+use crate::registry::Registry;
+
+/// Acts on connections for the functions that a user's queries call.
+pub(crate) struct UserControl {
+    pub(crate) user: SqlUser,
+    pub(crate) registry: Registry,
+}
+
+impl Control for UserControl {
+    fn check(&self, name: &str, value: Option<&str>) -> Result<String, Error> {
+        let mut trial = Options::default();
+        set_option(&mut trial, &self.user.slug, name, value)?;
+        Ok(match (name, value) {
+            ("search_path" | "transaction_isolation", Some(value)) => value.to_owned(),
+            _ => shown(&trial, &self.user.slug, name),
+        })
+    }
+
+    fn cancel(&self, pid: i32) -> bool {
+        self.registry.cancel_own(pid, (self.user.tenant_id, self.user.user_id))
+    }
+}
 
 /// Sets an option, accepting the spellings that drivers use.
 pub(crate) fn set_option(
@@ -11,39 +33,35 @@ pub(crate) fn set_option(
     catalog: &str,
     name: &str,
     value: Option<&str>,
-) -> Result<()> {
-    let value = value.map(|value| match (name, value.trim_matches('\'').to_uppercase().as_str()) {
+) -> Result<(), SetOptionError> {
+    let word = value.unwrap_or_default().trim_matches('\'').to_uppercase();
+    match (name, word.as_str()) {
         // `SQL_ASCII` requests no conversion.
-        ("client_encoding", "UTF8" | "UTF-8" | "UNICODE" | "SQL_ASCII") => "UTF8".to_owned(),
-        // A POSIX offset is positive west of Greenwich.
-        ("timezone", zone) => match zone.split_at_checked(4) {
-            Some(("GMT+" | "UTC+", offset)) => format!("-{offset}"),
-            Some(("GMT-" | "UTC-", offset)) => format!("+{offset}"),
-            _ => value.to_owned(),
-        },
-        _ => value.to_owned(),
-    });
-    Ok(options.set(catalog, name, value.as_deref())?)
+        ("client_encoding", "UTF8" | "UTF-8" | "UNICODE" | "SQL_ASCII") => options.set(catalog, name, Some("UTF8")),
+        ("extra_float_digits", digits) if digits.parse().is_ok_and(|n: f64| n < 1.0) => Err(SetOptionError::Value(
+            "extra_float_digits must be at least 1: floats are always returned at full precision".to_owned(),
+        )),
+        _ => options.set(catalog, name, value),
+    }
+}
+
+fn shown(options: &Options, catalog: &str, name: &str) -> String {
+    match (options.get(catalog, name), setting(name)) {
+        (value, Some(known)) => known.display(value.unwrap_or_else(|| known.default.to_owned())),
+        (value, None) => value.unwrap_or_default(),
+    }
 }
 
 /// Returns an option's value or default.
 pub(super) fn current(session: &SqlSession, name: &str) -> String {
-    let value = session.options().get(&session.user().slug, name);
-    value.unwrap_or_else(|| setting(name).map_or("", |known| known.default).to_owned())
+    shown(&session.options(), &session.user().slug, name)
 }
 
 /// Returns the values for `ParameterStatus` messages.
 pub(super) fn reported(session: &SqlSession) -> Vec<(&'static str, String)> {
-    let zone = current(session, "timezone");
-    let zone = match zone.split_at_checked(1) {
-        Some(("+", offset)) => format!("<{zone}>-{offset}"),
-        Some(("-", offset)) => format!("<{zone}>+{offset}"),
-        _ => zone,
-    };
+    let (options, catalog) = (session.options(), &session.user().slug);
     let fixed = [
         ("client_encoding", "UTF8"),
-        ("DateStyle", "ISO, MDY"),
-        ("default_transaction_read_only", "on"),
         ("in_hot_standby", "off"),
         ("integer_datetimes", "on"),
         ("IntervalStyle", "postgres"),
@@ -53,6 +71,12 @@ pub(super) fn reported(session: &SqlSession) -> Vec<(&'static str, String)> {
         ("session_authorization", session.user().principal.as_str()),
         ("standard_conforming_strings", "on"),
     ];
-    let changing = [("application_name", current(session, "application_name")), ("TimeZone", zone)];
+    let read_only = "default_transaction_read_only";
+    let changing = [
+        ("application_name", shown(&options, catalog, "application_name")),
+        ("DateStyle", shown(&options, catalog, "datestyle")),
+        (read_only, options.get(catalog, read_only).unwrap_or_else(|| "off".to_owned())),
+        ("TimeZone", posix_zone(options.zone())),
+    ];
     fixed.into_iter().map(|(name, value)| (name, value.to_owned())).chain(changing).collect()
 }

@@ -1,13 +1,15 @@
-//! Transactions, savepoints and the other statements that only change the session. Nothing is ever
-//! written, so a rollback restores options and closes cursors.
+//! Transactions, savepoints and the other statements that only change the session. A rollback
+//! restores options, closes cursors and discards uncommitted changes.
 
 use lakewright_flight::{setting, Setting};
+use lakewright_query::Effects;
 use pgwire::messages::response::TransactionStatus as Status;
 
 use super::settings::set_option;
 use super::state::{Checkpoint, Connection, Savepoint};
 use crate::error::{Result, SqlState};
 use crate::statement::command::{Assignment, SessionCommand};
+use crate::values::parameters::boolean;
 
 /// Maximum number of distinct savepoints in a transaction.
 const MAX_SAVEPOINTS: usize = 1_000;
@@ -16,7 +18,12 @@ impl Connection<'_> {
     /// Executes a command and returns its completion tag.
     pub(super) async fn change_session(&mut self, command: SessionCommand) -> Result<&'static str> {
         Ok(match command {
-            SessionCommand::Set(assignment, tag) => self.assign(&assignment).await.map(|()| tag)?,
+            SessionCommand::Set(assignments, tag) => {
+                for assignment in &assignments {
+                    self.assign(assignment).await?;
+                }
+                tag
+            }
             SessionCommand::ResetAll => {
                 self.reset_options();
                 "RESET"
@@ -68,10 +75,15 @@ impl Connection<'_> {
 
     pub(super) async fn assign(&mut self, assignment: &Assignment) -> Result<()> {
         let Assignment { name, value, is_local } = assignment;
-        if let ("transaction_isolation", Some(level)) = (name.as_str(), value) {
-            if let Ok(Some(modes)) = setting(&format!("SET TRANSACTION ISOLATION LEVEL {level}")) {
-                return Ok(self.session.apply(&modes).await?);
-            }
+        let mode = match (name.as_str(), value) {
+            ("transaction_isolation", Some(level)) => Some(format!("ISOLATION LEVEL {level}")),
+            ("transaction_read_only", Some(is_on)) => boolean(is_on)
+                .map(|is_on| if is_on { "READ ONLY" } else { "READ WRITE" }.to_owned()),
+            _ => None,
+        };
+        if let Some(Ok(Some(modes))) = mode.map(|mode| setting(&format!("SET TRANSACTION {mode}")))
+        {
+            return Ok(self.session.apply(&modes).await?);
         }
         let catalog = &self.session.user().slug;
         let value = value.clone().or_else(|| self.defaults.get(catalog, name));
@@ -80,6 +92,25 @@ impl Connection<'_> {
         self.session.restore(options);
         if !is_local {
             set_option(&mut self.on_commit, catalog, name, value.as_deref())?;
+        }
+        Ok(())
+    }
+
+    /// Removes the effects of the functions that the current query has called.
+    pub(super) fn take_effects(&self) -> Effects {
+        let backend = self.defaults.backend();
+        backend.map(|own| std::mem::take(&mut *own.effects.lock())).unwrap_or_default()
+    }
+
+    pub(super) async fn apply_effects(&mut self) -> Result<()> {
+        let Effects { assignments, sleep } = self.take_effects();
+        for (name, value, is_local) in assignments {
+            self.assign(&Assignment { name, value, is_local }).await?;
+        }
+        if !sleep.is_zero() {
+            tokio::time::timeout(self.cursor_lifetime, tokio::time::sleep(sleep)).await.map_err(
+                |_| SqlState::QUERY_CANCELED.error("pg_sleep has exceeded flight.query_timeout"),
+            )?;
         }
         Ok(())
     }
@@ -108,7 +139,12 @@ impl Connection<'_> {
             self.out.notice("WARNING", &warning)?;
         }
         let commits = commits && self.status != Status::Error;
-        let modes = Setting::Begin(Some(self.session.options().has_snapshot()));
+        let modes = Setting::Begin(self.session.options().modes());
+        if commits {
+            // A commit that fails or is cancelled ends the transaction too.
+            self.status = Status::Idle;
+            self.autocommit().await?;
+        }
         self.finish_transaction(commits);
         if chains {
             self.begin(&modes).await?;
@@ -142,6 +178,7 @@ impl Connection<'_> {
             options: self.session.options(),
             on_commit: self.on_commit.clone(),
             last_portal: self.last_portal,
+            draft: self.session.draft(),
         }
     }
 
@@ -149,6 +186,7 @@ impl Connection<'_> {
         self.portals.retain(|_, portal| portal.number <= to.last_portal);
         self.session.restore(to.options);
         self.on_commit = to.on_commit;
+        self.session.set_draft(to.draft);
     }
 
     fn add_savepoint(&mut self, name: String) -> Result<()> {

@@ -2,14 +2,13 @@
 
 use lakewright_flight::{setting, Setting};
 use lakewright_proto::quote;
+use lakewright_query::views::{WriteStatement, IN_PLACE_HINT};
 use pgwire::api::Type;
-use sqlparser::tokenizer::Token;
 
 use super::copy::CopyFormat;
 use super::template::type_name;
 use super::tokens::{tokenize, Tokens};
 use crate::error::{Result, SqlError, SqlState};
-use crate::values::parameters::boolean;
 
 const WRITES: [&str; 17] = [
     "alter", "analyze", "cluster", "comment", "create", "delete", "drop", "grant", "import",
@@ -29,10 +28,6 @@ pub(crate) enum Command {
     },
     /// `SHOW` of an option that the engine does not know.
     Show(String),
-    SetConfig {
-        assignment: Assignment,
-        column: String,
-    },
     Declare {
         name: String,
         sql: String,
@@ -54,11 +49,12 @@ pub(crate) enum Command {
         arguments: Vec<Argument>,
     },
     Session(SessionCommand),
+    Write(Box<WriteStatement>),
 }
 
 /// A statement that only changes the session. A missing name means `ALL`.
 pub(crate) enum SessionCommand {
-    Set(Assignment, &'static str),
+    Set(Vec<Assignment>, &'static str),
     ResetAll,
     Begin(Setting, &'static str),
     SetTransaction(Setting),
@@ -105,7 +101,7 @@ impl Command {
         let query = |tag| Self::Query { sql: sql.to_owned(), tag };
         Ok(match verb.as_str() {
             "" => Self::Empty,
-            "select" => set_config(t).unwrap_or_else(|| query("SELECT")),
+            "select" => query("SELECT"),
             "explain" => query("EXPLAIN"),
             "show" => match setting(sql)? {
                 Some(Setting::Show(name)) => Self::Show(name),
@@ -121,11 +117,15 @@ impl Command {
                 Self::Execute { name, arguments }
             }
             "set" | "reset" | "begin" | "start" => Self::Session(change_setting(whole)?),
-            "listen" | "notify" | "lock" | "do" | "call" => {
+            "lock" => Self::Session(lock(t)?),
+            "listen" | "notify" | "do" | "call" => {
                 return Err(SqlState::NOT_SUPPORTED
                     .error(format!("{} is not supported", verb.to_uppercase())))
             }
-            verb if WRITES.contains(&verb) => return Err(read_only(&verb.to_uppercase())),
+            verb if WRITES.contains(&verb) => {
+                let statement = WriteStatement::parse(sql)?;
+                Self::Write(Box::new(statement.ok_or_else(|| read_only(&verb.to_uppercase()))?))
+            }
             verb => session_command(verb, t)?.map_or_else(|| query("SELECT"), Self::Session),
         })
     }
@@ -148,10 +148,12 @@ impl Command {
 }
 
 fn read_only(what: &str) -> SqlError {
-    SqlState::READ_ONLY.error(format!(
-        "cannot execute {what} in a read-only transaction; load data with `lakewright load` and \
-         change views with `lakewright sql`"
-    ))
+    let hint = match what {
+        "UPDATE" | "DELETE" | "MERGE" => IN_PLACE_HINT,
+        "GRANT" | "REVOKE" => "a user's roles apply to all tables; see `lakewright user`",
+        _ => "SQL can create views and tables, and `lakewright load` loads data",
+    };
+    SqlState::READ_ONLY.error(format!("cannot execute {what}: {hint}"))
 }
 
 fn session_command(verb: &str, mut t: Tokens<'_>) -> Result<Option<SessionCommand>> {
@@ -214,9 +216,14 @@ fn change_setting(whole: Tokens<'_>) -> Result<SessionCommand> {
     }
     match setting(&text).map_err(|e| SqlState::SYNTAX_ERROR.error(e.message))? {
         Some(Setting::Set(name, value)) => Ok(SessionCommand::Set(
-            Assignment { name, value, is_local: starts(&["set local"]) },
+            vec![Assignment { name, value, is_local: starts(&["set local"]) }],
             tag,
         )),
+        Some(Setting::Several(all)) => {
+            let all =
+                all.into_iter().map(|(name, value)| Assignment { name, value, is_local: false });
+            Ok(SessionCommand::Set(all.collect(), tag))
+        }
         Some(Setting::Reset) => Ok(SessionCommand::ResetAll),
         Some(begin @ Setting::Begin(_)) => Ok(SessionCommand::Begin(
             begin,
@@ -227,22 +234,15 @@ fn change_setting(whole: Tokens<'_>) -> Result<SessionCommand> {
     }
 }
 
-/// Recognizes `set_config(name, value, is_local)` as the only item of a `SELECT`.
-fn set_config(mut t: Tokens<'_>) -> Option<Command> {
-    t.eat_any(&["set_config", "pg_catalog . set_config"]).then_some(())?;
-    let constant = |item: Tokens<'_>| match (item.rest, argument(item)) {
-        (_, Argument::Text(text)) => Some(text),
-        // A statement is described before its parameters have values.
-        ([(Token::Placeholder(_), _)], _) => Some("false".to_owned()),
-        (_, Argument::Expression(word)) => boolean(&word).map(|_| word),
-    };
-    let items: Vec<String> = t.list().ok()?.into_iter().map(constant).collect::<Option<_>>()?;
-    let [name, value, is_local] = <[String; 3]>::try_from(items).ok()?;
-    let column = if t.eat("as") { t.name().ok()? } else { "set_config".to_owned() };
-    t.end().ok()?;
-    let assignment =
-        Assignment { name: name.to_lowercase(), value: Some(value), is_local: boolean(&is_local)? };
-    Some(Command::SetConfig { assignment, column })
+/// Accepts the lock that `pg_dump` takes. A snapshot keeps its rows without one.
+fn lock(mut t: Tokens<'_>) -> Result<SessionCommand> {
+    while !t.eat("in access share mode") {
+        if !t.eat_any(&[".", ","]) && t.name().is_err() {
+            return Err(SqlState::NOT_SUPPORTED.error("LOCK supports only ACCESS SHARE MODE"));
+        }
+    }
+    t.eat("nowait");
+    t.end().map(|()| SessionCommand::NoEffect("LOCK TABLE"))
 }
 
 fn argument(item: Tokens<'_>) -> Argument {

@@ -2,5 +2,6 @@
 
 pub(crate) mod command;
 pub(crate) mod copy;
+pub(crate) mod position;
 pub(crate) mod template;
 pub(crate) mod tokens;

@@ -77,12 +77,14 @@ fn takes_integer(&(function, position): &(&str, usize)) -> bool {
 #[derive(Clone)]
 pub(crate) struct Template {
     pub(crate) sql: String,
+    /// The number of characters before the statement in the client's message.
+    pub(crate) start: usize,
     pub(crate) placeholders: Vec<Placeholder>,
 }
 
 impl Template {
     pub(crate) fn new(sql: &str) -> Result<Self> {
-        let mut template = Self { sql: sql.to_owned(), placeholders: Vec::new() };
+        let mut template = Self { sql: sql.to_owned(), start: 0, placeholders: Vec::new() };
         let lexemes = if sql.contains('$') { tokenize(sql)? } else { Vec::new() };
         let from = |at: usize| Tokens { sql, rest: &lexemes[at..] };
         // The parameters in `PREPARE` belong to its query, and `SHOW` takes none.

@@ -95,10 +95,11 @@ impl<'a> Tokens<'a> {
     }
 
     pub(crate) fn unexpected(&self) -> SqlError {
-        SqlState::SYNTAX_ERROR.error(match self.peek() {
+        let error = SqlState::SYNTAX_ERROR.error(match self.peek() {
             "" => "syntax error at end of input".to_owned(),
             token => format!("syntax error at or near \"{token}\""),
-        })
+        });
+        SqlError { subject: Some(self.peek().to_owned()), ..error }
     }
 
     fn take<T>(&mut self, read: impl FnOnce(&Token) -> Option<T>) -> Result<T> {

@@ -1,7 +1,7 @@
 //! The names, types and formats of result columns.
 
 use arrow::datatypes::{DataType, Schema};
-use lakewright_query::pg_type;
+use lakewright_query::{origin, pg_field_type, pg_type};
 use pgwire::api::Type;
 use pgwire::messages::data::{FieldDescription, RowDescription};
 
@@ -12,21 +12,27 @@ pub(crate) struct Column {
     pub(crate) name: String,
     pub(crate) of: Type,
     modifier: i32,
+    /// The table's OID and the column's number, or zeros for a computed value.
+    origin: (i32, i16),
 }
 
 impl Column {
     pub(crate) fn text(name: &str) -> Self {
-        Self { name: name.to_owned(), of: Type::TEXT, modifier: -1 }
+        Self { name: name.to_owned(), of: Type::TEXT, modifier: -1, origin: (0, 0) }
     }
 
     pub(crate) fn all(schema: &Schema) -> Result<Vec<Self>> {
         if i16::try_from(schema.fields().len()).is_err() {
             return Err(SqlState::LIMIT_EXCEEDED.error("the result has too many columns"));
         }
-        let columns = schema.fields().iter().map(|field| Self {
-            name: field.name().replace('\0', ""),
-            of: type_of(field.data_type()),
-            modifier: pg_type(field.data_type()).1,
+        let columns = schema.fields().iter().map(|field| {
+            let (oid, modifier) = pg_field_type(field);
+            Self {
+                name: field.name().replace('\0', ""),
+                of: Type::from_oid(oid).unwrap_or(Type::TEXT),
+                modifier,
+                origin: origin(field).unwrap_or_default(),
+            }
         });
         Ok(columns.collect())
     }
@@ -37,8 +43,16 @@ impl Column {
             Type::INT2 => 2,
             Type::INT4 | Type::FLOAT4 | Type::DATE => 4,
             Type::INT8 | Type::FLOAT8 | Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ => 8,
-            Type::INTERVAL => 16,
+            Type::INTERVAL | Type::UUID => 16,
             _ => -1,
+        }
+    }
+
+    /// Keeps the precision and scale only if other parameter values give the same.
+    pub(crate) fn agreeing(self, other: Option<&Self>) -> Self {
+        match other.is_some_and(|other| other.modifier == self.modifier) {
+            true => self,
+            false => self.unconstrained(),
         }
     }
 
@@ -93,7 +107,15 @@ impl Formats {
     pub(crate) fn describe(&self, columns: &[Column]) -> RowDescription {
         let fields = columns.iter().enumerate().map(|(at, c)| {
             let format = self.is_binary(at).into();
-            FieldDescription::new(c.name.clone(), 0, 0, c.of.oid(), c.size(), c.modifier, format)
+            FieldDescription::new(
+                c.name.clone(),
+                c.origin.0,
+                c.origin.1,
+                c.of.oid(),
+                c.size(),
+                c.modifier,
+                format,
+            )
         });
         RowDescription::new(fields.collect())
     }

@@ -12,7 +12,7 @@ use arrow_flight::sql::{
 use arrow_flight::{FlightDescriptor, FlightEndpoint, FlightInfo, Ticket};
 use arrow_schema::Schema;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_query::{QuerySession, SCHEMA_NAMES};
+use lakewright_query::QuerySession;
 use prost::Message;
 use tonic::{Response, Status};
 
@@ -68,7 +68,7 @@ impl FlightState {
         query: CommandGetDbSchemas,
     ) -> MetadataResponse {
         let mut builder = query.into_builder();
-        for name in SCHEMA_NAMES {
+        for name in self.session(session)?.schema_names()? {
             builder.append(&session.slug, name);
         }
         builder.build().map(result_stream::batch).map_err(encoding_error)
@@ -92,11 +92,11 @@ impl FlightState {
         let tables = self.session(session)?.tables(with_columns).await?;
         let mut builder = query.into_builder();
         for t in tables {
-            let place = (session.slug.as_str(), t.schema, t.name.as_str());
+            let place = (session.slug.as_str(), t.schema.as_str(), t.name.as_str());
             let schema = with_column_metadata(&t.columns, Some(place));
             let kind = if is_base && t.kind == "TABLE" { BASE } else { t.kind };
             builder
-                .append(&session.slug, t.schema, &t.name, kind, &schema)
+                .append(&session.slug, &t.schema, &t.name, kind, &schema)
                 .map_err(encoding_error)?;
         }
         builder.build().map(result_stream::batch).map_err(encoding_error)

@@ -396,6 +396,7 @@ mod tests {
             plan: "free".into(),
             status,
             created_at: 0,
+            postgres_compatibility: false,
         };
         let (active, suspended) = (tenant(TenantStatus::Active), tenant(TenantStatus::Suspended));
         let code = |t: &Tenant, s, open: Option<&RunId>| {

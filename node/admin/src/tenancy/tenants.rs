@@ -4,7 +4,7 @@ use lakewright_actors::runs::system_tables;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Tenants};
-use lakewright_catalog::records::{Status, Tenant};
+use lakewright_catalog::records::{Role, Status, Tenant};
 use lakewright_catalog::usage::Usage;
 use lakewright_catalog::Read as _;
 use lakewright_proto::ids::validate_slug;
@@ -29,7 +29,15 @@ impl AdminService {
         let id = TenantId::generate();
         let plan = convert::plan_name(r.plan()).to_owned();
         let name = if r.name.is_empty() { r.slug.clone() } else { r.name };
-        let tenant = Tenant { id, slug: r.slug, name, plan, status: Status::Active, created_at: 0 };
+        let tenant = Tenant {
+            id,
+            slug: r.slug,
+            name,
+            plan,
+            status: Status::Active,
+            created_at: 0,
+            postgres_compatibility: false,
+        };
         let created =
             self.make(&by, Command::CreateTenant { tables: system_tables(id)?, tenant }).await?;
         let created = self
@@ -104,6 +112,9 @@ impl AdminService {
         &self,
         request: Request<pb::UpdateTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
+        if let Some(is_on) = request.get_ref().postgres_compatibility {
+            return self.set_compatibility(request, is_on).await;
+        }
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
         let r = request.into_inner();
         let plan = (r.plan() != pb::TenantPlan::Unspecified)
@@ -116,6 +127,23 @@ impl AdminService {
             id,
         )
         .await
+    }
+
+    async fn set_compatibility(
+        &self,
+        request: Request<pb::UpdateTenantRequest>,
+        is_on: bool,
+    ) -> Result<pb::Tenant, Error> {
+        let is_admin = principal(&request)?.roles.contains(&Role::Admin);
+        let action = if is_admin { Action::ManageUsers } else { Action::ManagePacks };
+        let caller = self.caller(&request, &request.get_ref().tenant, action)?;
+        let (r, id) = (request.into_inner(), caller.tenant.id);
+        if r.name.is_some() || r.plan() != pb::TenantPlan::Unspecified {
+            let message = "change postgres_compatibility separately from the name and the plan";
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        let change = Command::SetPostgresCompatibility(id, is_on);
+        self.change_tenant(&caller.principal, &r.request_id, change, id).await
     }
 
     pub(crate) async fn suspend_tenant(

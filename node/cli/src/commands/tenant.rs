@@ -1,5 +1,6 @@
 //! `lakewright tenant`.
 
+use clap::builder::BoolishValueParser;
 use clap::{Subcommand, ValueEnum};
 use lakewright_api::admin::delete_request::What as DeleteTarget;
 use lakewright_api::admin::{
@@ -41,7 +42,7 @@ pub(crate) enum Cmd {
         /// Tenant slug or ID. Defaults to the selected tenant.
         slug: Option<String>,
     },
-    /// Change a tenant's name or plan.
+    /// Change a tenant's name, plan or SQL default.
     Update {
         /// Tenant slug or ID.
         slug: String,
@@ -51,6 +52,10 @@ pub(crate) enum Cmd {
         /// Plan label. It does not affect limits.
         #[arg(long, value_enum)]
         plan: Option<Plan>,
+        /// Whether new PostgreSQL connections use PostgreSQL's result types and READ COMMITTED.
+        #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new())]
+        #[arg(hide_possible_values = true, conflicts_with_all = ["name", "plan"])]
+        postgres_compatibility: Option<bool>,
     },
     /// Suspend a tenant, disabling its tokens and connectors. Its data is kept.
     Suspend {
@@ -140,13 +145,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let response = admin.get_tenant(GetTenantRequest { tenant: slug.clone() }).await;
             (slug, response)
         }
-        Cmd::Update { slug, name, plan } => {
+        Cmd::Update { slug, name, plan, postgres_compatibility } => {
             let plan = plan.map_or(0, |p| api::TenantPlan::from(p).into());
             let response = admin
                 .update_tenant(UpdateTenantRequest {
                     tenant: slug.clone(),
                     name,
                     plan,
+                    postgres_compatibility,
                     ..Default::default()
                 })
                 .await;

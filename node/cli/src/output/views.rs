@@ -36,6 +36,7 @@ pub(crate) fn tenant(t: &api::Tenant) -> Value {
         "plan": word(t.plan().as_str_name(), "TENANT_PLAN_"),
         "status": word(t.status().as_str_name(), "TENANT_STATUS_"),
         "created_at": time(&t.created_at), "pack": text(&t.pack),
+        "postgres_compatibility": t.postgres_compatibility,
     })
 }
 

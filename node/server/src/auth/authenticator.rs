@@ -128,7 +128,9 @@ impl Authenticator {
 
     fn find(&self, token: &str) -> Result<TokenRecord, Error> {
         (self.guard)()?;
-        let hash = TokenSecret::parse(token).ok_or_else(invalid_credentials)?.hash();
+        let hash = TokenSecret::parse(token).map(|secret| secret.hash());
+        let hash =
+            hash.or_else(|| super::scram::token_hash(token)).ok_or_else(invalid_credentials)?;
         let record = self.directory.token(&hash)?.ok_or_else(invalid_credentials)?;
         if bool::from(record.hash.ct_eq(&hash)) {
             Ok(record)

@@ -7,6 +7,7 @@ mod interceptor;
 mod permission;
 pub mod recovery_socket;
 pub mod recovery_token;
+pub mod scram;
 pub mod ticket_ring;
 mod token;
 

@@ -32,6 +32,7 @@ pub async fn issue(services: &Services) -> Result<TokenSecret, Error> {
         created_at: now_us(),
         expires_at: None,
         revoked_at: None,
+        scram: None,
     };
     services
         .catalog

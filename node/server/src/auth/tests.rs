@@ -46,6 +46,7 @@ fn record(secret: &TokenSecret, tenant: TenantId, roles: &[Role]) -> TokenRecord
             created_at: 0,
             expires_at: None,
             revoked_at: None,
+            scram: None,
         },
         user: User {
             id: user_id,
@@ -63,6 +64,7 @@ fn record(secret: &TokenSecret, tenant: TenantId, roles: &[Role]) -> TokenRecord
             plan: "standard".into(),
             status: Status::Active,
             created_at: 0,
+            postgres_compatibility: false,
         },
     }
 }

@@ -36,6 +36,7 @@ pub async fn cluster(
         plan: "standard".into(),
         status: Status::Active,
         created_at: now,
+        postgres_compatibility: false,
     };
     let admin = User {
         id: UserId::generate(),
@@ -54,6 +55,7 @@ pub async fn cluster(
         created_at: now,
         expires_at: None,
         revoked_at: None,
+        scram: None,
     };
     // Write the file first so that a crash cannot lose the only token.
     let path = config.admin_token_file();

@@ -1,6 +1,7 @@
 //! TLS for client listeners, with automatic certificate reloading.
 
 pub mod certificate_expiry;
+mod channel_binding;
 pub mod file_watcher;
 pub mod handshakes;
 pub mod peers;
@@ -46,6 +47,7 @@ struct ServerIdentity {
     postgres: TlsAcceptor,
     browser: TlsAcceptor,
     valid_until: UnixTime,
+    end_point: Option<Vec<u8>>,
 }
 
 impl ClientTls {
@@ -92,11 +94,20 @@ impl ClientTls {
 
     /// Performs the handshake on one connection.
     pub async fn accept(&self, tcp: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+        Ok(self.accept_bound(tcp).await?.0)
+    }
+
+    /// Like [`Self::accept`], but also returns the certificate's hash for channel binding.
+    pub async fn accept_bound(
+        &self,
+        tcp: TcpStream,
+    ) -> io::Result<(TlsStream<TcpStream>, Option<Vec<u8>>)> {
         let address = tcp.peer_addr()?;
         tcp.set_nodelay(true)?;
         let handshake = async {
             let identity = self.shown.current().await;
-            (self.acceptor)(&identity).accept(tcp).await
+            let stream = (self.acceptor)(&identity).accept(tcp).await;
+            stream.map(|stream| (stream, identity.end_point.clone()))
         };
         let late = |_| {
             io::Error::new(
@@ -106,9 +117,7 @@ impl ClientTls {
         };
         let done =
             tokio::time::timeout(handshakes::TIMEOUT, handshake).await.map_err(late).flatten();
-        done.map_err(|e| {
-            io::Error::new(e.kind(), format!("TLS handshake with {address} failed: {e}"))
-        })
+        done.map_err(|e| handshakes::failure(e.kind(), &address.to_string(), &e.to_string()))
     }
 
     /// Returns an acceptor for HTTP/1.1 that does not request client certificates.
@@ -140,6 +149,7 @@ impl ServerIdentity {
             files.split_at_checked(2).ok_or("expected a certificate file and a key file")?;
         let chain = certificates(&pair[0]).map_err(|e| format!("the certificate {e}"))?;
         let valid_until = chain_expiry(&chain)?;
+        let end_point = chain.first().and_then(|own| channel_binding::end_point(own));
         let key = PrivateKeyDer::from_pem_slice(&pair[1])
             .map_err(|e| format!("the private key is not valid PEM: {e}"))?;
         let provider = Arc::new(rustls::crypto::ring::default_provider());
@@ -179,6 +189,7 @@ impl ServerIdentity {
             postgres: acceptor(config, &["postgresql"]),
             browser: acceptor(browser, &["http/1.1"]),
             valid_until,
+            end_point,
         })
     }
 }

@@ -109,6 +109,13 @@ pub(super) fn update_tenant(
     Ok(Reply::Done)
 }
 
+pub(super) fn set_compatibility(tx: &mut Tx<'_>, id: TenantId, is_on: bool) -> Done {
+    let mut tenant = tx.need::<Tenants>(&id, || format!("tenant {id}"))?;
+    tenant.postgres_compatibility = is_on;
+    tx.put::<Tenants>(&id, &tenant)?;
+    Ok(Reply::Done)
+}
+
 pub(super) fn create_user(tx: &mut Tx<'_>, user: &User) -> Done {
     tx.need::<Tenants>(&user.tenant_id, || "the user's tenant".into())?;
     let email = (user.email.clone(), user.tenant_id);

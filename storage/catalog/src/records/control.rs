@@ -32,6 +32,9 @@ pub struct Tenant {
     pub status: Status,
     /// Microseconds since 1970.
     pub created_at: i64,
+    /// The default of the session option of this name on the PostgreSQL listener.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub postgres_compatibility: bool,
 }
 
 /// A deleted tenant and its cleanup progress.
@@ -84,7 +87,7 @@ pub struct User {
     pub created_at: i64,
 }
 
-/// An API token. Only the hash of its secret is stored.
+/// An API token. Only hashes of its secret are stored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Token {
     /// Its id.
@@ -101,6 +104,23 @@ pub struct Token {
     pub expires_at: Option<i64>,
     /// Microseconds since 1970, once it is revoked.
     pub revoked_at: Option<i64>,
+    /// Absent if the token was created below [`ScramKeys::LEVEL`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scram: Option<Box<ScramKeys>>,
+}
+
+/// The SCRAM-SHA-256 verifier of a token, as defined in RFC 5802.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScramKeys {
+    /// Checks the client's proof.
+    pub stored: [u8; 32],
+    /// Signs the server's response.
+    pub server: [u8; 32],
+}
+
+impl ScramKeys {
+    /// The catalog level that stores verifiers.
+    pub const LEVEL: u32 = 15;
 }
 
 /// Whether a connector runs.

@@ -34,7 +34,8 @@ pub use cluster::{
     SOURCE_GAP,
 };
 pub use control::{
-    Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, Status, Tenant, Token, User,
+    Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, ScramKeys, Status, Tenant, Token,
+    User,
 };
 pub use gold::{GoldBuild, GoldInput, Refresh};
 pub use history::{Closing, ClosingCheck, Restatement, TableEvent};

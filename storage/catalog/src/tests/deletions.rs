@@ -36,6 +36,7 @@ fn new_token(w: &mut World, user: &User) -> Command {
         created_at: 0,
         expires_at: None,
         revoked_at: None,
+        scram: None,
     };
     let mut hash = [0; 32];
     hash[..16].copy_from_slice(id.as_bytes());

@@ -332,6 +332,7 @@ pub fn a_tenant(n: u128, slug: &str) -> Tenant {
         plan,
         status: Status::Active,
         created_at: 0,
+        postgres_compatibility: false,
     }
 }
 pub fn secret() -> SealedSecret {
@@ -378,6 +379,7 @@ pub fn init() -> Command {
         created_at: 0,
         expires_at: None,
         revoked_at: None,
+        scram: None,
     };
     let ticket_key = RingKey { id: 1, sealed: vec![0xcd; 60], created_at: START };
     let key_fingerprint = "f1".to_owned();

@@ -6,7 +6,9 @@ mod vocabulary;
 
 use std::time::{Duration, Instant};
 
-use lakewright_api::admin::{GetTenantRequest, IngestionRun, RebuildMartRequest};
+use lakewright_api::admin::{
+    GetTenantRequest, IngestionRun, RebuildMartRequest, UpdateTenantRequest,
+};
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{json, Value};
 
@@ -80,6 +82,7 @@ pub(crate) async fn run(ctx: &Context) -> Result<(), Error> {
         ctx.out.list(&runs, &columns, "")?;
     }
 
+    enable_compatibility(ctx, admin, tenant).await;
     ctx.out.remark("building the marts and the search index");
     // The node would build them too, but only after waiting for further changes.
     for mart in MARTS {
@@ -120,6 +123,19 @@ async fn tenant(ctx: &Context, admin: &Admin) -> Result<String, Error> {
         return Err(Error::new(ErrorCode::InvalidArgument, message));
     }
     Ok(slug)
+}
+
+/// The demo also works without the option, which a cluster lacks during an upgrade.
+async fn enable_compatibility(ctx: &Context, admin: &Admin, tenant: &str) {
+    let request = UpdateTenantRequest {
+        tenant: tenant.to_owned(),
+        postgres_compatibility: Some(true),
+        ..Default::default()
+    };
+    ctx.out.remark(&match admin.clone().update_tenant(request).await {
+        Ok(_) => format!("turned on postgres_compatibility for tenant {tenant}"),
+        Err(status) => format!("cannot turn on postgres_compatibility: {}", status.message()),
+    });
 }
 
 fn summary(run: &IngestionRun) -> Value {

@@ -1,0 +1,67 @@
+//! `EXPLAIN` with PostgreSQL's options in parentheses.
+
+use std::borrow::Cow;
+
+use arrow::util::display::array_value_to_string;
+use futures::TryStreamExt as _;
+use lakewright_proto::quote;
+
+use super::state::Connection;
+use crate::error::{Result, SqlState};
+use crate::statement::tokens::{tokenize, Tokens};
+use crate::values::parameters::boolean;
+
+/// The options that only select details of PostgreSQL's plans.
+const DETAILS: [&str; 6] = ["buffers", "costs", "settings", "summary", "timing", "wal"];
+
+impl Connection<'_> {
+    /// Returns a statement in a form that the engine accepts.
+    pub(super) async fn with_explain_options<'a>(&mut self, sql: &'a str) -> Result<Cow<'a, str>> {
+        let Some((explain, is_json)) = translate(sql)? else { return Ok(sql.into()) };
+        if !is_json {
+            return Ok(explain.into());
+        }
+        let query = self.session.bind(&explain, None).await?;
+        let batch = self.session.run(query).await?.try_next().await?;
+        let plans = batch.as_ref().filter(|b| b.num_rows() > 0).and_then(|b| b.columns().last());
+        let plans = plans.ok_or_else(|| SqlState::INTERNAL.error("EXPLAIN returned no plan"))?;
+        let plan = quote::literal(&array_value_to_string(plans, 0)?);
+        Ok(format!("SELECT CAST({plan} AS json) AS \"QUERY PLAN\"").into())
+    }
+}
+
+/// Returns the engine's statement and whether it returns JSON, if `sql` has such options.
+fn translate(sql: &str) -> Result<Option<(String, bool)>> {
+    if !sql.get(..7).is_some_and(|verb| verb.eq_ignore_ascii_case("explain")) {
+        return Ok(None);
+    }
+    let lexemes = tokenize(sql)?;
+    let mut t = Tokens { sql, rest: &lexemes };
+    if !t.eat("explain") || t.peek() != "(" || { t }
+        .eat_any(&["( select", "( with", "( values", "( ("])
+    {
+        return Ok(None);
+    }
+    let (mut analyze, mut verbose, mut is_json) = ("", "", false);
+    for mut option in t.list()? {
+        let (written, name) = (option.text(), option.name()?);
+        let value = option.text().trim_matches('\'').to_lowercase();
+        match (name.as_str(), if value.is_empty() { Some(true) } else { boolean(&value) }) {
+            ("format", _) if value == "json" || value == "text" => is_json = value == "json",
+            ("analyze" | "analyse", Some(is_on)) => analyze = if is_on { " ANALYZE" } else { "" },
+            ("verbose", Some(is_on)) => verbose = if is_on { " VERBOSE" } else { "" },
+            (detail, Some(_)) if DETAILS.contains(&detail) => {}
+            _ => {
+                return Err(SqlState::NOT_SUPPORTED
+                    .error(format!("EXPLAIN option {written} is not supported")))
+            }
+        }
+    }
+    match is_json {
+        true if analyze.is_empty() => {
+            Ok(Some((format!("EXPLAIN FORMAT pgjson {}", t.text()), true)))
+        }
+        true => Err(SqlState::NOT_SUPPORTED.error("EXPLAIN ANALYZE supports only FORMAT TEXT")),
+        false => Ok(Some((format!("EXPLAIN{analyze}{verbose} {}", t.text()), false))),
+    }
+}

@@ -1,0 +1,108 @@
+//! Finds the position of an error in the text that the client sent. The engine sees only a part of
+//! that text, with its parameters replaced.
+
+use sqlparser::tokenizer::Token;
+
+use super::command::Command;
+use super::tokens::{tokenize, Lexeme, Tokens};
+use crate::error::{SqlError, SqlState};
+
+/// The errors that DataFusion and Arrow report with the offending name or value in quotes.
+const QUOTING: [SqlState; 5] = [
+    SqlState::UNDEFINED_FUNCTION,
+    SqlState::UNDEFINED_TABLE,
+    SqlState::GROUPING_ERROR,
+    SqlState::INVALID_TEXT,
+    SqlState::INVALID_DATETIME,
+];
+
+/// Returns the number of characters of `whole` that precede its slice `part`.
+pub(crate) fn start_of(part: &str, whole: &str) -> usize {
+    let bytes = part.as_ptr().addr().wrapping_sub(whole.as_ptr().addr());
+    whole.get(..bytes).map_or(0, |before| before.chars().count())
+}
+
+impl SqlError {
+    /// Adds the position within a statement that follows `start` characters.
+    pub(crate) fn within(self, sql: &str, start: usize) -> Self {
+        let before = self.offset(sql).and_then(|at| sql.get(..at));
+        Self { position: before.map(|text| start + text.chars().count() + 1), ..self }
+    }
+
+    fn offset(&self, sql: &str) -> Option<usize> {
+        let subject = match (self.subject.as_deref(), self.state) {
+            (Some(""), _) => return Some(sql.len()),
+            (Some(subject), _) => subject,
+            (None, SqlState::SYNTAX_ERROR) => return syntax_error(sql),
+            (None, SqlState::AMBIGUOUS_COLUMN) => self.message.rsplit(' ').next()?,
+            (None, state) if QUOTING.contains(&state) => self.message.split(['"', '\'']).nth(1)?,
+            _ => return None,
+        };
+        let all = tokenize(sql).ok()?;
+        let around = |at: usize| Tokens { sql, rest: all.get(at..).unwrap_or_default() };
+        let fits = |at: &usize| {
+            let (written, mut after) = name_at(around(*at));
+            let mut before = around(at.wrapping_sub(1));
+            let is_same = written == subject;
+            let is_suffix = |long: &str, short: &str| long.ends_with(&format!(".{short}"));
+            match self.state {
+                SqlState::SYNTAX_ERROR => around(*at).peek() == subject,
+                SqlState::INVALID_TEXT | SqlState::INVALID_DATETIME => {
+                    around(*at).string().is_ok_and(|text| text == subject)
+                }
+                _ if written.is_empty() || before.eat_any(&[".", "as"]) => false,
+                SqlState::UNDEFINED_FUNCTION => {
+                    subject.split('(').next() == written.rsplit('.').next() && after.eat("(")
+                }
+                SqlState::UNDEFINED_TABLE => {
+                    (is_same || is_suffix(&written, subject)) && is_table(sql, &all[..*at])
+                }
+                SqlState::GROUPING_ERROR => is_same || is_suffix(subject, &written),
+                _ => is_same && !after.eat("(") && !is_table(sql, &all[..*at]),
+            }
+        };
+        (0..all.len()).find(fits).map(|at| all[at].1.start)
+    }
+}
+
+/// Reads a qualified name, which is empty if none follows.
+fn name_at(mut t: Tokens<'_>) -> (String, Tokens<'_>) {
+    let mut parts = Vec::new();
+    while let Ok(part) = t.name() {
+        parts.push(part);
+        if !t.eat(".") {
+            break;
+        }
+    }
+    (parts.join("."), t)
+}
+
+/// Returns whether a table name can follow these tokens.
+fn is_table(sql: &str, before: &[Lexeme]) -> bool {
+    let mut words = before.iter().rev().map(|(_, range)| sql[range.clone()].to_ascii_lowercase());
+    let keyword = match before.last() {
+        Some((Token::Comma, _)) => {
+            words.find(|word| ["from", "select", "where", "on", "by"].contains(&word.as_str()))
+        }
+        _ => words.next(),
+    };
+    keyword.is_some_and(|word| ["from", "join", "table", "only"].contains(&word.as_str()))
+}
+
+/// Parses the statement's query as it was written. The parser gives a location only in its message,
+/// and none at the end of the input.
+fn syntax_error(sql: &str) -> Option<usize> {
+    let command = Command::parse(sql);
+    let query = command.as_ref().map_or(Some(sql), Command::query)?;
+    let (start, error) =
+        (sql.find(query)?, lakewright_sql::dialect::parse(query).err()?.to_string());
+    let Some((_, location)) = error.rsplit_once(" at Line: ") else {
+        return Some(start + query.len());
+    };
+    let mut numbers = location
+        .split(|c: char| !c.is_ascii_digit())
+        .filter_map(|n| n.parse::<usize>().ok()?.checked_sub(1));
+    let lines: usize = query.split_inclusive('\n').take(numbers.next()?).map(str::len).sum();
+    let within: usize = query[lines..].chars().take(numbers.next()?).map(char::len_utf8).sum();
+    Some(start + lines + within)
+}

@@ -1,0 +1,22 @@
+//! The modes and state of a transaction.
+
+/// The modes of `BEGIN` or `SET TRANSACTION`. `None` keeps the default.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Modes {
+    /// Whether all queries read one snapshot.
+    pub is_repeatable: Option<bool>,
+    /// Whether writes are rejected.
+    pub is_read_only: Option<bool>,
+    /// The catalog version that `SET TRANSACTION SNAPSHOT` names.
+    pub snapshot: Option<u64>,
+}
+
+/// The part of a transaction's state that tickets do not carry.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Block {
+    pub(crate) modes: Modes,
+    /// The value of `now()`, if it is fixed.
+    pub(crate) now_us: Option<i64>,
+    /// Whether a query has read the snapshot.
+    pub(crate) has_read: bool,
+}

@@ -1,0 +1,107 @@
+//! Parses the values of session options.
+
+use super::options::SetOptionError;
+
+/// Returns the schemas of a search path, folding unquoted names to lower case.
+pub(super) fn search_path(path: &str) -> Vec<String> {
+    let names = path.split(',').map(|name| match name.trim().trim_matches('\'') {
+        quoted if quoted.starts_with('"') => quoted.trim_matches('"').to_owned(),
+        plain => plain.to_lowercase(),
+    });
+    names.collect()
+}
+
+/// Parses a time zone. POSIX offsets such as `<+02>-02` count west of Greenwich, and so does `+02:00`
+/// if `is_posix`.
+pub(super) fn time_zone(text: &str, is_posix: bool) -> Result<Option<String>, SetOptionError> {
+    let upper = text.trim().to_uppercase();
+    let named = ["GMT", "UTC"].iter().find_map(|name| upper.strip_prefix(name));
+    let west = upper.strip_prefix('<').and_then(|rest| Some(rest.split_once('>')?.1)).or(named);
+    let west = west.or((is_posix && upper.contains(':')).then_some(upper.as_str()));
+    let east = match (upper.strip_prefix("INTERVAL"), west.filter(|west| !west.is_empty())) {
+        (Some(east), _) => east.trim_matches([' ', '\'']).to_owned(),
+        (None, Some(west)) => match west.strip_prefix('-') {
+            Some(amount) => format!("+{amount}"),
+            None => format!("-{}", west.trim_start_matches('+')),
+        },
+        (None, None) => text.to_owned(),
+    };
+    let zone = lakewright_query::time_zone(&east).map_err(SetOptionError::Value)?;
+    Ok(zone.map(|zone| zone.to_string()))
+}
+
+pub(super) fn isolation(level: &str) -> Result<String, SetOptionError> {
+    match level.to_ascii_lowercase().as_str() {
+        "serializable" | "repeatable read" => Ok("repeatable read".to_owned()),
+        "read committed" | "read uncommitted" => Ok("read committed".to_owned()),
+        _ => Err(SetOptionError::Value(format!(
+            "invalid isolation level {level:?}; use REPEATABLE READ or READ COMMITTED"
+        ))),
+    }
+}
+
+/// Parses a duration. A number without a unit means milliseconds.
+pub(super) fn milliseconds(text: &str) -> Result<u64, SetOptionError> {
+    let wrong = || {
+        SetOptionError::Value(format!(
+            "statement_timeout must be a number of milliseconds or a duration such as '30s', \
+             not {text:?}"
+        ))
+    };
+    let amount = text.trim().trim_end_matches(char::is_alphabetic).trim_end();
+    if amount == "0" {
+        return Ok(0);
+    }
+    text.trim().parse().or_else(|_| {
+        parse_duration(text).map_err(|_| wrong()).map(|us| (us / 1_000).unsigned_abs())
+    })
+}
+
+pub(super) fn parse_bool(text: &str) -> Result<bool, SetOptionError> {
+    match text.to_ascii_lowercase().as_str() {
+        "true" | "on" | "1" => Ok(true),
+        "false" | "off" | "0" | "" => Ok(false),
+        _ => Err(SetOptionError::Value(format!("fresh must be true or false, not {text:?}"))),
+    }
+}
+
+pub(super) fn parse_ratio(text: &str) -> Result<f64, SetOptionError> {
+    let number = text.parse::<f64>().ok().filter(|q| (0.0..=1.0).contains(q));
+    number.ok_or_else(|| {
+        SetOptionError::Value(format!(
+            "require_quality must be a number from 0 to 1 such as 0.98, not {text:?}"
+        ))
+    })
+}
+
+/// Parses a duration such as `90s` or `1h 30m` into microseconds.
+pub(super) fn parse_duration(text: &str) -> Result<i64, SetOptionError> {
+    let wrong = || {
+        SetOptionError::Value(format!(
+            "require_freshness must be a duration such as '90s', '15m', '1h 30m' or '2d', not \
+             {text:?}"
+        ))
+    };
+    let mut rest = text.trim();
+    let mut total = 0f64;
+    while !rest.is_empty() {
+        let digits = rest.find(|c: char| !(c.is_ascii_digit() || c == '.')).ok_or_else(wrong)?;
+        let number: f64 = rest[..digits].parse().map_err(|_| wrong())?;
+        rest = rest[digits..].trim_start();
+        let letters = rest.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(rest.len());
+        let unit = match rest[..letters].to_ascii_lowercase().as_str() {
+            "ms" => 1e3,
+            "s" | "sec" | "second" | "seconds" => 1e6,
+            "m" | "min" | "minute" | "minutes" => 60e6,
+            "h" | "hour" | "hours" => 3_600e6,
+            "d" | "day" | "days" => 86_400e6,
+            _ => return Err(wrong()),
+        };
+        total += number * unit;
+        rest = rest[letters..].trim_start();
+    }
+    if total <= 0.0 || total > i64::MAX as f64 {
+        return Err(wrong());
+    }
+    Ok(total as i64)
+}
