@@ -67,12 +67,14 @@ tool_venvs() {
 
 clients() { venv .venv tests/python/requirements.txt; }
 
-# A Kinesis server.
-kinesalite() {
+# npm_package LINK PACKAGE
+npm_package() {
   has npm || apt_install nodejs npm
-  local package=kinesalite@3.3.3
-  cached .node "$package" npm install --silent --no-audit --no-fund "$package" --prefix
+  cached "$1" "$2" npm install --silent --no-audit --no-fund "$2" --prefix
 }
+
+# A Kinesis server.
+kinesalite() { npm_package .node kinesalite@3.3.3; }
 
 # The tests start their own servers, so the package must not create a system-wide cluster.
 postgresql() {
@@ -109,6 +111,11 @@ unpack_deb() (
 postgresql_clients() {
   apt_require libpostgresql-jdbc-java odbc-postgresql unixodbc
   has javac || apt_install default-jdk-headless
+  # PgBouncer links these libraries, whose own package names vary between distributions.
+  apt_require libc-ares-dev libevent-dev
+  cached .pgbouncer pgbouncer unpack_deb pgbouncer
+  npm_package .node-postgres pg@8.23.1
+  tool_venvs drivers dbt
 }
 
 # conda_install PREFIX PACKAGE...

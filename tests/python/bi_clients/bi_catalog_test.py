@@ -2,18 +2,21 @@
 
 from collections.abc import Iterator
 from datetime import UTC, datetime
+from pathlib import Path
 
 import psycopg
 import pyarrow as pa
 import pytest
 import sqlalchemy
-from bi_drivers import ODBC_CALLS, engine, odbc, psql
+from bi_drivers import ODBC_CALLS, engine, odbc, output, pg_dump, pgbouncer, psql, url
 from bi_shop import SALES, Shop, open_shop, result, statements
 from flightwire import Raw, command, read
+from lake import ROOT
 from psycopg.types import TypeInfo
 from pyarrow import flight
 
-SYNTAX = statements("syntax")
+SYNTAX = statements("syntax", "pgadmin")
+HERE = Path(__file__).parent
 
 
 @pytest.fixture(scope="module")
@@ -39,12 +42,77 @@ def test_sqlalchemy_reflects_and_joins_tables(shop: Shop) -> None:
     with database.connect() as connection:
         rows = connection.execute(sale.join(customer).select().where(sale.c.line == 2)).all()
     assert [row[:3] for row in rows] == [SALES[1][:3]]
-    assert sale.primary_key.columns.keys() == ["_key_scope", "_source_key"]
+    assert sale.primary_key.columns.keys() == ["sale_no", "line"]
+
+
+@pytest.mark.parametrize("library", ["asyncpg", "duckdb", "ibis"])
+def test_library_reads_a_table(shop: Shop, library: str) -> None:
+    command = ROOT / ".venv-drivers/bin/python", HERE / "read_sales.py", library
+    actual, expected = output(*command, url(shop.lake), url(shop.postgres)).splitlines()
+    assert actual == expected
+    assert "1200.00" in actual
+
+
+def test_node_postgres(shop: Shop) -> None:
+    urls = f"{url(shop.lake)}?options=--postgres_compatibility%3Don", url(shop.postgres)
+    modules = str(ROOT / ".node-postgres/node_modules")
+    actual, expected = output("node", HERE / "read_sales.js", *urls, NODE_PATH=modules).splitlines()
+    assert actual == expected
+    assert '"flag":0,"doc":{"n":2}' in actual
+
+
+def test_pg_dump(shop: Shop) -> None:
+    tables = "--table=sale", "--table=silver.customer"
+    assert pg_dump(shop.lake, *tables) == pg_dump(shop.postgres, "--no-privileges", *tables)
+
+
+def test_pgbouncer_restores_the_settings_of_each_client(shop: Shop) -> None:
+    query = "SELECT max(sold_at)::text, pg_backend_pid() FROM sale"
+    with (
+        pgbouncer(shop.lake) as pooled,
+        psycopg.connect(**pooled, autocommit=True) as east,
+        psycopg.connect(**pooled, autocommit=True) as west,
+    ):
+        east.execute("SET TIME ZONE 5.5")
+        west.execute("SET TIME ZONE 'America/Lima'")
+        times, pids = zip(*(c.execute(query).fetchall()[0] for c in (east, west)), strict=True)
+    assert times == ("2026-05-04 05:29:59.5+05:30", "2026-05-03 18:59:59.5-05")
+    assert pids[0] == pids[1]
+
+
+@pytest.mark.parametrize(
+    "query",
+    [
+        # Debian adds a setting of its own.
+        "SELECT name, vartype, unit FROM pg_settings WHERE name <> 'extension_destdir'",
+        """SELECT nspname, relname, relkind, attname FROM pg_attribute
+           JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+           WHERE attnum > 0 AND relkind IN ('r', 'v')""",
+    ],
+    ids=["settings", "relations"],
+)
+def test_catalog_has_all_of_postgresql(shop: Shop, query: str) -> None:
+    expected = set(result(shop.postgres, query)[1])
+    assert len(expected) > 300
+    assert expected - set(result(shop.lake, query)[1]) == set()
+
+
+def test_results_name_their_origins(shop: Shop) -> None:
+    query = """SELECT s.due AS d, s.line + 1, t."Lines", c.email FROM sale s, totals t,
+               (SELECT email FROM customer GROUP BY 1) c ORDER BY 2 LIMIT 1"""
+    name = """SELECT attrelid::regclass::text, attname FROM pg_attribute
+              WHERE attrelid = %s AND attnum = %s"""
+    with psycopg.connect(**shop.lake) as c:
+        fields = c.execute(query).pgresult
+        found = [
+            c.execute(name, [fields.ftable(n), fields.ftablecol(n)]).fetchone() for n in range(4)
+        ]
+    assert found == [("sale", "due"), None, ("totals", "Lines"), ("customer", "email")]
 
 
 def test_odbc_lists_key_columns(shop: Shop) -> None:
     rows = ODBC_CALLS["primary keys"](odbc(shop.lake).cursor())
-    assert [row.column_name for row in rows] == ["_key_scope", "_source_key"]
+    assert [row.column_name for row in rows] == ["sale_no", "line"]
 
 
 def test_psycopg_looks_up_types(shop: Shop) -> None:

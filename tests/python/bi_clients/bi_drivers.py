@@ -1,13 +1,18 @@
 """Calls the metadata functions of real clients. Each function works on any PostgreSQL server."""
 
+import contextlib
 import os
+import socket
 import subprocess
-from collections.abc import Callable
+import tempfile
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 import pyodbc
 import sqlalchemy
+from lake import ROOT, free_ports, wait_until
 
 Login = dict[str, Any]
 
@@ -23,6 +28,66 @@ def psql(login: Login, command: str) -> str:
         check=False,
     )
     return done.stdout + done.stderr
+
+
+def url(login: Login) -> str:
+    return "postgresql://{0}:{password}@{host}:{port}/{dbname}".format(
+        quote(login["user"]), **login
+    )
+
+
+def output(*command: str | Path, **environment: str) -> str:
+    done = subprocess.run(
+        command,
+        env={**os.environ, **environment},
+        capture_output=True,
+        text=True,
+        timeout=280,
+        check=False,
+    )
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def pg_dump(login: Login, *flags: str) -> list[str]:
+    """Returns the sorted lines of a dump, without comments and psql's random key."""
+    lines = output("pg_dump", *flags, url(login)).splitlines()
+    return sorted(line for line in lines if line and not line.startswith(("--", "\\")))
+
+
+@contextlib.contextmanager
+def pgbouncer(login: Login) -> Iterator[Login]:
+    """Shares one server connection between all clients, one transaction at a time."""
+    [port] = free_ports(1)
+    with tempfile.TemporaryDirectory() as name:
+        directory = Path(name)
+        directory.chmod(0o755)
+        (directory / "users").write_text('"{user}" "{password}"\n'.format(**login))
+        settings = [
+            "[databases]",
+            "* = host={host} port={port}".format(**login),
+            "[pgbouncer]",
+            "listen_addr = 127.0.0.1",
+            f"listen_port = {port}",
+            "unix_socket_dir =",
+            f"auth_file = {directory / 'users'}",
+            "pool_mode = transaction",
+            "default_pool_size = 1",
+            # It refuses to run as root.
+            "user = nobody" if os.getuid() == 0 else "",
+        ]
+        (directory / "ini").write_text("\n".join(settings))
+
+        def is_listening() -> bool:
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", port)) == 0
+
+        with subprocess.Popen([ROOT / ".pgbouncer/usr/sbin/pgbouncer", directory / "ini"]) as pool:
+            try:
+                wait_until("PgBouncer listens", is_listening)
+                yield {**login, "port": port}
+            finally:
+                pool.kill()
 
 
 def jdbc(login: Login) -> dict[str, list[str]]:

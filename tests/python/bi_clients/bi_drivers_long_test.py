@@ -2,13 +2,28 @@
 
 import subprocess
 from collections.abc import Iterator
+from pathlib import Path
 
+import psycopg
 import pytest
-from bi_drivers import ODBC_CALLS, REFLECTION, engine, jdbc, odbc, psql, reflect
+from bi_drivers import (
+    ODBC_CALLS,
+    REFLECTION,
+    engine,
+    jdbc,
+    odbc,
+    output,
+    pg_dump,
+    psql,
+    reflect,
+    url,
+)
 from bi_shop import USER, Shop, open_shop, result, statements
-from lake import ROOT
+from lake import ROOT, Node
 
-TOOLS = statements("grafana", "looker_studio", "metabase", "power_bi", "quicksight", "tableau")
+TOOLS = statements(
+    "datagrip", "grafana", "looker_studio", "metabase", "power_bi", "quicksight", "tableau"
+)
 SAME_OUTPUT = [
     "d+ sale",
     "d customer",
@@ -122,6 +137,41 @@ def test_sqlalchemy(shop: Shop, call: str) -> None:
 @pytest.mark.parametrize("name", TOOLS)
 def test_tool_statement(shop: Shop, name: str) -> None:
     assert result(shop.lake, TOOLS[name]) == result(shop.postgres, TOOLS[name])
+
+
+def test_parallel_dump_restores_into_postgresql(shop: Shop, tmp_path: Path) -> None:
+    admin = {**shop.postgres, "user": "postgres"}
+    psql(admin, "CREATE DATABASE restored")
+    target, dump = {**admin, "dbname": "restored"}, tmp_path / "dump"
+    pg_dump(shop.lake, "--format=directory", "--jobs=2", "--inserts", f"--file={dump}")
+    output("pg_restore", "--exit-on-error", f"--dbname={url(target)}", dump)
+    for table in "silver.sale", "gold.totals":
+        query = f"SELECT * FROM {table} ORDER BY 1, 2"
+        assert result(target, query) == result(shop.postgres, query)
+
+
+def test_catalog_describes_every_relation_of_the_demo(tmp_path: Path) -> None:
+    listing = """SELECT attrelid::regclass::text, array_agg(attname ORDER BY attnum)
+                 FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+                 WHERE relkind <> 'i' AND relname NOT IN ('routines', 'parameters') GROUP BY 1"""
+    node = Node(tmp_path)
+    node.start()
+    try:
+        node.token = node.tenant("acme")
+        node.cli("demo", timeout=900)
+        with psycopg.connect(**node.postgres(), autocommit=True) as c:
+            assert c.execute("SHOW postgres_compatibility").fetchone() == ("on",)
+            listed = dict(c.execute(listing).fetchall())
+            assert len(listed) > 250
+            for table, names in listed.items():
+                columns = c.execute(f"SELECT * FROM {table} LIMIT 1").description
+                assert [column.name for column in columns] == names, table
+            c.execute("SET search_path = metrics")
+            assert c.execute("SELECT MEASURE(mrr) > 0 FROM revenue").fetchone() == (True,)
+            for table in "revenue", "revenue_mart":
+                assert c.execute(f"SELECT obj_description('{table}'::regclass)").fetchone()[0]
+    finally:
+        node.kill()
 
 
 def test_flightsql_dbapi_binds_parameters(shop: Shop) -> None:

@@ -47,7 +47,7 @@ VIEW = (
 )
 KEYS = """
 ALTER TABLE customer ADD PRIMARY KEY (id), ADD UNIQUE (email);
-ALTER TABLE sale ADD PRIMARY KEY (_key_scope, _source_key),
+ALTER TABLE sale ADD PRIMARY KEY (sale_no, line),
   ADD FOREIGN KEY (email) REFERENCES customer (email);
 COMMENT ON COLUMN sale.sale_no IS 'The number on the receipt.';
 REVOKE ALL ON sale, customer, totals FROM CURRENT_USER;
@@ -57,18 +57,10 @@ GRANT SELECT ON sale, customer, totals TO CURRENT_USER;
 TYPES = {
     "Utf8": "text",
     "Int64": "bigint",
-    "Int32": "integer",
-    "UInt32": "bigint",
-    "UInt64": "numeric",
     "Boolean": "boolean",
     "Date32": "date",
     "Timestamp": "timestamptz",
     "Decimal128(12, 2)": "numeric(12,2)",
-    "Binary": "bytea",
-    "FixedSizeBinary": "bytea",
-    "List(": "text[]",
-    "Float32": "real",
-    "Float64": "float8",
 }
 
 
@@ -93,7 +85,8 @@ def copy_table(node: Node, table: str, target: psycopg.Connection) -> None:
     """Reads through Flight SQL, so that the copy does not depend on the listener under test."""
     columns = node.sql(
         "SELECT column_name, data_type, is_nullable FROM information_schema.columns"
-        f" WHERE table_schema = 'silver' AND table_name = '{table}' ORDER BY ordinal_position"
+        f" WHERE table_schema = 'silver' AND table_name = '{table}'"
+        " AND NOT starts_with(column_name, '_') ORDER BY ordinal_position"
     )
     definitions = []
     for name, arrow, nullable in columns:

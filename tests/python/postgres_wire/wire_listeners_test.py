@@ -47,7 +47,9 @@ def test_tls_with_client_certificates(tmp_path: Path) -> None:
         node.kill()
         node.settings += [f"tls.cert={cert}", f"tls.key={key}", f"tls.ca={ca}"]
         node.start()
-        verified = node.postgres(sslmode="verify-full", sslrootcert=ca)
+        verified = node.postgres(
+            sslmode="verify-full", sslrootcert=ca, dbname="acme", channel_binding="require"
+        )
         for negotiation in "postgres", "direct":
             with psycopg.connect(
                 **verified, sslcert=cert, sslkey=key, sslnegotiation=negotiation

@@ -68,6 +68,13 @@ Views:
   storage/query/src/views/check.rs:
     Plain views per tenant: <MAX_VIEWS>
     Materialized views per tenant: <MAX_MATERIALIZED_VIEWS>
+    Tables per tenant that SQL creates: <MAX_TABLES>
+  storage/query/src/views/write/execute.rs:
+    Relations that one transaction changes: <MAX_CHANGES>
+  storage/query/src/views/write/rows.rs:
+    Tables that one transaction inserts values into: <MAX_INSERTED_BYTES|bytes>
+  storage/query/src/views/write/values.rs:
+    Values of an `INSERT` that are not constants: <MAX_EXPRESSIONS>
   storage/query/src/views/statement.rs:
     Length of a view statement: <MAX_VIEW_SQL|bytes>
   storage/query/src/views/saved.rs:
@@ -79,7 +86,8 @@ Views:
     Versions of a tenant's views: The latest <KEPT_VERSIONS>
 PostgreSQL protocol:
   flight/postgres/src/transport.rs:
-    A client's message, or a statement with its parameters: <MAX_MESSAGE_BYTES|bytes>
+    A simple query: <MAX_SCRIPT_BYTES|bytes>
+    Any other message, or a statement with its parameters: <MAX_MESSAGE_BYTES|bytes>
   flight/postgres/src/server.rs:
     Concurrent logins per node: <MAX_LOGINS>; further clients wait
     Time to log in: <LOGIN_TIMEOUT|seconds>
@@ -88,6 +96,8 @@ PostgreSQL protocol:
     Cursors and named portals per connection: <MAX_PORTALS>
   flight/postgres/src/connection/transaction.rs:
     Distinct savepoints per transaction: <MAX_SAVEPOINTS>
+  flight/src/session/options.rs:
+    Names and values of a session's settings: <MAX_SETTING_BYTES|bytes>
 Flight SQL:
   flight/src/execution/running.rs:
     Message size: "<message_bytes: ? }|bytes>"

@@ -1,0 +1,171 @@
+"""Settings, the compatibility option, SCRAM and error positions."""
+
+from typing import Any
+
+import psycopg
+import pytest
+from lake import Node, wait_until
+from psycopg import Connection
+
+# The statements of each script run one by one, and give the same results as in PostgreSQL.
+SCRIPTS = {
+    "inert": """SET enable_seqscan = false; SHOW enable_seqscan; SET enable_seqscan = maybe;
+        SET temp_buffers = '16MB'; SHOW temp_buffers; SET geqo_effort = 11; SHOW block_size;
+        SELECT setting, unit FROM pg_settings WHERE name = 'temp_buffers';
+        SET datestyle = 'ISO', 'European'; SET datestyle = ISO; SHOW datestyle;
+        SELECT '1/2/2026'::date, (id || '/2/2026')::date FROM orders ORDER BY 2""",
+    "custom": """SELECT current_setting('app.user', true); SET app.user = off; SHOW app.user;
+        BEGIN; SELECT set_config('app.user', name, true) FROM orders WHERE id = 2;
+        SELECT id FROM orders WHERE name = current_setting('app.user'); COMMIT; SHOW app.user;
+        SELECT set_config('app.user', 'x', false) FROM orders WHERE id = 9; SHOW app.user;
+        SELECT set_config('app.user', 'y', false), 1 / (id - id) FROM orders; SELECT 1;
+        SHOW app.user; SELECT set_config('nothing', '1', false)""",
+    "zones": """SET TIME ZONE "Asia/Tokyo"; SHOW timezone; SET TIME ZONE -3; SHOW timezone;
+        SET timezone = '+02:00'; SELECT max(at)::text FROM orders;
+        SET TIME ZONE INTERVAL '+02:00' HOUR TO MINUTE; SELECT max(at)::text FROM orders;
+        SELECT abbrev, utc_offset FROM pg_timezone_names WHERE name = 'Asia/Kolkata'""",
+    "read only": """SET SESSION CHARACTERISTICS AS TRANSACTION READ WRITE,
+            ISOLATION LEVEL REPEATABLE READ;
+        SHOW transaction_isolation; BEGIN READ ONLY; SHOW transaction_read_only;
+        CREATE VIEW never AS SELECT 1; ROLLBACK; SHOW transaction_read_only""",
+    "search path": """SET search_path = missing, information_schema; SELECT current_schema();
+        WITH tables AS (SELECT table_name AS t FROM tables)
+        SELECT t FROM tables WHERE t = 'orders'""",
+    "sleep": "SET statement_timeout = 50; SELECT pg_sleep(60)",
+    "recursion": """SELECT id, (WITH RECURSIVE r(n) AS (SELECT o.id UNION ALL
+            SELECT n + o.id FROM r WHERE n < 6) SELECT count(*) FROM r) FROM orders o ORDER BY 1;
+        SELECT id, (WITH RECURSIVE r(n) AS (SELECT 0::int8 UNION
+            SELECT (n + 1) % coalesce(length(o.name), 2) FROM r)
+            SELECT max(n) FROM r) FROM orders o ORDER BY 1""",
+}
+
+
+def outcome(connection: Connection, sql: str) -> Any:
+    try:
+        cursor = connection.execute(sql)
+    except psycopg.Error as error:
+        return error.sqlstate
+    return cursor.fetchall() if cursor.description else cursor.statusmessage
+
+
+@pytest.mark.parametrize("name", SCRIPTS)
+def test_script(ours: Connection, theirs: Connection, name: str) -> None:
+    ours.execute("SET postgres_compatibility = on")
+    actual, expected = ([outcome(c, s) for s in SCRIPTS[name].split(";")] for c in (ours, theirs))
+    assert actual == expected
+
+
+def test_settings_that_would_change_results_are_refused(ours: Connection) -> None:
+    for assignment in (
+        "array_nulls = off",
+        "transform_null_equals = on",
+        "quote_all_identifiers = on",
+        "extra_float_digits = 0",
+        "datestyle = 'ISO, German'",
+        "timezone_abbreviations = India",
+        "max_connections = 1",
+        f"app.large = '{'x' * 40_000}'",
+    ):
+        assert outcome(ours, f"SET {assignment}") == "22023", assignment[:30]
+    assert outcome(ours, "SET array_nulls = true") == "SET"
+
+
+@pytest.mark.parametrize(
+    ("sql", "values"),
+    [
+        ("SELECT 'é';\nSELECT id,\n  name) FROM orders", None),
+        ("SELECT 'é'; SELECT id FROM orders WHERE", None),
+        ("/* a */ SELECT %s AS nme, nme FROM orders", ["a long value"]),
+        ("SELECT %s, id FROM orders WHERE id = = 1", ["a long value"]),
+        ("SELECT missing.id FROM orders, missing", None),
+        ("SELECT o.id, o.nme FROM orders o", None),
+        ("SELECT a.id, id FROM orders a, orders b", None),
+        ("SELECT id, lowr(name) FROM orders", None),
+        ("SELECT day, name FROM orders GROUP BY 1", None),
+        ("SELECT 1, 'x1'::int", None),
+        ("CLOSE a b", None),
+    ],
+)
+def test_error_position(
+    ours: Connection, theirs: Connection, sql: str, values: list[str] | None
+) -> None:
+    positions = []
+    for connection in ours, theirs:
+        with pytest.raises(psycopg.Error) as error:
+            connection.execute(sql, values)
+        positions.append(error.value.diag.statement_position)
+    assert positions[0] == positions[1] is not None
+
+
+def test_explain_options(ours: Connection) -> None:
+    ours.execute("SET postgres_compatibility = on")
+    [(plans,)] = outcome(
+        ours, "EXPLAIN (COSTS off, FORMAT JSON) SELECT id FROM postgres.silver.orders"
+    )
+    assert "Node Type" in plans[0]["Plan"]
+    assert "output_rows" in str(outcome(ours, "EXPLAIN (ANALYZE) SELECT id FROM orders"))
+    assert outcome(ours, "EXPLAIN (FORMAT XML) SELECT 1") == "0A000"
+
+
+def test_tenant_default_and_outdated_snapshots(node: Node) -> None:
+    token, notices = node.tenant("initech"), []
+    count = "SELECT count(*), now() FROM tasks"
+
+    def load(key: int) -> None:
+        (path := node.dir / f"tasks-{key}.csv").write_text(f"id,page\n{key},home\n")
+        node.cli("load", str(path), "--name", "tasks", token=token)
+
+    with psycopg.connect(**node.postgres(token), prepare_threshold=0) as before:
+        before.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+        # This begins the transaction, but only a query takes its snapshot.
+        before.execute("SET jit = off")
+        load(1)
+        assert (outcome(before, "SELECT id FROM tasks"), notices) == ([(1,)], [])
+        node.cli("tenant", "update", "initech", "--postgres-compatibility", "on", token=token)
+        with psycopg.connect(**node.postgres(token)) as after:
+            after.execute("RESET ALL")
+            [(_, start)] = outcome(after, count)
+            load(2)
+            assert outcome(after, count) == [(2, start)]
+            assert outcome(after, "SELECT clock_timestamp() > now()") == [(True,)]
+        assert outcome(before, "SELECT id FROM tasks") == [(1,)]
+        assert ["silver.tasks has changed" in notice for notice in notices] == [True]
+    for login in node.postgres(), node.postgres(token, options="-c postgres_compatibility=off"):
+        with psycopg.connect(**login) as other:
+            assert outcome(other, "SHOW transaction_isolation") == [("repeatable read",)]
+    change = "tenant", "update", "acme", "--postgres-compatibility", "on"
+    assert node.cli(*change, token=token, check=False).returncode
+
+
+def test_scram(node: Node, ours: Connection) -> None:
+    email, scram = "scram@acme.example", {"require_auth": "scram-sha-256"}
+    node.cli("user", "create", "--email", email, "--role", "analyst")
+    first, second = (node.json("token", "create", "--user", email) for _ in range(2))
+    for token, names in (first, {"dbname": "acme"}), (second, {"user": email.upper()}):
+        with psycopg.connect(**node.postgres(token["secret"], **names, **scram)) as c:
+            assert outcome(c, "SELECT current_user") == [(email,)]
+            assert outcome(c, f"SELECT pg_cancel_backend({ours.info.backend_pid})") == [(False,)]
+            node.cli("token", "revoke", token["id"])
+            assert outcome(c, "SELECT 1") == "28P01"
+    for login, why in [
+        (node.postgres(first["secret"], email), "was revoked"),
+        (node.postgres("wrong", email), "invalid token"),
+        (node.postgres(user=email), "invalid token"),
+        (node.postgres(dbname="nowhere"), "invalid token"),
+    ]:
+        with pytest.raises(psycopg.OperationalError, match=why):
+            psycopg.connect(**login, **scram)
+
+
+def test_user_cancels_own_query(node: Node, ours: Connection) -> None:
+    with psycopg.connect(**node.postgres()) as other:
+        other.pgconn.send_query(b"SELECT pg_sleep(200)")
+
+        def cancel() -> bool:
+            assert outcome(ours, f"SELECT pg_cancel_backend({other.info.backend_pid})") == [(True,)]
+            other.pgconn.consume_input()
+            return not other.pgconn.is_busy()
+
+        wait_until("the query ends", cancel)
+        assert b"user request" in other.pgconn.get_result().error_message
+        other.close()
