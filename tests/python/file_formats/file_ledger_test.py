@@ -193,10 +193,43 @@ def test_a_copy_from_any_time_while_a_file_grew_adds_nothing(node: Node, shards:
     folder.run()
     for name in ["live.csv", "backup.csv"]:
         folder.write(name, "a1 a2 a3")
+    for n in range(4):
+        folder.write(f"midway_{n}.csv", "a1 a2")
     assert folder.run() == "a1 a2 a3"
     for name, words in {"first.csv": "a1", "between.csv": "a1 a2", "other.csv": "a1 b2"}.items():
         folder.write(name, words)
     assert folder.run() == "a1 a1 a2 a3 b2"
+    for name in ["backup.csv", "first.csv", "other.csv"]:
+        (folder / name).unlink()
+    folder.write("live.csv", "c1")
+    # Other shards learn of the rewrite from its commit.
+    folder.run()
+    assert folder.run() == "a1 a1 a2 b2 c1", "the copies no longer have an original"
+
+
+@pytest.mark.parametrize("shards", [1, 4])
+def test_rows_follow_their_content_through_copies_and_edits(node: Node, shards: int) -> None:
+    folder, numbers = Folder(node, KEYLESS, shards=shards), range(8)
+
+    def step(expected: str, **files: str) -> None:
+        for n in numbers:
+            for name, keys in files.items():
+                folder.write(f"{name}/{n}.csv", " ".join(f"{k}{n}" for k in keys))
+        assert folder.run() == " ".join(f"{k}{n}" for k in expected for n in numbers)
+
+    step("a", first="a")
+    step("a", left="a", right="a")
+    shutil.rmtree(folder / "first")
+    step("bc", left="b", right="c")
+    step("abc", again="a")
+    shutil.rmtree(folder / "again")
+    step("abc", one="a", two="a")
+    step("bcde", one="d", two="e")
+    folder.move("one", "moved")
+    step("bcef", moved="f")
+    assert "file_overlaps" not in folder.alerts()
+    step("bceffg", edited="fg")
+    assert "file_overlaps" in folder.alerts()
 
 
 def test_files_are_followed_between_shards(node: Node) -> None:

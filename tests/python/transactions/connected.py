@@ -66,7 +66,8 @@ class Watched(Connected):
         self.files: dict[Path, dict[int, int]] = {}
         self.latest: dict[int, int] = {}
         self.change()
-        config = json.dumps({"url": str(node.source), "stream": "item", "settle_ms": 0})
+        settings = {"stream": "item", "settle_ms": 0, "shards": rng.choice([1, 3])}
+        config = json.dumps({"url": str(node.source), **settings})
         node.cli("connector", "create", "--name", "db", "--kind", "files", "--config", config)
         (pack := node.dir / "pack").mkdir()
         (pack / "entities.yaml").write_text(
@@ -111,6 +112,13 @@ class Watched(Connected):
         path = self.rng.choice(list(self.files))
         self.files[path.rename(self.new_path())] = self.files.pop(path)
         self.node.cli(*self.run)
+
+    def step_copy_and_remove(self) -> None:
+        old = self.rng.choice(list(self.files))
+        self.write(self.node.source / f"{old.stem}_copy.csv", self.files.pop(old))
+        self.node.cli(*self.run)
+        old.unlink()
+        self.step_change()
 
 
 class Replicated(Connected):

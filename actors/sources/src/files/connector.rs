@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use super::config::{FilesConfig, Mode};
 use super::engine::Engine;
-use super::ledger::{LedgerStore, Siblings, Tracker, BUDGET, HISTORY_LEVEL};
+use super::ledger::{LedgerStore, Siblings, Tracker, BUDGET, HISTORY_LEVEL, VERSIONS_LEVEL};
 use super::listing::{Extent, Listing};
 use super::open::inspect::sheet_streams;
 use super::position::Position;
@@ -139,6 +139,7 @@ impl FilesConnector {
         let store = LedgerStore::new(store, BUDGET / config.shards as usize);
         let mut tracker = Tracker::new(engine, store, former);
         tracker.keeps_history = self.host.supports_level(HISTORY_LEVEL)?;
+        tracker.has_versions = self.host.supports_level(VERSIONS_LEVEL)?;
         if tracker.keeps_history && config.shards > 1 {
             tracker.siblings = Some(Siblings::new(Arc::clone(&self.host), open, config.shards));
         }

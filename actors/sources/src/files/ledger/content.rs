@@ -112,6 +112,13 @@ impl Record {
         }
     }
 
+    /// Returns whether a local file is the one that was read, whatever its name and content.
+    pub(super) fn is_same_inode(&self, file: &SourceFile, now: &FileInfo) -> bool {
+        now.id == self.entry.id
+            && self.content.created != 0
+            && self.content.created == file.created()
+    }
+
     /// Returns whether a file differs from this content at either end, as a new file does.
     pub(super) fn is_displaced_by(&self, file: &SourceFile, now: &FileInfo) -> io::Result<bool> {
         let e = &self.entry;

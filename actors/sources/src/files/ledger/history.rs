@@ -1,6 +1,8 @@
 //! Relates a file to content that no longer exists: a log before it grew, or an earlier file of the
 //! same name.
 
+use std::collections::HashMap;
+
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -21,7 +23,7 @@ pub(super) struct Beginning {
     /// The bytes that were read, and the fingerprint of the first ones.
     covered: u64,
     pub head: u64,
-    digest: Option<u64>,
+    pub digest: Option<u64>,
     /// Whether the inode stayed the same, as that of a log does.
     pub is_in_place: bool,
 }
@@ -41,22 +43,29 @@ pub(super) struct Predecessor {
     repeated: u8,
 }
 
+impl Record {
+    /// Remembers the version before the first append.
+    pub(super) fn note_beginning(&mut self, now: &FileInfo) {
+        let Self { entry, content, .. } = &*self;
+        let has_records = entry.covered > 0 && (entry.records > 0 || self.is_adopted);
+        if has_records && self.beginning.is_none() {
+            self.beginning = Some(Box::new(Beginning {
+                covered: entry.covered,
+                head: entry.head,
+                digest: content.digest,
+                is_in_place: entry.id == now.id,
+            }));
+        }
+    }
+}
+
 impl Tracker {
     /// Notes that a file is longer than its record.
     pub(super) fn note_growth(&mut self, id: u64, now: &FileInfo) {
         self.pass.grown.insert(id, now.clone());
-        let keeps_history = self.keeps_history;
-        self.ledger.update(id, |r| {
-            let has_records = r.entry.covered > 0 && (r.entry.records > 0 || r.is_adopted);
-            if keeps_history && has_records && r.beginning.is_none() {
-                r.beginning = Some(Box::new(Beginning {
-                    covered: r.entry.covered,
-                    head: r.entry.head,
-                    digest: r.content.digest,
-                    is_in_place: r.entry.id == now.id,
-                }));
-            }
-        });
+        if self.keeps_history {
+            self.ledger.update(id, |record| record.note_beginning(now));
+        }
     }
 
     /// Finds a file that had exactly this content at some time while it grew.
@@ -70,11 +79,13 @@ impl Tracker {
         }
         let foreign = self.grown_in_siblings(file)?;
         let (scope, mut head) = (self.scope(&now.name), None);
-        for record in self.ledger.find(Term::Grown, 0).chain(&foreign) {
+        for record in self.ledger.find(Term::Grown, 0).chain(&foreign).chain(&self.pass.growing) {
             let Some(first) = &record.beginning else { continue };
             let listed = self.pass.grown.get(&record.id);
             let size = listed.map_or(record.content.size, |f| f.size);
-            let is_other = record.name != now.name && record.state != State::Retired;
+            let is_other = record.name != now.name
+                && record.state != State::Retired
+                && !self.is_superseded(record);
             if !is_other || record.scope != scope || !(first.covered..=size).contains(&now.size) {
                 continue;
             }
@@ -134,6 +145,34 @@ impl Tracker {
         if let Some(id) = new.filter(|_| self.samples_records() && !is_log(&old.name)) {
             self.ledger
                 .update(id, |r| r.predecessor = Some(Predecessor { id: old.id, repeated: 0 }));
+        }
+    }
+
+    /// Reports a new file that has half of an earlier file's sample, as a moved and edited one does.
+    pub(super) fn report_overlap(&mut self) {
+        let added = self.pass.added.iter().filter_map(|id| self.ledger.get(*id));
+        let added: Vec<&Record> =
+            added.filter(|r| r.predecessor.is_none() && !r.sample.is_empty()).collect();
+        if added.is_empty() || self.config.read_copies {
+            return;
+        }
+        let mut is_known: HashMap<u32, bool> =
+            added.iter().flat_map(|r| &r.sample).map(|hash| (*hash, false)).collect();
+        let earlier = self.ledger.all().filter(|r| !self.pass.added.contains(&r.id));
+        for hash in earlier.filter(|r| r.state != State::Retired).flat_map(|r| &r.sample) {
+            is_known.entry(*hash).and_modify(|is_known| *is_known = true);
+        }
+        let is_repeated = |hash: &&u32| {
+            is_known[*hash] || self.siblings.iter().any(|all| all.has_sampled(**hash))
+        };
+        let overlaps =
+            |r: &&Record| 2 * r.sample.iter().filter(is_repeated).count() >= r.sample.len();
+        if let Some(name) = added.into_iter().filter(overlaps).map(|r| &r.name).min() {
+            let text = format!(
+                "{name} adds records that were already read from another file; if it is an edited \
+                 version of that file, give the table a key or undo the run that read the earlier one"
+            );
+            self.note("file_overlaps", text);
         }
     }
 

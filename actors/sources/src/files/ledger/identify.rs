@@ -33,7 +33,7 @@ pub(super) fn refreshed(entry: Entry, now: &FileInfo) -> Entry {
 
 impl Record {
     /// The next rotation overwrites such a file, possibly with lines that were never seen.
-    fn was_rotated(&self) -> bool {
+    pub(super) fn was_rotated(&self) -> bool {
         is_numbered(&self.name) && !self.label.starts_with(&self.name)
     }
 
@@ -53,7 +53,9 @@ impl Tracker {
             let record = own.unwrap_or_else(|| self.create(&now.name));
             return Ok(self.start(Record { content, ..record }, now, false));
         }
-        let Some(own) = own else { return self.add(None, file, now) };
+        let Some(own) = own.or_else(|| self.recall(&now.name)) else {
+            return self.add(None, file, now);
+        };
         let began = Instant::now();
         let continues = own.content.size > 0 && own.is_start_of(file, now)?;
         let has_grown = now.size > own.content.size;
@@ -67,7 +69,7 @@ impl Tracker {
                 // A copy that outlives its original owns the rows.
                 let is_heir =
                     |r: &Record| r.state == State::Gone && r.content.size <= own.content.size;
-                if self.ledger.get(original).is_some_and(is_heir) {
+                if !self.shares_labels() && self.ledger.get(original).is_some_and(is_heir) {
                     self.rename(original, &now.name);
                 }
                 self.identify(file, now)
@@ -126,6 +128,10 @@ impl Tracker {
                 None => self.find_arrival(file, now)?,
                 grown => grown,
             };
+            let original = match original {
+                None => self.find_forgotten(file, now)?,
+                found => found,
+            };
             return Ok(original.map(|record| (record, true)));
         };
         let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
@@ -161,11 +167,14 @@ impl Tracker {
                 return self.resume(twin, file, now);
             }
             let (state, arrived) = (State::CopyOf(twin.id), now.time);
-            let copy = Record { state, arrived, content, ..self.create(&now.name) };
+            let is_watched = self.shares_labels() || self.is_keyless && twin.original.is_some();
+            let original = twin.original.or(twin.version()).filter(|_| is_watched);
+            let copy = Record { state, arrived, content, original, ..self.create(&now.name) };
             return Ok(self.skip(copy, now));
         }
         let Some(own) = own else {
             let record = Record { content, ..self.create(&now.name) };
+            self.pass.added.insert(record.id);
             // A full run gives other keys to records that were read without partition values.
             let replaces =
                 self.ledger.head.is_adopting && self.former.is_some() && record.scope != 0;
@@ -211,6 +220,7 @@ impl Tracker {
             (r.content.size, r.scope) == (now.size, scope)
                 && r.name != now.name
                 && r.may_have_rows()
+                && (r.state == State::Present || !self.is_superseded(r))
         };
         let mut alike = self.ledger.find(Term::Size, now.size ^ scope).filter(is_alike);
         if self.config.read_copies || alike.next().is_none() {
@@ -229,11 +239,14 @@ impl Tracker {
     /// Continues a record whose content is the start of the file.
     fn resume(
         &mut self,
-        old: Record,
+        mut old: Record,
         file: &SourceFile,
         now: &FileInfo,
     ) -> Result<Verdict, FileError> {
         let has_grown = now.size > old.content.size;
+        if has_grown && self.keeps_history {
+            old.note_beginning(now);
+        }
         // The row of an unterminated line would remain beside that of the completed line.
         let extends_line = self.has_file_rows()
             && !old.is_adopted
@@ -305,8 +318,8 @@ impl Tracker {
 
     pub(super) fn note_reverted(&mut self, name: &str, twin: &Record) {
         let text = format!(
-            "{name} equals the earlier {} but continues its series, so its rows return to that \
-             state; if it is a stray copy, use `lakewright undo`",
+            "{name} equals an earlier file but continues the series of {}, so its rows return to \
+             that state; if it is a stray copy, use `lakewright undo`",
             twin.label
         );
         self.note("files_read_again", text);

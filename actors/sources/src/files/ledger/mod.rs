@@ -5,8 +5,10 @@
 //! name, and keeps the label that the keys of its rows start with.
 
 pub mod content;
+mod forgotten;
 mod history;
 mod identify;
+mod labels;
 mod moves;
 mod parts;
 mod siblings;
@@ -15,13 +17,16 @@ mod survey;
 mod tracker;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::content::Content;
+use self::forgotten::Forgotten;
 use self::history::{Beginning, Predecessor};
 pub use self::identify::Verdict;
+use self::labels::Version;
 pub use self::siblings::Siblings;
 pub use self::store::{Head, LedgerStore};
 pub use self::survey::Survey;
@@ -33,8 +38,10 @@ use super::position::{is_false, Entry};
 pub const BUDGET: usize = 56 << 20;
 /// The catalog level from which records have a history, and shards consult each other's ledgers.
 pub const HISTORY_LEVEL: u32 = 14;
+/// The catalog level from which ledgers have tombstones, fingerprints and the versions of originals.
+pub const VERSIONS_LEVEL: u32 = 15;
 /// The approximate memory of a record and its index entries, without the names.
-const RECORD_BYTES: usize = 576;
+const RECORD_BYTES: usize = 624;
 
 /// Where a record's content is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,6 +87,12 @@ struct Record {
     /// The file that had the name before, until this one is read.
     #[serde(skip_serializing_if = "Option::is_none")]
     predecessor: Option<Predecessor>,
+    /// What a copy was matched with, if the ledger may not see that record change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    original: Option<Version>,
+    /// The evicted files that the record stands for, instead of one file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    forgotten: Option<Arc<Forgotten>>,
     /// Rows of an earlier version may remain.
     #[serde(skip_serializing_if = "is_false")]
     is_pending: bool,
@@ -105,6 +118,8 @@ enum Term {
     Original,
     /// Has the value 0 for every file that was appended to.
     Grown,
+    /// Has the value 0 for every record of evicted files.
+    Forgotten,
 }
 
 fn hash(text: &str) -> u64 {
@@ -135,6 +150,7 @@ impl Record {
         let mut terms = vec![(Term::Name, hash(&self.name), self.id)];
         terms.extend(self.former_label.iter().map(|label| (Term::Label, hash(label), self.id)));
         terms.extend(self.beginning.is_some().then_some((Term::Grown, 0, self.id)));
+        terms.extend(self.forgotten.is_some().then_some((Term::Forgotten, 0, self.id)));
         match self.state {
             State::CopyOf(original) => terms.push((Term::Original, original, self.id)),
             _ => terms.extend([
@@ -147,7 +163,8 @@ impl Record {
     }
 
     fn bytes(&self) -> usize {
-        RECORD_BYTES + self.name.len() + self.label.len()
+        let forgotten = self.forgotten.as_deref().map_or(0, Forgotten::bytes);
+        RECORD_BYTES + self.name.len() + self.label.len() + forgotten
     }
 }
 
@@ -205,28 +222,5 @@ impl Ledger {
             change(&mut record);
             self.put(record);
         }
-    }
-
-    /// Forgets the oldest files, starting with those that are gone, until the rest fit the budget.
-    /// Returns their number.
-    fn evict(&mut self, budget: usize) -> usize {
-        if self.bytes <= budget {
-            return 0;
-        }
-        let before = self.records.len();
-        let may_go = |r: &&Record| r.state == State::Gone || r.entry.finished && !r.is_pending;
-        let mut old: Vec<_> =
-            self.all().filter(may_go).map(|r| (r.state != State::Gone, r.arrived, r.id)).collect();
-        old.sort_unstable();
-        self.head.has_unknown_rows = true;
-        for (is_listed, _, id) in old {
-            // Leave headroom so that eviction does not run for every file.
-            if self.bytes <= budget / 10 * 9 {
-                break;
-            }
-            self.head.is_partial |= is_listed;
-            self.remove(id);
-        }
-        before - self.records.len()
     }
 }

@@ -7,7 +7,7 @@ use super::content::{digest_of, Content};
 use super::survey::MAX_CANDIDATES;
 use super::{hash, Record, State, Term, Tracker};
 use crate::files::config::Compression;
-use crate::files::listing::names::{family, numbers};
+use crate::files::listing::names::{family, is_log, numbers};
 use crate::files::listing::{Extent, FileInfo, Listing};
 use crate::files::open::content::{open_decoded, Coding};
 use crate::files::open::kinds;
@@ -189,9 +189,7 @@ impl Tracker {
         f: &FileInfo,
         is_rotation: bool,
     ) -> Result<Option<Move>, FileError> {
-        let is_read = !self.listing.is_one_file()
-            && self.listing.is_included(&f.name)
-            && self.config.feeds(&f.name, &self.stream);
+        let is_read = self.is_read(&f.name);
         let is_foreign = self.is_foreign(&f.name);
         // As a copy in another partition, the file gets rows of its own.
         let is_other_scope = self.scope(&f.name) != record.scope && f.id != record.entry.id;
@@ -216,6 +214,11 @@ impl Tracker {
         let is_found = (is_renamed || is_rotation)
             && !record.is_displaced_by(&file, &now)?
             && record.is_start_of(&file, &now)?;
+        // A file that was renamed and edited replaces its rows.
+        let may_replace = is_read && !self.keeps_rows() && !is_log(&f.name);
+        if !is_found && may_replace && record.is_same_inode(&file, &now) {
+            return Ok(Some(found));
+        }
         // Another shard recognizes only the same inode or the same bytes.
         let is_recognized =
             is_renamed || now.size == record.content.size && !self.config.read_copies;
@@ -253,9 +256,14 @@ impl Tracker {
     /// Marks the copies of a record as unread, because its rows no longer stand for them.
     pub(super) fn release_copies(&mut self, id: u64) {
         for copy in self.ledger.find(Term::Original, id).cloned().collect::<Vec<_>>() {
-            self.ledger.remove(copy.id);
-            let unread = self.create(&copy.name);
-            self.ledger.put(unread);
+            self.release_copy(&copy);
         }
+    }
+
+    pub(super) fn release_copy(&mut self, copy: &Record) {
+        self.released.insert(copy.content.size);
+        self.ledger.remove(copy.id);
+        let unread = self.create(&copy.name);
+        self.ledger.put(unread);
     }
 }

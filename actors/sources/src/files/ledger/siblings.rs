@@ -7,7 +7,8 @@ use std::sync::Arc;
 use lakewright_connector::{OpenShard, SourceError, SourceHost};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::content::{digest, tag};
+use super::content::{digest, tag, Content};
+use super::labels::Version;
 use super::moves::usable;
 use super::{hash, Head, LedgerStore, Record, State, Term, Tracker};
 use crate::files::engine::in_shard;
@@ -18,9 +19,42 @@ use crate::files::source::{FileError, SourceFile};
 /// Stands for a record of another ledger, whose own IDs start at 1.
 pub(super) const FOREIGN: u64 = 0;
 
+/// Tells the hash of a sampled record from a size.
+const SAMPLED: u64 = 1 << 63;
+
+/// The sorted marks and label versions of some records.
+#[derive(Default)]
+struct Summary {
+    marks: Vec<u64>,
+    versions: Vec<Version>,
+}
+
+impl Summary {
+    fn of<'a>(records: impl Iterator<Item = &'a Record>, head_bytes: &mut HashSet<usize>) -> Self {
+        let mut all = Self::default();
+        for record in records {
+            head_bytes.extend(record.beginning.as_ref().map(|first| first.head_bytes()));
+            all.marks.extend(record.marks());
+            all.marks.push(hash(&record.name) ^ record.content.tag);
+            all.marks.extend(record.sample.iter().map(|hash| SAMPLED | u64::from(*hash)));
+            all.versions.extend(record.version());
+        }
+        all.marks.sort_unstable();
+        all.versions.sort_unstable_by_key(|version| (version.label, version.time));
+        all
+    }
+
+    fn version(&self, label: u64) -> Option<Version> {
+        let end = self.versions.partition_point(|version| version.label <= label);
+        self.versions[..end].last().copied().filter(|version| version.label == label)
+    }
+}
+
 /// The ledger of another shard during one pass.
 struct Sibling {
     head: Head,
+    /// The records in the head.
+    changes: Summary,
     /// The records that resemble the pass's files, by their marks.
     records: Option<HashMap<u64, Arc<Record>>>,
 }
@@ -32,8 +66,7 @@ pub struct Siblings {
     own_key: String,
     /// Ends the keys of the current shards.
     suffix: String,
-    /// The sorted marks of each segment's records.
-    segments: HashMap<String, Vec<u64>>,
+    segments: HashMap<String, Summary>,
     /// The lengths of the fingerprints of files that have grown.
     head_bytes: HashSet<usize>,
     /// The sizes and inodes of the pass's files, and the names of the arrivals.
@@ -42,7 +75,9 @@ pub struct Siblings {
     arrivals: HashMap<u64, Vec<FileInfo>>,
     /// Those files by their size, scope and outline.
     outlined: HashMap<[u64; 3], Vec<FileInfo>>,
-    current: Option<Vec<Sibling>>,
+    /// The files of the others that may have grown since their last commit.
+    changed: Vec<FileInfo>,
+    current: Vec<Sibling>,
 }
 
 fn transient(e: SourceError) -> FileError {
@@ -90,30 +125,13 @@ impl Siblings {
             expected: HashSet::new(),
             arrivals: HashMap::new(),
             outlined: HashMap::new(),
-            current: None,
+            changed: Vec::new(),
+            current: Vec::new(),
         }
     }
 
-    pub(super) fn begin_pass<'a>(
-        &mut self,
-        files: impl Iterator<Item = &'a FileInfo>,
-        foreign: &[FileInfo],
-    ) {
-        self.expected = files.flat_map(|f| [f.size, hash(&f.id)]).collect();
-        self.current = None;
-        self.outlined.clear();
-        self.arrivals.clear();
-        for f in foreign.iter().filter(|f| self.expected.contains(&f.size)) {
-            self.arrivals.entry(f.size).or_default().push(f.clone());
-        }
-        self.expected.extend(self.arrivals.values().flatten().map(|f| hash(&f.name)));
-    }
-
-    /// Reads the positions and their new segments, once in a pass.
+    /// Reads the positions and their new segments.
     fn refresh(&mut self, store: &LedgerStore) -> Result<(), SourceError> {
-        if self.current.is_some() {
-            return Ok(());
-        }
         let (mut current, mut segments) = (Vec::new(), HashMap::new());
         for shard in self.host.stored_shards(&self.stream)? {
             if shard.key == self.own_key || !shard.key.ends_with(&self.suffix) {
@@ -121,44 +139,61 @@ impl Siblings {
             }
             let position = Position::decode(shard.position.or(shard.former_position).as_ref());
             let Some(head) = position.ok().and_then(|position| position.ledger) else { continue };
-            let head_bytes = |r: &Record| r.beginning.as_ref().map(|first| first.head_bytes());
-            self.head_bytes.extend(head.changes.values().flatten().filter_map(head_bytes));
             for name in &head.segments {
-                let mut marks = self.segments.remove(name);
-                if marks.is_none() {
-                    let ledger = store.load(&head.only(name))?.unwrap_or_default();
-                    self.head_bytes.extend(ledger.all().filter_map(head_bytes));
-                    marks.insert(ledger.all().flat_map(Record::marks).collect()).sort_unstable();
-                }
-                segments.insert(name.clone(), marks.unwrap_or_default());
+                let summary = match self.segments.remove(name) {
+                    Some(known) => known,
+                    None => {
+                        let ledger = store.load(&head.only(name))?.unwrap_or_default();
+                        Summary::of(ledger.all(), &mut self.head_bytes)
+                    }
+                };
+                segments.insert(name.clone(), summary);
             }
-            current.push(Sibling { head, records: None });
+            let changes = Summary::of(head.changes.values().flatten(), &mut self.head_bytes);
+            current.push(Sibling { head, changes, records: None });
         }
-        self.segments = segments;
-        self.current = Some(current);
+        (self.segments, self.current) = (segments, current);
         Ok(())
+    }
+
+    /// Returns the parts of a ledger, newest first.
+    fn parts<'a>(&'a self, of: &'a Sibling) -> impl Iterator<Item = &'a Summary> {
+        let segments = of.head.segments.iter().rev().filter_map(|name| self.segments.get(name));
+        std::iter::once(&of.changes).chain(segments)
+    }
+
+    /// Returns each sibling's version of a label.
+    pub(super) fn versions(&self, label: u64) -> impl Iterator<Item = Version> + '_ {
+        self.current
+            .iter()
+            .filter_map(move |of| self.parts(of).find_map(|part| part.version(label)))
     }
 
     /// Returns the indexes of the siblings that have had a record with a mark.
     fn holders(&self, mark: u64) -> Vec<usize> {
-        let has_mark = |head: &Head| {
-            let mut segments = head.segments.iter().filter_map(|name| self.segments.get(name));
-            head.changes.values().flatten().any(|record| record.marks().contains(&mark))
-                || segments.any(|marks| marks.binary_search(&mark).is_ok())
-        };
-        let all = self.current.iter().flatten().enumerate();
-        all.filter(|(_, sibling)| has_mark(&sibling.head)).map(|(at, _)| at).collect()
+        let has_mark = |part: &Summary| part.marks.binary_search(&mark).is_ok();
+        (0..self.current.len()).filter(|at| self.parts(&self.current[*at]).any(has_mark)).collect()
+    }
+
+    fn has(&self, mark: u64) -> bool {
+        !self.holders(mark).is_empty()
+    }
+
+    pub(super) fn has_sampled(&self, hash: u32) -> bool {
+        self.has(SAMPLED | u64::from(hash))
     }
 
     /// Returns the latest record with a mark.
     fn find(&mut self, store: &LedgerStore, mark: u64) -> Result<Option<Record>, SourceError> {
         let mut matches = Vec::new();
         for at in self.holders(mark) {
-            let Some(sibling) = self.current.as_mut().map(|all| &mut all[at]) else { continue };
+            let sibling = &mut self.current[at];
             if sibling.records.is_none() {
                 let ledger = store.load(&sibling.head)?.unwrap_or_default();
                 let records = sibling.records.insert(HashMap::new());
-                for r in ledger.all().filter(|r| r.may_have_rows() && !r.is_pending) {
+                let mut all: Vec<&Record> = ledger.all().filter(|r| r.may_have_rows()).collect();
+                all.sort_by_key(|r| r.content.time);
+                for r in all.into_iter().filter(|r| !r.is_pending) {
                     let is_expected = [r.content.size, hash(&r.entry.id), hash(&r.name)]
                         .iter()
                         .any(|n| self.expected.contains(n));
@@ -179,12 +214,55 @@ impl Siblings {
 }
 
 impl Tracker {
-    /// Returns whether another shard of the stream reads a file.
-    pub(super) fn is_foreign(&self, name: &str) -> bool {
-        !in_shard(name, self.shard)
-            && !self.listing.is_one_file()
+    /// Returns whether some shard of the stream reads a file.
+    pub(super) fn is_read(&self, name: &str) -> bool {
+        !self.listing.is_one_file()
             && self.listing.is_included(name)
             && self.config.feeds(name, &self.stream)
+    }
+
+    /// Returns whether another shard of the stream reads a file.
+    pub(super) fn is_foreign(&self, name: &str) -> bool {
+        !in_shard(name, self.shard) && self.is_read(name)
+    }
+
+    pub(super) fn refresh_siblings(&mut self) -> Result<(), FileError> {
+        self.siblings.as_mut().map_or(Ok(()), |all| all.refresh(&self.store)).map_err(transient)
+    }
+
+    /// Prepares to compare a pass's files with the ledgers and the recent files of other shards.
+    pub(super) fn survey_siblings(
+        &mut self,
+        own: &[&FileInfo],
+        foreign: &[FileInfo],
+    ) -> Result<(), FileError> {
+        if own.is_empty() {
+            return Ok(());
+        }
+        self.refresh_siblings()?;
+        let has_file_rows = self.has_file_rows();
+        let Some(all) = &mut self.siblings else { return Ok(()) };
+        all.expected = own.iter().flat_map(|f| [f.size, hash(&f.id)]).collect();
+        all.outlined.clear();
+        all.arrivals.clear();
+        for f in foreign.iter().filter(|f| has_file_rows && all.expected.contains(&f.size)) {
+            all.arrivals.entry(f.size).or_default().push(f.clone());
+        }
+        let is_changed = |f: &&FileInfo| all.has(hash(&f.name)) && !all.has(hash(&f.name) ^ tag(f));
+        all.changed = foreign.iter().filter(is_changed).cloned().collect();
+        let others = all.arrivals.values().flatten().chain(&all.changed);
+        all.expected.extend(others.map(|f| hash(&f.name)));
+        let known = own.iter().filter_map(|f| self.ledger.named(&f.name));
+        all.expected.extend(known.map(|record| record.content.size));
+        Ok(())
+    }
+
+    /// Returns another shard's record with a mark, unless it is superseded.
+    pub(super) fn find_marked(&mut self, mark: u64) -> Result<Option<Record>, FileError> {
+        let Some(siblings) = &mut self.siblings else { return Ok(None) };
+        let found = siblings.find(&self.store, mark).map_err(transient)?;
+        let found = found.filter(|record| !self.is_superseded(record));
+        Ok(found.map(|record| Record { id: FOREIGN, predecessor: None, ..record }))
     }
 
     /// Returns the digest of a file, unless it cannot be read.
@@ -232,8 +310,14 @@ impl Tracker {
             }
         }
         let Some(first) = first else { return Ok(None) };
-        let is_equal = self.digest_listed(&first)? == Some(digest(file, now.size)?);
-        Ok(is_equal.then(|| Record { id: FOREIGN, name: first.name, ..Record::default() }))
+        let content = Content {
+            digest: Some(digest(file, now.size)?),
+            time: first.time,
+            ..Content::default()
+        };
+        let is_equal = self.digest_listed(&first)? == content.digest;
+        let (name, label) = (first.name.clone(), first.name);
+        Ok(is_equal.then(|| Record { id: FOREIGN, name, label, content, ..Record::default() }))
     }
 
     /// Finds another shard's record of a file that was renamed or copied.
@@ -243,27 +327,26 @@ impl Tracker {
         now: &FileInfo,
     ) -> Result<Option<Record>, FileError> {
         let scope = self.scope(&now.name);
-        let Some(siblings) = &mut self.siblings else { return Ok(None) };
-        siblings.refresh(&self.store).map_err(transient)?;
+        let Some(siblings) = &self.siblings else { return Ok(None) };
         let mut marks = Vec::new();
         if !file.is_remote() {
             marks.push(inode_mark(&now.id, file.created()));
         }
-        if !self.config.read_copies && !siblings.holders(now.size).is_empty() {
+        if !self.config.read_copies && siblings.has(now.size) {
             marks.extend([digest(file, now.size)? ^ scope, tag(now) ^ scope]);
         }
         for mark in marks {
-            let Some(record) = siblings.find(&self.store, mark).map_err(transient)? else {
+            let Some(record) = self.find_marked(mark)? else {
                 continue;
             };
             if record.is_start_of(file, now)? {
-                return Ok(Some(Record { id: FOREIGN, predecessor: None, ..record }));
+                return Ok(Some(record));
             }
         }
         Ok(None)
     }
 
-    /// Returns the records of other shards that have grown and that start like a file.
+    /// Returns the records of other shards that have grown and may start like a file.
     pub(super) fn grown_in_siblings(
         &mut self,
         file: &SourceFile,
@@ -278,14 +361,32 @@ impl Tracker {
                 records.extend(record.map(|record| Record { id: FOREIGN, ..record }));
             }
         }
+        let changed = self.siblings.as_mut().map(|all| std::mem::take(&mut all.changed));
+        for f in changed.unwrap_or_default() {
+            let Some(mut record) = self.find_marked(hash(&f.name))? else { continue };
+            let has_grown = SourceFile::open(&self.listing.root, &f).and_then(|(file, now)| {
+                Ok(now.size > record.content.size && !record.is_displaced_by(&file, &now)?)
+            });
+            if usable(has_grown)? == Some(true) {
+                record.note_beginning(&f);
+                (record.content.size, record.content.digest, record.entry.id) =
+                    (f.size, None, f.id);
+                self.pass.growing.push(record);
+            }
+        }
         Ok(records)
+    }
+
+    /// Returns the ID for a record that continues another shard's label.
+    pub(super) fn id_for(&mut self, label: &str) -> u64 {
+        let is_outdated = |r: &&Record| r.label == label && r.state == State::Gone;
+        let outdated = self.ledger.find(Term::Label, hash(label)).find(is_outdated).map(|r| r.id);
+        outdated.unwrap_or_else(|| self.create(label).id)
     }
 
     /// Continues another shard's record under a new name. Its label keeps the keys of its rows.
     pub(super) fn take_over(&mut self, record: Record, name: &str) -> Record {
-        let is_outdated = |r: &&Record| r.label == record.label && r.state == State::Gone;
-        let outdated = self.ledger.find(Term::Label, hash(&record.label)).find(is_outdated);
-        let id = outdated.map(|r| r.id).unwrap_or_else(|| self.create(name).id);
+        let id = self.id_for(&record.label);
         let scope = self.scope(name);
         let is_stale = record.is_stale || self.former.is_some();
         Record { id, scope, is_stale, is_pending: scope != record.scope, ..record }

@@ -67,7 +67,7 @@ impl Head {
 pub struct LedgerStore {
     store: Store,
     handle: Handle,
-    budget: usize,
+    pub(super) budget: usize,
 }
 
 fn retry(e: impl std::fmt::Display) -> SourceError {
@@ -132,14 +132,13 @@ impl LedgerStore {
         Ok(Some(ledger))
     }
 
-    /// Brings the ledger's head up to date. Returns the number of files that it has forgotten.
-    pub(super) fn save(&self, ledger: &mut Ledger) -> Result<usize, SourceError> {
-        let forgotten = ledger.evict(self.budget);
+    /// Brings the ledger's head up to date.
+    pub(super) fn save(&self, ledger: &mut Ledger) -> Result<(), SourceError> {
         let size = |id: &u64| ledger.get(*id).map_or(size_of::<u128>(), Record::bytes);
         if ledger.changed.iter().map(size).sum::<usize>() <= INLINE_BYTES {
             let changes = ledger.changed.iter().map(|id| (*id, ledger.get(*id).cloned())).collect();
             ledger.head.changes = changes;
-            return Ok(forgotten);
+            return Ok(());
         }
         let is_base = !(1..MAX_SEGMENTS).contains(&ledger.head.segments.len())
             || ledger.changed.len() * 2 > ledger.records.len();
@@ -159,6 +158,6 @@ impl LedgerStore {
         head.segments.push(name);
         head.changes.clear();
         ledger.changed.clear();
-        Ok(forgotten)
+        Ok(())
     }
 }

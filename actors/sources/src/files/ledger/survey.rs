@@ -60,21 +60,24 @@ impl Tracker {
 
     /// Processes a listed file of another shard or stream.
     pub fn observe_foreign(&self, survey: &mut Survey, position: &Position, f: FileInfo) {
-        let is_wanted = self.siblings.is_some()
-            && self.has_file_rows()
-            && survey.foreign.len() < MAX_CANDIDATES;
-        if is_wanted && !position.done(f.time, &f.name) && self.is_foreign(&f.name) {
+        let is_wanted = self.siblings.is_some() && survey.foreign.len() < MAX_CANDIDATES;
+        let is_recent = || !position.done(f.time, &f.name) || self.released.contains(&f.size);
+        if is_wanted && is_recent() && self.is_foreign(&f.name) {
             survey.foreign.push(f);
         }
     }
 
     /// Updates the names in the ledger. Returns the names that content has moved to.
     pub fn review(&mut self, survey: &Survey, extent: &Extent) -> Result<Vec<String>, FileError> {
-        if let Some(siblings) = &mut self.siblings {
-            siblings.begin_pass(survey.changed.iter().chain(&survey.new), &survey.foreign);
+        let own: Vec<&FileInfo> = survey.changed.iter().chain(&survey.new).collect();
+        self.survey_siblings(&own, &survey.foreign)?;
+        let last_listed = self.ledger.head.last;
+        if self.shares_labels() {
+            self.separate(&survey.changed)?;
         }
         let is_missing = |r: &&Record| {
             matches!(r.state, State::Present | State::CopyOf(_))
+                && r.id <= last_listed
                 && !survey.seen.contains(&r.id)
                 && !matches!(extent, Extent::After(skipped) if r.name <= *skipped)
         };
@@ -100,8 +103,9 @@ impl Tracker {
         if lost.is_empty() {
             return Ok(Vec::new());
         }
-        let recent = survey.changed.iter().chain(&survey.new).chain(&survey.foreign);
-        self.follow_moves(lost, &recent.collect::<Vec<_>>())
+        let foreign = survey.foreign.iter().filter(|_| self.has_file_rows());
+        let recent: Vec<&FileInfo> = own.into_iter().chain(foreign).collect();
+        self.follow_moves(lost, &recent)
     }
 
     /// Removes the large growing files that were verified a short while ago.

@@ -27,6 +27,10 @@ pub(super) struct Pass {
     pub traced: HashSet<u64>,
     /// Their files were listed with appended bytes.
     pub grown: HashMap<u64, FileInfo>,
+    /// They belong to other shards, which have yet to commit an append.
+    pub growing: Vec<Record>,
+    /// Their files are new.
+    pub added: HashSet<u64>,
     /// Some of their records were delivered.
     pub delivered: HashSet<u64>,
     /// They are read from the start to replace their rows. The value is false if the pass has also
@@ -54,6 +58,10 @@ pub struct Tracker {
     pub notices: Vec<SourceNotice>,
     /// Whether all nodes preserve the history in a record.
     pub keeps_history: bool,
+    /// Whether the cluster has reached [`super::VERSIONS_LEVEL`].
+    pub has_versions: bool,
+    /// The sizes of the copies that have become unread, as they may have in other shards.
+    pub(super) released: HashSet<u64>,
     /// The other shards, if there are any.
     pub siblings: Option<Siblings>,
     /// The labels whose rows the latest replacement covers, and whether each is shared.
@@ -80,6 +88,8 @@ impl Tracker {
             is_keyless: engine.config.row_keys,
             notices: Vec::new(),
             keeps_history: true,
+            has_versions: true,
+            released: HashSet::new(),
             siblings: None,
             rewritten: None,
             awaits_deletes: false,
@@ -111,6 +121,9 @@ impl Tracker {
             }
         }
         let has_moved = std::mem::replace(&mut self.ledger.head.url, url) != url;
+        if has_moved || former.is_some() {
+            self.ledger.limit_fingerprints(0);
+        }
         let affected = self.ledger.all().filter(|_| has_moved || former.is_some());
         for (id, state) in affected.map(|r| (r.id, r.state)).collect::<Vec<_>>() {
             if let State::CopyOf(original) = state {
@@ -138,10 +151,12 @@ impl Tracker {
 
     /// Stores the ledger in a position. Returns whether that changed the position.
     pub fn save(&mut self, position: &mut Position) -> Result<bool, SourceError> {
-        if let forgotten @ 1.. = self.store.save(&mut self.ledger)? {
+        let evicted = self.evict();
+        self.store.save(&mut self.ledger)?;
+        if evicted > 0 {
             let text = format!(
-                "the ledger is full and has forgotten its {forgotten} oldest files; one of them is \
-                 read again if it is renamed, copied or touched, so move old files out of {}",
+                "the ledger is full and keeps at most a fingerprint of its {evicted} oldest files; \
+                 after a rename, their rows can be added again, so move old files out of {}",
                 self.config.url
             );
             self.note("file_ledger_full", text);
@@ -178,7 +193,8 @@ impl Tracker {
     pub(super) fn create(&mut self, name: &str) -> Record {
         self.ledger.head.last += 1;
         let id = self.ledger.head.last;
-        let is_taken = self.ledger.find(Term::Label, hash(name)).next().is_some();
+        let is_taken = self.ledger.find(Term::Label, hash(name)).next().is_some()
+            || !self.config.row_keys && self.ledger.fingerprint(hash(name)).is_some();
         let label =
             if is_taken && self.has_file_rows() { format!("{name}~{id}") } else { name.into() };
         // Keyed files reuse labels, which matters if the pack later drops its key.
@@ -252,6 +268,7 @@ impl Tracker {
     /// Ends a pass. Returns whether the shard must delete old rows before reading continues.
     pub fn end_pass(&mut self) -> bool {
         self.rewritten.take_if(|_| !self.awaits_deletes);
+        self.report_overlap();
         self.settle_successors();
         let Pass { replacing, .. } = std::mem::take(&mut self.pass);
         let is_due = |r: &&Record| {
@@ -266,6 +283,9 @@ impl Tracker {
         }
         for record in due {
             match record.state {
+                State::Retired if self.shares_labels() && record.content.size > 0 => {
+                    self.ledger.put(record.tombstone())
+                }
                 State::Retired => self.ledger.remove(record.id),
                 _ => self.ledger.put(Record { is_pending: false, ..record }),
             }
@@ -276,5 +296,6 @@ impl Tracker {
     /// Notes that a complete listing has found nothing to read.
     pub fn caught_up(&mut self) {
         self.ledger.head.is_adopting = false;
+        self.released.clear();
     }
 }

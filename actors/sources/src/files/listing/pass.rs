@@ -112,6 +112,7 @@ impl Engine {
                 self.save_ledger()?;
                 return Ok(Some(Step::Idle));
             }
+            tracker.check_copies().map_err(|fault| retry_error(&self.config.url, fault))?;
         }
         // The listing may miss files created while it runs, so use its start time.
         let settled = now_micros() - self.listing.margin();

@@ -32,6 +32,8 @@ pub struct BinaryColumns {
 struct Column {
     /// Whether every value is hexadecimal. The first batch of the file decides.
     is_opaque: bool,
+    /// Whether that holds in all files.
+    is_forced: bool,
     has_text: bool,
     /// Whether some value is hexadecimal, or could equal such a value of another file.
     has_hex: bool,
@@ -49,8 +51,10 @@ impl Column {
         let mut collides = false;
         let strings = values.iter().map(|bytes| {
             let bytes = bytes?;
-            let text = printable(bytes).filter(|_| !self.is_opaque);
+            // Another file can have a printable identifier as text.
+            let text = printable(bytes).filter(|_| !self.is_forced);
             self.has_text |= text.is_some_and(|text| !text.is_empty());
+            let text = text.filter(|_| !self.is_opaque);
             self.has_hex = self.has_hex || text.is_none_or(resembles_hex);
             let string = text.map_or_else(|| Cow::<str>::Owned(hex::encode(bytes)), Cow::Borrowed);
             if !self.is_opaque
@@ -107,12 +111,11 @@ impl BinaryColumns {
         let first = || {
             let collides = Column::default().convert(values, &mut 0).is_none();
             let is_opaque = collides || are_identifiers(values);
-            // Other files may have the same values as text, so a collision is reported as mixed.
-            Column { is_opaque, has_text: collides, ..Column::default() }
+            Column { is_opaque, ..Column::default() }
         };
         let column = self.by_name.entry(name.to_owned()).or_insert_with(first);
         if self.is_hex {
-            *column = Column { is_opaque: true, ..Column::default() };
+            *column = Column { is_opaque: true, is_forced: true, ..Column::default() };
         }
         let texts = column.convert(values, &mut self.remembered).ok_or_else(|| {
             self.has_collided = true;

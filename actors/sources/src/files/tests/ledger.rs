@@ -112,13 +112,17 @@ async fn a_released_position_finishes_its_pass_in_byte_order() {
 }
 
 #[tokio::test]
-async fn only_the_oldest_files_are_forgotten_beyond_the_budget() {
+async fn files_are_recognized_beyond_the_budget() {
     let mut shard = Shard { budget: 50_000, ..Shard::new() };
     let records = shard.write(0..400);
     let got = shard.run().await;
     assert_eq!((got.texts(), got.kinds()), (records, vec!["file_ledger_full"]));
-    shard.write(350..400);
-    assert_eq!(shard.write(0..1), shard.run().await.texts());
+    shard.write(0..400);
+    let path = |name: &str| shard.dir.path().join(name);
+    fs::rename(path("1.ndjson"), path("moved.ndjson")).unwrap();
+    fs::copy(path("2.ndjson"), path("copy.ndjson")).unwrap();
+    fs::write(path("3.ndjson"), "{\"n\":9}\n").unwrap();
+    assert_eq!(shard.run().await.texts(), [r#"{"n":9}"#]);
 }
 
 #[tokio::test]
