@@ -1,18 +1,19 @@
 //! Finds the values in Bronze that one pack version reads and another does not.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 use arrow::util::display::array_value_to_string;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, ArrayRef, RecordBatch};
-use lakewright_catalog::records::{RecordSet, Table};
+use lakewright_catalog::records::{OffsetSet, RecordSet, Table};
 use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, Pack};
 
 use super::history::Commits;
 use crate::packs::tables::{entity_of, renamed_columns};
+use crate::pipeline::values::floats::round_trips_as_float;
 use crate::pipeline::PipelineOutput;
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::{offsets_of, revalidate_all};
@@ -42,7 +43,55 @@ pub async fn losses(
     Box::pin(losses_except(services, table, [old, new], &skipped, false)).await
 }
 
-/// Compares over all records but `skipped`. With `is_strict`, missing columns and leading zeros count.
+/// Like [`losses`] for all records but `skipped`, and also counts values that would lose digits.
+pub async fn changed_values(
+    services: &Services,
+    table: &Table,
+    packs: [&Arc<Pack>; 2],
+    skipped: &RecordSet,
+) -> Result<Vec<Loss>, Error> {
+    let mut found = Box::pin(losses_except(services, table, packs, skipped, true)).await?;
+    let fields = entity_of(packs[1], table)?.fields();
+    found.retain(|loss| fields.iter().any(|field| field.name == loss.column));
+    Ok(found)
+}
+
+/// Returns the records in effect that have these source keys. Returns `None` if a key has none, or
+/// if the second pack version would change their values.
+pub async fn records_of_keys(
+    services: &Services,
+    table: &Table,
+    packs: [&Arc<Pack>; 2],
+    keys: &HashSet<String>,
+) -> Result<Option<RecordSet>, Error> {
+    let withdrawn = services.catalog.view().withdrawn_from(table)?;
+    let (mut records, mut missing) = (RecordSet::default(), keys.clone());
+    let mut commits = Commits::of(services, table)?;
+    while let Some(commit) = commits.next().await? {
+        let mut own = OffsetSet::default();
+        let collect = |outputs: Vec<PipelineOutput>| {
+            let all = outputs.iter().flat_map(|output| &output.entities);
+            for rows in all.filter(|e| e.entity == table.subject).map(|e| &e.rows) {
+                for (key, offset) in
+                    rows["_source_key"].as_string::<i32>().iter().zip(offsets(rows))
+                {
+                    if let Some(key) = key.filter(|key| keys.contains(*key)) {
+                        missing.remove(key);
+                        own.add(&(*offset as u64..*offset as u64 + 1).into());
+                    }
+                }
+            }
+        };
+        let wanted = withdrawn.exclude(commit.shard, &offsets_of(&commit));
+        revalidate_all(services, &commit, &wanted, std::slice::from_ref(packs[0]), collect).await?;
+        records.insert(commit.shard, &own);
+    }
+    let others = services.catalog.view().all_records(table)?.without(&records);
+    let changed = changed_values(services, table, packs, &others).await?;
+    Ok((missing.is_empty() && changed.is_empty()).then_some(records))
+}
+
+/// Compares over all records but `skipped`. With `is_strict`, missing columns and lost digits count.
 pub(super) async fn losses_except(
     services: &Services,
     table: &Table,
@@ -79,9 +128,7 @@ pub(super) async fn losses_except(
                     let read = new
                         .zip(kept.binary_search(offset).ok())
                         .filter(|(new, at)| new.is_valid(*at));
-                    if read.is_none_or(|(new, _)| {
-                        is_strict && new.data_type().is_numeric() && is_padded(old, row)
-                    }) {
+                    if read.is_none_or(|(new, _)| is_strict && loses_digits(old, row, new)) {
                         loss.add(old, row);
                     }
                 }
@@ -98,11 +145,16 @@ fn offsets(rows: &RecordBatch) -> &[i64] {
         .map_or(&[][..], |all| &all.as_primitive::<Int64Type>().values()[..])
 }
 
-/// Returns whether a text has leading zeros, which a number would lose.
-fn is_padded(values: &ArrayRef, row: usize) -> bool {
-    values
-        .as_string_opt::<i32>()
-        .is_some_and(|texts| matches!(texts.value(row).as_bytes(), [b'0', b'0'..=b'9', ..]))
+/// Returns whether a value would lose leading zeros as a number, or precision as a float.
+fn loses_digits(values: &ArrayRef, row: usize, new: &ArrayRef) -> bool {
+    let (from, to) = (values.data_type(), new.data_type());
+    if let Some(texts) = values.as_string_opt::<i32>() {
+        return to.is_numeric() && matches!(texts.value(row).as_bytes(), [b'0', b'0'..=b'9', ..]);
+    }
+    to.is_floating()
+        && from.is_numeric()
+        && !from.is_floating()
+        && array_value_to_string(values, row).is_ok_and(|text| !round_trips_as_float(&text))
 }
 
 impl Loss {

@@ -112,7 +112,7 @@ def test_connector_reports_a_guessed_key_that_repeats_within_a_file(loader: Load
     node, folder = loader.node, watch(loader.node, "tickets")
     folder.write("1.csv", "ticket_id,n / 31,1 / 47,2")
     pack = node.cli("pack", "infer", "--connector", "tickets", as_json=False).stdout
-    pin(loader, pack)
+    pin(loader, pack.replace("# Follows", "# Followed"))
     read(folder, "2.csv", "ticket_id,n / 47,3 / 47,3")
     assert alerts(node, "key_repeated") == []
     between = "".join(f"{key},0 / " for key in range(100, 400))
@@ -124,6 +124,61 @@ def test_connector_reports_a_guessed_key_that_repeats_within_a_file(loader: Load
     pin(loader, pack.replace("key: {path: '$.ticket_id'}", message.split("`")[1]))
     node.cli("table", "rebuild", "tickets")
     assert loader.values("tickets WHERE ticket_id = 52") == [4, 5]
+
+
+def test_a_repeated_key_stops_an_inferred_stream_before_it_loses_a_row(loader: Loader) -> None:
+    node, folder = loader.node, watch(loader.node, "orders")
+    folder.write("1.csv", "order_id,n / 31,1 / 47,2")
+    pack = node.cli("pack", "infer", "--connector", "orders", as_json=False).stdout
+    pin(loader, pack)
+    run = ("run", "start", "orders", "--follow")
+    node.cli(*run)
+    folder.write("1.csv", "order_id,n / 31,1 / 47,2 / 31,3")
+    for _ in range(2):
+        assert node.cli(*run, check=False).returncode
+        assert loader.values("orders") == [1, 2]
+    (message,) = alerts(node, "schema_mismatch")
+    key = "key: {path: '$.order_id'}"
+    pin(loader, pack.replace(key, f"{key}\n    {message.split('`')[5]}"))
+    node.cli(*run)
+    assert loader.values("orders") == [2, 3]
+
+
+def test_each_way_of_making_a_key_text_says_if_numbers_stay_equal(loader: Loader) -> None:
+    node, warning = loader.node, "7 and 7.0 remain one key"
+    for line in ["7,1", "7.0,2"]:
+        loader.load("lots.csv", f"lot,n / {line}", "--key=lot")
+    assert warning in " ".join(loader.load("lots.csv", "lot,n / x,3")["notices"])
+    assert loader.values("lots") == [2, 3]
+
+    folder = watch(node, "pens")
+    folder.write("1.csv", "id,n / 7,1 / 31,2")
+    pin(loader, node.cli("pack", "infer", "--connector", "pens", as_json=False).stdout)
+    read(folder, "2.csv", "id,n / x,3 / 7.0,4")
+    assert warning in " ".join(alerts(node, "schema_changed"))
+    assert loader.values("pens") == [2, 3, 4]
+    node.cli("table", "retype-column", "pens", "id", "string", "--yes")
+    assert loader.values("pens") == [1, 2, 3, 4]
+
+    pack = PACK.replace("NAME", "inks")
+    pin(loader, pack)
+    path = Path(loader.write("p/entities.yaml", pack.replace("int64", "string", 1)))
+    done = node.cli("pack", "load", str(path.parent), "--pin", as_json=False)
+    assert warning in done.stdout + done.stderr
+
+
+def test_a_stream_waits_rather_than_round_stored_decimals(loader: Loader) -> None:
+    node, folder, exact = loader.node, watch(loader.node, "funds"), "123456789012345678.25"
+    folder.write("1.ndjson", f'{{"n":{exact}}}')
+    pin(loader, node.cli("pack", "infer", "--connector", "funds", as_json=False).stdout)
+    run = ("run", "start", "funds", "--follow")
+    node.cli(*run)
+    folder.write("2.ndjson", '{"n":0.123456789}')
+    failed = node.cli(*run, check=False)
+    assert "would round 1 stored" in failed.stdout + failed.stderr
+    node.cli("table", "retype-column", "funds", "n", "decimal(38,9)", "--yes")
+    node.cli(*run)
+    assert loader.values("funds", "n::text") == ["0.123456789", exact + "0000000"]
 
 
 def test_only_the_same_credentials_take_over_a_deleted_connectors_rows(private: Loader) -> None:

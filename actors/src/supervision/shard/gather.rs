@@ -86,7 +86,7 @@ pub(super) async fn commit_loop(
 ) -> Result<Option<Mismatch>, WorkError> {
     let mut open = CommitBuffer::new(committer, guard.validator.shard.clone());
     let mut repeats = Repeats::default();
-    loop {
+    while repeats.needs.is_none() {
         let deadline = open.deadline();
         let next = tokio::select! {
             next = batches.recv() => next,
@@ -109,6 +109,9 @@ pub(super) async fn commit_loop(
                     open.committer = Arc::new(Committer::new(&guard.validator, epoch, durable));
                 }
                 Box::pin(repeats.check(&guard.validator, &output)).await?;
+                if repeats.needs.is_some() {
+                    break;
+                }
                 open.gather(output, position, ingested_at, permit).await?;
                 open.commit_if_due(Pressure::Flowing).await?;
             }
@@ -129,10 +132,12 @@ pub(super) async fn commit_loop(
             }
             None => {
                 Box::pin(repeats.finish(&guard.validator)).await?;
-                return open.flush().await.map(|()| None);
+                break;
             }
         }
     }
+    open.flush().await?;
+    Ok(repeats.needs.map(|needs| Mismatch { by: guard.validator, needs }))
 }
 
 /// One Silver table's validated rows, buffered until the Bronze commit.

@@ -1,4 +1,5 @@
-//! Reports different records of one file that share a guessed key.
+//! Finds different records of one file that share a guessed key. They stop a stream whose pack is
+//! inferred, and raise an alert if the user has edited the pack.
 //!
 //! Keys are compared in memory, and those that do not fit are sorted on disk. The part of a file
 //! that was read earlier is compared through the table's key index.
@@ -137,10 +138,12 @@ impl File {
 pub(super) struct Repeats {
     by_table: HashMap<String, File>,
     reports: usize,
+    /// The change that the pack needs before the stream continues.
+    pub needs: Option<String>,
 }
 
 impl Repeats {
-    /// Raises an alert for each file in which a guessed key first repeats.
+    /// Checks a batch before it is committed.
     pub async fn check(
         &mut self,
         by: &Validator,
@@ -223,6 +226,14 @@ impl Repeats {
     }
 
     async fn report(&mut self, by: &Validator, table: &str, place: &str) -> Result<(), WorkError> {
+        if by.is_inferred(table) {
+            self.needs.get_or_insert(format!(
+                "the guessed key of {table} repeats within a file at {place}, so the table needs \
+                 `key: {{per_record: true, rekey: true}}`, a unique key with `rekey: true`, or, if \
+                 the records are updates, the line `# The key is declared.` below the key"
+            ));
+            return Ok(());
+        }
         self.reports += 1;
         if self.reports > MAX_REPORTS {
             return Ok(());

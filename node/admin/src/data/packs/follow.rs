@@ -1,12 +1,15 @@
 //! Pins the pack versions with which connectors follow their sources' schemas.
 
+use std::sync::Arc;
+
 use lakewright_actors::packs::tables::pin_for_run;
 use lakewright_actors::services::pack_updates::PackUpdate;
+use lakewright_actors::transaction::changed_values;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, Layer, TenantId};
-use lakewright_storage::pack::Pack;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_storage::pack::{FieldDef, FieldType, Pack};
 
 use super::new_record;
 use super::store::require_allowed;
@@ -36,6 +39,7 @@ impl AdminService {
         let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
         let pack = self.pack_or_files(tenant, "", files.collect())?;
         require_allowed(&self.plan(tenant, &pack).await?.1.plan)?;
+        Box::pin(self.require_exact_values(tenant, &replaces, &pack.pack)).await?;
         let warnings = self.text_key_warnings(tenant, &pack.pack)?;
         catalog.propose("node", Command::PutPack(new_record(&pack, tenant))).await?;
         pin_for_run(self.services(), &run, &replaces, pack.pack.hash()).await?;
@@ -44,6 +48,40 @@ impl AdminService {
             let about = Alert::new(tenant, "schema_changed", pack.pack.name(), message);
             let alert = Alert { run: Some(run.id), connector: Some(run.connector_id), ..about };
             catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
+        Ok(())
+    }
+
+    /// Fails if a column that becomes a float has a value that a float would round.
+    async fn require_exact_values(
+        &self,
+        tenant: TenantId,
+        old: &str,
+        new: &Pack,
+    ) -> Result<(), Error> {
+        let (services, new) = (self.services(), Arc::new(new.clone()));
+        let old = services.packs.pack(&services.catalog, old)?;
+        for (was, entity) in old.entities().iter().zip(new.entities()) {
+            let is_rounded = |name: &str| {
+                let is_float = |f: &FieldDef| f.name == name && f.kind == FieldType::Float;
+                entity.fields().iter().any(is_float) && !was.fields().iter().any(is_float)
+            };
+            let table =
+                services.catalog.view().table_by_name(tenant, Layer::Silver, was.table())?;
+            let Some(table) = table.filter(|_| was.fields().iter().any(|f| is_rounded(&f.name)))
+            else {
+                continue;
+            };
+            let withdrawn = services.catalog.view().withdrawn_from(&table)?;
+            let changed = changed_values(services, &table, [&old, &new], &withdrawn).await?;
+            if let Some(loss) = changed.iter().find(|loss| is_rounded(&loss.column)) {
+                let message = format!(
+                    "float64 would round {} stored values, so choose a type with `lakewright table \
+                     retype-column {} {} TYPE`",
+                    loss.count, table.name, loss.column
+                );
+                return Err(Error::new(ErrorCode::InvalidArgument, message));
+            }
         }
         Ok(())
     }
