@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
 use futures::TryStreamExt as _;
-use lakewright_catalog::records::{Connector, Effect, Revision, Table};
+use lakewright_catalog::records::{Effect, RecordSet, Revision, Table};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::keyindex::{record_id, BlockCache, Key, KeyIndex};
@@ -79,13 +79,13 @@ impl Trial {
         })
     }
 
-    /// Starts from the table as it would be with `pack`, and without the records of `replaced`.
+    /// Starts from the table as it would be with `pack`, and without the `replaced` records.
     pub async fn start(
         services: &Arc<Services>,
         tenant: TenantId,
         table: &str,
         pack: &Arc<Pack>,
-        replaced: Option<&Connector>,
+        replaced: Option<&RecordSet>,
     ) -> Result<Self, Error> {
         Box::pin(Self::open(services, (tenant, table), pack, replaced.is_some(), replaced)).await
     }
@@ -95,7 +95,7 @@ impl Trial {
         (tenant, table): (TenantId, &str),
         pack: &Arc<Pack>,
         revises: bool,
-        replaced: Option<&Connector>,
+        replaced: Option<&RecordSet>,
     ) -> Result<Self, Error> {
         let entity =
             pack.entities().iter().find(|entity| entity.table() == table).ok_or_else(|| {
@@ -132,9 +132,8 @@ impl Trial {
             return Ok(trial);
         }
         let mut selection = Selection::of(services, &table, pack, None).await?;
-        if let Some(connector) = replaced {
-            let own = services.catalog.view().records_of(&table, connector.id)?;
-            (selection.withdrawn, trial.replaces) = (selection.withdrawn.with(&own), true);
+        if let Some(own) = replaced {
+            (selection.withdrawn, trial.replaces) = (selection.withdrawn.with(own), true);
         }
         Box::pin(trial.build(&table, pack, &selection)).await?;
         Ok(trial)

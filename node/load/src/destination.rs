@@ -136,10 +136,9 @@ impl Destination {
         Ok(others.without(&view.withdrawn_from(table)?).is_empty())
     }
 
-    /// Reads the loads, and finds the records that the ledger does not describe.
-    pub fn read_loads(&mut self, lake: &Lake) -> Result<(), Error> {
+    /// Finds the records that the entries of `loads` do not describe.
+    pub fn find_unlisted(&mut self, lake: &Lake) -> Result<(), Error> {
         let view = lake.services.catalog.view();
-        self.loads = transaction::loads(&view, lake.tenant, &self.name)?;
         let (Some(table), Some(connector)) = (&self.table, &self.connector) else { return Ok(()) };
         let own = view.records_of(table, connector.id)?.without(&view.withdrawn_from(table)?);
         let without = |loads: &[Operation]| {

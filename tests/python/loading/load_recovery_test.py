@@ -8,10 +8,20 @@ def test_a_replacement_does_not_drop_the_row_of_a_rejected_record(loader: Loader
     loader.load("docks.csv", "id,n / 31,1 / 47,2", "--key", "id")
     pack = loader.node.cli("pack", "show", "docks", as_json=False).stdout
     pin(loader, pack + "    rules:\n      - {name: has_n, type: schema, required: [n]}\n")
-    for line, flags in [("47,4,x", []), ("47,", []), ("47,", ["--dry-run"])]:
-        lines = f"id,n / 31,3 / {line} / 52,5 / 53,6"
-        assert "not replaced" in loader.refusal("docks.csv", lines, "--replace", *flags)
-    assert loader.values("docks") == [1, 2]
+    lines = "id,n / 47,4,x / 52,5 / 53,6"
+    assert "no readable key" in loader.refusal("docks.csv", lines, "--replace")
+    for flags in [["--dry-run"], []]:
+        assert loader.values("docks") == [1, 2]
+        done = loader.load("docks.csv", "id,n / 47, / 52,5", "--replace", *flags)
+        assert [done[count] for count in ("inserted", "deleted", "rejected")] == [1, 1, 1]
+        assert any("kept 1 earlier" in notice for notice in done["notices"])
+    for command, rows in [
+        ("table rebuild docks", [2, 5]),
+        ("undo docks --yes", [1, 2]),
+        ("undo docks --redo --yes", [2, 5]),
+    ]:
+        loader.node.cli(*command.split())
+        assert loader.values("docks") == rows
     assert loader.load("docks.csv", "id,n / 31,3 / 47,4 / 60,", "--replace")["rejected"] == 1
     loader.load("docks.csv", "id,n / 31,5 / 47,", "--replace", "--reject-invalid")
     assert loader.values("docks") == [5]
@@ -35,4 +45,16 @@ def test_a_moved_and_edited_file_is_reported(loader: Loader) -> None:
     loader.load("old/fuel.csv", "car,n / a,1 / a,2 / b,3")
     assert loader.load("other/fuel.csv", "car,n / a,4 / a,5", "--dry-run")["notices"] == []
     (notice,) = loader.load("new/fuel.csv", "car,n / a,1 / a,7 / b,3", "--dry-run")["notices"]
-    assert "at least 2 rows" in notice
+    assert "about 66%" in notice
+
+
+def test_a_moved_file_is_reported_whatever_its_name_age_and_order(loader: Loader) -> None:
+    def lines(numbers: range) -> str:
+        return "pump,n / " + " / ".join(f"a,{n}" for n in numbers)
+
+    loader.load("pumps.csv", lines(range(3_000)))
+    loader.load("later.csv", lines(range(-3, 0)), "--name=pumps")
+    files = [loader.write(f"{n}.csv", f"pump,n / b,{n} / b,{n}") for n in range(5)]
+    files.append(loader.write("sorted.csv", lines(range(4_500, 100, -1))))
+    (summary,) = loader.node.json("load", *files, "--name=pumps", "--dry-run")
+    assert any("sorted.csv repeats" in n and "from pumps.csv" in n for n in summary["notices"])

@@ -53,11 +53,25 @@ def test_expired_records_limit_undo_but_not_replace(tmp_path: Path) -> None:
         loader.load("t.csv", "id,n / 71,3")
         assert "expired" in node.cli("undo", "t", "--yes", check=False).stderr
         assert loader.values("t") == [2, 3]
+        packs = node.json("pack", "list")
+        assert "expired" in node.error("load", "--name=t", "--key=n")
+        assert node.json("pack", "list") == packs
         loader.load("t.csv", "id,n / 71,7 / 71,8", "--replace", "--key", "n")
         node.cli("table", "rebuild", "t")
         assert loader.values("t") == [7, 8]
         assert "expired" in node.cli("undo", "t", "--yes", check=False).stderr
         node.cli("table", "verify", "t", "--from-bronze")
+
+
+def test_a_load_remembers_more_files_than_fit_in_a_command(loader: Loader, node: Server) -> None:
+    loader.load("first.csv", "id,n / 0,1", "--name=many", "--key=id")
+    for n in range(6_500):
+        loader.write(f"many/{'x' * 220}_{n}.csv", f"id,n / {n},2")
+    node.cli("load", str(loader.directory / "many"), "--name=many", timeout=1_500)
+    loader.load("update.csv", "id,n / 1,3", "--name=many")
+    for line in ["0,1", "1,2"]:
+        loader.load("copy.csv", f"id,n / {line}", "--name=many")
+    assert loader.values("many WHERE id < 2") == [2, 3]
 
 
 def test_undo_does_not_restore_an_erased_person(loader: Loader, node: Server) -> None:

@@ -2,12 +2,13 @@
 //! gives the same table.
 
 mod parquet_rows;
+mod sample;
 
 use std::collections::{BTreeSet, HashMap};
 use std::time::Instant;
 
 use lakewright_actors::packs::infer::keys::naming::version;
-use lakewright_actors::packs::infer::keys::{Evidence, FirstRows, KeyCheck, Load};
+use lakewright_actors::packs::infer::keys::{Evidence, FirstRows, Identity, KeyCheck, Load};
 use lakewright_actors::packs::infer::stored::spelling;
 use lakewright_actors::packs::infer::{FormatHints, Inference, Relevant, Table};
 use lakewright_api::admin::LoadProgress;
@@ -19,6 +20,7 @@ use crate::files::groups::Group;
 use crate::files::input::Input;
 use crate::invalid;
 use parquet_rows::{read_records, Rest};
+pub(crate) use sample::Sample;
 
 /// The first spelling of each CSV column, so that all files contribute to one inferred column.
 #[derive(Default)]
@@ -49,6 +51,8 @@ pub(super) struct Scan {
     pub beginnings: [FirstRows; 2],
     /// The number of records in each input, including malformed ones.
     pub records: Vec<u64>,
+    /// The sample of each input, which is empty if the table has a declared key.
+    pub samples: Vec<Sample>,
 }
 
 /// How Parquet files are read after their first records.
@@ -111,10 +115,14 @@ impl Pass<'_> {
     /// Reads all files. Returns a greater depth if this one does not determine the table.
     async fn run(&mut self, depth: Depth) -> Result<Option<Depth>, Error> {
         let (mut has_columns, mut projection) = (false, None);
+        let is_sampled = self.load.stored.is_none_or(|old| old.identity != Identity::Declared);
         for (file, input) in self.inputs.iter().enumerate() {
-            let (mut start, before) = (None, self.records);
+            let (mut start, before, mut sample) = (None, self.records, Sample::default());
             let take = |batch: RawBatch| {
                 let (begun, records) = (Instant::now(), batch.records());
+                if is_sampled {
+                    batch.payload.iter().flatten().for_each(|record| sample.add(record));
+                }
                 self.take(file, &mut start, batch)?;
                 self.advance(records, begun).map(|()| true)
             };
@@ -137,6 +145,7 @@ impl Pass<'_> {
                 }
             }
             self.check.end_file();
+            self.found.samples.push(sample);
             self.found.records.push(self.records - before);
         }
         self.found.evidence = std::mem::take(&mut self.check).finish().map_err(spill_error)?;

@@ -41,6 +41,8 @@ pub(crate) struct Input {
     pub name: String,
     /// Whether the table has rows that the file replaces by position.
     pub is_rewritten: bool,
+    /// The hashes by which later loads recognize an edited version.
+    pub sample: Vec<u64>,
     /// The path within the archive.
     pub member: Option<String>,
     /// The reader's settings.

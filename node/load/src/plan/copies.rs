@@ -1,5 +1,5 @@
-//! Compares keyless files under new paths with Bronze, to find copies that the ledger does not list
-//! and files that were moved and edited.
+//! Compares keyless files under new paths with those loaded before, to find copies that the ledger
+//! does not list and files that were moved and edited.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
@@ -18,7 +18,9 @@ use lakewright_proto::{Error, RecordOperation, ShardId};
 use lakewright_storage::parquet::FileReader;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
+use super::inference::Examined;
 use crate::destination::Destination;
+use crate::examine::Sample;
 use crate::files::input::Input;
 use crate::host::Lake;
 use crate::upload::ledger::{rows_of, tag};
@@ -29,10 +31,10 @@ const WINDOW: u64 = 8_192;
 const MAX_WINDOWS: usize = 1_000;
 /// The stored files that one search remembers.
 const MAX_FILES: usize = 200_000;
-/// The first records by which an edited file is recognized.
-const SAMPLE: u64 = 1_000;
-/// The numbers of new and of stored files that are sampled.
-const MAX_SAMPLED: usize = 4;
+/// The first records, which are compared before whole files are.
+const FIRST: u64 = 1_000;
+/// The share of an earlier file's sample that makes a new file its likely successor.
+const SIMILAR_PERCENT: usize = 35;
 
 /// The records of an uploaded file in Bronze.
 struct StoredFile {
@@ -120,16 +122,14 @@ async fn stored_files(
 #[derive(Default)]
 struct Content {
     sum: u64,
-    sample: HashSet<u64>,
+    sample: Sample,
 }
 
 impl Content {
     fn add(&mut self, header: u64, payload: &[u8]) {
         let hash = xxh3_64_with_seed(payload, header);
         self.sum = self.sum.wrapping_add(hash);
-        if self.sample.len() < SAMPLE as usize {
-            self.sample.insert(hash);
-        }
+        self.sample.add(payload);
     }
 
     async fn of_input(input: &Input, mut limit: u64) -> Result<Self, Error> {
@@ -169,7 +169,7 @@ impl Content {
         scan(
             lake,
             file.shard,
-            start..end.min(start + limit),
+            start..end.min(start.saturating_add(limit)),
             &["_offset", "_payload_format", "payload"],
             take,
         )
@@ -196,7 +196,7 @@ pub(super) async fn find(
     lake: &Lake,
     to: &Destination,
     inputs: &[Input],
-    counts: &[u64],
+    found: &Examined,
     repeats: &mut [bool],
 ) -> Result<Option<String>, Error> {
     let is_added = |input: &Input| {
@@ -219,13 +219,13 @@ pub(super) async fn find(
     let mut by_start = HashMap::<u64, HashMap<u64, Vec<&StoredFile>>>::new();
     // The members of an archive are skipped together or not at all.
     for at in added.iter().copied().filter(|at| inputs[*at].member.is_none()) {
-        let count = counts[at];
+        let count = found.records[at];
         for file in by_count.remove(&count).unwrap_or_default() {
-            let start = Content::of_stored(lake, file, SAMPLE).await?.sum;
+            let start = Content::of_stored(lake, file, FIRST).await?.sum;
             by_start.entry(count).or_default().entry(start).or_default().push(file);
         }
         let Some(alike) = by_start.get(&count) else { continue };
-        let Some(alike) = alike.get(&Content::of_input(&inputs[at], SAMPLE).await?.sum) else {
+        let Some(alike) = alike.get(&Content::of_input(&inputs[at], FIRST).await?.sum) else {
             continue;
         };
         let sum = Content::of_input(&inputs[at], count).await?.sum;
@@ -237,45 +237,50 @@ pub(super) async fn find(
     }
 
     added.retain(|at| !repeats[*at]);
-    let sampled: Vec<&Input> = added.iter().take(MAX_SAMPLED).map(|at| &inputs[*at]).collect();
-    let is_namesake = |name: &str| sampled.iter().any(|input| plain(&input.name) == plain(name));
-    let namesake =
-        listed.iter().rfind(|load| load.files.iter().any(|file| is_namesake(&file.name)));
-    let recent = listed
-        .last()
-        .into_iter()
-        .chain(namesake)
-        .fold(RecordSet::default(), |all, load| all.with(&load.records));
-    let mut files = stored_files(lake, &recent, own).await?;
-    files.extend(unlisted);
-    files.sort_by_key(|file| !is_namesake(&file.name));
-    files.truncate(MAX_SAMPLED);
-    resemblance(lake, to, &sampled, &files).await
-}
-
-/// Describes the first input that has most of a stored file's first records.
-async fn resemblance(
-    lake: &Lake,
-    to: &Destination,
-    inputs: &[&Input],
-    files: &[StoredFile],
-) -> Result<Option<String>, Error> {
-    let mut samples = Vec::new();
-    for input in inputs {
-        samples.push((input.shown(), Content::of_input(input, SAMPLE).await?.sample));
-    }
-    for file in files {
-        let old = Content::of_stored(lake, file, SAMPLE).await?.sample;
-        for (shown, new) in &samples {
-            let shared = old.intersection(new).count();
-            if shared > 0 && shared * 2 >= old.len() && has_rows(lake, to, file).await? {
-                return Ok(Some(format!(
-                    "warning: {shown} adds at least {shared} rows that were already loaded from {} \
-                     under another path; if the file was moved, run `lakewright undo {}` and load \
-                     it from its old path, or load all files with --replace",
-                    plain(&file.name), to.name)));
-            }
+    let mut earlier = Vec::new();
+    let mut seen = own;
+    for file in listed.iter().flat_map(|load| &load.files).rev() {
+        if seen.insert(tag(&file.name).to_owned()) {
+            earlier.push((file.name.as_str(), file.sample.as_slice()));
         }
     }
-    Ok(None)
+    // An unlisted file has no stored sample, so only the likeliest one is read.
+    let names: HashSet<&str> = added.iter().map(|at| plain(&inputs[*at].name)).collect();
+    let namesake = unlisted.iter().find(|file| names.contains(plain(&file.name)));
+    let content;
+    if let Some(file) = namesake.or(unlisted.first().filter(|_| listed.is_empty())) {
+        if has_rows(lake, to, file).await? {
+            content = Content::of_stored(lake, file, u64::MAX).await?;
+            earlier.push((file.name.as_str(), content.sample.0.as_slice()));
+        }
+    }
+    let added = added.iter().map(|at| (inputs[*at].shown(), &found.samples[*at]));
+    Ok(resemblance(&to.name, added, &earlier))
+}
+
+/// Describes the added files that repeat much of an earlier one.
+fn resemblance<'a>(
+    table: &str,
+    added: impl Iterator<Item = (&'a str, &'a Sample)>,
+    earlier: &[(&str, &[u64])],
+) -> Option<String> {
+    let mut by_hash = HashMap::new();
+    for file in earlier.iter().rev() {
+        by_hash.extend(file.1.iter().map(|hash| (*hash, file)));
+    }
+    let mut similar = added.filter_map(|(shown, sample)| {
+        let alike = sample.0.iter().filter_map(|hash| by_hash.get(hash));
+        let (percent, name) = alike.map(|file| (sample.percent_of(file.1), file.0)).max()?;
+        (percent >= SIMILAR_PERCENT).then_some((shown, percent, plain(name)))
+    });
+    let (shown, percent, name) = similar.next()?;
+    let more = match similar.count() {
+        0 => String::new(),
+        count => format!(", and {count} more files repeat others"),
+    };
+    Some(format!(
+        "warning: {shown} repeats about {percent}% of the rows that were loaded from {name} under \
+         another path{more}; if a file was moved, run `lakewright undo {table}` and load it from \
+         its old path, or load all files with --replace"
+    ))
 }

@@ -10,7 +10,7 @@ use lakewright_connector::RawBatch;
 use lakewright_proto::Error;
 
 use crate::client::Client;
-use crate::examine::{scan, Scan};
+use crate::examine::{scan, Sample, Scan};
 use crate::files::groups::{self, Group};
 use crate::files::{no_records, LocalFile};
 use crate::options;
@@ -24,6 +24,7 @@ pub(super) struct Examined {
     pub first_rows: FirstRows,
     /// The number of records in each input, including malformed ones.
     pub records: Vec<u64>,
+    pub samples: Vec<Sample>,
     pub notices: Vec<String>,
 }
 
@@ -42,7 +43,7 @@ pub(super) async fn examine(
     load: Load<'_>,
 ) -> Result<Examined, Error> {
     let mut answers = options::formats(options)?;
-    let Scan { inference, key, mut evidence, beginnings, records } =
+    let Scan { inference, key, mut evidence, beginnings, records, samples } =
         scan(group, answers, load, client).await?;
     let mut table = inference.finish(&group.name, answers);
     while let Some(ambiguity) = table.ambiguities.first().filter(|_| options.interactive) {
@@ -57,7 +58,7 @@ pub(super) async fn examine(
     let added = load.stored.map(|stored| table.new_fields(&stored.entity));
     let remarks = added.as_ref().unwrap_or(&table.fields).iter().filter_map(|f| f.remark.clone());
     let notices = remarks.chain(notice).collect();
-    Ok(Examined { table, identity, evidence, first_rows, records, notices })
+    Ok(Examined { table, identity, evidence, first_rows, records, samples, notices })
 }
 
 /// Predicts from the first records whether rows will be identified by position.

@@ -21,7 +21,7 @@ use crate::destination::{stream, Destination};
 use crate::files::groups::Group;
 use crate::files::input::Input;
 use crate::host::Lake;
-use crate::upload::ledger::{has_binary_hex, overflows, Ledger};
+use crate::upload::ledger::{self, has_binary_hex, Ledger};
 use crate::upload::{size, Uploads};
 use crate::{invalid, options};
 pub use inference::infer;
@@ -113,7 +113,7 @@ impl Job<'_> {
     async fn prepare(self, group: &mut Group, to: &mut Destination) -> Result<(), Error> {
         let (first, name) = (&group.inputs[0], group.name.clone());
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
-        to.read_loads(self.lake)?;
+        ledger::read(self.lake, to).await?;
         // This setting changes the text of keys, so a table has it always or never.
         let is_first = to.connector.is_none() && to.rows() == 0 && self.lake.is_upgraded()?;
         if is_first || to.settings()["leading_zeros"] == true {
@@ -300,12 +300,18 @@ impl Job<'_> {
         to: &Destination,
         found: &mut Examined,
     ) -> Result<(Vec<Input>, u64), Error> {
+        let is_keyless = found.identity == Identity::Position;
+        if is_keyless && self.lake.services.catalog.supports_level(ledger::LEVEL)? {
+            for (input, sample) in group.inputs.iter_mut().zip(&found.samples) {
+                input.sample = sample.0.iter().copied().take(ledger::SAMPLE).collect();
+            }
+        }
         let mut ledger = Ledger::new(to, found.identity);
         ledger.name(self.lake, &mut group.inputs).await?;
         let mut repeats = ledger.repeats(&group.inputs, self.options, found.is_ordered());
         let LoadOptions { reload, replace, .. } = *self.options;
-        if found.identity == Identity::Position && to.rows() > 0 && !reload && !replace {
-            let compare = copies::find(self.lake, to, &group.inputs, &found.records, &mut repeats);
+        if is_keyless && to.rows() > 0 && !reload && !replace {
+            let compare = copies::find(self.lake, to, &group.inputs, found, &mut repeats);
             let notice = Box::pin(compare).await.map_err(|e| {
                 let why = format!("cannot compare the files with those loaded before: {e}");
                 Error::new(e.code, format!("{why}; pass --reload to load them regardless"))
@@ -320,13 +326,6 @@ impl Job<'_> {
             } else {
                 inputs.push(input.clone());
             }
-        }
-        if found.identity.is_keyed() && overflows(&inputs) {
-            found.notices.push(
-                "there are too many files to remember, so loading one of them or an earlier file \
-                 again applies its records again"
-                    .to_owned(),
-            );
         }
         skipped.dedup();
         if !skipped.is_empty() {

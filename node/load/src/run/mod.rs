@@ -21,7 +21,7 @@ use crate::host::Lake;
 use crate::internal;
 use crate::plan::{Job, Plan};
 use crate::upload::ledger;
-use summary::{Summary, MAX_KEYS};
+use summary::{Summary, MAX_KEYS, REASONS};
 
 /// The files of one run, whose configuration must fit in a catalog command.
 const RUN_FILES: usize = 2_000;
@@ -105,7 +105,10 @@ impl Job<'_> {
             }
             return Ok(summary.finish());
         }
-        let files = ledger::record(&plan.inputs);
+        let files = match ledger::record(self.lake, &plan.inputs).await {
+            Ok(files) => files,
+            Err(e) => return Err(abandon(transaction, e).await),
+        };
         if plan.untyped.is_some() {
             let typed = match plan.store_pack(self.lake, false).await {
                 Ok(typed) => typed,
@@ -173,9 +176,10 @@ impl Job<'_> {
             alerts.retain(|alert| !plan.replaces || alert.kind != "column_missing");
             alerts.iter().for_each(|alert| summary.notice(&alert.message, inputs));
             if run.counts.rejected > 0 {
+                let limit = if plan.replaces { MAX_KEYS } else { REASONS };
                 let query = format!(
                     "SELECT location, detail, source_key FROM system.dead_letters WHERE \
-                     ingestion_run_id = '{id}' ORDER BY address_offset LIMIT {MAX_KEYS}"
+                     ingestion_run_id = '{id}' ORDER BY address_offset LIMIT {limit}"
                 );
                 for row in lake.host.query(&query).await? {
                     summary.add_reason(&row[0], &row[1], &row[2], inputs);
@@ -183,7 +187,7 @@ impl Job<'_> {
             }
         }
         summary.require_all_records()?;
-        summary.protect_rejected(self).await?;
+        transaction.kept = Box::pin(summary.keep_rejected(self)).await?;
         Ok(hash)
     }
 

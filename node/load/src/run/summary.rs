@@ -1,20 +1,27 @@
 //! Adds up the outcome of a load in terms of the user's files.
 
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use lakewright_actors::transaction::records_of_keys;
 use lakewright_api::admin::{LoadRejection, LoadedTable};
-use lakewright_catalog::records::{Effect, Run};
+use lakewright_catalog::records::{Effect, RecordSet, Run};
 use lakewright_proto::quote::literal;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::describe_place;
 use lakewright_storage::table::OutcomeCounts;
 
+use crate::destination::parse;
 use crate::files::input::Input;
 use crate::plan::{Job, Plan};
 use crate::upload::ledger::tag;
 
 /// Maximum number of rejection reasons to report.
-const REASONS: usize = 5;
+pub(super) const REASONS: usize = 5;
 /// Maximum number of rejected records that a replacement compares with the table.
-pub(super) const MAX_KEYS: usize = 1_000;
+pub(super) const MAX_KEYS: usize = 50_000;
+/// The keys in one query.
+const QUERY_KEYS: usize = 2_000;
 
 /// The totals of a table's runs.
 pub(super) struct Summary<'a> {
@@ -114,26 +121,62 @@ impl<'a> Summary<'a> {
         Err(Error::new(ErrorCode::Unavailable, format!("{why}: {causes}")))
     }
 
-    /// Makes a replacement fail if it could delete a row only because its record was rejected.
-    pub async fn protect_rejected(&mut self, job: Job<'_>) -> Result<(), Error> {
-        let (to, keys, rejected) = (&self.plan.to, &self.rejected_keys, self.table.rejected);
-        if !self.plan.replaces || rejected == 0 || to.rows() == 0 || job.options.reject_invalid {
-            return Ok(());
+    /// Returns the earlier records that a replacement keeps, so that no row is deleted because its
+    /// new record was rejected. Marks the load as failed if they cannot be kept.
+    pub async fn keep_rejected(&mut self, job: Job<'_>) -> Result<RecordSet, Error> {
+        let (to, rejected) = (&self.plan.to, self.table.rejected);
+        let applies = self.plan.replaces && rejected > 0 && to.rows() > 0;
+        if !applies || job.options.reject_invalid || self.is_failure() {
+            return Ok(RecordSet::default());
         }
-        let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
-        let (name, listed) = (&to.name, listed.join(", "));
-        let query =
-            format!("SELECT 1 FROM silver.\"{name}\" WHERE _source_key IN ({listed}) LIMIT 1");
-        let is_same_key = to.stored.as_ref().is_some_and(|old| old.key_columns() == self.table.key);
-        let is_unknown =
-            !is_same_key || rejected > keys.len() as u64 || keys.iter().any(String::is_empty);
-        if is_unknown || !to.check(job.lake, &query).await?.is_empty() {
+        let kept = self.records_to_keep(job).await?;
+        Ok(kept.unwrap_or_else(|why| {
             self.table.error = format!(
-                "{name} was not replaced, because it could lose the rows of {rejected} rejected \
-                 records; correct them, or pass --reject-invalid to replace it without them"
+                "{} was not replaced, because it could lose the rows of {rejected} rejected \
+                 records: {why}; correct them, or pass --reject-invalid to replace it without them",
+                to.name
             );
+            RecordSet::default()
+        }))
+    }
+
+    async fn records_to_keep(
+        &mut self,
+        job: Job<'_>,
+    ) -> Result<Result<RecordSet, &'static str>, Error> {
+        let (to, keys, lake) = (&self.plan.to, &self.rejected_keys, job.lake);
+        if keys.iter().any(String::is_empty) {
+            return Ok(Err("some have no readable key"));
         }
-        Ok(())
+        let old = to.stored.as_ref().filter(|old| old.key_columns() == self.table.key);
+        let Some((old, table)) = old.zip(to.table.as_ref()) else {
+            return Ok(Ok(RecordSet::default()));
+        };
+        if self.table.rejected > keys.len() as u64 {
+            return Ok(Err("there are too many to look up"));
+        }
+        let mut live = HashSet::new();
+        for keys in keys.chunks(QUERY_KEYS) {
+            let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
+            let (name, listed) = (&to.name, listed.join(", "));
+            let query = format!(
+                "SELECT _source_key FROM silver.\"{name}\" WHERE _source_key IN ({listed})"
+            );
+            live.extend(to.check(lake, &query).await?.concat());
+        }
+        if live.is_empty() {
+            return Ok(Ok(RecordSet::default()));
+        }
+        let (old, new) = (Arc::new(parse(&old.files)?), Arc::new(parse(&self.plan.target.files)?));
+        let kept = Box::pin(records_of_keys(&lake.services, table, [&old, &new], &live)).await?;
+        self.table.notices.extend(kept.is_some().then(|| {
+            format!(
+                "kept {} earlier rows whose new records were rejected; pass --reject-invalid to \
+                 delete them",
+                live.len()
+            )
+        }));
+        Ok(kept.ok_or("their earlier records have expired or do not fit the new types"))
     }
 
     /// Returns whether the load must leave the rows as they were.

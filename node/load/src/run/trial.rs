@@ -12,7 +12,7 @@ use lakewright_actors::runs::source::build_source;
 use lakewright_actors::services::erased;
 use lakewright_actors::transaction::Trial;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
-use lakewright_catalog::records::Connector;
+use lakewright_catalog::records::{Connector, RecordSet};
 use lakewright_proto::{Error, RunId, ShardId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Pack;
@@ -68,13 +68,35 @@ fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input
 impl Job<'_> {
     /// Returns what a load would do.
     pub async fn rehearse(self, plan: &Plan) -> Result<LoadedTable, Error> {
+        let mut summary = Box::pin(self.merge_trial(plan, &RecordSet::default())).await?;
+        let kept = Box::pin(summary.keep_rejected(self)).await?;
+        if !kept.is_empty() {
+            let notices = summary.table.notices;
+            summary = Box::pin(self.merge_trial(plan, &kept)).await?;
+            summary.table.notices = notices;
+        }
+        Ok(summary.finish())
+    }
+
+    /// Merges a plan's records. A replacement leaves the `earlier` ones in effect.
+    async fn merge_trial<'a>(
+        self,
+        plan: &'a Plan,
+        earlier: &RecordSet,
+    ) -> Result<Summary<'a>, Error> {
         let (Self { lake, client, .. }, name) = (self, &plan.to.name);
         let (mut summary, pack) = (Summary::new(plan), Arc::new(parse(&plan.target.files)?));
         let connector =
             plan.to.connector.clone().unwrap_or_else(|| lake.unsaved_connector(&Value::Null));
-        let replaced = plan.replaces.then_some(&connector);
+        let replaced = match plan.to.table.as_ref().filter(|_| plan.replaces) {
+            Some(table) => {
+                Some(lake.services.catalog.view().records_of(table, connector.id)?.without(earlier))
+            }
+            None => None,
+        };
         let mut trial =
-            Box::pin(Trial::start(&lake.services, lake.tenant, name, &pack, replaced)).await?;
+            Box::pin(Trial::start(&lake.services, lake.tenant, name, &pack, replaced.as_ref()))
+                .await?;
         let people = erased::people(&lake.services, lake.tenant)?.map(|all| {
             if plan.replaces {
                 Arc::new(all.in_new_generation())
@@ -117,8 +139,7 @@ impl Job<'_> {
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);
-        summary.protect_rejected(self).await?;
-        Ok(summary.finish())
+        Ok(summary)
     }
 
     /// Fails if appended records have the declared key of another row, which they would change.

@@ -8,10 +8,12 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use lakewright_actors::packs::infer::keys::Identity;
+use lakewright_actors::transaction;
 use lakewright_api::admin::LoadOptions;
 use lakewright_catalog::records::LoadedFile;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::{is_month, natural_order};
+use lakewright_storage::paths;
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -24,9 +26,13 @@ use crate::host::Lake;
 const PATH_TAG: usize = 8;
 /// The maximum number of key ranges in a query.
 const MAX_RANGES: usize = 16;
-/// The entries of a load must fit in one catalog command.
+/// The catalog level from which entries have samples, and many entries are stored in the lake.
+pub(crate) const LEVEL: u32 = 15;
+/// The record hashes in an entry.
+pub(crate) const SAMPLE: usize = 16;
+/// The size of the entries that one catalog command holds.
 const MAX_BYTES: usize = 2 << 20;
-/// The size of an entry without its name.
+/// The size of an entry without its name and sample.
 const ENTRY_BYTES: usize = 96;
 
 pub(crate) fn tag(name: &str) -> &str {
@@ -81,26 +87,55 @@ fn path_hash(input: &Input) -> String {
     format!("{:032x}", xxh3_128(input.file.origin.real_path.as_bytes()))
 }
 
-/// Returns the ledger entries of loaded inputs. If there are too many, one blank entry marks all
-/// earlier ones as outdated.
-pub(crate) fn record(inputs: &[Input]) -> Vec<LoadedFile> {
-    let all = entries(inputs);
-    if all.iter().map(|file| ENTRY_BYTES + file.name.len()).sum::<usize>() <= MAX_BYTES {
-        return all;
-    }
-    vec![LoadedFile { path: String::new(), name: String::new(), digest: String::new() }]
+/// Returns the path of a list of entries. The sweep of segments keeps names without a time.
+fn list_path(lake: &Lake, digest: &str) -> String {
+    format!("{}/loads/{digest}.json", paths::ledgers(lake.tenant))
 }
 
-/// Returns whether a load has too many files for the ledger.
-pub(crate) fn overflows(inputs: &[Input]) -> bool {
-    record(inputs).first().is_some_and(|file| file.name.is_empty())
+fn fit_command(files: &[LoadedFile]) -> bool {
+    let size = |file: &LoadedFile| ENTRY_BYTES + file.name.len() + size_of_val(&file.sample[..]);
+    files.iter().map(size).sum::<usize>() <= MAX_BYTES
+}
+
+/// Returns the ledger entries of loaded inputs. If there are too many, they are stored in the lake,
+/// and one entry without a name stands for them.
+pub(crate) async fn record(lake: &Lake, inputs: &[Input]) -> Result<Vec<LoadedFile>, Error> {
+    let all = entries(inputs);
+    if fit_command(&all) {
+        return Ok(all);
+    }
+    let mut list = LoadedFile::default();
+    if lake.services.catalog.supports_level(LEVEL)? {
+        let bytes = serde_json::to_vec(&all).map_err(crate::internal)?;
+        list.digest = format!("{:032x}", xxh3_128(&bytes));
+        lake.services.store.put(&list_path(lake, &list.digest), bytes.into()).await?;
+    }
+    Ok(vec![list])
+}
+
+/// Reads the loads of a table with all their entries. A list that is missing stays an entry without
+/// a name, which makes all earlier ones outdated.
+pub(crate) async fn read(lake: &Lake, to: &mut Destination) -> Result<(), Error> {
+    to.loads = transaction::loads(&lake.services.catalog.view(), lake.tenant, &to.name)?;
+    for load in &mut to.loads {
+        let list = load.files.first().filter(|f| f.name.is_empty() && !f.digest.is_empty());
+        let Some(path) = list.map(|list| list_path(lake, &list.digest)) else { continue };
+        match lake.services.store.get(&path).await {
+            Err(e) if e.code() == ErrorCode::NotFound => {
+                tracing::warn!(path, "the list of a load's files is missing");
+            }
+            bytes => load.files = serde_json::from_slice(&bytes?).map_err(crate::internal)?,
+        }
+    }
+    to.find_unlisted(lake)
 }
 
 fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
     let mut entries: Vec<LoadedFile> = Vec::new();
     for input in inputs.iter().filter(|input| input.file.path.is_some()) {
         let (path, name) = (path_hash(input), input.name.clone());
-        entries.push(LoadedFile { path, name, digest: digest(input) });
+        let sample = input.sample.clone();
+        entries.push(LoadedFile { path, name, digest: digest(input), sample });
     }
     entries.dedup_by(|a, b| a.name == b.name);
     entries

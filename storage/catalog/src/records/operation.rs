@@ -3,8 +3,8 @@
 use lakewright_proto::{CommitSeq, NodeId, RunId};
 use serde::{Deserialize, Serialize};
 
+use super::table_spec::TableSpec;
 use super::{Effect, RecordSet};
-use crate::command::TableSpec;
 
 /// What an operation does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +39,7 @@ pub enum OperationState {
 }
 
 /// A file that a load has read.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadedFile {
     /// Identifies its location on the client.
     pub path: String,
@@ -47,6 +47,9 @@ pub struct LoadedFile {
     pub name: String,
     /// A hash of its content.
     pub digest: String,
+    /// The smallest hashes of its records, if they have no key. Written from level 15.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sample: Vec<u64>,
 }
 
 /// An entry in a table's log.
