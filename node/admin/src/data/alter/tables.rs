@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use lakewright_actors::packs::alter;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::packs::tables::{plan_for, shards};
+use lakewright_actors::transaction::discard_pack;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, PackSwap, PinViews, Requester, TableChange};
 use lakewright_catalog::keyspace::{Connectors, OpenRuns, PackPins, Schedules, Sinks};
@@ -51,14 +52,14 @@ impl AdminService {
                 .lock_table(caller, &table.name, OperationKind::Drop, format!("delete {what}"))
                 .await?;
             plan = self.plan_drop(table).await?;
-            self.put_version(by, plan.pack).await?;
             let deadline = Instant::now() + MERGE_WAIT;
             while Instant::now() < deadline
                 && !catalog.view().queue_after(table.id, CommitSeq(0), 1)?.is_empty()
             {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
-            self.make(by, plan.target.command(TableChange::Drop(plan.swap))).await?;
+            self.swap_pack(by, table, plan.pack, plan.target.command(TableChange::Drop(plan.swap)))
+                .await?;
             lock.finish().await?;
         }
         Ok(pb::DeleteResponse { what, id: table.id.to_string(), notes: plan.notes, is_gone: false })
@@ -82,9 +83,8 @@ impl AdminService {
             }
             plan = self.plan_rename(table, new).await?;
             let by = Requester::from(caller.principal.email.as_str());
-            self.put_version(&by, plan.pack).await?;
-            self.make(&by, plan.target.command(TableChange::Rename(new.to_owned(), plan.swap)))
-                .await?;
+            let rename = plan.target.command(TableChange::Rename(new.to_owned(), plan.swap));
+            self.swap_pack(&by, table, plan.pack, rename).await?;
             for lock in locks {
                 lock.finish().await?;
             }
@@ -97,9 +97,23 @@ impl AdminService {
         })
     }
 
-    async fn put_version(&self, by: &Requester, pack: Option<records::Pack>) -> Result<(), Error> {
-        let Some(pack) = pack else { return Ok(()) };
-        self.make(&by.step(&pack.hash), Command::PutPack(pack)).await.map(drop)
+    /// Proposes a command that pins a pack version, which is kept only if the command succeeds.
+    async fn swap_pack(
+        &self,
+        by: &Requester,
+        table: &Table,
+        pack: Option<records::Pack>,
+        command: Command,
+    ) -> Result<(), Error> {
+        let Some(pack) = pack else { return self.make(by, command).await.map(drop) };
+        let (hash, since) = (pack.hash.clone(), pack.created_at);
+        // A retry of the request must store it again.
+        self.make(&by.step(&format!("{hash} {since}")), Command::PutPack(pack)).await?;
+        let outcome = self.make(by, command).await.map(drop);
+        if outcome.is_err() {
+            Box::pin(discard_pack(self.services(), table.tenant_id, &hash, since)).await;
+        }
+        outcome
     }
 
     async fn plan_drop(&self, table: &Table) -> Result<Plan, Error> {
