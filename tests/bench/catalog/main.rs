@@ -110,6 +110,10 @@ async fn grow(runs: u64, interval: i64, keep: usize) -> Fallible<()> {
             }
             let figures = sample.map(|figure| format!("{figure:.2}")).join("\t");
             println!("{done}\t{figures}\t{:.0}\t{:.1}", mib(store.bytes_on_disk()?), mib(archived));
+            // The file shrinks at each compaction, so it has a bound instead of a trend.
+            if mib(store.bytes_on_disk()?) > 128.0 + 8.0 * sample[0] {
+                return Err("the state's file is not being compacted".into());
+            }
             samples.push(sample);
         }
     }

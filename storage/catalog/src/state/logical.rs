@@ -8,7 +8,7 @@ use super::store::{piece_key, pieces_of, sled_error, CatalogStore, Pair, IN_PIEC
 
 impl CatalogStore {
     pub(crate) fn physical(&self, key: &[u8]) -> Result<Option<IVec>> {
-        self.tree.get(key).map_err(sled_error)
+        self.tree().get(key).map_err(sled_error)
     }
 
     /// A logical value, its pieces joined.
@@ -44,7 +44,7 @@ impl CatalogStore {
     /// Logical pairs under a prefix, in key order.
     pub(crate) fn logical_scan(&self, prefix: &[u8]) -> Result<Vec<Pair>> {
         let direct = self
-            .tree
+            .tree()
             .scan_prefix(prefix)
             .map(|pair| self.whole_pair(pair))
             .collect::<Result<_>>()?;
@@ -62,7 +62,7 @@ impl CatalogStore {
 
     /// The first keys that have a prefix, at most `limit`.
     pub(crate) fn head(&self, prefix: &[u8], limit: usize) -> Result<Vec<Vec<u8>>> {
-        let keys = self.tree.scan_prefix(prefix).keys().take(limit);
+        let keys = self.tree().scan_prefix(prefix).keys().take(limit);
         keys.map(|k| k.map(|k| k.to_vec()).map_err(sled_error)).collect()
     }
 
@@ -77,7 +77,7 @@ impl CatalogStore {
             return Ok(Vec::new());
         }
         let direct = self
-            .tree
+            .tree()
             .range(from.to_vec()..=to.to_vec())
             .take(limit)
             .map(|pair| self.whole_pair(pair))
@@ -98,11 +98,11 @@ impl CatalogStore {
 
     /// Returns the first physical pair at or after a key, without copying.
     pub(crate) fn direct_next(&self, from: &[u8]) -> Result<Option<(IVec, IVec)>> {
-        self.tree.range(from..).next().transpose().map_err(sled_error)
+        self.tree().range(from..).next().transpose().map_err(sled_error)
     }
 
     /// The last physical pair at or before a key.
     pub(crate) fn direct_previous(&self, to: &[u8]) -> Result<Option<(IVec, IVec)>> {
-        self.tree.range(..=to).next_back().transpose().map_err(sled_error)
+        self.tree().range(..=to).next_back().transpose().map_err(sled_error)
     }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod archive;
 pub(crate) mod checksum;
+mod compact;
 pub mod copy;
 pub(crate) mod digests;
 pub(crate) mod hold;

@@ -4,7 +4,7 @@
 use std::fs;
 use std::io::Write as _;
 use std::panic::{catch_unwind, AssertUnwindSafe};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use lakewright_storage::error::{Result, StorageError};
@@ -97,7 +97,7 @@ fn wait_for_unlock(state: &Path) {
     }
 }
 
-fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, sled::Tree)> {
+pub(super) fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, sled::Tree)> {
     wait_for_unlock(path);
     let config = sled::Config::new()
         .path(path)
@@ -167,8 +167,8 @@ fn marker_1(tree: &sled::Tree, applied: Option<&[u8]>) -> Result<String> {
     ))
 }
 
-/// Keeps an untrusted state for inspection, replacing any earlier one.
-fn quarantine(state: &Path) -> Result<()> {
+/// Keeps an untrusted state for inspection, replacing any earlier one. Returns its new path.
+pub(super) fn quarantine(state: &Path) -> Result<PathBuf> {
     let aside = state.with_extension("untrusted");
     let moved = fs::remove_dir_all(&aside).or_else(|e| {
         if e.kind() == std::io::ErrorKind::NotFound {
@@ -179,6 +179,7 @@ fn quarantine(state: &Path) -> Result<()> {
     });
     moved
         .and_then(|()| fs::rename(state, &aside))
+        .map(|()| aside)
         .map_err(|e| StorageError::io(format!("quarantining {}", state.display()), e))
 }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::Weak;
 
 use lakewright_proto::TenantId;
@@ -44,9 +44,14 @@ pub const CACHE_BYTES: u64 = 32 << 20;
 
 /// The catalog's state.
 pub struct CatalogStore {
-    db: sled::Db,
-    pub(super) tree: sled::Tree,
-    dir: PathBuf,
+    /// Compaction replaces both.
+    pub(super) sled: RwLock<(sled::Db, sled::Tree)>,
+    pub(super) dir: PathBuf,
+    pub(super) cache_bytes: u64,
+    /// The log entries applied since the state was opened.
+    pub(super) entries: AtomicU64,
+    /// The size above which the file may need compaction.
+    pub(super) max_file_bytes: AtomicU64,
     /// Views hold a read lock so that no entry is applied between their reads.
     gate: &'static RwLock<()>,
     /// The views that have released `gate` to read the archive.
@@ -87,8 +92,10 @@ impl CatalogStore {
     pub fn open(dir: &Path, cache_bytes: u64) -> Result<(Self, bool)> {
         let Opened { db, tree, tally, is_trusted } = open::open(dir, cache_bytes)?;
         let store = Self {
-            db,
-            tree,
+            sled: RwLock::new((db, tree)),
+            cache_bytes,
+            entries: AtomicU64::new(0),
+            max_file_bytes: AtomicU64::new(0),
             dir: dir.to_owned(),
             // Threads keep their guards in thread-local storage, so this one word is leaked.
             gate: Box::leak(Box::default()),
@@ -132,10 +139,14 @@ impl CatalogStore {
             return Ok(());
         }
         let applied = self.physical(APPLIED_KEY)?;
-        open::mark_clean(&self.dir, &self.db, *self.tally.lock(), applied.as_deref())
+        open::mark_clean(&self.dir, &self.sled.read().0, *self.tally.lock(), applied.as_deref())
     }
 
-    fn check_usable(&self) -> Result<()> {
+    pub(super) fn tree(&self) -> sled::Tree {
+        self.sled.read().1.clone()
+    }
+
+    pub(super) fn check_usable(&self) -> Result<()> {
         if self.usable.load(Ordering::SeqCst) {
             return Ok(());
         }
@@ -154,7 +165,7 @@ impl CatalogStore {
 
     /// Returns the size of the state's files.
     pub fn bytes_on_disk(&self) -> Result<u64> {
-        self.db.size_on_disk().map_err(sled_error)
+        self.sled.read().0.size_on_disk().map_err(sled_error)
     }
 
     /// Returns the current state checksum.
@@ -224,7 +235,7 @@ impl CatalogStore {
                 tally.add(key, new);
             }
         }
-        self.tree.apply_batch(batch).map_err(sled_error)?;
+        self.tree().apply_batch(batch).map_err(sled_error)?;
         *self.tally.lock() = tally;
         if let Some((_, Some(applied))) = changes.iter().find(|(key, _)| key == APPLIED_KEY) {
             self.digests.note(applied, tally);
@@ -275,7 +286,7 @@ impl CatalogStore {
         let mut live = Vec::new();
         let mut size = 0;
         let mut at_end = true;
-        for pair in self.tree.range(export.resume_bound()) {
+        for pair in self.tree().range(export.resume_bound()) {
             let (k, v) = pair.map_err(sled_error)?;
             size += k.len() + v.len();
             live.push((k.to_vec(), v.to_vec()));
@@ -294,7 +305,7 @@ impl CatalogStore {
         self.usable.store(false, Ordering::SeqCst);
         *self.export.lock() = None;
         self.fail_waiting_views();
-        self.tree.clear().map_err(sled_error)?;
+        self.tree().clear().map_err(sled_error)?;
         let (mut batch, mut tally) = (sled::Batch::default(), Checksum::default());
         let (mut n, mut size) = (0, 0);
         for pair in pairs {
@@ -304,11 +315,11 @@ impl CatalogStore {
             n += 1;
             batch.insert(k, v);
             if n == 4_000 || size > 1 << 20 {
-                self.tree.apply_batch(std::mem::take(&mut batch)).map_err(sled_error)?;
+                self.tree().apply_batch(std::mem::take(&mut batch)).map_err(sled_error)?;
                 (n, size) = (0, 0);
             }
         }
-        self.tree.apply_batch(batch).map_err(sled_error)?;
+        self.tree().apply_batch(batch).map_err(sled_error)?;
         let (_, version) = self.clock()?;
         *self.tally.lock() = tally;
         self.digests.clear();
