@@ -2,9 +2,11 @@
 
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
+from itertools import zip_longest
 from pathlib import Path
 
 import adbc_driver_flightsql.dbapi as flight
+import psycopg
 import pyarrow as pa
 import pytest
 from lake import Node
@@ -36,6 +38,14 @@ RECORDS = [dict(zip(COLUMNS, row, strict=True), version=1) for row in ROWS]
 TAG_COLUMNS = {"id": "int", "tags": "list"}
 TAG_ROWS = [(1, ["new", "vip", "eu"]), (2, ["eu"]), (3, ["a", "b", "c", "eu"]), (4, ["vip"])]
 TAG_RECORDS = [dict(zip(TAG_COLUMNS, row, strict=True), version=1) for row in TAG_ROWS]
+NUMBERS = {"int2", "int4", "int8", "float4", "float8", "numeric"}
+# Santiago skips midnight, and Lord Howe Island moves by half an hour.
+TRANSITIONS = {
+    "UTC": "2025-12-31",
+    "Europe/Berlin": "2026-03-29,2026-10-25",
+    "America/Santiago": "2024-04-07,2024-09-08",
+    "Australia/Lord_Howe": "2026-04-05,2026-10-04",
+}
 PARTS = Dataset(
     "parts",
     {"item": COLUMNS, "tagged": TAG_COLUMNS},
@@ -66,6 +76,19 @@ def sides(node: Node) -> Iterator[Sides]:
 
 
 @pytest.fixture
+def pair(node: Node, sides: Sides) -> Iterator[list[psycopg.Connection]]:
+    """Connections to PostgreSQL and to the listener, on which `item` has the same columns."""
+    with (
+        psycopg.connect(sides.postgres.info.dsn, autocommit=True) as theirs,
+        psycopg.connect(**node.postgres(), autocommit=True) as ours,
+    ):
+        theirs.execute(f"CREATE TABLE item AS SELECT {', '.join(COLUMNS)} FROM parts.item")
+        theirs.execute("ALTER TABLE item ADD PRIMARY KEY (id)")
+        yield [theirs, ours]
+        theirs.execute("DROP TABLE item")
+
+
+@pytest.fixture
 def cursor(node: Node) -> Iterator[flight.Cursor]:
     with node.connect() as connection, connection.cursor() as cursor:
         yield cursor
@@ -90,6 +113,76 @@ def assert_same(sides: Sides, queries: Iterable[str]) -> None:
 @pytest.mark.parametrize("subject", ["joins", "lists"])
 def test_results_match_postgresql(sides: Sides, subject: str) -> None:
     assert_same(sides, statements(subject))
+
+
+def shown(connection: psycopg.Connection, sql: str) -> list[list[str]]:
+    """Returns a result as text, with numbers rounded and dates written as their midnight."""
+    cursor = connection.execute(sql)
+    types = [column.type_display for column in cursor.description]
+
+    def cell(row: int, column: int) -> str:
+        value = cursor.pgresult.get_value(row, column)
+        if value is None:
+            return "<null>"
+        if types[column].split("(")[0] in NUMBERS and not value.startswith(b"{"):
+            return f"{float(value):.13g}"
+        return value.decode() + " 00:00:00" * (types[column] == "date")
+
+    rows = [[cell(row, column) for column in range(len(types))] for row in range(cursor.rowcount)]
+    return rows if is_ordered(sql) else sorted(rows)
+
+
+def assert_same_text(pair: list[psycopg.Connection], queries: Iterable[str]) -> None:
+    faults = []
+    for sql in queries:
+        expected = shown(pair[0], sql)
+        try:
+            rows = zip_longest(expected, shown(pair[1], sql))
+            faults += [f"{sql}\n  expected {a}\n  returned {b}" for a, b in rows if a != b][:1]
+        except psycopg.Error as error:
+            faults.append(f"{sql}\n  {error}")
+    if faults:
+        pytest.fail("\n".join(faults), pytrace=False)
+
+
+@pytest.mark.parametrize("subject", ["forms", "json"])
+def test_the_listener_matches_postgresql(pair: list[psycopg.Connection], subject: str) -> None:
+    assert_same_text(pair, statements(subject))
+
+
+@pytest.mark.parametrize("zone", TRANSITIONS)
+def test_time_functions_across_daylight_saving(pair: list[psycopg.Connection], zone: str) -> None:
+    for connection in pair:
+        connection.execute(f"SET TIME ZONE '{zone}'")
+    # `wall` also takes the local times that are skipped or repeated.
+    moments = (
+        "SELECT id, wall AT TIME ZONE 'UTC' AS at, wall, wall::date AS day, wall::text AS written"
+        " FROM (SELECT id, d + id * interval '45 minutes' AS wall FROM generate_series(-48, 48) id,"
+        f" unnest('{{{TRANSITIONS[zone]}}}'::timestamp(6)[]) d) walls"
+    )
+    assert_same_text(pair, (f"SELECT at, {c} FROM ({moments}) m" for c in statements("times")))
+
+
+def test_the_date_style_orders_day_and_month(pair: list[psycopg.Connection]) -> None:
+    for style in ("DMY", "MDY"):
+        for connection in pair:
+            connection.execute(f"SET DateStyle = 'ISO, {style}'")
+        columns = "'1/2/2026'::date, (id || '.3.26 8:00')::timestamp, day > '5/6/2025'"
+        assert_same_text(pair, [f"SELECT {columns} FROM item"])
+
+
+def test_forms_that_need_the_compatibility_option(pair: list[psycopg.Connection]) -> None:
+    pair[1].execute("SET postgres_compatibility = on")
+    queries = [
+        "SELECT * FROM item JOIN (SELECT 3 AS n) t USING (n)",
+        "SELECT kind::char, (day + interval '1 month') - day FROM item",
+    ]
+    assert_same_text(pair, queries)
+
+
+def test_hundreds_of_alternatives(pair: list[psycopg.Connection]) -> None:
+    alternatives = " OR ".join(f"(n = {n} AND kind <> 'cog')" for n in range(260))
+    assert_same_text(pair, [f"SELECT id FROM item WHERE {alternatives}"])
 
 
 @pytest.mark.parametrize("excluded", ["NO OTHERS", "CURRENT ROW", "GROUP", "TIES"])
