@@ -1,12 +1,11 @@
 //! Planned queries, with parameter binding and cached optimization.
 
 use std::collections::HashMap;
-use std::ops::Deref as _;
 use std::sync::{Arc, OnceLock};
 
 use arrow::compute::can_cast_types;
 use arrow_array::{ArrayRef, RecordBatch};
-use arrow_schema::DataType;
+use arrow_schema::{DataType, Schema, SchemaRef};
 use datafusion::common::tree_node::{TreeNode, TreeNodeRecursion};
 use datafusion::common::{ParamValues, ScalarValue};
 use datafusion::execution::SessionState;
@@ -14,11 +13,13 @@ use datafusion::logical_expr::expr::Placeholder;
 use datafusion::logical_expr::{Expr, LogicalPlan, Volatility};
 use lakewright_proto::{reasons, Error, ErrorCode};
 use lakewright_sql::prepare;
+use lakewright_sql::typing::{self, ResultTypes, Typed, PG_TYPE};
 
 use super::failure::query_error;
 use super::memory::planning;
 use super::opaque::Opaque;
 use super::search::table as searches;
+use super::stream::client_schema;
 
 /// Maximum parameter rows per execution.
 const MAX_ROWS: usize = 10_000;
@@ -33,7 +34,8 @@ pub struct Planned {
     /// The logical plan. With several parameter rows, it is bound to the first.
     plan: Opaque<LogicalPlan>,
     /// Cached for both schema inference and execution.
-    optimized: Arc<OnceLock<Opaque<LogicalPlan>>>,
+    optimized: Arc<OnceLock<Opaque<Typed>>>,
+    result_types: ResultTypes,
     /// Set if the query runs once per parameter row.
     each: Option<ParameterRows>,
     /// The plan as written, if its metrics must be expanded again once `known_at` is bound.
@@ -49,7 +51,17 @@ struct ParameterRows {
 
 impl Planned {
     pub(super) fn new(plan: LogicalPlan) -> Self {
-        Self { plan: Opaque::new(plan), optimized: Arc::default(), each: None, deferred: None }
+        Self {
+            plan: Opaque::new(plan),
+            optimized: Arc::default(),
+            result_types: ResultTypes::Stored,
+            each: None,
+            deferred: None,
+        }
+    }
+
+    pub(super) fn returning(self, result_types: ResultTypes) -> Self {
+        Self { result_types, optimized: Arc::default(), ..self }
     }
 
     /// Makes the query run `written`. The present plan then only describes the result.
@@ -65,19 +77,31 @@ impl Planned {
         &self.plan
     }
 
-    /// Returns the optimized plan if it is cached.
-    pub(super) fn cached_optimized(&self) -> Option<&LogicalPlan> {
-        self.optimized.get().map(|plan| &**plan)
+    /// Returns the result schema if the optimized plan is cached.
+    pub(super) fn cached_schema(&self) -> Option<SchemaRef> {
+        self.optimized.get().map(|typed| schema_of(typed))
+    }
+
+    /// Returns the result schema.
+    pub(super) fn schema(&self, state: &SessionState) -> Result<SchemaRef, Error> {
+        self.typed(state).map(schema_of)
     }
 
     /// Returns the optimized plan, computing it on first use.
     pub(super) fn optimized(&self, state: &SessionState) -> Result<&LogicalPlan, Error> {
+        Ok(&self.typed(state)?.plan)
+    }
+
+    fn typed(&self, state: &SessionState) -> Result<&Typed, Error> {
         if let Some(known) = self.optimized.get() {
             return Ok(known);
         }
-        let plan = planning(|| state.optimize(&prepare(self.plan.deref().clone())?))
-            .map_err(|e| query_error(&e))?;
-        Ok(self.optimized.get_or_init(|| Opaque::new(plan)))
+        let typed = planning(|| {
+            let Typed { plan, type_names } = typing::assign(&self.plan, state, self.result_types)?;
+            state.optimize(&prepare(plan)?).map(|plan| Typed { plan, type_names })
+        });
+        let typed = typed.map_err(|e| query_error(&e))?;
+        Ok(self.optimized.get_or_init(|| Opaque::new(typed)))
     }
 
     /// Returns the number of executions, or `None` for a single one.
@@ -154,6 +178,15 @@ impl Planned {
             })
         });
         walk.map_err(|e| query_error(&e))?;
+        let is_postgres = self.result_types == ResultTypes::Postgres;
+        // Some queries can be typed only with values.
+        for (name, of) in typing::parameters(&self.plan).unwrap_or_default() {
+            let of = if of.is_integer() && !is_postgres { DataType::Int64 } else { of };
+            let known = found.entry(name).or_insert_with(|| Some(of.clone()));
+            if known.as_ref().is_some_and(|k| k.is_null() || is_postgres && k.is_numeric()) {
+                *known = Some(of);
+            }
+        }
         Ok(found.into_iter().collect())
     }
 
@@ -225,27 +258,36 @@ impl Planned {
     }
 
     fn with_values(&self, values: Vec<ScalarValue>) -> Result<Self, Error> {
+        let new = |plan| Self::new(plan).returning(self.result_types);
         if let Some(written) = self.deferred() {
             let written = Self::new(written.clone()).with_values(values.clone())?;
-            let described = Self::new(self.plan().clone()).with_values(values)?;
+            let described = new(self.plan().clone()).with_values(values)?;
             return Ok(described.defer(written.plan().clone()));
         }
         let failed = |e| query_error(&e);
         let plan = searches::bind(self.plan().clone(), &values).map_err(failed)?;
         if !plan.get_parameter_names().map_err(failed)?.is_empty() {
-            return plan
-                .with_param_values(ParamValues::from(values))
-                .map(Self::new)
-                .map_err(failed);
+            return plan.with_param_values(ParamValues::from(values)).map(new).map_err(failed);
         }
         // Search arguments do not affect optimization, so reuse the optimized plan.
-        let filled = Self::new(plan);
-        if let Some(known) = self.cached_optimized() {
-            let known = searches::bind(known.clone(), &values).map_err(failed)?;
-            filled.optimized.get_or_init(|| Opaque::new(known));
+        let filled = new(plan);
+        if let Some(known) = self.optimized.get() {
+            let plan = searches::bind(known.plan.clone(), &values).map_err(failed)?;
+            filled
+                .optimized
+                .get_or_init(|| Opaque::new(Typed { plan, type_names: known.type_names.clone() }));
         }
         Ok(filled)
     }
+}
+
+fn schema_of(typed: &Typed) -> SchemaRef {
+    let schema = client_schema(typed.plan.schema().as_arrow());
+    let fields = schema.fields().iter().zip(&typed.type_names).map(|(field, name)| {
+        let metadata = name.iter().map(|name| (PG_TYPE.to_owned(), name.clone()));
+        field.as_ref().clone().with_metadata(metadata.collect())
+    });
+    Arc::new(Schema::new(fields.collect::<Vec<_>>()))
 }
 
 fn row_of(rows: &RecordBatch, row: usize) -> Result<Vec<ScalarValue>, Error> {

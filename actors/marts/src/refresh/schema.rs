@@ -27,7 +27,10 @@ pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
     }
     for field in query.fields() {
         // `SELECT *` from a Silver table includes `_extra`.
-        let is_system = field.name().starts_with('_') && field.name() != "_extra";
+        let is_system = match mart.is_in_project {
+            true => gold_columns().iter().any(|own| own.name() == field.name()),
+            false => field.name().starts_with('_') && field.name() != "_extra",
+        };
         if is_system || field.name() == "as_of_date" {
             let message = format!(
                 "mart {} has a column {:?}; as_of_date and names that start with _ are reserved",
@@ -66,6 +69,8 @@ pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<
         let keeps = match (&had, field.data_type()) {
             (DataType::Float64, DataType::Decimal128(..))
             | (DataType::Decimal128(..), DataType::Float64) => true,
+            // The product of two decimals with many places.
+            (DataType::Decimal128(38, 30..), DataType::Decimal128(38, 20)) => true,
             (DataType::Decimal128(..), has @ DataType::Decimal128(..)) => widens(has, &had),
             _ => false,
         };
@@ -136,6 +141,17 @@ fn cast_lossless(column: &ArrayRef, field: &Field) -> Result<ArrayRef, Error> {
         Error::new(ErrorCode::Internal, format!("column {} of the mart: {e}", field.name()))
     };
     let values = cast(column, field.data_type()).map_err(failed)?;
+    let (name, is) = (field.name(), field.data_type());
+    let unrepresentable = |lost: &dyn std::fmt::Display| {
+        let message = format!(
+            "mart column {name} has type {is}, which cannot represent {lost}; give the column \
+             another name to change its type"
+        );
+        Err(Error::new(ErrorCode::InvalidArgument, message))
+    };
+    if column.data_type().is_decimal() && values.null_count() > column.null_count() {
+        return unrepresentable(&"one of its values");
+    }
     let (Some(wanted), DataType::Decimal128(_, scale)) =
         (column.as_primitive_opt::<Float64Type>(), field.data_type())
     else {
@@ -153,14 +169,7 @@ fn cast_lossless(column: &ArrayRef, field: &Field) -> Result<ArrayRef, Error> {
     let Some(lost) = both.find_map(|(wanted, got)| wanted.filter(|w| is_lost(*w, got))) else {
         return Ok(values);
     };
-    let (name, is) = (field.name(), field.data_type());
-    Err(Error::new(
-        ErrorCode::InvalidArgument,
-        format!(
-            "mart column {name} has type {is}, which cannot represent {lost}; give the column \
-             another name to change its type"
-        ),
-    ))
+    unrepresentable(&lost)
 }
 
 /// Converts a query's rows to the table's columns.

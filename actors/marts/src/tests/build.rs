@@ -168,6 +168,19 @@ async fn decimal_columns_keep_their_type_and_reject_lossy_values() {
 }
 
 #[tokio::test]
+async fn stored_quotients_keep_their_types() {
+    let lake = Lake::new().await;
+    let tenant = lake.stream("acme").await.tenant;
+    for decade in ["2020", "extract(year FROM date '2026-05-05') / 10 * 10"] {
+        let sql = format!("SELECT 1 AS k, {decade} AS decade, sum(1) / 2 AS share");
+        build(&lake.services, &lake.engine(), tenant, &mart(&sql), now_us()).await.unwrap();
+    }
+    let session = lake.engine().session(tenant, None).unwrap();
+    let rows = session.collect("SELECT decade || ' ' || share FROM gold.ranks").await.unwrap();
+    assert_eq!(rows[0].column(0).as_string::<i32>().value(0), "2020 0.5");
+}
+
+#[tokio::test]
 async fn daily_verification_reports_and_replaces_wrong_rows() {
     let lake = Lake::new().await;
     let (stream, engine, services) = (lake.stream("acme").await, lake.engine(), &lake.services);

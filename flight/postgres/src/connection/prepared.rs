@@ -8,31 +8,46 @@ use lakewright_flight::SqlSession;
 use pgwire::api::Type;
 use uuid::Uuid;
 
+use super::settings::current;
 use crate::error::{Result, SqlState};
 use crate::statement::command::{Argument, Command};
 use crate::statement::template::{Placeholder, Template};
-use crate::values::columns::{type_of, Column};
-use crate::values::parameters::{cast, from_binary, from_text, sample, utf8};
+use crate::values::columns::{check_unchanged, type_of, Column};
+use crate::values::parameters::{
+    cast, from_binary, from_text, other_sample, sample, utf8, with_width,
+};
 
 pub(super) struct Parameter {
     pub(super) of: Type,
     /// Whether the client or a cast gave the type.
     is_explicit: bool,
+    /// Whether results have PostgreSQL's types, which distinguish the widths of integers.
+    has_width: bool,
 }
 
 impl Parameter {
+    fn sized(&self, constant: String) -> String {
+        if self.has_width {
+            with_width(constant, &self.of)
+        } else {
+            constant
+        }
+    }
+
     /// Returns the SQL constant for a value in a `Bind` message.
     pub(super) fn constant(&self, value: Option<&[u8]>, is_binary: bool) -> Result<String> {
-        match value {
+        let is_integer = matches!(self.of, Type::INT2 | Type::INT4 | Type::INT8);
+        let constant = match value {
             None if self.of == Type::TEXT && !self.is_explicit => Ok("NULL".to_owned()),
             None => Ok(cast("NULL", &self.of)),
             Some(bytes) if is_binary => from_binary(bytes, &self.of),
-            // `sum(n)` is a bigint here, where PostgreSQL would infer numeric.
-            Some(bytes) if self.of == Type::INT8 && !self.is_explicit && bytes.contains(&b'.') => {
+            // `sum(n)` is declared as a bigint, where PostgreSQL would infer numeric.
+            Some(bytes) if is_integer && !self.is_explicit && bytes.contains(&b'.') => {
                 from_text(utf8(bytes)?, &Type::NUMERIC)
             }
             Some(bytes) => from_text(utf8(bytes)?, &self.of),
-        }
+        };
+        Ok(self.sized(constant?))
     }
 
     /// Returns the SQL expression for an argument of `EXECUTE`.
@@ -44,11 +59,11 @@ impl Parameter {
             }
             Argument::Expression(sql) => {
                 let number = sql.parse::<f64>().ok().and_then(|_| from_text(sql, &self.of).ok());
-                Ok(number.unwrap_or_else(|| match self.of {
-                    // A cast would fix the scale.
+                Ok(self.sized(number.unwrap_or_else(|| match self.of {
+                    // A cast would fix the declared scale.
                     Type::NUMERIC | Type::NUMERIC_ARRAY => format!("({sql})"),
                     _ => cast(sql, &self.of),
-                }))
+                })))
             }
         }
     }
@@ -89,7 +104,9 @@ impl Prepared {
                 *range = cast;
             }
         }
+        let has_width = current(session, "postgres_compatibility") == "on";
         let parameter = |of: Option<Type>| Parameter {
+            has_width,
             is_explicit: of.is_some(),
             of: of.unwrap_or(Type::TEXT),
         };
@@ -137,7 +154,7 @@ impl Prepared {
     pub(super) fn samples(&self, is_chosen: fn(&Parameter) -> bool) -> Vec<String> {
         let values = self.parameters.iter().zip(1..).map(|(p, number): (_, usize)| {
             if is_chosen(p) {
-                sample(&p.of)
+                p.sized(sample(&p.of))
             } else {
                 format!("${number}")
             }
@@ -154,12 +171,25 @@ impl Prepared {
         }
     }
 
-    /// Returns the columns that all executions must have, which are `columns` the first time.
-    pub(super) fn fix_columns(&self, columns: &[Column]) -> &[Column] {
-        self.columns.get_or_init(|| match self.parameters.is_empty() {
-            true => columns.to_vec(),
-            false => columns.iter().cloned().map(Column::unconstrained).collect(),
-        })
+    /// Returns the columns of one execution, which must have the types of the first.
+    pub(super) fn fix_columns(&self, columns: Vec<Column>) -> Result<Vec<Column>> {
+        let known = self.columns.get_or_init(|| columns.clone());
+        check_unchanged(known, &columns)?;
+        let both = known.iter().zip(columns);
+        Ok(both
+            .map(
+                |(known, now)| if known.of == now.of { now } else { known.clone().unconstrained() },
+            )
+            .collect())
+    }
+
+    /// Returns the statement with other sample values, if they could change a column's scale.
+    pub(super) fn resampled(&self, columns: &[Column]) -> Result<Option<String>> {
+        let values: Vec<_> = self.parameters.iter().map(|p| p.sized(other_sample(&p.of))).collect();
+        let has_scale = columns.iter().any(|c| matches!(c.of, Type::NUMERIC | Type::NUMERIC_ARRAY));
+        (has_scale && values != self.samples(|_| true))
+            .then(|| self.template.fill(&values))
+            .transpose()
     }
 
     /// Returns the key in the plan cache. Plans with parameter values are rarely used again.
@@ -169,7 +199,7 @@ impl Prepared {
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn size(&self) -> usize {
-        let Template { sql, placeholders } = &self.template;
+        let Template { sql, placeholders, .. } = &self.template;
         sql.len() + size_of_val(placeholders.as_slice()) + size_of_val(self.parameters.as_slice())
     }
 }

@@ -15,6 +15,8 @@ use bytes::BufMut;
 use lakewright_query::query_error;
 use lakewright_sql::functions::format_array;
 use pgwire::api::Type;
+use tokio_postgres::types::Kind;
+use uuid::Uuid;
 
 use super::columns::type_of;
 use super::{numeric, DAY_MICROS, EPOCH_DAYS, EPOCH_MICROS};
@@ -43,9 +45,9 @@ pub(crate) fn encode(values: &ArrayRef, of: &Type, is_binary: bool, zone: &str) 
     let is_binary = is_binary && *of != Type::TEXT;
     match values.data_type() {
         DataType::Null => Ok(Cells::new_null(values.len())),
-        _ if *of == Type::JSON => json(values),
+        own if *of == Type::JSON && !own.is_string() => json(values),
         DataType::List(item) | DataType::LargeList(item) | DataType::FixedSizeList(item, _) => {
-            array(values, item, is_binary, zone)
+            array(values, item, of, is_binary, zone)
         }
         _ if is_binary => binary(values, of, zone),
         _ => text(values, zone),
@@ -120,6 +122,17 @@ fn binary(values: &ArrayRef, of: &Type, zone: &str) -> Result<Cells> {
             each(&texts, |row, out| numeric::to_binary(str::from_utf8(texts.value(row)).ok()?, out))
         }
         Type::BYTEA => bytes_of(values),
+        Type::JSONB => {
+            // The first byte is the version of the format.
+            let texts = text(values, zone)?;
+            each(&texts, |row, out| out.write_all(&[1]).and(out.write_all(texts.value(row))).ok())
+        }
+        Type::UUID => {
+            let texts = text(values, zone)?;
+            each(&texts, |row, out| {
+                out.write_all(Uuid::try_parse_ascii(texts.value(row)).ok()?.as_bytes()).ok()
+            })
+        }
         _ => text(values, zone),
     }
 }
@@ -189,14 +202,21 @@ fn json(values: &ArrayRef) -> Result<Cells> {
     })
 }
 
-fn array(values: &ArrayRef, item: &FieldRef, is_binary: bool, zone: &str) -> Result<Cells> {
+fn array(
+    values: &ArrayRef,
+    item: &FieldRef,
+    of: &Type,
+    is_binary: bool,
+    zone: &str,
+) -> Result<Cells> {
     let lists = cast(values, &DataType::LargeList(Arc::clone(item)))?;
     let lists = lists.as_list::<i64>();
     let offset = |row: usize| lists.value_offsets()[row] as usize;
     // A slice of a list column keeps the elements of all rows.
     let first = offset(0);
-    let of = match type_of(values.data_type()) {
-        Type::OID_VECTOR => Type::OID,
+    let of = match (type_of(values.data_type()), of.kind()) {
+        (Type::OID_VECTOR, _) => Type::OID,
+        (_, Kind::Array(element)) => element.clone(),
         _ => type_of(item.data_type()),
     };
     let items =

@@ -8,6 +8,7 @@ use bigdecimal::BigDecimal;
 use bytes::Buf as _;
 use chrono::{DateTime, NaiveDateTime};
 use lakewright_proto::quote;
+use lakewright_sql::dialect::BIGINT_DIGITS;
 use lakewright_sql::functions::array_elements;
 use pgwire::api::Type;
 use tokio_postgres::types::Kind;
@@ -60,6 +61,33 @@ pub(crate) fn sample(of: &Type) -> String {
     }
 }
 
+/// Returns a constant that gives a decimal result another precision or scale than [`sample`].
+pub(crate) fn other_sample(of: &Type) -> String {
+    match *of {
+        Type::INT2 | Type::INT4 | Type::INT8 => "100".to_owned(),
+        Type::NUMERIC => "CAST(NULL AS numeric(38, 19))".to_owned(),
+        Type::NUMERIC_ARRAY => "CAST(NULL AS numeric(38, 19)[])".to_owned(),
+        _ => sample(of),
+    }
+}
+
+/// Rewrites an integer constant so that its PostgreSQL type does not depend on its value.
+pub(crate) fn with_width(constant: String, of: &Type) -> String {
+    match (of.clone(), constant.trim_matches(['(', ')']).parse::<i64>()) {
+        // Leading zeros keep it a literal, which some functions require.
+        (Type::INT8, Ok(number @ 0..)) => format!("{number:0BIGINT_DIGITS$}"),
+        (Type::INT2 | Type::INT4, Ok(_)) => constant,
+        (Type::INT2 | Type::INT4, _) if constant.ends_with(" AS bigint)") => {
+            format!("CAST({constant} AS int)")
+        }
+        (Type::INT8, Ok(_)) | (Type::INT8_ARRAY | Type::OID_ARRAY | Type::OID, _) => {
+            cast(&constant, of)
+        }
+        (Type::INT2_ARRAY | Type::INT4_ARRAY, _) => format!("CAST({constant} AS int[])"),
+        _ => constant,
+    }
+}
+
 pub(crate) fn from_text(text: &str, of: &Type) -> Result<String> {
     let invalid =
         || SqlState::INVALID_TEXT.error(format!("invalid input syntax for type {of}: {text:?}"));
@@ -74,7 +102,7 @@ pub(crate) fn from_text(text: &str, of: &Type) -> Result<String> {
         Type::INT2 | Type::INT4 | Type::INT8 | Type::OID => {
             match text.trim().parse::<i64>().map_err(|_| invalid())? {
                 number @ 0.. => number.to_string(),
-                number => cast(&quote::literal(&number.to_string()), of),
+                number => format!("({number})"),
             }
         }
         Type::NUMERIC => match text.trim().to_lowercase().trim_start_matches(['+', '-']) {

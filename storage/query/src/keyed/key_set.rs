@@ -14,6 +14,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{
     ColumnarValue, Expr, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
 };
+use lakewright_sql::functions::numeric::convert;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// Keys of one or more columns. Nulls compare equal, as in GROUP BY.
@@ -46,7 +47,11 @@ impl KeySet {
     }
 
     fn rows(&self, columns: &[ArrayRef]) -> Result<Rows, ArrowError> {
-        let columns = columns.iter().zip(&self.types).map(|(column, to)| cast(column, to));
+        let columns = columns.iter().zip(&self.types).map(|(column, to)| match to.is_floating() {
+            // A key that is computed as a decimal must equal the float that the query returns.
+            true => convert(column, to, false).map_err(ArrowError::from),
+            false => cast(column, to),
+        });
         self.converter.convert_columns(&columns.collect::<Result<Vec<_>, _>>()?)
     }
 

@@ -78,7 +78,8 @@ impl KeyedQuery {
     /// Returns a hash of the plan and of its inputs' columns.
     pub fn definition(&self) -> u64 {
         let plan = self.planned.plan().display_indent();
-        xxh3_64(format!("{plan}\n{}", self.trace.scanned.join("\n")).as_bytes())
+        // The prefix changes whenever the same plan can give other values.
+        xxh3_64(format!("2\n{plan}\n{}", self.trace.scanned.join("\n")).as_bytes())
     }
 
     /// Returns the columns of a table that determine the key, or `None` if it has no key.

@@ -51,7 +51,7 @@ pub(crate) struct Overlay {
     /// The pack whose SQL is being planned.
     pub(crate) pack: Option<Arc<LoadedPack>>,
     /// The marts being planned. Each reads the next.
-    pub(super) chain: Vec<(Layer, String)>,
+    pub(crate) chain: Vec<(Layer, String)>,
     pub(super) rows: MartRows,
     /// Gold marts whose stored rows belong to another definition.
     pub(super) redefined: Vec<String>,
@@ -108,6 +108,7 @@ impl Scope {
         scope.search = search(None);
         scope.session_settings = Arc::default();
         scope.last = None;
+        scope.views = Default::default();
         scope.overlay.pack = Some(Arc::clone(pack));
         scope.overlay.chain.push((mart.layer, mart.name.clone()));
         scope

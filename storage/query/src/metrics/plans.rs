@@ -9,6 +9,8 @@ use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
     ident, Expr, ExprSchemable as _, Filter, LogicalPlan, Projection, Subquery, Union,
 };
+use lakewright_sql::functions::numeric::notes::{self, noted};
+use lakewright_sql::functions::total::TOTAL;
 
 pub(super) use crate::failure::external;
 
@@ -98,6 +100,17 @@ pub(super) fn conform(mut branches: Vec<Branch>, schema: &DFSchema) -> DfResult<
         let columns = (0..schema.fields().len()).map(|at| ident(name(at))).collect();
         (LogicalPlan::Union(Union::try_new_with_loose_types(inputs)?), columns)
     };
-    let columns = columns.into_iter().zip(schema.columns());
+    let columns = columns.into_iter().zip(schema.fields()).map(|(mut column, field)| {
+        let own = field.data_type();
+        if field.metadata().contains_key(TOTAL) {
+            column = noted(column, own.clone(), notes::NUMERIC);
+        }
+        if own.is_numeric() {
+            noted(column, own.clone(), notes::LISTED)
+        } else {
+            column
+        }
+    });
+    let columns = columns.zip(schema.columns());
     project(plan, columns.map(|(e, name)| e.alias_qualified(name.relation, name.name)).collect())
 }

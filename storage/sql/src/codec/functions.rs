@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{unsupported, OtherFunctions};
 use crate::cancel::{CancelCheck, CancelToken};
-use crate::dialect::numbers::aggregates::{Variant, Varied};
+use crate::dialect::aggregates::{Variant, Varied};
 use crate::dialect::windows::evaluator::{Call, Kind};
 use crate::dialect::windows::exclusion::Exclusion;
 use crate::functions::time::midnight::{midnight, Midnight};

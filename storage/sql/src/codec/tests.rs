@@ -49,7 +49,8 @@ async fn plan(sql: &str) -> Plan {
     Box::pin(context.sql(TABLE)).await.unwrap();
     let state = Box::new(context.state());
     let logical = Box::pin(state.create_logical_plan(sql)).await.unwrap();
-    let optimized = state.optimize(&crate::prepare(logical).unwrap()).unwrap();
+    let typed = crate::typing::assign(&logical, &state, Default::default()).unwrap();
+    let optimized = state.optimize(&crate::prepare(typed.plan).unwrap()).unwrap();
     let guarded = CancelToken::default().guard_joins(optimized).unwrap();
     state.query_planner().create_physical_plan(&guarded, &state).await.unwrap()
 }
@@ -98,6 +99,7 @@ async fn decoded_plans_return_the_same_rows() {
         "SELECT n, array_agg(id ORDER BY id DESC), count(DISTINCT d) FROM t GROUP BY n",
         "SELECT n, d, count(*) FROM t GROUP BY ROLLUP (n, d)",
         "SELECT -id, id + n, CAST(d AS INT), day + id, CAST(day AS TIMESTAMP) AS at FROM t",
+        "SELECT d / id, round(d / 7, 3), sqrt(id), ARRAY[id * 0.1], power(d, 2) FROM t",
         "SELECT map(['k'], [id]) FROM t",
         "SELECT id, min(n) OVER (ORDER BY id ROWS 1 PRECEDING), lag(n, id) OVER (ORDER BY id) FROM t",
         "SELECT id, avg(d) OVER (PARTITION BY n + 1 ORDER BY id) FROM t",

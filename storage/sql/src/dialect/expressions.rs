@@ -2,15 +2,18 @@
 
 use std::sync::Arc;
 
+use arrow_schema::DataType;
 use datafusion::common::tree_node::Transformed;
 use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr_rewriter::NamePreserver;
 use datafusion::logical_expr::utils::merge_schema;
-use datafusion::logical_expr::{Expr, LogicalPlan};
+use datafusion::logical_expr::{cast, Expr, ExprSchemable as _, LogicalPlan};
+
+use crate::functions::numeric::NEGATE;
 
 /// Rewrites each expression of a node, given its input schema, and keeps the output names.
-pub(super) fn rewrite_expressions(
+pub(crate) fn rewrite_expressions(
     plan: LogicalPlan,
     mut rewrite: impl FnMut(Expr, &DFSchema) -> DfResult<Transformed<Expr>>,
 ) -> DfResult<Transformed<LogicalPlan>> {
@@ -27,6 +30,21 @@ pub(super) fn rewrite_expressions(
         let expr = rewrite(expr, &schema)?;
         Ok(if expr.transformed { expr.update_data(|expr| name.restore(expr)) } else { expr })
     })
+}
+
+/// Allows negating a rank or an array length, which are unsigned, and a timestamp difference.
+pub(super) fn negate_signed(expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
+    match expr {
+        Expr::Negative(value)
+            if value.get_type(schema).is_ok_and(|own| own.is_unsigned_integer()) =>
+        {
+            Transformed::yes(-cast(*value, DataType::Int64))
+        }
+        Expr::Negative(value) if matches!(value.get_type(schema), Ok(DataType::Duration(_))) => {
+            Transformed::yes(NEGATE.call(vec![*value]))
+        }
+        other => Transformed::no(other),
+    }
 }
 
 /// Returns the value of a string literal.

@@ -2,12 +2,11 @@
 //!
 //! - A timestamp combined with a date or string stays in microseconds, because nanoseconds overflow
 //!   in 2262.
-//! - A decimal multiplied by a literal such as 0.19 stays an exact decimal. Dividing a decimal by a
-//!   column returns a float, so that small ratios keep their precision.
+//! - A decimal multiplied by a literal such as 0.19 is declared as a decimal, and one divided by a
+//!   column as a float. The typing pass decides how they are computed.
 //! - String concatenation uses a function whose memory is tracked.
 //! - Adding hours to a date returns a timestamp. Intervals can be multiplied, divided and compared
 //!   with strings.
-//! - `^` is rejected, because DataFusion treats it as XOR instead of exponentiation.
 //!
 //! ```text
 //! Before: price * 0.19
@@ -17,22 +16,25 @@
 use std::sync::Arc;
 
 use arrow_schema::{DataType, Field, IntervalUnit, TimeUnit};
-use datafusion::common::{plan_err, DFSchema, ScalarValue};
+use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::{Placeholder, ScalarFunction};
 use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
-use datafusion::logical_expr::{cast, try_cast, Expr, ExprSchemable as _, ScalarUDF};
+use datafusion::logical_expr::{cast, Expr, ExprSchemable as _, ScalarUDF};
 use datafusion::sql::sqlparser::ast::BinaryOperator::{
-    self, BitwiseXor, Divide, Eq, Gt, GtEq, Lt, LtEq, Minus, Multiply, NotEq, Plus, StringConcat,
+    self, Divide, Eq, Gt, GtEq, Lt, LtEq, Minus, Multiply, NotEq, Plus, StringConcat,
 };
+use lakewright_proto::interval::normalize_interval_literal;
 
+use super::numeric::notes::{self, noted, IMPLICIT};
 use super::spans;
-use super::spans::texts::normalize_interval_literal;
 use super::time::microseconds::is_text;
 use super::time::texts::expand_timestamp_literal;
 
-/// Maximum scale of an exact decimal result. Larger scales fall back to floating point.
+/// A decimal and a literal with more places than this together are declared as a float.
 const DECIMALS: i8 = 12;
+/// The declared type of a product whose scale leaves no room in 128 bits.
+pub(crate) const PRODUCT: DataType = DataType::Decimal128(38, 20);
 
 /// Coerces operand types during planning.
 #[derive(Debug)]
@@ -47,13 +49,24 @@ impl ExprPlanner for Operands {
         mut e: RawBinaryExpr,
         schema: &DFSchema,
     ) -> DfResult<PlannerResult<RawBinaryExpr>> {
-        if e.op == BitwiseXor {
-            return plan_err!("operator ^ is not supported; use power(a, b)");
-        }
         let (Ok(left), Ok(right)) = (self.type_of(&e.left, schema), self.type_of(&e.right, schema))
         else {
             return Ok(PlannerResult::Original(e));
         };
+        match (&e.op, &left, &right) {
+            (BinaryOperator::Custom(name), ..) if name == notes::OPERATOR => {
+                let note = e.right.as_literal().map(ToString::to_string).unwrap_or_default();
+                return Ok(PlannerResult::Planned(match left.is_null() {
+                    true => e.left,
+                    false => noted(e.left, left, &note),
+                }));
+            }
+            (Multiply, DataType::Decimal128(_, a), DataType::Decimal128(_, b)) if a + b > 38 => {
+                let factor = noted(e.right, DataType::Decimal128(38, 0), IMPLICIT);
+                return Ok(PlannerResult::Planned(noted(e.left, PRODUCT, IMPLICIT) * factor));
+            }
+            _ => {}
+        }
         match (is_interval(&left), is_interval(&right), &e.op) {
             (true, false, Multiply) if right.is_numeric() => {
                 return Ok(PlannerResult::Planned(
@@ -114,7 +127,7 @@ impl ExprPlanner for Operands {
         } else if e.op == Divide
             && is_decimal
             && !matches!(
-                (&e.left, &e.right),
+                (&e.left, written_literal(&e.right).1),
                 (Expr::Placeholder(_), _) | (_, Expr::Literal(..) | Expr::Placeholder(_))
             )
         {
@@ -166,15 +179,22 @@ fn make_signed(value: &mut Expr, schema: &DFSchema) {
         make_signed(&mut e.left, schema);
         make_signed(&mut e.right, schema);
     } else if value.get_type(schema).is_ok_and(|own| own == DataType::UInt64) {
-        *value = cast(std::mem::take(value), DataType::Int64);
+        *value = noted(std::mem::take(value), DataType::Int64, IMPLICIT);
     }
 }
 
-/// Converts the operand of a quotient to a float. A number cannot fail `try_cast`, which unlike a
-/// written cast does not switch to binary arithmetic.
+/// Returns a numeric literal without its note, and the note. Other values are returned unchanged.
+fn written_literal(value: &Expr) -> (Option<&str>, &Expr) {
+    match notes::split(value) {
+        found @ (_, Expr::Literal(number, _)) if number.data_type().is_numeric() => found,
+        _ => (None, value),
+    }
+}
+
+/// Declares the operand of a quotient as a float.
 fn as_float(value: Expr, own: &DataType) -> Expr {
     if own.is_numeric() {
-        try_cast(value, DataType::Float64)
+        noted(value, DataType::Float64, IMPLICIT)
     } else {
         cast(value, DataType::Float64)
     }
@@ -249,6 +269,7 @@ fn converted_operand(
     op: &BinaryOperator,
 ) -> Option<Expr> {
     let compares = matches!(op, Eq | NotEq | Gt | GtEq | Lt | LtEq);
+    let (digits, value) = written_literal(value);
     match (other, value) {
         (DataType::Timestamp(TimeUnit::Microsecond, _), _)
             if *own == DataType::Date32 && (compares || *op == Minus) =>
@@ -291,7 +312,12 @@ fn converted_operand(
             // The scale of a product is the sum of both scales, and its precision is at most 38.
             let fits =
                 matches!(value, ScalarValue::Decimal128(_, _, own) if own + scale <= DECIMALS);
-            fits.then(|| Expr::Literal(value, metadata.clone()))
+            let (declared, value) = (value.data_type(), Expr::Literal(value, metadata.clone()));
+            fits.then(|| match digits {
+                Some(digits) => noted(value, declared, digits),
+                None if compares || written.fract() != 0.0 => value,
+                None => noted(value, declared, &format!("{written:?}")),
+            })
         }
         _ => None,
     }

@@ -1,4 +1,4 @@
-//! Makes integer arithmetic and date-to-timestamp casts fail on overflow. DataFusion wraps around.
+//! Makes arithmetic and date-to-timestamp casts fail on overflow. DataFusion wraps around.
 //!
 //! ```text
 //! Before: qty + 1
@@ -23,7 +23,7 @@ use datafusion::logical_expr::{
 use datafusion::optimizer::{ApplyOrder, OptimizerConfig, OptimizerRule};
 use datafusion::physical_expr_common::datum::apply;
 
-use crate::dialect::numbers::{checked_negation, tolerate_zero};
+use crate::functions::numeric::{floats, tolerate_zero, NEGATE};
 use crate::functions::time::midnight;
 use crate::walk::Rewrite as _;
 
@@ -117,7 +117,7 @@ impl Checked {
             }
             // DataFusion also cannot sort by a negated decimal or interval.
             Expr::Negative(value) if value.get_type(schema).is_ok_and(|own| can_negate(&own)) => {
-                return Transformed::yes(checked_negation(*value));
+                return Transformed::yes(NEGATE.call(vec![*value]));
             }
             other => return Transformed::no(other),
         };
@@ -127,10 +127,15 @@ impl Checked {
             Operator::Multiply => &self.times,
             _ => return Transformed::no(Expr::BinaryExpr(BinaryExpr { left, op, right })),
         };
-        let has_integer_type = |e: &Expr| e.get_type(schema).is_ok_and(|t| t.is_integer());
-        match has_integer_type(&left) && has_integer_type(&right) {
-            true => Transformed::yes(function.call(vec![*left, *right])),
-            false => Transformed::no(Expr::BinaryExpr(BinaryExpr { left, op, right })),
+        match right.get_type(schema) {
+            Ok(DataType::Float64) if op != Operator::Multiply => {
+                let function = if op == Operator::Plus { floats::ADD } else { floats::SUBTRACT };
+                Transformed::yes(function.call(vec![*left, *right]))
+            }
+            Ok(own) if own.is_integer() && left.get_type(schema).is_ok_and(|t| t.is_integer()) => {
+                Transformed::yes(function.call(vec![*left, *right]))
+            }
+            _ => Transformed::no(Expr::BinaryExpr(BinaryExpr { left, op, right })),
         }
     }
 }

@@ -36,7 +36,7 @@ pub(crate) fn rewrite_multiset_operations(plan: LogicalPlan) -> DfResult<Logical
 }
 
 /// Before optimization, only set operations produce null-safe semi and anti joins.
-fn is_set_operation(join: &Join) -> bool {
+pub(crate) fn is_set_operation(join: &Join) -> bool {
     matches!(join.join_type, JoinType::LeftSemi | JoinType::LeftAnti)
         && join.null_equality == NullEquality::NullEqualsNull
 }

@@ -10,6 +10,7 @@ use datafusion::logical_expr::{self, cast, LogicalPlan, Projection};
 use datafusion::sql::sqlparser::ast::{
     self, AccessExpr, Expr, Query, SelectItem, SetExpr, Statement,
 };
+use lakewright_sql::functions::numeric::notes::noted;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 
 use super::catalog_types::CatalogTypes;
@@ -63,6 +64,11 @@ impl ResultColumns {
         leading.or_else(|| self.0.iter().rev().map_while(Option::as_ref).nth(width - 1 - position))
     }
 
+    /// Returns PostgreSQL's name for one of `width` result columns.
+    pub(crate) fn name_at(&self, position: usize, width: usize) -> Option<&str> {
+        self.at(position, width).map(|column| column.name.as_str())
+    }
+
     pub(crate) fn apply(&self, plan: LogicalPlan, state: &SessionState) -> DfResult<LogicalPlan> {
         let (schema, mut exprs) = (Arc::clone(plan.schema()), Vec::new());
         let width = schema.fields().len();
@@ -103,6 +109,9 @@ impl Column {
             DataType::List(_) if source == "oidvector" => cast(value, vector(DataType::Int64)),
             DataType::UInt64 if COUNTS.contains(&source) => cast(value, DataType::Int64),
             DataType::Int64 if OID_TYPES.contains(&source) => state.udf(source)?.call(vec![value]),
+            DataType::Utf8 if matches!(source, "uuid" | "varchar") => {
+                noted(value, DataType::Utf8, source)
+            }
             _ => value,
         })
     }

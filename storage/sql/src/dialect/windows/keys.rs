@@ -76,6 +76,9 @@ fn with_offsets(key: Expr, own: &DataType, offsets: Vec<&mut String>) -> DfResul
             let scale = places.map(|(_, part)| part.len().min(38) as i8).fold(*scale, i8::max);
             return Ok(cast(key, DataType::Decimal128(38, scale)));
         }
+        DataType::Decimal256(_, scale) => {
+            return Ok(cast(key, DataType::Decimal256(76, 20.max(*scale))))
+        }
         _ if own.is_numeric() || own.is_null() => return Ok(key),
         _ => {
             return plan_err!(

@@ -29,9 +29,9 @@ use datafusion::logical_expr::{
     cast, lit, AggregateUDF, Expr, ExprSchemable as _, WindowFrameUnits, WindowFunctionDefinition,
 };
 
+use super::aggregates::Variant;
 use super::expressions::string_literal;
-use super::numbers::aggregates::Variant;
-use super::numbers::tolerate_zero;
+use crate::functions::numeric::tolerate_zero;
 use crate::walk::Rewrite as _;
 use evaluator::{Call, Kind};
 use exclusion::Exclusion;
@@ -87,7 +87,8 @@ pub(super) fn choose_evaluator(expr: Expr, schema: &DFSchema) -> DfResult<Transf
             *arg = std::mem::take(arg).rewrite_up(|e| Ok(tolerate_zero(e)))?.data;
         }
     }
-    let excludes = exclusion != Exclusion::NoOthers;
+    let offsets = evaluator::local::Offsets::take(&mut call, schema);
+    let excludes = exclusion != Exclusion::NoOthers || offsets.is_some();
     let kind = match call.fun.clone() {
         WindowFunctionDefinition::AggregateUDF(function) => {
             aggregate_kind(&mut call, function, result.data_type(), excludes)
@@ -96,7 +97,10 @@ pub(super) fn choose_evaluator(expr: Expr, schema: &DFSchema) -> DfResult<Transf
             value_kind(&mut call, result.data_type(), excludes)?
         }
     };
-    if let Some(kind) = kind {
+    if let Some(mut kind) = kind {
+        if let Some(offsets) = offsets {
+            kind = Kind::Local(Box::new(kind), offsets);
+        }
         let function = Call::new(call.fun.name(), kind, exclusion, result);
         call.fun = WindowFunctionDefinition::WindowUDF(Arc::new(function.into()));
     }

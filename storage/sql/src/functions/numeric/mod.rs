@@ -1,0 +1,79 @@
+//! The arithmetic that the typing pass inserts.
+//!
+//! A function whose result type varies takes a NULL of that type as its first argument, so that it
+//! has no state to send to other nodes.
+
+pub(crate) mod convert;
+pub(crate) mod decimals;
+pub(crate) mod floats;
+pub mod notes;
+pub(crate) mod number;
+
+use arrow::compute::kernels::numeric::neg;
+use arrow_array::ArrayRef;
+use arrow_schema::DataType;
+use datafusion::common::tree_node::Transformed;
+use datafusion::common::{exec_err, ScalarValue};
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{lit, Expr, ScalarUDF};
+
+use super::scalar::Scalar;
+pub use convert::convert;
+
+/// The name and implementation of a function whose result has the type of its first argument.
+#[derive(Clone, Copy)]
+pub(crate) struct Kernel(&'static str, fn(&[ArrayRef], usize) -> DfResult<ArrayRef>);
+
+/// A negation that fails on overflow.
+pub(crate) const NEGATE: Kernel = Kernel("negate", |values, _| Ok(neg(&values[0])?));
+
+impl Kernel {
+    fn udf(self) -> ScalarUDF {
+        Scalar::internal(self.0, self.1)
+    }
+
+    pub(crate) fn call(self, args: Vec<Expr>) -> Expr {
+        self.udf().call(args)
+    }
+
+    /// Returns the argument of a call to this function, or any other expression unchanged.
+    pub(crate) fn strip(self, expr: Expr) -> Expr {
+        match expr {
+            Expr::ScalarFunction(mut call) if call.name() == self.0 => call.args.swap_remove(0),
+            other => other,
+        }
+    }
+
+    /// Calls a function whose result type varies.
+    pub(crate) fn returning(self, result: &DataType, mut args: Vec<Expr>) -> DfResult<Expr> {
+        args.insert(0, lit(ScalarValue::try_from(result)?));
+        Ok(self.call(args))
+    }
+}
+
+/// Returns every function of this module.
+pub(crate) fn all() -> impl Iterator<Item = ScalarUDF> {
+    let others = [NEGATE, convert::CONVERT, convert::APPROXIMATE, convert::PARSE];
+    decimals::ALL.into_iter().chain(floats::ALL).chain(others).map(Kernel::udf)
+}
+
+/// Makes a division of decimals or floats return NULL for a zero divisor. A condition may be
+/// evaluated for rows that a join removes later.
+pub(crate) fn tolerate_zero(mut expr: Expr) -> Transformed<Expr> {
+    let Expr::ScalarFunction(call) = &mut expr else { return Transformed::no(expr) };
+    let divisions = [decimals::DIVIDE, decimals::REMAINDER, floats::DIVIDE, floats::REMAINDER];
+    let flag = lit("null on zero");
+    let is_strict = divisions.iter().any(|f| f.0 == call.name()) && call.args.last() != Some(&flag);
+    if is_strict {
+        call.args.push(flag);
+    }
+    Transformed::new_transformed(expr, is_strict)
+}
+
+/// Returns the result of a division by zero, given the arguments of the call.
+fn divided_by_zero<T>(columns: &[ArrayRef]) -> DfResult<Option<T>> {
+    match columns.last().is_some_and(|flag| flag.data_type().is_string()) {
+        true => Ok(None),
+        false => exec_err!("division by zero; use nullif(divisor, 0) to return NULL instead"),
+    }
+}

@@ -1,0 +1,245 @@
+//! The argument and result types of scalar, aggregate and window functions.
+
+use std::sync::Arc;
+
+use arrow_schema::{DataType, Field, FieldRef};
+use datafusion::common::DFSchema;
+use datafusion::error::Result as DfResult;
+use datafusion::functions::core::expr_fn::{get_field, r#struct};
+use datafusion::functions_aggregate::count::count_udaf;
+use datafusion::logical_expr::type_coercion::functions::fields_with_udf;
+use datafusion::logical_expr::{when, Expr, Operator, WindowFunctionDefinition};
+
+use super::expressions::assemble;
+use super::operators::arithmetic;
+use super::types::{decimal, element, retyped, Kind, Type, UNCONSTRAINED};
+use super::values::{Purpose, Value};
+use super::{math, Pass};
+use crate::dialect::aggregates::aggregate;
+use crate::functions::spans::LENGTH;
+use crate::functions::total;
+
+/// Returns a call's function name and number of arguments.
+pub(super) fn describe(expr: &Expr) -> Option<(&str, usize)> {
+    match expr {
+        Expr::ScalarFunction(call) => Some((call.name(), call.args.len())),
+        Expr::AggregateFunction(call) => Some((call.func.name(), call.params.args.len())),
+        Expr::WindowFunction(call) => Some((call.fun.name(), call.params.args.len())),
+        _ => None,
+    }
+}
+
+/// Returns whether an argument, or its elements, must have the common type of such arguments.
+fn is_uniform(name: &str, at: usize, count: usize) -> bool {
+    match name {
+        "coalesce" | "greatest" | "least" | "make_array" | "nullif" | "nvl" | "is_among" => true,
+        "gcd" | "lcm" => true,
+        "lag" | "lead" | "array_resize" => at != 1,
+        "nvl2" => at != 0,
+        "width_bucket" => count == 2,
+        _ => match name.strip_prefix("array_").unwrap_or_default() {
+            "append" | "concat" | "except" | "has" | "has_all" | "has_any" => true,
+            "intersect" | "prepend" | "union" => true,
+            "position" | "positions" | "remove" | "remove_all" | "remove_n" => at < 2,
+            "replace" | "replace_all" | "replace_n" => at < 3,
+            _ => false,
+        },
+    }
+}
+
+/// Returns the type of a result. `first` is the common type of the arguments, or that of the first.
+fn result_kind(name: &str, first: &Type, result: &Type) -> Kind {
+    let kind = first.kind;
+    match name {
+        "sum" if kind.is_number() => match kind {
+            Kind::Int2 | Kind::Int4 => Kind::Int8,
+            _ => kind.max(Kind::Decimal),
+        },
+        "avg" | "stddev" | "stddev_pop" | "var" | "var_pop"
+            if kind.is_integer() || kind.is_numeric() =>
+        {
+            Kind::Numeric
+        }
+        "median" if kind.is_numeric() => Kind::Numeric,
+        "to_number" => Kind::Numeric,
+        "factorial" => Kind::Decimal,
+        "array_length" | "array_ndims" | "array_position" | "array_positions" | "array_upper"
+        | "cardinality" | "json_length" | "ntile" | "num_nonnulls" | "num_nulls"
+        | "regexp_count" | "regexp_instr" | "width_bucket" => Kind::Int4,
+        "uuid" => Kind::Named("uuid"),
+        _ if kind != Kind::Unknown && selects(name) && first.element() == result.element() => kind,
+        _ => result.kind,
+    }
+}
+
+/// Returns whether a function returns values or elements of its arguments, or others of their type.
+fn selects(name: &str) -> bool {
+    matches!(name, "abs" | "flatten" | "longest_run" | "max" | "min" | "plain" | "single_match")
+        || matches!(name, "bit_and" | "bit_or" | "bit_xor" | "generate_series")
+        || name.ends_with("_value")
+        || name.starts_with("array_") && !matches!(name, "array_distance" | "array_to_string")
+        || is_uniform(name, 2, 3)
+}
+
+/// Returns the types to which a function's signature converts these arguments.
+fn coerced(call: &Expr, args: &[Value]) -> DfResult<Vec<FieldRef>> {
+    let field = |arg: &Value| Arc::new(Field::new("", arg.of.held.clone(), true));
+    let fields: Vec<FieldRef> = args.iter().map(field).collect();
+    match call {
+        Expr::ScalarFunction(call) => fields_with_udf(&fields, call.func.as_ref()),
+        Expr::AggregateFunction(call) => fields_with_udf(&fields, call.func.as_ref()),
+        Expr::WindowFunction(call) => match &call.fun {
+            WindowFunctionDefinition::AggregateUDF(f) => fields_with_udf(&fields, f.as_ref()),
+            WindowFunctionDefinition::WindowUDF(f) => fields_with_udf(&fields, f.as_ref()),
+        },
+        _ => Ok(fields),
+    }
+}
+
+/// Replaces the decimals of unknown scale in a struct or array, which JSON would pad.
+fn without_padding(own: &DataType) -> DataType {
+    let inner = |field: &FieldRef| retyped(field, without_padding(field.data_type()));
+    match own {
+        DataType::Struct(fields) => DataType::Struct(fields.iter().map(inner).collect()),
+        DataType::List(item) => DataType::List(inner(item)),
+        _ if *own == UNCONSTRAINED => DataType::Float64,
+        _ => own.clone(),
+    }
+}
+
+/// Converts an argument that the function would accept but handle badly.
+fn adapt(name: &str, arg: &mut Value) -> DfResult<()> {
+    if matches!(name, "timezone" | "to_char") && arg.of.kind == Kind::Date {
+        arg.of.kind = Kind::Timestamptz;
+    }
+    let is_instant =
+        arg.of.kind == Kind::Timestamptz && matches!(name, "date_part" | "timezone" | "to_char");
+    if is_instant || name.starts_with("concat") || name.contains("json") {
+        arg.make_timestamp();
+    }
+    match name {
+        "concat" | "concat_ws" | "array_to_string" | "string_agg" => arg.trim(),
+        "to_char" if arg.of.is_wide() => arg.hold_as(&decimal(38, arg.of.scale().min(18), false)),
+        "to_char" if arg.of.kind != Kind::Numeric => Ok(()),
+        "to_char" | "div" if arg.of.held.is_floating() => arg.approximate(&decimal(20, 18, false)),
+        // The mean of two values needs one more place.
+        "median" if arg.of.held.is_decimal() => {
+            arg.convert(decimal(arg.whole(), arg.of.scale() + 1, true))
+        }
+        // DataFusion's sum of 256-bit decimals wraps around, so the values must leave room for it.
+        "sum" if matches!(arg.of.held, DataType::Decimal256(67.., _)) => {
+            arg.convert(decimal(66 - arg.of.scale(), arg.of.scale(), true))
+        }
+        "sum" if arg.of.held.is_unsigned_integer() => arg.convert(DataType::Int64),
+        "pg_typeof" if arg.of.kind.is_numeric() => arg.make_decimal(),
+        "pg_typeof" => arg.convert(arg.of.shown()),
+        "arrow_cast" | "arrow_try_cast" if arg.expr.as_literal().is_some() => arg.make_float(),
+        "approx_distinct" if arg.of.held.is_decimal() => arg.hold_as(&DataType::Utf8),
+        "array_distance" | "array_normalize" | "cosine_distance" | "inner_product" | "log"
+        | "power" | "nanvl" | "atan2" | "to_unixtime" | "whole_seconds" => arg.make_float(),
+        _ if name.starts_with("approx_") || name.starts_with("to_timestamp") => arg.make_float(),
+        _ if name.contains("json") => arg.convert(without_padding(&arg.of.held)),
+        _ => Ok(()),
+    }
+}
+
+impl Pass {
+    /// Types a call. `operands` has its arguments, followed by its filter and keys.
+    pub(super) fn call(
+        &mut self,
+        call: Expr,
+        mut operands: Vec<Value>,
+        schema: &DFSchema,
+    ) -> DfResult<Value> {
+        let (name, count) = describe(&call).unwrap_or_default();
+        let (name, args) = (&*name.to_owned(), &mut operands[..count]);
+        if args.iter().all(|arg| arg.of.is_scalar_number()) {
+            if let Some(result) = math::call(name, args)? {
+                return Ok(result);
+            }
+            if matches!((name, &*args), ("avg", [v]) if !v.of.kind.is_float() && !v.of.held.is_floating())
+            {
+                return average(call, operands, schema);
+            }
+        }
+        if let ("min" | "max", Expr::WindowFunction(_), [span]) = (name, &call, &mut *args) {
+            if let held @ DataType::Interval(_) = span.of.held.clone() {
+                // Arrow compares the months first, so 40 days would be less than a month.
+                let own = span.expr.clone();
+                let pair = r#struct(vec![LENGTH.call(vec![own.clone()]), own.clone()]);
+                span.expr = when(own.is_not_null(), pair).end()?;
+                let extreme = get_field(assemble(call, operands, schema)?.expr, "c1");
+                return Ok(Value::new(extreme, Kind::Other, held));
+            }
+        }
+        let uniform = args.iter_mut().enumerate().filter(|(at, _)| is_uniform(name, *at, count));
+        let mut first = self.unify(uniform.map(|(_, arg)| arg).collect(), Purpose::Arguments)?;
+        args.iter_mut().try_for_each(|arg| adapt(name, arg))?;
+        self.follow_signature(&call, args)?;
+        if first.kind == Kind::Unknown {
+            first = args.first().map(|arg| arg.of.clone()).unwrap_or_default();
+        }
+        let field = args.first().and_then(Value::as_text).unwrap_or_default().to_owned();
+        let time = args.get(1).map(|time| time.of.kind);
+        let mut result = assemble(call, operands, schema)?;
+        result.of.kind = match (name, time) {
+            // `extract` becomes `date_part` with the field in upper case.
+            ("date_part", _) if field.contains(char::is_lowercase) => Kind::Float8,
+            ("date_part", _) if result.of.held.is_integer() => Kind::Decimal,
+            ("date_part", _) if field == "JULIAN" => Kind::Numeric,
+            ("date_part", _) => {
+                let is_day = time == Some(Kind::Date);
+                let places = if field.starts_with("MILLI") { 3 } else { 6 };
+                result.convert(decimal(17, if is_day { 0 } else { places }, false))?;
+                Kind::Decimal
+            }
+            ("date_trunc", Some(Kind::Date)) => Kind::Timestamptz,
+            _ => result_kind(name, &first, &result.of),
+        };
+        Ok(result)
+    }
+
+    /// Types the parameters among the arguments, and makes the conversions that Arrow gets wrong.
+    fn follow_signature(&mut self, call: &Expr, args: &mut [Value]) -> DfResult<()> {
+        let matters = |arg: &Value| {
+            let own = arg.of.element();
+            own.is_decimal() || own.is_floating() || matches!(arg.expr, Expr::Placeholder(_))
+        };
+        if !args.iter().any(matters) {
+            return Ok(());
+        }
+        let Ok(fields) = coerced(call, args) else {
+            return args.iter_mut().try_for_each(Value::make_float);
+        };
+        for (arg, field) in args.iter_mut().zip(fields) {
+            let wanted = element(field.data_type());
+            if wanted.is_numeric() {
+                self.infer(arg, &Type::of(field.data_type().clone()));
+            }
+            if wanted.is_floating() {
+                arg.make_float()?;
+            } else if wanted.is_decimal() && arg.of.element().is_floating() {
+                arg.hold_as(wanted)?;
+            } else if wanted.is_string() {
+                arg.trim()?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Expresses an exact `avg` as a quotient, which then has PostgreSQL's digits.
+fn average(call: Expr, operands: Vec<Value>, schema: &DFSchema) -> DfResult<Value> {
+    let mut summed = operands.clone();
+    summed[0].make_decimal()?;
+    adapt("sum", &mut summed[0])?;
+    let part = |function, operands| -> DfResult<Value> {
+        let mut call = call.clone();
+        if let Some((own, _)) = aggregate(&mut call) {
+            *own = function;
+        }
+        assemble(call, operands, schema)
+    };
+    let sum = part(Arc::new(total::sum()), summed)?;
+    arithmetic(sum, Operator::Divide, part(count_udaf(), operands)?)
+}

@@ -1,0 +1,114 @@
+//! Mathematical functions.
+
+use std::mem::take;
+
+use arrow_schema::DataType::{Float64, Int32, Int64};
+use datafusion::error::Result as DfResult;
+use datafusion::functions::math::expr_fn as builtin;
+use datafusion::logical_expr::{cast, lit, Operator};
+
+use super::operators::arithmetic;
+use super::types::{decimal, Kind, Origin, UNCONSTRAINED};
+use super::values::Value;
+use crate::functions::numeric::number::MAX_SCALE;
+use crate::functions::numeric::{decimals, floats};
+
+/// Returns the replacement for a call whose arguments are numbers, if it has one.
+pub(super) fn call(name: &str, args: &mut [Value]) -> DfResult<Option<Value>> {
+    Ok(Some(match (name, args) {
+        ("round" | "trunc" | "ceil" | "floor", [value]) => round(name, take(value), None)?,
+        ("round" | "trunc", [value, places]) => round(name, take(value), Some(take(places)))?,
+        ("power", [base, exponent]) => power(take(base), take(exponent))?,
+        ("signum", [value]) if value.of.kind.is_numeric() => {
+            let sign = builtin::signum(take(value).into_expr(&Float64)?);
+            Value::new(cast(sign, Int64), Kind::Decimal, Int64)
+        }
+        ("scale" | "min_scale", [value]) if value.of.kind >= Kind::Numeric => {
+            value.make_decimal()?;
+            Value::new(decimals::MIN_SCALE.udf().call(vec![take(value).expr]), Kind::Int4, Int32)
+        }
+        ("trim_scale", [value]) => {
+            Value::new(take(&mut value.expr), Kind::Numeric, value.of.held.clone())
+        }
+        ("log", [value]) => return unary("log10", value),
+        ("log", [base, value]) => {
+            let (Some(a), Some(b)) = (unary("ln", value)?, unary("ln", base)?) else {
+                return Ok(None);
+            };
+            // Rounding makes `log(10, 1000)` exactly 3.
+            let mut result = arithmetic(a, Operator::Divide, b)?;
+            result.make_decimal()?;
+            Value::new(result.expr, Kind::Numeric, UNCONSTRAINED)
+        }
+        (_, [value]) => return unary(name, value),
+        _ => return Ok(None),
+    }))
+}
+
+fn unary(name: &str, value: &mut Value) -> DfResult<Option<Value>> {
+    let Some(function) = floats::function(name) else { return Ok(None) };
+    let is_numeric = value.of.kind.is_numeric() && matches!(name, "exp" | "ln" | "log10" | "sqrt");
+    let expr = function.call(vec![take(value).into_expr(&Float64)?]);
+    Ok(Some(Value::new(expr, if is_numeric { Kind::Numeric } else { Kind::Float8 }, Float64)))
+}
+
+/// Applies `round`, `trunc`, `ceil` or `floor`.
+pub(super) fn round(name: &str, mut value: Value, places: Option<Value>) -> DfResult<Value> {
+    if value.of.kind.is_float() || value.of.kind.is_integer() && places.is_none() {
+        let value = value.into_expr(&Float64)?;
+        let expr = match (places, floats::function(name)) {
+            (None, Some(function)) => function.call(vec![value]),
+            (None, None) => builtin::floor(value),
+            (Some(places), _) => {
+                let function = if name == "round" { builtin::round } else { builtin::trunc };
+                // The addition turns -0 into 0.
+                floats::ADD.call(vec![function(vec![value, places.expr]), lit(0.0)])
+            }
+        };
+        return Ok(Value::new(expr, Kind::Float8, Float64));
+    }
+    value.make_decimal()?;
+    let places = places.unwrap_or_else(|| Value::literal(0_i64.into()));
+    let (kind, scale) = match places.as_integer() {
+        Some(places) => (Kind::Decimal, places),
+        None => (Kind::Numeric, value.of.scale()),
+    };
+    let function = match name {
+        "round" => decimals::ROUND,
+        "trunc" => decimals::TRUNC,
+        "ceil" => decimals::CEIL,
+        _ => decimals::FLOOR,
+    };
+    let held = decimal(value.whole() + 1, scale, value.of.is_wide() && value.whole() > 38);
+    let expr = function.returning(&held, vec![value.expr, places.into_expr(&Int64)?])?;
+    let mut result = Value::new(expr, kind, held);
+    if value.of.kind == Kind::Numeric && kind == Kind::Decimal {
+        result.of.origin = Origin::Rounded;
+    }
+    Ok(result)
+}
+
+fn power(base: Value, exponent: Value) -> DfResult<Value> {
+    let is_numeric = base.of.kind.max(exponent.of.kind).is_numeric();
+    let count = exponent.as_integer();
+    let exponent = exponent.into_expr(&Float64)?;
+    if !is_numeric || base.of.held.is_floating() {
+        let expr = floats::POWER.call(vec![base.into_expr(&Float64)?, exponent]);
+        return Ok(Value::new(
+            expr,
+            if is_numeric { Kind::Numeric } else { Kind::Float8 },
+            Float64,
+        ));
+    }
+    // Other powers can be too large or too small for a decimal.
+    let fits = |n: i32| {
+        let scale = base.of.scale() * n;
+        n <= 2 || scale <= MAX_SCALE && base.whole() * n + scale <= 76
+    };
+    let held = match count {
+        Some(n @ 0..=76) if fits(n) => decimal(base.whole() * n + 1, base.of.scale() * n, true),
+        _ => Float64,
+    };
+    let expr = decimals::POWER.returning(&held, vec![base.expr, exponent])?;
+    Ok(Value::new(expr, Kind::Numeric, held))
+}

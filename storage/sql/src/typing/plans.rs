@@ -1,0 +1,257 @@
+//! Types a plan from its inputs upward. Every column keeps its name.
+
+use std::mem::take;
+use std::sync::Arc;
+
+use arrow_schema::DataType;
+use datafusion::common::tree_node::{Transformed, TreeNode as _};
+use datafusion::common::DFSchema;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::expr_rewriter::NamePreserver;
+use datafusion::logical_expr::{ident, Distinct, Expr, Join, LogicalPlan, Projection, TableScan};
+
+use super::expressions::Scope;
+use super::types::{Kind, Origin, Type};
+use super::values::{Purpose, Value};
+use super::{stored, with_stack, Pass};
+use crate::declared;
+use crate::rules::set_operations::is_set_operation;
+use crate::walk::columns::{sources, Source};
+use crate::walk::Rewrite as _;
+
+/// The type in which the PostgreSQL connector stores a `numeric` without a scale.
+const PLAIN_NUMERIC: DataType = DataType::Decimal128(38, 20);
+
+/// A typed plan.
+#[derive(Clone, Default)]
+pub(super) struct Relation {
+    pub(super) plan: LogicalPlan,
+    pub(super) types: Vec<Type>,
+}
+
+impl Relation {
+    pub(super) fn scope(&self) -> Scope {
+        Scope { schema: Arc::clone(self.plan.schema()), types: self.types.as_slice().into() }
+    }
+
+    pub(super) fn columns(&self) -> Vec<Value> {
+        let columns = self.plan.schema().iter().zip(&self.types);
+        columns.map(|(name, of)| Value { expr: Expr::from(name), of: of.clone() }).collect()
+    }
+
+    /// Replaces the [`Self::columns`] with values that are computed from them.
+    pub(super) fn with_columns(self, columns: Vec<Value>) -> DfResult<Self> {
+        let (exprs, types): (Vec<_>, Vec<_>) = columns.into_iter().map(|v| (v.expr, v.of)).unzip();
+        let names = Arc::clone(self.plan.schema());
+        let plan = match exprs.iter().all(|expr| matches!(expr, Expr::Column(_))) {
+            true => self.plan,
+            false => project(self.plan, exprs, &names)?,
+        };
+        Ok(Self { plan, types })
+    }
+}
+
+fn project(input: LogicalPlan, exprs: Vec<Expr>, names: &DFSchema) -> DfResult<LogicalPlan> {
+    let named = exprs.into_iter().zip(names.columns()).map(|(expr, name)| match expr {
+        Expr::Column(_) => expr,
+        _ => expr.alias_qualified(name.relation, name.name),
+    });
+    Projection::try_new(named.collect(), Arc::new(input)).map(LogicalPlan::Projection)
+}
+
+/// Returns the columns of all inputs. A name refers to the first that has it.
+pub(super) fn merged(inputs: &[Scope]) -> Scope {
+    if let [only] = inputs {
+        return only.clone();
+    }
+    let mut schema = DFSchema::empty();
+    inputs.iter().for_each(|input| schema.merge(&input.schema));
+    let mut all = inputs.iter().flat_map(|input| input.schema.iter().zip(input.types.iter()));
+    let types = schema.iter().filter_map(|own| Some(all.find(|(name, _)| *name == own)?.1.clone()));
+    Scope { types: types.collect(), schema: Arc::new(schema) }
+}
+
+fn is_lateral(plan: &LogicalPlan) -> bool {
+    matches!(plan, LogicalPlan::Subquery(_))
+        || matches!(plan.inputs().as_slice(), [input] if is_lateral(input))
+}
+
+fn is_call(expr: &Expr) -> bool {
+    match expr {
+        Expr::Alias(alias) => is_call(&alias.expr),
+        other => matches!(other, Expr::AggregateFunction(_) | Expr::WindowFunction(_)),
+    }
+}
+
+fn scanned(scan: &TableScan) -> Vec<Type> {
+    let column = |field: &arrow_schema::FieldRef| {
+        let own = Type::of_field(field);
+        let named = declared::of_scan(scan, field.name()).and_then(|of| Kind::named(of.pg_name()));
+        let kind =
+            named.unwrap_or(if own.held == PLAIN_NUMERIC { Kind::Numeric } else { own.kind });
+        Type { kind, origin: Origin::Table, ..own }
+    };
+    scan.projected_schema.fields().iter().map(column).collect()
+}
+
+impl Pass {
+    pub(super) fn plan(&mut self, plan: LogicalPlan) -> DfResult<Relation> {
+        let (plan, types) = with_stack(plan, &mut |plan| {
+            let typed = match plan {
+                LogicalPlan::TableScan(scan) => match self.work_table(&scan) {
+                    Some(rows) => Ok(rows),
+                    None => {
+                        Ok(Relation { types: scanned(&scan), plan: LogicalPlan::TableScan(scan) })
+                    }
+                },
+                LogicalPlan::Values(rows) => self.values(rows),
+                LogicalPlan::Union(union) => self.union(union),
+                LogicalPlan::RecursiveQuery(query) => self.recursive(query),
+                LogicalPlan::Join(join) if is_set_operation(&join) => self.set_operation(join),
+                other => self.node(other),
+            };
+            typed.map(|typed| (typed.plan, typed.types))
+        })?;
+        Ok(Relation { plan, types })
+    }
+
+    fn node(&mut self, plan: LogicalPlan) -> DfResult<Relation> {
+        let (changes, names) = (self.changes, Arc::clone(plan.schema()));
+        let mut inputs: Vec<Scope> = Vec::new();
+        let plan = plan.map_children(|input| {
+            let input = match inputs.first().filter(|_| is_lateral(&input)) {
+                Some(left) => self.within(left.clone(), |pass| pass.plan(input))?,
+                None => self.plan(input)?,
+            };
+            inputs.push(input.scope());
+            Ok(Transformed::yes(input.plan))
+        })?;
+        let (mut plan, computed) = self.expressions(plan.data, &inputs)?;
+        let type_of = |at: usize| match sources(&plan, at).first() {
+            Some(Source::Computed(expr)) => {
+                // In a projection, it is the first to be compared.
+                let mut all = computed.iter().cycle().skip(at).take(computed.len());
+                all.find(|value| value.expr == **expr).map(|value| value.of.clone())
+            }
+            Some(Source::Input(input, at)) => inputs[*input].types.get(*at).cloned(),
+            _ => None,
+        };
+        let known: Vec<Option<Type>> = (0..names.fields().len()).map(type_of).collect();
+        if self.changes != changes {
+            plan = rebuild(plan, &names)?;
+        }
+        let types = known.into_iter().zip(plan.schema().fields()).enumerate();
+        let types = types.map(|(at, (known, field))| {
+            known.unwrap_or_else(|| match sources(&plan, at).first() {
+                Some(Source::Unnested(from)) if inputs[0].types[*from].kind != Kind::Other => {
+                    Type::new(inputs[0].types[*from].kind, field.data_type().clone())
+                }
+                _ => Type::of(field.data_type().clone()),
+            })
+        });
+        Ok(Relation { types: types.collect(), plan })
+    }
+
+    /// Types the expressions of a node, and also returns them.
+    fn expressions(
+        &mut self,
+        mut plan: LogicalPlan,
+        inputs: &[Scope],
+    ) -> DfResult<(LogicalPlan, Vec<Value>)> {
+        let (scope, mut computed) = (merged(inputs), Vec::new());
+        match &mut plan {
+            LogicalPlan::Join(join) => {
+                self.join(join, inputs, &scope)?;
+                return Ok((plan, computed));
+            }
+            LogicalPlan::Subquery(query) => self.outer_references(query, &scope)?,
+            _ => {}
+        }
+        let has_names = matches!(
+            plan,
+            LogicalPlan::Projection(_)
+                | LogicalPlan::Aggregate(_)
+                | LogicalPlan::Window(_)
+                | LogicalPlan::Distinct(Distinct::On(_))
+        );
+        let is_limit = matches!(plan, LogicalPlan::Limit(_));
+        // A subquery in ORDER BY can read columns that are not selected.
+        let hidden = self.selected_from.take().filter(|_| matches!(plan, LogicalPlan::Sort(_)));
+        let plan = self.within(hidden.unwrap_or_else(|| merged(&[])), |pass| {
+            let mut one = |expr: Expr| -> DfResult<Transformed<Expr>> {
+                let mut value = pass.whole_expression(&expr, &scope)?;
+                if is_limit {
+                    pass.infer(&value, &Type::of(DataType::Int64));
+                    if value.of.is_scalar_number() {
+                        value.convert(DataType::Int64)?;
+                    }
+                }
+                if has_names && value.expr != expr {
+                    value.expr =
+                        NamePreserver::new_for_projection().save(&expr).restore(value.expr);
+                }
+                computed.extend(has_names.then(|| value.clone()));
+                Ok(Transformed::yes(value.expr))
+            };
+            plan.map_expressions(|expr| match expr {
+                Expr::GroupingSet(_) => expr.map_children(&mut one),
+                _ => one(expr),
+            })
+        })?;
+        self.selected_from = matches!(plan.data, LogicalPlan::Projection(_)).then_some(scope);
+        Ok((plan.data, computed))
+    }
+
+    pub(super) fn whole_expression(&mut self, expr: &Expr, scope: &Scope) -> DfResult<Value> {
+        let value = self.expression(expr.clone(), scope).or_else(|error| {
+            // PostgreSQL rejects `make_date(2026, extract(month FROM d) / 3, 1)`, but released
+            // programs rely on the quotient being an integer.
+            match stored::truncate(expr.clone(), &scope.schema) {
+                Ok(new) if new.transformed => self.expression(new.data, scope).map_err(|_| error),
+                _ => Err(error),
+            }
+        })?;
+        self.changes += usize::from(value.expr != *expr);
+        Ok(value)
+    }
+
+    fn join(&mut self, join: &mut Join, inputs: &[Scope], both: &Scope) -> DfResult<()> {
+        for (left, right) in &mut join.on {
+            let mut a = self.whole_expression(left, &inputs[0])?;
+            let mut b = self.whole_expression(right, &inputs[1])?;
+            self.unify(vec![&mut a, &mut b], Purpose::Comparison)?;
+            (*left, *right) = (a.expr, b.expr);
+        }
+        if let Some(filter) = &mut join.filter {
+            *filter = self.whole_expression(filter, both)?.expr;
+        }
+        Ok(())
+    }
+}
+
+/// Recomputes a node's schema. Arithmetic on the results of its calls moves to a projection.
+fn rebuild(mut plan: LogicalPlan, names: &DFSchema) -> DfResult<LogicalPlan> {
+    let calls = match &mut plan {
+        LogicalPlan::Aggregate(node) if !node.aggr_expr.iter().all(is_call) => &mut node.aggr_expr,
+        LogicalPlan::Window(node) if !node.window_expr.iter().all(is_call) => &mut node.window_expr,
+        _ => return plan.recompute_schema(),
+    };
+    let mut columns: Vec<Expr> = names.iter().map(Expr::from).collect();
+    let first = columns.len() - calls.len();
+    for (column, expr) in columns[first..].iter_mut().zip(take(calls)) {
+        if is_call(&expr) {
+            calls.push(expr);
+            continue;
+        }
+        let lifted = expr.unalias().rewrite_up(|part| {
+            if !is_call(&part) {
+                return Ok(Transformed::no(part));
+            }
+            let name = format!("__part_{first}_{}", calls.len());
+            calls.push(part.alias(&name));
+            Ok(Transformed::yes(ident(name)))
+        });
+        *column = lifted?.data;
+    }
+    project(plan.recompute_schema()?, columns, names)
+}

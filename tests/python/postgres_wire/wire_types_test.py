@@ -1,0 +1,138 @@
+"""Expressions and parameters have PostgreSQL's types, and results keep their default types."""
+
+import re
+from decimal import Decimal
+from typing import Any
+
+import psycopg
+import pytest
+from psycopg import Connection
+from psycopg.postgres import types
+
+ROWS = """(
+    SELECT id, amount::numeric(12, 2) AS price, amount::numeric(38, 20) AS fine, day, at,
+        id::float8 + 0.5 AS float, row_number() OVER (ORDER BY id) - 1 AS place
+    FROM orders
+) AS o"""
+# Each expression with its default type, on which released programs depend.
+SCALARS = {
+    "CASE WHEN id > 1 THEN 1 ELSE 0 END": "int8",
+    "3000000000": "int8",
+    "id * 0.1": "float8",
+    "price * 0.19": "numeric(15,4)",
+    "price / 7": "numeric(16,6)",
+    "price / id / 7": "float8",
+    "round(90000 * (price / 1300), 2)": "numeric(37,2)",
+    "coalesce(price, 0.0)": "numeric(30,15)",
+    "id::numeric": "numeric(38,10)",
+    "power(1.5, id)": "float8",
+    "round(id)": "float8",
+    "float * price": "float8",
+    "round(float)": "float8",
+    "float::int": "int4",
+    "extract(year FROM day)": "int4",
+    "ceil(extract(day FROM day) / 7)": "float8",
+    "extract(epoch FROM at) / 7": "float8",
+    "date_part('year', day)": "int4",
+    "day - date '2026-01-01'": "int8",
+    "place": "numeric(21,0)",
+    "place / 2": "int8",
+    "lag(place) OVER (ORDER BY id) / 2": "int8",
+    "ARRAY[id * 0.1, 2]": "float8[]",
+    "(id * 2.50)::text": "text",
+    "fine * fine * fine": "numeric(38,20)",
+    "extract(day FROM day) / 8": "float8",
+}
+AGGREGATES = {
+    "sum(id)": "int8",
+    "sum(id) / 4": "float8",
+    "sum(id::int) / 4": "float8",
+    "avg(id * id)": "float8",
+    "avg(price / 7)": "numeric(20,10)",
+    "count(*) * 100.0 / 7": "float8",
+}
+
+
+def result(connection: Connection, sql: str, *values: object) -> tuple[list[str], list[Any]]:
+    cursor = connection.execute(sql, values or None, binary=True)
+    return [column.type_display for column in cursor.description], cursor.fetchall()
+
+
+def unconstrained(names: list[str]) -> list[str]:
+    return [re.sub(r"\(.*\)", "", name) for name in names]
+
+
+def as_float(value: object) -> object:
+    if isinstance(value, list):
+        return list(map(as_float, value))
+    return round(float(value), 6) if isinstance(value, Decimal | float) else value
+
+
+@pytest.mark.parametrize(("cases", "order"), [(SCALARS, "ORDER BY o.id"), (AGGREGATES, "")])
+def test_result_types(
+    ours: Connection, theirs: Connection, cases: dict[str, str], order: str
+) -> None:
+    columns = ", ".join(f"{expression} AS c{at}" for at, expression in enumerate(cases))
+    sql = f"SELECT {columns} FROM {ROWS} {order}"
+    expected_types, expected = result(theirs, sql)
+    names, rows = result(ours, sql)
+    assert dict(zip(cases, names, strict=True)) == cases
+    assert [as_float(list(row)) for row in rows] == [as_float(list(row)) for row in expected]
+    ours.execute("SET postgres_compatibility = on")
+    names, rows = result(ours, sql)
+    assert (unconstrained(names), rows) == (unconstrained(expected_types), expected)
+
+
+def test_the_option_disables_extensions(ours: Connection, theirs: Connection) -> None:
+    sql = "SELECT (ARRAY[5, 6])[-id], at AT TIME ZONE '+03:00' FROM orders ORDER BY id"
+    assert result(ours, sql)[1][0][0] == 6
+    ours.execute("SET postgres_compatibility = on")
+    assert result(ours, sql) == result(theirs, sql)
+
+
+def test_parameter_types(ours: Connection, theirs: Connection) -> None:
+    ours.execute("SET postgres_compatibility = on")
+    sql = b"""
+        SELECT coalesce($1, day), round(avg(amount), $2) FROM orders WHERE id * 0.5 > $3
+        GROUP BY day HAVING count(*) > $4 AND sum(id) < $5 AND max(length(name)) > $6 LIMIT $7
+    """
+
+    def inferred(connection: Connection) -> list[str]:
+        connection.pgconn.prepare(b"typed", sql)
+        described = connection.pgconn.describe_prepared(b"typed")
+        return [types[described.param_type(at)].name for at in range(7)]
+
+    assert inferred(ours) == inferred(theirs)
+
+
+def test_a_result_type_does_not_depend_on_a_parameters_value(ours: Connection) -> None:
+    ours.execute("SET postgres_compatibility = on")
+    ours.execute("PREPARE widths (bigint, int) AS SELECT $1 + 1 AS a, $2 + 1 AS b")
+    for values in ["1, 1", "5000000000, -1", "-1, NULL", "NULL, 0"]:
+        assert result(ours, f"EXECUTE widths ({values})")[0] == ["int8", "int4"]
+
+
+def test_a_statement_with_parameters_keeps_the_scales(ours: Connection) -> None:
+    assert result(ours, f"SELECT price FROM {ROWS} WHERE id = %s", 1)[0] == ["numeric(12,2)"]
+    ours.pgconn.prepare(b"scales", f"SELECT price, price * $1 FROM {ROWS}".encode())
+    described = ours.pgconn.describe_prepared(b"scales")
+    assert [described.fmod(0), described.fmod(1)] == [(12 << 16) + 2 + 4, -1]
+
+
+def test_a_view_returns_the_types_that_the_catalog_lists(ours: Connection) -> None:
+    ours.execute("SET postgres_compatibility = on")
+    ours.execute("CREATE VIEW tenths AS SELECT id * 0.1 AS tenth, 1 AS one FROM orders")
+    try:
+        assert result(ours, "SELECT *, tenth * 3 FROM tenths WHERE tenth * 3 = 0.3")[1] == [
+            (0.1, 1, Decimal("0.3"))
+        ]
+        assert result(ours, "SELECT * FROM tenths")[0] == ["float8", "int8"]
+    finally:
+        ours.execute("DROP VIEW tenths")
+
+
+@pytest.mark.parametrize("form", ["sum(x)", "sum(x) OVER ()", "avg(x)", "x * x", "x + x"])
+def test_a_decimal_overflow_is_an_error(ours: Connection, form: str) -> None:
+    rows = f"(SELECT ({'6' + '0' * 37} + id)::numeric(38, 0) AS x FROM orders) AS o"
+    with pytest.raises(psycopg.DataError, match="out of range"):
+        ours.execute(f"SELECT {form} FROM {rows}")
