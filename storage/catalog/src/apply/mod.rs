@@ -128,6 +128,7 @@ impl CatalogStore {
             None => self.write(changes, version)?,
         }
         lakewright_storage::crash::point("catalog.apply.after");
+        self.compact_if_due();
         Ok(answers)
     }
 }
