@@ -204,6 +204,7 @@ def test_conversation(node: Node, reference: dict[str, Any], name: str) -> None:
 
 def test_sqlstates(node: Node, reference: dict[str, Any]) -> None:
     with client(node.postgres()) as ours, client(reference) as theirs:
+        ours.send(query("SET default_transaction_read_only = on"))
         found, expected = ({sql: c.errors(query(sql)) for sql in ERRORS} for c in (ours, theirs))
     assert found == expected
 

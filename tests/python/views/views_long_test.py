@@ -6,6 +6,7 @@ from pathlib import Path
 
 from backup_test import Lost
 from cluster import Cluster
+from dbt_projects.project import Database
 from lake import Node, clock, wait_until
 from view_shop import ENTITIES, GOLD, Shop
 
@@ -25,7 +26,8 @@ def test_limits(node: Node) -> None:
     assert "at most 1000 views" in shop.error("CREATE VIEW extra AS SELECT 1")
     for n in range(20):
         shop.sql(f"CREATE MATERIALIZED VIEW m{n} AS SELECT n FROM v999")
-    assert "at most 20 materialized" in shop.error("CREATE MATERIALIZED VIEW extra AS SELECT 1")
+    extra = ";".join(f"CREATE MATERIALIZED VIEW m{n} AS SELECT 1" for n in range(20, 201))
+    assert "at most 200 materialized" in Database(node.postgres(shop.token)).error(extra)
     shop.sql("CREATE OR REPLACE VIEW v999 AS SELECT 7 AS n")
     assert shop.sql("SELECT n FROM m19") == [(7,)]
 

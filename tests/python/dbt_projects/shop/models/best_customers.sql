@@ -1,0 +1,2 @@
+{{ config(schema='finance') }}
+select name, amount from {{ ref('customers') }} where amount > 20

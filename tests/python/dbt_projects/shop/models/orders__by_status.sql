@@ -1,0 +1,2 @@
+{{ config(materialized='materialized_view') }}
+select status, count(*) as orders from {{ ref('orders') }} group by 1
