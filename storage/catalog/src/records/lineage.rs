@@ -1,6 +1,6 @@
 //! Facts about runs and builds that await delivery as OpenLineage events.
 
-use lakewright_proto::{Layer, TableId};
+use lakewright_proto::Layer;
 use serde::{Deserialize, Serialize};
 
 use super::ingest::Run;

@@ -12,12 +12,12 @@ use lakewright_proto::*;
 use lakewright_storage::table::*;
 
 use super::world::*;
+use crate::codec::decode_value;
 use crate::command::*;
 use crate::keyspace::*;
 use crate::levels::LEVEL;
 use crate::reads::manifests;
 use crate::records::*;
-use crate::state::codec::decode_value;
 use crate::{decode_command, encode_command, Read};
 
 /// Frozen versions and the levels that their commands require. The current encoding must equal the

@@ -188,7 +188,7 @@ pub(super) fn of_level_13() -> Vec<(String, Vec<u8>)> {
     let (run, connector) = (RunId(id(2)), a_connector().id);
     let mut records = RecordSet::default();
     records.insert(ShardId(1), &(2..5).into());
-    let files = vec![LoadedFile { path: "p".into(), name: "n".into(), digest: "d".into() }];
+    let files = vec![LoadedFile { path: "p".into(), name: "n".into(), digest: "d".into(), sample: Vec::new() }];
     let operation = Operation {
         files: files.clone(),
         records: records.clone(),
