@@ -19,10 +19,10 @@ use datafusion::sql::sqlparser::ast::{
     TableAlias, TableFactor, TableSample, TableSampleKind, TableSampleModifier,
 };
 
+use super::dependencies;
 use super::shared::is_volatile;
 use crate::rewrite::names::star::{is_extra, is_hidden};
 use crate::rewrite::relations::alias_of;
-use crate::upstream::logical::dependencies;
 
 /// The relation planner for tables, subqueries and anything that has column aliases.
 #[derive(Debug)]

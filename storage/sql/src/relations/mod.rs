@@ -1,6 +1,7 @@
 //! PostgreSQL semantics for FROM items and WITH queries, applied to logical plans.
 
 pub(crate) mod deferred;
+pub(crate) mod dependencies;
 mod from_items;
 mod input_order;
 pub(crate) mod limits;

@@ -1,7 +1,6 @@
 //! Guards for DataFusion's analyzer and logical optimizer rules.
 
 mod coercion;
-pub(crate) mod dependencies;
 mod evaluation;
 mod filters;
 mod grouping_keys;
@@ -22,6 +21,7 @@ use datafusion::optimizer::{
 };
 
 use super::optional;
+use crate::relations::dependencies;
 use crate::relations::shared::prune_together;
 use crate::walk::RewritePlan as _;
 

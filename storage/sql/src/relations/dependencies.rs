@@ -25,7 +25,7 @@ pub(crate) fn corrected(plan: LogicalPlan) -> DfResult<LogicalPlan> {
 }
 
 /// Removes the functional dependencies of a plan.
-pub(super) fn cleared(plan: LogicalPlan) -> DfResult<LogicalPlan> {
+pub(crate) fn cleared(plan: LogicalPlan) -> DfResult<LogicalPlan> {
     replace(plan, |_| FunctionalDependencies::empty())
 }
 
