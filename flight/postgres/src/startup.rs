@@ -158,7 +158,7 @@ impl Listener {
             Some(account) if self.sql.offers_scram(account.clone()).await? => {
                 let end_point = channel.end_point.as_deref();
                 let proven = scram::exchange(&self.sql, reader, writer, account, end_point).await?;
-                proven.ok_or_else(|| failed("invalid token, user name or database"))?
+                proven.ok_or_else(|| failed("invalid token or user name, or wrong database"))?
             }
             _ => {
                 scram::ask(reader, writer, Authentication::CleartextPassword)

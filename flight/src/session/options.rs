@@ -100,6 +100,12 @@ impl Options {
         self.block.modes.is_read_only.unwrap_or_else(|| self.is_on(READ_ONLY))
     }
 
+    /// Returns the value that is shown for `default_transaction_read_only`. Clients that select a
+    /// read-only server rely on `on`, which rejects writes only if the client has set it.
+    pub fn reports_read_only(&self) -> bool {
+        self.settings.get(READ_ONLY).map_or(!self.is_on(COMPATIBILITY), |value| value == "on")
+    }
+
     pub(crate) fn is_on(&self, name: &str) -> bool {
         self.settings.get(name).is_some_and(|value| value == "on")
     }
@@ -241,9 +247,9 @@ impl Options {
         }
         let is_postgres = self.backend.is_some();
         if is_postgres {
-            for (name, is_on) in
-                [(READ_ONLY, self.is_on(READ_ONLY)), ("transaction_read_only", self.is_read_only())]
-            {
+            let default = self.reports_read_only();
+            let current = self.block.modes.is_read_only.unwrap_or(default);
+            for (name, is_on) in [(READ_ONLY, default), ("transaction_read_only", current)] {
                 settings.insert(name.to_owned(), if is_on { "on" } else { "off" }.to_owned());
             }
         }

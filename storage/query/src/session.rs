@@ -165,7 +165,8 @@ impl QuerySession {
             self.expand_history_tables(s)?;
             limits::check_relations(s)?;
             let is_model = self.is_in_model()?;
-            client::rewrite(s, &self.state, is_postgres || is_model);
+            client::rewrite(s, &self.state, is_postgres || is_model)
+                .map_err(|e| query_error(&e))?;
             let is_strict = is_postgres && self.scope.session_settings.has_postgres_types();
             if is_strict {
                 dialect::disable_extensions(s);

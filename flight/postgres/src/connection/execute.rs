@@ -14,7 +14,7 @@ use crate::error::{Result, SqlState};
 use crate::statement::command::{Command, Direction};
 use crate::statement::copy::CopyFormat;
 use crate::values::columns::{Column, Formats};
-use crate::values::encode::{cell, encode, put_row, Cells};
+use crate::values::encode::{cell, encode, put_row, Cells, Style};
 
 /// The signature, flags and extension length of a binary `COPY`.
 const BINARY_HEADER: &[u8] = b"PGCOPY\n\xFF\r\n\0\0\0\0\0\0\0\0\0";
@@ -86,12 +86,16 @@ impl Connection<'_> {
         kind: u8,
         mut put: impl FnMut(&mut BytesMut, &[Cells], usize) + Send,
     ) -> Result<usize> {
-        let (zone, mut count) = (self.session.options().zone().to_owned(), 0);
+        let style = Style {
+            zone: self.session.options().zone().to_owned(),
+            extra_float_digits: current(&self.session, "extra_float_digits").parse().unwrap_or(1),
+        };
+        let mut count = 0;
         while let Some(batch) = cursor.next(&self.session, limit - count).await? {
             self.apply_effects().await?;
             let mut cells = Vec::with_capacity(columns.len());
             for (at, (values, column)) in batch.columns().iter().zip(columns).enumerate() {
-                cells.push(encode(values, &column.of, formats.is_binary(at), &zone)?);
+                cells.push(encode(values, &column.of, formats.is_binary(at), &style)?);
             }
             for row in 0..batch.num_rows() {
                 self.out.send_with(kind, |out| put(out, &cells, row))?;

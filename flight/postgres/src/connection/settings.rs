@@ -37,10 +37,9 @@ pub(crate) fn set_option(
     let word = value.unwrap_or_default().trim_matches('\'').to_uppercase();
     match (name, word.as_str()) {
         // `SQL_ASCII` requests no conversion.
-        ("client_encoding", "UTF8" | "UTF-8" | "UNICODE" | "SQL_ASCII") => options.set(catalog, name, Some("UTF8")),
-        ("extra_float_digits", digits) if digits.parse().is_ok_and(|n: f64| n < 1.0) => Err(SetOptionError::Value(
-            "extra_float_digits must be at least 1: floats are always returned at full precision".to_owned(),
-        )),
+        ("client_encoding", "UTF8" | "UTF-8" | "UNICODE" | "SQL_ASCII") => {
+            options.set(catalog, name, Some("UTF8"))
+        }
         _ => options.set(catalog, name, value),
     }
 }
@@ -71,11 +70,11 @@ pub(super) fn reported(session: &SqlSession) -> Vec<(&'static str, String)> {
         ("session_authorization", session.user().principal.as_str()),
         ("standard_conforming_strings", "on"),
     ];
-    let read_only = "default_transaction_read_only";
+    let read_only = if options.reports_read_only() { "on" } else { "off" };
     let changing = [
         ("application_name", shown(&options, catalog, "application_name")),
         ("DateStyle", shown(&options, catalog, "datestyle")),
-        (read_only, options.get(catalog, read_only).unwrap_or_else(|| "off".to_owned())),
+        ("default_transaction_read_only", read_only.to_owned()),
         ("TimeZone", posix_zone(options.zone())),
     ];
     fixed.into_iter().map(|(name, value)| (name, value.to_owned())).chain(changing).collect()

@@ -5,7 +5,7 @@ use pgwire::messages::response::TransactionStatus;
 
 use super::settings::current;
 use super::state::Connection;
-use crate::error::{Result, SqlState};
+use crate::error::{Result, SqlError, SqlState};
 
 /// Returns the model that the comment before a statement of dbt names.
 pub(super) fn dbt_model(sql: &str) -> Option<String> {
@@ -25,7 +25,15 @@ impl Connection<'_> {
             let message = format!("incremental models are not supported: {IN_PLACE_HINT}");
             return Err(SqlState::NOT_SUPPORTED.error(message));
         }
-        self.session.write(statement).await?;
+        self.session.write(statement).await.map_err(|e| match SqlError::from(e) {
+            // The session is read-only for this user, as it reports.
+            e if e.state == SqlState::INSUFFICIENT_PRIVILEGE
+                && self.session.options().reports_read_only() =>
+            {
+                SqlError { state: SqlState::READ_ONLY, ..e }
+            }
+            e => e,
+        })?;
         let zone = current(&self.session, "timezone");
         if statement.stores_query() && zone != "UTC" {
             let message = format!("stored rows are computed in UTC, not in time zone {zone}");

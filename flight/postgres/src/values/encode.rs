@@ -40,17 +40,28 @@ fn put_value(out: &mut impl BufMut, value: Option<&[u8]>) {
     out.put_slice(value.unwrap_or_default());
 }
 
-/// Encodes a column as type `of`. Text timestamps are shown in `zone`.
-pub(crate) fn encode(values: &ArrayRef, of: &Type, is_binary: bool, zone: &str) -> Result<Cells> {
+/// The settings that affect the text format.
+pub(crate) struct Style {
+    pub(crate) zone: String,
+    pub(crate) extra_float_digits: i32,
+}
+
+/// Encodes a column as type `of`.
+pub(crate) fn encode(
+    values: &ArrayRef,
+    of: &Type,
+    is_binary: bool,
+    style: &Style,
+) -> Result<Cells> {
     let is_binary = is_binary && *of != Type::TEXT;
     match values.data_type() {
         DataType::Null => Ok(Cells::new_null(values.len())),
         own if *of == Type::JSON && !own.is_string() => json(values),
         DataType::List(item) | DataType::LargeList(item) | DataType::FixedSizeList(item, _) => {
-            array(values, item, of, is_binary, zone)
+            array(values, item, of, is_binary, style)
         }
-        _ if is_binary => binary(values, of, zone),
-        _ => text(values, zone),
+        _ if is_binary => binary(values, of, style),
+        _ => text(values, style),
     }
 }
 
@@ -93,7 +104,7 @@ fn fixed<T: ArrowPrimitiveType, const N: usize>(
     each(values, |row, out| to_bytes(values.value(row)).map(|bytes| out.put_slice(&bytes)))
 }
 
-fn binary(values: &ArrayRef, of: &Type, zone: &str) -> Result<Cells> {
+fn binary(values: &ArrayRef, of: &Type, style: &Style) -> Result<Cells> {
     match *of {
         Type::BOOL => fixed::<Int16Type, 1>(values, |v| Some([v as u8])),
         Type::INT2 => fixed::<Int16Type, 2>(values, |v| Some(v.to_be_bytes())),
@@ -118,22 +129,22 @@ fn binary(values: &ArrayRef, of: &Type, zone: &str) -> Result<Cells> {
             Some(interval(v.nanoseconds / 1_000, v.days, v.months))
         }),
         Type::NUMERIC => {
-            let texts = text(values, zone)?;
+            let texts = text(values, style)?;
             each(&texts, |row, out| numeric::to_binary(str::from_utf8(texts.value(row)).ok()?, out))
         }
         Type::BYTEA => bytes_of(values),
         Type::JSONB => {
             // The first byte is the version of the format.
-            let texts = text(values, zone)?;
+            let texts = text(values, style)?;
             each(&texts, |row, out| out.write_all(&[1]).and(out.write_all(texts.value(row))).ok())
         }
         Type::UUID => {
-            let texts = text(values, zone)?;
+            let texts = text(values, style)?;
             each(&texts, |row, out| {
                 out.write_all(Uuid::try_parse_ascii(texts.value(row)).ok()?.as_bytes()).ok()
             })
         }
-        _ => text(values, zone),
+        _ => text(values, style),
     }
 }
 
@@ -146,7 +157,7 @@ fn interval(micros: i64, days: i32, months: i32) -> [u8; 16] {
     bytes
 }
 
-fn text(values: &ArrayRef, zone: &str) -> Result<Cells> {
+fn text(values: &ArrayRef, style: &Style) -> Result<Cells> {
     let format = |values: &ArrayRef| bytes_of(&format_array(values).map_err(|e| query_error(&e))?);
     let display = |values: &ArrayRef| bytes_of(&cast(values, &DataType::LargeUtf8)?);
     let timestamp = |zone: Option<&str>| {
@@ -155,10 +166,16 @@ fn text(values: &ArrayRef, zone: &str) -> Result<Cells> {
     };
     match type_of(values.data_type()) {
         Type::BOOL => fixed::<Int16Type, 1>(values, |v| Some(if v == 0 { *b"f" } else { *b"t" })),
+        Type::FLOAT4 if style.extra_float_digits < 1 => {
+            rounded(values, 6 + style.extra_float_digits)
+        }
+        Type::FLOAT8 if style.extra_float_digits < 1 => {
+            rounded(values, 15 + style.extra_float_digits)
+        }
         Type::FLOAT4 => format(&cast(values, &DataType::Float32)?),
         Type::FLOAT8 | Type::INTERVAL => format(values),
         Type::TIMESTAMP => timestamp(None),
-        Type::TIMESTAMPTZ => timestamp(Some(zone)),
+        Type::TIMESTAMPTZ => timestamp(Some(style.zone.as_str())),
         Type::DATE => with_eras(display(&cast(values, &DataType::Date32)?)?),
         Type::TIME => {
             // A time of day has the format of an interval.
@@ -171,6 +188,24 @@ fn text(values: &ArrayRef, zone: &str) -> Result<Cells> {
         }
         _ => display(values),
     }
+}
+
+/// Formats floats with a number of significant digits, like `%g` in C.
+fn rounded(values: &ArrayRef, digits: i32) -> Result<Cells> {
+    let (values, digits) = (cast(values, &DataType::Float64)?, digits.max(1));
+    let values = values.as_primitive::<Float64Type>();
+    each(values, |row, out| {
+        let text = format!("{:.*e}", digits as usize - 1, values.value(row));
+        let Some((mantissa, exponent)) = text.split_once('e') else {
+            return out.write_all(text.replace("inf", "Infinity").as_bytes()).ok();
+        };
+        let exponent: i32 = exponent.parse().ok()?;
+        if (-4..digits).contains(&exponent) {
+            write!(out, "{}", text.parse::<f64>().ok()?).ok()
+        } else {
+            write!(out, "{}e{exponent:+03}", mantissa.parse::<f64>().ok()?).ok()
+        }
+    })
 }
 
 /// Replaces the signed years of ISO 8601, in which year 0 is 1 BC.
@@ -207,7 +242,7 @@ fn array(
     item: &FieldRef,
     of: &Type,
     is_binary: bool,
-    zone: &str,
+    style: &Style,
 ) -> Result<Cells> {
     let lists = cast(values, &DataType::LargeList(Arc::clone(item)))?;
     let lists = lists.as_list::<i64>();
@@ -220,7 +255,7 @@ fn array(
         _ => type_of(item.data_type()),
     };
     let items =
-        encode(&lists.values().slice(first, offset(lists.len()) - first), &of, is_binary, zone)?;
+        encode(&lists.values().slice(first, offset(lists.len()) - first), &of, is_binary, style)?;
     let is_vector = matches!(type_of(values.data_type()), Type::INT2_VECTOR | Type::OID_VECTOR);
     each(lists, |row, out| {
         let elements = (offset(row)..offset(row + 1)).map(|at| cell(&items, at - first));

@@ -18,6 +18,8 @@ use zeroize::Zeroizing;
 
 use super::token::TokenSecret;
 
+/// Bounds the tokens that are tried to tell a wrong database from a wrong password.
+const MAX_OTHER_TOKENS: usize = 1_000;
 const CREDENTIAL_PREFIX: &str = "scram_";
 /// Signs the credentials of SCRAM sessions, which are valid only in this process.
 static PROCESS_KEY: LazyLock<[u8; 32]> = LazyLock::new(rand::random);
@@ -78,14 +80,15 @@ pub fn is_offered(catalog: &Catalog, account: &Account) -> Result<bool, Error> {
         && tokens(catalog, account)?.iter().all(|(_, t)| t.scram.is_some() || has_ended(t)))
 }
 
-/// Finds the token that signed `message`, even if it is revoked or expired.
+/// Finds the token that signed `message`, even if it is revoked, expired or of another account.
+/// The caller checks it as it would a cleartext password.
 pub fn verify(
     catalog: &Catalog,
     account: &Account,
     message: &str,
     proof: &[u8; 32],
 ) -> Result<Option<Proven>, Error> {
-    Ok(tokens(catalog, account)?.into_iter().find_map(|(hash, token)| {
+    let check = |(hash, token): ([u8; 32], Token)| {
         let keys = token.scram?;
         let signature = sign(&keys.stored, message.as_bytes());
         let client: [u8; 32] = std::array::from_fn(|at| proof[at] ^ signature[at]);
@@ -97,7 +100,12 @@ pub fn verify(
                 signature: sign(&keys.server, message.as_bytes()),
             }
         })
-    }))
+    };
+    if let Some(proven) = tokens(catalog, account)?.into_iter().find_map(check) {
+        return Ok(Some(proven));
+    }
+    let others = catalog.view().between::<Tokens>(&[0; 32], &[u8::MAX; 32], MAX_OTHER_TOKENS)?;
+    Ok(others.into_iter().find_map(check))
 }
 
 /// Returns the hash of the token for which [`verify`] issued a credential.

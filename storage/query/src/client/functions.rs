@@ -163,7 +163,7 @@ pub(super) fn session_functions() -> Vec<Function> {
             }
         }),
         one("pg_is_in_recovery", 0..=0, Boolean, |a, _| {
-            flag(Some(!a.scope.session_settings.is_postgres))
+            flag(Some(!a.scope.session_settings.has_postgres_types()))
         }),
         one("pg_encoding_to_char", 1..=1, Utf8, |_, _| text("UTF8")),
         one("pg_get_userbyid", 1..=1, Utf8, |a, args| match as_integer(first(args)) {

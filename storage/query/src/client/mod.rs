@@ -53,9 +53,9 @@ pub(super) fn begin(state: &mut SessionState, scope: &Scope) -> DfResult<()> {
     if !scope.session_settings.is_on("optional_optimizations") {
         lakewright_sql::upstream::disable_optional(options);
     }
-    if scope.session_settings.settings.get("datestyle").is_some_and(|style| style.ends_with("DMY"))
-    {
-        lakewright_sql::dialect::read_day_first(options);
+    let style = scope.session_settings.settings.get("datestyle");
+    if let Some(style) = style.filter(|style| !style.ends_with("MDY")) {
+        lakewright_sql::dialect::set_date_order(options, style.ends_with("YMD"));
     }
     let Some(zone) = &scope.session_settings.zone else { return Ok(()) };
     options.execution.time_zone = Some(zone.to_string());

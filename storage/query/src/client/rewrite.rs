@@ -14,6 +14,8 @@ mod system;
 
 use std::ops::ControlFlow;
 
+use datafusion::common::plan_err;
+use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::sql::sqlparser::ast::{
     AccessExpr, ArrayElemTypeDef, CastKind, DataType, Expr, FunctionArg, FunctionArgExpr,
@@ -41,13 +43,24 @@ const BARE: [&str; 2] = ["current_schema", "current_role"];
 
 /// Applies the client compatibility rewrites to a statement. `is_postgres` adds those that would
 /// change the result of a valid Flight SQL query.
-pub(crate) fn rewrite(statement: &mut Statement, state: &SessionState, is_postgres: bool) {
+pub(crate) fn rewrite(
+    statement: &mut Statement,
+    state: &SessionState,
+    is_postgres: bool,
+) -> DfResult<()> {
     if let Some(query) = super::show::query(statement, is_postgres) {
         *statement = query;
     }
     let types = CatalogTypes::of(statement);
-    let _ = statement.walk_mut(&mut system::SystemFunctions { types: &types, is_postgres });
+    let mut functions =
+        system::SystemFunctions { types: &types, is_postgres, assigned: Vec::new() };
+    if let ControlFlow::Break(name) = statement.walk_mut(&mut functions) {
+        return plan_err!(
+            "set_config takes effect after its statement; read {name} in the next one"
+        );
+    }
     let _: ControlFlow<()> = statement.walk_mut(&mut Rewrite { state, types, is_postgres });
+    Ok(())
 }
 
 struct Rewrite<'a> {

@@ -24,7 +24,7 @@ enum Accepts {
     Anything,
     /// One of these values, ignoring case. Others would change the result format.
     Words(&'static [&'static str]),
-    /// The ISO format, with any order of day and month.
+    /// The ISO format, with any order of fields.
     IsoDates,
     /// What PostgreSQL accepts.
     Typed,
@@ -90,7 +90,7 @@ static SPECIFIC: &[Setting] = &[
         "datestyle",
         "ISO, MDY",
         IsoDates,
-        "Dates are shown as ISO 8601, and read as `MDY` or `DMY`.",
+        "Dates are shown as ISO 8601, and read as `MDY`, `DMY` or `YMD`.",
     ),
     one("default_table_access_method", "heap", OnlyDefault, "The nominal access method of tables."),
     one(
@@ -107,7 +107,12 @@ static SPECIFIC: &[Setting] = &[
         "Whether queries run on several nodes: `auto` for large ones, `always` or `never`.",
     ),
     one("exit_on_error", "off", OnlyDefault, "An error never ends the session."),
-    one("extra_float_digits", "1", Typed, "Floats are always returned at full precision."),
+    one(
+        "extra_float_digits",
+        "1",
+        Typed,
+        "Values below 1 round float columns in the text format of the PostgreSQL listener.",
+    ),
     one("geqo", "off", Anything, "Has no effect."),
     one(
         "idle_in_transaction_session_timeout",
@@ -288,6 +293,7 @@ fn date_order(style: &str) -> Option<&'static str> {
         "iso" => Some(order),
         "mdy" | "us" | "noneuro" | "noneuropean" => Some("MDY"),
         "dmy" | "euro" | "european" => Some("DMY"),
+        "ymd" => Some("YMD"),
         _ => None,
     })
 }

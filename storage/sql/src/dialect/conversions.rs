@@ -19,10 +19,10 @@ use crate::functions::time::zones::{Zone, ADD_IN_ZONE};
 use crate::walk::{Rewrite as _, RewritePlan as _};
 
 extensions_options! {
-    /// The order of the fields in a written date.
+    /// The order of the fields in a written date, if the month is not first.
     struct DateOrder {
-        /// Whether `1/2/2026` is in February.
-        is_day_first: bool, default = false
+        /// Whether the year is first instead of the day.
+        is_year_first: bool, default = false
     }
 }
 
@@ -30,9 +30,9 @@ impl ConfigExtension for DateOrder {
     const PREFIX: &'static str = "date_order";
 }
 
-/// Makes a session read dates as with `DateStyle` set to `DMY`.
-pub fn read_day_first(options: &mut ConfigOptions) {
-    options.extensions.insert(DateOrder { is_day_first: true });
+/// Makes a session read dates as with `DateStyle` set to `YMD`, or else `DMY`.
+pub fn set_date_order(options: &mut ConfigOptions, is_year_first: bool) {
+    options.extensions.insert(DateOrder { is_year_first });
 }
 
 /// Runs after the rules that add or inspect casts. It changes no types.
@@ -45,13 +45,11 @@ impl AnalyzerRule for Conversions {
     }
 
     fn analyze(&self, plan: LogicalPlan, config: &ConfigOptions) -> DfResult<LogicalPlan> {
-        let is_day_first =
-            config.extensions.get::<DateOrder>().is_some_and(|order| order.is_day_first);
+        let order = config.extensions.get::<DateOrder>();
         let node = |plan| {
             rewrite_expressions(plan, |expr, schema| {
                 expr.rewrite_up(|e| {
-                    Ok(replacement(&e, schema, is_day_first)
-                        .map_or(Transformed::no(e), Transformed::yes))
+                    Ok(replacement(&e, schema, order).map_or(Transformed::no(e), Transformed::yes))
                 })
             })
         };
@@ -59,20 +57,26 @@ impl AnalyzerRule for Conversions {
     }
 }
 
-fn replacement(expr: &Expr, schema: &DFSchema, is_day_first: bool) -> Option<Expr> {
-    let swapped = |text: &Expr| casts::SWAP_DAY.udf().call(vec![text.clone()]);
+fn replacement(expr: &Expr, schema: &DFSchema, order: Option<&DateOrder>) -> Option<Expr> {
+    let swapped = |text: &Expr| {
+        let is_year_first = order.is_some_and(|order| order.is_year_first);
+        let function = if is_year_first { casts::EXPAND_YEAR } else { casts::SWAP_DAY };
+        function.udf().call(vec![text.clone()])
+    };
     match expr {
         Expr::Cast(cast) => {
             let (from, to) = (cast.expr.get_type(schema).ok()?, cast.field.data_type());
             let function = casts::function(&from, to)?;
             match to {
-                DataType::Date32 | DataType::Timestamp(..) if is_day_first && from.is_string() => {
+                DataType::Date32 | DataType::Timestamp(..)
+                    if order.is_some() && from.is_string() =>
+                {
                     casts::apply(function, &swapped(&cast.expr), to)
                 }
                 _ => casts::apply(function, &cast.expr, to),
             }
         }
-        Expr::ScalarFunction(call) if is_day_first && call.name() == casts::PARSE_LOCAL.name => {
+        Expr::ScalarFunction(call) if order.is_some() && call.name() == casts::PARSE_LOCAL.name => {
             Some(call.func.call(vec![swapped(&call.args[0]), call.args[1].clone()]))
         }
         // Arrow fails if the sum is a local time that is skipped or repeated.

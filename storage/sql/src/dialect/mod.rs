@@ -29,7 +29,7 @@ use datafusion::optimizer::AnalyzerRule;
 use datafusion::sql::sqlparser::ast::Statement;
 
 use crate::walk::{visit_expressions_mut, Rewrite as _, RewritePlan as _};
-pub use conversions::read_day_first;
+pub use conversions::set_date_order;
 pub(crate) use expressions::rewrite_expressions;
 pub use extensions::disable_extensions;
 pub use literals::BIGINT_DIGITS;

@@ -70,6 +70,8 @@ fn is_counter(name: &str) -> bool {
 pub(super) struct SystemFunctions<'a> {
     pub(super) types: &'a CatalogTypes,
     pub(super) is_postgres: bool,
+    /// The names that the statement has passed to `set_config` so far.
+    pub(super) assigned: Vec<String>,
 }
 
 impl SystemFunctions<'_> {
@@ -102,16 +104,27 @@ impl SystemFunctions<'_> {
 }
 
 impl VisitorMut for SystemFunctions<'_> {
-    type Break = ();
+    /// A setting that is read after it is assigned.
+    type Break = String;
 
-    fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+    fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<String> {
+        if let Some((function, [first, ..])) = as_call(expr) {
+            let name = || first.to_string().to_lowercase();
+            match function.as_str() {
+                "set_config" => self.assigned.push(name()),
+                "current_setting" if self.assigned.contains(&name()) => {
+                    return ControlFlow::Break(name())
+                }
+                _ => {}
+            }
+        }
         if let Some(expanded) = self.expand(expr) {
             *expr = expanded;
         }
         ControlFlow::Continue(())
     }
 
-    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
+    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<String> {
         if let Some(expanded) = rows(factor) {
             *factor = expanded;
         }

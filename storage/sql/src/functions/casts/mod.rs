@@ -51,7 +51,29 @@ pub(crate) const SWAP_DAY: Scalar = Scalar {
     },
 };
 
-pub(crate) const FUNCTIONS: [Scalar; 4] = [CONVERT, PARSE, PARSE_LOCAL, SWAP_DAY];
+/// Rewrites `26/3/14` to `2026/3/14`.
+pub(crate) const EXPAND_YEAR: Scalar = Scalar {
+    name: "expand_year",
+    work: |c, rows| {
+        map_rows(&[cast(&c[0], &Utf8)?], rows, &mut |row| {
+            let text = row.text(0);
+            let (before, rest) =
+                text.split_at(text.find(|c: char| c.is_ascii_digit()).unwrap_or(0));
+            let (first, after) = rest.split_at(rest.find(['-', '/', '.', ' ', ',']).unwrap_or(0));
+            // Beside the name of a month, a full year can follow the day.
+            let second = after.split(|c: char| !c.is_ascii_digit()).find(|n| !n.is_empty());
+            Ok(Some(match first.parse::<u16>() {
+                Ok(year) if first.len() <= 2 && second.is_some_and(|n| n.len() <= 2) => {
+                    format!("{before}{}{after}", year + if year < 70 { 2000 } else { 1900 })
+                }
+                _ => text.to_owned(),
+            }))
+        })
+    },
+    ..SWAP_DAY
+};
+
+pub(crate) const FUNCTIONS: [Scalar; 5] = [CONVERT, PARSE, PARSE_LOCAL, SWAP_DAY, EXPAND_YEAR];
 
 const fn to_second_type(
     name: &'static str,
