@@ -231,7 +231,8 @@ impl QuerySession {
         sql: &str,
         hides_extra: bool,
     ) -> Result<(), Error> {
-        if sql.contains('*') || sql.to_ascii_lowercase().contains("natural") {
+        let sql = sql.to_ascii_lowercase();
+        if ["*", "natural", "table"].iter().any(|word| sql.contains(word)) {
             omit_hidden(statement, &self.hidden(statement, hides_extra)?);
         }
         Ok(())

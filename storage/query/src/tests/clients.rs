@@ -265,7 +265,7 @@ async fn date_calculations_use_the_session_time_zone() {
         ("SELECT count(DISTINCT at::date) FROM opportunity", "1", "2"),
         ("SELECT '2026-02-01 00:30:00'::timestamptz = at FROM opportunity WHERE id = 2", "false", "true"),
         ("SELECT to_char(at, 'YYYY-MM-DD HH24:MI') FROM opportunity WHERE id = 2", "2026-01-31 23:30", "2026-02-01 00:30"),
-        ("SELECT to_char(at, 'HH24:MI TZ') FROM opportunity WHERE id = 2", "23:30 UTC", "00:30 +01"),
+        ("SELECT to_char(at, 'HH24:MI TZ') FROM opportunity WHERE id = 2", "23:30 UTC", "00:30 CET"),
         ("SELECT max(at)::date FROM opportunity", "2026-01-31", "2026-02-01"),
         ("SELECT coalesce(at, now())::date FROM opportunity WHERE id = 2", "2026-01-31", "2026-02-01"),
         ("SELECT (CASE WHEN id = 2 THEN at ELSE now() END)::date FROM opportunity WHERE id = 2", "2026-01-31", "2026-02-01"),
