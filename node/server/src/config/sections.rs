@@ -122,7 +122,7 @@ sections! {
         /// Maximum query duration. At most one day, because replaced files are deleted after a day.
         query_timeout: Duration = "\"5m\"",
     }
-    /// The read-only PostgreSQL listener. It shares the query limits of the flight section.
+    /// The PostgreSQL listener. It shares the query limits of the flight section.
     postgres: PostgresSection {
         /// Accept PostgreSQL connections.
         enabled: bool = "true",
