@@ -120,6 +120,7 @@ const REASONS: &[(&str, SqlState)] = &[
     (reasons::READ_ONLY, SqlState::READ_ONLY),
     (reasons::UNDEFINED_COLUMN, SqlState::UNDEFINED_COLUMN),
     (reasons::UNDEFINED_TABLE, SqlState::UNDEFINED_TABLE),
+    (reasons::UNDEFINED_SETTING, SqlState::UNDEFINED_OBJECT),
     (reasons::QUERY_TIMEOUT, SqlState::QUERY_CANCELED),
     (reasons::QUERY_MEMORY, SqlState::OUT_OF_MEMORY),
     (reasons::STATEMENT_LIMIT, SqlState::LIMIT_EXCEEDED),
@@ -158,15 +159,34 @@ const PHRASES: &[(&[&str], SqlState)] = &[
     (&["regex parse error"], SqlState::INVALID_REGEX),
     (&["regular expression"], SqlState::INVALID_REGEX),
     (&["is not a variable"], SqlState::UNDEFINED_OBJECT),
-    (&["unrecognized configuration"], SqlState::UNDEFINED_OBJECT),
-    (&["unknown session option"], SqlState::UNDEFINED_OBJECT),
     (&["unsupported sql type"], SqlState::UNDEFINED_OBJECT),
-    (&["; the limit is"], SqlState::LIMIT_EXCEEDED),
     (&["not implemented"], SqlState::NOT_SUPPORTED),
     (&["not supported"], SqlState::NOT_SUPPORTED),
     (&["arrow error"], SqlState::DATA_EXCEPTION),
     (&["a condition failed"], SqlState::DATA_EXCEPTION),
 ];
+
+/// Returns the name or value in an error of DataFusion or Arrow.
+fn subject_in(message: &str, state: SqlState) -> Option<&str> {
+    match state {
+        SqlState::AMBIGUOUS_COLUMN | SqlState::UNDEFINED_OBJECT => message.rsplit(' ').next(),
+        SqlState::UNDEFINED_FUNCTION
+        | SqlState::UNDEFINED_TABLE
+        | SqlState::GROUPING_ERROR
+        | SqlState::INVALID_TEXT
+        | SqlState::INVALID_DATETIME => message.split(['"', '\'']).nth(1),
+        _ => None,
+    }
+}
+
+/// Returns the line and column, from 0, in an error of the parser. The end of the input has none.
+pub(crate) fn location_in(message: &str) -> Option<(usize, usize)> {
+    let (_, location) = message.rsplit_once(" at Line: ")?;
+    let mut numbers = location
+        .split(|c: char| !c.is_ascii_digit())
+        .filter_map(|n| n.parse::<usize>().ok()?.checked_sub(1));
+    numbers.next().zip(numbers.next())
+}
 
 impl From<Error> for SqlError {
     fn from(e: Error) -> Self {
@@ -189,7 +209,9 @@ impl From<Error> for SqlError {
             ErrorCode::Internal => SqlState::INTERNAL,
         };
         let name = e.arguments(reasons::UNDEFINED_COLUMN).or(e.arguments(reasons::UNDEFINED_TABLE));
-        let subject = name.and_then(|name| name.first().cloned());
+        let subject = name
+            .and_then(|name| name.first().cloned())
+            .or_else(|| subject_in(&e.message, state).map(str::to_owned));
         Self { subject, ..state.error(e.message) }
     }
 }

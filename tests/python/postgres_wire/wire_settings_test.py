@@ -12,14 +12,21 @@ SCRIPTS = {
     "inert": """SET enable_seqscan = false; SHOW enable_seqscan; SET enable_seqscan = maybe;
         SET temp_buffers = '16MB'; SHOW temp_buffers; SET geqo_effort = 11; SHOW block_size;
         SELECT setting, unit FROM pg_settings WHERE name = 'temp_buffers';
-        SET datestyle = 'ISO', 'European'; SET datestyle = ISO; SHOW datestyle;
-        SELECT '1/2/2026'::date, (id || '/2/2026')::date FROM orders ORDER BY 2""",
-    "custom": """SELECT current_setting('app.user', true); SET app.user = off; SHOW app.user;
-        BEGIN; SELECT set_config('app.user', name, true) FROM orders WHERE id = 2;
-        SELECT id FROM orders WHERE name = current_setting('app.user'); COMMIT; SHOW app.user;
-        SELECT set_config('app.user', 'x', false) FROM orders WHERE id = 9; SHOW app.user;
-        SELECT set_config('app.user', 'y', false), 1 / (id - id) FROM orders; SELECT 1;
-        SHOW app.user; SELECT set_config('nothing', '1', false)""",
+        SET lock_timeout = 60000; SHOW lock_timeout""",
+    "dates": """SET datestyle = 'ISO', 'European'; SET datestyle = ISO; SHOW datestyle;
+        SELECT '1/2/2026'::date, (id || '/2/2026')::date FROM orders ORDER BY 2;
+        SELECT '{1/2/2026,NULL}'::date[], ARRAY['1/2/2026']::date[]; SET datestyle = YMD;
+        SELECT '01/02/03'::date, '99-Jan-08'::date, '8 Jan 1999'::date, date '2026-01-02',
+            timestamp '26.3.4 10:00'""",
+    "floats": """SET extra_float_digits = 0; SELECT 0.1::float8 + 0.2::float8, ARRAY[pi()::real];
+        SET extra_float_digits = -13;
+        SELECT unnest('{99.9,-0.00001234,1.26,0,-Infinity,NULL}'::float8[])""",
+    "custom": """SELECT current_setting('app.name', true); SET app.name = off; SHOW app.name;
+        BEGIN; SELECT set_config('app.name', name, true) FROM orders WHERE id = 2;
+        SELECT id FROM orders WHERE name = current_setting('app.name'); COMMIT; SHOW app.name;
+        SELECT set_config('app.name', 'x', false) FROM orders WHERE id = 9; SHOW app.name;
+        SELECT set_config('app.name', 'y', false), 1 / (id - id) FROM orders; SELECT 1;
+        SHOW app.name; SELECT set_config('nothing', '1', false)""",
     "zones": """SET TIME ZONE "Asia/Tokyo"; SHOW timezone; SET TIME ZONE -3; SHOW timezone;
         SET timezone = '+02:00'; SELECT max(at)::text FROM orders;
         SET TIME ZONE INTERVAL '+02:00' HOUR TO MINUTE; SELECT max(at)::text FROM orders;
@@ -60,7 +67,6 @@ def test_settings_that_would_change_results_are_refused(ours: Connection) -> Non
         "array_nulls = off",
         "transform_null_equals = on",
         "quote_all_identifiers = on",
-        "extra_float_digits = 0",
         "datestyle = 'ISO, German'",
         "timezone_abbreviations = India",
         "max_connections = 1",
@@ -83,6 +89,7 @@ def test_settings_that_would_change_results_are_refused(ours: Connection) -> Non
         ("SELECT id, lowr(name) FROM orders", None),
         ("SELECT day, name FROM orders GROUP BY 1", None),
         ("SELECT 1, 'x1'::int", None),
+        ("SELECT CAST(id AS whole) FROM orders", None),
         ("CLOSE a b", None),
     ],
 )
@@ -95,6 +102,24 @@ def test_error_position(
             connection.execute(sql, values)
         positions.append(error.value.diag.statement_position)
     assert positions[0] == positions[1] is not None
+
+
+def test_set_config_is_never_ignored(ours: Connection) -> None:
+    change, read = "set_config('jit', 'on', false)", "current_setting('jit')"
+    for rest in f"{change}, {read}", f"1 FROM (SELECT {change}) s", f"1 FROM {change}":
+        with pytest.raises(psycopg.Error, match="set_config"):
+            ours.execute(f"SELECT {rest}")
+    assert outcome(ours, f"SELECT {read}, {change}") == [("off", "on")]
+
+
+def test_sessions_are_reported_as_read_only_without_the_option(node: Node) -> None:
+    node.cli("user", "create", "--email", "reader@acme.example", "--role", "analyst")
+    token = node.json("token", "create", "--user", "reader@acme.example")["secret"]
+    for value, kind, state in ("off", "read-only", "25006"), ("on", "read-write", "42501"):
+        login = node.postgres(token, options=f"-c postgres_compatibility={value}")
+        with psycopg.connect(**login, target_session_attrs=kind) as c:
+            assert outcome(c, "SELECT pg_is_in_recovery()") == [(value == "off",)]
+            assert outcome(c, "CREATE VIEW never AS SELECT 1") == state
 
 
 def test_explain_options(ours: Connection) -> None:
@@ -151,7 +176,7 @@ def test_scram(node: Node, ours: Connection) -> None:
         (node.postgres(first["secret"], email), "was revoked"),
         (node.postgres("wrong", email), "invalid token"),
         (node.postgres(user=email), "invalid token"),
-        (node.postgres(dbname="nowhere"), "invalid token"),
+        (node.postgres(dbname="nowhere"), "does not exist"),
     ]:
         with pytest.raises(psycopg.OperationalError, match=why):
             psycopg.connect(**login, **scram)

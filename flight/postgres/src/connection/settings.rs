@@ -17,7 +17,7 @@ impl Control for UserControl {
         let mut trial = Options::default();
         set_option(&mut trial, &self.user.slug, name, value)?;
         Ok(match (name, value) {
-            ("search_path" | "transaction_isolation", Some(value)) => value.to_owned(),
+            ("search_path" | "transaction_isolation" | "timezone", Some(value)) => value.to_owned(),
             _ => shown(&trial, &self.user.slug, name),
         })
     }
@@ -46,7 +46,9 @@ pub(crate) fn set_option(
 
 fn shown(options: &Options, catalog: &str, name: &str) -> String {
     match (options.get(catalog, name), setting(name)) {
-        (value, Some(known)) => known.display(value.unwrap_or_else(|| known.default.to_owned())),
+        (value, Some(known)) => {
+            known.display(value.unwrap_or_else(|| known.default.to_owned()), true)
+        }
         (value, None) => value.unwrap_or_default(),
     }
 }

@@ -5,16 +5,7 @@ use sqlparser::tokenizer::Token;
 
 use super::command::Command;
 use super::tokens::{tokenize, Lexeme, Tokens};
-use crate::error::{SqlError, SqlState};
-
-/// The errors that DataFusion and Arrow report with the offending name or value in quotes.
-const QUOTING: [SqlState; 5] = [
-    SqlState::UNDEFINED_FUNCTION,
-    SqlState::UNDEFINED_TABLE,
-    SqlState::GROUPING_ERROR,
-    SqlState::INVALID_TEXT,
-    SqlState::INVALID_DATETIME,
-];
+use crate::error::{location_in, SqlError, SqlState};
 
 /// Returns the number of characters of `whole` that precede its slice `part`.
 pub(crate) fn start_of(part: &str, whole: &str) -> usize {
@@ -31,11 +22,9 @@ impl SqlError {
 
     fn offset(&self, sql: &str) -> Option<usize> {
         let subject = match (self.subject.as_deref(), self.state) {
-            (Some(""), _) => return Some(sql.len()),
+            (Some(""), SqlState::SYNTAX_ERROR) => return Some(sql.len()),
             (Some(subject), _) => subject,
             (None, SqlState::SYNTAX_ERROR) => return syntax_error(sql),
-            (None, SqlState::AMBIGUOUS_COLUMN) => self.message.rsplit(' ').next()?,
-            (None, state) if QUOTING.contains(&state) => self.message.split(['"', '\'']).nth(1)?,
             _ => return None,
         };
         let all = tokenize(sql).ok()?;
@@ -50,6 +39,7 @@ impl SqlError {
                 SqlState::INVALID_TEXT | SqlState::INVALID_DATETIME => {
                     around(*at).string().is_ok_and(|text| text == subject)
                 }
+                SqlState::UNDEFINED_OBJECT => is_same && before.eat_any(&["::", "as"]),
                 _ if written.is_empty() || before.eat_any(&[".", "as"]) => false,
                 SqlState::UNDEFINED_FUNCTION => {
                     subject.split('(').next() == written.rsplit('.').next() && after.eat("(")
@@ -89,20 +79,16 @@ fn is_table(sql: &str, before: &[Lexeme]) -> bool {
     keyword.is_some_and(|word| ["from", "join", "table", "only"].contains(&word.as_str()))
 }
 
-/// Parses the statement's query as it was written. The parser gives a location only in its message,
-/// and none at the end of the input.
+/// Parses the statement's query as it was written.
 fn syntax_error(sql: &str) -> Option<usize> {
     let command = Command::parse(sql);
     let query = command.as_ref().map_or(Some(sql), Command::query)?;
     let (start, error) =
         (sql.find(query)?, lakewright_sql::dialect::parse(query).err()?.to_string());
-    let Some((_, location)) = error.rsplit_once(" at Line: ") else {
+    let Some((line, column)) = location_in(&error) else {
         return Some(start + query.len());
     };
-    let mut numbers = location
-        .split(|c: char| !c.is_ascii_digit())
-        .filter_map(|n| n.parse::<usize>().ok()?.checked_sub(1));
-    let lines: usize = query.split_inclusive('\n').take(numbers.next()?).map(str::len).sum();
-    let within: usize = query[lines..].chars().take(numbers.next()?).map(char::len_utf8).sum();
+    let lines: usize = query.split_inclusive('\n').take(line).map(str::len).sum();
+    let within: usize = query[lines..].chars().take(column).map(char::len_utf8).sum();
     Some(start + lines + within)
 }

@@ -34,7 +34,9 @@ impl Column {
                 origin: origin(field).unwrap_or_default(),
             }
         });
-        Ok(columns.collect())
+        let mut columns: Vec<Self> = columns.collect();
+        correct_type_lookup(&mut columns);
+        Ok(columns)
     }
 
     fn size(&self) -> i16 {
@@ -59,6 +61,21 @@ impl Column {
     /// Removes the precision and scale, which can depend on the values of parameters.
     pub(crate) fn unconstrained(self) -> Self {
         Self { modifier: -1, ..self }
+    }
+}
+
+/// The catalog has `bigint` for `oid` and `text` for `"char"`, but asyncpg's type lookups need the
+/// exact types. With a `bigint[]` in its result, a lookup would start another without end.
+fn correct_type_lookup(columns: &mut [Column]) {
+    if !["oid", "elemtype", "kind"].iter().all(|name| columns.iter().any(|c| c.name == *name)) {
+        return;
+    }
+    for column in columns.iter_mut().filter(|column| column.origin == (0, 0)) {
+        match column.name.as_str() {
+            "attrtypoids" if column.of == Type::INT8_ARRAY => column.of = Type::OID_ARRAY,
+            "kind" | "elemdelim" if column.of == Type::TEXT => column.of = Type::CHAR,
+            _ => {}
+        }
     }
 }
 

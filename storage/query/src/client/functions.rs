@@ -10,11 +10,13 @@ use std::ops::RangeInclusive;
 use arrow_schema::DataType;
 use datafusion::common::{plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
+use lakewright_proto::{invalid, reasons};
 
 use super::evaluate::{external_error, CallContext, Evaluate};
 use super::relations::{is_visible, path, schema_oid, Relation};
 use super::rewrite::{REGCLASS, REGNAMESPACE, REGTYPE};
 use super::{identifiers, names, pg_catalog, settings, types};
+use crate::failure::external;
 
 /// The definition of a system information function.
 pub(super) struct Function {
@@ -153,13 +155,19 @@ pub(super) fn session_functions() -> Vec<Function> {
             let name = as_string(first(args)).unwrap_or_default();
             match settings::value(a.scope, &name) {
                 Some(value) => match settings::setting(&name) {
-                    Some(known) => text(known.display(value)),
+                    Some(known) => {
+                        text(known.display(value, a.scope.session_settings.has_postgres_types()))
+                    }
                     None => text(value),
                 },
                 None if matches!(args.get(1), Some(ScalarValue::Boolean(Some(true)))) => {
                     maybe(None::<String>)
                 }
-                None => plan_err!("unrecognized configuration parameter {name:?}; see pg_settings"),
+                None => {
+                    let message =
+                        format!("unrecognized configuration parameter {name:?}; see pg_settings");
+                    Err(external(invalid(message).because(reasons::UNDEFINED_SETTING, &[&name])))
+                }
             }
         }),
         one("pg_is_in_recovery", 0..=0, Boolean, |a, _| {

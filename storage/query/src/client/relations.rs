@@ -70,6 +70,7 @@ impl Relation {
         match self.query() {
             Some(view) if view.materialized => "m",
             Some(_) => "v",
+            None if self.name.starts_with("sql_") => "r",
             None if (FIRST_VIEW..FIRST_SCHEMA).contains(&self.oid) => "v",
             None => "r",
         }

@@ -53,11 +53,9 @@ pub(crate) fn rewrite(
     }
     let types = CatalogTypes::of(statement);
     let mut functions =
-        system::SystemFunctions { types: &types, is_postgres, assigned: Vec::new() };
-    if let ControlFlow::Break(name) = statement.walk_mut(&mut functions) {
-        return plan_err!(
-            "set_config takes effect after its statement; read {name} in the next one"
-        );
+        system::SystemFunctions { types: &types, is_postgres, assigned: Vec::new(), depth: 0 };
+    if let ControlFlow::Break(message) = statement.walk_mut(&mut functions) {
+        return plan_err!("{message}");
     }
     let _: ControlFlow<()> = statement.walk_mut(&mut Rewrite { state, types, is_postgres });
     Ok(())

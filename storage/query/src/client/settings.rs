@@ -69,6 +69,8 @@ const fn one(
 
 use Accepts::{Anything, Choice, IsoDates, Nothing, OnlyDefault, Own, Switch, Typed, Words};
 
+const C_LOCALE: Accepts = Words(&["c", "c.utf-8", "c.utf8", "posix"]);
+
 /// The settings that take effect, or whose default or values differ from PostgreSQL's.
 static SPECIFIC: &[Setting] = &[
     one("application_name", "", Anything, "The name of the client application."),
@@ -128,9 +130,9 @@ static SPECIFIC: &[Setting] = &[
     one("lc_collate", "C", Nothing, "Strings are compared bytewise."),
     one("lc_ctype", "C", Nothing, "The nominal locale of the database."),
     one("lc_messages", "C", Anything, "Has no effect; messages are in English."),
-    one("lc_monetary", "C", Words(&["c"]), "The locale for currency amounts."),
-    one("lc_numeric", "C", Words(&["c"]), "The locale for numbers."),
-    one("lc_time", "C", Words(&["c"]), "The locale for dates."),
+    one("lc_monetary", "C", C_LOCALE, "The locale for currency amounts."),
+    one("lc_numeric", "C", C_LOCALE, "The locale for numbers."),
+    one("lc_time", "C", C_LOCALE, "The locale for dates."),
     one("lock_timeout", "0", Anything, "Has no effect; queries never wait for locks."),
     one("max_identifier_length", "63", Nothing, "The maximum length of an identifier."),
     one("max_index_keys", "32", Nothing, "The maximum number of columns in a key."),
@@ -170,7 +172,7 @@ static SPECIFIC: &[Setting] = &[
     one(
         "standard_conforming_strings",
         "on",
-        Words(&["on", "true", "1"]),
+        Words(&["on", "true", "yes", "1"]),
         "Backslashes in string literals are not escape characters.",
     ),
     one(
@@ -232,9 +234,10 @@ pub fn posix_zone(zone: &str) -> String {
 }
 
 impl Setting {
-    /// Formats a stored value for `SHOW`.
-    pub fn display(&self, value: String) -> String {
-        let standard = self.standard.filter(|_| matches!(self.accepts, Typed | Nothing));
+    /// Formats a stored value for `SHOW`. Timeouts have a unit only with [`COMPATIBILITY`].
+    pub fn display(&self, value: String, is_compatible: bool) -> String {
+        let standard =
+            self.standard.filter(|_| is_compatible || matches!(self.accepts, Typed | Nothing));
         standard.and_then(|standard| standard.with_unit(&value)).unwrap_or(value)
     }
 

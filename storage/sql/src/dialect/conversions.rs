@@ -8,6 +8,7 @@
 use arrow_schema::DataType;
 use datafusion::common::config::{ConfigExtension, ConfigOptions};
 use datafusion::common::tree_node::Transformed;
+use datafusion::common::utils::base_type;
 use datafusion::common::{extensions_options, DFSchema};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{lit, Expr, ExprSchemable as _, LogicalPlan, Operator};
@@ -67,14 +68,19 @@ fn replacement(expr: &Expr, schema: &DFSchema, order: Option<&DateOrder>) -> Opt
         Expr::Cast(cast) => {
             let (from, to) = (cast.expr.get_type(schema).ok()?, cast.field.data_type());
             let function = casts::function(&from, to)?;
-            match to {
-                DataType::Date32 | DataType::Timestamp(..)
-                    if order.is_some() && from.is_string() =>
-                {
-                    casts::apply(function, &swapped(&cast.expr), to)
-                }
-                _ => casts::apply(function, &cast.expr, to),
+            let is_date = matches!(base_type(to), DataType::Date32 | DataType::Timestamp(..));
+            if order.is_none() || !is_date || !base_type(&from).is_string() {
+                return casts::apply(function, &cast.expr, to);
             }
+            let texts = match to {
+                DataType::List(_) if from.is_string() => casts::apply(
+                    casts::function(&from, to)?,
+                    &cast.expr,
+                    &DataType::new_list(DataType::Utf8, true),
+                )?,
+                _ => cast.expr.as_ref().clone(),
+            };
+            casts::apply(function, &swapped(&texts), to)
         }
         Expr::ScalarFunction(call) if order.is_some() && call.name() == casts::PARSE_LOCAL.name => {
             Some(call.func.call(vec![swapped(&call.args[0]), call.args[1].clone()]))

@@ -4,12 +4,17 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    DataType, Expr, Ident, ObjectName, TableAlias, TableFactor, VisitorMut,
+    DataType, Expr, Ident, ObjectName, Query, TableAlias, TableFactor, VisitorMut,
 };
 use lakewright_sql::functions::forms::from_template;
 
 use super::catalog_types::CatalogTypes;
 use super::{as_call, last, operands};
+
+/// The optimizer would remove a call whose result is not used.
+const NESTED: &str = "set_config is supported only in the outermost SELECT";
+const UNSEEN: &str =
+    "set_config takes effect after its statement; read the setting in the next one";
 
 /// Returns the expression for a function with this number of arguments.
 fn template(name: &str, count: usize) -> Option<&'static str> {
@@ -18,6 +23,8 @@ fn template(name: &str, count: usize) -> Option<&'static str> {
         ("pg_is_wal_replay_paused" | "pg_jit_available", 0) | ("row_security_active", 1) | ("pg_column_is_updatable", 3) => "false",
         ("pg_export_snapshot", 0) => "CAST(txid_current() AS TEXT)",
         ("pg_current_xact_id", 0) => "txid_current()",
+        ("txid_current_snapshot" | "pg_current_snapshot", 0) => "concat(txid_current(), ':', txid_current(), ':')",
+        ("pg_current_wal_lsn" | "pg_current_wal_insert_lsn" | "pg_current_wal_flush_lsn", 0) => "'0/0'",
         ("pg_conf_load_time", 0) => "pg_postmaster_start_time()",
         ("pg_blocking_pids", 1) => "CAST(ARRAY[] AS INT[])",
         ("pg_trigger_depth", 0) | ("pg_relation_is_updatable", 2) => "CAST(0 AS INT)",
@@ -72,6 +79,8 @@ pub(super) struct SystemFunctions<'a> {
     pub(super) is_postgres: bool,
     /// The names that the statement has passed to `set_config` so far.
     pub(super) assigned: Vec<String>,
+    /// The number of enclosing queries.
+    pub(super) depth: usize,
 }
 
 impl SystemFunctions<'_> {
@@ -104,16 +113,27 @@ impl SystemFunctions<'_> {
 }
 
 impl VisitorMut for SystemFunctions<'_> {
-    /// A setting that is read after it is assigned.
-    type Break = String;
+    /// An error message.
+    type Break = &'static str;
 
-    fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<String> {
+    fn pre_visit_query(&mut self, _: &mut Query) -> ControlFlow<Self::Break> {
+        self.depth += 1;
+        ControlFlow::Continue(())
+    }
+
+    fn post_visit_query(&mut self, _: &mut Query) -> ControlFlow<Self::Break> {
+        self.depth -= 1;
+        ControlFlow::Continue(())
+    }
+
+    fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<Self::Break> {
         if let Some((function, [first, ..])) = as_call(expr) {
             let name = || first.to_string().to_lowercase();
             match function.as_str() {
+                "set_config" if self.depth > 1 => return ControlFlow::Break(NESTED),
                 "set_config" => self.assigned.push(name()),
                 "current_setting" if self.assigned.contains(&name()) => {
-                    return ControlFlow::Break(name())
+                    return ControlFlow::Break(UNSEEN)
                 }
                 _ => {}
             }
@@ -124,7 +144,11 @@ impl VisitorMut for SystemFunctions<'_> {
         ControlFlow::Continue(())
     }
 
-    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<String> {
+    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<Self::Break> {
+        if matches!(factor, TableFactor::Table { name, args: Some(_), .. } if last(name) == "set_config")
+        {
+            return ControlFlow::Break(NESTED);
+        }
         if let Some(expanded) = rows(factor) {
             *factor = expanded;
         }
