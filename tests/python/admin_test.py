@@ -36,16 +36,12 @@ def served(tmp_path_factory):
     if ADMIN:
         yield
         return
-    node = Node(tmp_path_factory.mktemp("admin"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("admin")) as node:
         node.tenant(OTHER)
         TOKEN = node.token = node.tenant(TENANT, roles=("admin", "operator", "engineer", "analyst"))
         node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--tenant", TENANT)
         ADMIN = node.addresses()["admin"]
         yield
-    finally:
-        node.kill()
 
 
 def grpcurl(*words, token=None, body=None):

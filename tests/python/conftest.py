@@ -1,4 +1,7 @@
 """Fixtures: a node with a tenant, its log shown when a test fails."""
+import itertools
+from collections.abc import Iterator
+
 import pytest
 
 import lake
@@ -9,15 +12,31 @@ from stores import Moto
 
 # Most polls start a process or plan a query, so tests trade precision for CPU time.
 lake.POLL_PRECISION = 3
+SETTINGS = ["ingest.silver_commit_interval=200ms"]
+TENANTS = itertools.count(1)
 
 
 @pytest.fixture
 def node(tmp_path):
-    n = Node(tmp_path, settings=["ingest.silver_commit_interval=200ms"])
-    n.start()
-    yield n
-    if n.process is not None:
-        n.kill()
+    with Node(tmp_path, SETTINGS) as node:
+        yield node
+
+
+@pytest.fixture(scope="module")
+def shared_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    with Node(tmp_path_factory.mktemp("shared"), SETTINGS) as node:
+        yield node
+
+
+@pytest.fixture
+def own_tenant(shared_node: Node) -> Node:
+    """The module's node, with a new tenant and source directory."""
+    node = shared_node
+    node.slug = f"tenant{next(TENANTS)}"
+    node.token = node.tenant(node.slug)
+    node.source = node.dir / node.slug / "source"
+    node.source.mkdir(parents=True)
+    return node
 
 
 @pytest.fixture

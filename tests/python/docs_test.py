@@ -32,15 +32,11 @@ def need(page):
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("docs"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("docs")) as node:
         generate(node.source / "opps.ndjson", 200)
         node.setup("acme")
         assert node.settled(node.run("acme"), "acme")["status"] == "succeeded"
         yield node
-    finally:
-        node.kill()
 
 
 def environment(node):

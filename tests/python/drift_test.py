@@ -4,7 +4,8 @@ import json
 import shutil
 import threading
 
-from lake import ROOT, wait_until
+import pytest
+from lake import Node, wait_until
 
 TABLE = "silver.note"
 
@@ -28,39 +29,38 @@ entities:
 class Notes:
     def __init__(self, node):
         self.node, self.files = node, 0
-        node.token = node.tenant("acme")
-        self.pack = node.dir / "pack"
+        self.pack = node.source.parent / "pack"
         self.pack.mkdir()
         self.load(PACK)
         config = {"url": str(node.source), "stream": "notes", "key_scope": "notes"}
-        node.cli("connector", "create", "--tenant", "acme", "--name", "notes", "--kind", "files", "--config", json.dumps(config))
+        node.cli("connector", "create", "--name", "notes", "--kind", "files", "--config", json.dumps(config))
 
     def load(self, text, pin=True, check=True):
         (self.pack / "entities.yaml").write_text(text)
-        return self.node.cli("pack", "load", str(self.pack), *(["--pin"] if pin else []), "--tenant", "acme", check=check)
+        return self.node.cli("pack", "load", str(self.pack), *(["--pin"] if pin else []), check=check)
 
     def plan(self, text):
         self.load(text, pin=False)
         (newest,) = [p for p in self.node.json("pack", "list") if not p["pinned_by"]][:1]
-        return self.node.json("pack", "plan", newest["hash"], "--tenant", "acme")[0]
+        return self.node.json("pack", "plan", newest["hash"])[0]
 
     def land(self, *records):
         self.files += 1
         (self.node.source / f"{self.files:04}.ndjson").write_text("".join(json.dumps(r) + "\n" for r in records))
-        ended = self.node.settled(self.node.run("acme", "notes"))
+        ended = self.node.settled(self.node.run(self.node.slug, "notes"), self.node.slug)
         assert ended["status"] == "succeeded", ended
 
     def described(self):
-        return self.node.json("table", "describe", TABLE, "--tenant", "acme")
+        return self.node.json("table", "describe", TABLE)
 
     def rebuilt(self, times=None):
         """Waits until no rebuild is wanted."""
         return wait_until("the table is made again", lambda: (r := self.described().get("rebuild")) and not r["reason"] and r["done_at"] and r)
 
     def verified(self):
-        done = self.node.cli("table", "verify", TABLE, "--from-bronze", "--tenant", "acme", check=False)
+        done = self.node.cli("table", "verify", TABLE, "--from-bronze", check=False)
         assert done.returncode == 0, done.stderr
-        assert self.node.cli("table", "verify", TABLE, "--tenant", "acme", check=False).returncode == 0
+        assert self.node.cli("table", "verify", TABLE, check=False).returncode == 0
 
 
 def note(n, at=1, **more):
@@ -71,6 +71,11 @@ def with_author(text=PACK):
     return text.replace("    rules:", "      - {name: author, type: string, from: $.author.name}\n    rules:")
 
 
+@pytest.fixture
+def node(own_tenant: Node) -> Node:
+    return own_tenant
+
+
 def test_a_field_that_is_named_late_has_its_history_without_the_source(node):
     notes = Notes(node)
     notes.land(*(note(n) for n in range(30)))
@@ -79,7 +84,7 @@ def test_a_field_that_is_named_late_has_its_history_without_the_source(node):
     plan = notes.plan(with_author())
     assert plan["action"] == "add_columns" and plan["columns"] == ["author"] and "author" in plan["reason"], plan
     # The source is away: Bronze has it all.
-    shutil.move(node.source, node.dir / "away")
+    shutil.move(node.source, node.source.parent / "away")
     notes.load(with_author())
     done = notes.rebuilt()
     assert done["pack"] and done["upto"] > 0
@@ -92,7 +97,7 @@ def test_a_field_that_is_named_late_has_its_history_without_the_source(node):
     assert node.sql(f"SELECT DISTINCT _change_cause FROM {TABLE}__changes ORDER BY 1") == [("rebuild",), ("source",)]
     notes.verified()
     # Later records go on from there.
-    shutil.move(node.dir / "away", node.source)
+    shutil.move(node.source.parent / "away", node.source)
     notes.land(note(1, 3, author={"name": "other"}), note(40))
     assert dict(node.sql(f"SELECT note_id, author FROM {TABLE} WHERE note_id IN ('n1', 'n40')")) == {"n1": "other", "n40": "a1"}
     notes.verified()
@@ -172,23 +177,23 @@ def test_records_that_a_rebuild_rejects_are_in_the_dead_letters(node):
     assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(6,)]
     strict = PACK.replace("required: [note_id]", "required: [note_id, size]")
     notes.load(strict)
-    node.cli("table", "rebuild", TABLE, "--tenant", "acme")
+    node.cli("table", "rebuild", TABLE)
     notes.rebuilt()
     assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(5,)]
-    letters = node.json("deadletter", "list", "--tenant", "acme", "--open")
+    letters = node.json("deadletter", "list", "--open")
     # The one that was rejected from the start has one letter still.
     assert sorted((x["source_key"] or "", x["open"]) for x in letters) == [("", True), ("n7", True)], letters
     assert node.sql("SELECT is_valid FROM system.data_quality_results WHERE source_key = 'n7' ORDER BY checked_at") == [(True,), (False,)]
-    (told,) = [a for a in node.json("quality", "alerts", "--tenant", "acme") if a["kind"] == "rebuild_rejected"]
+    (told,) = [a for a in node.json("quality", "alerts") if a["kind"] == "rebuild_rejected"]
     assert "rejected 1 previously accepted records" in told["message"]
     notes.verified()
     # Once more changes nothing, and the way back is a replay.
-    node.cli("table", "rebuild", TABLE, "--tenant", "acme")
+    node.cli("table", "rebuild", TABLE)
     notes.rebuilt()
-    assert len(node.json("deadletter", "list", "--tenant", "acme", "--open")) == 2
+    assert len(node.json("deadletter", "list", "--open")) == 2
     notes.load(PACK)
     (run,) = {x["ingestion_run_id"] for x in letters}
-    node.cli("deadletter", "replay", "--tenant", "acme", "--run", run)
+    node.cli("deadletter", "replay", "--run", run)
     wait_until("the record is back", lambda: node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(6,)])
 
 
@@ -201,7 +206,7 @@ def test_a_mart_that_cannot_be_built_of_a_pack_is_told_before_it_is_used(node):
     # The column stays in the table, and would be null in the mart from then on.
     refused = notes.load(PACK.replace("name: size, type", "name: length, type"), check=False)
     assert refused.returncode and "mart sizes: column size does not exist" in refused.stderr, refused.stderr
-    node.cli("mart", "rebuild", "sizes", "--tenant", "acme")
+    node.cli("mart", "rebuild", "sizes")
     assert node.sql("SELECT size FROM gold.sizes") == [(3,)]
 
 
@@ -209,9 +214,9 @@ def test_an_operator_has_a_table_made_again(node):
     notes = Notes(node)
     notes.land(*(note(n) for n in range(10)))
     before = node.sql(f"SELECT * FROM {TABLE} ORDER BY note_id")
-    done = node.json("table", "rebuild", TABLE, "--tenant", "acme")
+    done = node.json("table", "rebuild", TABLE)
     assert done["done_at"] and done["upto"] > 0
     assert node.sql(f"SELECT * FROM {TABLE} ORDER BY note_id") == before
     assert node.sql(f"SELECT COUNT(*) FROM {TABLE}__changes WHERE _change_cause = 'rebuild'") == [(0,)]
     notes.verified()
-    assert node.cli("table", "rebuild", "bronze.files_notes", "--tenant", "acme", check=False).returncode
+    assert node.cli("table", "rebuild", "bronze.files_notes", check=False).returncode

@@ -14,14 +14,10 @@ TITLE = "SELECT title FROM note WHERE id = ?"
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("exchange"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("exchange")) as node:
         installed(node, node.dir / "pack")
         feed(node, "1.ndjson", *({"id": t[0], "at": 1, "title": t} for t in ("apples", "berries")))
         yield node
-    finally:
-        node.kill()
 
 
 def rows(exchange, *values):

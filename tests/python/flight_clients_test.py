@@ -35,9 +35,7 @@ SALES = [{"id": "s1", "customer": "c1", "at": "2026-01-31T22:30:00Z"}, {"id": "s
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("clients"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("clients")) as node:
         node.token = node.tenant("acme")
         pack = node.dir / "shop"
         pack.mkdir()
@@ -49,8 +47,6 @@ def node(tmp_path_factory):
             node.cli("connector", "create", "--tenant", "acme", "--name", stream, "--kind", "files", "--config", config)
             load(node, stream)
         yield node
-    finally:
-        node.kill()
 
 
 def add(node, stream, name, records):

@@ -38,9 +38,7 @@ entities:
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
     """Two tenants with 400 records each, some of them bad; `acme` has a second pack with a foreign key."""
-    node = Node(tmp_path_factory.mktemp("session"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("session")) as node:
         node.truth = generate(node.source / "opps.ndjson", 400, bad=0.05)
         tokens = {}
         for slug in ("globex", "acme"):
@@ -59,8 +57,6 @@ def node(tmp_path_factory):
         assert node.settled(node.run("acme", "shop"), "acme")["status"] == "succeeded"
         node.tokens = tokens
         yield node
-    finally:
-        node.kill()
 
 
 def connect(node, tenant="acme", **options):

@@ -32,9 +32,7 @@ def served(tmp_path_factory):
     if "LAKEWRIGHT_FLIGHT" in os.environ:
         yield
         return
-    node = Node(tmp_path_factory.mktemp("flight"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("flight")) as node:
         generate(node.source / "opps.ndjson", 400, late=0.02, delete=0.03)
         for slug in (OTHER, TENANT):
             node.setup(slug)
@@ -45,8 +43,6 @@ def served(tmp_path_factory):
         node.cli("user", "create", "--tenant", TENANT, "--email", "analyst@example.com", "--role", "analyst", token=admin)
         ANALYST = node.json("token", "create", "--tenant", TENANT, "--user", "analyst@example.com", token=admin)["secret"]
         yield
-    finally:
-        node.kill()
 
 
 QUALITY = """-- DQ score per entity per run

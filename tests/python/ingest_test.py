@@ -8,6 +8,7 @@ import pandas
 import pyarrow as pa
 import pyarrow.flight as flight
 import pytest
+from lake import Node
 
 DAY = datetime.date(2026, 3, 5)
 SORTED = "SELECT name, visits, score, day FROM people ORDER BY name, visits"
@@ -29,8 +30,12 @@ def row(name, visits):
     return (name, visits, 0.5, DAY)
 
 
+@pytest.fixture
+def node(own_tenant: Node) -> Node:
+    return own_tenant
+
+
 def test_a_table_is_made_and_grows_and_is_replaced(node):
-    node.token = node.tenant("acme")
     with node.connect() as connection, connection.cursor() as cursor:
 
         def send(data, mode, table="people", **more):
@@ -63,7 +68,6 @@ def test_a_table_is_made_and_grows_and_is_replaced(node):
 
 
 def test_pandas_writes_tables(node):
-    node.token = node.tenant("acme")
     frame = pandas.DataFrame({"City": ["Bonn", "Rome"], "Rain, mm": [1.25, None]})
     with node.connect() as connection:
         assert frame.to_sql("weather", connection, index=False) == 2
@@ -72,7 +76,6 @@ def test_pandas_writes_tables(node):
 
 
 def test_a_float_keeps_all_its_digits_or_is_refused(node):
-    node.token = node.tenant("acme")
     with node.connect() as connection, connection.cursor() as cursor:
 
         def send(table, *numbers, kind="float64"):
@@ -102,7 +105,6 @@ def test_a_float_keeps_all_its_digits_or_is_refused(node):
 
 
 def test_numbers_of_another_type_join_a_table_that_was_loaded(node, tmp_path):
-    node.token = node.tenant("acme")
     (tmp_path / "sales.csv").write_text("id,paid\n1,12.50\n2,3.10\n")
     node.cli("load", str(tmp_path / "sales.csv"))
     with node.connect() as connection, connection.cursor() as cursor:
@@ -112,7 +114,6 @@ def test_numbers_of_another_type_join_a_table_that_was_loaded(node, tmp_path):
 
 
 def test_pandas_replaces_a_table_in_one_step(node):
-    node.token = node.tenant("acme")
     cities = "SELECT city FROM weather ORDER BY 1"
     with node.connect() as connection, connection.cursor() as cursor:
         for names in (["Bonn", "Rome"], ["Oslo"], ["Lima", "Oslo"]):
@@ -145,7 +146,6 @@ def test_pandas_replaces_a_table_in_one_step(node):
 
 
 def test_plain_flight_puts_rows_at_a_path(node):
-    node.token = node.tenant("acme")
     client = flight.connect("grpc://" + node.addresses()["flight"])
 
     def put(data, *path, token=node.token):
@@ -155,7 +155,7 @@ def test_plain_flight_puts_rows_at_a_path(node):
         writer.close()
 
     put(people("Ann"), "people")
-    put(people("Bob", first=2), "acme", "silver", "people")
+    put(people("Bob", first=2), node.slug, "silver", "people")
     # The call has returned, so the rows are committed.
     node.kill()
     node.start()
@@ -168,9 +168,9 @@ def test_plain_flight_puts_rows_at_a_path(node):
 
 
 def test_who_may_only_read_sends_nothing(node):
-    with node.connect(node.tenant("acme")) as connection, connection.cursor() as cursor:
+    with node.connect() as connection, connection.cursor() as cursor:
         cursor.adbc_ingest("people", people("Ann"), mode="create")
-    who, of = "analyst@example.com", ("--tenant", "acme")
+    who, of = "analyst@example.com", ("--tenant", node.slug)
     node.cli("user", "create", *of, "--email", who, "--role", "analyst")
     node.token = node.json("token", "create", *of, "--user", who)["secret"]
     with node.connect() as connection, connection.cursor() as cursor:

@@ -19,15 +19,11 @@ KEY = "ARROW:FLIGHT:SQL:"
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("jdbc"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("jdbc")) as node:
         generate(node.source / "opps.ndjson", 200)
         node.setup("acme")
         assert node.settled(node.run("acme"), "acme")["status"] == "succeeded"
         yield node
-    finally:
-        node.kill()
 
 
 class Driver(Raw):

@@ -1,5 +1,6 @@
 """A real node for tests: start, kill, restart, drive with the CLI, query through ADBC."""
 import json, os, pathlib, random, shutil, signal, socket, subprocess, time
+from typing import Self
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug" / "lakewright"
@@ -72,9 +73,17 @@ class Node:
             self.settings.append(f"storage.url=file://{self.lake}")
         self.process = None
         self.token = None
+        self.slug = "acme"  # the tenant of the current test
         self.starts = 0
         self.idle = {}  # connections that `sql` can reuse
         self.host, self.wrap, self.env = "127.0.0.1", [], {}  # where it listens, a command that runs it, and more of its environment
+
+    def __enter__(self) -> Self:
+        self.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.kill()
 
     def start(self, crash_at=None, wait=True):
         addresses = self.data / "addresses.json"

@@ -16,9 +16,7 @@ def gauges(node, name):
 
 
 def test_all_caches_share_one_budget_and_every_limit_has_its_use(tmp_path):
-    node = Node(tmp_path, settings=["node.total_cache_bytes=256MiB"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=["node.total_cache_bytes=256MiB"]) as node:
         node.setup()
         generate(node.source / "opps.ndjson", 20)
         node.settled(node.run())
@@ -40,8 +38,6 @@ def test_all_caches_share_one_budget_and_every_limit_has_its_use(tmp_path):
         assert len(caches) == 10 and 255 << 20 < sum(caches.values()) <= 256 << 20, caches
         used = lambda: gauges(node, "budget_used_bytes")
         wait_until("their use is told", lambda: all(0 < used()[name] <= caches[name] for name in ("cache_packs", "cache_catalog_state")))
-    finally:
-        node.kill()
 
 
 def test_a_turn_is_in_use_while_its_work_lasts(service, tmp_path):

@@ -89,9 +89,7 @@ def test_an_old_disk_elects_nobody_and_catches_up(cluster):
 
 
 def test_an_old_disk_without_others_is_refused(tmp_path):
-    node = Node(tmp_path, lake=tmp_path / "lake")
-    try:
-        node.start()
+    with Node(tmp_path, lake=tmp_path / "lake") as node:
         node.stop()
         shutil.copytree(node.data, tmp_path / "snapshot", ignore=shutil.ignore_patterns("*.sock"))
         node.start()
@@ -105,8 +103,6 @@ def test_an_old_disk_without_others_is_refused(tmp_path):
         newer.rename(node.data)
         node.start()
         assert "acknowledged" in [t["slug"] for t in node.json("tenant", "list")]
-    finally:
-        node.kill()
 
 
 def test_most_nodes_gone_is_told_within_seconds(cluster):
@@ -187,9 +183,7 @@ def test_a_catalog_that_differs_is_told_and_replaced(cluster):
 
 def test_a_lake_that_goes_away_breaks_nothing_and_is_told_twice(tmp_path):
     lake = tmp_path / "lake"
-    node = Node(tmp_path, lake=lake, settings=FAST)
-    try:
-        node.start()
+    with Node(tmp_path, lake=lake, settings=FAST) as node:
         node.setup(pack=INGEST_PACK)
         run = run_id(node.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
         generate(node.source / "a.ndjson", 200, seed=1)
@@ -209,8 +203,6 @@ def test_a_lake_that_goes_away_breaks_nothing_and_is_told_twice(tmp_path):
         assert (kinds.count("lake_away"), kinds.count("lake_back")) == (1, 1), kinds
         assert node.get_run(run)["waits_for"] is None
         assert node.json("connector", "list", "--tenant", "acme")[0]["status"] == "active"
-    finally:
-        node.kill()
 
 
 def test_a_run_says_why_it_does_not_go_on(cluster):
@@ -303,9 +295,7 @@ def test_who_follows_a_run_goes_on_after_a_break(tmp_path):
 
 
 def test_what_a_tenant_takes_is_what_lies_on_the_disk(tmp_path):
-    node = Node(tmp_path, settings=FAST)
-    try:
-        node.start()
+    with Node(tmp_path, settings=FAST) as node:
         node.setup(pack=INGEST_PACK)
         # Compaction starts at nine files in one month. The same seed gives the same months.
         for i in range(9):
@@ -330,5 +320,3 @@ def test_what_a_tenant_takes_is_what_lies_on_the_disk(tmp_path):
         assert queried == [(told["silver"]["bytes"],)]
         with urllib.request.urlopen(f"http://{node.addresses()['metrics']}/metrics", timeout=5) as answer:
             assert f'lakewright_tenant_storage_bytes{{tenant="acme",layer="silver",state="replaced"}} {told["silver"]["replaced_bytes"]}\n' in answer.read().decode()
-    finally:
-        node.kill()

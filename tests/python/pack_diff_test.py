@@ -1,7 +1,8 @@
 """What a pack version would change, told before it is promoted, against what promoting it then really does."""
 
+import pytest
 from drift_test import PACK, TABLE, Notes, note, with_author
-from lake import wait_until
+from lake import Node, wait_until
 
 MARTS = """marts:
   - {name: sizes, description: notes by text, sql: sizes.sql, grain: [text], debounce_seconds: 0}
@@ -22,7 +23,7 @@ class Versions(Notes):
     def version(self, text, **files):
         """A version that is not stored: its directory."""
         self.others += 1
-        directory = self.node.dir / f"other-{self.others}"
+        directory = self.node.source.parent / f"other-{self.others}"
         directory.mkdir()
         (directory / "entities.yaml").write_text(text)
         for name, content in files.items():
@@ -30,10 +31,10 @@ class Versions(Notes):
         return str(directory)
 
     def diff(self, version, *more, **kw):
-        return self.node.json("pack", "diff", version, "--tenant", "acme", *more, **kw)
+        return self.node.json("pack", "diff", version, *more, **kw)
 
     def pin(self, version):
-        self.node.cli("pack", "load", version, "--pin", "--tenant", "acme")
+        self.node.cli("pack", "load", version, "--pin")
 
 
 def changes(node):
@@ -49,6 +50,11 @@ def landed(node):
     notes.land(*records[:40])
     notes.land(*records[40:], note(1, 2, text="newer"), {"id": "n2", "at": 2, "op": "gone"})
     return notes, records
+
+
+@pytest.fixture
+def node(own_tenant: Node) -> Node:
+    return own_tenant
 
 
 def test_the_diff_says_what_promoting_does(node):
@@ -87,7 +93,7 @@ def test_the_diff_says_what_promoting_does(node):
     wait_until("the mart follows", lambda: node.sql("SELECT COUNT(*), SUM(total) FROM gold.sizes") == gold)
     # The same records again are judged as was told.
     notes.land(*records, note(1, 2, text="newer"), {"id": "n2", "at": 2, "op": "gone"})
-    run = node.json("run", "list", "--tenant", "acme")[0]
+    run = node.json("run", "list")[0]
     rules = {(r["verdict"], r["rule"]): r["after"] for r in entity["rules"]}
     assert (run["rejected"], run["ledger"][0]["warned"]) == (rules["rejected", "has_text"], rules["warned", "small"]) == (12, 32)
     assert entity["rejected_after"] == 12
@@ -106,7 +112,7 @@ def test_a_rule_alone_judges_from_now_on_and_the_past_when_asked(node):
     assert (entity["rebuilt"], entity["vanished"], entity["changed"], entity["rows_after"]) == (False, 1, 1, 59)
     notes.pin(strict)
     assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(60,)]
-    node.json("table", "rebuild", TABLE, "--tenant", "acme")
+    node.json("table", "rebuild", TABLE)
     assert changes(node) == [entity["added"], entity["vanished"], entity["changed"]]
 
 
@@ -114,19 +120,19 @@ def test_the_newest_records_are_enough_where_there_are_many(node):
     notes, _ = landed(node)
     (entity,) = notes.diff(notes.version(with_author()), "--records", "10")["entities"]
     assert (entity["records"], entity["of"]) == (10, 62) and entity["rows_before"] == entity["rows_after"] == 9
-    text = node.cli("pack", "diff", notes.version(with_author()), "--records", "10", "--tenant", "acme", as_json=False).stdout
+    text = node.cli("pack", "diff", notes.version(with_author()), "--records", "10", as_json=False).stdout
     assert "the newest 10 of 62 records" in text and "author" in text
 
 
 def test_a_plan_needs_no_stored_version_and_tells_what_it_costs(node):
     notes, _ = landed(node)
     packs = node.json("pack", "list")
-    (plan,) = node.json("pack", "plan", notes.version(with_author()), "--tenant", "acme")
+    (plan,) = node.json("pack", "plan", notes.version(with_author()))
     assert (plan["action"], plan["columns"], plan["rows"], plan["records"]) == ("add_columns", ["author"], 59, 62) and plan["bytes"] > 0
-    (rule,) = node.json("pack", "plan", notes.version(PACK.replace("has_text", "has_id")), "--tenant", "acme")
+    (rule,) = node.json("pack", "plan", notes.version(PACK.replace("has_text", "has_id")))
     assert (rule["action"], rule["rules"], rule["records"], rule["bytes"]) == ("nothing", ["+has_id", "-has_text"], 0, 0)
     assert node.json("pack", "list") == packs
-    bad = node.cli("pack", "plan", notes.version(PACK.replace("type: int64}", "type: int65}")), "--tenant", "acme", check=False)
+    bad = node.cli("pack", "plan", notes.version(PACK.replace("type: int64}", "type: int65}")), check=False)
     assert bad.returncode and "entities.yaml:" in bad.stderr and "int65" in bad.stderr
 
 
@@ -149,27 +155,27 @@ def test_drift_tells_what_nobody_names_and_what_nobody_sends(node):
     notes = Versions(node)
     notes.land(*(note(n) for n in range(30)))
     notes.land(*({"id": f"n{n}", "at": 1, "text": "t", "weight": {"net": n}} for n in range(30, 60)))
-    (drift,) = node.json("pack", "drift", "--tenant", "acme")
+    (drift,) = node.json("pack", "drift")
     assert (drift["entity"], drift["records"], drift["of"]) == ("Note", 60, 60)
     unnamed = {f["path"]: (f["records"], f["example"]) for f in drift["unnamed"]}
     assert unnamed == {"$.author.name": (30, "a2"), "$.weight.net": (30, "59")}
     assert all(f["first_seen"] for f in drift["unnamed"])
     (size,) = drift["missing"]
     assert (size["column"], size["path"], size["records_since"]) == ("size", "$.size", 30) and size["last_seen"]
-    text = node.cli("pack", "drift", "--entity", "note", "--records", "10", "--tenant", "acme", as_json=False).stdout
+    text = node.cli("pack", "drift", "--entity", "note", "--records", "10", as_json=False).stdout
     assert "10 of 60 records sampled" in text and "$.weight.net" in text and "$.author" not in text
 
 
 def test_who_may_not_manage_packs_sees_none_of_it(node):
     notes, _ = landed(node)
     version = notes.version(with_author())
-    node.cli("user", "create", "--tenant", "acme", "--email", "reader@acme.example", "--role", "analyst", token=admin(node))
-    reader = node.json("token", "create", "--tenant", "acme", "--user", "reader@acme.example", token=admin(node))["secret"]
+    node.cli("user", "create", "--tenant", node.slug, "--email", "reader@acme.example", "--role", "analyst", token=admin(node))
+    reader = node.json("token", "create", "--tenant", node.slug, "--user", "reader@acme.example", token=admin(node))["secret"]
     other = node.tenant("other")
     for command in (["diff", version], ["plan", version], ["drift"]):
-        refused = node.cli("pack", *command, "--tenant", "acme", token=reader, check=False)
+        refused = node.cli("pack", *command, "--tenant", node.slug, token=reader, check=False)
         assert refused.returncode and "load and pin packs" in refused.stderr, refused
-        unknown = node.cli("pack", *command, "--tenant", "acme", token=other, check=False)
+        unknown = node.cli("pack", *command, "--tenant", node.slug, token=other, check=False)
         assert unknown.returncode and "does not exist" in unknown.stderr, unknown
     # Over its own lake the other tenant sees its own records: none.
     assert node.json("pack", "diff", version, "--tenant", "other", token=other)["entities"][0]["records"] == 0

@@ -115,10 +115,8 @@ def expected(field, body):
 @pytest.fixture(scope="module")
 def shared_node(tmp_path_factory):
     """One node: each body has a tenant of its own."""
-    node = Node(tmp_path_factory.mktemp("bodies"))
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("bodies")) as node:
+        yield node
 
 
 def takes(entity, body):

@@ -20,15 +20,11 @@ TABLE = "partner_central_opportunity"
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("prompt"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("prompt")) as node:
         generate(node.source / "opps.ndjson", 50)
         node.setup("acme", pack=INGEST_PACK)
         assert node.settled(node.run("acme"), "acme")["status"] == "succeeded"
         yield node
-    finally:
-        node.kill()
 
 
 class Terminal:

@@ -8,11 +8,9 @@ from lake import INGEST_PACK, Node, generate, run_id, wait_until
 
 @pytest.fixture
 def lake(tmp_path):
-    node = Node(tmp_path, settings=["ingest.silver_commit_interval=200ms", "restart.max_restarts=1", "restart.backoff_min=10ms", "restart.backoff_max=20ms"])
-    node.start()
-    node.setup(settle_ms=50, poll_ms=50, pack=INGEST_PACK)
-    yield node
-    node.kill()
+    with Node(tmp_path, settings=["ingest.silver_commit_interval=200ms", "restart.max_restarts=1", "restart.backoff_min=10ms", "restart.backoff_max=20ms"]) as node:
+        node.setup(settle_ms=50, poll_ms=50, pack=INGEST_PACK)
+        yield node
 
 
 def follow(node, *args, check=True):

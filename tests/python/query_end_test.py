@@ -18,13 +18,9 @@ PLANS = {
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("ends"), ["flight.query_timeout=60s"])
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("ends"), ["flight.query_timeout=60s"]) as node:
         node.token = node.tenant("acme")
         yield node
-    finally:
-        node.kill()
 
 
 def used(process):

@@ -5,9 +5,7 @@ from lake import INGEST_PACK, Node, clock, generate, wait_until
 
 
 def test_an_instant_that_passed_while_the_node_was_dead_starts_one_run(tmp_path):
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         node.setup(settle_ms=50, pack=INGEST_PACK)
         generate(node.source / "a.ndjson", 50, bad=0, dup=0, upd=0)
         refused = node.cli("schedule", "set", "--tenant", "acme", "opps", "* * * * * *", check=False)
@@ -24,5 +22,3 @@ def test_an_instant_that_passed_while_the_node_was_dead_starts_one_run(tmp_path)
         assert datetime.fromisoformat(listed["last_at"]) == due and datetime.fromisoformat(listed["next_at"]) > due
         node.cli("schedule", "clear", "--tenant", "acme", "opps")
         assert node.json("schedule", "list", "--tenant", "acme") == []
-    finally:
-        node.kill()

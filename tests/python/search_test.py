@@ -102,9 +102,7 @@ def test_wrong_searches_say_how_they_are_written(notes):
 
 
 def test_an_index_survives_kills_and_follows_a_new_definition(tmp_path):
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         pack = installed(node, tmp_path / "own")
         feed(node, "0.ndjson", LAKES)
         soon(node, "lake", ["a"])
@@ -121,8 +119,6 @@ def test_an_index_survives_kills_and_follows_a_new_definition(tmp_path):
         node.cli("pack", "load", str(pack), "--pin", "--tenant", "acme")
         wait_until("bodies are not searched any more", lambda: found(node, "claims") == [], 30)
         soon(node, "fraud", ["b"])
-    finally:
-        node.kill()
 
 
 def test_texts_are_found_by_their_meaning_and_sent_once(tmp_path):

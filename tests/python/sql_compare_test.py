@@ -29,10 +29,8 @@ SEED, COUNT = 2026, 300
 
 @pytest.fixture(scope="module")
 def sql_node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("sql"))
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("sql")) as node:
+        yield node
 
 
 @pytest.fixture(scope="module")

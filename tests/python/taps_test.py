@@ -78,9 +78,7 @@ def pinned(node, directory, text):
 
 
 def test_a_singer_tap_fills_a_table_that_follows_it(tmp_path):
-    node = Node(tmp_path, settings=[f"sources.taps={JSONL}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={JSONL}"]) as node:
         contacts = tmp_path / "contacts.jsonl"
         people = [
             {"id": i, "name": f"Person {i}", "vip": i % 2 == 0, "owes": i / 2} for i in range(10)
@@ -113,8 +111,6 @@ def test_a_singer_tap_fills_a_table_that_follows_it(tmp_path):
         write()
         assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
         assert node.sql(rows) == [tuple(p.values()) for p in people]
-    finally:
-        node.kill()
 
 
 @pytest.mark.parametrize(("key", "rows"), [(["a", "b", "c"], 27), (["b"], 3)])
@@ -122,17 +118,13 @@ def test_an_inferred_pack_has_the_key_that_the_tap_names(tmp_path, key, rows):
     records = [{"a": n // 9, "b": n // 3 % 3, "c": n % 3, "line_id": n} for n in range(27)]
     (tmp_path / "lines.jsonl").write_text("".join(json.dumps(r) + "\n" for r in records))
     config = {"path": str(tmp_path / "lines.jsonl"), "stream_name": "lines", "primary_keys": key}
-    node = Node(tmp_path, settings=[f"sources.taps={JSONL}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={JSONL}"]) as node:
         assert created(node, "tap-jsonl", config).returncode == 0
         found = node.cli("pack", "infer", "--connector", "crm", as_json=False)
         assert "unique key" not in found.stderr
         pinned(node, tmp_path / "crm", found.stdout)
         assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
         assert node.sql("SELECT count(*), max(line_id) FROM lines") == [(rows, 26)]
-    finally:
-        node.kill()
 
 
 def test_a_key_that_is_a_guess_is_told(tmp_path):
@@ -140,23 +132,17 @@ def test_a_key_that_is_a_guess_is_told(tmp_path):
     keyless = COUNTING.replace('"key_properties": ["id"]', '"key_properties": []')
     tap.write_text(keyless.replace('"id": i,', '"id": i % 2,'))
     tap.chmod(0o755)
-    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={tap}"]) as node:
         assert created(node, "tap-numbers", {"log": str(tmp_path / "begun")}).returncode == 0
         told = node.cli("pack", "infer", "--connector", "crm", as_json=False).stderr
         assert "for numbers: every record becomes a row" in told
-    finally:
-        node.kill()
 
 
 def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
     tap = tmp_path / "tap-numbers"
     tap.write_text(COUNTING)
     tap.chmod(0o755)
-    node = Node(tmp_path, settings=[f"sources.taps={tap}", "ingest.batch_bytes=256KiB"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={tap}", "ingest.batch_bytes=256KiB"]) as node:
         log = tmp_path / "begun"
         assert created(node, "tap-numbers", {"log": str(log)}).returncode == 0
         # The tap says that prices may have decimals, though none has.
@@ -172,8 +158,6 @@ def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
         wait_until("all are there", lambda: node.sql(count) == [(20_000, 0, 19_999)], 60)
         begun = [int(line) for line in log.read_text().split()]
         assert begun[:2] == [0, 0] and 0 < begun[2] < 20_000, begun
-    finally:
-        node.kill()
 
 
 def test_a_tap_is_asked_for_its_streams_once_a_run(tmp_path):
@@ -181,17 +165,13 @@ def test_a_tap_is_asked_for_its_streams_once_a_run(tmp_path):
     noted = f"    print(file=open({str(asked)!r}, 'a'), flush=True)\n    about ="
     tap.write_text(COUNTING.replace("    about =", noted))
     tap.chmod(0o755)
-    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={tap}"]) as node:
         created(node, "tap-numbers", {"log": str(tmp_path / "begun")})
         pinned(node, tmp_path / "numbers", PACK)
         for _ in range(2):
             asked.write_text("")
             node.cli("run", "start", "crm", "--follow")
             assert asked.read_text() == "\n"
-    finally:
-        node.kill()
 
 
 def test_a_database_is_tables_that_follow_it(tmp_path, database):
@@ -320,9 +300,7 @@ def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
 
 
 def test_a_tap_of_an_api_is_given_its_state(tmp_path):
-    node = Node(tmp_path, settings=[f"sources.taps={REST}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={REST}"]) as node:
         with Tickets() as api:
             for key in range(1, 6):
                 api.put(key, "open", day=key)
@@ -343,14 +321,10 @@ def test_a_tap_of_an_api_is_given_its_state(tmp_path):
             assert api.since[-1].startswith("2026-03-05")
         states = [(key, "closed" if key == 2 else "open") for key in range(1, 6)]
         assert node.sql("SELECT id, state FROM tickets ORDER BY id") == states
-    finally:
-        node.kill()
 
 
 def test_a_source_of_airbyte_fills_a_table_and_is_given_its_state(tmp_path):
-    node = Node(tmp_path, settings=[f"sources.taps={FAKER}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={FAKER}"]) as node:
         config = {"count": 120, "seed": 1, "parallelism": 1, "always_updated": False}
         assert created(node, "source-faker", config, "airbyte").returncode == 0
         infer = ["pack", "infer", "--connector", "crm", "--stream", "users"]
@@ -360,8 +334,6 @@ def test_a_source_of_airbyte_fills_a_table_and_is_given_its_state(tmp_path):
             ended = node.settled(run["id"])
             assert (ended["status"], ended["read"]) == ("succeeded", read), ended
         assert node.sql("SELECT count(DISTINCT id), count(email) FROM users") == [(120, 120)]
-    finally:
-        node.kill()
 
 
 @pytest.mark.parametrize(
@@ -377,34 +349,26 @@ def test_a_tap_is_held_to_its_limits(tmp_path, deed, limit, told):
     tap = tmp_path / "tap-numbers"
     tap.write_text(COUNTING.replace("def read(", f"import signal; {deed}\ndef read("))
     tap.chmod(0o755)
-    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={tap}"]) as node:
         node.token = node.tenant("acme")
         config = json.dumps({"tap": "tap-numbers", **limit})
         node.cli("connector", "create", "--name", "crm", "--kind", "singer", "--config", config)
         pinned(node, tmp_path / "numbers", PACK)
         run = node.run(connector="crm")
         wait_until("the run tells why", lambda: told in json.dumps(node.get_run(run)), 60)
-    finally:
-        node.kill()
 
 
 def test_a_silent_tap_and_its_child_end_with_a_node_that_is_killed(tmp_path):
     tap, told = tmp_path / "tap-numbers", tmp_path / "processes"
     tap.write_text(COUNTING.replace("def read(", FORKING.format(told=told) + "def read("))
     tap.chmod(0o755)
-    node = Node(tmp_path, settings=[f"sources.taps={tap}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.taps={tap}"]) as node:
         assert created(node, "tap-numbers", {}).returncode == 0
         pinned(node, tmp_path / "numbers", PACK)
         node.run(connector="crm")
         wait_until("both run", lambda: told.exists() and len(told.read_text().split()) == 2)
         processes = [os.pidfd_open(int(pid)) for pid in told.read_text().split()]
         assert not select.select(processes, [], [], 0)[0]
-    finally:
-        node.kill()
     left = [process for process in processes if not select.select([process], [], [], 10)[0]]
     for process in left:
         signal.pidfd_send_signal(process, signal.SIGKILL)

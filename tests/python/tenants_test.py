@@ -14,15 +14,11 @@ from lake import Node, generate, wait_until
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
     # Objects that a publication writes during a tenant's deletion stay until the next scan, an hour later.
-    node = Node(tmp_path_factory.mktemp("tenants"), ["publish.interval=1h"])
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("tenants"), ["publish.interval=1h"]) as node:
         generate(node.source / "opps.ndjson", 200, bad=0.1)
         node.setup("acme")
         assert node.settled(node.run("acme"), "acme")["status"] == "succeeded"
         yield node
-    finally:
-        node.kill()
 
 
 def admin(node):
@@ -89,17 +85,13 @@ def test_a_request_that_comes_again_gets_the_first_answer(node):
 
 
 def test_a_token_is_not_told_again_after_a_restart(tmp_path):
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         token, body = node.tenant("acme"), {"name": "t", "requestId": str(uuid.uuid4())}
         first = call(node, "CreateToken", token, **body)
         node.kill()
         node.start()
         refused = call(node, "CreateToken", token, **body)
         assert f"lakewright token revoke {first['token']['id']}" in refused and first["secret"] not in refused
-    finally:
-        node.kill()
 
 
 def test_flight_sql_is_found_by_the_server_alone(node):

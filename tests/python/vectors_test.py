@@ -18,10 +18,8 @@ NOTES = [{"id": key, "at": 1, "title": text} for key, text in TEXTS.items()]
 
 @pytest.fixture
 def node(tmp_path, service):
-    node = Node(tmp_path, settings=[*service.settings, "search.probe_every=1s"])
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path, settings=[*service.settings, "search.probe_every=1s"]) as node:
+        yield node
 
 
 def alerts(node):

@@ -35,9 +35,7 @@ def test_a_connector_reads_named_directories_alone_and_never_the_nodes(node):
 
 def test_each_tenant_reads_its_own_directory_whatever_links_are_in_it(tmp_path):
     data = tmp_path / "data"
-    node = Node(tmp_path, settings=[f"sources.directories={data}/{{tenant}}"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[f"sources.directories={data}/{{tenant}}"]) as node:
         tokens = {slug: node.tenant(slug) for slug in ("acme", "acme-2")}
         for slug in tokens:
             (data / slug).mkdir(parents=True)
@@ -55,14 +53,10 @@ def test_each_tenant_reads_its_own_directory_whatever_links_are_in_it(tmp_path):
         assert node.sql("SELECT COUNT(*) FROM bronze.files_s") == [(2,)]
         told = [a["message"] for a in node.json("quality", "alerts", "--tenant", "acme") if "resolves outside the allowed directories" in a["message"]]
         assert sorted(t.split(":")[0] for t in told) == ["key.ndjson", "theirs.ndjson"], told
-    finally:
-        node.kill()
 
 
 def test_a_query_that_computes_without_a_pause_holds_up_nobody_else_and_ends_in_time(tmp_path):
-    node = Node(tmp_path, settings=["flight.query_timeout=3s"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=["flight.query_timeout=3s"]) as node:
         busy, other = node.tenant("busy"), node.tenant("other")
         # While it is planned, and while it runs: minutes each, on as many threads as there are cores.
         slow = [
@@ -79,8 +73,6 @@ def test_a_query_that_computes_without_a_pause_holds_up_nobody_else_and_ends_in_
             for a in asked:
                 assert "flight.query_timeout" in str(a.exception()), a.exception()
             assert time.monotonic() - begun < 60
-    finally:
-        node.kill()
 
 
 def test_what_no_machine_could_hold_is_refused_before_it_is_made(node):
@@ -96,9 +88,7 @@ def test_what_no_machine_could_hold_is_refused_before_it_is_made(node):
 
 
 def test_the_nodes_credentials_and_network_are_its_own(tmp_path):
-    node = Node(tmp_path, settings=["sources.private_endpoints=false"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=["sources.private_endpoints=false"]) as node:
         node.token = node.tenant("acme")
         done = create(node, "bucket", {"url": "s3://somebody/prefix", "stream": "s"})
         assert done.returncode and "sources.own_credentials" in done.stderr
@@ -111,8 +101,6 @@ def test_the_nodes_credentials_and_network_are_its_own(tmp_path):
         tenant = node.json("tenant", "show", "acme", token=(node.data / "admin.token").read_text().strip())["id"]
         role = {"role_arn": "arn:aws:iam::222222222222:role/x", "external_id": f"lakewright-{tenant}", "account_id": "222222222222"}
         create(node, "pc", role, "partner-central", check=True)
-    finally:
-        node.kill()
 
 
 def test_a_long_statement_is_refused_and_the_node_lives(node):

@@ -28,11 +28,9 @@ def taker():
 
 @pytest.fixture
 def lake(tmp_path):
-    node = Node(tmp_path, settings=["webhooks.allow_private=true"])
-    node.start()
-    node.token = node.tenant("acme")
-    yield node
-    node.kill()
+    with Node(tmp_path, settings=["webhooks.allow_private=true"]) as node:
+        node.token = node.tenant("acme")
+        yield node
 
 
 def hook(node):
@@ -82,9 +80,7 @@ def test_one_that_is_gone_gets_nothing_more_and_that_is_told(lake, taker):
 
 
 def test_private_addresses_and_strangers_are_refused(tmp_path, taker):
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         node.token = node.tenant("acme")
         for url in (f"http://127.0.0.1:{taker.server_port}/", "https://169.254.169.254/latest/meta-data/", "ftp://example.com/"):
             assert node.cli("webhook", "create", "--tenant", "acme", "ops", url, check=False).returncode
@@ -92,5 +88,3 @@ def test_private_addresses_and_strangers_are_refused(tmp_path, taker):
         refused = node.cli("webhook", "create", "--tenant", "globex", "ops", "https://example.com/", token=analyst, check=False)
         assert "manage webhooks" in refused.stderr
         assert node.cli("webhook", "list", "--tenant", "acme", token=analyst, check=False).returncode
-    finally:
-        node.kill()

@@ -184,9 +184,7 @@ def test_erasure_reaches_dropped_columns_and_tables(shop: Shop) -> None:
 
 def test_a_renamed_table_survives_a_restore_and_expiry(tmp_path: Path) -> None:
     key = f"keys.cluster_key_file={tmp_path / 'cluster.key'}"
-    node = Node(tmp_path, settings=[*SETTINGS, key], lake=tmp_path / "lake")
-    node.start()
-    try:
+    with Node(tmp_path, settings=[*SETTINGS, key], lake=tmp_path / "lake") as node:
         shop = Shop(node)
         shop.load("parts.csv", "id,qty,memo / 11,1,7 / 25,2,later")
         shop.alter("rename", "parts", "stock")
@@ -216,5 +214,3 @@ def test_a_renamed_table_survives_a_restore_and_expiry(tmp_path: Path) -> None:
         shop.alter("drop-column", "stock", "memo")
         shop.alter("retype-column", "stock", "n", "text")
         assert shop.values("stock") == ["1", "2", "3"]
-    finally:
-        node.kill()

@@ -10,10 +10,8 @@ from .shop import SETTINGS, Shop
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    started = Node(tmp_path_factory.mktemp("altering"), settings=SETTINGS)
-    started.start()
-    yield started
-    started.kill()
+    with Node(tmp_path_factory.mktemp("altering"), settings=SETTINGS) as started:
+        yield started
 
 
 @pytest.fixture

@@ -30,9 +30,7 @@ class Engines:
 
 @pytest.fixture(scope="module")
 def engines(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engines]:
-    node = Node(tmp_path_factory.mktemp("joins"), ["flight.query_memory_bytes=16MiB"])
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("joins"), ["flight.query_memory_bytes=16MiB"]) as node:
         node.token = node.tenant("acme")
         duck = offline_duckdb()
         for name, rows in SIZES.items():
@@ -42,8 +40,6 @@ def engines(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engines]:
             duck.table(name).write_parquet(file)
             node.cli("load", file, "--key", "id")
         yield Engines(node, duck)
-    finally:
-        node.kill()
 
 
 def random_join(rng: random.Random) -> str:

@@ -17,11 +17,9 @@ CACHE_BYTES = 1 << 20
 @pytest.fixture(scope="module")
 def remote(moto: Moto, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     settings = [*moto.settings(prefix="scans"), f"flight.disk_cache_bytes={CACHE_BYTES}"]
-    node = Node(tmp_path_factory.mktemp("scans"), settings)
-    node.start()
-    node.token = node.tenant("acme")
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("scans"), settings) as node:
+        node.token = node.tenant("acme")
+        yield node
 
 
 def load(node: Node, table: str, values: dict[int, object]) -> None:

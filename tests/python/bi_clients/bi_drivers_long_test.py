@@ -154,9 +154,7 @@ def test_catalog_describes_every_relation_of_the_demo(tmp_path: Path) -> None:
     listing = """SELECT attrelid::regclass::text, array_agg(attname ORDER BY attnum)
                  FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
                  WHERE relkind <> 'i' AND relname NOT IN ('routines', 'parameters') GROUP BY 1"""
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         node.token = node.tenant("acme")
         node.cli("demo", timeout=900)
         with psycopg.connect(**node.postgres(), autocommit=True) as c:
@@ -170,8 +168,6 @@ def test_catalog_describes_every_relation_of_the_demo(tmp_path: Path) -> None:
             assert c.execute("SELECT MEASURE(mrr) > 0 FROM revenue").fetchone() == (True,)
             for table in "revenue", "revenue_mart":
                 assert c.execute(f"SELECT obj_description('{table}'::regclass)").fetchone()[0]
-    finally:
-        node.kill()
 
 
 def test_flightsql_dbapi_binds_parameters(shop: Shop) -> None:

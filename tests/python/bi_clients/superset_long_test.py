@@ -55,14 +55,10 @@ ROWS = [
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("lake"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("lake")) as node:
         node.token = node.tenant("demo")
         node.cli("demo", "--tenant", "demo", timeout=600)
         yield node
-    finally:
-        node.kill()
 
 
 def environment(home: Path) -> dict[str, str]:

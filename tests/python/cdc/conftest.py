@@ -10,11 +10,8 @@ from cdc.replica import Replica
 
 
 @pytest.fixture(scope="module")
-def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("cdc"), settings=["ingest.silver_commit_interval=200ms"])
-    node.start()
-    yield node
-    node.kill()
+def node(shared_node: Node) -> Node:
+    return shared_node
 
 
 @pytest.fixture

@@ -12,10 +12,8 @@ from dbt_projects.project import ORDERS, Database, Tenant
 @pytest.fixture(scope="package")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     settings = ["ingest.silver_commit_interval=100ms", "node.pause_busy_tenants=false"]
-    node = Node(tmp_path_factory.mktemp("dbt"), settings)
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("dbt"), settings) as node:
+        yield node
 
 
 @pytest.fixture

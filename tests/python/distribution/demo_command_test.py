@@ -13,13 +13,9 @@ from lake import Node
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("demo"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("demo")) as node:
         node.token = node.tenant("acme")
         yield node
-    finally:
-        node.kill()
 
 
 @pytest.fixture(scope="module")

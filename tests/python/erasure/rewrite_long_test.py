@@ -75,9 +75,7 @@ def test_a_cluster_keeps_ingesting_during_an_erasure(tmp_path: pathlib.Path) -> 
 
 
 def test_repacked_files_are_rewritten(tmp_path: pathlib.Path) -> None:
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         shop = Shop(node, CUSTOMERS)
         for version in range(1, 17):
             shop.read("customers", [*others(0, 4, version), shop.person(version, email=shop.email)])
@@ -92,14 +90,10 @@ def test_repacked_files_are_rewritten(tmp_path: pathlib.Path) -> None:
         shop.erase()
         assert shop.rows() == before
         shop.verify("customer")
-    finally:
-        node.kill()
 
 
 def test_a_lookup_history_keeps_the_values_of_other_people(tmp_path: pathlib.Path) -> None:
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         shop = Shop(node, CUSTOMERS + ACCOUNTS + TICKETS)
 
         def become_contact(record: dict[str, object]) -> None:
@@ -116,5 +110,3 @@ def test_a_lookup_history_keeps_the_values_of_other_people(tmp_path: pathlib.Pat
         shop.verify("customer", "account", "ticket")
         history = node.sql("SELECT contact FROM ticket__history ORDER BY known_from")
         assert history == [(None,), ("First",), ("Last",), ("Last",)]
-    finally:
-        node.kill()

@@ -31,10 +31,8 @@ entities:
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("rewrite"))
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("rewrite")) as node:
+        yield node
 
 
 def hashes(node: Node) -> set[str]:

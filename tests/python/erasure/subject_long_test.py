@@ -27,10 +27,8 @@ def settings() -> Iterator[list[str]]:
 @pytest.fixture
 def node(tmp_path: pathlib.Path, settings: list[str]) -> Iterator[Node]:
     key = f"keys.cluster_key_file={tmp_path / 'cluster.key'}"
-    node = Node(tmp_path, [*settings, key], lake=tmp_path / "lake")
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path, [*settings, key], lake=tmp_path / "lake") as node:
+        yield node
 
 
 def back_up(node: Node) -> str:

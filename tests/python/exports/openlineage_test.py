@@ -130,9 +130,7 @@ def server() -> Iterator[LineageServer]:
 
 @pytest.fixture(scope="module", autouse=True)
 def node(tmp_path_factory: pytest.TempPathFactory, server: LineageServer) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("lineage"), settings=SETTINGS)
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("lineage"), settings=SETTINGS) as node:
         node.token = node.tenant("acme")
         (key := node.dir / "key").write_text("sesame\n")
         flags = ["--format", "openlineage", "--api-key-file", str(key)]
@@ -143,8 +141,6 @@ def node(tmp_path_factory: pytest.TempPathFactory, server: LineageServer) -> Ite
         for run in [node.run(connector="crm"), node.run(connector="till")]:
             node.settled(run)
         yield node
-    finally:
-        node.kill()
 
 
 def names(datasets: list[Event]) -> list[str]:

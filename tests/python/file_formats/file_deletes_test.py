@@ -21,11 +21,11 @@ entities:
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("absent"), settings=["ingest.silver_commit_interval=100ms"])
-    node.start()
-    node.setup(pack=INGEST_PACK)
-    yield node
-    node.kill()
+    with Node(
+        tmp_path_factory.mktemp("absent"), settings=["ingest.silver_commit_interval=100ms"]
+    ) as node:
+        node.setup(pack=INGEST_PACK)
+        yield node
 
 
 def connect(node: Node, stream: str, pack: str, file_format: str) -> Path:

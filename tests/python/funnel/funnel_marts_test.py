@@ -26,10 +26,8 @@ OPPORTUNITY = {"Catalog": "Sandbox", "LastModifiedDate": "2026-01-01T00:00:00Z"}
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("funnel"), SETTINGS)
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("funnel"), SETTINGS) as node:
+        yield node
 
 
 @pytest.fixture(scope="module")

@@ -17,13 +17,9 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
         # The log shows which batches skip JSON parsing.
         "log.filter=info,lakewright_actors::pipeline=debug",
     ]
-    started = Node(tmp_path_factory.mktemp("loading"), settings=settings)
-    started.start()
-    try:
+    with Node(tmp_path_factory.mktemp("loading"), settings=settings) as started:
         started.token = started.tenant("acme")
         yield started
-    finally:
-        started.kill()
 
 
 @pytest.fixture

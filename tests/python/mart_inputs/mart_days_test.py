@@ -9,9 +9,7 @@ from shop import BY_REGION, Shop, mart, sales
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
-    node = Node(tmp_path_factory.mktemp("days"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("days")) as node:
         shop = Shop(
             node,
             newest=mart(BY_REGION, grain=["region"]),
@@ -28,8 +26,6 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
         shop.read(sales(a=("x", 2), b=("y", 4)))
         shop.settle()
         yield shop
-    finally:
-        node.kill()
 
 
 def test_a_latest_mart_shows_one_day_even_if_it_is_empty(shop: Shop) -> None:

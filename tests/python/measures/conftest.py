@@ -10,11 +10,7 @@ from measures.shop import Shop
 
 @pytest.fixture(scope="package")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
-    node = Node(tmp_path_factory.mktemp("measures"), ["ingest.silver_commit_interval=100ms"])
-    try:
-        node.start()
+    with Node(tmp_path_factory.mktemp("measures"), ["ingest.silver_commit_interval=100ms"]) as node:
         node.token = node.tenant("acme")
         with node.connect() as connection:
             yield Shop(node, connection)
-    finally:
-        node.kill()

@@ -30,10 +30,8 @@ REINSERT = [{"id": "a", "n": 1}, {"id": "a", "op": "delete"}, {"id": "a", "n": 1
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("merging"))
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("merging")) as node:
+        yield node
 
 
 class Items:

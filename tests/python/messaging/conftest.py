@@ -9,11 +9,8 @@ from messaging.consumer import Consumer
 
 
 @pytest.fixture(scope="module")
-def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    shared = Node(tmp_path_factory.mktemp("node"), ["ingest.silver_commit_interval=200ms"])
-    shared.start()
-    yield shared
-    shared.kill()
+def node(shared_node: Node) -> Node:
+    return shared_node
 
 
 @pytest.fixture

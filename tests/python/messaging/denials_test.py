@@ -16,10 +16,10 @@ from messaging.kinesis_test import Stream
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     limits = ["restart.max_restarts=1", "restart.backoff_max=200ms"]
-    shared = Node(tmp_path_factory.mktemp("node"), [*limits, "ingest.silver_commit_interval=200ms"])
-    shared.start()
-    yield shared
-    shared.kill()
+    with Node(
+        tmp_path_factory.mktemp("node"), [*limits, "ingest.silver_commit_interval=200ms"]
+    ) as shared:
+        yield shared
 
 
 class Throttle(Policy):

@@ -48,9 +48,9 @@ def test_mart_with_all_days_keeps_its_earlier_days(node: Node) -> None:
 
 
 def test_closing_is_restored_and_follows_definitions(tmp_path: Path) -> None:
-    node = Node(tmp_path, [f"keys.cluster_key_file={tmp_path / 'key'}"], lake=tmp_path / "lake")
-    node.start()
-    try:
+    with Node(
+        tmp_path, [f"keys.cluster_key_file={tmp_path / 'key'}"], lake=tmp_path / "lake"
+    ) as node:
         sales = Sales(node)
         sales.ingest(deal("d", 100))
         closing = sales.json("metric", "close", "2024-03", "--metric", "total")
@@ -66,8 +66,6 @@ def test_closing_is_restored_and_follows_definitions(tmp_path: Path) -> None:
         assert "changed definitions or rates +100" in sales.alerts(1)[0][1]
         sales.ingest(deal("d", 50))
         assert [kind for kind, _ in sales.alerts(2)] == ["metric_restated", "metric_restored"]
-    finally:
-        node.kill()
 
 
 def agreement(name: str, start: datetime, fee: int, days: int = 900) -> Record:

@@ -22,10 +22,8 @@ NEED_TLS_OR_A_CLUSTER = {"Certificate days left", "Replication lag in entries"}
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     settings = ["ingest.silver_commit_interval=200ms", "flight.max_queries=2"]
-    node = Node(tmp_path_factory.mktemp("scrape"), settings)
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("scrape"), settings) as node:
+        yield node
 
 
 def test_process_metrics_agree_with_the_operating_system(node: Node) -> None:

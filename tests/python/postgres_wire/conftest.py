@@ -22,15 +22,13 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
         "postgres.max_tenant_connections=8",
         "postgres.max_connections=12",
     ]
-    node = Node(tmp_path_factory.mktemp("wire"), ["ingest.silver_commit_interval=100ms", *limits])
-    node.start()
-    try:
+    with Node(
+        tmp_path_factory.mktemp("wire"), ["ingest.silver_commit_interval=100ms", *limits]
+    ) as node:
         node.token = node.tenant("acme", roles=("admin", "operator", "engineer", "analyst"))
         (node.dir / "orders.csv").write_text(ORDERS)
         node.cli("load", str(node.dir / "orders.csv"))
         yield node
-    finally:
-        node.kill()
 
 
 @pytest.fixture(scope="package")

@@ -40,9 +40,7 @@ def test_tls_with_client_certificates(tmp_path: Path) -> None:
     for words in ["init-ca", "certs"], ["issue", "certs", "--node", "1", "--address", "127.0.0.1"]:
         subprocess.run([BINARY, "cluster", *words], cwd=tmp_path, check=True, capture_output=True)
     ca, cert, key = (str(tmp_path / "certs" / n) for n in ("ca.pem", "node-1.pem", "node-1.key"))
-    node = Node(tmp_path)
-    node.start()
-    try:
+    with Node(tmp_path) as node:
         node.token = node.tenant("acme")
         node.kill()
         node.settings += [f"tls.cert={cert}", f"tls.key={key}", f"tls.ca={ca}"]
@@ -64,5 +62,3 @@ def test_tls_with_client_certificates(tmp_path: Path) -> None:
         )
         browser.request("GET", "/login")
         assert browser.getresponse().status == 200
-    finally:
-        node.kill()

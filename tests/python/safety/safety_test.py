@@ -18,13 +18,9 @@ CONTROLS = "chr(27) || '[2J' || chr(155) || chr(7)"
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("safety"))
-    node.start()
-    try:
+    with Node(tmp_path_factory.mktemp("safety")) as node:
         installed(node, node.dir / "pack")
         yield node
-    finally:
-        node.kill()
 
 
 def on_terminal(node: Node, *args: str) -> str:

@@ -14,13 +14,9 @@ from .growing_table import SETTINGS, GrowingTable, merged_key_buckets
 
 @pytest.fixture
 def table(tmp_path: Path) -> Iterator[GrowingTable]:
-    node = Node(tmp_path, settings=[*SETTINGS, "ingest.key_buckets_per_node=8"])
-    node.start()
-    try:
+    with Node(tmp_path, settings=[*SETTINGS, "ingest.key_buckets_per_node=8"]) as node:
         node.token = node.tenant("acme")
         yield GrowingTable(node)
-    finally:
-        node.kill()
 
 
 def watch(node: Node, done: threading.Event) -> set[int]:

@@ -10,15 +10,11 @@ from semantic import sample
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("semantic"), ["ingest.silver_commit_interval=200ms"])
-    try:
-        node.start()
+    with Node(tmp_path_factory.mktemp("semantic"), ["ingest.silver_commit_interval=200ms"]) as node:
         node.setup()
         sample.ingest(node, "solution", sample.SOLUTIONS)
         sample.ingest(node, "opportunity", list(map(sample.as_record, sample.opportunities())))
         yield node
-    finally:
-        node.kill()
 
 
 @pytest.fixture(scope="module")

@@ -29,9 +29,6 @@ class Server(Node):
         self.token = self.tenant("acme", ("admin", "operator", "engineer", "analyst"))
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.kill()
-
     def crash(self, point: str, *command: str) -> None:
         """Runs a command on a node that kills itself at `point`, and restarts the node."""
         self.kill()

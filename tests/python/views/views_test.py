@@ -15,10 +15,8 @@ from view_shop import ENTITIES, GOLD, METRICS, Shop, sale
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    node = Node(tmp_path_factory.mktemp("views"))
-    node.start()
-    yield node
-    node.kill()
+    with Node(tmp_path_factory.mktemp("views")) as node:
+        yield node
 
 
 @pytest.fixture(scope="module")
