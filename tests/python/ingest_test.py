@@ -91,7 +91,7 @@ def test_a_float_keeps_all_its_digits_or_is_refused(node):
             send("floats", 2.5, float("inf"))
         assert kept("floats") == [-0.1, *numbers, None]
         send("zero", -0.0)
-        assert node.sql("SELECT x = 0, -x = 0, 0 - x = 0 FROM zero") == [(True, False, True)]
+        assert node.sql("SELECT x = 0, -x = 0, 0 - x = 0 FROM zero") == [(True, True, True)]
 
         # pandas makes floats of whole numbers as soon as one is missing.
         send("exact", 1, kind="int64")
