@@ -171,6 +171,7 @@ def test_who_may_only_read_sends_nothing(node):
     with node.connect() as connection, connection.cursor() as cursor:
         cursor.adbc_ingest("people", people("Ann"), mode="create")
     who, of = "analyst@example.com", ("--tenant", node.slug)
+    node.token = None
     node.cli("user", "create", *of, "--email", who, "--role", "analyst")
     node.token = node.json("token", "create", *of, "--user", who)["secret"]
     with node.connect() as connection, connection.cursor() as cursor:

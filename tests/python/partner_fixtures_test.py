@@ -12,7 +12,7 @@ from decimal import Decimal
 import pytest
 import yaml
 
-from lake import INGEST_PACK, ROOT, Node
+from lake import INGEST_PACK, ROOT
 from partner import FIXTURES, SHAPES
 
 EXPORTS = ROOT / "packs" / "ace-exports"
@@ -110,13 +110,6 @@ def expected(field, body):
     if kind == "bool":
         return {"true": True, "false": False}[str(value).lower()]
     return {"int64": int, "date": lambda v: date.fromisoformat(v[:10]), "timestamp": instant}.get(kind, str)(value)
-
-
-@pytest.fixture(scope="module")
-def shared_node(tmp_path_factory):
-    """One node: each body has a tenant of its own."""
-    with Node(tmp_path_factory.mktemp("bodies")) as node:
-        yield node
 
 
 def takes(entity, body):
