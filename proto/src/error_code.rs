@@ -110,6 +110,11 @@ pub fn reason_of(status: &tonic::Status) -> Option<&str> {
     status.metadata().get(REASON_TRAILER)?.to_str().ok()
 }
 
+/// Creates an error with the code `InvalidArgument`.
+pub fn invalid(message: impl Into<String>) -> Error {
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
 impl Error {
     /// Creates an error.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {

@@ -11,7 +11,7 @@ pub mod reasons;
 pub mod sql_type;
 pub mod time;
 
-pub use error_code::{Error, ErrorCode};
+pub use error_code::{invalid, Error, ErrorCode};
 pub use ids::{
     ClusterId, CommandId, CommitSeq, ConnectorId, FileId, NodeId, RecordAddress, RunId, ShardEpoch,
     ShardId, TableId, TenantId, TokenId, UserId,

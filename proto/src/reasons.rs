@@ -10,6 +10,8 @@ pub const READ_ONLY: &str = "read_only";
 pub const UNDEFINED_COLUMN: &str = "undefined_column";
 /// A query names a table that does not exist.
 pub const UNDEFINED_TABLE: &str = "undefined_table";
+/// A statement names a setting that does not exist.
+pub const UNDEFINED_SETTING: &str = "undefined_setting";
 /// A query exceeded its time limit.
 pub const QUERY_TIMEOUT: &str = "query_timeout";
 /// A query exceeded its memory budget.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::TableSnapshot;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{invalid, Error, Layer, TenantId};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
 use lakewright_storage::pack::{Entity, Mart};
@@ -20,10 +20,6 @@ pub struct Checked {
     pub refused: Vec<(String, Error)>,
     /// Warnings.
     pub notices: Vec<String>,
-}
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 /// Checks that the pack works with its `tables`, and that the marts of other packs keep working.

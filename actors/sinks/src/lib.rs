@@ -19,7 +19,7 @@ use async_trait::async_trait;
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::{Sink, SinkKind};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use serde::Serialize;
 
 pub use follower::Follower;
@@ -61,10 +61,6 @@ trait Store: Send + Sync {
     async fn missing_index(&self, _width: usize) -> Result<Option<String>, Error> {
         Ok(None)
     }
-}
-
-fn invalid(why: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, why)
 }
 
 fn unavailable(why: impl Into<String>) -> Error {

@@ -12,7 +12,7 @@ use arrow_flight::{FlightData, IpcMessage, SchemaAsIpc};
 use arrow_schema::{ArrowError, DataType, Field, FieldRef, Schema, TimeUnit};
 use bytes::Bytes;
 use futures::{Stream, TryStreamExt};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, reasons, Error, ErrorCode};
 use lakewright_query::Planned;
 use parking_lot::Mutex;
 use tonic::metadata::MetadataMap;
@@ -51,12 +51,9 @@ impl Pending {
     }
 }
 
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
-
 fn too_many(bytes: usize) -> Error {
     invalid(format!("bound parameters take {bytes} bytes; the limit is {MAX_BYTES}"))
+        .because(reasons::STATEMENT_LIMIT, &[])
 }
 
 /// Decodes a client's messages into batches.

@@ -3,11 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lakewright_proto::{Error, ErrorCode};
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
+use lakewright_proto::{invalid, Error};
 
 /// Tables that a session has dropped but not yet replaced.
 #[derive(Default)]

@@ -6,7 +6,7 @@ use arrow_flight::error::FlightError;
 use arrow_flight::sql::server::{DoPutError, PeekableFlightDataStream};
 use arrow_flight::sql::CommandStatementIngest;
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{invalid, Error, Layer};
 use tonic::{Request, Status};
 
 use super::calls::FlightSql;
@@ -14,10 +14,6 @@ use super::service::read_only;
 use crate::session::auth::{credentials, Credentials};
 use crate::session::store::Caller;
 use crate::state::{FlightState, IfExists, Rows, Target};
-
-fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
 
 /// Explains a DoPut request that names no target. Reporting success for an empty request would
 /// hide that a table was not created or replaced.

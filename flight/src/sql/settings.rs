@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_schema::{Schema, SchemaRef};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error};
 use lakewright_query::views::ViewStatement;
 use tonic::metadata::{Ascii, MetadataValue};
 
@@ -107,10 +107,6 @@ impl FlightState {
         }
         Ok(())
     }
-}
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 /// Parses a session statement. Returns `None` for other SQL.

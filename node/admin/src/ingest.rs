@@ -9,7 +9,7 @@ use lakewright_actors::packs::infer::table_name;
 use lakewright_catalog::records::{Connector, Role};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
 use lakewright_load::{delete_upload, Bulk, Lake};
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::views::Seed;
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
@@ -39,10 +39,6 @@ pub struct BulkIngestEndpoint {
 #[derive(Clone)]
 struct Loader {
     admin: AdminService,
-}
-
-fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 impl BulkIngestEndpoint {

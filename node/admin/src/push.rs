@@ -19,7 +19,7 @@ use lakewright_connector::config_error;
 use lakewright_connector::inbox::{
     Arrivals, Inbox, Request as StoredRequest, REQUEST_FORMAT_LEVEL,
 };
-use lakewright_proto::{ConnectorId, Error, ErrorCode};
+use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode};
 use lakewright_raft::MetaLog as _;
 use lakewright_server::auth::{authorize, Action, Authenticator};
 use lakewright_server::cluster::log::ClusterLog;
@@ -105,10 +105,6 @@ fn unauthenticated() -> Error {
         "authentication required; send `authorization: Bearer lw_...` or sign the request with \
          the connector's secret";
     Error::new(ErrorCode::Unauthenticated, message)
-}
-
-fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 fn full(message: &str) -> Error {

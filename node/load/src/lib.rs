@@ -15,7 +15,7 @@ mod search;
 mod session;
 mod upload;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 
 pub use client::{Client, Events};
 pub use files::find::{find, Found};
@@ -25,10 +25,6 @@ pub use plan::infer;
 pub use run::bulk::Bulk;
 pub use session::Loads;
 pub use upload::delete_upload;
-
-fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
 
 fn internal(e: impl std::fmt::Display) -> Error {
     Error::new(ErrorCode::Internal, format!("cannot process the files: {e}"))

@@ -8,7 +8,7 @@ use aws_sigv4::http_request::{
     sign, PayloadChecksumKind, SignableBody, SignableRequest, SigningSettings,
 };
 use aws_sigv4::sign::v4;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
 use object_store::aws::AwsCredential;
 use reqwest::RequestBuilder;
 use serde_json::{Map, Value};
@@ -89,8 +89,4 @@ fn failed(e: &(dyn std::error::Error + 'static)) -> Error {
         ErrorCode::Unavailable,
         format!("cannot sign the request: {}", crate::http::causes(e)),
     )
-}
-
-fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }

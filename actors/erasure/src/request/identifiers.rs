@@ -3,17 +3,13 @@
 use lakewright_actors::pipeline::subject::{can_identify, compose, holds_values, ErasureKey};
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::{SubjectTerm, Table, TermScope};
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, TenantId};
 use lakewright_storage::table::stored_schema::decode_schema;
 
 /// Maximum identifiers per request.
 const MAX_IDENTIFIERS: usize = 64;
 /// Maximum bytes in an identifier or a reference.
 pub(super) const MAX_BYTES: usize = 512;
-
-pub(super) fn invalid(why: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, why)
-}
 
 /// A person's identifiers in plain text.
 #[derive(Clone, Copy)]

@@ -14,10 +14,10 @@ use lakewright_catalog::command::{Command, SubjectCommand};
 use lakewright_catalog::keyspace::{ErasureCounters, Secrets, SubjectErasures};
 use lakewright_catalog::records::{ErasureStep, SubjectErasure, SubjectTerm};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
 
 pub use self::identifiers::Identifiers;
-use self::identifiers::{invalid, MAX_BYTES};
+use self::identifiers::MAX_BYTES;
 pub(crate) use self::survey::Person;
 use crate::commands::propose;
 use crate::journal::{Entry, Findings};

@@ -13,7 +13,7 @@ use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::Closing;
 use lakewright_catalog::Read as _;
 use lakewright_metrics::Definitions;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
 use lakewright_query::QueryEngine;
 pub use watch::Watch;
 
@@ -21,10 +21,6 @@ use crate::why::{parse_instant, Plans};
 
 /// Maximum bytes of a figure. Only the minimum or maximum of a text column can be longer.
 const MAX_FIGURE_BYTES: usize = 256;
-
-fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
 
 /// Checks that a month is written as `YYYY-MM`.
 pub fn validate_month(month: &str) -> Result<(), Error> {

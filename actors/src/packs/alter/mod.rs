@@ -7,7 +7,7 @@ mod tests;
 mod types;
 
 pub use columns::Column;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::edit::{edit, Value};
 use lakewright_storage::pack::{Pack, KEY_REPAIRS, PLATINUM, RATES};
 use references::Rename;
@@ -20,10 +20,6 @@ use super::infer::stored::Files;
 pub(super) const ENTITIES: &str = "entities.yaml";
 
 type File = (String, Vec<u8>);
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
 
 /// Parses an edited pack.
 pub fn parse(files: &[File]) -> Result<Pack, Error> {

@@ -4,7 +4,7 @@ mod revise;
 
 use std::collections::HashSet;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Pack, Path, Segment};
 
 use super::keys::Identity;
@@ -88,10 +88,6 @@ pub fn new_pack(table: &Table, identity: Identity) -> Files {
         _ => Table::pack(&table.name, std::slice::from_ref(table)),
     };
     with_text(Vec::new(), text)
-}
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 fn text_of(files: &Files) -> String {

@@ -6,7 +6,7 @@ use lakewright_catalog::keyspace::Sinks;
 use lakewright_catalog::records::{Sink, SinkKind};
 use lakewright_catalog::Read as _;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, ConnectorId, Error, TenantId};
 use lakewright_server::auth::{authorize, Action};
 use tonic::Request;
 
@@ -16,10 +16,6 @@ use crate::service::AdminService;
 
 /// Maximum bytes in a URL or secret.
 const MAX_TEXT: usize = 2_048;
-
-fn invalid(why: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, why)
-}
 
 impl AdminService {
     pub(crate) async fn create_sink(

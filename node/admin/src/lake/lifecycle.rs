@@ -7,7 +7,7 @@ use lakewright_catalog::records::{Alert, Hold, HoldScope, LifecyclePolicy, ROWS_
 use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::{cost, tiers, Pass, DAY_US};
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, TenantId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
@@ -19,10 +19,6 @@ use crate::service::AdminService;
 const MAX_DAYS: u32 = 36_525;
 /// Maximum bytes in the reason for a hold.
 const MAX_REASON: usize = 1_024;
-
-fn invalid(why: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, why)
-}
 
 impl AdminService {
     pub(crate) async fn get_lifecycle_policy(

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use lakewright_api::admin::admin_client::AdminClient;
 use lakewright_api::admin::{GetNodeRequest, Node};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_server::config::admin_token_file;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::service::interceptor::InterceptedService;
@@ -139,7 +139,7 @@ pub(crate) fn listener_url(server: &str, node: &Node, address: &str) -> String {
 async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Channel, Error> {
     let url =
         if address.contains("://") { address.to_owned() } else { format!("http://{address}") };
-    let wrong = |why: String| invalid(&format!("invalid address {address} in {option}: {why}"));
+    let wrong = |why: String| invalid(format!("invalid address {address} in {option}: {why}"));
     let mut endpoint = Endpoint::from_shared(url.clone())
         .map_err(|e| wrong(e.to_string()))?
         .connect_timeout(Duration::from_secs(5))
@@ -174,7 +174,7 @@ fn client_tls(globals: &Globals) -> Result<ClientTlsConfig, Error> {
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, Error> {
-    std::fs::read(path).map_err(|e| invalid(&format!("cannot read {}: {e}", path.display())))
+    std::fs::read(path).map_err(|e| invalid(format!("cannot read {}: {e}", path.display())))
 }
 
 /// Finds the token in the options, the data directory or the user's configuration directory.
@@ -284,10 +284,6 @@ macro_rules! pages {
     };
 }
 pub(crate) use pages;
-
-fn invalid(message: &str) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
 
 /// Returns the root cause's message, because tonic itself reports only "transport error".
 fn root_cause(e: &dyn std::error::Error) -> String {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Subcommand;
 use futures::stream;
 use lakewright_api::admin::{ListModelsRequest, UploadFileRequest};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_search::encoder::{check, CONFIG, OPTIONAL, TOKENIZER, WEIGHTS};
 use lakewright_storage::network::NetworkPolicy;
 use reqwest::{Client, Response, StatusCode};
@@ -74,10 +74,6 @@ impl Content {
             Self::Buffered(content) => Ok(std::mem::take(content)),
         }
     }
-}
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 fn download_error(e: &reqwest::Error) -> Error {

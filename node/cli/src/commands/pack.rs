@@ -8,7 +8,7 @@ use lakewright_api::admin::{
     GetPackDriftRequest, GetPackRequest, InferPackRequest, ListPacksRequest, LoadPackRequest,
     PackFile, PackPlanEntry, PinPackRequest, PlanPackRequest,
 };
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error};
 use lakewright_storage::nearest::suggestion;
 use lakewright_storage::pack::{MARTS, RATES};
 use serde_json::{json, Value};
@@ -427,8 +427,4 @@ fn default_entities(dir: &Path, files: &[PackFile]) -> Result<PackFile, Error> {
     };
     let content = format!("pack: {}\n", json!(name.to_string_lossy())).into_bytes();
     Ok(PackFile { path: "entities.yaml".to_owned(), content })
-}
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }

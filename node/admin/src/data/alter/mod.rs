@@ -12,7 +12,7 @@ use lakewright_api::admin as pb;
 use lakewright_api::admin::alter_table_request::Change;
 use lakewright_catalog::command::{AlterTable, Command, TableChange};
 use lakewright_catalog::records::{HoldScope, OperationKind, Table};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_query::views::TableEdit;
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::Action;
@@ -41,10 +41,6 @@ impl Target {
     }
 }
 
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
-
 fn conflict(message: String) -> Error {
     Error::new(ErrorCode::Conflict, message)
 }
@@ -70,7 +66,7 @@ impl AdminService {
     ) -> Result<ReceiverStream<Result<pb::AlterTableResponse, Status>>, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let pb::AlterTableRequest { table, change, plan, .. } = request.into_inner();
-        let change = change.ok_or_else(|| invalid("specify a change".to_owned()))?;
+        let change = change.ok_or_else(|| invalid("specify a change"))?;
         let table = self.target(&self.table(caller.tenant.id, &table)?)?.table;
         let (admin, (sender, result)) = (self.clone(), mpsc::channel(1));
         self.services().work.spawn(async move {

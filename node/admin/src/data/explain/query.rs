@@ -5,17 +5,13 @@ use std::collections::BTreeSet;
 use arrow::ipc::reader::StreamReader;
 use arrow_array::RecordBatch;
 use lakewright_api::admin as pb;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error};
 use lakewright_query::marts::stored_table;
 use lakewright_server::auth::Action;
 use tonic::Request;
 
 use super::{failed, json, row_limit, text};
 use crate::service::AdminService;
-
-fn invalid(message: &str) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
-}
 
 impl AdminService {
     pub(crate) async fn explain_query(

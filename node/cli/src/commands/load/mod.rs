@@ -10,7 +10,7 @@ use clap::{Args, ValueEnum};
 use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::{LoadFilesResponse, LoadOptions, LoadResult};
 use lakewright_load::{Client, Found};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_storage::paths::validate_table;
 
 use super::model;
@@ -116,10 +116,6 @@ impl Hints {
             ..LoadOptions::default()
         }
     }
-}
-
-pub(crate) fn invalid(message: impl Into<String>) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 /// Prints an inferred pack without loading the files (`lakewright pack infer`).

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use rcgen::{
     date_time_ymd, BasicConstraints, Certificate, CertificateParams, DnType,
     ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256,
@@ -209,10 +209,6 @@ fn read(dir: &Path, name: &str) -> Result<Zeroizing<Vec<u8>>, Error> {
         )),
         _ => invalid(format!("{} cannot be read: {e}", path.display())),
     })
-}
-
-fn invalid(message: String) -> Error {
-    Error::new(ErrorCode::InvalidArgument, message)
 }
 
 fn generation_error(e: rcgen::Error) -> Error {
