@@ -47,10 +47,11 @@ fn sled_and_openraft_are_named_in_one_place_each() {
 }
 
 /// The files that may examine a message, because its source offers nothing else.
-const MESSAGE_READERS: [&str; 9] = [
+const MESSAGE_READERS: [&str; 10] = [
     // Services and Serde.
     "actors/connector/src/aws/clock.rs",
     "actors/connector/src/wording.rs",
+    "storage/src/pack/load/mod.rs",
     // DataFusion and Arrow.
     "flight/postgres/src/error.rs",
     "storage/query/src/distributed/stages.rs",
@@ -66,8 +67,16 @@ const MESSAGE_READERS: [&str; 9] = [
 fn messages_are_examined_only_at_the_boundaries() {
     let messages =
         ["message.", "message().", "detail.", "why.", " e.to_string().", "error.to_string()."];
-    let methods =
-        ["contains(", "starts_with(\"", "ends_with(\"", "split_once(", "strip_", "to_lowercase("];
+    let methods = [
+        "contains(",
+        "starts_with(\"",
+        "ends_with(\"",
+        "split(",
+        "split_once(",
+        "rsplit",
+        "strip_",
+        "to_lowercase(",
+    ];
     let mut found = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
         if path.contains("tests")

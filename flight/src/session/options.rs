@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use arrow_array::{RecordBatch, StringArray};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{reasons, Error, ErrorCode, Layer};
 use lakewright_query::{posix_zone, Backend, Requirements, SessionSettings, COMPATIBILITY};
 use serde::{Deserialize, Serialize};
 
@@ -78,8 +78,11 @@ pub enum SetOptionError {
 
 impl From<SetOptionError> for Error {
     fn from(f: SetOptionError) -> Self {
-        let (SetOptionError::Name(message) | SetOptionError::Value(message)) = f;
-        Error::new(ErrorCode::InvalidArgument, message)
+        match f {
+            SetOptionError::Name(message) => Error::new(ErrorCode::InvalidArgument, message)
+                .because(reasons::UNDEFINED_SETTING, &[]),
+            SetOptionError::Value(message) => Error::new(ErrorCode::InvalidArgument, message),
+        }
     }
 }
 

@@ -4,12 +4,17 @@
 //!   not reference.
 //! - Each output column is named after its value or alias, followed by `_` and the aggregate's
 //!   alias if there is one.
+//!
+//! ```text
+//! Before: SELECT * FROM deal PIVOT (sum(amount) FOR stage IN ('won'))
+//! After:  SELECT region, sum(amount) FILTER (WHERE stage = 'won') AS won FROM deal GROUP BY region
+//! ```
 
 use std::collections::HashSet;
 
 use arrow_schema::DataType;
 use datafusion::common::{plan_err, Column, DFSchema, UnnestOptions};
-use datafusion::error::Result as DfResult;
+use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::functions::core::expr_fn::coalesce;
 use datafusion::functions_nested::make_array::make_array_udf;
 use datafusion::logical_expr::expr::AggregateFunction;
@@ -21,6 +26,7 @@ use datafusion::logical_expr::{cast, ident, lit, Expr, ExprSchemable as _, Logic
 use datafusion::sql::sqlparser::ast::{
     Expr as SqlExpr, ExprWithAlias, NullInclusion, PivotValueSource, TableFactor, Value,
 };
+use lakewright_proto::{invalid, reasons};
 
 use crate::rewrite::names::star::is_hidden;
 
@@ -96,11 +102,11 @@ fn pivot(
             "PIVOT requires an explicit list of values, such as FOR status IN ('won', 'lost')"
         );
     };
-    if values.len() * aggregates.len() > MAX_COLUMNS {
-        return plan_err!(
-            "PIVOT would create {} columns; the limit is {MAX_COLUMNS}",
-            values.len() * aggregates.len()
-        );
+    let count = values.len() * aggregates.len();
+    if count > MAX_COLUMNS {
+        let error =
+            invalid(format!("PIVOT would create {count} columns; the limit is {MAX_COLUMNS}"));
+        return Err(DataFusionError::External(error.because(reasons::STATEMENT_LIMIT, &[]).into()));
     }
     let input = context.plan(table)?;
     let schema = input.schema().clone();

@@ -5,12 +5,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use datafusion::common::internal_err;
+use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
+use datafusion::common::{internal_err, plan_err};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::context::QueryPlanner;
 use datafusion::execution::disk_manager::RefCountedTempFile;
 use datafusion::execution::{SendableRecordBatchStream, SessionState, TaskContext};
-use datafusion::logical_expr::{LogicalPlan, UserDefinedLogicalNode};
+use datafusion::logical_expr::{Expr, LogicalPlan, UserDefinedLogicalNode};
 use datafusion::physical_expr::EquivalenceProperties;
 use datafusion::physical_plan::execution_plan::{Boundedness, EmissionType};
 use datafusion::physical_plan::metrics::{ExecutionPlanMetricsSet, SpillMetrics};
@@ -45,25 +46,40 @@ impl QueryPlanner for Planner {
     ) -> DfResult<Plan> {
         let planner =
             DefaultPhysicalPlanner::with_extension_planners(vec![Arc::new(Executions::default())]);
-        planner.create_physical_plan(plan, state).await.map_err(explain_misplaced)
+        planner
+            .create_physical_plan(plan, state)
+            .await
+            .map_err(|e| plan.apply_with_subqueries(check_placement).err().unwrap_or(e))
     }
 }
 
-/// Replaces the dump of an expression that DataFusion accepted in a clause that does not allow it.
-fn explain_misplaced(error: DataFusionError) -> DataFusionError {
-    let text = error.to_string();
-    let dump = text.split_once("Physical plan does not support logical expression ");
-    let message = match dump.and_then(|(_, dump)| dump.split('(').next()) {
-        Some("AggregateFunction") => {
-            "an aggregate is not allowed in another aggregate, GROUP BY or ON; use a subquery"
-        }
-        Some("WindowFunction") => {
-            "a window function is allowed only in SELECT, QUALIFY and ORDER BY, and not in an \
-             aggregate or another window function; use a subquery"
-        }
-        _ => return error,
+/// Rejects a misplaced aggregate or window function, for which DataFusion prints only a dump.
+fn check_placement(plan: &LogicalPlan) -> DfResult<TreeNodeRecursion> {
+    let (mut aggregates, mut windows) = match plan {
+        LogicalPlan::Aggregate(node) => (node.aggr_expr.len(), 0),
+        LogicalPlan::Window(node) => (0, node.window_expr.len()),
+        _ => (0, 0),
     };
-    DataFusionError::Plan(message.to_owned())
+    let mut check = |expr: &Expr| {
+        let (allowed, message) = match expr {
+            Expr::AggregateFunction(_) => (
+                &mut aggregates,
+                "an aggregate is not allowed in another aggregate, GROUP BY or ON",
+            ),
+            Expr::WindowFunction(_) => (
+                &mut windows,
+                "a window function is allowed only in SELECT, QUALIFY and ORDER BY, and not in an \
+                 aggregate or another window function",
+            ),
+            _ => return Ok(TreeNodeRecursion::Continue),
+        };
+        if *allowed == 0 {
+            return plan_err!("{message}; use a subquery");
+        }
+        *allowed -= 1;
+        Ok(TreeNodeRecursion::Continue)
+    };
+    plan.apply_expressions(|expr| expr.apply(&mut check))
 }
 
 /// The executions of one physical plan, so that a prepared statement gets new rows each time.

@@ -8,12 +8,11 @@ use lakewright_proto::{reasons, Error, ErrorCode};
 pub fn read_only(plan: &LogicalPlan) -> Result<(), Error> {
     let options =
         SQLOptions::new().with_allow_ddl(false).with_allow_dml(false).with_allow_statements(false);
-    options.verify_plan(plan).map_err(|e| read_only_error(&e.strip_backtrace()))
+    options.verify_plan(plan).map_err(|e| read_only_error(&e.message()))
 }
 
 /// Returns the error for a statement that is not a query.
 pub fn read_only_error(what: &str) -> Error {
-    let what = what.strip_prefix("Error during planning: ").unwrap_or(what);
     Error::new(
         ErrorCode::InvalidArgument,
         format!("{what}: Flight SQL is read-only; tables are written by connectors and packs (see `lakewright connector` and `lakewright pack`)"),

@@ -1,5 +1,11 @@
 //! Decorrelates `WITH RECURSIVE`. The work table gains the correlation keys, so that each row is
 //! extended only for the outer row that it belongs to.
+//!
+//! ```text
+//! Before: SELECT 1 AS n UNION ALL SELECT n + 1 FROM r WHERE n < outer.k
+//! After:  SELECT 1 AS n, k FROM <outer values>
+//!         UNION ALL SELECT n + 1, k FROM r JOIN <outer values> USING (k) WHERE n < k
+//! ```
 
 use std::sync::Arc;
 

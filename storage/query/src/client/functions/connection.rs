@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use arrow_schema::DataType::{self, Boolean, Float64, Int32, Int64, Utf8};
 use arrow_schema::TimeUnit;
-use datafusion::common::{exec_datafusion_err, exec_err, ScalarValue};
+use datafusion::common::{exec_datafusion_err, ScalarValue};
 use datafusion::error::Result as DfResult;
+use lakewright_proto::{invalid, reasons};
 
 use super::{as_integer, as_string, first, flag, from_end, number, one, text, Function};
 use crate::client::backend::Backend;
@@ -78,7 +79,9 @@ fn set_config(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<Scala
     let sizes =
         pending.iter().map(|(name, value, _)| name.len() + value.as_ref().map_or(0, String::len));
     if sizes.sum::<usize>() > MAX_PENDING_BYTES {
-        return exec_err!("set_config was given too much; the limit is {MAX_PENDING_BYTES} bytes");
+        let message =
+            format!("the values of set_config exceed the limit of {MAX_PENDING_BYTES} bytes");
+        return Err(external(invalid(message).because(reasons::STATEMENT_LIMIT, &[])));
     }
     text(shown)
 }

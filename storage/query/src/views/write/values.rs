@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
 use datafusion::sql::sqlparser::tokenizer::Token;
-use lakewright_proto::Error;
+use lakewright_proto::{reasons, Error};
 
 use crate::views::invalid;
 use crate::views::tokens::Tokens;
@@ -52,7 +52,8 @@ impl Values {
                     return Err(invalid(format!(
                         "too many values of the INSERT are not constants; the limit is \
                          {MAX_EXPRESSIONS}"
-                    )));
+                    ))
+                    .because(reasons::STATEMENT_LIMIT, &[]));
                 }
             }
             values.rows += 1;
