@@ -1,5 +1,6 @@
 //! Dependencies and shared state of the Flight SQL service.
 
+use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
 use arrow_array::RecordBatch;
@@ -80,8 +81,13 @@ pub trait ViewStore: Send + Sync + 'static {
         statement: &WriteStatement,
     ) -> Result<Draft, Error>;
 
-    /// Commits a transaction's changes.
-    async fn commit(&self, user: &SqlUser, draft: Draft) -> Result<(), Error>;
+    /// Commits a transaction's changes. Sets `is_final` once they may take effect.
+    async fn commit(
+        &self,
+        user: &SqlUser,
+        draft: Draft,
+        is_final: &AtomicBool,
+    ) -> Result<(), Error>;
 }
 
 /// The service's dependencies.

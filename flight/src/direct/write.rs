@@ -1,5 +1,6 @@
 //! The write transaction of a session.
 
+use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
 use lakewright_proto::Error;
@@ -36,8 +37,8 @@ impl SqlSession {
         Ok(())
     }
 
-    /// Commits the changes, or discards them if that fails.
-    pub async fn commit(&self) -> Result<(), Error> {
+    /// Commits the changes, or discards them if that fails. Sets `is_final` once they may take effect.
+    pub async fn commit(&self, is_final: &AtomicBool) -> Result<(), Error> {
         let draft = std::mem::take(&mut *self.caller.state.draft.lock());
         if draft.is_empty() {
             return Ok(());
@@ -45,6 +46,6 @@ impl SqlSession {
         let caller = self.current_caller()?;
         let _slot = self.service.running.begin(&caller, Uuid::new_v4())?;
         self.service.current.catch_up().await?;
-        self.service.view_store()?.commit(&caller, Arc::unwrap_or_clone(draft)).await
+        self.service.view_store()?.commit(&caller, Arc::unwrap_or_clone(draft), is_final).await
     }
 }

@@ -167,7 +167,8 @@ impl QuerySession {
             let is_model = self.is_in_model()?;
             client::rewrite(s, &self.state, is_postgres || is_model)
                 .map_err(|e| query_error(&e))?;
-            let is_strict = is_postgres && self.scope.session_settings.has_postgres_types();
+            let is_strict =
+                is_model || is_postgres && self.scope.session_settings.has_postgres_types();
             if is_strict {
                 dialect::disable_extensions(s);
             }

@@ -62,13 +62,16 @@ def test_failures_and_partial_runs_keep_the_other_models(ours: Tenant, tmp_path:
     project.run(ours, "run --select customers orders")
     project.model("orders", "table", f"select 1 / (id - 2) as order_id from {SOURCE}")
     project.model("growing", "incremental", f"select * from {SOURCE}")
+    project.model("aliased", "incremental", "{{ config(alias='other') }} select 1 as n")
+    hook = "{{ config(post_hook='create table if not exists runs (n int)') }}"
+    project.model("hooked", "table", f"{hook} select 1 as n")
     project.write("seeds/raw_payments.csv", f"id,order_id,method,amount\n1,1,{'x' * 13},1\n")
     config = "{{ config(unique_key='id', strategy='check', check_cols='all') }}"
     snapshot = f"{{% snapshot past %}}{config} select * from {SOURCE} {{% endsnapshot %}}"
     project.write("snapshots/past.sql", snapshot)
     project.run(ours, "build", succeeds=False)
     errors = project.errors()
-    assert errors.keys() == {"orders", "growing", "raw_payments", "past"}, errors
+    assert errors.keys() == {"orders", "growing", "aliased", "raw_payments", "past"}, errors
     assert "zero" in errors["orders"] and "<= 12" in errors["raw_payments"]
     assert "materialized view" in errors["growing"] and "__history" in errors["past"]
     assert [ours.content(name) for name in names] == before
@@ -81,8 +84,10 @@ def test_models_have_lineage_metrics_and_iceberg(ours: Tenant, tmp_path: Path) -
     project.write(
         "pack/metrics.yaml",
         "models: [{name: sales, table: gold.orders},"
+        " {name: people, table: gold.stg_shop__customers},"
         " {name: best, table: gold_finance.best_customers}]"
         "\nmetrics: [{name: sold, model: sales, expression: COUNT(order_id)},"
+        " {name: known, model: people, expression: COUNT(id)},"
         " {name: spent, model: best, expression: SUM(amount)}]",
     )
     node.cli("pack", "load", str(project.directory / "pack"), "--pin")
@@ -106,6 +111,9 @@ def test_models_have_lineage_metrics_and_iceberg(ours: Tenant, tmp_path: Path) -
     for command in ("lineage walk gold.customers", "explain row gold.customers id=2"):
         found = node.cli(*command.split()).stdout
         assert "silver.orders" in found and "silver.seed_raw_payments" in found, found
+    project.run(ours, "build --full-refresh --select +stg_shop__customers")
+    assert ours.sql("SELECT MEASURE(known) FROM metrics.people") == [(3,)]
+    assert "pack figures" in ours.error("DROP TABLE raw_customers CASCADE")
     assert "pack figures" in ours.error("DROP TABLE gold.orders CASCADE")
 
 

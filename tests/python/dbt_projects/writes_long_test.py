@@ -3,6 +3,7 @@
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import psycopg
 import pytest
 from cluster import Cluster
 from lake import Node, wait_until
@@ -11,12 +12,23 @@ from transactions.server import Server
 from dbt_projects.project import Database, Tenant
 
 TYPED = "CREATE TABLE t (a int2, b text, c float8, d timestamptz, e numeric(30, 10), f time)"
+NUMBERS = """SELECT sum(id) AS total, avg(id) AS mean, 7 AS n, sum(id::int) / 4 AS whole,
+    extract(month FROM date '2024-01-05') AS m, 1.00::numeric(12, 2) / 3 AS third,
+    '0.00000000000123'::numeric AS tiny FROM silver.orders"""
+QUOTIENTS = """CREATE TABLE t AS SELECT total / 4 AS a, round(mean) AS b, sum(n) OVER () / 2 AS c,
+    ceil(m / 3) AS d, round(third * 3000000, 2) AS e, tiny, tiny::text AS f, whole FROM s"""
 SCRIPTS = {
     "values": [
         TYPED,
         "INSERT INTO t VALUES (1, '', 0.1, '2024-03-10 02:30:00.000001+02', -1e-10, '01:02:03')",
         "INSERT INTO t (b, a) VALUES (' x ', 1 + 1), ('NULL', DEFAULT), (E'\\n', -3), ('{ }', 0)",
         "INSERT INTO t (c, d) VALUES ('-Infinity', '2024-01-01'::date), (1e300, NULL)",
+        "INSERT INTO t (a, b) VALUES (10.00, 1.50), (-2.5, 7), (1E+2, NULL)",
+    ],
+    "search_path": [
+        "CREATE SCHEMA s; SET search_path = s; CREATE TABLE orders AS SELECT 1 AS a",
+        "ALTER TABLE orders RENAME TO u",
+        "CREATE VIEW public.t AS SELECT a, id FROM s.u, silver.orders",
     ],
     "emptied": [TYPED, "INSERT INTO t VALUES (1)", "TRUNCATE t"],
     "renamed": ["CREATE TABLE s AS SELECT * FROM silver.orders", "ALTER TABLE s RENAME TO t"],
@@ -28,6 +40,8 @@ SCRIPTS = {
         "CREATE TABLE r (a int); INSERT INTO r VALUES (1), (2);"
         " CREATE TABLE s AS SELECT a * 2 AS b FROM r; CREATE MATERIALIZED VIEW t AS SELECT * FROM s"
     ],
+    "typed_through_a_table": [f"CREATE TABLE s AS {NUMBERS}", QUOTIENTS],
+    "typed_through_a_view": [f"CREATE VIEW s AS {NUMBERS}", QUOTIENTS],
     "outlives_its_source": [
         "CREATE TABLE t AS SELECT id::text, rank() OVER (ORDER BY id), 1 + 1 FROM silver.orders",
         "DROP TABLE silver.orders",
@@ -55,8 +69,13 @@ REFUSED = {
     "DROP TABLE orders": "view v",
     "DROP VIEW v; ALTER TABLE orders DROP status": "only change",
     "CREATE TABLE u AS SELECT * FROM t; TRUNCATE t": "COMMIT first",
+    "INSERT INTO t VALUES (2, 1); CREATE MATERIALIZED VIEW u AS SELECT 1 / (a - 2) FROM t": "zero",
+    "CREATE TABLE u (a int NOT NULL); INSERT INTO u VALUES (NULL)": "IS NOT NULL",
+    "CREATE TABLE u (a int); INSERT INTO u VALUES (0); CREATE TABLE w AS SELECT 1/a FROM u": "zero",
     "CREATE TABLE orders AS SELECT 1": "would hide",
     "CREATE TABLE u AS SELECT * FROM system.users": "admin",
+    "CREATE SCHEMA s; SET search_path = s; CREATE VIEW orders AS SELECT 1;"
+    " CREATE VIEW u AS SELECT * FROM orders": "in full",
     "CREATE TABLE nowhere.u (a int)": "does not exist",
     "CREATE TABLE u (a int REFERENCES t)": "not supported",
 }
@@ -82,14 +101,60 @@ def test_a_refused_statement_changes_nothing(ours: Tenant) -> None:
     assert ours.sql(seeds) and not ours.sql("DROP TABLE t CASCADE", seeds)
 
 
+def test_a_model_with_new_columns_is_never_read_as_empty(ours: Tenant) -> None:
+    ours.sql("CREATE TABLE t AS SELECT 1 AS a", "CREATE MATERIALIZED VIEW v AS SELECT a FROM t")
+    with ours.connect() as earlier:
+        earlier.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM t")
+        ours.sql("ALTER TABLE t RENAME TO t__dbt_backup; CREATE TABLE t AS SELECT 2 AS a, 3 AS b")
+        assert ours.sql("SELECT * FROM v") == [(2,)]
+        with pytest.raises(psycopg.errors.SerializationFailure):
+            earlier.execute("SELECT * FROM t")
+
+
+def test_a_pipeline_commits_as_a_whole(ours: Tenant) -> None:
+    with ours.connect() as connection:
+        connection.execute("CREATE TABLE t (a int UNIQUE)")
+        with pytest.raises(psycopg.Error, match="UNIQUE"):
+            connection.cursor().executemany("INSERT INTO t VALUES (%s)", [[1], [1]])
+        connection.cursor().executemany("INSERT INTO t VALUES (%s)", [[2], [3]])
+    assert ours.sql("SELECT a FROM t ORDER BY 1") == [(2,), (3,)]
+
+
+def test_a_commit_can_be_cancelled_only_before_it_takes_effect(ours: Tenant) -> None:
+    slow = "SELECT max(md5((a + n)::text)) FROM t, generate_series(1, {}) AS g (n)"
+    script = f"CREATE TABLE t AS SELECT 1 AS a; CREATE MATERIALIZED VIEW v AS {slow}"
+    exists = "SELECT 1 FROM pg_tables WHERE tablename = 't'"
+    assert ours.error("SET statement_timeout = '3s'", script.format(10**11)).startswith("57014")
+    assert not ours.sql(exists)
+    with ours.connect() as connection, ThreadPoolExecutor(1) as pool:
+        done = pool.submit(connection.execute, script.format(300_000))
+        # The view is built after the table has committed.
+        wait_until("the commit", lambda: done.done() or ours.sql(exists), 120)
+        connection.cancel()
+        done.result()
+    assert len(ours.sql("SELECT * FROM v")) == 1
+
+
+def test_a_renamed_table_keeps_its_lineage(ours: Tenant) -> None:
+    seed = "CREATE TABLE s (id int); INSERT INTO s VALUES ({})"
+    ours.sql(seed.format(2), "CREATE TABLE a AS SELECT * FROM orders")
+    ours.sql(
+        "ALTER TABLE a RENAME TO b", "ALTER TABLE s RENAME TO t", seed.format(3), "DROP TABLE s"
+    )
+    for table, source in (("gold.b", "silver.orders"), ("gold.t", "silver.seed_s")):
+        assert source in ours.node.cli("lineage", "walk", table).stdout
+        assert source in ours.node.cli("explain", "row", table, "id=2").stdout
+
+
 def test_an_erasure_reaches_tables_and_seeds(ours: Tenant) -> None:
     seed = "TRUNCATE s; INSERT INTO s VALUES ('ann@x.example'), ('bo@x.example')"
     ours.sql("CREATE TABLE s (email text)", seed)
     ours.sql("CREATE TABLE a AS SELECT reverse(email) AS r FROM s")
     ours.sql("CREATE TABLE b AS SELECT upper(r) AS u FROM a")
     ours.sql("CREATE MATERIALIZED VIEW c AS SELECT lower(u) FROM b")
+    ours.sql("CREATE TABLE old AS SELECT md5(lower) FROM c", "ALTER TABLE old RENAME TO d")
     ours.node.cli("erase", "run", "--subject", "ann@x.example", "--yes", timeout=600)
-    assert [len(ours.sql(f"SELECT * FROM {name}")) for name in "sabc"] == [1] * 4
+    assert [len(ours.sql(f"SELECT * FROM {name}")) for name in "sabcd"] == [1] * 5
     assert ours.sql(seed, "SELECT * FROM s") == [("bo@x.example",)]
 
 

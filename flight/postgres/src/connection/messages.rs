@@ -1,8 +1,10 @@
 //! The message loop of the simple and extended protocols.
 
-use std::future::Future;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use pgwire::api::Type;
 use pgwire::messages::data::{NoData, ParameterDescription};
@@ -20,7 +22,7 @@ use super::portal::Action;
 use super::prepared::Prepared;
 use super::settings::reported;
 use super::state::Connection;
-use super::write::dbt_model;
+use super::write::is_dbt_table;
 use crate::error::{Result, SqlError, SqlState};
 use crate::registry::Registration;
 use crate::statement::command::Command;
@@ -32,6 +34,9 @@ use crate::values::columns::Formats;
 
 /// How often an idle connection checks its token and the age of its cursors.
 const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+
+/// A statement's timeout, and whether it is too late to cancel the statement.
+type TimeLimit = Option<(Duration, Arc<AtomicBool>)>;
 
 impl Connection<'_> {
     /// Serves the client until it terminates or a fatal error occurs.
@@ -58,27 +63,34 @@ impl Connection<'_> {
                 }
                 exchange = Some(self.session.delay_shutdown());
             }
+            is_discarding &= !matches!(request.message, Frontend::Sync(_));
+            let commits =
+                self.status == TransactionStatus::Idle && !self.session.draft().is_empty();
             match request.message {
                 Frontend::Terminate(_) => return Ok(()),
-                Frontend::Sync(_) => {
-                    is_discarding = false;
-                    self.ready().await?;
-                }
+                Frontend::Sync(_) if !commits => self.ready().await?,
                 Frontend::Flush(_) => self.out.flush().await?,
                 Frontend::CopyData(_) | Frontend::CopyDone(_) | Frontend::CopyFail(_) => {}
                 _ if is_discarding => {}
                 _ => {
+                    let is_final = Arc::clone(&self.is_final);
+                    is_final.store(false, Ordering::Relaxed);
+                    let cancel = async {
+                        while key.cancelled.changed().await.is_ok()
+                            && is_final.load(Ordering::Relaxed)
+                        {}
+                    };
                     let handled = tokio::select! {
                         biased;
-                        _ = key.cancelled.changed() => Err(cancelled("user request")),
+                        () = cancel => Err(cancelled("user request")),
                         handled = self.handle(request).boxed() => handled,
                         error = reader.disconnected() => Err(error),
                     };
                     if let Err(error) = handled {
-                        is_discarding = !is_simple;
+                        is_discarding = !ends_exchange;
                         self.fail(error).await?;
                     }
-                    if is_simple {
+                    if ends_exchange {
                         self.ready().await?;
                     }
                     self.out.flush_if_full().await?;
@@ -122,7 +134,7 @@ impl Connection<'_> {
     }
 
     async fn ready(&mut self) -> Result<()> {
-        self.is_in_script = false;
+        (self.is_in_script, self.is_last, self.is_dbt_table) = (false, false, false);
         if self.status == TransactionStatus::Idle {
             self.finish_transaction(true);
         }
@@ -144,16 +156,21 @@ impl Connection<'_> {
         if !request.is_utf8 {
             return Err(SqlState::INVALID_CHARACTER.error("the statement is not valid UTF-8"));
         }
-        let limit = self.session.options().statement_timeout();
+        let limit = self.time_limit();
         match request.message {
             Frontend::Query(message) => self.on_query(&message.query).boxed().await,
             Frontend::Parse(message) => within(limit, self.on_parse(message).boxed()).await,
             Frontend::Bind(message) => within(limit, self.on_bind(message).boxed()).await,
             Frontend::Describe(message) => within(limit, self.on_describe(message).boxed()).await,
             Frontend::Execute(message) => within(limit, self.on_execute(message).boxed()).await,
+            Frontend::Sync(_) => within(limit, self.autocommit().boxed()).await,
             Frontend::Close(message) => self.on_close(message),
             _ => Err(SqlState::PROTOCOL_VIOLATION.fatal("unexpected message")),
         }
+    }
+
+    fn time_limit(&self) -> TimeLimit {
+        Some((self.session.options().statement_timeout()?, Arc::clone(&self.is_final)))
     }
 
     async fn on_query(&mut self, script: &str) -> Result<()> {
@@ -165,14 +182,16 @@ impl Connection<'_> {
             return self.out.send(&EmptyQueryResponse::new());
         }
         self.is_in_script = statements.len() > 1;
-        self.dbt_model = dbt_model(script);
-        for sql in statements {
-            let limit = self.session.options().statement_timeout();
+        self.is_dbt_table = is_dbt_table(script);
+        for (at, sql) in statements.iter().enumerate() {
+            self.is_last = at + 1 == statements.len();
+            self.is_final.store(false, Ordering::Relaxed);
+            let limit = self.time_limit();
             let done = within(limit, self.run_simple(sql).boxed()).await;
             done.map_err(|e| e.within(sql, start_of(sql, script)))?;
             tokio::task::consume_budget().await;
         }
-        let limit = self.session.options().statement_timeout();
+        let limit = self.time_limit();
         within(limit, self.autocommit().boxed()).await
     }
 
@@ -292,9 +311,12 @@ fn cancelled(cause: &str) -> SqlError {
     SqlState::QUERY_CANCELED.error(format!("canceling statement due to {cause}"))
 }
 
-async fn within(limit: Option<Duration>, work: impl Future<Output = Result<()>>) -> Result<()> {
-    match limit {
-        Some(limit) => timeout(limit, work).await.map_err(|_| cancelled("statement timeout"))?,
-        None => work.await,
+async fn within(limit: TimeLimit, mut work: BoxFuture<'_, Result<()>>) -> Result<()> {
+    let Some((limit, is_final)) = limit else { return work.await };
+    let timed = timeout(limit, &mut work).await;
+    match timed {
+        Ok(done) => done,
+        Err(_) if is_final.load(Ordering::Relaxed) => work.await,
+        Err(_) => Err(cancelled("statement timeout")),
     }
 }

@@ -1,6 +1,7 @@
 //! The state of an authenticated connection, with the limits on what it holds.
 
 use std::collections::HashMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -48,8 +49,12 @@ pub(crate) struct Connection<'a> {
     pub(super) status: TransactionStatus,
     /// Whether a simple query with several statements is running. They share a transaction.
     pub(super) is_in_script: bool,
-    /// The dbt model for which the last simple query was sent.
-    pub(super) dbt_model: Option<String>,
+    /// Whether the running statement is the last of a simple query.
+    pub(super) is_last: bool,
+    /// Whether dbt sent the running simple query to create the table of a model.
+    pub(super) is_dbt_table: bool,
+    /// Set once the running statement may have committed. It then cannot be cancelled.
+    pub(super) is_final: Arc<AtomicBool>,
     /// The options after login, which `RESET` restores.
     pub(super) defaults: Options,
     /// The options without the effects of `SET LOCAL`.
@@ -70,7 +75,9 @@ impl<'a> Connection<'a> {
             cursor_lifetime,
             status: TransactionStatus::Idle,
             is_in_script: false,
-            dbt_model: None,
+            is_last: false,
+            is_dbt_table: false,
+            is_final: Arc::default(),
             defaults: session.options(),
             on_commit: session.options(),
             start: Checkpoint {

@@ -7,11 +7,13 @@ use super::settings::current;
 use super::state::Connection;
 use crate::error::{Result, SqlError, SqlState};
 
-/// Returns the model that the comment before a statement of dbt names.
-pub(super) fn dbt_model(sql: &str) -> Option<String> {
-    let (comment, _) = sql.strip_prefix(r#"/* {"app": "dbt""#)?.split_once("*/")?;
-    let (id, _) = comment.split_once(r#""node_id": "model."#)?.1.split_once('"')?;
-    id.split('.').nth(1).map(str::to_owned)
+/// Returns whether dbt creates the table of a model. Unlike a hook, its macro writes two spaces.
+pub(super) fn is_dbt_table(sql: &str) -> bool {
+    let parts = sql.strip_prefix(r#"/* {"app": "dbt""#).and_then(|rest| rest.split_once("*/"));
+    parts.is_some_and(|(comment, sql)| {
+        comment.contains(r#""node_id": "model."#)
+            && (sql.contains("create  table \"") || sql.contains("create unlogged table \""))
+    })
 }
 
 impl Connection<'_> {
@@ -21,7 +23,9 @@ impl Connection<'_> {
             return Err(SqlState::READ_ONLY.error("cannot write in a read-only transaction"));
         }
         // dbt builds other models under a temporary name. This one would fail from its second run.
-        if statement.new_table().is_some_and(|name| self.dbt_model.as_deref() == Some(name)) {
+        if self.is_dbt_table
+            && statement.new_table().is_some_and(|name| !name.ends_with("__dbt_tmp"))
+        {
             let message = format!("incremental models are not supported: {IN_PLACE_HINT}");
             return Err(SqlState::NOT_SUPPORTED.error(message));
         }
@@ -39,7 +43,7 @@ impl Connection<'_> {
             let message = format!("stored rows are computed in UTC, not in time zone {zone}");
             self.out.notice("WARNING", &SqlState::SUCCESS.error(message))?;
         }
-        if !self.is_in_script {
+        if self.is_last {
             self.autocommit().await?;
         }
         self.out.complete(tag)
@@ -48,7 +52,7 @@ impl Connection<'_> {
     /// Commits the changes that were made outside a transaction block.
     pub(super) async fn autocommit(&mut self) -> Result<()> {
         if self.status == TransactionStatus::Idle {
-            self.session.commit().await?;
+            self.session.commit(&self.is_final).await?;
         }
         Ok(())
     }

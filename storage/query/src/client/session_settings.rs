@@ -41,7 +41,7 @@ impl SessionSettings {
     }
 
     /// Returns the schemas that `search_path` lists, which need not exist.
-    pub(super) fn listed_schemas(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn listed_schemas(&self) -> impl Iterator<Item = &str> {
         self.settings.get("search_path").into_iter().flat_map(|path| path.split(", "))
     }
 

@@ -10,6 +10,7 @@ use futures::FutureExt as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
+use lakewright_sql::typing::PG_TYPE;
 use lakewright_storage::paths::validate_table;
 use lakewright_storage::table::evolve::widens;
 use lakewright_storage::table::schemas::gold_columns;
@@ -75,23 +76,29 @@ impl QuerySession {
         Ok(ViewChange { views, drops, builds })
     }
 
+    /// Returns the relations that metrics read, as the name of a pack and a key.
+    pub(super) fn metric_inputs(&self) -> Result<Vec<(String, String)>, Error> {
+        let mut inputs = Vec::new();
+        for model in &self.definitions()?.models {
+            let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
+            for (schema, name) in joined.chain([(&model.schema, &model.table)]) {
+                inputs.push((model.origin.pack.clone(), key(schema.as_deref(), base(name))));
+            }
+        }
+        Ok(inputs)
+    }
+
     /// Fails if a metric that reads one of the `changed` models could no longer be planned.
     async fn check_metrics_of(&self, views: &Views, changed: &[String]) -> Result<(), Error> {
         if views.project.is_none() {
             return Ok(());
         }
-        let mut packs = BTreeSet::new();
-        for model in &self.definitions()?.models {
-            let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
-            let mut tables = joined.chain([(&model.schema, &model.table)]);
-            if tables.any(|(schema, name)| changed.contains(&key(schema.as_deref(), base(name)))) {
-                packs.insert(model.origin.pack.clone());
-            }
-        }
+        let mut inputs = self.metric_inputs()?;
+        inputs.retain(|(_, key)| changed.contains(key));
         let mut session = self.among(views.clone());
         session.scope.views.is_checking = true;
         for pack in self.packs()?.iter() {
-            if !packs.contains(pack.pack.name()) {
+            if inputs.iter().all(|(name, _)| name != pack.pack.name()) {
                 continue;
             }
             if let Some(fault) = session.check_metrics(pack).await?.first() {
@@ -114,7 +121,9 @@ impl QuerySession {
                 && self.relations_in(&view.sql, None).await?
                     != after.relations_in(&view.sql, None).await?
             {
-                let message = format!("gold.{name} would hide a table from view {reader}; write {hidden} there in full");
+                let message = format!(
+                    "gold.{name} would hide a table from view {reader}; write {hidden} there in full"
+                );
                 return Err(Error::new(ErrorCode::AlreadyExists, message));
             }
         }
@@ -161,7 +170,10 @@ impl QuerySession {
         }
         let types = session.schema(&planned).await?;
         let positions = positions(&view, planned.plan().schema())?;
-        for ((_, kind), at) in view.columns.iter_mut().zip(positions) {
+        view.type_names.clear();
+        for ((column, kind), at) in view.columns.iter_mut().zip(positions) {
+            let named = types.field(at).metadata().get(PG_TYPE).filter(|_| view.model.is_some());
+            view.type_names.extend(named.map(|of| (column.clone(), of.clone())));
             *kind = types.field(at).data_type().to_string();
         }
         // Metrics and searches read tables that the text does not name.
@@ -249,12 +261,13 @@ impl QuerySession {
         let (mut found, mut scope) = (BTreeSet::new(), self.scope.clone());
         scope.search = search(first);
         for named in self.state.resolve_table_references(&statement).map_err(|e| query_error(&e))? {
-            if let Some((key, _)) = scope.view_named(named.schema(), named.table())? {
+            let schema = named.schema().or(scope.listed_schema_of(named.table())?);
+            if let Some((key, _)) = scope.view_named(schema, named.table())? {
                 found.insert(format!("gold.{key}"));
                 continue;
             }
             let table = base(named.table());
-            let schema = match named.schema().filter(|schema| *schema != "public") {
+            let schema = match schema.filter(|schema| *schema != "public") {
                 Some(schema) => schema,
                 None => self.layer_of(table, first)?.unwrap_or(Layer::Gold).as_str(),
             };

@@ -74,9 +74,11 @@ impl QuerySession {
         sql: &str,
         by: &Author,
     ) -> Result<BTreeSet<String>, Error> {
-        let session = self.among(views.clone());
+        let mut session = self.among(views.clone());
+        let meant = session.relations_in(sql, by.first).await?;
+        session.scope.session_settings = Arc::default();
         let reads = session.relations_in(sql, None).await?;
-        if let Some(other) = session.relations_in(sql, by.first).await?.difference(&reads).next() {
+        if let Some(other) = meant.difference(&reads).next() {
             return Err(invalid(format!(
                 "views use the default search path; write {other} in full"
             )));
@@ -146,7 +148,7 @@ impl QuerySession {
                 }
             }
         }
-        views.remove(&names, drop.cascade, by)
+        views.remove(&names, drop.cascade, by).map(|_| ())
     }
 }
 
@@ -164,6 +166,7 @@ impl SavedView {
             table: None,
             description: String::new(),
             comments: BTreeMap::new(),
+            type_names: BTreeMap::new(),
             pending: None,
         }
     }
@@ -186,13 +189,13 @@ impl SavedView {
 }
 
 impl Views {
-    /// Removes views, and with `cascade` the views that read them.
+    /// Removes views, and with `cascade` the views that read them, which it returns.
     pub(super) fn remove(
         &mut self,
         names: &BTreeSet<String>,
         cascade: bool,
         by: &Author,
-    ) -> Result<(), Error> {
+    ) -> Result<BTreeSet<String>, Error> {
         let mut readers = &self.readers_of(names) - names;
         readers.retain(|name| self.all.get(name).is_some_and(|view| !view.is_table()));
         if !readers.is_empty() && !cascade {
@@ -206,7 +209,7 @@ impl Views {
         for name in names.union(&readers) {
             self.all.remove(name).map_or(Ok(()), |view| by.require_owner(name, &view))?;
         }
-        Ok(())
+        Ok(readers)
     }
 }
 

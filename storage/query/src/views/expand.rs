@@ -92,6 +92,11 @@ impl QuerySession {
                 false => Ok(None),
             };
         };
+        // A build reads materialized views at the versions of its round.
+        if !own.is_checking && (view.is_table() || !self.scope.overlay.is_in_mart()) {
+            let stored = view.stored_as(&key).filter(|_| view.is_model());
+            stored.map_or(Ok(()), |table| self.require_in_snapshot(table))?;
+        }
         match view.stored_as(&key) {
             _ if own.is_checking && view.materialized => Ok(Some(stand_in(&key, &view))),
             Some(table) if is_gold && table == name => Ok(None),
@@ -106,6 +111,20 @@ impl QuerySession {
                 self.expand(&key, &view).await.map(Some).map_err(|e| within(&key, &e))
             }
         }
+    }
+
+    /// Fails if a model's table is newer than the snapshot, in which it would appear to be empty.
+    fn require_in_snapshot(&self, name: &str) -> Result<(), Error> {
+        let Some(table) = self.scope.find(Layer::Gold, name)? else { return Ok(()) };
+        let version = self.scope.overlay.version_of(&table, self.scope.version);
+        if table.version > version
+            && self.scope.catalog.view().table_snapshot(&table, Some(version))?.files.is_empty()
+        {
+            let message =
+                format!("{name} was created after this transaction's snapshot; try again");
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        Ok(())
     }
 
     /// Returns the columns that `*` omits, if a name refers to a view.

@@ -52,6 +52,19 @@ impl Scope {
         self.overlay.pack.as_ref().is_some_and(|own| own.pack.name() != PinViews::PACK)
     }
 
+    /// Returns the first schema that the session's `search_path` lists and that has this relation.
+    pub(super) fn listed_schema_of(&self, name: &str) -> Result<Option<&str>, Error> {
+        for schema in self.session_settings.listed_schemas() {
+            let layer = SEARCH.into_iter().find(|layer| layer.as_str() == schema);
+            if self.view_named(Some(schema), name)?.is_some()
+                || self.locate(layer.as_slice(), name)?.is_some()
+            {
+                return Ok(Some(schema));
+            }
+        }
+        Ok(None)
+    }
+
     /// Returns the key and definition of the view that a name refers to.
     pub(crate) fn view_named(
         &self,

@@ -7,6 +7,7 @@ use arrow_array::RecordBatch;
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::PinViews;
 use lakewright_proto::{quote, Error, ErrorCode, UserId};
+use lakewright_sql::typing::PG_TYPE;
 use lakewright_storage::pack::{Mart, MARTS};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -51,6 +52,9 @@ pub struct SavedView {
     /// The comments by column.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) comments: BTreeMap<String, String>,
+    /// The PostgreSQL types of a model's columns, where the Arrow type implies another.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) type_names: BTreeMap<String, String>,
     /// The rows that the open transaction has yet to store.
     #[serde(skip)]
     pub(super) pending: Option<Pending>,
@@ -134,10 +138,10 @@ impl SavedView {
     /// Returns the view's columns.
     pub(crate) fn schema(&self) -> SchemaRef {
         let field = |(name, kind): &(String, String)| {
-            let comment =
-                self.comments.get(name).map(|text| ("description".to_owned(), text.clone()));
+            let metadata = [("description", &self.comments), (PG_TYPE, &self.type_names)]
+                .map(|(key, values)| Some((key.to_owned(), values.get(name)?.clone())));
             Field::new(name, kind.parse().unwrap_or(DataType::Null), true)
-                .with_metadata(comment.into_iter().collect())
+                .with_metadata(metadata.into_iter().flatten().collect())
         };
         Arc::new(Schema::new(self.columns.iter().map(field).collect::<Vec<_>>()))
     }
@@ -208,7 +212,7 @@ impl Views {
         let [a, b] = [self, other].map(|views| {
             let v = views.all.get(key)?;
             let kind = (v.materialized, v.is_table(), v.postgres_division);
-            Some((kind, &v.sql, &v.columns, &v.renamed_from, &v.reads))
+            Some((kind, &v.sql, &v.columns, &v.type_names, &v.renamed_from, &v.reads))
         });
         a == b
     }

@@ -272,7 +272,7 @@ impl AdminService {
     ) -> Result<pb::PlanPackResponse, Error> {
         if let Some(change) = Box::pin(self.restored_views(tenant, pack)).await? {
             let action = format!("restore views from pack {}", pack.pack.hash());
-            Box::pin(self.pin_views(by, tenant, &change, Vec::new(), action)).await?;
+            Box::pin(self.pin_views(by, tenant, &change, action)).await?;
             if let Some(by) = stores {
                 self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
             }

@@ -73,9 +73,20 @@ impl AdminService {
         by: &Requester,
         tenant: TenantId,
         change: &ViewChange,
-        tables: Vec<TableBuild>,
         action: String,
     ) -> Result<(), Error> {
+        let command = self.prepare_pin(tenant, change, Vec::new(), action).boxed().await?;
+        self.commit_pin(by, change, command).boxed().await
+    }
+
+    /// Builds the materialized views of a change, and returns the command that commits it.
+    pub(super) async fn prepare_pin(
+        &self,
+        tenant: TenantId,
+        change: &ViewChange,
+        tables: Vec<TableBuild>,
+        action: String,
+    ) -> Result<PinViews, Error> {
         if tenant == self.services().cluster.system_tenant {
             return Err(invalid(
                 "the system tenant cannot have views, because its packs are shared",
@@ -94,20 +105,29 @@ impl AdminService {
         let changed = change.builds.iter().filter(|name| !later.contains(*name)).cloned().collect();
         let staging =
             Staging { tenant, pack: Arc::clone(&pack), changed, dropped: change.drops.clone() };
-        let builds = self.stage(staging, "view").await?;
-        let staged: Vec<String> = builds.iter().map(|build| build.spec.name.clone()).collect();
-        let command = PinViews {
-            builds,
+        Ok(PinViews {
+            builds: self.stage(staging, "view").await?,
             tables,
             tenant,
             pack: new_record(&pack, tenant),
             replaces: change.views.hash.clone(),
             action,
             drops: change.drops.clone(),
-        };
+        })
+    }
+
+    /// Commits a prepared change, and builds the views that had to wait for it.
+    pub(super) async fn commit_pin(
+        &self,
+        by: &Requester,
+        change: &ViewChange,
+        command: PinViews,
+    ) -> Result<(), Error> {
+        let (tenant, hash) = (command.tenant, command.pack.hash.clone());
+        let staged: Vec<String> = command.builds.iter().map(|b| b.spec.name.clone()).collect();
         self.make(by, Command::PinViews(command)).await?;
         for name in &change.builds {
-            let built_by = staged.contains(name).then_some(pack.pack.hash());
+            let built_by = staged.contains(name).then_some(hash.as_str());
             if let Err(e) = self.finish_view(tenant, name, built_by).boxed().await {
                 // The change has committed, and the mart job retries and reports this build.
                 tracing::warn!(view = name, error = %e, "cannot build a changed view; will retry");
@@ -281,6 +301,6 @@ impl AdminService {
         let mut change = session.check_views(&before, views).await?;
         // The tables may still be rebuilding, so the mart job builds the views.
         change.builds.clear();
-        self.pin_views(&"node".into(), tenant, &change, Vec::new(), "update views".to_owned()).await
+        self.pin_views(&"node".into(), tenant, &change, "update views".to_owned()).await
     }
 }

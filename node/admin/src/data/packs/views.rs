@@ -1,6 +1,7 @@
 //! Executes view statements by pinning a new version of the tenant's pack of views.
 
 use std::collections::HashMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -70,8 +71,13 @@ impl ViewStore for ViewEndpoint {
         Ok(new)
     }
 
-    async fn commit(&self, user: &SqlUser, draft: Draft) -> Result<(), Error> {
-        self.commit_draft(&self.writer(user)?, draft).boxed().await
+    async fn commit(
+        &self,
+        user: &SqlUser,
+        draft: Draft,
+        is_final: &AtomicBool,
+    ) -> Result<(), Error> {
+        self.commit_draft(&self.writer(user)?, draft, is_final).boxed().await
     }
 }
 
@@ -197,8 +203,6 @@ impl ViewEndpoint {
         if change.views.all == before.all {
             return Ok(());
         }
-        self.admin
-            .pin_views(&by.email.as_str().into(), by.tenant_id, &change, Vec::new(), action)
-            .await
+        self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await
     }
 }

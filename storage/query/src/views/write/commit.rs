@@ -69,6 +69,26 @@ impl Views {
         self.all.iter().filter(|(_, view)| is_unbuilt(view)).map(|(key, _)| key.clone()).collect()
     }
 
+    /// Returns the new and refreshed materialized views that read one of those tables.
+    pub fn waiting(&self) -> BTreeSet<String> {
+        let mut keys = self.readers_of(&self.unbuilt().into_iter().collect());
+        keys.retain(|key| self.all[key].is_mart() && self.all[key].pending.is_some());
+        keys
+    }
+
+    /// Returns the key that a renamed table has until the commit.
+    pub fn former_key(&self, key: &str) -> Option<&str> {
+        let Some(Pending::Copy(from)) = &self.all.get(key)?.pending else { return None };
+        Some(from.as_str())
+    }
+
+    /// Renames the table that this version builds, unless its query reads the new name.
+    pub fn building(mut self, key: &str) -> Option<Self> {
+        let former = self.project.as_mut()?.builds.replace(key.to_owned())?;
+        let table = self.all.remove(&former)?;
+        self.all.insert(key.to_owned(), table).is_none().then_some(self)
+    }
+
     /// Returns the Silver tables of all seeds.
     pub fn seeds(&self) -> BTreeSet<String> {
         self.all.values().filter_map(|view| view.table.as_ref()?.seed.clone()).collect()
@@ -81,10 +101,17 @@ impl Views {
         key: &str,
         column_name: fn(&str) -> String,
     ) -> Result<Option<Seed>, Error> {
+        // A renamed table keeps its seed, whose name is then not free.
+        let (mut table, is_renamed) = (hashed("seed", key), self.former_key(key).is_some());
+        let others = self.all.iter().filter(|(other, _)| *other != key);
+        let taken: Vec<_> = others.filter_map(|(_, v)| v.table.as_ref()?.seed.as_ref()).collect();
+        while taken.contains(&&table) {
+            table = hashed("seed", &table);
+        }
         let Some(view) = self.all.get_mut(key).map(Arc::make_mut) else { return Ok(None) };
         let (revision, mut seed) = (Uuid::new_v4().simple().to_string(), None);
         if !view.inserted().is_empty() {
-            let ((names, types), table) = (view.declared(key)?, hashed("seed", key));
+            let (names, types) = view.declared(key)?;
             let mut columns = vec![LOAD_COLUMN.to_owned()];
             for name in &names {
                 let mut column = column_name(name);
@@ -107,7 +134,10 @@ impl Views {
             seed = Some(Seed { table, rows });
         }
         let table = view.table.get_or_insert_default();
-        (table.revision, table.seed) = (revision, seed.as_ref().map(|seed| seed.table.clone()));
+        table.revision = revision;
+        if !is_renamed {
+            table.seed = seed.as_ref().map(|seed| seed.table.clone());
+        }
         Ok(seed)
     }
 
@@ -160,19 +190,33 @@ impl QuerySession {
         })
     }
 
-    /// Checks the constraints of a table in the session's draft, and that its seed is its own.
-    pub fn verify_table<'a>(&'a self, key: &'a str) -> BoxFuture<'a, Result<(), Error>> {
+    /// Checks the constraints on the rows that were inserted into the session's draft.
+    pub fn verify_inserted(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
-            let table = self.views()?.all.get(key).and_then(|view| view.table.clone());
-            let SavedTable { constraints, seed, revision, .. } = table.unwrap_or_default();
-            if let Some(seed) = seed {
-                let sql =
-                    format!("SELECT 1 FROM silver.{seed} WHERE {LOAD_COLUMN} <> '{revision}'");
-                if self.has_rows(&sql).await? {
-                    return Err(super::conflict(key));
+            let views = self.views()?;
+            for (key, view) in &views.all {
+                if let (Some(table), [_, ..]) = (&view.table, view.inserted()) {
+                    self.verify(key, &table.constraints).await?;
                 }
             }
-            self.verify(key, &constraints).await
+            Ok(())
+        })
+    }
+
+    /// Checks the constraints of a table in the session's draft, or that its seed is its own.
+    pub fn verify_table<'a>(&'a self, key: &'a str) -> BoxFuture<'a, Result<(), Error>> {
+        Box::pin(async move {
+            let views = self.views()?;
+            let table = views.all.get(key).and_then(|view| view.table.clone());
+            let SavedTable { constraints, seed, revision, .. } = table.unwrap_or_default();
+            let Some(seed) = seed.filter(|_| views.former_key(key).is_none()) else {
+                return self.verify(key, &constraints).await;
+            };
+            let sql = format!("SELECT 1 FROM silver.{seed} WHERE {LOAD_COLUMN} <> '{revision}'");
+            match self.has_rows(&sql).await? {
+                true => Err(super::conflict(key)),
+                false => Ok(()),
+            }
         })
     }
 
@@ -240,9 +284,24 @@ impl QuerySession {
                 views.all.retain(|key, _| !broken.contains(key));
                 readers = &readers - &broken;
             }
+            // A full refresh drops a model with its readers and creates it again. Metrics need theirs.
+            for (_, key) in self.metric_inputs()? {
+                let sources = old.sources(&key);
+                let mut lost: Vec<&str> =
+                    sources.iter().filter_map(|read| read.strip_prefix("gold.")).collect();
+                lost.push(&key);
+                lost.retain(|key| old.all.contains_key(*key) && !views.all.contains_key(*key));
+                if lost.iter().all(|key| draft.cascaded.contains(*key)) {
+                    for key in lost {
+                        views.all.insert(key.to_owned(), Arc::clone(&old.all[key]));
+                        readers.insert(key.to_owned());
+                    }
+                }
+            }
             views.project.get_or_insert_default().replaceable.extend(readers.iter().cloned());
             let mut change = self.check_views(old, views).boxed().await?;
-            refreshed.extend(change.builds.drain(..).filter(|key| !readers.contains(key)));
+            change.builds.retain(|key| !readers.contains(key) || change.drops.contains(key));
+            refreshed.extend(change.builds.drain(..));
             change.builds = change.views.in_order(refreshed);
             let action = describe(old, &change.views, draft);
             Ok((change, action))

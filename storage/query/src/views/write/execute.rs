@@ -140,7 +140,7 @@ impl Execution<'_> {
                 self.reader.insert((&key, &mut table), columns, source).boxed().await?;
                 self.put(key.clone(), table);
                 if let Source::Query(sql) = source {
-                    self.planner.default_reads(&self.views, sql, self.by).await?;
+                    self.reader.default_reads(&self.views, sql, self.by).await?;
                     self.planner.check_view(&mut self.views, &key).boxed().await?;
                 }
             }
@@ -214,6 +214,7 @@ impl Execution<'_> {
 
     fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<Found>, Error> {
         let (scope, (schema, name)) = (&self.reader.scope, written.split(&self.reader.slug)?);
+        let schema = schema.or(scope.listed_schema_of(name)?);
         if let Some((key, view)) = scope.view_named(schema, name)? {
             return Ok(Some(Found::Saved(key, view)));
         }
@@ -273,7 +274,10 @@ impl Execution<'_> {
         table: Option<(&Columns, bool)>,
     ) -> Result<(), Error> {
         let (schema, name) = create.name.split(&self.reader.slug)?;
-        let schema = schema.unwrap_or("gold");
+        let settings = Arc::clone(&self.reader.scope.session_settings);
+        let first = settings.listed_schemas().find(|schema| self.has_schema(schema));
+        let first = first.filter(|schema| !is_builtin(schema) && *schema != "public");
+        let schema = schema.or(first).unwrap_or("gold");
         let (key, old) = self.place(schema, name)?;
         let is_temporary = table.is_some_and(|(_, is_temporary)| is_temporary);
         match &old {
@@ -297,6 +301,7 @@ impl Execution<'_> {
             }
             view.table = Some(SavedTable { types, constraints, ..SavedTable::default() });
         }
+        self.reader.default_reads(&self.views, &view.sql, self.by).await?;
         self.planner
             .define(&mut self.views, (&key, view), &create.columns, self.by)
             .boxed()
@@ -322,7 +327,8 @@ impl Execution<'_> {
                 None => {}
             }
         }
-        self.views.remove(&keys, drop.cascade, self.by)
+        self.draft.cascaded.extend(self.views.remove(&keys, drop.cascade, self.by)?);
+        Ok(())
     }
 
     fn rename(&mut self, old: String, view: &SavedView, name: &str) -> Result<(), Error> {

@@ -38,6 +38,8 @@ pub struct Draft {
     schemas: BTreeMap<String, bool>,
     /// The keys of dbt's backups, by the key that they had before.
     backups: BTreeMap<String, String>,
+    /// The keys of the views that `CASCADE` has dropped.
+    cascaded: BTreeSet<String>,
     /// A change to a Silver table, which is then the only one.
     pub silver: Option<(String, TableEdit)>,
 }

@@ -113,9 +113,9 @@ impl WriteStatement {
         tag.to_owned()
     }
 
-    /// Returns the unqualified name of the table that the statement creates.
+    /// Returns the unqualified name of the permanent table that the statement creates.
     pub fn new_table(&self) -> Option<&str> {
-        let Write::CreateTable { create, .. } = &self.0 else { return None };
+        let Write::CreateTable { create, is_temporary: false, .. } = &self.0 else { return None };
         create.name.0.last().map(String::as_str)
     }
 
