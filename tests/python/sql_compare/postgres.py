@@ -11,7 +11,8 @@ import psycopg
 
 from lake import wait_until
 
-SETTINGS = {"listen_addresses": "", "timezone": "UTC", "fsync": "off", "max_connections": "20", "jit": "off"}
+# Memoize would reuse the result of `random()` once a table has been analyzed.
+SETTINGS = {"listen_addresses": "", "timezone": "UTC", "fsync": "off", "max_connections": "20", "jit": "off", "enable_memoize": "off"}
 
 
 @contextlib.contextmanager

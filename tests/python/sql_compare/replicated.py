@@ -66,9 +66,9 @@ class ListenerSides(Sides):
 
     def fetch(self, connection: psycopg.Connection, sql: str) -> list[list]:
         cursor = connection.execute(sql, prepare=False)
-        self.types[connection] = [
-            re.sub(r"\(.*\)", "", column.type_display) for column in cursor.description
-        ]
+        names = (re.sub(r"\(.*\)", "", column.type_display) for column in cursor.description)
+        # Clients decode both alike, and PostgreSQL's choice depends on the order of the operands.
+        self.types[connection] = [name.replace("varchar", "text") for name in names]
         return [[plain(value) for value in row] for row in cursor]
 
     def expected(self, sql: str) -> list[list]:
