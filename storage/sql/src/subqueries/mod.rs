@@ -69,6 +69,17 @@ pub(crate) fn expose_sort_references(plan: LogicalPlan) -> DfResult<LogicalPlan>
     .data()
 }
 
+/// Returns whether a call has a subquery in a sort key that must remain equal to its argument.
+fn sorts_distinct_by_subquery(call: &Expr) -> bool {
+    match call {
+        Expr::Alias(alias) => sorts_distinct_by_subquery(&alias.expr),
+        Expr::AggregateFunction(call) => {
+            call.params.distinct && call.params.order_by.iter().any(|key| has_subquery(&key.expr))
+        }
+        _ => false,
+    }
+}
+
 /// The rewriter, with a counter for generated table names.
 struct Unnest {
     named: usize,
@@ -111,7 +122,10 @@ impl Unnest {
                 let columns = schema.columns();
                 let aggregates = columns.len().saturating_sub(aggr_expr.len());
                 let group_expr = self.embed_all(group_expr, &mut input, &columns)?;
-                let aggr_expr = self.embed_all(aggr_expr, &mut input, &columns[aggregates..])?;
+                let aggr_expr = match aggr_expr.iter().any(sorts_distinct_by_subquery) {
+                    true => self.embed_calls(aggr_expr, &mut input, &columns[aggregates..])?,
+                    false => self.embed_all(aggr_expr, &mut input, &columns[aggregates..])?,
+                };
                 Ok(LogicalPlan::Aggregate(Aggregate::try_new(
                     Arc::new(input),
                     group_expr,

@@ -26,6 +26,8 @@ SELECT * FROM (SELECT 'a' AS kind, count(*) FROM sale UNION ALL SELECT 'b', coun
 SELECT status, paid, count(*) FROM (SELECT * FROM sale WHERE status = 'won' OFFSET 0) s
   GROUP BY ROLLUP (status, paid) ORDER BY 1, 2, 3;
 SELECT qty, count(*) FROM (SELECT qty FROM sale ORDER BY qty LIMIT 30) s GROUP BY CUBE (qty);
+SELECT min(qty + 1), max(qty + 1) FROM sale s GROUP BY CUBE (s.sold_at::date, customer_id);
+SELECT array_agg(DISTINCT (SELECT max(page) FROM visit WHERE minutes = qty) ORDER BY (SELECT max(page) FROM visit WHERE minutes = qty) DESC) FROM sale;
 SELECT status, paid, count(*) FROM sale GROUP BY status, ROLLUP (paid) HAVING count(*) > $n AND status <> 'won';
 SELECT status, count(*) FROM sale WHERE qty > 9 GROUP BY ROLLUP (status);
 SELECT qty, paid FROM sale GROUP BY (qty, paid);

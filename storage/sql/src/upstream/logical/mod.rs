@@ -13,7 +13,7 @@ mod union_columns;
 
 use std::sync::Arc;
 
-use datafusion::common::tree_node::Transformed;
+use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection};
 use datafusion::optimizer::{
@@ -59,7 +59,8 @@ fn guarded(rule: Rule) -> Rule {
         "eliminate_duplicated_expr" | "replace_distinct_aggregate" => (without_dependencies, None),
         "optimize_projections" => (prune_columns, None),
         "single_distinct_aggregation_to_group_by" => (coerce_widened_sums, None),
-        "eliminate_outer_join" | "common_sub_expression_eliminate" => (if_enabled, per_node),
+        "eliminate_outer_join" => (if_enabled, per_node),
+        "common_sub_expression_eliminate" => (if_names_differ, per_node),
         _ => return rule,
     };
     Arc::new(Guarded { rule, guard, order })
@@ -95,6 +96,27 @@ fn if_enabled(
     match optional::is_enabled(&config.options()) {
         true => rule.rewrite(plan, config),
         false => Ok(Transformed::no(plan)),
+    }
+}
+
+/// The rule loses one of the columns `t.a` and `"t.a"`, which is the name of a cast of the first.
+fn if_names_differ(
+    rule: &dyn OptimizerRule,
+    plan: LogicalPlan,
+    config: &dyn OptimizerConfig,
+) -> Rewritten {
+    let collides = plan.exists(|node| {
+        let columns = node.schema();
+        let mut dotted = columns.fields().iter().filter_map(|field| field.name().rsplit_once('.'));
+        Ok(dotted.any(|(table, name)| {
+            columns.iter().any(|(of, field)| {
+                field.name() == name && of.is_some_and(|of| of.to_string() == table)
+            })
+        }))
+    })?;
+    match collides {
+        true => Ok(Transformed::no(plan)),
+        false => if_enabled(rule, plan, config),
     }
 }
 
