@@ -7,7 +7,7 @@ use std::fmt;
 const MAX_LENGTH: u32 = 10_485_760;
 
 /// The type that queries give a stored column.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SqlType {
     /// A 16-bit integer, stored in 64 bits.
     SmallInt,
@@ -15,7 +15,8 @@ pub enum SqlType {
     Integer,
     /// A decimal without a declared scale.
     Numeric,
-    /// A string that is padded to this length, stored without the padding.
+    /// A string that is padded to this length, stored without the padding. With the length 0,
+    /// which is `bpchar`, it is never padded.
     Char(u32),
     /// A 32-bit float, stored in 64 bits.
     Real,
@@ -27,9 +28,32 @@ pub enum SqlType {
     Json,
     /// `jsonb`, stored as a string.
     Jsonb,
+    /// An enum with its labels in order, stored as a string.
+    Enum(Vec<String>),
+}
+
+/// Parses a list such as `'a', 'it''s'`.
+fn labels(mut rest: &str) -> Option<Vec<String>> {
+    let mut labels = Vec::new();
+    loop {
+        let mut parts = Vec::new();
+        rest = rest.trim_start();
+        while let Some(quoted) = rest.strip_prefix('\'') {
+            let (part, after) = quoted.split_once('\'')?;
+            parts.push(part);
+            rest = after;
+        }
+        labels.push((!parts.is_empty()).then(|| parts.join("'"))?);
+        if rest.trim().is_empty() {
+            return Some(labels);
+        }
+        rest = rest.trim_start().strip_prefix(',')?;
+    }
 }
 
 impl SqlType {
+    /// The catalog level from which columns can have these types.
+    pub const LEVEL: u32 = 15;
     /// The key in a stored column's metadata.
     pub const KEY: &'static str = "lakewright.sql_type";
 
@@ -39,12 +63,16 @@ impl SqlType {
             "smallint" => Some(Self::SmallInt),
             "integer" => Some(Self::Integer),
             "numeric" => Some(Self::Numeric),
+            "bpchar" => Some(Self::Char(0)),
             "real" => Some(Self::Real),
             "varchar" => Some(Self::Varchar),
             "uuid" => Some(Self::Uuid),
             "json" => Some(Self::Json),
             "jsonb" => Some(Self::Jsonb),
             _ => {
+                if let Some(list) = name.strip_prefix("enum(") {
+                    return labels(list.strip_suffix(')')?).map(Self::Enum);
+                }
                 let length = name.strip_prefix("char(")?.strip_suffix(')')?.parse().ok()?;
                 (1..=MAX_LENGTH).contains(&length).then_some(Self::Char(length))
             }
@@ -52,7 +80,7 @@ impl SqlType {
     }
 
     /// Returns the name in `pg_type`.
-    pub fn pg_name(self) -> &'static str {
+    pub fn pg_name(&self) -> &'static str {
         match self {
             Self::SmallInt => "int2",
             Self::Integer => "int4",
@@ -63,6 +91,7 @@ impl SqlType {
             Self::Uuid => "uuid",
             Self::Json => "json",
             Self::Jsonb => "jsonb",
+            Self::Enum(_) => "text",
         }
     }
 
@@ -78,7 +107,12 @@ impl fmt::Display for SqlType {
             Self::SmallInt => f.write_str("smallint"),
             Self::Integer => f.write_str("integer"),
             Self::Real => f.write_str("real"),
-            Self::Char(length) => write!(f, "char({length})"),
+            Self::Char(length @ 1..) => write!(f, "char({length})"),
+            Self::Enum(labels) => {
+                let escaped: Vec<_> =
+                    labels.iter().map(|label| label.replace('\'', "''")).collect();
+                write!(f, "enum('{}')", escaped.join("', '"))
+            }
             other => f.write_str(other.pg_name()),
         }
     }

@@ -25,7 +25,7 @@ impl DeclaredColumn {
 }
 
 /// Refines a [`DeclaredType`] for new columns. A stored column keeps the type that it has.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NativeType {
     /// The column's type, if it is more exact. A list arrives as text such as `{a,b}`.
     pub kind: Option<FieldType>,
@@ -35,7 +35,7 @@ pub struct NativeType {
 
 impl NativeType {
     /// The catalog level from which packs can have these types.
-    pub const LEVEL: u32 = 15;
+    pub const LEVEL: u32 = SqlType::LEVEL;
 }
 
 /// A column of the stream that a reader is reading.

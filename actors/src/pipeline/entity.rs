@@ -416,7 +416,10 @@ fn columns(
             }
             FieldSource::Payload => Arc::new(r.json.clone()),
             FieldSource::Path(path, _) if def.kind == FieldType::Json => {
-                Arc::new(json_columns::column(r.json, r.scans, r.captures, r.layout, path))
+                let compacts = !def.keeps_whitespace();
+                Arc::new(json_columns::column(
+                    r.json, r.scans, r.captures, r.layout, path, compacts,
+                ))
             }
             FieldSource::Path(path, transform) => {
                 typed::column(r.decoded, def, path, transform, field, rows)?

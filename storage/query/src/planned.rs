@@ -11,6 +11,7 @@ use datafusion::common::{ParamValues, ScalarValue};
 use datafusion::execution::SessionState;
 use datafusion::logical_expr::expr::Placeholder;
 use datafusion::logical_expr::{Expr, LogicalPlan, Volatility};
+use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{reasons, Error, ErrorCode};
 use lakewright_sql::prepare;
 use lakewright_sql::typing::{self, ResultTypes, Typed, PG_TYPE};
@@ -131,6 +132,14 @@ impl Planned {
         });
         walk.map_err(|e| query_error(&e))?;
         Ok(found)
+    }
+
+    /// Returns the `sql_type` of a result column that passes on stored values. Once the schema is
+    /// known, a computed column of a model has one too.
+    pub fn sql_type(&self, column: &str) -> Option<SqlType> {
+        let (at, _) = self.plan.schema().fields().find(column)?;
+        let computed = || SqlType::parse(self.optimized.get()?.type_names.get(at)?.as_deref()?);
+        lakewright_sql::declared::of_column(self.plan(), at).or_else(computed)
     }
 
     /// Returns whether the query reads no tables.

@@ -167,7 +167,7 @@ fn field_signature(entity: &Entity, field: &FieldDef) -> String {
         field.kind,
         field.on_error,
         field.payload,
-        field.strips_padding()
+        field.strips_padding() || field.keeps_whitespace()
     )
 }
 

@@ -126,7 +126,7 @@ pub struct FieldDef {
     pub name: String,
     /// Its type.
     pub kind: FieldType,
-    /// The type that queries give the column, if it is more specific.
+    /// The type that queries give the column or its elements, if it is more specific.
     pub sql_type: Option<SqlType>,
     /// Where its value comes from.
     pub source: FieldSource,
@@ -154,7 +154,12 @@ impl FieldDef {
 
     /// Returns whether trailing spaces are removed from the column's strings.
     pub fn strips_padding(&self) -> bool {
-        matches!(self.sql_type, Some(SqlType::Char(_)))
+        matches!(self.sql_type, Some(SqlType::Char(1..)))
+    }
+
+    /// Returns whether the column's documents keep the whitespace of their source.
+    pub fn keeps_whitespace(&self) -> bool {
+        matches!(self.sql_type, Some(SqlType::Json | SqlType::Jsonb))
     }
 
     /// Returns the name shown in messages and flags.
@@ -448,7 +453,9 @@ impl Entity {
             if !d.description.is_empty() {
                 metadata.insert("description".into(), d.description.clone());
             }
-            if let Some(sql_type) = d.sql_type.filter(|_| !d.kind.is_list()) {
+            // Queries do not pad the elements of a list.
+            let applies = |of: &&SqlType| !d.kind.is_list() || !matches!(of, SqlType::Char(_));
+            if let Some(sql_type) = d.sql_type.as_ref().filter(applies) {
                 metadata.insert(SqlType::KEY.into(), sql_type.to_string());
             }
             if d.pii {

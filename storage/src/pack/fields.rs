@@ -98,18 +98,19 @@ impl Validator<'_> {
     }
 
     fn sql_type(&mut self, name: &str, kind: FieldType) -> Option<SqlType> {
+        let (is_list, kind) = (kind.is_list(), kind.element());
         let found = SqlType::parse(name).filter(|found| match found {
             SqlType::SmallInt | SqlType::Integer => kind == FieldType::Int,
             SqlType::Numeric => matches!(kind, FieldType::Decimal { .. }),
             SqlType::Real => kind == FieldType::Float,
-            SqlType::Varchar | SqlType::Uuid => kind == FieldType::Text,
+            SqlType::Char(_) | SqlType::Varchar | SqlType::Uuid => kind == FieldType::Text,
+            SqlType::Enum(_) => kind == FieldType::Text && !is_list,
             SqlType::Json | SqlType::Jsonb => kind == FieldType::Json,
-            SqlType::Char(_) => kind.element() == FieldType::Text,
         });
         if SqlType::parse(name).is_none() {
             let why = format!(
                 "unknown sql_type {name:?}; use smallint, integer, numeric, real, char(n), \
-                 varchar, uuid, json or jsonb"
+                 varchar, uuid, enum('a', 'b'), json or jsonb"
             );
             self.error("sql_type:", why);
         }

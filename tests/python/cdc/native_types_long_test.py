@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Callable
 from decimal import Decimal
+from pathlib import Path
 
 import pytest
 from iceberg_tables.readers import shared_duckdb
@@ -76,7 +77,7 @@ def test_other_readers_get_the_values(replicate: Replicate) -> None:
     db = replicate(TRIP)
     db.apply(CHANGES)
     (state,) = db.node.json("table", "publish", "silver.trip")
-    plain = "id, leaves, stops, loads, fares, shares, speeds, checks, days, slots"
+    plain = "id, leaves, stops, loads, shares, speeds, checks, days, slots"
     sql = f"SELECT {plain}, boards::time, takes::interval, legs::interval[] FROM {{}} ORDER BY id"
     published = shared_duckdb().sql(sql.format(f"iceberg_scan('{state['path']}')"))
     assert published.fetchall() == db.execute(sql.format("trip"))
@@ -91,20 +92,42 @@ def test_other_readers_get_the_values(replicate: Replicate) -> None:
 
 def test_marts_and_erasure_keep_the_other_rows(replicate: Replicate) -> None:
     db = replicate(TRIP)
-    columns = "id, leaves, boards, takes, stops, loads, legs"
+    columns = "id, gate, place, leaves, boards, takes, stops, loads, legs"
     db.node.cli("sql", f"CREATE MATERIALIZED VIEW plan AS SELECT {columns} FROM trip")
     db.apply(f"{CHANGES}; UPDATE trip SET stops = '{{x,kim@crew.example}}' WHERE id = 11")
     wait_until("the view is refreshed", lambda: db.node.sql("SELECT count(*) FROM plan") == [(7,)])
     assert_same(db, f"SELECT {columns} FROM plan", f"SELECT {columns} FROM trip")
-    admin = (db.node.data / "admin.token").read_text().strip()
-    db.node.cli(
-        "erase", "run", "--tenant", db.name, "--subject=kim@crew.example", "--yes", token=admin
-    )
+    typed = "SELECT sum(id) / 5, min(place)::text FROM {} WHERE gate <> 'B7 '"
+    assert_same(db, typed.format("plan"), typed.format("trip"))
+    listed = """SELECT format_type(atttypid, atttypmod) FROM pg_attribute
+        WHERE attrelid = '{}'::regclass AND attname IN ('id', 'gate', 'loads')"""
+    assert_same(db, listed.format("plan"), listed.format("trip"))
+    db.node.cli("explain", "row", "gold.plan", "id=1", "gate=B7   ", "takes=1 mons")
+    db.node.cli("erase", "run", "--subject=kim@crew.example", "--yes")
     for name in ("trip", "plan"):
         others = f"SELECT {columns} FROM trip WHERE id <> 11"
         assert_same(db, f"SELECT {columns} FROM {name}", others)
     bronze = db.node.sql("SELECT payload FROM bronze.postgres_trip")
     assert "kim@" not in str(bronze)
+
+
+@pytest.mark.parametrize("key", ["gate", "boards"])
+def test_a_mart_is_refreshed_by_such_a_key(replicate: Replicate, key: str) -> None:
+    others = """INSERT INTO trip (id, gate, boards)
+        SELECT n, n, time '12:00' + n * interval '1 s' FROM generate_series(100, 2000, 20) n"""
+    db = replicate(f"{TRIP}; {others}", copy=False)
+    query = f"SELECT {key}, sum(crew) AS crew FROM trip GROUP BY {key}"
+    mart = {"name": "crews", "description": "Crews", "sql": "crews.sql", "grain": [key], "by": key}
+    (pack := db.node.dir / db.name).mkdir()
+    (pack / "marts.yaml").write_text(json.dumps({"marts": [{**mart, "debounce_seconds": 1}]}))
+    (pack / "crews.sql").write_text(query)
+    db.infer()
+    for change in ("SELECT", "UPDATE trip SET crew = 9 WHERE id = 1", CHANGES):
+        db.apply(change)
+        wait_until("the mart is built", lambda: not db.node.json("mart", "list")[0]["stale"])
+        with contextlib.closing(ListenerSides(db)) as sides:
+            verdict = sides.compare(f"SELECT {key}, crew FROM crews", other=query)
+        assert verdict.kind == "same", verdict
 
 
 def test_the_pack_follows_changes_of_type(replicate: Replicate) -> None:
@@ -116,6 +139,21 @@ def test_the_pack_follows_changes_of_type(replicate: Replicate) -> None:
         verdict = sides.compare("SELECT * FROM shift")
     assert verdict.kind == "same", verdict
     assert db.node.sql("SELECT DISTINCT hours[1] FROM shift__changes WHERE id = 1") == [(8,)]
+
+
+def test_the_order_of_an_enum_follows_its_labels(replicate: Replicate) -> None:
+    db = replicate(TRIP)
+    query = "SELECT array_agg(id ORDER BY place, id) FROM trip"
+    db.execute("ALTER TYPE seat ADD VALUE 'middle' AFTER 'window'")
+    for change in (
+        "UPDATE trip SET place = 'middle' WHERE id = 4",
+        "ALTER TYPE seat RENAME VALUE 'aisle' TO 'inner'",
+        "ALTER TABLE trip ALTER place TYPE text",
+    ):
+        with pytest.raises(Exception, match="invalid input value for enum"):
+            db.node.sql("SELECT id FROM trip WHERE place < 'roof'")
+        db.apply(change)
+        assert_same(db, query)
 
 
 @pytest.mark.parametrize("is_copied", [False, True])
@@ -154,6 +192,29 @@ def test_stored_columns_keep_their_types_until_they_are_retyped(replicate: Repli
     assert "does not fit" in db.node.cli(*retype, "list<date>", check=False).stderr
     db.node.cli(*retype, "string")
     assert db.node.sql("SELECT DISTINCT hours FROM shift__changes") == [("{8,NULL}",)]
+
+
+def test_the_types_need_the_upgrade(tmp_path: Path, database: Database) -> None:
+    node = Node(tmp_path)
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "14"}
+    node.start()
+    try:
+        db = Replica(node, database.port, SHIFT)
+        assert not re.search("sql_type|list<|local_|interval", db.infer())
+        db.run()
+        db.apply("ALTER TABLE shift ADD early int[] DEFAULT '{1}'")
+        with pytest.raises(AssertionError, match="newer lakewright"):
+            db.pin(SLOT_PACK)
+        with pytest.raises(AssertionError, match="newer lakewright"):
+            node.cli("table", "retype-column", "shift", "rest", "interval", "--yes")
+        node.stop()
+        node.env = {}
+        node.start()
+        db.apply("ALTER TABLE shift ADD late int[] DEFAULT '{2}'")
+        assert node.sql("SELECT rest, early, late FROM shift") == [("PT1H30M", "{1}", [2])]
+        db.close()
+    finally:
+        node.kill()
 
 
 def test_keys_of_these_types_identify_rows(replicate: Replicate) -> None:

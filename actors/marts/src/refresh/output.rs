@@ -11,7 +11,7 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::DataFile;
 
 use super::job::Job;
-use super::schema::{columns, keep_numeric_types, spec, with_own_columns};
+use super::schema::{columns, keep_numeric_types, spec, with_own_columns, with_sql_types};
 use super::unchanged::{Replaced, RowSum};
 
 /// Maximum rows of a mart that every change rewrites.
@@ -47,6 +47,7 @@ impl<'a> Output<'a> {
         let (services, tenant, mart) = (job.services, job.session.tenant(), job.mart);
         let table = job.table()?;
         let wanted = keep_numeric_types(table.as_ref(), columns(mart, query)?)?;
+        let wanted = with_sql_types(job, table.as_ref(), wanted)?;
         let spec = spec(table.as_ref(), tenant, mart, &wanted)?;
         let schema = decode_schema(&spec.name, &spec.schema_ipc)?;
         let (file, name) = (FileId::generate(), mart.name.clone());

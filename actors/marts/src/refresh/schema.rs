@@ -9,12 +9,15 @@ use arrow_array::{ArrayRef, Date32Array, Int64Array, RecordBatch, TimestampMicro
 use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::records::Table;
+use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::pack::Mart;
 use lakewright_storage::paths::{gold_root, platinum_root};
 use lakewright_storage::table::evolve::{evolve, widens};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
+
+use super::job::Job;
 
 /// Returns the table schema without field IDs: system columns, the date, then the query's columns.
 pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
@@ -77,6 +80,30 @@ pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<
         field.as_ref().clone().with_data_type(if keeps { had } else { field.data_type().clone() })
     };
     Ok(Schema::new(schema.fields().iter().map(kept).collect::<Vec<_>>()))
+}
+
+/// Gives columns the `sql_type` of their source. A stored column never gains one, because the values
+/// of earlier days might not fit it.
+pub(super) fn with_sql_types(
+    job: &Job<'_>,
+    old: Option<&Table>,
+    schema: Schema,
+) -> Result<Schema, Error> {
+    if !job.services.catalog.supports_level(SqlType::LEVEL)? {
+        return Ok(schema);
+    }
+    let old = old.filter(|_| !job.mart.is_in_project);
+    let before = old.map(|table| decode_schema(&table.name, &table.schema_ipc)).transpose()?;
+    let typed = |field: &Arc<Field>| {
+        let had = before.as_ref().and_then(|before| before.field_with_name(field.name()).ok());
+        let had = had.map(|had| SqlType::of(had.metadata()).map(|of| of.pg_name()));
+        let own = job.planned.sql_type(field.name());
+        let own = own.filter(|own| had.is_none_or(|had| had == Some(own.pg_name())));
+        let mut metadata = field.metadata().clone();
+        metadata.extend(own.map(|own| (SqlType::KEY.to_owned(), own.to_string())));
+        field.as_ref().clone().with_metadata(metadata)
+    };
+    Ok(Schema::new(schema.fields().iter().map(typed).collect::<Vec<_>>()))
 }
 
 fn describe(field: Field, text: &str) -> Field {

@@ -33,7 +33,8 @@ WITH RECURSIVE publication AS (
   FROM bases b JOIN pg_type t ON t.oid = b.base AND t.typtype = 'd'
 ), types AS MATERIALIZED (
   SELECT b.*, (SELECT e.oid FROM pg_type e
-    WHERE e.oid = t.typelem AND e.typarray = t.oid AND e.typdelim = ',') AS element, (SELECT string_agg(nullif(concat(
+    WHERE e.oid = t.typelem AND e.typarray = t.oid AND e.typdelim = ',') AS element,
+    (SELECT string_agg(nullif(concat(
       (SELECT sum(e.xmin::text::int8) FROM pg_enum e WHERE e.enumtypid = y.oid),
       (SELECT array_agg(atttypid ORDER BY attnum) FROM pg_attribute
         WHERE attrelid = y.typrelid AND attnum > 0)), ''), ' ' ORDER BY y.oid)
@@ -54,6 +55,7 @@ SELECT json_build_object(
       'base_type', t.base::int8, 'base_modifier', greatest(a.atttypmod, t.modifier),
       'element', (SELECT json_build_array(e.base::int8, greatest(a.atttypmod, t.modifier, e.modifier))
         FROM types e WHERE e.id = t.element AND a.attndims <= 1),
+      'labels', (SELECT json_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.base),
       'number', a.attnum, 'version', a.xmin::text, 'type_version', t.version)
     FROM pg_attribute a JOIN types t ON t.id = a.atttypid
     WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped

@@ -31,6 +31,8 @@ pub struct Column {
     pub base_modifier: i32,
     /// The base type and modifier of the elements, if this is an array of one dimension.
     pub element: Option<(u32, i32)>,
+    /// The labels in order, if this is an enum.
+    pub labels: Option<Vec<String>>,
     /// Changes whenever the column is altered.
     pub version: String,
     /// Changes with the enum labels and composite attributes within the type.
@@ -93,19 +95,14 @@ impl Column {
             Type::TIMESTAMP => (LocalTimestamp, None),
             Type::TIME => (Time, None),
             Type::INTERVAL => (Interval, None),
-            Type::BPCHAR => (Text, u32::try_from(modifier - 4).ok().map(SqlType::Char)),
-            _ => (Text, None),
+            Type::BPCHAR => (Text, Some(SqlType::Char(u32::try_from(modifier - 4).unwrap_or(0)))),
+            _ => (Text, self.labels.clone().map(SqlType::Enum)),
         };
-        match self.element {
-            Some(_) => NativeType {
-                kind: kind.list(),
-                sql_type: sql_type.filter(|_| id == Type::BPCHAR.oid()),
-            },
-            None => NativeType {
-                kind: matches!(kind, LocalTimestamp | Time | Interval).then_some(kind),
-                sql_type,
-            },
-        }
+        let kind = match self.element {
+            Some(_) => kind.list(),
+            None => matches!(kind, LocalTimestamp | Time | Interval).then_some(kind),
+        };
+        NativeType { kind, sql_type }
     }
 }
 

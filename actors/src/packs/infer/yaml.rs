@@ -52,7 +52,9 @@ pub(super) fn type_settings(f: &Field, with_unit: bool) -> String {
     let lenient = if f.kind == Kind::Text || f.kind == Kind::Json { "" } else { LENIENT };
     let unit = f.description().filter(|_| with_unit);
     let unit = unit.map(|d| format!(", description: {}", quoted(&d))).unwrap_or_default();
-    let sql_type = f.sql_type.map(|name| format!(", sql_type: '{name}'")).unwrap_or_default();
+    // A JSON string is also valid YAML, and can hold any label of an enum on one line.
+    let sql_type = f.sql_type.as_ref().map(|name| serde_json::Value::from(name.to_string()));
+    let sql_type = sql_type.map(|name| format!(", sql_type: {name}")).unwrap_or_default();
     format!("{format}{lenient}{unit}{sql_type}")
 }
 

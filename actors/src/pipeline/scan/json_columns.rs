@@ -11,16 +11,18 @@ use serde_json::value::RawValue;
 use super::layout::Layout;
 use super::{string_end, Capture, Scan};
 
-/// Returns the values of a path, or else of its fallbacks, as compact JSON.
+/// Returns the values of a path, or else of its fallbacks, as JSON.
 pub fn column(
     json: &StringViewArray,
     scans: &[Option<Scan>],
     captures: &[Capture],
     layout: &Layout,
     path: &Path,
+    compacts: bool,
 ) -> StringArray {
-    let of =
-        |way: &Path| Some(of_slot(json, scans, captures, layout.named(&way.primary_text())?, way));
+    let of = |way: &Path| {
+        Some(of_slot(json, scans, captures, layout.named(&way.primary_text())?, way, compacts))
+    };
     let first = |a: StringArray, b: StringArray| a.iter().zip(&b).map(|(a, b)| a.or(b)).collect();
     path.alternatives()
         .filter_map(of)
@@ -34,6 +36,7 @@ fn of_slot(
     captures: &[Capture],
     slot: u16,
     path: &Path,
+    compacts: bool,
 ) -> StringArray {
     let mut out = StringBuilder::new();
     let mut found = captures.iter().filter(|c| c.slot == slot).peekable();
@@ -50,7 +53,7 @@ fn of_slot(
             last.map(|c| &record[c.start as usize..c.end as usize])
         };
         match text {
-            Some(text) if has_whitespace(text) => out.append_value(compact(text)),
+            Some(text) if compacts && has_whitespace(text) => out.append_value(compact(text)),
             None if is_json_null(record, path) => out.append_value("null"),
             text => out.append_option(text),
         }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use arrow_schema::{Fields, Schema, SchemaRef};
 use datafusion::catalog::CatalogProvider as _;
 use lakewright_catalog::records::Table;
+use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, user_columns_first};
@@ -52,7 +53,12 @@ impl Relation {
     /// Returns the columns that `*` returns. Flight SQL lists all, with system columns last.
     pub(super) fn columns(&self, scope: &Scope) -> Result<SchemaRef> {
         if let Some(view) = &self.view {
-            return visible(scope, None, &view.schema());
+            let mut columns = view.schema();
+            if let Source::Stored(table) = &self.source {
+                columns =
+                    with_sql_types(&columns, &*decode_schema(&table.name, &table.schema_ipc)?);
+            }
+            return visible(scope, None, &columns);
         }
         let schema = match &self.source {
             Source::Derived(schema) => return Ok(Arc::clone(schema)),
@@ -175,6 +181,18 @@ pub(super) fn path(scope: &Scope) -> Vec<&str> {
 pub(super) fn oid_of(schema: &str, name: &str) -> i64 {
     let hash = xxhash_rust::xxh3::xxh3_64(format!("{schema}.{name}").as_bytes());
     FIRST + (hash % (i32::MAX as u64 / 2)) as i64
+}
+
+/// Gives the columns of a materialized view the `sql_type` with which queries read its table.
+fn with_sql_types(view: &Schema, stored: &Schema) -> SchemaRef {
+    let fields = view.fields().iter().map(|field| {
+        let own = stored.field_with_name(field.name()).ok();
+        let name = own.and_then(|own| own.metadata().get(SqlType::KEY));
+        let mut field = field.as_ref().clone();
+        field.metadata_mut().extend(name.map(|name| (SqlType::KEY.to_owned(), name.clone())));
+        field
+    });
+    Arc::new(Schema::new(fields.collect::<Vec<_>>()))
 }
 
 /// Lists the relations that the session can read.

@@ -118,10 +118,12 @@ pub fn pg_field_type(field: &Field) -> (u32, i32) {
 
 /// Returns the OID and modifier of a table's column, optionally as its source declared it.
 pub(super) fn of_column(field: &Field, is_declared: bool) -> (i64, i64) {
-    let declared =
-        SqlType::of(field.metadata()).filter(|_| is_declared && !field.data_type().is_nested());
+    let declared = SqlType::of(field.metadata()).filter(|_| is_declared);
     match declared.and_then(|declared| Some((by_name(declared.pg_name())?, declared))) {
-        Some((oid, SqlType::Char(length))) => (oid, i64::from(length) + 4),
+        Some((oid, _)) if field.data_type().is_nested() => {
+            (by_oid(oid).map_or(1_009, |t| t.list), -1)
+        }
+        Some((oid, SqlType::Char(length @ 1..))) => (oid, i64::from(length) + 4),
         Some((oid, _)) => (oid, -1),
         None => of(field.data_type()),
     }

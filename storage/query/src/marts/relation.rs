@@ -1,6 +1,7 @@
 //! Relations that replace stored tables, and the names under which plans report them.
 
 use std::any::Any;
+use std::collections::HashMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -15,6 +16,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableScan, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_proto::{Error, Layer};
+use lakewright_sql::declared;
 
 use crate::failure::query_error;
 use crate::known_at::Spool;
@@ -50,7 +52,11 @@ impl Relation {
         spool: Arc<Spool>,
     ) -> Result<Self, Error> {
         let (schema, reads) = (session.schema(&planned).await?, session.tables_of(&planned)?);
-        Ok(Self(Arc::new(Computed { session, planned, schema, reads, spool })))
+        let defaults = schema.fields().iter().filter_map(|field| {
+            Some((field.name().clone(), declared::default_of(&planned.sql_type(field.name())?)))
+        });
+        let defaults: HashMap<_, _> = defaults.collect();
+        Ok(Self(Arc::new(Computed { session, planned, schema, defaults, reads, spool })))
     }
 
     pub(super) fn empty(layer: Layer, name: &str, schema: SchemaRef) -> Self {
@@ -106,6 +112,10 @@ impl TableProvider for Named {
         TableType::Base
     }
 
+    fn get_column_default(&self, column: &str) -> Option<&Expr> {
+        self.rows.get_column_default(column)
+    }
+
     fn supports_filters_pushdown(
         &self,
         filters: &[&Expr],
@@ -129,6 +139,7 @@ pub(crate) struct Computed {
     pub(super) session: QuerySession,
     pub(super) planned: Planned,
     schema: SchemaRef,
+    defaults: HashMap<String, Expr>,
     reads: Vec<(Layer, String)>,
     spool: Arc<Spool>,
 }
@@ -154,6 +165,10 @@ impl TableProvider for Computed {
 
     fn table_type(&self) -> TableType {
         TableType::View
+    }
+
+    fn get_column_default(&self, column: &str) -> Option<&Expr> {
+        self.defaults.get(column)
     }
 
     async fn scan(

@@ -3,7 +3,9 @@
 //! A table reports it on the column's default, a null of that type. Field metadata would not do,
 //! because DataFusion copies that to casts and requires logical and physical plans to agree on it.
 
+pub(crate) mod enums;
 mod padding;
+mod rule;
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -13,18 +15,26 @@ use datafusion::logical_expr::{Expr, LogicalPlan, TableScan};
 use lakewright_proto::sql_type::SqlType;
 
 pub use self::padding::padded;
-pub(crate) use self::padding::Padding;
+pub(crate) use self::rule::DeclaredTypes;
+use crate::functions::numeric::notes;
 use crate::walk::columns::{locate, sources, Source};
 
 /// Aggregate and window functions that return one of the values of their only argument.
 const SELECTORS: [&str; 6] = ["min", "max", "first_value", "last_value", "lag", "lead"];
 
+/// The length of a `char` whose values come from several sources. It is not padded.
+const ANY_LENGTH: u32 = 0;
+
+/// Returns the default that reports a type.
+pub fn default_of(of: &SqlType) -> Expr {
+    let metadata = BTreeMap::from([(SqlType::KEY.to_owned(), of.to_string())]);
+    Expr::Literal(ScalarValue::Null, Some(metadata.into()))
+}
+
 /// Returns the defaults of a stored table's columns, by name.
 pub fn defaults(stored: &Schema) -> HashMap<String, Expr> {
     let columns = stored.fields().iter().filter_map(|field| {
-        let name = field.metadata().get(SqlType::KEY)?.clone();
-        let metadata = BTreeMap::from([(SqlType::KEY.to_owned(), name)]);
-        Some((field.name().clone(), Expr::Literal(ScalarValue::Null, Some(metadata.into()))))
+        Some((field.name().clone(), default_of(&SqlType::of(field.metadata())?)))
     });
     columns.collect()
 }
@@ -49,7 +59,44 @@ pub fn of_column(plan: &LogicalPlan, at: usize) -> Option<SqlType> {
         Source::Unnested(_) => None,
     });
     let first = types.next()??;
-    types.all(|other| other == Some(first)).then_some(first)
+    types.try_fold(first, |all, next| common(all, next?))
+}
+
+fn common(a: SqlType, b: SqlType) -> Option<SqlType> {
+    match (a, b) {
+        (a, b) if a == b => Some(a),
+        (SqlType::Char(_), SqlType::Char(_)) => Some(SqlType::Char(ANY_LENGTH)),
+        _ => None,
+    }
+}
+
+/// Returns a quoted literal or bound parameter, which drivers may cast to a string type.
+fn constant_text(value: &Expr) -> Option<&str> {
+    match value {
+        Expr::Cast(cast) if cast.field.data_type().is_string() => constant_text(&cast.expr),
+        _ => value.as_literal()?.try_as_str()?,
+    }
+}
+
+/// Returns the type of a choice between values, if it is `char` or an enum.
+fn of_choice(values: Vec<&Expr>, inputs: &[&LogicalPlan]) -> Option<SqlType> {
+    let is_null = |value: &Expr| value.as_literal().is_some_and(ScalarValue::is_null);
+    let values = values.into_iter().filter(|value| !is_null(value));
+    let (constants, others): (Vec<&Expr>, Vec<&Expr>) =
+        values.partition(|value| constant_text(value).is_some());
+    let mut types = others.into_iter().map(|value| of_value(value, inputs));
+    let first = match types.next()?? {
+        SqlType::Char(_) if !constants.is_empty() => SqlType::Char(ANY_LENGTH),
+        own @ SqlType::Char(_) => own,
+        // Any other constant makes the result text.
+        SqlType::Enum(labels) => {
+            let is_label =
+                |value: &&Expr| labels.iter().any(|l| Some(l.as_str()) == constant_text(value));
+            constants.iter().all(is_label).then_some(SqlType::Enum(labels))?
+        }
+        _ => return None,
+    };
+    types.try_fold(first, |all, next| common(all, next?))
 }
 
 fn of_value(value: &Expr, inputs: &[&LogicalPlan]) -> Option<SqlType> {
@@ -60,6 +107,19 @@ fn of_value(value: &Expr, inputs: &[&LogicalPlan]) -> Option<SqlType> {
     match value {
         Expr::Alias(alias) => of_value(&alias.expr, inputs),
         Expr::Column(column) => locate(column, inputs).and_then(|(plan, at)| of_column(plan, at)),
+        Expr::Cast(cast) if notes::split(value).0 == Some(notes::LISTED) => {
+            of_value(&cast.expr, inputs)
+        }
+        Expr::Case(case) => {
+            let results = case.when_then_expr.iter().map(|(_, then)| &**then);
+            of_choice(results.chain(case.else_expr.as_deref()).collect(), inputs)
+        }
+        Expr::ScalarFunction(call) => match call.name() {
+            "bpchar" => SqlType::parse(&format!("char({})", call.args.get(1)?.as_literal()?)),
+            "coalesce" | "greatest" | "least" => of_choice(call.args.iter().collect(), inputs),
+            "nullif" => of_choice(vec![call.args.first()?], inputs),
+            _ => None,
+        },
         Expr::ScalarSubquery(query) => of_column(&query.subquery, 0),
         Expr::AggregateFunction(call) => selected(call.func.name(), &call.params.args),
         Expr::WindowFunction(call) => selected(call.fun.name(), &call.params.args),

@@ -16,9 +16,15 @@ use checked::Checked;
 use null_keys::NullKeys;
 
 /// Returns the functions that only these rules can call.
-pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 4] {
+pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 5] {
     let Checked { plus, minus, times } = Checked::default();
-    [plus, minus, times, Arc::clone(&null_keys::UNKNOWN)]
+    [
+        plus,
+        minus,
+        times,
+        Arc::clone(&null_keys::UNKNOWN),
+        Arc::new(crate::declared::enums::POSITION.udf()),
+    ]
 }
 
 /// Returns the analyzer rules.
@@ -27,7 +33,7 @@ pub fn analysis() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
     let coercion = rules.iter().position(|r| r.name() == "type_coercion").unwrap_or(0);
     rules.insert(coercion + 1, Arc::new(crate::dialect::AfterCoercion));
     rules.insert(coercion, Arc::new(crate::dialect::BeforeCoercion));
-    rules.insert(0, Arc::new(crate::declared::Padding));
+    rules.insert(1, Arc::new(crate::declared::DeclaredTypes));
     rules
 }
 

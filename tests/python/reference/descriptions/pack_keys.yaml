@@ -58,7 +58,7 @@ RawField:
   keys:
     name: Column name. Use lower-case letters of any script, digits and `_`, starting with a letter.
     type: The [column type](../guides/packs.md#types).
-    sql_type: The PostgreSQL type that queries assume. Use `smallint` or `integer` for `int64`, `numeric` for a decimal, `real` for `float64`, `char(n)`, `varchar` or `uuid` for `string`, and `json` or `jsonb` for `jsonb`. It has no effect on another `type`. `char(n)` is stored without trailing spaces.
+    sql_type: The PostgreSQL type that queries assume. Use `smallint` or `integer` for `int64`, `numeric` for a decimal, `real` for `float64`, `char(n)`, `bpchar`, `varchar`, `uuid` or `enum('low', 'high')` for `string`, and `json` or `jsonb` for `jsonb`. It has no effect on another `type`. For a list, it describes the elements. `char(n)` is stored without trailing spaces, a `uuid` must be in lower case, and JSON keeps its whitespace.
     from: A path, `$id` (a UUID derived from the key), `$tenant_id` or `$payload` (the entire record).
     first_of: Computes a decimal from the first non-null amount. A failed currency conversion gives null and a warning.
     lookup: Copies `LOOKUP.COLUMN` from another table. A value read by `from` takes precedence.

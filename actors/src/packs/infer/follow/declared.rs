@@ -129,11 +129,15 @@ impl Subject<'_> {
 
     /// Updates a column's `sql_type`. A column without one never gains it.
     fn compare_sql_type(&mut self, def: &FieldDef, now: &DeclaredColumn) -> Result<(), String> {
-        let new = now.native.sql_type;
-        let Some(old) = def.sql_type.filter(|old| Some(*old) != new) else { return Ok(()) };
+        let is_list = now.native.kind.is_some_and(FieldType::is_list);
+        let new = now.native.sql_type.as_ref().filter(|_| is_list == def.kind.is_list());
+        let Some(old) = def.sql_type.as_ref().filter(|old| Some(*old) != new) else {
+            return Ok(());
+        };
         let change = format!("{:?} no longer has the type {old}", now.name);
         if self.draft.is_none() {
-            let message = format!("{change}, so remove the `sql_type` of {}", self.name(def));
+            let message =
+                format!("{change}, so update or remove the `sql_type` of {}", self.name(def));
             self.notice("schema_changed", message);
             return Ok(());
         }

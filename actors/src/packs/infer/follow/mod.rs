@@ -206,7 +206,7 @@ impl Subject<'_> {
         self.review.changes.push(change);
         self.edit_field(def, |field| {
             field.insert("type".into(), kind.to_string().into());
-            if def.kind.is_list() {
+            if def.kind.is_list() && !matches!(kind, Kind::Native(_)) {
                 field.shift_remove("sql_type");
             }
             if matches!(kind, Kind::Text | Kind::Json) {

@@ -43,7 +43,7 @@ impl Columns {
         for column in declared {
             let Some(at) = self.place(&column.name) else { continue };
             self.columns[at].declare(column.declared);
-            self.columns[at].native = column.native;
+            self.columns[at].native = column.native.clone();
             places.insert(at);
         }
         places

@@ -63,7 +63,7 @@ pub struct Field {
 impl Field {
     /// Applies the details of a database's type, except those that the `stored` column lacks.
     pub fn use_native_type(&mut self, stored: Option<&arrow_schema::Field>) {
-        let native = self.column.native;
+        let native = self.column.native.clone();
         if let Some(kind) = native.kind {
             let new = kind.arrow(0);
             let old = stored.map(|stored| stored.data_type());

@@ -170,6 +170,10 @@ fn condition(column: &str, value: &str) -> String {
     let text = format!("arrow_cast({}, 'Utf8')", quote::identifier(column));
     match value {
         "" => format!("{} IS NULL", quote::identifier(column)),
+        // The text of a `char(n)` lacks its padding.
+        _ if value.ends_with(' ') => {
+            format!("{} = {}", quote::identifier(column), quote::literal(value))
+        }
         // A date also matches a timestamp on that day.
         _ if value.parse::<chrono::NaiveDate>().is_ok() => {
             format!("({text} = {0} OR {text} LIKE {0} || 'T%')", quote::literal(value))

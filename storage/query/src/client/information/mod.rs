@@ -185,7 +185,8 @@ fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 Some("float4") => digits(&DataType::Float32),
                 other => (None, (other == Some("numeric")).then_some(10), None),
             };
-            let length = (name.as_deref() == Some("bpchar")).then_some(modifier - 4);
+            let length =
+                (name.as_deref() == Some("bpchar") && modifier > 0).then_some(modifier - 4);
             // DataFusion's client dialects expect the Arrow type name.
             let type_name = match known.scope.session_settings.is_postgres {
                 true => text(types::by_oid(oid).map_or("ARRAY", |t| t.sql_name)),
