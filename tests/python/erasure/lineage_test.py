@@ -77,7 +77,7 @@ def test_a_key_is_the_persons_only_between_replacements(node: Node) -> None:
     assert names(node) == ["Lea", "Max"]
     assert names(node, "staff__history") == ["Kai", "Lea", "Max"]
     node.cli("undo", "staff", "--yes")
-    assert "erasure" in load(club, "id,name / 2,Alias / 4,Noa")
+    assert "erasure" in load(club, "id,name / 2, / 4,Noa")
     assert names(node) == ["Kai", "Noa"]
     for options in (["--dry-run"], []):
         assert "erasure" not in load(club, "id,name / 2,Oli / 5,Pia", "--replace", *options)
@@ -115,12 +115,43 @@ def test_any_identifier_spares_the_other_owners_of_a_key(node: Node) -> None:
     node.cli("table", "verify", "staff", "--from-bronze")
 
 
+def test_another_name_is_enough_to_take_any_erased_key(node: Node) -> None:
+    club = Club(node)
+    header = "id,name,badge,title,phone"
+    own = f"Ines Roa,{club.marker},Head of Sales,+34 600 100 200"
+    keys = ["5", "desk-west", "desk-east", "ines", "8", "9"]
+    load(club, " / ".join([header, *(f"{key},{own}" for key in keys)]))
+    club.erase("--subject", club.marker)
+    others = "5,Ines Berg,,, / desk-west,Kai,,Head of Sales,"
+    same = "desk-east,Ines Roa,,, / ines,Ines Vega,,, / 8,I. Vega,,,+34 600 100 200 / 9,,,Clerk,"
+    assert "skipped 4" in load(club, f"{header} / {others} / {same}")
+    assert names(node) == ["Ines Berg", "Kai"]
+    node.cli("table", "verify", "staff", "--from-bronze")
+
+
+def test_a_row_without_a_name_passes_to_another_identifier(node: Node) -> None:
+    club = Club(node)
+    load(club, "id,badge,floor / 1,42,3 / 2,42,3 / 3,41,3")
+    load(club, "id,badge,floor / 3,42,3")
+    club.erase("--subject", "badge=42")
+    load(club, "id,badge,floor / 1,43,3 / 2,,4 / 3,41,3")
+    assert node.sql("SELECT id, badge FROM staff__history") == [(1, 43)]
+
+
 def test_a_version_number_does_not_make_two_people_one(node: Node) -> None:
     club = Club(node).fill()
     own = {"email": club.email, "name": club.marker}
     club.read([member(7, v=4), member(1, v=2, **own), member(2, v=2, fee="x", **own)])
     assert "keys" in exceptions(club.erase())
     assert names(node, "member") == ["Member 1", "Member 2", "Member 7"]
+
+
+def test_the_next_owner_of_a_key_keeps_a_rejected_record(node: Node) -> None:
+    club = Club(node).fill()
+    club.erase()
+    club.read([member(7, v=5, fee="x"), member(7, v=6, fee="x", name=f"{club.marker}a")])
+    assert node.sql("SELECT source_key FROM system.dead_letters ORDER BY 1") == [("3",), ("7",)]
+    assert club.holders() == []
 
 
 def test_the_certificate_reports_what_the_selection_misses(node: Node) -> None:

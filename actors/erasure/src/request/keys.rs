@@ -19,12 +19,6 @@ const CLAIM_LEVEL: u32 = 14;
 /// The catalog level from which every node compares the names of a key's owners.
 const NAME_LEVEL: u32 = 15;
 
-/// Returns whether a key is a number with at most a short prefix, such as `EMP-17`.
-fn is_serial(key: &str) -> bool {
-    let prefix = key.trim_end_matches(|c: char| c.is_ascii_digit());
-    prefix.len() < key.len() && prefix.len() <= 5
-}
-
 /// Hashes the keys of one tenant.
 pub(super) struct Keys {
     key: ErasureKey,
@@ -101,30 +95,34 @@ impl Keys {
         Ok(hashes)
     }
 
-    /// Returns the hashes that let a source give the person's serial numbers to people with other
-    /// names or email addresses. `found` must have all versions of the keys.
+    /// Returns the hashes that let a source give the person's keys to other people. `found` must
+    /// have all versions of the keys.
     pub fn reusable(&self, found: &Found) -> Vec<[u8; 32]> {
         let mut hashes = Vec::new();
-        for (of, identities) in
-            found.keys.iter().filter(|(of, _)| self.has_claims && is_serial(&of.key))
-        {
+        for (of, identities) in &found.keys {
+            let is_understood = self.has_names || of.key.parse::<u64>().is_ok();
+            if !is_understood || self.is_permanent(of) || self.is_position(of) {
+                continue;
+            }
+            let claim = self.key.claim(self.key.row(&of.table, &of.scope, &of.key), of.generation);
             let before = hashes.len();
             for identity in identities {
                 let emails = identity.cells.iter().filter(|(_, value)| is_email(value));
                 let terms = emails.filter_map(|(_, e)| self.key.term(TermScope::Mention, e));
                 hashes.extend(terms.map(|term| term.hmac));
                 if let Some(name) = self.key.name(identity).filter(|_| self.has_names) {
-                    hashes.push(name);
-                    let columns = identity
-                        .cells
-                        .iter()
-                        .filter(|(_, value)| !value.eq_ignore_ascii_case(&of.key));
-                    hashes.extend(columns.map(|(column, _)| self.key.column(column)));
+                    hashes.extend([name, self.key.named(claim)]);
+                }
+            }
+            if let Some(first) = identities.first().filter(|_| self.has_names) {
+                for column in first.other_columns() {
+                    if identities.iter().all(|other| other.other_columns().any(|c| c == column)) {
+                        hashes.push(self.key.column(claim, column));
+                    }
                 }
             }
             if hashes.len() > before {
-                let row = self.key.row(&of.table, &of.scope, &of.key);
-                hashes.push(self.key.reusable(self.key.claim(row, of.generation)));
+                hashes.push(self.key.reusable(claim));
             }
         }
         hashes

@@ -150,6 +150,9 @@ fn collect_key(
     if let Some(generation) = generation.filter(|of| is_match || search.rejected[&id].contains(of))
     {
         search.add_key(name, (rows, row), generation, is_match)?;
+        // Rows are also matched without their lookup columns, which can hold a name.
+        let own = project(rows, |column| target.is_own(column))?;
+        search.add_key(name, (&own, row), generation, is_match)?;
     }
     Ok(())
 }

@@ -9,7 +9,8 @@
 //! | [`ErasureKey::claim`] | The key is the person's in one generation. |
 //! | [`ErasureKey::reusable`] | The source may give that key to someone else. |
 //! | [`ErasureKey::name`] | The person has had the name. |
-//! | [`ErasureKey::column`] | The column has held their name or an identifier. |
+//! | [`ErasureKey::column`] | Every version of that key had an identifier in the column. |
+//! | [`ErasureKey::named`] | The names in all versions of that key are in the set. |
 //! | That of a value | The person's rows had the value. |
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -31,8 +32,8 @@ pub(super) enum Claim {
     None,
     /// It is the person's only if it also has their name. The key was theirs in another generation.
     Former,
-    /// It is the person's unless its values describe someone else.
-    Reusable,
+    /// It is the person's unless its values describe someone else. It has the hash of the claim.
+    Reusable([u8; 32]),
     /// It is the person's.
     Certain,
 }
@@ -83,7 +84,7 @@ impl Claims {
             let claim = generation.map(|generation| self.key.claim(row, generation));
             if let Some(claim) = claim.filter(|claim| self.hashes.contains(claim)) {
                 let is_reusable = self.hashes.contains(&self.key.reusable(claim));
-                return Ok(if is_reusable { Claim::Reusable } else { Claim::Certain });
+                return Ok(if is_reusable { Claim::Reusable(claim) } else { Claim::Certain });
             }
             self.spared.lock().insert(table.to_owned());
         }
@@ -95,34 +96,45 @@ impl Claims {
         self.hashes.contains(&self.key.value(&fold(value.trim())))
     }
 
-    /// Returns whether a row is the person's. A row with a reusable key is someone else's if it has
-    /// another name and a second identifying value, or an email address and none of their values.
-    pub fn holds(&self, claim: Claim, rows: &RecordBatch, row: usize) -> Result<bool, ArrowError> {
-        if matches!(claim, Claim::None | Claim::Certain) {
-            return Ok(claim == Claim::Certain);
-        }
-        if claim == Claim::Reusable {
-            let is_marked = |column: &str| self.hashes.contains(&self.key.column(column));
-            let identity = Identity::of(rows, row, &|column, _| is_marked(column))?;
-            if let Some(name) = self.key.name(&identity) {
-                if self.hashes.contains(&name) || identity.emails().any(|email| self.knows(email)) {
-                    return Ok(true);
-                }
-                let mut new = identity
-                    .cells
-                    .iter()
-                    .filter(|(column, value)| is_marked(column) && !self.knows(value));
-                if new.nth(1).is_some() {
-                    return Ok(false);
-                }
+    /// Returns whether a row is the person's.
+    pub fn holds(
+        &self,
+        claim: Claim,
+        key: &str,
+        rows: &RecordBatch,
+        row: usize,
+    ) -> Result<bool, ArrowError> {
+        Ok(match claim {
+            Claim::None => false,
+            Claim::Former => {
+                values(rows, row)?.iter().any(|(_, v)| v.contains(' ') && self.knows(v))
             }
+            Claim::Reusable(claim) => !self.is_next_owner(claim, key, &values(rows, row)?),
+            Claim::Certain => true,
+        })
+    }
+
+    /// Returns whether a record without an identifier has another name, email address or value in
+    /// the identifier's column, and nothing but the key that points to the person.
+    pub fn is_next_owner(&self, claim: [u8; 32], key: &str, values: &[(&str, String)]) -> bool {
+        let has = |hash: [u8; 32]| self.hashes.contains(&hash);
+        let identity = Identity::among(values, &|column, _| has(self.key.column(claim, column)));
+        let name = self.key.name(&identity).filter(|_| has(self.key.named(claim)));
+        let mut emails: Vec<&str> = identity.emails().collect();
+        if emails.is_empty() && name.is_none() {
+            emails.extend(identity.cells.iter().map(|(_, v)| v.as_str()).filter(|v| is_email(v)));
         }
-        let mut has_email = false;
-        let mut is_known = false;
-        values(rows, row, &mut |_, value| {
-            has_email |= is_email(value);
-            is_known |= (claim == Claim::Reusable || value.contains(' ')) && self.knows(value);
-        })?;
-        Ok(is_known || claim == Claim::Reusable && !has_email)
+        let differs =
+            name.is_some() || !emails.is_empty() || identity.other_columns().next().is_some();
+        // A successor can have the same title or city, but hardly the same telephone number.
+        let is_personal = |column: &str, value: &str| {
+            !value.contains(char::is_alphabetic)
+                || name.is_none() && (value.contains(' ') || identity.name().contains_key(column))
+        };
+        let is_same = name.is_some_and(has)
+            || emails.iter().any(|email| self.knows(email))
+            || emails.is_empty() && !identity.words_in(key).is_empty()
+            || values.iter().any(|(column, v)| v != key && is_personal(column, v) && self.knows(v));
+        differs && !is_same
     }
 }

@@ -34,18 +34,18 @@ fn is_name(column: &str) -> bool {
     PEOPLE.contains(&column) || is_one_of(column, &NAMES)
 }
 
-/// Visits the column name and text of each value in a row.
-pub(super) fn values(
-    rows: &RecordBatch,
-    row: usize,
-    visit: &mut dyn FnMut(&str, &str),
-) -> Result<(), ArrowError> {
+/// Returns the column name and text of each value in a row.
+pub(super) fn values(rows: &RecordBatch, row: usize) -> Result<Vec<(&str, String)>, ArrowError> {
+    let mut all = Vec::new();
     for (field, column) in rows.schema_ref().fields().iter().zip(rows.columns()) {
-        if !field.name().starts_with('_') {
-            cells(&column.slice(row, 1), &mut |_, value| visit(field.name(), value.trim()))?;
+        let name = field.name().as_str();
+        if !name.starts_with('_') {
+            cells(&column.slice(row, 1), &mut |_, value| {
+                all.push((name, value.trim().to_owned()))
+            })?;
         }
     }
-    Ok(())
+    Ok(all)
 }
 
 /// The names, email addresses and requested identifiers in one row.
@@ -62,14 +62,28 @@ impl Identity {
         row: usize,
         identifies: &dyn Fn(&str, &str) -> bool,
     ) -> Result<Self, ArrowError> {
+        Ok(Self::among(&values(rows, row)?, identifies))
+    }
+
+    pub(super) fn among(
+        values: &[(&str, String)],
+        identifies: &dyn Fn(&str, &str) -> bool,
+    ) -> Self {
         let mut cells = Vec::new();
-        values(rows, row, &mut |column, value| {
-            let fits = (1..=MAX_BYTES).contains(&value.len());
+        for (column, value) in values {
+            let fits = (1..=MAX_BYTES).contains(&value.len()) && !value.starts_with('{');
             if fits && (is_name(column) || is_email(value) || identifies(column, value)) {
-                cells.push((column.to_owned(), fold(value).into_owned()));
+                cells.push(((*column).to_owned(), fold(value).into_owned()));
             }
-        })?;
-        Ok(Self { cells })
+        }
+        Self { cells }
+    }
+
+    /// Returns the columns of the identifiers that are neither names nor email addresses.
+    pub fn other_columns(&self) -> impl Iterator<Item = &str> {
+        let others =
+            self.cells.iter().filter(|(column, value)| !is_name(column) && !is_email(value));
+        others.map(|(column, _)| column.as_str())
     }
 
     /// Returns the parts of the name by column.
@@ -88,21 +102,25 @@ impl Identity {
         own.map(|(_, email)| email.as_str())
     }
 
+    /// Returns the words of the name that are in the key. A key that is made from a name, such as a
+    /// login, outlasts changes to the rest of it.
+    pub(super) fn words_in(&self, key: &str) -> Vec<&str> {
+        let key = fold(key);
+        let shared = self.name_words().filter(|word| {
+            word.len() > 1
+                && word.contains(char::is_alphabetic)
+                && !PEOPLE.contains(word)
+                && words(&key).any(|(_, part)| part == *word)
+        });
+        shared.collect()
+    }
+
     /// Returns whether a later version of `key` evidently describes the same person.
     pub fn continues_in(&self, later: &Self, key: &str) -> bool {
-        let (name, key) = (self.name(), fold(key));
-        // A key that is made from a name, such as a login, outlasts changes to the rest of it.
-        let is_in_key = |word: &str| {
-            word.contains(char::is_alphabetic)
-                && !PEOPLE.contains(&word)
-                && words(&key).any(|(_, part)| part == word)
-        };
+        let (name, login) = (self.name(), self.words_in(key));
         !name.is_empty() && name == later.name()
             || self.emails().any(|own| later.emails().any(|other| own == other))
-            || later.emails().next().is_none()
-                && self
-                    .name_words()
-                    .any(|own| is_in_key(own) && later.name_words().any(|w| w == own))
+            || later.emails().next().is_none() && later.name_words().any(|w| login.contains(&w))
     }
 
     /// Returns whether both rows have a name and an email address, and share no part of either.

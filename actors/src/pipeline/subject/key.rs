@@ -54,9 +54,14 @@ impl ErasureKey {
         self.hmac(&["reusable", &hex::encode(claim)])
     }
 
-    /// Returns the mark of a column that has identified a person.
-    pub fn column(&self, name: &str) -> [u8; 32] {
-        self.hmac(&["column", name])
+    /// Returns the mark of a column that had an identifier in every version of a claimed key.
+    pub fn column(&self, claim: [u8; 32], name: &str) -> [u8; 32] {
+        self.hmac(&["column", &hex::encode(claim), name])
+    }
+
+    /// Returns the mark of a claim whose names are hashed.
+    pub fn named(&self, claim: [u8; 32]) -> [u8; 32] {
+        self.hmac(&["named", &hex::encode(claim)])
     }
 
     /// Hashes the whole name in a row, if it has one.

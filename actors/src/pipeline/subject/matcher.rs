@@ -129,7 +129,8 @@ impl Subject {
             for (row, place) in stored(rows, "_address")?.into_iter().enumerate() {
                 let key =
                     (scopes.as_string::<i32>().value(row), keys.as_string::<i32>().value(row));
-                hits[row] |= self.claims.holds(self.claims.on(table, key, place)?, rows, row)?;
+                hits[row] |=
+                    self.claims.holds(self.claims.on(table, key, place)?, key.1, rows, row)?;
             }
         }
         Ok(hits)

@@ -152,6 +152,7 @@ impl Pipeline {
         let mut is_mapped = vec![false; json.len()];
         for entity in &output.entities {
             let offsets = column(&entity.rows, "_address_offset")?.as_primitive::<Int64Type>();
+            let keys = column(&entity.rows, "_source_key")?.as_string::<i32>();
             let mut is_named = vec![false; offsets.len()];
             subject.visit_rows(&entity.table, &entity.rows, &mut |at, _| is_named[at] = true)?;
             for (at, claim) in self.claims(subject, entity, incoming)?.into_iter().enumerate() {
@@ -159,11 +160,14 @@ impl Pipeline {
                 is_mapped[row] = true;
                 hits[row] |= is_named[at];
                 let is_delete = entity.operations[at] != RecordOperation::Upsert;
-                if is_delete && incoming.is_some() && claim == Claim::Reusable {
+                let key = keys.value(at);
+                if is_delete && incoming.is_some() && matches!(claim, Claim::Reusable(_)) {
                     // The key's next owner must be deletable.
-                    scalars(json.value(row), &mut |_, v| hits[row] |= subject.claims.knows(v));
+                    scalars(json.value(row), &mut |_, v| {
+                        hits[row] |= v != key && subject.claims.knows(v)
+                    });
                 } else {
-                    hits[row] |= subject.claims.holds(claim, &entity.rows, at)?;
+                    hits[row] |= subject.claims.holds(claim, key, &entity.rows, at)?;
                 }
             }
         }
@@ -207,6 +211,7 @@ impl Pipeline {
     ) -> Result<bool, ArrowError> {
         let table = entity.table();
         let mut keys = Vec::from_iter(key.map(str::to_owned));
+        let mut values: Vec<(&str, String)> = Vec::new();
         let mut is_hit = false;
         scalars(json, &mut |names, value| {
             // The last value of a truncated record may be the start of another person's value.
@@ -216,15 +221,23 @@ impl Pipeline {
             if key.is_none() && leads_to(entity.key(), names) {
                 keys.push(value.to_owned());
             }
-            is_hit |= entity.fields().iter().any(|field| {
-                matches!(&field.source, FieldSource::Path(path, _) if leads_to(path, names))
-                    && subject.cell(table, &field.name, value)
-            });
+            for field in entity.fields() {
+                if matches!(&field.source, FieldSource::Path(path, _) if leads_to(path, names)) {
+                    is_hit |= subject.cell(table, &field.name, value);
+                    values.push((field.name.as_str(), value.trim().to_owned()));
+                }
+            }
         });
+        // The names in stored rejected records are not hashed, and a truncated name proves nothing.
+        let is_comparable = matches!(place, Place::Incoming(_)) && json.trim_end().ends_with('}');
         for key in &keys {
-            is_hit |= subject.cell(table, "_source_key", key)
-                || subject.claims.on(table, (self.key_scope(), key.as_str()), place)?
-                    > Claim::Former;
+            is_hit |= subject.cell(table, "_source_key", key);
+            is_hit |= match subject.claims.on(table, (self.key_scope(), key.as_str()), place)? {
+                Claim::Reusable(claim) if is_comparable => {
+                    !subject.claims.is_next_owner(claim, key, &values)
+                }
+                claim => claim > Claim::Former,
+            };
         }
         Ok(is_hit)
     }
