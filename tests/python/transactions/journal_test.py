@@ -4,6 +4,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 from cluster import Cluster
 from lake import wait_until
 
@@ -110,12 +111,18 @@ def test_verify_finds_each_damaged_object(tmp_path: Path) -> None:
         assert "is missing" in report["journal"]["gap"] and "revoke them" in str(report["next"])
 
 
-def test_a_restore_notices_that_the_journal_ends_early(tmp_path: Path) -> None:
+@pytest.mark.parametrize("witness", ["head", "data"])
+def test_a_restore_notices_that_the_journal_ends_early(tmp_path: Path, witness: str) -> None:
     with Server(tmp_path, "catalog.backup_every=0s") as node:
         load(node, "1,10\n")
         kept = len(segments(node))
-        load(node, "2,20\n", "--replace")
-        node.kill()
+        if witness == "head":
+            node.cli("hold", "create", "lawsuit")
+            node.kill()
+        else:
+            load(node, "2,20\n", "--replace")
+            node.kill()
+            (node.lake / "_lakewright/journal.head").unlink()
         for path in segments(node)[kept:]:
             path.unlink()
         assert "end of the journal" in node.restore()["journal"]["gap"]

@@ -19,6 +19,8 @@ const INTERVAL: Duration = Duration::from_secs(60);
 const TICK: Duration = Duration::from_secs(1);
 /// The limit on an attempt in the background, which may include a backup.
 const ATTEMPT_WITHIN: Duration = Duration::from_secs(600);
+/// The catalog level from which nodes record the head of the journal.
+const HEAD_LEVEL: u32 = 15;
 
 /// This node's knowledge of the journal.
 #[derive(Default)]
@@ -123,9 +125,12 @@ impl Backups {
         }
         entries.retain(|entry| entry.index > end);
         end = entries.last().map_or(end, |last| last.index);
-        segment::write(&services.store, services.cluster.incarnation, entries).await?;
+        let has_head = services.catalog.supports_level(HEAD_LEVEL)?;
+        let written =
+            segment::write(&services.store, services.cluster.incarnation, entries).await?;
+        let head = segment::set_head(&services.store, written.filter(|_| has_head));
         // A restore changes the marker before it reads the journal, so it will see the segment.
-        services.check_store().await?;
+        futures::future::try_join(services.check_store(), head).await?;
         self.journal.stored.fetch_max(end, Ordering::Relaxed);
         tail.release(end);
         *writer = self.raft.leads().then_some(raft.term);

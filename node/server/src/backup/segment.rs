@@ -15,6 +15,8 @@ use super::archive::blocking;
 use super::Backup;
 
 const ROOT: &str = "_lakewright/journal";
+/// Holds the name of the latest segment, whose loss would otherwise leave no trace.
+const HEAD: &str = "_lakewright/journal.head";
 /// Segments that are read or deleted at once.
 const CONCURRENCY: usize = 8;
 
@@ -57,14 +59,32 @@ pub(super) async fn write(
     store: &Store,
     incarnation: u32,
     entries: Vec<Arc<Entry>>,
-) -> Result<(), Error> {
-    let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Ok(()) };
-    let key = Segment { incarnation, first: first.index, last: last.index, sum: last.after }.key();
+) -> Result<Option<Segment>, Error> {
+    let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Ok(None) };
+    let segment = Segment { incarnation, first: first.index, last: last.index, sum: last.after };
     let bytes = blocking(move || {
         let plain = encode_value(&entries.iter().map(Arc::as_ref).collect::<Vec<&Entry>>())?;
         Ok(zstd::bulk::compress(&plain, 1).map_err(|e| StorageError::io("the journal", e))?)
     });
-    Ok(store.put(&key, bytes.await?.into()).await?)
+    store.put(&segment.key(), bytes.await?.into()).await?;
+    Ok(Some(segment))
+}
+
+/// Records the segment that was just written, if any.
+pub(super) async fn set_head(store: &Store, segment: Option<Segment>) -> Result<(), Error> {
+    let Some(segment) = segment else { return Ok(()) };
+    Ok(store.put(HEAD, segment.key().into()).await?)
+}
+
+/// Returns an incarnation and an index that the journal has reached. After a crash or concurrent
+/// writes, it can be longer.
+pub(super) async fn head(store: &Store) -> Result<Option<(u32, u64)>, Error> {
+    let name = match store.get(HEAD).await {
+        Err(e) if e.code() == ErrorCode::NotFound => return Ok(None),
+        name => name?,
+    };
+    let segment = Segment::parse(&String::from_utf8_lossy(&name));
+    Ok(segment.map(|s| (s.incarnation, s.last)))
 }
 
 /// Deletes the segments that a backup includes.

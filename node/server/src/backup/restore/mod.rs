@@ -186,6 +186,7 @@ impl Restore {
         ClusterMarker::raise(&self.store, &marker).await.map_err(Error::from)?;
         progress(format!("{} now belongs to cluster incarnation {incarnation}", self.store));
 
+        let head = segment::head(&self.store).await?;
         // The old nodes may have acknowledged more changes until they were fenced.
         let replayed = replay(replayed.index).await?;
         let mut report = Report::new(self.backup.clone(), self.passed_over.clone(), incarnation);
@@ -208,7 +209,7 @@ impl Restore {
         let catalog =
             Catalog::new(Arc::clone(&state), Arc::new(RaftProposer(Arc::new(raft.meta_log()))));
 
-        let report = Box::pin(self.recover_data(&raft, catalog, report, progress)).await?;
+        let report = Box::pin(self.recover_data(&raft, catalog, head, report, progress)).await?;
         raft.shutdown().await?;
         state.close().map_err(Error::from)?;
         // Nodes of the old incarnation may connect as soon as this one starts.
@@ -246,6 +247,7 @@ impl Restore {
         &self,
         raft: &RaftRuntime,
         catalog: Catalog,
+        head: Option<(u32, u64)>,
         mut report: Report,
         progress: &(dyn Fn(String) + Sync),
     ) -> Result<Report, Error> {
@@ -256,7 +258,9 @@ impl Restore {
         let is_current = report.journal_gap.is_none();
         if is_current {
             inventory.discard_settled(&catalog, report.catalog_time)?;
-            let is_cut = inventory.outruns_journal(&catalog, report.catalog_time)?;
+            let reached = (self.backup.incarnation, self.backup.log_index + report.journal_entries);
+            let is_cut =
+                head > Some(reached) || inventory.outruns_journal(&catalog, report.catalog_time)?;
             report.journal_gap = is_cut.then(|| "the end of the journal is missing".to_owned());
         }
         let version = catalog.view().version()?;
