@@ -3,6 +3,8 @@
 import json
 import random
 
+import psycopg
+import pytest
 from pyiceberg.table import StaticTable
 
 from .server import Server
@@ -84,6 +86,38 @@ class Lifetime:
             "sql", f"CREATE OR REPLACE MATERIALIZED VIEW size AS {failing}"
         )
         assert self.node.sql(query) == days and len(days) > 1
+
+    def step_sql_transaction(self) -> None:
+        """Stores a count and a seed, then replaces both in a transaction that may not commit."""
+        count = f"SELECT count(*) AS n FROM {self.name}"
+        expected = self.node.sql(count), [(1,)]
+        with psycopg.connect(**self.node.postgres()) as session:
+            session.execute(f"CREATE TABLE tally AS {count}")
+            session.execute("CREATE TABLE marks (n integer NOT NULL)")
+            session.execute("INSERT INTO marks VALUES (1)")
+        self.step_change()
+        self.check()
+        ending = self.rng.choice(["commit", "rollback", "failure"])
+        with psycopg.connect(**self.node.postgres()) as session:
+            session.execute(f"CREATE TABLE next_tally AS {count}")
+            session.execute("DROP TABLE tally")
+            session.execute("ALTER TABLE next_tally RENAME TO tally")
+            session.execute("TRUNCATE marks")
+            session.execute("INSERT INTO marks VALUES (2), (3)")
+            if ending == "commit":
+                expected = self.node.sql(count), [(2,), (3,)]
+            elif ending == "rollback":
+                session.rollback()
+            else:
+                session.execute(f"CREATE TABLE ratio AS SELECT 1 / (n - n) AS x FROM ({count}) c")
+                with pytest.raises(psycopg.Error, match="zero"):
+                    session.commit()
+        if self.rng.random() < 0.5:
+            self.step_restore()
+        found = (self.node.sql(f"SELECT n FROM {name} ORDER BY n") for name in ("tally", "marks"))
+        assert tuple(found) == expected, ending
+        with psycopg.connect(**self.node.postgres()) as session:
+            session.execute("DROP TABLE tally, marks")
 
     def step_hold(self) -> None:
         self.node.cli("sql", "DROP MATERIALIZED VIEW IF EXISTS size")
