@@ -15,6 +15,8 @@ use datafusion::logical_expr::{
 };
 use regex::Regex;
 
+use crate::functions::extras::alternatives::variants;
+use crate::functions::extras::SUBSTITUTE;
 use crate::functions::scalar::{over_columns, RowStrings};
 
 /// Returns the replacements for DataFusion's functions.
@@ -40,6 +42,22 @@ impl ScalarUDFImpl for Replace {
 
     fn invoke_with_args(&self, mut args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
         let is_regex = self.name() == "regexp_replace";
+        let constant = |at: usize| match &args.args[at] {
+            ColumnarValue::Scalar(value) => value.try_as_str().flatten(),
+            ColumnarValue::Array(_) => None,
+        };
+        // DataFusion would replace the first alternative instead of the longest.
+        if is_regex
+            && constant(1).zip(constant(2)).is_some_and(|(old, new)| {
+                !variants(old).is_empty() && !names_group(new, old, &mut None)
+            })
+        {
+            return over_columns(&args, |columns, rows| {
+                let texts = columns.iter().map(|column| cast(column, &DataType::Utf8));
+                let replaced = (SUBSTITUTE.work)(&texts.collect::<Result<Vec<_>, _>>()?, rows)?;
+                Ok(cast(&replaced, args.return_field.data_type())?)
+            });
+        }
         let pair = ScalarFunctionArgs { args: args.args[1..3].to_vec(), ..args.clone() };
         args.args[2] = over_columns(&pair, |columns, rows| {
             let (old, new) =

@@ -1,5 +1,6 @@
 //! PostgreSQL's string, pattern, numeric and ordered-set functions that DataFusion lacks.
 
+pub(super) mod alternatives;
 mod forms;
 mod like;
 mod numbers;
@@ -9,6 +10,7 @@ mod to_number;
 
 pub use forms::array_elements;
 pub(super) use forms::rewrite;
+pub(super) use strings::SUBSTITUTE;
 
 use super::scalar::Scalar;
 

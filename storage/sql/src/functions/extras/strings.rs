@@ -9,6 +9,7 @@ use datafusion::common::{exec_datafusion_err, exec_err};
 use datafusion::error::Result as DfResult;
 use regex::{Captures, Regex, RegexBuilder};
 
+use super::alternatives::variants;
 use crate::functions::rows::{check_size, map_rows, Output, Row, Texts};
 use crate::functions::scalar::{expect_arguments, Scalar};
 
@@ -24,9 +25,12 @@ macro_rules! matching {
     };
 }
 
+/// `regexp_replace` with a replacement, flags, a start and an occurrence.
+pub(in crate::functions) const SUBSTITUTE: Scalar =
+    matching!("regexp_substitute", [Utf8, Utf8, Utf8, Utf8, Int64, Int64], 3, String, substitute);
+
 pub(super) const FUNCTIONS: [Scalar; 6] = [
-    // `regexp_replace` with a replacement, flags, a start and an occurrence.
-    matching!("regexp_substitute", [Utf8, Utf8, Utf8, Utf8, Int64, Int64], 3, String, substitute),
+    SUBSTITUTE,
     matching!("regexp_count", [Utf8, Utf8, Int64, Utf8], 3, i64, |row, pattern| {
         Ok(Some(pattern.all(row.text(0), index(row, 2, 1)?).count() as i64))
     }),
@@ -34,7 +38,7 @@ pub(super) const FUNCTIONS: [Scalar; 6] = [
         if pattern.is_global {
             return exec_err!("regexp_match does not support the flag 'g'; use regexp_matches");
         }
-        Ok(pattern.regex.captures(row.text(0)).as_ref().map(groups))
+        Ok(pattern.all(row.text(0), 0).next().map(|(_, found)| groups(&found)))
     }),
     matching!("regexp_match_list", [Utf8, Utf8, Utf8], 2, Vec<Option<Texts>>, match_list),
     matching!("regexp_split_to_array", [Utf8, Utf8, Utf8], 2, Texts, split),
@@ -43,11 +47,22 @@ pub(super) const FUNCTIONS: [Scalar; 6] = [
 
 struct Pattern {
     regex: Regex,
+    /// The copies of the pattern that may have a longer match.
+    variants: Vec<Regex>,
     is_global: bool,
 }
 
 impl Pattern {
     fn new(pattern: &str, flags: &str) -> DfResult<Self> {
+        let regex = Self::compile(pattern, flags)?;
+        let variants = variants(pattern)
+            .iter()
+            .map(|own| Self::compile(own, flags))
+            .collect::<DfResult<_>>()?;
+        Ok(Self { regex, variants, is_global: flags.contains('g') })
+    }
+
+    fn compile(pattern: &str, flags: &str) -> DfResult<Regex> {
         let mut builder = RegexBuilder::new(pattern);
         for flag in "s".chars().chain(flags.chars()) {
             match flag {
@@ -62,9 +77,7 @@ impl Pattern {
                 _ => return exec_err!("unsupported regular expression flag {flag:?}"),
             };
         }
-        let regex =
-            builder.build().map_err(|e| exec_datafusion_err!("invalid regular expression: {e}"))?;
-        Ok(Self { regex, is_global: flags.contains('g') })
+        builder.build().map_err(|e| exec_datafusion_err!("invalid regular expression: {e}"))
     }
 
     /// Returns the matches after a number of characters, including an empty one after another match.
@@ -74,9 +87,23 @@ impl Pattern {
         skipped: usize,
     ) -> impl Iterator<Item = (Range<usize>, Captures<'a>)> + 'a {
         let mut start = text.char_indices().map(|(at, _)| at).chain([text.len()]).nth(skipped);
+        // Where each variant matches next, so that it searches the text only once.
+        let mut upcoming = vec![0; self.variants.len()];
         std::iter::from_fn(move || {
-            let found = self.regex.captures_at(text, start.take()?)?;
-            let whole = found.get(0)?;
+            let mut found = self.regex.captures_at(text, start.take()?)?;
+            let mut whole = found.get(0)?;
+            let first = whole.start();
+            for (variant, next) in
+                self.variants.iter().zip(&mut upcoming).filter(|(_, at)| **at <= first)
+            {
+                let other = variant.find_at(text, first);
+                *next = other.map_or(usize::MAX, |other| other.start());
+                if let Some(longer) =
+                    other.filter(|other| *next == first && other.end() > whole.end())
+                {
+                    (found, whole) = (variant.captures_at(text, first)?, longer);
+                }
+            }
             start = (whole.end() + usize::from(whole.is_empty())..=text.len())
                 .find(|at| text.is_char_boundary(*at));
             Some((whole.range(), found))
