@@ -1,12 +1,16 @@
 //! Decides whether evaluating an expression can raise an error.
 
+use arrow_schema::DataType;
 use datafusion::common::tree_node::TreeNode as _;
 use datafusion::common::DFSchema;
 use datafusion::logical_expr::{Expr, ExprSchemable as _, Operator};
 
 /// Functions that reject some ordinary values.
 const PARTIAL: &[&str] = &[
+    "chr",
     "div",
+    "factorial",
+    "make_time",
     "json_element_list",
     "json_key_list",
     "json_typeof",
@@ -39,6 +43,10 @@ const PARTIAL: &[&str] = &[
     "uuid_in",
 ];
 
+/// Functions that reject some values of the arguments after the first, such as a negative length.
+const PARAMETERIZED: &[&str] =
+    &["interval_over", "overlay", "split_part", "substr", "width_bucket"];
+
 /// The input that an expression must accept.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Input {
@@ -65,8 +73,7 @@ pub(crate) fn can_fail(expr: &Expr, schema: &DFSchema, input: Input) -> bool {
         }
         Expr::Cast(_) | Expr::ScalarFunction(_) if input == Input::Any => is_variable(part),
         Expr::Cast(cast) => {
-            !cast.field.data_type().is_string()
-                && cast.expr.get_type(schema).is_ok_and(|from| from.is_string())
+            cast.expr.get_type(schema).is_ok_and(|from| is_partial(&from, cast.field.data_type()))
                 && is_variable(part)
         }
         // The last argument is the divisor, or a constant that makes the division return null.
@@ -75,8 +82,20 @@ pub(crate) fn can_fail(expr: &Expr, schema: &DFSchema, input: Input) -> bool {
         {
             call.args.last().is_some_and(is_variable)
         }
+        Expr::ScalarFunction(call) if PARAMETERIZED.contains(&call.name()) => {
+            call.args.iter().skip(1).any(is_variable)
+        }
         Expr::ScalarFunction(call) => PARTIAL.contains(&call.name()) && is_variable(part),
         _ => false,
     };
     expr.exists(|part| Ok(fails(part))).unwrap_or(true)
+}
+
+/// Returns whether a cast parses its operand, or has little room for it.
+fn is_partial(from: &DataType, to: &DataType) -> bool {
+    match (from, to) {
+        (DataType::Decimal128(own, _), DataType::Decimal128(precision, _)) => precision < own,
+        (DataType::Int64, DataType::Int16 | DataType::Decimal128(..19, _)) => true,
+        _ => from.is_string() && !to.is_string(),
+    }
 }

@@ -66,6 +66,13 @@ fn rewrite(expr: Expr, type_of: &dyn Fn(&Expr) -> DataType) -> DfResult<Transfor
             ScalarUDF::from(Broadcast(call.func)).call(call.args)
         }
         Expr::AggregateFunction(call) => return aggregate(call),
+        Expr::WindowFunction(mut call) if call.params.filter.is_some() => {
+            let params = &mut call.params;
+            if let Some(filter) = &params.filter {
+                guard(&mut params.args, filter)?;
+            }
+            Expr::WindowFunction(call)
+        }
         other => return Ok(Transformed::no(other)),
     }))
 }
@@ -137,14 +144,8 @@ fn aggregate(mut call: AggregateFunction) -> DfResult<Transformed<Expr>> {
     }
     if let Some(filter) = params.filter.as_deref_mut() {
         // #24444, #26184: arguments are evaluated for the rows that FILTER rejects.
-        if params.order_by.is_empty() && !filter.is_volatile() {
-            for arg in params
-                .args
-                .iter_mut()
-                .filter(|arg| is_variable(arg) && can_fail(arg, &DFSchema::empty(), Input::Any))
-            {
-                *arg = when(filter.clone(), std::mem::take(arg)).end()?;
-            }
+        if params.order_by.is_empty() || !params.distinct {
+            guard(&mut params.args, filter)?;
         }
         // #23707: a NULL condition can count as true.
         if matches!(name, "first_value" | "last_value") {
@@ -152,4 +153,17 @@ fn aggregate(mut call: AggregateFunction) -> DfResult<Transformed<Expr>> {
         }
     }
     Ok(Transformed::new_transformed(Expr::AggregateFunction(call), may_change))
+}
+
+/// Evaluates the arguments that can fail only for the rows that pass a filter.
+fn guard(args: &mut [Expr], filter: &Expr) -> DfResult<()> {
+    for arg in args {
+        if is_variable(arg)
+            && can_fail(arg, &DFSchema::empty(), Input::Any)
+            && !filter.is_volatile()
+        {
+            *arg = when(filter.clone(), std::mem::take(arg)).end()?;
+        }
+    }
+    Ok(())
 }
