@@ -11,13 +11,16 @@
 
 use std::sync::Arc;
 
+use arrow_schema::DataType;
 use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNode as _};
 use datafusion::common::{internal_err, Column};
 use datafusion::error::Result as DfResult;
+use datafusion::functions::core::expr_fn::greatest;
+use datafusion::functions_nested::expr_fn::{array_length, gen_series};
 use datafusion::logical_expr::expr_rewriter::NamePreserver;
 use datafusion::logical_expr::{
-    Aggregate, Distinct, DistinctOn, Expr, Filter, Limit, LogicalPlan, Projection, Sort, SortExpr,
-    SubqueryAlias, Window, WindowFrameUnits, WindowFunctionDefinition,
+    cast, lit, Aggregate, Distinct, DistinctOn, Expr, Filter, Limit, LogicalPlan, Projection, Sort,
+    SortExpr, SubqueryAlias, Unnest, Window, WindowFrameUnits, WindowFunctionDefinition,
 };
 
 use crate::walk::RewritePlan as _;
@@ -43,6 +46,11 @@ fn has_order(plan: &LogicalPlan) -> bool {
     match plan {
         LogicalPlan::Sort(sort) => sort.fetch.is_none(),
         LogicalPlan::Distinct(Distinct::On(on)) => on.sort_expr.is_some(),
+        LogicalPlan::Unnest(node) => {
+            node.struct_type_columns.is_empty()
+                && node.list_type_columns.iter().all(|(_, list)| list.depth == 1)
+                && has_order(&node.input)
+        }
         LogicalPlan::Projection(Projection { input, .. })
         | LogicalPlan::SubqueryAlias(SubqueryAlias { input, .. })
         | LogicalPlan::Filter(Filter { input, .. })
@@ -236,6 +244,20 @@ impl Orders {
                     plan = LogicalPlan::Window(window);
                 }
                 (plan, keys)
+            }
+            LogicalPlan::Unnest(Unnest { input, mut exec_columns, options, .. }) => {
+                let (input, mut keys) = self.expose_keys(input)?;
+                // The position in the arrays is the last key.
+                let length =
+                    |list: &Column| cast(array_length(Expr::Column(list.clone())), DataType::Int64);
+                let count = greatest(exec_columns.iter().map(length).collect());
+                let mut position = gen_series(lit(1_i64), count, lit(1_i64)).sort(true, false);
+                let mut exprs = columns(&input);
+                exprs.push(self.name(&mut position));
+                exec_columns.extend(position.expr.try_as_col().cloned());
+                keys.push(position);
+                let input = Arc::new(project(exprs, input)?);
+                (LogicalPlan::Unnest(Unnest::try_new(input, exec_columns, options)?), keys)
             }
             other => return internal_err!("{} has no order", other.display()),
         })
