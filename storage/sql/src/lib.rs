@@ -61,7 +61,7 @@ pub fn prepare(plan: LogicalPlan) -> DfResult<LogicalPlan> {
 /// Rewrites a statement so that DataFusion plans it with PostgreSQL's semantics.
 ///
 /// With `is_strict`, `*` lists the keys of every USING join first, and the difference of
-/// `date + interval` and a date is an interval.
+/// `date + interval` and a date is an interval. A cast to `char(n)` is then padded.
 pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
     // Syntax is expanded first, so that the name passes see the final expressions.
     shadowing::rename(statement);
@@ -72,7 +72,7 @@ pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) ->
             ControlFlow::Continue(())
         });
     }
-    functions::rewrite(statement);
+    functions::rewrite(statement, is_strict);
     row_values::expand(statement);
 
     if Tables::are_needed(statement) {

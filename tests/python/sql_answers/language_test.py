@@ -176,6 +176,9 @@ def test_forms_that_need_the_compatibility_option(pair: list[psycopg.Connection]
     queries = [
         "SELECT * FROM item JOIN (SELECT 3 AS n) t USING (n)",
         "SELECT kind::char, (day + interval '1 month') - day FROM item",
+        "SELECT kind::char(5), concat(kind::char(5), '|'), kind::char(5) = 'cog ' FROM item",
+        "SELECT unnest(ARRAY[[1], [3]]), array_dims(ARRAY[[1, 2]]), n FROM unnest(ARRAY[[5]]) n",
+        r"SELECT kind ~ '\bb', coalesce(at, day) FROM item",
     ]
     assert_same_text(pair, queries)
 
@@ -227,6 +230,10 @@ def test_result_types(cursor: flight.Cursor) -> None:
         "CASE WHEN ok THEN n ELSE 'none' END": pa.string(),
         "array_upper(ARRAY[n], 1)": pa.int64(),
         "any_value(day) OVER ()": pa.date32(),
+        "avg(at - day) OVER ()": pa.duration("us"),
+        "(sum(at - day) OVER ())::bigint": pa.int64(),
+        "ARRAY[(at - day) * 2]": pa.list_(pa.duration("us")),
+        "coalesce(at, day)": pa.timestamp("ns"),
         "day + interval '2 weeks'": pa.date32(),
         "(day + interval '2 weeks') AT TIME ZONE 'Asia/Tokyo'": pa.timestamp("us"),
     }

@@ -8,16 +8,37 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    AccessExpr, CharacterLength, DataType, Expr, Statement, Subscript, Value,
+    AccessExpr, BinaryOperator, CharacterLength, DataType, Expr, Statement, Subscript, TableFactor,
+    Value, VisitorMut,
 };
 
-use crate::functions::forms::{arguments, literal, text};
+use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
-use crate::walk::visit_expressions_mut;
+use crate::walk::Walk as _;
 
-/// Makes a negative subscript select nothing, and a positive UTC offset lie west of Greenwich.
+/// An internal operator that returns the elements of its left operand as a one-dimensional array.
+pub(super) const FLATTENED: &str = "FLATTENED";
+/// `array_dims` in the form `[1:2][1:3]`.
+const DIMENSIONS: &str = "nullif('[1:' || array_to_string($1, '][1:') || ']', '[1:0]')";
+
+/// Rewrites these forms throughout a statement.
 pub fn disable_extensions(statement: &mut Statement) {
-    let _: ControlFlow<()> = visit_expressions_mut(statement, |expr| {
+    let _: ControlFlow<()> = statement.walk_mut(&mut Strict);
+}
+
+struct Strict;
+
+impl VisitorMut for Strict {
+    type Break = ();
+
+    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
+        if let TableFactor::UNNEST { array_exprs, .. } = factor {
+            array_exprs.iter_mut().for_each(flatten);
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         match expr {
             Expr::CompoundFieldAccess { access_chain, .. } => {
                 access_chain.iter_mut().for_each(bound)
@@ -27,13 +48,52 @@ pub fn disable_extensions(statement: &mut Statement) {
                 *length = Some(CharacterLength::IntegerLength { length: 1, unit: None });
             }
             Expr::AtTimeZone { time_zone, .. } => invert(time_zone),
-            Expr::Function(f) if f.name.to_string().eq_ignore_ascii_case("timezone") => {
-                arguments(f).into_iter().flatten().take(1).for_each(invert);
+            Expr::BinaryOp {
+                op:
+                    BinaryOperator::PGRegexMatch
+                    | BinaryOperator::PGRegexIMatch
+                    | BinaryOperator::PGRegexNotMatch
+                    | BinaryOperator::PGRegexNotIMatch,
+                right: pattern,
+                ..
+            }
+            | Expr::Substring { substring_from: Some(pattern), .. } => read_escapes(pattern),
+            Expr::Function(f) => {
+                let name = f.name.to_string().to_ascii_lowercase();
+                let args = arguments(f).unwrap_or_default();
+                match name.as_str() {
+                    "timezone" => args.into_iter().take(1).for_each(invert),
+                    "unnest" => args.into_iter().for_each(flatten),
+                    "array_dims" => {
+                        if let Some(bounds) = from_template(DIMENSIONS, vec![expr.clone()]) {
+                            *expr = bounds;
+                        }
+                    }
+                    _ if name.starts_with("regexp_") => {
+                        args.into_iter().skip(1).take(1).for_each(read_escapes)
+                    }
+                    _ => {}
+                }
             }
             _ => {}
         }
         ControlFlow::Continue(())
-    });
+    }
+}
+
+fn flatten(list: &mut Expr) {
+    *list = Expr::BinaryOp {
+        left: Box::new(take_expr(list)),
+        op: BinaryOperator::Custom(FLATTENED.to_owned()),
+        right: Box::new(text("")),
+    };
+}
+
+/// Reads `\b` as a backspace and `\B` as a backslash.
+fn read_escapes(pattern: &mut Expr) {
+    let Some(written) = literal(pattern) else { return };
+    *pattern =
+        text(&written.replace(r"\\", r"\x5c").replace(r"\B", r"\x5c").replace(r"\b", r"\x08"));
 }
 
 fn bound(access: &mut AccessExpr) {

@@ -169,8 +169,13 @@ impl VisitorMut for Notes {
                 .collect(),
             Expr::Function(call) => {
                 let count = match call.name.to_string().to_lowercase().as_str() {
-                    name if UNIFORM.contains(&name) || name.starts_with("concat") => usize::MAX,
-                    "abs" | "make_array" | "max" | "min" | "round" | "sum" | "trunc" => 1,
+                    name if UNIFORM.contains(&name)
+                        || name.starts_with("concat")
+                        || name.contains("json") =>
+                    {
+                        usize::MAX
+                    }
+                    "abs" | "make_array" | "max" | "min" | "round" | "scale" | "sum" | "trunc" => 1,
                     _ => 0,
                 };
                 arguments(call).into_iter().flatten().take(count).collect()

@@ -12,6 +12,7 @@ use arrow_schema::DataType;
 use datafusion::common::tree_node::Transformed;
 use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
+use datafusion::functions_nested::expr_fn::{array_has_all, flatten};
 use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
 use datafusion::logical_expr::type_coercion::binary::type_union_coercion;
 use datafusion::logical_expr::{
@@ -20,6 +21,7 @@ use datafusion::logical_expr::{
 use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
 use super::expressions::string_literal;
+use super::extensions::FLATTENED;
 use crate::functions::casts::convert;
 use crate::functions::forms::{arguments, literal};
 use crate::functions::numeric::notes::noted;
@@ -116,6 +118,31 @@ impl ExprPlanner for QuotedOperands {
                     scale.call(vec![cast(e.left, INTERVAL), e.right]),
                 ));
             }
+            Plus | Minus
+                if matches!(e.right.get_type(schema), Ok(DataType::Duration(_)))
+                    || string_literal(&e.right).is_some_and(has_unit) =>
+            {
+                if e.left.get_type(schema).is_ok_and(|own| own == DataType::Date32) {
+                    e.left = cast(e.left, LOCAL_TIMESTAMP);
+                }
+                unify(vec![&mut e.left, &mut e.right], schema);
+            }
+            BinaryOperator::AtArrow | BinaryOperator::ArrowAt => {
+                if unify(vec![&mut e.left, &mut e.right], schema) {
+                    if e.op == BinaryOperator::ArrowAt {
+                        std::mem::swap(&mut e.left, &mut e.right);
+                    }
+                    return Ok(PlannerResult::Planned(array_has_all(e.left, e.right)));
+                }
+            }
+            Custom(name) if name == FLATTENED => {
+                let is_list = |own: &DataType| matches!(own, DataType::List(_));
+                while matches!(e.left.get_type(schema), Ok(DataType::List(item)) if is_list(item.data_type()))
+                {
+                    e.left = flatten(e.left);
+                }
+                return Ok(PlannerResult::Planned(e.left));
+            }
             Custom(name) if name == AS_TIMESTAMP => {
                 let is_date = e.left.get_type(schema)? == DataType::Date32;
                 return Ok(PlannerResult::Planned(if is_date {
@@ -131,21 +158,8 @@ impl ExprPlanner for QuotedOperands {
                     _ => e.left,
                 }));
             }
-            Eq
-            | NotEq
-            | Lt
-            | LtEq
-            | Gt
-            | GtEq
-            | And
-            | Or
-            | Plus
-            | Minus
-            | Multiply
-            | Divide
-            | Modulo
-            | BinaryOperator::AtArrow
-            | BinaryOperator::ArrowAt => {
+            Eq | NotEq | Lt | LtEq | Gt | GtEq | And | Or | Plus | Minus | Multiply | Divide
+            | Modulo => {
                 unify(vec![&mut e.left, &mut e.right], schema);
             }
             _ => {}
@@ -173,6 +187,7 @@ impl ExprPlanner for QuotedOperands {
 
 /// Types the quoted literals among the direct operands of an expression.
 pub(super) fn resolve(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
+    let has_infinity = super::dates::bound_infinities(&mut expr, schema);
     let changed = match &mut expr {
         Expr::Case(case) => {
             let (mut tests, mut results): (Vec<_>, Vec<_>) =
@@ -193,7 +208,7 @@ pub(super) fn resolve(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
         }
         _ => false,
     };
-    Transformed::new_transformed(expr, changed)
+    Transformed::new_transformed(expr, changed || has_infinity)
 }
 
 /// Types the quoted output columns in the branches of a union.
@@ -247,6 +262,7 @@ fn typed(value: &Expr, wanted: &DataType) -> Option<Expr> {
             DataType::Decimal128(38, places.max(*scale))
         }
         DataType::Duration(_) | DataType::Interval(_) => INTERVAL,
+        DataType::Time64(_) if text.contains(':') => wanted.clone(),
         DataType::List(_) if text.starts_with('{') => return Some(cast(lit(text), wanted.clone())),
         _ if wanted.is_numeric() || *wanted == DataType::Boolean => wanted.clone(),
         _ => return None,
@@ -261,4 +277,9 @@ fn converts(text: &str, wanted: &DataType) -> bool {
     // Arrow reads '', '-' and '.' as the decimal 0.
     text.contains(char::is_alphanumeric)
         && ScalarValue::from(text).to_array().and_then(|text| convert(&text, wanted)).is_ok()
+}
+
+/// Returns whether a string is an interval such as `1 month`.
+fn has_unit(text: &str) -> bool {
+    text.ends_with(char::is_alphabetic) && converts(text, &INTERVAL)
 }

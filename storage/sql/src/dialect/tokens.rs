@@ -21,10 +21,20 @@ use super::windows::exclusion::Exclusion;
 pub fn parse(sql: &str) -> DfResult<Statement> {
     let tokens =
         Tokenizer::new(&GenericDialect, sql).tokenize_with_location().map_err(ParserError::from)?;
-    let mut statements = DFParserBuilder::new(adapt(tokens))
-        .with_dialect(&grammar::Grammar)
-        .build()?
-        .parse_statements()?;
+    let tokens = adapt(tokens);
+    let read = |nests_joins| {
+        DFParserBuilder::new(tokens.clone())
+            .with_dialect(&grammar::Grammar { nests_joins })
+            .build()?
+            .parse_statements()
+    };
+    // The second grammar would also nest the joins that follow a natural join.
+    let mut statements = read(false).or_else(|error| {
+        match tokens.iter().any(|t| is_any(&t.token, &["NATURAL"])) {
+            true => Err(error),
+            false => read(true).map_err(|_| error),
+        }
+    })?;
     match (statements.pop_front(), statements.is_empty()) {
         (Some(statement), true) => Ok(statement),
         (Some(_), false) => not_impl_err!("a query must be a single SQL statement"),
@@ -40,6 +50,7 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
     while let Some(mut token) = rest.next() {
         if !matches!(token.token, Token::Whitespace(_)) {
             let next = significant(rest.as_slice()).next().map_or(&Token::EOF, |(_, next)| next);
+            split_operator(&mut token.token, &mut out, next);
             if !respell(&mut token.token, &mut out, next) {
                 continue;
             }
@@ -99,6 +110,8 @@ fn respell(token: &mut Token, out: &mut Vec<TokenWithSpan>, next: &Token) -> boo
     );
     let precedes_name = matches!(next, Token::Word(_)) && !ends_name;
     let is_name = match () {
+        () if is_any(token, &["LOCALTIME", "LOCALTIMESTAMP", "USER"]) => *last == Token::Period,
+        () if is_any(token, &["EXCLUDE"]) => *last == Token::Comma,
         () if is_any(token, &["TOP"]) => !matches!(next, Token::Number(..)),
         () if is_any(token, &["INTERVAL"])
             && *last != Token::DoubleColon
@@ -307,4 +320,24 @@ fn move_exclusion(tokens: &mut Vec<TokenWithSpan>, start: usize) {
     }
     let at = at + usize::from(is_partitioned);
     tokens.splice(at..at, key.into_iter().map(TokenWithSpan::wrap));
+}
+
+/// Completes the operator in `doc@>'{}'` or `doc#>'{a}'`, whose first sign was read into the name.
+fn split_operator(token: &mut Token, out: &mut [TokenWithSpan], next: &Token) {
+    let Some(Token::Word(name)) = out.last_mut().map(|last| &mut last.token) else { return };
+    // `part#>5` compares the column `part#`.
+    let has_path = is_any(next, &["ARRAY"])
+        || matches!(next, Token::SingleQuotedString(path) if path.starts_with('{'));
+    *token = match (name.value.chars().next_back(), &*token) {
+        _ if name.quote_style.is_some() => return,
+        (Some('@'), Token::Gt) => Token::AtArrow,
+        (Some('#'), Token::Gt) if has_path => Token::HashArrow,
+        (Some('#'), Token::Minus) if has_path => Token::HashMinus,
+        (Some('#'), Token::ShiftRight) => Token::HashLongArrow,
+        _ => return,
+    };
+    name.value.pop();
+    if let Token::Word(word) = Token::make_keyword(&name.value) {
+        *name = word;
+    }
 }

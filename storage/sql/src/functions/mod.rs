@@ -74,7 +74,7 @@ pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 8] {
 }
 
 /// Rewrites syntax that DataFusion cannot plan.
-pub(super) fn rewrite(statement: &mut Statement) {
+pub(super) fn rewrite(statement: &mut Statement, is_strict: bool) {
     sets::rewrite(statement);
     series::names::rewrite(statement);
     forms::alias_casts(statement);
@@ -82,5 +82,5 @@ pub(super) fn rewrite(statement: &mut Statement) {
     forms::rewrite(statement);
     extras::rewrite(statement);
     sorted::rewrite(statement);
-    postgres::rewrite(statement);
+    postgres::rewrite(statement, is_strict);
 }

@@ -41,6 +41,13 @@ impl VisitorMut for Syntax {
     }
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
+        match expr {
+            Expr::Function(function) => {
+                arguments(function).into_iter().flatten().for_each(construct_row)
+            }
+            Expr::Cast { expr: value, .. } => construct_row(value),
+            _ => {}
+        }
         if let Some(new) = super::json::forms::rewrite(expr).or_else(|| replacement(expr)) {
             *expr = new;
         }
@@ -72,8 +79,8 @@ fn replacement(expr: &mut Expr) -> Option<Expr> {
         Expr::UnaryOp { op: UnaryOperator::BitwiseNot, expr: value } => {
             from_template("(-1 - ($1))", vec![take_expr(value)])
         }
-        Expr::Extract { field, expr: span, .. } => {
-            expose_fields(&field.to_string(), span);
+        Expr::Extract { expr: span, .. } => {
+            subtract_as_timestamps(span);
             None
         }
         Expr::AnyOp { left, compare_op, right, .. } => each(left, compare_op, right, " OR "),
@@ -110,19 +117,6 @@ fn each(value: &Expr, op: &BinaryOperator, list: &Expr, connective: &str) -> Opt
     let tests: Vec<_> = (0..list.elem.len()).map(|at| format!("$1 {op} ${}", at + 2)).collect();
     let operands = std::iter::once(value).chain(&list.elem).cloned().collect();
     from_template(&format!("({})", tests.join(connective)), operands)
-}
-
-/// Prepares an interval whose fields are read. A sum of durations would carry hours into days.
-fn expose_fields(field: &str, span: &mut Expr) {
-    subtract_as_timestamps(span);
-    let Expr::Function(total) = span else { return };
-    if total.name.to_string().eq_ignore_ascii_case("sum") && !field.eq_ignore_ascii_case("epoch") {
-        for arg in arguments(total).unwrap_or_default() {
-            if let Some(cast) = from_template("CAST($1 AS INTERVAL)", vec![arg.clone()]) {
-                *arg = cast;
-            }
-        }
-    }
 }
 
 /// Makes `(day + interval '1 month') - day` an interval instead of a number of days.
@@ -193,7 +187,9 @@ fn time_cast(value: &Expr, to: &DataType) -> Option<Expr> {
         }
         DataType::Time(Some(digits @ ..=6), TimezoneInfo::None | TimezoneInfo::WithoutTimeZone) => {
             let time = rounded("(DATE '2000-01-01' + CAST($1 AS TIME))".to_owned(), *digits);
-            format!("CAST({time} AS TIME)")
+            // Arrow has no time 24:00, so rounding up to it fails.
+            let elapsed = format!("CAST({time} - TIMESTAMP '2000-01-01' AS TEXT)");
+            format!("CAST(replace({elapsed}, '1 day', '24:00:00') AS TIME)")
         }
         DataType::Date | DataType::Time(..) | DataType::Timestamp(..) => {
             let time = match literal(value)?.trim().to_ascii_lowercase().as_str() {
@@ -214,22 +210,10 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
     let name = function.name.to_string().to_ascii_lowercase();
     let mut args =
         if function.args == FunctionArguments::None { Vec::new() } else { arguments(function)? };
-    for arg in &mut args {
-        // DataFusion plans a row only if it starts with a column or a constant.
-        if let Expr::Tuple(fields) = &mut **arg {
-            let is_plain = matches!(
-                fields.first(),
-                Some(Expr::Identifier(_) | Expr::CompoundIdentifier(_) | Expr::Value(_))
-            );
-            if !is_plain {
-                **arg = call("struct", std::mem::take(fields));
-            }
-        }
-    }
     match (name.as_str(), args.as_mut_slice()) {
-        ("date_part", [field, span]) => expose_fields(literal(field)?, span),
+        ("date_part", [_, span]) => subtract_as_timestamps(span),
         ("to_char", [span, pattern]) if literal(pattern)?.to_ascii_uppercase().contains("HH") => {
-            expose_fields("hour", span)
+            subtract_as_timestamps(span)
         }
         _ => {}
     }
@@ -347,4 +331,15 @@ fn keep_ties(query: &mut Query) -> Option<()> {
     });
     query.fetch = None;
     Some(())
+}
+
+/// DataFusion plans a row only if it starts with a column or a constant.
+fn construct_row(value: &mut Expr) {
+    let Expr::Tuple(fields) = value else { return };
+    if !matches!(
+        fields.first(),
+        Some(Expr::Identifier(_) | Expr::CompoundIdentifier(_) | Expr::Value(_))
+    ) {
+        *value = call("struct", std::mem::take(fields));
+    }
 }

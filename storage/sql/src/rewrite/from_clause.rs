@@ -123,7 +123,7 @@ fn subquery(
         expr: call("unnest", vec![list]),
         alias,
     };
-    let counts = lists.iter().map(|list| call("cardinality", vec![list.clone()]));
+    let counts = lists.iter().map(|list| call("array_length", vec![list.clone()]));
     let numbers = is_numbered.then(|| {
         let one = Expr::Value(Value::Number("1".to_owned(), false).into());
         // Shorter arrays are padded to the length of the longest.

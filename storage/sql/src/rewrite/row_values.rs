@@ -9,7 +9,7 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, Expr, FunctionArg, FunctionArgExpr, FunctionArguments, Query, Select,
+    BinaryOperator, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Query, Select,
     SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor, UnaryOperator, Value,
     VisitorMut,
 };
@@ -39,13 +39,13 @@ impl VisitorMut for Expand {
     }
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
-        if let Expr::BinaryOp { left, op: BinaryOperator::Eq, right } = expr {
+        let negated = matches!(expr, Expr::AllOp { .. });
+        if let Expr::BinaryOp { left, op: BinaryOperator::Eq, right }
+        | Expr::AnyOp { left, compare_op: BinaryOperator::Eq, right, .. }
+        | Expr::AllOp { left, compare_op: BinaryOperator::NotEq, right } = expr
+        {
             if let (Expr::Tuple(_), Expr::Subquery(query)) = (&**left, &**right) {
-                *expr = Expr::InSubquery {
-                    expr: left.clone(),
-                    subquery: query.clone(),
-                    negated: false,
-                };
+                *expr = Expr::InSubquery { expr: left.clone(), subquery: query.clone(), negated };
             }
         }
         if let Expr::Between { expr: row, negated, low, high } = expr {
@@ -60,6 +60,7 @@ impl VisitorMut for Expand {
                 *expr = opposite;
             }
         }
+        distinguishing_null(expr).into_iter().for_each(keep_unknown);
         match expr {
             Expr::BinaryOp { left, right, .. }
             | Expr::IsDistinctFrom(left, right)
@@ -102,17 +103,55 @@ impl VisitorMut for Expand {
     }
 }
 
-/// Makes a selected `(a, b) IN (query)` null if neither it nor its opposite holds.
+/// Returns the operands in which null and false have different effects.
+fn distinguishing_null(expr: &mut Expr) -> Vec<&mut Expr> {
+    match expr {
+        Expr::Cast { expr: value, .. }
+        | Expr::IsFalse(value)
+        | Expr::IsNotFalse(value)
+        | Expr::IsNull(value)
+        | Expr::IsNotNull(value)
+        | Expr::IsUnknown(value)
+        | Expr::IsNotUnknown(value)
+        | Expr::UnaryOp { expr: value, .. } => vec![value.as_mut()],
+        Expr::BinaryOp { left, op: BinaryOperator::Eq | BinaryOperator::NotEq, right }
+        | Expr::IsDistinctFrom(left, right)
+        | Expr::IsNotDistinctFrom(left, right) => vec![left.as_mut(), right.as_mut()],
+        Expr::Case { conditions, else_result, .. } => {
+            conditions.iter_mut().map(|c| &mut c.result).chain(else_result.as_deref_mut()).collect()
+        }
+        Expr::Function(Function { args: FunctionArguments::List(list), .. }) => list
+            .args
+            .iter_mut()
+            .filter_map(|arg| match arg {
+                FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) => Some(value),
+                _ => None,
+            })
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Makes `(a, b) IN (query)` null if neither it nor its opposite holds.
 fn keep_unknown(expr: &mut Expr) {
-    let is_small = matches!(expr, Expr::InSubquery { .. } | Expr::Nested(_))
-        && expr.to_string().matches(" IN (").count() < 4;
+    match expr {
+        Expr::Nested(inner) | Expr::UnaryOp { expr: inner, .. } => return keep_unknown(inner),
+        Expr::BinaryOp { left, op: BinaryOperator::And | BinaryOperator::Or, right } => {
+            keep_unknown(left);
+            return keep_unknown(right);
+        }
+        Expr::InSubquery { .. } => {}
+        _ => return,
+    }
+    let is_small = expr.to_string().matches(" IN (").count() < 4;
     if let Some(opposite) = is_small.then(|| negate_in_subquery(&mut expr.clone())).flatten() {
         let unknown = binary(
             negated_if(true, Expr::IsTrue(Box::new(opposite))),
             BinaryOperator::And,
             Expr::value(Value::Null),
         );
-        *expr = binary(take_expr(expr), BinaryOperator::Or, nested(unknown));
+        let holds = Expr::IsTrue(Box::new(take_expr(expr)));
+        *expr = nested(binary(holds, BinaryOperator::Or, nested(unknown)));
     }
 }
 

@@ -1,5 +1,5 @@
 # Functions that only the planner's rewrites call.
-internal: [is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||"]
+internal: [bpchar, is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||"]
 
 # Lakewright's own functions. A key lists one or more calls, separated by semicolons.
 sections:
@@ -130,7 +130,7 @@ sections:
     pg_indexes_size(table); pg_my_temp_schema(); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
     pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid); pg_get_serial_sequence(table, column): Null, because these objects cannot be created.
     pg_encoding_to_char(encoding): Always `UTF8`.
-    pg_is_in_recovery(): False on the PostgreSQL listener, and true on Flight SQL.
+    pg_is_in_recovery(): True, except on the PostgreSQL listener with `postgres_compatibility`.
     set_config(name, value, is_local): Like `SET [LOCAL]`, from the next statement on. Only on the PostgreSQL listener.
     pg_sleep(seconds): Delays the result. Only on the PostgreSQL listener.
     pg_cancel_backend(pid): Cancels the query of one of the user's PostgreSQL connections to this node.

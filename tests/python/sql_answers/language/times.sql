@@ -10,3 +10,4 @@ at AT TIME ZONE 'America/New_York', wall AT TIME ZONE 'Europe/Berlin', day AT TI
 make_timestamptz(2026, 3, 29, 2, abs(id), 0), make_timestamptz(2026, 10, 25, 2, abs(id), 0, 'Europe/Berlin'), make_timestamp(2026, 3, 29, 2, abs(id), 0), make_date(2026, 1, 1) + id, current_date = now()::date, localtimestamp = now()::timestamp, localtime = now()::time
 count(*) OVER (ORDER BY at RANGE '1 day' PRECEDING), sum(id) OVER (ORDER BY at DESC RANGE BETWEEN '1 day' PRECEDING AND '2 hours' FOLLOWING), first_value(id) OVER (ORDER BY at RANGE BETWEEN '1 day' FOLLOWING AND '2 days' FOLLOWING)
 generate_series(at, at + interval '2 hours', '1 hour'), generate_series(at, at + interval '50 hours', '1 day')
+coalesce(at, day)::text, extract(epoch FROM greatest(at, day)), CASE WHEN id > 0 THEN at ELSE day END - at, (least(at, day) AT TIME ZONE 'Asia/Tokyo')::text

@@ -111,22 +111,25 @@ fn correlated_series(factor: &TableFactor) -> Option<TableFactor> {
         return None;
     };
     let series = call(SERIES, operands(&args.args).filter(|_| last(name) == SERIES)?);
-    // A bare name in a nested call can be a unit, as in `dateadd(day, …)`.
-    let is_name = |e: &Expr| matches!(e, Expr::Identifier(_));
-    let mut has_column = operands(&args.args)?.iter().any(is_name);
+    let (mut names, mut units) = (0, 0);
     let subquery = visit_expressions(&series, |expr| {
-        has_column |= matches!(expr, Expr::CompoundIdentifier(_));
         match expr {
-            Expr::Subquery(_) => ControlFlow::Break(()),
-            Expr::BinaryOp { left, right, .. } => {
-                has_column |= is_name(left) || is_name(right);
-                ControlFlow::Continue(())
-            }
-            _ => ControlFlow::Continue(()),
+            Expr::Subquery(_) => return ControlFlow::Break(()),
+            Expr::Identifier(_) | Expr::CompoundIdentifier(_) => names += 1,
+            _ => units += usize::from(has_bare_unit(expr)),
         }
+        ControlFlow::Continue(())
     });
-    (has_column && subquery.is_continue())
+    (names > units && subquery.is_continue())
         .then(|| unnest(vec![series], alias.clone(), *with_ordinality))
+}
+
+/// Returns whether the first argument of a call names a unit, as in `dateadd(day, …)`.
+fn has_bare_unit(expr: &Expr) -> bool {
+    as_call(expr).is_some_and(|(name, args)| {
+        name.starts_with("date")
+            && matches!(operands(args).as_deref(), Some([Expr::Identifier(_), _, ..]))
+    })
 }
 
 fn unnest(array_exprs: Vec<Expr>, alias: Option<TableAlias>, with_ordinality: bool) -> TableFactor {

@@ -24,6 +24,7 @@ use datafusion::logical_expr::{
 };
 
 use super::expressions::string_literal;
+use super::quoted::UNIFORM;
 use crate::functions::casts::{self, written::Written};
 use crate::functions::scalar::{RowValues, Scalar};
 use crate::functions::time::zones::ADD_IN_ZONE;
@@ -121,4 +122,38 @@ fn without_offset(e: &Cast, schema: &DFSchema) -> Option<Expr> {
             .udf()
             .call(vec![Expr::clone(&e.expr), lit(ScalarValue::try_from(to).ok()?)]),
     )
+}
+
+/// Replaces `'infinity'` with a remote date where it is only compared. Returns whether it did.
+pub(super) fn bound_infinities(expr: &mut Expr, schema: &DFSchema) -> bool {
+    use Operator::{Eq, Gt, GtEq, Lt, LtEq, NotEq};
+    let operands = match expr {
+        Expr::BinaryExpr(e) if matches!(e.op, Eq | NotEq | Lt | LtEq | Gt | GtEq) => {
+            vec![e.left.as_mut(), e.right.as_mut()]
+        }
+        Expr::Between(e) => vec![e.expr.as_mut(), e.low.as_mut(), e.high.as_mut()],
+        _ => return false,
+    };
+    let has_time = operands.iter().any(|e| e.get_type(schema).is_ok_and(|own| is_time(&own)));
+    has_time && operands.into_iter().map(bound_infinity).fold(false, |a, b| a | b)
+}
+
+fn is_time(own: &DataType) -> bool {
+    matches!(own, DataType::Date32 | DataType::Timestamp(..))
+}
+
+fn bound_infinity(value: &mut Expr) -> bool {
+    let remote = match value {
+        Expr::Cast(e) if is_time(e.field.data_type()) => return bound_infinity(&mut e.expr),
+        Expr::ScalarFunction(call) if UNIFORM.contains(&call.name()) => {
+            return call.args.iter_mut().map(bound_infinity).fold(false, |a, b| a | b)
+        }
+        _ => match string_literal(value).map(str::to_ascii_lowercase).as_deref() {
+            Some("infinity") => "99999-12-31",
+            Some("-infinity") => "0000-01-01",
+            _ => return false,
+        },
+    };
+    *value = lit(remote);
+    true
 }

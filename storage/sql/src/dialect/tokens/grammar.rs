@@ -19,7 +19,10 @@ const POWER: u8 = 41;
 type Parsed = Result<Expr, ParserError>;
 
 #[derive(Debug)]
-pub(super) struct Grammar;
+pub(super) struct Grammar {
+    /// Whether a join without a condition encloses the next, as in `a JOIN b JOIN c ON … ON …`.
+    pub(super) nests_joins: bool,
+}
 
 macro_rules! as_generic {
     ($($feature:ident)*) => {
@@ -33,7 +36,7 @@ impl Dialect for Grammar {
     as_generic! {
         supports_unicode_string_literal supports_partition_by_after_order_by
         supports_array_join_syntax supports_group_by_expr supports_group_by_with_modifier
-        supports_left_associative_joins_without_parens supports_connect_by supports_match_recognize
+        supports_connect_by supports_match_recognize
         supports_pipe_operator supports_start_transaction_modifier
         supports_window_function_null_treatment_arg supports_dictionary_syntax
         supports_window_clause_named_window_reference supports_parenthesized_set_variables
@@ -58,6 +61,10 @@ impl Dialect for Grammar {
         supports_comment_optimizer_hint supports_constraint_keyword_without_name
         supports_key_column_option supports_comma_separated_trim supports_cte_without_as
         supports_select_item_multi_column_alias supports_xml_expressions
+    }
+
+    fn supports_left_associative_joins_without_parens(&self) -> bool {
+        !self.nests_joins
     }
 
     fn dialect(&self) -> TypeId {

@@ -1,5 +1,6 @@
 //! The casts that Arrow lacks, or performs differently from PostgreSQL.
 
+mod date_order;
 pub(crate) mod text;
 pub(crate) mod written;
 
@@ -24,6 +25,7 @@ use super::spans::{length, INTERVAL};
 use super::time::between::timestamp_out_of_range;
 use super::time::clock::DAY;
 use super::time::zones::Zone;
+pub(crate) use date_order::{EXPAND_YEAR, SWAP_DAY};
 use written::Written;
 
 const CONVERT: Scalar = to_second_type("cast_to", |c, _| convert(&c[0], c[1].data_type()));
@@ -32,46 +34,6 @@ const PARSE: Scalar = Scalar { name: "parse", ..CONVERT };
 /// A written cast to `timestamp`, which ignores an offset in the string.
 pub(crate) const PARSE_LOCAL: Scalar =
     to_second_type("parse_local", |c, _| parse_times(&cast(&c[0], &Utf8)?, c[1].data_type(), true));
-
-/// Rewrites `14/3/2026` to `3/14/2026`.
-pub(crate) const SWAP_DAY: Scalar = Scalar {
-    name: "swap_day",
-    coerce: |types| Ok(types.to_vec()),
-    returns: |_| Utf8,
-    work: |c, rows| {
-        map_rows(&[cast(&c[0], &Utf8)?], rows, &mut |row| {
-            let is_field = |part: &str| part.len() <= 2 && part.parse::<u8>().is_ok();
-            Ok(Some(match Vec::from_iter(row.text(0).trim().splitn(3, ['-', '/', '.', ' ']))[..] {
-                [day, month, rest] if is_field(day) && is_field(month) => {
-                    format!("{month}/{day}/{rest}")
-                }
-                _ => row.text(0).to_owned(),
-            }))
-        })
-    },
-};
-
-/// Rewrites `26/3/14` to `2026/3/14`.
-pub(crate) const EXPAND_YEAR: Scalar = Scalar {
-    name: "expand_year",
-    work: |c, rows| {
-        map_rows(&[cast(&c[0], &Utf8)?], rows, &mut |row| {
-            let text = row.text(0);
-            let (before, rest) =
-                text.split_at(text.find(|c: char| c.is_ascii_digit()).unwrap_or(0));
-            let (first, after) = rest.split_at(rest.find(['-', '/', '.', ' ', ',']).unwrap_or(0));
-            // Beside the name of a month, a full year can follow the day.
-            let second = after.split(|c: char| !c.is_ascii_digit()).find(|n| !n.is_empty());
-            Ok(Some(match first.parse::<u16>() {
-                Ok(year) if first.len() <= 2 && second.is_some_and(|n| n.len() <= 2) => {
-                    format!("{before}{}{after}", year + if year < 70 { 2000 } else { 1900 })
-                }
-                _ => text.to_owned(),
-            }))
-        })
-    },
-    ..SWAP_DAY
-};
 
 pub(crate) const FUNCTIONS: [Scalar; 5] = [CONVERT, PARSE, PARSE_LOCAL, SWAP_DAY, EXPAND_YEAR];
 
@@ -93,7 +55,7 @@ pub(crate) fn function(from: &DataType, to: &DataType) -> Option<Scalar> {
         (List(from), List(to)) => function(from.data_type(), to.data_type()),
         (List(_) | Struct(_) | Time64(_), Utf8)
         | (Duration(_) | Time64(_), Interval(_))
-        | (Duration(_) | Interval(_), Time64(_))
+        | (Date32 | Duration(_) | Interval(_), Time64(_))
         | (Interval(_), Duration(_)) => Some(CONVERT),
         (Date32 | Timestamp(_, None), Timestamp(..)) => Zone::of(to).ok()?.map(|_| CONVERT),
         _ => None,

@@ -140,7 +140,10 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
     if function.over.is_some() {
         return None;
     }
-    let args = arguments(function)?;
+    let mut args = arguments(function)?;
+    if let ("array_position" | "array_positions", Some(list)) = (name.as_str(), args.first_mut()) {
+        parse_array(list);
+    }
     let pattern = args.get(1).and_then(|e| literal(e)).filter(|p| !p.contains('%'));
     let has_fields = pattern.is_some();
     let lacks_year = pattern.is_some_and(|p| !p.to_ascii_uppercase().contains("YY"));

@@ -46,7 +46,7 @@ pub(in crate::functions) fn rewrite(expr: &mut Expr) -> Option<Expr> {
             }
             rest.iter().enumerate().try_fold(value, |value, (at, access)| match access {
                 AccessExpr::Subscript(Subscript::Index { index })
-                    if at > 0 || literal(index).is_some() =>
+                    if at > 0 || literal(index).is_some() || is_document(&value) =>
                 {
                     Some(Expr::BinaryOp {
                         left: Box::new(value),
@@ -110,4 +110,13 @@ fn rewrite_call(name: &str, function: &mut Function) -> Option<(Expr, bool)> {
 
 fn renamed(function: &Function, name: &str) -> Expr {
     Expr::Function(Function { name: ObjectName::from(vec![Ident::new(name)]), ..function.clone() })
+}
+
+fn is_document(value: &Expr) -> bool {
+    match value {
+        Expr::Nested(inner) => is_document(inner),
+        Expr::BinaryOp { op, .. } => *op == BinaryOperator::Arrow,
+        Expr::Function(function) => function.name.to_string().starts_with("jsonb_"),
+        _ => false,
+    }
 }

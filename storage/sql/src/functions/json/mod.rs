@@ -14,7 +14,7 @@ use datafusion::execution::{FunctionRegistry as _, SessionState};
 use datafusion::functions::core::get_field;
 use datafusion::functions_nested::expr_fn::{array_element, make_array};
 use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
-use datafusion::logical_expr::{ExprSchemable as _, ScalarUDF};
+use datafusion::logical_expr::{when, ExprSchemable as _, ScalarUDF};
 use datafusion::sql::sqlparser::ast::BinaryOperator;
 use datafusion_functions_json::udfs;
 
@@ -91,7 +91,7 @@ impl ExprPlanner for Arrows {
             Minus if right.is_integer() => DELETE_AT.udf().into(),
             Minus if right.is_nested() => DELETE.udf().into(),
             Minus if right.is_string() => {
-                e.right = make_array(vec![e.right]);
+                e.right = when(e.right.clone().is_not_null(), make_array(vec![e.right])).end()?;
                 DELETE.udf().into()
             }
             _ => return Ok(PlannerResult::Original(e)),

@@ -32,6 +32,12 @@ use crate::walk::Walk as _;
 /// The template of `quote_literal`.
 const QUOTED: &str = "('''' || replace(CAST($1 AS VARCHAR), '''', '''''') || '''')";
 
+/// The cast to `char(n)`. Like a stored value, the result is padded only where that is visible.
+pub(super) const BPCHAR: Scalar = by_row!("bpchar", 2, [Utf8, Int64], String, |row| {
+    let length = row.integer(1).and_then(|n| usize::try_from(n).ok()).unwrap_or(usize::MAX);
+    Ok(Some(String::from_iter(row.text(0).chars().take(length)).trim_end_matches(' ').to_owned()))
+});
+
 /// Converts a SIMILAR TO pattern that is not a constant.
 pub(super) const SIMILAR: Scalar = by_row!("similar_to_escape", 2, [Utf8, Utf8], String, |row| {
     Ok(Some(similar(row.text(0), row.text(1).chars().next())))
@@ -48,18 +54,22 @@ pub(super) const POSITION: Scalar = by_row!("percentile_position", 2, [Utf8, Int
 });
 
 /// Rewrites the function calls and casts in a statement.
-pub(super) fn rewrite(statement: &mut Statement) {
-    let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls);
+pub(super) fn rewrite(statement: &mut Statement, is_strict: bool) {
+    let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls { is_strict });
 }
 
-struct RewriteCalls;
+struct RewriteCalls {
+    is_strict: bool,
+}
 
 impl VisitorMut for RewriteCalls {
     type Break = ();
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         let replacement = match expr {
-            Expr::Cast { expr: value, data_type, .. } => truncate_cast(value, data_type),
+            Expr::Cast { expr: value, data_type, .. } => {
+                truncate_cast(value, data_type, self.is_strict)
+            }
 
             Expr::SimilarTo { negated, expr: value, pattern, escape_char } => {
                 let escape = match escape_char.as_ref().map(|escape| &escape.value) {
@@ -109,7 +119,9 @@ impl VisitorMut for RewriteCalls {
 }
 
 /// Rewrites a cast to a string type so that it truncates to the declared length.
-fn truncate_cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
+fn truncate_cast(value: &mut Expr, data_type: &mut DataType, is_strict: bool) -> Option<Expr> {
+    let pads = is_strict && matches!(data_type, DataType::Char(_) | DataType::Character(_));
+    let function = if pads { BPCHAR.name } else { "left" };
     let length = match data_type {
         DataType::Varchar(length)
         | DataType::CharacterVarying(length)
@@ -120,7 +132,7 @@ fn truncate_cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
         _ => None,
     };
     let Some(CharacterLength::IntegerLength { length, .. }) = length else { return None };
-    from_template(&format!("left(CAST($1 AS VARCHAR), {length})"), vec![take_expr(value)])
+    from_template(&format!("{function}(CAST($1 AS VARCHAR), {length})"), vec![take_expr(value)])
 }
 
 /// Converts a SIMILAR TO pattern to a regular expression.

@@ -20,9 +20,9 @@ use datafusion::execution::{FunctionRegistry as _, SessionState};
 use datafusion::sql::sqlparser::ast::Statement;
 
 /// Rewrites PostgreSQL syntax that DataFusion cannot plan.
-pub(crate) fn rewrite(statement: &mut Statement) {
+pub(crate) fn rewrite(statement: &mut Statement, is_strict: bool) {
     column_names::name_columns(statement);
-    forms::rewrite(statement);
+    forms::rewrite(statement, is_strict);
 }
 
 /// Adds the functions and operators to a session.
@@ -30,6 +30,7 @@ pub(crate) fn register(state: &mut SessionState) -> DfResult<()> {
     state.register_udf(Arc::new(among::is_among()))?;
     state.register_udf(Arc::new(forms::SIMILAR.udf()))?;
     state.register_udf(Arc::new(forms::POSITION.udf()))?;
+    state.register_udf(Arc::new(forms::BPCHAR.udf()))?;
     to_timestamp::register(state)?;
     state.register_udaf(Arc::new(percentile::percentile_cont()))?;
     for function in ordered::functions() {

@@ -86,11 +86,19 @@ impl VisitorMut for Series {
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         let has_star = select.projection.iter().any(|item| matches!(item, SelectItem::Wildcard(_)));
+        let has_join = select.from.len() > 1 || select.from.iter().any(|f| !f.joins.is_empty());
         for from in &mut select.from {
             let joined = from.joins.iter_mut().map(|join| &mut join.relation);
-            joined
-                .chain([&mut from.relation])
-                .for_each(|factor| self.name_column(factor, has_star && self.depth > 1));
+            joined.chain([&mut from.relation]).for_each(|factor| {
+                self.name_column(factor, has_star && self.depth > 1);
+                // `*` is expanded table by table, so each needs a name.
+                if let TableFactor::Table { name, args: Some(_), alias: alias @ None, .. } = factor
+                {
+                    if has_star && has_join && is_series(name) {
+                        *alias = Some(table_alias(Ident::new(name.to_string())));
+                    }
+                }
+            });
         }
         self.named.push(without_column_alias(select));
         for item in &mut select.projection {

@@ -25,7 +25,10 @@ pub(crate) fn with_intervals(inner: Arc<AggregateUDF>) -> Arc<AggregateUDF> {
         TypeSignature::OneOf(forms) => forms,
         only => vec![only],
     };
-    forms.push(TypeSignature::Coercible(vec![Coercion::new_exact(TypeSignatureClass::Interval)]));
+    // The typing pass converts times to intervals.
+    for class in [TypeSignatureClass::Interval, TypeSignatureClass::Time] {
+        forms.push(TypeSignature::Coercible(vec![Coercion::new_exact(class)]));
+    }
     Arc::new(Total(inner, Signature::one_of(forms, Volatility::Immutable)).into())
 }
 
@@ -50,7 +53,7 @@ impl AggregateUDFImpl for Total {
     }
 
     fn return_type(&self, types: &[DataType]) -> DfResult<DataType> {
-        if types == [INTERVAL] {
+        if types == [INTERVAL] || matches!(types, [DataType::Time64(_)]) {
             Ok(INTERVAL)
         } else {
             self.0.return_type(types)

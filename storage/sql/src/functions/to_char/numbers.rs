@@ -5,6 +5,8 @@
 
 use std::fmt::{self, Write};
 
+use super::times::ordinal_suffix;
+
 /// Maximum pattern length in bytes.
 const MAX_PATTERN_BYTES: usize = 255;
 
@@ -19,6 +21,8 @@ enum Mark {
     Minus,
     Plus,
     Sign,
+    /// An ordinal suffix, in upper case if the flag is set.
+    Ordinal(bool),
     Text(char),
 }
 
@@ -84,6 +88,10 @@ impl Pattern {
                 .iter()
                 .find(|name| rest.get(..name.len()).is_some_and(|p| p.eq_ignore_ascii_case(name)));
             match known {
+                Some(&"TH") => {
+                    read.marks.push(Mark::Ordinal(next == 'T'));
+                    rest = &rest[2..];
+                }
                 Some(name) => {
                     read.mark(name, pattern)?;
                     rest = &rest[name.len()..];
@@ -206,6 +214,8 @@ impl Pattern {
                 Mark::Group | Mark::Minus | Mark::Plus if self.fill_mode => {}
                 Mark::Group | Mark::Minus | Mark::Plus => out.write_char(' ')?,
                 Mark::Sign => out.write_char(if is_negative { '-' } else { '+' })?,
+                Mark::Ordinal(_) if is_negative || is_too_long || self.has_point => {}
+                Mark::Ordinal(is_capital) => out.write_str(&ordinal_suffix(whole, *is_capital))?,
                 Mark::Text(text) => out.write_char(*text)?,
             }
         }

@@ -104,7 +104,7 @@ enum Kind {
 use Kind::{Fraction, Name, Number};
 
 /// Pattern keywords. Each must precede any keyword that is its prefix.
-const PARTS: [(&str, Kind); 52] = [
+const PARTS: [(&str, Kind); 53] = [
     ("Y,YYY", Kind::Thousands),
     ("SSSSS", Number(|m| Some(m.clock / 1_000_000), 1)),
     ("SSSS", Number(|m| Some(m.clock / 1_000_000), 1)),
@@ -166,6 +166,7 @@ const PARTS: [(&str, Kind); 52] = [
     ("ID", Number(|m| Some(m.date?.weekday().number_from_monday().into()), 1)),
     ("OF", Kind::Offset(true)),
     ("TZ", Kind::Zone),
+    ("I", Number(|m| Some((m.date?.iso_week().year() % 10).into()), 1)),
     ("J", Number(|m| Some(clock::days(m.date?) + 2_440_588), 1)),
     ("Q", Number(|m| Some((m.months - 1) / 3 + 1), 1)),
     ("D", Number(|m| Some(m.date?.weekday().number_from_sunday().into()), 1)),
@@ -326,16 +327,7 @@ fn part(
             };
             write!(out, "{number:0digits$}")?;
             if let Some(is_capital) = ordinal {
-                let ending = match (number.abs() % 10, number.abs() / 10 % 10) {
-                    (_, 1) => "th",
-                    (1, _) => "st",
-                    (2, _) => "nd",
-                    (3, _) => "rd",
-                    _ => "th",
-                };
-                let capitals =
-                    ending.chars().map(|c| if is_capital { c.to_ascii_uppercase() } else { c });
-                capitals.into_iter().try_for_each(|c| out.write_char(c))?;
+                out.write_str(&ordinal_suffix(&number.to_string(), is_capital))?;
             }
         }
         Fraction(digits) => {
@@ -383,4 +375,20 @@ fn part(
         }
     }
     Ok(true)
+}
+
+/// Returns the `nd` of `2nd`.
+pub(super) fn ordinal_suffix(digits: &str, is_capital: bool) -> String {
+    let suffix = match digits.as_bytes() {
+        [.., b'1', _] => "th",
+        [.., b'1'] => "st",
+        [.., b'2'] => "nd",
+        [.., b'3'] => "rd",
+        _ => "th",
+    };
+    if is_capital {
+        suffix.to_uppercase()
+    } else {
+        suffix.to_owned()
+    }
 }
