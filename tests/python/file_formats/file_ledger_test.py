@@ -215,7 +215,7 @@ def test_rows_follow_their_content_through_copies_and_edits(node: Node, shards: 
         for n in numbers:
             for name, keys in files.items():
                 folder.write(f"{name}/{n}.csv", " ".join(f"{k}{n}" for k in keys))
-        assert folder.run() == " ".join(f"{k}{n}" for k in expected for n in numbers)
+        assert folder.run().split() == sorted(f"{k}{n}" for k in expected for n in numbers)
 
     step("a", first="a")
     step("a", left="a", right="a")
@@ -230,6 +230,26 @@ def test_rows_follow_their_content_through_copies_and_edits(node: Node, shards: 
     assert "file_overlaps" not in folder.alerts()
     step("bceffg", edited="fg")
     assert "file_overlaps" in folder.alerts()
+
+
+def test_rewriting_an_early_copy_keeps_the_rows_of_a_deleted_file(node: Node) -> None:
+    folder = Folder(node, KEYLESS, shards=4)
+    for name, keys in [("live", "a"), ("live", "ab"), ("early", "a"), ("early", "c")]:
+        if keys == "c":
+            shutil.rmtree(folder / "live")
+        for n in range(4):
+            folder.write(f"{name}/{n}.csv", " ".join(f"{k}{n}" for k in keys))
+        rows = folder.run()
+    assert rows.split() == [f"{k}{n}" for k in "abc" for n in range(4)]
+
+
+def test_a_copy_that_outlives_its_original_can_grow(node: Node) -> None:
+    folder = Folder(node, KEYLESS, shards=4)
+    for name, keys in [("live", "a"), ("copy", "a"), ("live", "b"), ("copy", "ac")]:
+        for n in range(4):
+            folder.write(f"{name}/{n}.csv", " ".join(f"{k}{n}" for k in keys))
+        rows = folder.run()
+    assert rows.split() == [f"{k}{n}" for k in "abc" for n in range(4)]
 
 
 def test_files_are_followed_between_shards(node: Node) -> None:

@@ -17,6 +17,8 @@ use crate::files::source::{FileError, SourceFile};
 /// content's digest or tag combined with its scope.
 type Fingerprint = (u64, u64, u64);
 
+const PRINT_BYTES: usize = size_of::<Fingerprint>() + size_of::<u32>();
+
 /// The files of one eviction.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Forgotten {
@@ -33,7 +35,7 @@ impl Forgotten {
     }
 
     pub fn bytes(&self) -> usize {
-        self.by_label.len() * (size_of::<Fingerprint>() + size_of::<u32>())
+        self.by_label.len() * PRINT_BYTES
     }
 
     fn with_label(&self, label: u64) -> Option<Fingerprint> {
@@ -81,17 +83,23 @@ impl Tracker {
         let may_go = |r: &&Record| {
             r.forgotten.is_none() && (r.state == State::Gone || r.entry.finished && !r.is_pending)
         };
+        // These go last, because a fingerprint does not link a keyless file with its copies.
+        let is_keyless = self.is_keyless;
+        let is_linked = |r: &Record| {
+            is_keyless
+                && (r.version().is_none() || ledger.find(Term::Original, r.id).next().is_some())
+        };
         let mut old: Vec<_> = ledger
             .all()
             .filter(may_go)
-            .map(|r| (r.state != State::Gone, r.arrived, r.id))
+            .map(|r| (is_linked(r), r.state != State::Gone, r.arrived, r.id))
             .collect();
         old.sort_unstable();
         ledger.head.has_unknown_rows = true;
         let (mut prints, mut count) = (Vec::new(), 0);
-        for (is_listed, _, id) in old {
+        for (_, is_listed, _, id) in old {
             // Leave headroom so that eviction does not run for every file.
-            if ledger.bytes <= budget / 10 * 9 {
+            if ledger.bytes + prints.len() * PRINT_BYTES <= budget / 10 * 9 {
                 break;
             }
             let is_owner = |r: &&Record| r.is_read() && r.may_have_rows() && r.version().is_some();
@@ -105,6 +113,8 @@ impl Tracker {
             ledger.remove(id);
             count += 1;
         }
+        // A file that was only touched must not displace the fingerprints of others.
+        prints.retain(|print: &Fingerprint| ledger.fingerprint(print.0) != Some(*print));
         if self.has_versions && !prints.is_empty() {
             ledger.head.last += 1;
             let (id, forgotten) = (ledger.head.last, Some(Arc::new(Forgotten::new(prints))));

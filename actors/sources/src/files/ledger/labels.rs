@@ -126,6 +126,8 @@ impl Tracker {
                 self.ledger.put(Record { id, ..rows.tombstone() });
                 new.label = format!("{}~{}", new.name, new.id);
                 (new.former_label, new.is_pending, new.is_shared) = (Some(rows.label), true, false);
+            } else {
+                self.pass.added.insert(new.id);
             }
             self.ledger.put(new);
         }
@@ -162,8 +164,8 @@ impl Tracker {
                     || family(&f.name) == family(&own.name) && !self.is_read(&f.name);
                 // The original's own shard decides what a change to that file means.
                 let is_original = own.id != rows.id
-                    && (rows.state == State::Present && f.name == rows.name
-                        || rows.is_same_inode(&file, &now));
+                    && rows.state == State::Present
+                    && (f.name == rows.name || rows.is_same_inode(&file, &now));
                 if f.name != own.name
                     && is_related
                     && (is_original || rows.is_start_of(&file, &now)?)

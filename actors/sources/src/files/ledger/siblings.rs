@@ -88,6 +88,11 @@ fn inode_mark(id: &str, created: i64) -> u64 {
     hash(id) ^ created as u64
 }
 
+/// Differs from the digest of a short file, whose copy must not be taken for the grown content.
+fn head_mark(head: u64) -> u64 {
+    !head
+}
+
 /// Returns a cheap hash that equal files share.
 fn outline(file: &SourceFile, now: &FileInfo) -> Result<u64, FileError> {
     if file.is_remote() {
@@ -106,7 +111,7 @@ impl Record {
             own.size,
             inode_mark(&self.entry.id, own.created),
             own.digest.unwrap_or(own.tag) ^ self.scope,
-            self.beginning.as_ref().map_or(0, |first| first.head),
+            self.beginning.as_ref().map_or(0, |first| head_mark(first.head)),
             hash(&self.name),
         ]
     }
@@ -354,9 +359,9 @@ impl Tracker {
         let mut records = Vec::new();
         if let Some(siblings) = self.siblings.as_mut().filter(|all| !all.head_bytes.is_empty()) {
             let head = file.read_at(0, FINGERPRINT_BYTES as usize)?;
-            let marks: Vec<u64> =
+            let heads: Vec<u64> =
                 siblings.head_bytes.iter().filter_map(|n| head.get(..*n)).map(xxh3_64).collect();
-            for mark in marks {
+            for mark in heads.into_iter().map(head_mark) {
                 let record = siblings.find(&self.store, mark).map_err(transient)?;
                 records.extend(record.map(|record| Record { id: FOREIGN, ..record }));
             }

@@ -195,7 +195,8 @@ impl Engine {
                 return Ok(Some(Step::Wait(Duration::ZERO)));
             }
             let is_as_stored = !self.dirty && self.gone < MAX_DELETED;
-            let ends_export = self.export == Some(true) && (self.has_snapshots() || !self.dirty);
+            let is_reported = !self.dirty && self.notices.is_empty();
+            let ends_export = self.export == Some(true) && (self.has_snapshots() || is_reported);
             if self.notices.is_empty() && is_as_stored || ends_export {
                 return Ok(Some(Step::Idle));
             }

@@ -25,6 +25,7 @@ struct Shard {
     root: Root,
     lake: Store,
     budget: usize,
+    is_keyless: bool,
     position: Option<SourcePosition>,
 }
 
@@ -32,7 +33,7 @@ impl Shard {
     fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let root = Root::Local(dir.path().to_owned(), Arc::new(SourceReach::everything()));
-        Self { dir, root, lake: memory(), budget: BUDGET, position: None }
+        Self { dir, root, lake: memory(), budget: BUDGET, is_keyless: false, position: None }
     }
 
     fn write(&self, numbers: std::ops::Range<usize>) -> Vec<String> {
@@ -50,7 +51,9 @@ impl Shard {
         let state = Position::decode(self.position.as_ref()).unwrap();
         let mut engine = Engine::new(listing, Arc::new(config), "records", (0, 1), state);
         let store = LedgerStore::new(self.lake.clone(), self.budget);
-        engine.tracker = Some(Tracker::new(&engine, store, None));
+        let mut tracker = Tracker::new(&engine, store, None);
+        tracker.is_keyless = self.is_keyless;
+        engine.tracker = Some(tracker);
         Box::new(FilesReader::new(engine, std::time::Duration::ZERO))
     }
 
@@ -123,6 +126,20 @@ async fn files_are_recognized_beyond_the_budget() {
     fs::copy(path("2.ndjson"), path("copy.ndjson")).unwrap();
     fs::write(path("3.ndjson"), "{\"n\":9}\n").unwrap();
     assert_eq!(shard.run().await.texts(), [r#"{"n":9}"#]);
+}
+
+#[tokio::test]
+async fn a_copy_keeps_its_rows_when_an_old_original_is_rewritten() {
+    let mut shard = Shard { budget: 50_000, is_keyless: true, ..Shard::new() };
+    let (record, original) = (shard.write(0..1).remove(0), shard.dir.path().join("0.ndjson"));
+    fs::copy(&original, shard.dir.path().join("copy.ndjson")).unwrap();
+    assert_eq!(shard.run().await.payloads.len(), 1);
+    shard.write(1..200);
+    assert!(shard.run().await.kinds().contains(&"file_ledger_full"));
+    fs::write(original, "{\"n\":-1}\n").unwrap();
+    // The reader pauses for the deletion of the old rows.
+    let runs = [shard.run().await, shard.run().await];
+    assert!(runs.iter().any(|run| run.texts().contains(&record)));
 }
 
 #[tokio::test]
