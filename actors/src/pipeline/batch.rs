@@ -149,6 +149,11 @@ impl Pipeline {
         self.entities().any(Entity::is_per_record)
     }
 
+    /// Returns whether any key is a guess that the shard must check.
+    pub fn has_guessed_keys(&self) -> bool {
+        self.targets.iter().any(|target| target.key.is_unchecked)
+    }
+
     /// Returns whether any entity reads its key scope from records.
     pub fn has_scopes(&self) -> bool {
         self.targets.iter().any(|t| matches!(t.entity.scope(), KeyScope::Path(_)))

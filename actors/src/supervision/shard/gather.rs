@@ -97,7 +97,7 @@ pub(super) async fn commit_loop(
                 let checked = checking
                     .await
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
-                let output = match Box::pin(guard.admit(checked)).await? {
+                let output = match Box::pin(guard.admit(checked, &mut repeats)).await? {
                     Ok(output) => output,
                     Err(mismatch) => return open.flush().await.map(|()| Some(mismatch)),
                 };
@@ -107,10 +107,6 @@ pub(super) async fn commit_loop(
                     open.flush().await?;
                     let (epoch, durable) = (open.committer.epoch, open.committer.durable.clone());
                     open.committer = Arc::new(Committer::new(&guard.validator, epoch, durable));
-                }
-                Box::pin(repeats.check(&guard.validator, &output)).await?;
-                if repeats.needs.is_some() {
-                    break;
                 }
                 open.gather(output, position, ingested_at, permit).await?;
                 open.commit_if_due(Pressure::Flowing).await?;

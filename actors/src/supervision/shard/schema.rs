@@ -20,6 +20,7 @@ use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::rebuild::samples::shortened;
 use tokio_util::sync::CancellationToken;
 
+use super::repeats::Repeats;
 use super::waits::WaitReporter;
 use crate::error::WorkError;
 use crate::packs::infer::follow::{marker, review, Evidence, Presence, Review, FILE};
@@ -228,9 +229,10 @@ impl SchemaGuard {
     pub async fn admit(
         &mut self,
         mut checked: Box<Checked>,
+        repeats: &mut Repeats,
     ) -> Result<Result<PipelineOutput, Mismatch>, WorkError> {
         let mut versions = 0;
-        loop {
+        let reviewed = loop {
             let by = Arc::clone(&self.validator);
             if checked.by.pack.hash() != by.pack.hash() {
                 let (by, fetched) = (Arc::clone(&by), checked.fetched);
@@ -243,7 +245,7 @@ impl SchemaGuard {
                 && evidence.columns == self.admitted
                 && evidence.presence == self.presence
             {
-                return Ok(Ok(checked.output));
+                break None;
             }
             let state = by.state()?;
             // The position may already have the new columns when a stopped stream tries again.
@@ -253,8 +255,7 @@ impl SchemaGuard {
             if found.text.is_none() && found.mismatches.is_empty() {
                 self.admitted.clone_from(&evidence.columns);
                 self.presence.clone_from(&evidence.presence);
-                self.accept(found, &state).await?;
-                return Ok(Ok(checked.output));
+                break Some((found, state));
             }
             if !by.is_replaced()? {
                 let Some(text) = found.text.filter(|_| found.mismatches.is_empty()) else {
@@ -286,7 +287,15 @@ impl SchemaGuard {
                 }
             }
             self.validator = Validator::new(&by.services, &by.shard, &by.run)?;
+        };
+        Box::pin(repeats.check(&self.validator, &checked.output)).await?;
+        if let Some(needs) = repeats.needs.take() {
+            return Ok(Err(Mismatch { by: Arc::clone(&self.validator), needs }));
         }
+        if let Some((found, state)) = reviewed {
+            self.accept(found, &state).await?;
+        }
+        Ok(Ok(checked.output))
     }
 
     async fn pin(&self, mut files: Vec<(String, Vec<u8>)>, text: String) -> Result<(), Error> {
