@@ -27,7 +27,8 @@ pub(crate) struct Selection {
     /// The first record of the last load of each keyless file.
     ///
     /// A load deletes the surplus rows of the file's previous version. An undo changes which version
-    /// that is, so from then on the load supersedes all earlier ones.
+    /// that is, so from then on the load supersedes all earlier ones. So does a load with a rejected
+    /// record in the place of a row.
     versions: HashMap<String, (ShardId, u64)>,
 }
 
@@ -58,7 +59,7 @@ impl Selection {
         if entity.is_some_and(|entity| !entity.is_rekeyed() && !entity.is_per_record()) {
             let last_undo = log.iter().map(|operation| operation.reversed).max().unwrap_or(0);
             log.retain(|of| {
-                of.rewrites_files && of.state == OperationState::Committed && of.number < last_undo
+                of.rewrites_files && of.state == OperationState::Committed && of.number <= last_undo
             });
             log.sort_by_key(|operation| operation.number);
             for load in &log {

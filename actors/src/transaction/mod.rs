@@ -266,30 +266,36 @@ impl Transaction {
         self.revise_own(revision).await.map(Some)
     }
 
-    /// Commits a load together with a pack version that narrows types. If that version is refused, as
-    /// under a legal hold, this commits the load alone and returns the reason.
-    pub async fn commit_retyped(
+    /// Commits a load together with a rebuild, which applies a pack version that narrows types, or
+    /// `supersedes` all earlier rows of its keyless files. If the rebuild is refused, as under a legal
+    /// hold, this commits the load alone and returns the reason.
+    pub async fn commit_rebuilt(
         self,
         files: Vec<LoadedFile>,
-        hash: &str,
-    ) -> Result<Option<Error>, Error> {
+        typed: Option<&str>,
+        supersedes: bool,
+    ) -> Result<Result<Effect, Error>, Error> {
         crash::point("load.commit.before");
         let (table, open) = self.state()?;
-        let from_pack = open.operation.pack_after.clone().unwrap_or_default();
-        let operation =
-            Operation { files: files.clone(), pack_after: Some(hash.to_owned()), ..open.operation };
+        // As after a redo, rebuilds then apply only the last version of each file.
+        let reversed = if supersedes { open.number } else { 0 };
+        let operation = Operation { files: files.clone(), reversed, ..open.operation };
         let planned = revision::of(&self.services, &table, operation, OperationState::Committed)?;
         // Its records are already in effect.
-        let mut revision = Revision { from_pack, release: Default::default(), ..planned };
-        revision::set_pack(&self.services, &table, &mut revision, hash, &[])?;
+        let mut revision = Revision { release: Default::default(), ..planned };
+        if let Some(hash) = typed {
+            revision.from_pack =
+                revision.operation.pack_after.replace(hash.to_owned()).unwrap_or_default();
+            revision::set_pack(&self.services, &table, &mut revision, hash, &[])?;
+        }
         match self.step(Step::Revise(Box::new(revision))).await {
             Err(ProposeError::NotDone(why)) => {
-                return Box::pin(self.commit(files)).await.map(|_| Some(why))
+                return Box::pin(self.commit(files)).await.map(|_| Err(why))
             }
             outcome => outcome?,
         }
-        self.services.wait_for(|view| Ok(self.open(view)?.effect)).await?;
-        self.release().await.map(|()| None)
+        let effect = self.services.wait_for(|view| Ok(self.open(view)?.effect)).await?;
+        self.release().await.map(|()| Ok(effect))
     }
 
     /// Rebuilds the table with a pack version that may change any column or the key, and commits.

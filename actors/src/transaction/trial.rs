@@ -1,6 +1,5 @@
 //! Computes the outcome of a load or a revision on a scratch copy of the table.
 
-use std::collections::HashSet;
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
@@ -198,16 +197,11 @@ impl Trial {
     }
 
     /// Counts as deleted the rows with these source key prefixes that the trial has not listed.
-    /// `kept` holds the keys of rejected records, whose rows stay. Call this after the last batch.
-    pub async fn remove_unlisted(
-        &mut self,
-        prefixes: &[String],
-        kept: &[Key],
-    ) -> Result<(), Error> {
+    /// Call this after the last batch.
+    pub async fn remove_unlisted(&mut self, prefixes: &[String]) -> Result<(), Error> {
         let (state, counts) = Box::pin(self.rebuild.checkpoint()).await?;
         self.counts.add(&counts);
         let (c, mut buffer) = (&self.context, Vec::new());
-        let kept: HashSet<&Key> = kept.iter().collect();
         let index = KeyIndex::open(&c.store, &state.index, &c.blocks).await?;
         for file in &state.files {
             let vector = state.deletion_vectors.iter().find(|vector| vector.data_file == file.id);
@@ -230,7 +224,6 @@ impl Trial {
                             &mut buffer,
                         )
                     })
-                    .filter(|key| !kept.contains(key))
                     .collect();
                 keys.sort_unstable();
                 index

@@ -41,6 +41,25 @@ def test_one_undo_reverts_new_types_and_columns_despite_an_index(loader: Loader)
     assert loader.values("system.indexes WHERE name = 'memos_text'", "name")
 
 
+def test_a_rejected_line_keeps_no_earlier_row_of_a_keyless_file(loader: Loader) -> None:
+    loader.load("tolls.csv", "road,n / a,1 / a,2 / b,3")
+    pack = loader.node.cli("pack", "show", "tolls", as_json=False).stdout
+    pin(loader, pack + "    rules:\n      - {name: has_n, type: schema, required: [n]}\n")
+    assert "were rejected" in loader.refusal("tolls.csv", "road,n / a, / a, / b,")
+    shifted = "road,n / c, / a,1 / a,2 / b,3"
+    loader.load("tolls.csv", shifted, "--replace")
+    assert loader.values("tolls") == [1, 2, 3]
+    loader.node.cli("undo", "tolls", "--yes")
+    for flags in [["--dry-run"], []]:
+        done = loader.load("tolls.csv", shifted, *flags)
+        assert [done[count] for count in ("inserted", "updated", "deleted")] == [1, 2, 1]
+        assert loader.values("tolls") == [1, 2, 3]
+    loader.node.cli("table", "verify", "tolls", "--from-bronze")
+    pin(loader, pack)
+    loader.node.cli("deadletter", "replay", "--follow")
+    assert loader.values("tolls", "road") == ["a", "a", "b", "c"]
+
+
 def test_a_moved_and_edited_file_is_reported(loader: Loader) -> None:
     loader.load("old/fuel.csv", "car,n / a,1 / a,2 / b,3")
     assert loader.load("other/fuel.csv", "car,n / a,4 / a,5", "--dry-run")["notices"] == []

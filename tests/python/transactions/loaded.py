@@ -146,6 +146,11 @@ class Loaded(Lifetime):
         rows = [*load.rows, (next(self.numbers), "red", "1")]
         self.load(Load(load.file, rows, self.rng.random() < 0.5, changes=self.changes))
 
+    def step_malformed_line(self) -> None:
+        self.load(load := self.draw())
+        before, shorter = self.model(), Load(load.file, load.rows[1:], changes=self.changes)
+        self.check_counts(self.load(shorter, extra=f"{HOURS[0]},99,red,1,surplus\n"), before)
+
     def step_failed_replace(self) -> None:
         (broken := self.node.source / "broken.parquet").write_bytes(b"PAR1 and nothing else")
         assert self.node.cli(

@@ -98,7 +98,8 @@ impl Job<'_> {
             // Unless something must be taken back, the dead letters stay available for a replay.
             let is_same =
                 plan.to.stored.as_ref().is_some_and(|old| old.identity == plan.target.identity);
-            if is_same && !plan.replaces && !plan.is_pack_changed() && summary.table.deleted == 0 {
+            let replaces = plan.replaces || overwrites_rows(plan);
+            if is_same && !replaces && !plan.is_pack_changed() && summary.table.deleted == 0 {
                 Box::pin(transaction.commit(Vec::new())).await?;
             } else {
                 Box::pin(transaction.rollback()).await?;
@@ -109,14 +110,28 @@ impl Job<'_> {
             Ok(files) => files,
             Err(e) => return Err(abandon(transaction, e).await),
         };
+        let mut typed = None;
         if plan.untyped.is_some() {
-            let typed = match plan.store_pack(self.lake, false).await {
-                Ok(typed) => typed,
+            match plan.store_pack(self.lake, false).await {
+                Ok(stored) => typed = Some(stored),
                 Err(e) => return Err(abandon(transaction, e).await),
-            };
-            match Box::pin(transaction.commit_retyped(files, &typed)).await? {
-                Some(why) => summary.notice(&format!("empty columns remain text: {why}"), &[]),
-                None => hash = typed,
+            }
+        }
+        // Deleting the leftovers with markers would also block a replay of the rejected records.
+        let supersedes = summary.leftovers > 0 && self.lake.is_upgraded()?;
+        if typed.is_some() || supersedes {
+            let rebuilt =
+                Box::pin(transaction.commit_rebuilt(files, typed.as_deref(), supersedes)).await?;
+            match rebuilt {
+                Ok(effect) => {
+                    hash = typed.unwrap_or(hash);
+                    summary.table.deleted += effect.deleted;
+                    summary.leftovers = summary.leftovers.saturating_sub(effect.deleted);
+                }
+                Err(why) if typed.is_some() => {
+                    summary.notice(&format!("empty columns remain text: {why}"), &[]);
+                }
+                Err(why) => summary.notice(&why.message, &[]),
             }
         } else if let Some(effect) = Box::pin(transaction.commit(files)).await? {
             summary.set_effect(effect);
@@ -176,7 +191,7 @@ impl Job<'_> {
             alerts.retain(|alert| !plan.replaces || alert.kind != "column_missing");
             alerts.iter().for_each(|alert| summary.notice(&alert.message, inputs));
             if run.counts.rejected > 0 {
-                let limit = if plan.replaces { MAX_KEYS } else { REASONS };
+                let limit = if plan.replaces || overwrites_rows(plan) { MAX_KEYS } else { REASONS };
                 let query = format!(
                     "SELECT location, detail, source_key FROM system.dead_letters WHERE \
                      ingestion_run_id = '{id}' ORDER BY address_offset LIMIT {limit}"
@@ -187,6 +202,7 @@ impl Job<'_> {
             }
         }
         summary.require_all_records()?;
+        Box::pin(summary.count_leftovers(lake)).await?;
         transaction.kept = Box::pin(summary.keep_rejected(self)).await?;
         Ok(hash)
     }
@@ -228,6 +244,11 @@ impl Job<'_> {
 /// Returns whether each file replaces its own earlier rows.
 fn rewrites_files(plan: &Plan) -> bool {
     plan.target.identity == Identity::Position && !plan.replaces
+}
+
+/// Returns whether some file has such rows.
+fn overwrites_rows(plan: &Plan) -> bool {
+    rewrites_files(plan) && plan.inputs.iter().any(|input| input.is_rewritten)
 }
 
 fn settings(plan: &Plan, inputs: &[Input]) -> Value {

@@ -11,8 +11,10 @@ use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::describe_place;
 use lakewright_storage::table::OutcomeCounts;
 
+use super::overwrites_rows;
 use crate::destination::parse;
 use crate::files::input::Input;
+use crate::host::Lake;
 use crate::plan::{Job, Plan};
 use crate::upload::ledger::tag;
 
@@ -33,6 +35,8 @@ pub(super) struct Summary<'a> {
     pub unmapped: u64,
     /// The keys of rejected records, which are empty if they are unreadable.
     rejected_keys: Vec<String>,
+    /// The rows that earlier versions of keyless files have at the positions of rejected records.
+    pub leftovers: u64,
 }
 
 /// Replaces the names of uploaded files in a message with the user's paths.
@@ -61,6 +65,7 @@ impl<'a> Summary<'a> {
             ingested: 0,
             unmapped: 0,
             rejected_keys: Vec::new(),
+            leftovers: 0,
         }
     }
 
@@ -125,7 +130,9 @@ impl<'a> Summary<'a> {
     /// new record was rejected. Marks the load as failed if they cannot be kept.
     pub async fn keep_rejected(&mut self, job: Job<'_>) -> Result<RecordSet, Error> {
         let (to, rejected) = (&self.plan.to, self.table.rejected);
-        let applies = self.plan.replaces && rejected > 0 && to.rows() > 0;
+        // The earlier row at the same position can be a different record.
+        let is_keyed = self.plan.target.identity.is_keyed();
+        let applies = self.plan.replaces && is_keyed && rejected > 0 && to.rows() > 0;
         if !applies || job.options.reject_invalid || self.is_failure() {
             return Ok(RecordSet::default());
         }
@@ -155,15 +162,7 @@ impl<'a> Summary<'a> {
         if self.table.rejected > keys.len() as u64 {
             return Ok(Err("there are too many to look up"));
         }
-        let mut live = HashSet::new();
-        for keys in keys.chunks(QUERY_KEYS) {
-            let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
-            let (name, listed) = (&to.name, listed.join(", "));
-            let query = format!(
-                "SELECT _source_key FROM silver.\"{name}\" WHERE _source_key IN ({listed})"
-            );
-            live.extend(to.check(lake, &query).await?.concat());
-        }
+        let live = self.live_keys(lake).await?;
         if live.is_empty() {
             return Ok(Ok(RecordSet::default()));
         }
@@ -177,6 +176,30 @@ impl<'a> Summary<'a> {
             )
         }));
         Ok(kept.ok_or("their earlier records have expired or do not fit the new types"))
+    }
+
+    /// Returns the keys of rejected records that have a row.
+    async fn live_keys(&self, lake: &Lake) -> Result<HashSet<String>, Error> {
+        let (to, keys) = (&self.plan.to, &self.rejected_keys);
+        let mut live = HashSet::new();
+        for keys in keys.chunks(QUERY_KEYS) {
+            let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
+            let (name, listed) = (&to.name, listed.join(", "));
+            let query = format!(
+                "SELECT _source_key FROM silver.\"{name}\" WHERE _source_key IN ({listed})"
+            );
+            live.extend(to.check(lake, &query).await?.concat());
+        }
+        Ok(live)
+    }
+
+    /// Counts the leftover rows, which are duplicates if lines have moved.
+    pub async fn count_leftovers(&mut self, lake: &Lake) -> Result<(), Error> {
+        if overwrites_rows(self.plan) && !self.is_failure() {
+            let unchecked = self.table.rejected.saturating_sub(self.rejected_keys.len() as u64);
+            self.leftovers = self.live_keys(lake).await?.len() as u64 + unchecked;
+        }
+        Ok(())
     }
 
     /// Returns whether the load must leave the rows as they were.
@@ -205,6 +228,13 @@ impl<'a> Summary<'a> {
                 "skipped {} of the records, which an erasure suppresses or the pack excludes; see \
                  `lakewright erase list`",
                 self.unmapped
+            ));
+        }
+        if self.leftovers > 0 {
+            self.table.notices.push(format!(
+                "warning: up to {} earlier rows stay at the positions of rejected records, and are \
+                 duplicates if lines have moved; correct the records and load them again",
+                self.leftovers
             ));
         }
         if self.is_failure() {

@@ -104,7 +104,7 @@ impl Job<'_> {
                 all
             }
         });
-        let (mut done, mut files, mut kept) = (0, BTreeSet::new(), Vec::new());
+        let (mut done, mut files) = (0, BTreeSet::new());
         for (number, (inputs, config)) in (1..).zip(self.stage(plan).await?) {
             let pipeline = pipeline(lake, &connector, &pack, &plan.stream, number)?;
             let source = build_source(&lake.services, &lake.unsaved_connector(&config))?;
@@ -126,7 +126,6 @@ impl Job<'_> {
                 if let Some(keys) = batch.key.as_ref().filter(|_| rewrites_files(plan)) {
                     let firsts = keys.iter().flatten().filter_map(|key| key.strip_suffix("#1"));
                     files.extend(firsts.map(|file| format!("{file}#")));
-                    kept.extend(output.entities.iter().flat_map(|e| &e.rejected).map(|r| r.key));
                 }
                 Box::pin(trial.apply(output.entities.into_iter().map(Into::into).collect()))
                     .await?;
@@ -135,7 +134,7 @@ impl Job<'_> {
             batches.notices.iter().for_each(|notice| summary.notice(&notice.message, inputs));
         }
         if !files.is_empty() {
-            Box::pin(trial.remove_unlisted(&Vec::from_iter(files), &kept)).await?;
+            Box::pin(trial.remove_unlisted(&Vec::from_iter(files))).await?;
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);
