@@ -1,5 +1,5 @@
-//! Copies the state to a new file when most of the old one is waste. sled never frees about one in
-//! eighty of the segments that it writes, so its file grows even if the contents do not.
+//! Copies the state to a new file when most of the old one is waste. sled never frees some of the
+//! segments that it writes, so its file grows even if the contents do not.
 
 use std::fs;
 use std::path::Path;
@@ -46,7 +46,8 @@ impl CatalogStore {
         if size <= limit {
             return Ok(limit);
         }
-        // After a crash, neither file is trusted.
+        // An open state has no clean marker, so after a crash it is rebuilt from the log. sled
+        // reaches the renamed file through its descriptor.
         let path = self.dir.join("state");
         let aside = quarantine(&path)?;
         let io = |e| StorageError::io(format!("replacing {}", path.display()), e);
@@ -79,29 +80,63 @@ impl CatalogStore {
 
 #[cfg(test)]
 mod tests {
-    //! Tests that a compacted state keeps its contents.
+    //! Tests the bound on the file, and that its contents are kept.
 
     use super::*;
 
+    type Outcome = Result<(), Box<dyn std::error::Error>>;
+
+    fn add(store: &CatalogStore, n: u8) -> Result<()> {
+        store.write(vec![(vec![0x20, n], Some(vec![0, n]))], 0)
+    }
+
     #[test]
-    fn a_compacted_state_is_smaller_and_stays_trusted() -> Result<(), Box<dyn std::error::Error>> {
+    fn applying_entries_bounds_the_file_and_keeps_the_contents() -> Outcome {
         let dir = tempfile::tempdir()?;
         let (store, _) = CatalogStore::open(dir.path(), 1 << 20)?;
-        let pair = |n: u8| vec![(vec![0x20, n], Some(vec![0, n]))];
-        store.write(pair(1), 1)?;
-        fs::File::options()
-            .write(true)
-            .open(dir.path().join("state/db"))?
-            .set_len(2 * ALLOWANCE)?;
-        store.compact_if_due();
-        assert!(store.bytes_on_disk()? < ALLOWANCE);
-        assert_eq!(fs::read_dir(dir.path())?.count(), 1);
-        store.write(pair(2), 2)?;
+        store.begin_export()?;
+        for round in 0..2 {
+            add(&store, round)?;
+            // Another tree stands for the leaked segments, which take hours to accumulate.
+            let waste = store.sled.read().0.open_tree("waste")?;
+            while store.bytes_on_disk()? < ALLOWANCE * 3 / 2 {
+                let key = store.sled.read().0.generate_id()?.to_be_bytes();
+                waste.insert(key, vec![1u8; 48 << 10])?;
+            }
+            drop(waste);
+            for entry in 0..INTERVAL {
+                store.apply_entry(&entry.to_be_bytes(), None, 0, &[])?;
+            }
+            assert!(store.bytes_on_disk()? < ALLOWANCE / 4);
+            assert_eq!(fs::read_dir(dir.path())?.count(), 1);
+        }
+        assert!(store.export_chunk(99, 1 << 20)?.0.is_empty(), "the export keeps its version");
         store.close()?;
         drop(store);
         let (store, is_trusted) = CatalogStore::open(dir.path(), 1 << 20)?;
         assert!(is_trusted);
         assert_eq!(store.head(&[0x20], 9)?.len(), 2);
+        Ok(())
+    }
+
+    #[test]
+    fn an_interrupted_compaction_leaves_no_trusted_state() -> Outcome {
+        for is_copied in [false, true] {
+            let dir = tempfile::tempdir()?;
+            let (store, _) = CatalogStore::open(dir.path(), 1 << 20)?;
+            add(&store, 1)?;
+            store.close()?;
+            drop(store);
+            let (store, _) = CatalogStore::open(dir.path(), 1 << 20)?;
+            let path = dir.path().join("state");
+            quarantine(&path)?;
+            if is_copied {
+                store.copy_to(&path)?;
+            }
+            drop(store);
+            let (store, is_trusted) = CatalogStore::open(dir.path(), 1 << 20)?;
+            assert!(!is_trusted && store.head(&[0x20], 9)?.is_empty());
+        }
         Ok(())
     }
 }
