@@ -6,6 +6,7 @@ from typing import Any
 
 import psycopg
 import pytest
+from lake import Node
 from psycopg import Connection
 from psycopg.postgres import types
 
@@ -90,6 +91,12 @@ def test_the_option_disables_extensions(ours: Connection, theirs: Connection) ->
     assert result(ours, sql) == result(theirs, sql)
 
 
+def test_a_real_has_single_precision(ours: Connection, theirs: Connection) -> None:
+    ours.execute("SET postgres_compatibility = on")
+    sql = "SELECT w = 0.1, w = '0.1', w * 2, w * '3' FROM (SELECT 0.1::real AS w) AS t"
+    assert result(ours, sql) == result(theirs, sql)
+
+
 def test_parameter_types(ours: Connection, theirs: Connection) -> None:
     ours.execute("SET postgres_compatibility = on")
     sql = b"""
@@ -119,16 +126,16 @@ def test_a_statement_with_parameters_keeps_the_scales(ours: Connection) -> None:
     assert [described.fmod(0), described.fmod(1)] == [(12 << 16) + 2 + 4, -1]
 
 
-def test_a_view_returns_the_types_that_the_catalog_lists(ours: Connection) -> None:
+def test_a_view_returns_the_types_that_the_catalog_lists(node: Node, ours: Connection) -> None:
     ours.execute("SET postgres_compatibility = on")
-    ours.execute("CREATE VIEW tenths AS SELECT id * 0.1 AS tenth, 1 AS one FROM orders")
+    node.cli("sql", "CREATE VIEW tenths AS SELECT id * 0.1 AS tenth, 1 AS one FROM orders")
     try:
         assert result(ours, "SELECT *, tenth * 3 FROM tenths WHERE tenth * 3 = 0.3")[1] == [
             (0.1, 1, Decimal("0.3"))
         ]
         assert result(ours, "SELECT * FROM tenths")[0] == ["float8", "int8"]
     finally:
-        ours.execute("DROP VIEW tenths")
+        node.cli("sql", "DROP VIEW tenths")
 
 
 @pytest.mark.parametrize("form", ["sum(x)", "sum(x) OVER ()", "avg(x)", "x * x", "x + x"])
@@ -136,3 +143,27 @@ def test_a_decimal_overflow_is_an_error(ours: Connection, form: str) -> None:
     rows = f"(SELECT ({'6' + '0' * 37} + id)::numeric(38, 0) AS x FROM orders) AS o"
     with pytest.raises(psycopg.DataError, match="out of range"):
         ours.execute(f"SELECT {form} FROM {rows}")
+
+
+def test_a_remainder_of_an_inexact_power_is_an_error(ours: Connection) -> None:
+    with pytest.raises(psycopg.DataError, match="out of range"):
+        ours.execute("SELECT power(3::numeric, id + 40) % 10 FROM orders")
+
+
+@pytest.mark.parametrize("dividend", ["1.5", "1.5::float8"])
+def test_the_option_rejects_a_zero_divisor_in_a_condition(ours: Connection, dividend: str) -> None:
+    sql = f"SELECT id FROM orders WHERE {{}} AND {dividend} / (id - 1) > 1"
+    assert result(ours, sql.format("id > 0"))[1] == [(2,)]
+    ours.execute("SET postgres_compatibility = on")
+    assert result(ours, sql.format("id > 1"))[1] == [(2,)]
+    with pytest.raises(psycopg.DataError, match="division by zero"):
+        ours.execute(sql.format("id > 0"))
+
+
+def test_a_quotient_truncates_where_an_integer_is_required(ours: Connection) -> None:
+    half = "extract(month FROM date '2026-05-01') / 2"
+    for sql in [
+        f"make_date(1, 1, {half})::text",
+        f"make_date(1, 1, n)::text FROM (SELECT {half} n)",
+    ]:
+        assert result(ours, f"SELECT {sql}")[1] == [("0001-01-02",)]

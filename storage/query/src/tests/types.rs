@@ -186,12 +186,9 @@ async fn decimal_products_are_exact_and_ratios_are_floats() {
         ("share / (1000000 * a)", "5e-7"),
     ] {
         let rows = "SELECT a, a * 0.5 AS share, a - a AS nothing FROM (VALUES (12.34::decimal(20, 2))) t(a)";
-        let got = super::growing::texts(
-            &lake,
-            &t,
-            &format!("SELECT arrow_cast({expression}, 'Utf8') FROM ({rows})"),
-        )
-        .await;
-        assert_eq!(got, [expected], "{expression}");
+        let session = lake.engine.session(t.id, None).unwrap();
+        let batches = session.collect(&format!("SELECT {expression} FROM ({rows})")).await.unwrap();
+        let got = arrow::util::display::array_value_to_string(batches[0].column(0), 0).unwrap();
+        assert_eq!(got, expected, "{expression}");
     }
 }

@@ -71,7 +71,9 @@ impl Pass {
                 {
                     // The planner has given NULL the declared type.
                     value.of.kind = Kind::Unknown;
-                } else if matches!(value.of.element(), DataType::Struct(_) | DataType::Map(..)) {
+                } else if matches!(value.of.element(), DataType::Struct(_) | DataType::Map(..))
+                    || value.of.element().is_temporal()
+                {
                     value.convert(field.data_type().clone())?;
                 }
                 Ok(value)
@@ -176,7 +178,10 @@ impl Pass {
         let [first, step] = [first, step].map(|term| -> DfResult<_> {
             let mut columns = term.columns();
             for (column, of) in columns.iter_mut().zip(&types) {
-                if of.kind.is_number() || of.held.is_nested() {
+                if of.kind.is_number()
+                    || of.held.is_nested()
+                    || self.times.has_changes && of.held.is_temporal()
+                {
                     column.convert(of.held.clone())?;
                 }
             }

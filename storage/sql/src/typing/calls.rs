@@ -12,7 +12,7 @@ use datafusion::logical_expr::{when, Expr, Operator, WindowFunctionDefinition};
 
 use super::expressions::assemble;
 use super::operators::arithmetic;
-use super::types::{decimal, element, retyped, Kind, Type, UNCONSTRAINED};
+use super::types::{decimal, element, retyped, Kind, Origin, Type, UNCONSTRAINED};
 use super::values::{Purpose, Value};
 use super::{math, Pass};
 use crate::dialect::aggregates::aggregate;
@@ -66,7 +66,9 @@ fn result_kind(name: &str, first: &Type, result: &Type) -> Kind {
         "array_length" | "array_ndims" | "array_position" | "array_positions" | "array_upper"
         | "cardinality" | "json_length" | "ntile" | "num_nonnulls" | "num_nulls"
         | "regexp_count" | "regexp_instr" | "width_bucket" => Kind::Int4,
+        "bit_length" | "character_length" | "octet_length" | "strpos" => Kind::Int4,
         "uuid" => Kind::Named("uuid"),
+        "bpchar" => Kind::Named("bpchar"),
         _ if kind != Kind::Unknown && selects(name) && first.element() == result.element() => kind,
         _ => result.kind,
     }
@@ -134,12 +136,23 @@ fn adapt(name: &str, arg: &mut Value) -> DfResult<()> {
         "pg_typeof" if arg.of.kind.is_numeric() => arg.make_decimal(),
         "pg_typeof" => arg.convert(arg.of.shown()),
         "arrow_cast" | "arrow_try_cast" if arg.expr.as_literal().is_some() => arg.make_float(),
+        "array_element" | "array_slice" if arg.of.held.is_decimal() => arg.convert(DataType::Int64),
         "approx_distinct" if arg.of.held.is_decimal() => arg.hold_as(&DataType::Utf8),
         "array_distance" | "array_normalize" | "cosine_distance" | "inner_product" | "log"
         | "power" | "nanvl" | "atan2" | "to_unixtime" | "whole_seconds" => arg.make_float(),
         _ if name.starts_with("approx_") || name.starts_with("to_timestamp") => arg.make_float(),
         _ if name.contains("json") => arg.convert(without_padding(&arg.of.held)),
         _ => Ok(()),
+    }
+}
+
+/// Removes the calls that only keep names distinct, so that equal window calls are recognized.
+fn unwrap_coalesce(expr: &mut Expr) {
+    if let Expr::ScalarFunction(call) = expr {
+        if call.name() == "coalesce" && call.args.len() == 1 {
+            *expr = call.args.swap_remove(0);
+            unwrap_coalesce(expr);
+        }
     }
 }
 
@@ -151,15 +164,28 @@ impl Pass {
         mut operands: Vec<Value>,
         schema: &DFSchema,
     ) -> DfResult<Value> {
+        if matches!(call, Expr::WindowFunction(_)) {
+            operands.iter_mut().for_each(|operand| unwrap_coalesce(&mut operand.expr));
+        }
         let (name, count) = describe(&call).unwrap_or_default();
+        let is_volatile = name == "avg" && operands.iter().any(|value| value.expr.is_volatile());
         let (name, args) = (&*name.to_owned(), &mut operands[..count]);
         if args.iter().all(|arg| arg.of.is_scalar_number()) {
             if let Some(result) = math::call(name, args)? {
                 return Ok(result);
             }
-            if matches!((name, &*args), ("avg", [v]) if !v.of.kind.is_float() && !v.of.held.is_floating())
-            {
-                return average(call, operands, schema);
+            let is_exact = |v: &Value| !v.of.kind.is_float() && !v.of.held.is_floating();
+            match (name, &mut *args) {
+                // The sum and the count would see different values.
+                ("avg", [value]) if is_volatile => value.make_float()?,
+                ("avg", [value]) if is_exact(value) => return average(call, operands, schema),
+                _ => {}
+            }
+        }
+        if let ("arrow_cast" | "arrow_try_cast", [value, to]) = (name, &mut *args) {
+            let to = to.as_text().and_then(|name| name.parse::<DataType>().ok());
+            if value.of.origin != Origin::Table && to.is_some_and(|to| to.is_string()) {
+                value.trim()?;
             }
         }
         if let ("min" | "max", Expr::WindowFunction(_), [span]) = (name, &call, &mut *args) {
@@ -172,6 +198,7 @@ impl Pass {
                 return Ok(Value::new(extreme, Kind::Other, held));
             }
         }
+        self.times.arguments(name, &call, args);
         let uniform = args.iter_mut().enumerate().filter(|(at, _)| is_uniform(name, *at, count));
         let mut first = self.unify(uniform.map(|(_, arg)| arg).collect(), Purpose::Arguments)?;
         args.iter_mut().try_for_each(|arg| adapt(name, arg))?;

@@ -16,7 +16,7 @@ use super::operators::{
     apply_note, arithmetic, involves_numbers, negate, prepare_try_cast, written_cast,
 };
 use super::plans::Relation;
-use super::types::{retyped, Kind, Type};
+use super::types::{retyped, Kind, Origin, Type};
 use super::values::{unify, Purpose, Value};
 use super::{with_stack, Pass};
 use crate::functions::numeric::notes;
@@ -78,7 +78,10 @@ impl Pass {
             Expr::OuterReferenceColumn(field, column) => {
                 let found = self.outer.iter().rev().find_map(|scope| scope.find(column));
                 found.inspect(|of| {
-                    if of.kind.is_number() || of.held.is_nested() {
+                    if of.kind.is_number()
+                        || of.held.is_nested()
+                        || self.times.has_changes && of.held.is_temporal()
+                    {
                         *field = retyped(field, of.held.clone());
                     }
                 })
@@ -122,6 +125,19 @@ impl Pass {
     /// Types an expression whose operands have been taken out.
     fn combine(&mut self, mut shell: Expr, mut all: Vec<Value>, scope: &Scope) -> DfResult<Value> {
         let note = notes::split(&shell).0.map(str::to_owned);
+        let computes = match &shell {
+            Expr::Cast(cast) => note.is_none() && cast.field.data_type().is_floating(),
+            other => matches!(other, Expr::BinaryExpr(_) | Expr::Between(_)),
+        };
+        if self.is_strict && computes && all.iter().all(|value| value.of.is_scalar_number()) {
+            let has_real = all.iter().any(|value| value.of.kind == Kind::Float4);
+            for value in &mut all {
+                if value.of.kind == Kind::Float4 || has_real && value.of.origin == Origin::Quoted {
+                    value.convert(DataType::Float32)?;
+                    value.of.kind = Kind::Float4;
+                }
+            }
+        }
         match (&mut shell, all.as_mut_slice()) {
             (Expr::Alias(_), [value]) => {
                 let of = value.of.clone();
@@ -129,6 +145,7 @@ impl Pass {
             }
             (Expr::Cast(cast), [value]) => {
                 let to = cast.field.data_type();
+                self.times.before_cast(value, to);
                 if to.is_string() {
                     value.make_timestamp();
                 }
@@ -138,7 +155,11 @@ impl Pass {
                     return written_cast(take(value), to);
                 }
             }
-            (Expr::TryCast(cast), [value]) => prepare_try_cast(value, cast.field.data_type())?,
+            (Expr::TryCast(cast), [value]) => {
+                self.times.before_cast(value, cast.field.data_type());
+                prepare_try_cast(value, cast.field.data_type())?;
+            }
+
             (Expr::Negative(_), [value]) if value.of.is_scalar_number() => {
                 return negate(take(value))
             }
@@ -210,6 +231,7 @@ impl Pass {
         if op == Operator::StringConcat {
             both.iter_mut().try_for_each(Value::trim)?;
         }
+        self.times.operands(&mut both);
         let (a, b) = (both[0].of.kind, both[1].of.kind);
         let has_interval = both.iter().any(|v| matches!(v.of.held, DataType::Interval(_)));
         let mut result = assemble(shell, both, schema)?;
@@ -253,6 +275,7 @@ impl Pass {
         let is_parameter = |value: &Value| matches!(value.expr, Expr::Placeholder(_));
         let parameters: Vec<Value> =
             values.iter().filter(|v| is_parameter(v)).map(|v| Value::clone(v)).collect();
+        self.times.unify(&mut values, why);
         let common = unify(&mut values, why)?;
         if !common.held.is_nested() {
             parameters.iter().for_each(|parameter| self.infer(parameter, &common));

@@ -105,8 +105,14 @@ fn power(base: Value, exponent: Value) -> DfResult<Value> {
         let scale = base.of.scale() * n;
         n <= 2 || scale <= MAX_SCALE && base.whole() * n + scale <= 76
     };
-    let held = match count {
-        Some(n @ 0..=76) if fits(n) => decimal(base.whole() * n + 1, base.of.scale() * n, true),
+    let constant = count.and_then(|n| base.as_number()?.power(n.try_into().ok()?));
+    let held = match (count, constant) {
+        (Some(n @ 0..=76), _) if fits(n) => {
+            decimal(base.whole() * n + 1, base.of.scale() * n, true)
+        }
+        (_, Some(n)) if (0..=76 - MAX_SCALE).contains(&(n.length() - n.scale)) => {
+            decimal(n.length() - n.scale, n.scale, true)
+        }
         _ => Float64,
     };
     let expr = decimals::POWER.returning(&held, vec![base.expr, exponent])?;

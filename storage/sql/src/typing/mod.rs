@@ -17,6 +17,7 @@ mod operators;
 mod output;
 mod plans;
 mod stored;
+mod times;
 mod types;
 mod values;
 
@@ -52,6 +53,8 @@ pub enum ResultTypes {
     Listener,
     /// PostgreSQL's types.
     Postgres,
+    /// PostgreSQL's types as far as a table can store them, for the models of a project.
+    Model,
 }
 
 /// A plan that computes with PostgreSQL's types.
@@ -73,19 +76,42 @@ struct Pass {
     recursions: Vec<(String, Relation)>,
     work_tables: HashMap<(String, SchemaRef), Arc<dyn TableSource>>,
     parameters: HashMap<String, Type>,
+    times: times::Times,
     /// Grows whenever a schema may have changed.
     changes: usize,
+    /// Follows PostgreSQL where released programs may rely on another outcome: a zero divisor in a
+    /// condition is an error, and a stored `real` has single precision.
+    is_strict: bool,
+}
+
+impl Pass {
+    /// Types a whole query. The second attempt is that of [`Self::whole_expression`], for a quotient
+    /// that a subquery computes.
+    fn query(&mut self, plan: &LogicalPlan) -> DfResult<Relation> {
+        self.plan(plan.clone()).or_else(|error| match keep_integers(plan.clone()) {
+            Ok(new) if new.transformed => self.plan(new.data).map_err(|_| error),
+            _ => Err(error),
+        })
+    }
 }
 
 /// Types a plan. It must be applied once, before [`crate::prepare`].
 pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfResult<Typed> {
-    let mut pass = Pass::default();
-    let typed = pass.plan(plan.clone())?;
+    let is_strict = matches!(to, ResultTypes::Postgres | ResultTypes::Model);
+    let mut pass = Pass { is_strict, ..Pass::default() };
+    let typed = pass.query(plan)?;
     let schema = LazyCell::new(|| output::declared(plan, state));
     let (mut columns, mut type_names) = (typed.columns(), vec![None; typed.types.len()]);
     for (at, column) in columns.iter_mut().enumerate() {
+        if to == ResultTypes::Model {
+            let json = json::type_of(&typed.plan, at).map(|(name, _)| name.to_owned());
+            type_names[at] = json.or(output::to_model(column)?);
+            continue;
+        }
         if to == ResultTypes::Postgres && column.of.origin != Origin::View {
             type_names[at] = output::to_postgres(column)?;
+        } else if pass.times.has_changes && column.of.element().is_temporal() {
+            times::to_declared(column, schema.field(at).data_type(), to);
         } else if pass.changes > 0 && output::may_differ(&column.of) {
             output::to_declared(column, schema.field(at).data_type(), to)?;
         }
@@ -111,14 +137,14 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
 /// Returns the types of the parameters whose context implies one.
 pub fn parameters(plan: &LogicalPlan) -> DfResult<HashMap<String, DataType>> {
     let mut pass = Pass::default();
-    pass.plan(plan.clone())?;
+    pass.query(plan)?;
     Ok(pass.parameters.into_iter().map(|(name, of)| (name, of.shown())).collect())
 }
 
 /// Makes the columns of a view keep their declared types under [`ResultTypes::Postgres`] when they
 /// are selected unchanged. Clients decode them by the types that the catalog lists.
 pub fn keep_listed_types(view: LogicalPlan, state: &SessionState) -> DfResult<LogicalPlan> {
-    let (typed, declared) = (Pass::default().plan(view.clone())?, output::declared(&view, state));
+    let (typed, declared) = (Pass::default().query(&view)?, output::declared(&view, state));
     let view = Relation { plan: view, types: typed.types };
     let mut columns = view.columns();
     for (at, (column, field)) in columns.iter_mut().zip(declared.fields()).enumerate() {
@@ -127,6 +153,21 @@ pub fn keep_listed_types(view: LogicalPlan, state: &SessionState) -> DfResult<Lo
             output::to_postgres(&mut shown)?.is_some() || json::type_of(&typed.plan, at).is_some();
         if is_named || shown.of.held != *field.data_type() {
             column.expr = noted(column.expr.clone(), field.data_type().clone(), notes::LISTED);
+        }
+    }
+    Ok(view.with_columns(columns)?.plan)
+}
+
+/// Declares the columns of a view with their [`ResultTypes::Model`], which the catalog lists.
+pub fn keep_model_types(view: LogicalPlan) -> DfResult<LogicalPlan> {
+    let view = Relation { types: Pass::default().query(&view)?.types, plan: view };
+    let mut columns = view.columns();
+    for column in &mut columns {
+        column.make_timestamp();
+        let listed = output::storable(&column.of);
+        let is_stored = column.of.origin == Origin::Table && column.of.held == listed;
+        if column.of.kind.is_number() && !is_stored {
+            column.expr = noted(column.expr.clone(), listed, notes::LISTED);
         }
     }
     Ok(view.with_columns(columns)?.plan)

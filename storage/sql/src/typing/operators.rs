@@ -30,6 +30,19 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
             held,
         ));
     }
+    if kind.is_numeric() && matches!(op, Operator::Plus | Operator::Minus | Operator::Modulo) {
+        for operand in [&mut a, &mut b].into_iter().filter(|v| v.of.held.is_floating()) {
+            // A float would lose the last digits, which decide these results.
+            let exact = operand.expr.as_literal().and_then(|x| Value::decimal(&x.to_string()));
+            match exact.filter(|exact| exact.whole() <= 76 - MAX_SCALE) {
+                Some(exact) => *operand = exact,
+                None if op == Operator::Modulo => {
+                    operand.approximate(&decimal(f64::DIGITS as i32, MAX_SCALE, true))?;
+                }
+                None => {}
+            }
+        }
+    }
     if kind.is_float() || a.of.held.is_floating() || b.of.held.is_floating() {
         return of_floats(a, op, b, kind);
     }
@@ -107,7 +120,10 @@ pub(super) fn apply_note(mut value: Value, note: &str, declared: &DataType) -> D
         _ => match (Kind::named(note), value.as_text()) {
             (Some(kind), _) => value.of.kind = kind,
             (None, Some(_)) => {
-                return Value::number(note).map_or_else(|| written_cast(value, declared), Ok)
+                value = Value::number(note).map_or_else(|| written_cast(value, declared), Ok)?;
+                if declared.is_floating() {
+                    value.of.origin = Origin::Quoted;
+                }
             }
             (None, None) => return Ok(Value::decimal(note).unwrap_or(value)),
         },

@@ -68,6 +68,25 @@ pub(super) fn to_declared(value: &mut Value, declared: &DataType, to: ResultType
     value.hold_as(&wanted)
 }
 
+/// Returns PostgreSQL's type, limited to the 38 digits that Iceberg has.
+pub(super) fn storable(of: &Type) -> DataType {
+    match of.element() {
+        DataType::Decimal256(_, 20..) => with_element(&of.held, &PRODUCT),
+        DataType::Decimal256(_, scale) => with_element(&of.held, &DataType::Decimal128(38, *scale)),
+        _ => of.shown(),
+    }
+}
+
+/// Converts a column to its [`storable`] type, and returns its name if that type implies another.
+pub(super) fn to_model(value: &mut Value) -> DfResult<Option<String>> {
+    value.make_timestamp();
+    value.convert(storable(&value.of))?;
+    Ok(match value.of.kind {
+        Kind::Named(name) if !value.of.held.is_nested() => Some(name.to_owned()),
+        _ => None,
+    })
+}
+
 /// Converts a column to PostgreSQL's type, and returns its name if the Arrow type implies another.
 /// A `numeric` whose scale varies is held as text.
 pub(super) fn to_postgres(value: &mut Value) -> DfResult<Option<String>> {

@@ -8,13 +8,16 @@ use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::common::DFSchema;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr_rewriter::NamePreserver;
-use datafusion::logical_expr::{ident, Distinct, Expr, Join, LogicalPlan, Projection, TableScan};
+use datafusion::logical_expr::{
+    ident, lit, Aggregate, Distinct, Expr, Join, LogicalPlan, Projection, TableScan,
+};
 
 use super::expressions::Scope;
 use super::types::{Kind, Origin, Type};
 use super::values::{Purpose, Value};
 use super::{stored, with_stack, Pass};
 use crate::declared;
+use crate::functions::numeric::reject_zero;
 use crate::rules::set_operations::is_set_operation;
 use crate::walk::columns::{sources, Source};
 use crate::walk::Rewrite as _;
@@ -52,8 +55,8 @@ impl Relation {
 }
 
 fn project(input: LogicalPlan, exprs: Vec<Expr>, names: &DFSchema) -> DfResult<LogicalPlan> {
-    let named = exprs.into_iter().zip(names.columns()).map(|(expr, name)| match expr {
-        Expr::Column(_) => expr,
+    let named = exprs.into_iter().zip(names.columns()).map(|(expr, name)| match &expr {
+        Expr::Column(own) if *own == name => expr,
         _ => expr.alias_qualified(name.relation, name.name),
     });
     Projection::try_new(named.collect(), Arc::new(input)).map(LogicalPlan::Projection)
@@ -76,11 +79,20 @@ fn is_lateral(plan: &LogicalPlan) -> bool {
         || matches!(plan.inputs().as_slice(), [input] if is_lateral(input))
 }
 
-fn is_call(expr: &Expr) -> bool {
+fn bare(expr: &Expr) -> &Expr {
     match expr {
-        Expr::Alias(alias) => is_call(&alias.expr),
-        other => matches!(other, Expr::AggregateFunction(_) | Expr::WindowFunction(_)),
+        Expr::Alias(alias) => bare(&alias.expr),
+        other => other,
     }
+}
+
+fn is_call(expr: &Expr) -> bool {
+    matches!(bare(expr), Expr::AggregateFunction(_) | Expr::WindowFunction(_))
+}
+
+/// Finds a call that has the same result.
+fn position_of(call: &Expr, calls: &[Expr]) -> Option<usize> {
+    calls.iter().position(|other| bare(other) == call && !call.is_volatile())
 }
 
 fn scanned(scan: &TableScan) -> Vec<Type> {
@@ -203,7 +215,7 @@ impl Pass {
     }
 
     pub(super) fn whole_expression(&mut self, expr: &Expr, scope: &Scope) -> DfResult<Value> {
-        let value = self.expression(expr.clone(), scope).or_else(|error| {
+        let mut value = self.expression(expr.clone(), scope).or_else(|error| {
             // PostgreSQL rejects `make_date(2026, extract(month FROM d) / 3, 1)`, but released
             // programs rely on the quotient being an integer.
             match stored::truncate(expr.clone(), &scope.schema) {
@@ -211,6 +223,9 @@ impl Pass {
                 _ => Err(error),
             }
         })?;
+        if self.is_strict {
+            value.expr = value.expr.rewrite_up(|part| Ok(reject_zero(part)))?.data;
+        }
         self.changes += usize::from(value.expr != *expr);
         Ok(value)
     }
@@ -231,27 +246,37 @@ impl Pass {
 
 /// Recomputes a node's schema. Arithmetic on the results of its calls moves to a projection.
 fn rebuild(mut plan: LogicalPlan, names: &DFSchema) -> DfResult<LogicalPlan> {
+    // DataFusion cannot plan equal window calls, such as `sum(p)` beside the sum within `avg(p)`.
+    let repeats = |calls: &[Expr]| {
+        (1..calls.len()).any(|at| position_of(bare(&calls[at]), &calls[..at]).is_some())
+    };
     let calls = match &mut plan {
         LogicalPlan::Aggregate(node) if !node.aggr_expr.iter().all(is_call) => &mut node.aggr_expr,
-        LogicalPlan::Window(node) if !node.window_expr.iter().all(is_call) => &mut node.window_expr,
+        LogicalPlan::Window(node)
+            if !node.window_expr.iter().all(is_call) || repeats(&node.window_expr) =>
+        {
+            &mut node.window_expr
+        }
         _ => return plan.recompute_schema(),
     };
     let mut columns: Vec<Expr> = names.iter().map(Expr::from).collect();
     let first = columns.len() - calls.len();
     for (column, expr) in columns[first..].iter_mut().zip(take(calls)) {
-        if is_call(&expr) {
-            calls.push(expr);
-            continue;
-        }
-        let lifted = expr.unalias().rewrite_up(|part| {
+        let lifted = bare(&expr).clone().rewrite_up(|part| {
             if !is_call(&part) {
                 return Ok(Transformed::no(part));
             }
-            let name = format!("__part_{first}_{}", calls.len());
-            calls.push(part.alias(&name));
+            let at = position_of(&part, calls).unwrap_or(calls.len());
+            let name = format!("__part_{first}_{at}");
+            if at == calls.len() {
+                calls.push(part.alias(&name));
+            }
             Ok(Transformed::yes(ident(name)))
         });
         *column = lifted?.data;
     }
+    // The analyzer removes this column when it resolves `grouping`. Nothing else reads it.
+    let id = ident(Aggregate::INTERNAL_GROUPING_ID);
+    columns.iter_mut().filter(|column| **column == id).for_each(|column| *column = lit(0_u8));
     project(plan.recompute_schema()?, columns, names)
 }

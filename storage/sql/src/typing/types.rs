@@ -75,6 +75,8 @@ pub(super) enum Origin {
     View,
     /// A literal whose fraction does not end in zero.
     Literal,
+    /// A quoted number beside a float, whose precision it takes.
+    Quoted,
     /// A quotient or the like that was rounded to a stated scale.
     Rounded,
     Other,

@@ -10,6 +10,7 @@ use datafusion::logical_expr::{cast, lit, Expr};
 use super::types::{decimal, with_element, Kind, Origin, Type, UNCONSTRAINED};
 use crate::functions::numeric::convert::{convert, is_plain, APPROXIMATE, CONVERT};
 use crate::functions::numeric::decimals::{dimensions, Numbers};
+use crate::functions::numeric::floats::SHORTEN;
 use crate::functions::numeric::number::{Number, MAX_SCALE};
 
 /// Literals outside this range are held as floats, because their products would not fit a decimal.
@@ -224,6 +225,8 @@ fn unify_numbers(values: &mut [&mut Value], purpose: Purpose) -> DfResult<Type> 
             return Ok(Type::new(kind, DataType::Int64));
         }
         DataType::Int64
+    } else if known.iter().all(|value| value.of.kind == Kind::Float4) {
+        DataType::Float32
     } else if kind.is_float() || known.iter().any(|value| value.of.element().is_floating()) {
         DataType::Float64
     } else {
@@ -238,10 +241,17 @@ fn unify_numbers(values: &mut [&mut Value], purpose: Purpose) -> DfResult<Type> 
     let shared = known.iter().all(|value| value.of.origin == Origin::Literal);
     let origin = if shared { Origin::Literal } else { Origin::Other };
     let held = with_element(&known[0].of.held, &element);
+    // Otherwise `sqrt(0.01) + 0.2` would differ from `0.3`.
+    let shortens = purpose == Purpose::Comparison
+        && kind.is_numeric()
+        && known.iter().any(|v| v.of.held.is_floating() && v.expr.as_literal().is_none());
     for value in values {
         // An untyped NULL may stand for an array or for an element.
         if !value.of.held.is_null() {
             value.hold_as(&element)?;
+        }
+        if shortens && value.of.held == DataType::Float64 {
+            value.expr = SHORTEN.call(vec![take(&mut value.expr)]);
         }
     }
     Ok(Type { kind, held, origin })

@@ -130,7 +130,7 @@ async fn extract_supports_every_field() {
         ),
         ("extract(quarter FROM interval '5 months')", "2"),
         ("extract(hour FROM interval '30 hours')", "30"),
-        ("extract(epoch FROM interval '1 year 1 month')", "34149600.0"),
+        ("extract(epoch FROM interval '1 year 1 month')", "34149600.000000"),
         ("extract(year FROM interval '28 months')", "2"),
     ])
     .await;

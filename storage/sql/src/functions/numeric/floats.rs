@@ -12,6 +12,7 @@ use arrow_schema::ArrowError;
 use datafusion::common::exec_err;
 use datafusion::error::Result as DfResult;
 
+use super::number::Number;
 use super::{divided_by_zero, Kernel};
 use crate::functions::scalar::RowValues;
 
@@ -29,7 +30,11 @@ macro_rules! unary {
     };
 }
 
-pub(super) const ALL: [Kernel; 18] = [
+/// Rounds to the digits that a computed float gets right.
+pub(crate) const SHORTEN: Kernel = unary!("shorten", shorten);
+
+pub(super) const ALL: [Kernel; 19] = [
+    SHORTEN,
     ADD,
     SUBTRACT,
     MULTIPLY,
@@ -66,6 +71,10 @@ fn unary(name: &str, values: &ArrayRef, compute: fn(f64) -> f64) -> DfResult<Arr
             y => Ok(y + 0.0),
         })?;
     Ok(Arc::new(results))
+}
+
+fn shorten(value: f64) -> f64 {
+    Number::from_float(value, Some(f64::DIGITS as usize)).map_or(value, Number::to_float)
 }
 
 fn checked(a: f64, b: f64, result: f64) -> DfResult<f64> {

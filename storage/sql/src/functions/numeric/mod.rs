@@ -27,6 +27,14 @@ pub(crate) struct Kernel(&'static str, fn(&[ArrayRef], usize) -> DfResult<ArrayR
 /// A negation that fails on overflow.
 pub(crate) const NEGATE: Kernel = Kernel("negate", |values, _| Ok(neg(&values[0])?));
 
+/// The divisions, each with the name of a copy that [`tolerate_zero`] does not change.
+const DIVISIONS: [(Kernel, &str); 4] = [
+    (decimals::DIVIDE, "strict_decimal_divide"),
+    (decimals::REMAINDER, "strict_decimal_remainder"),
+    (floats::DIVIDE, "strict_float_divide"),
+    (floats::REMAINDER, "strict_float_remainder"),
+];
+
 impl Kernel {
     fn udf(self) -> ScalarUDF {
         Scalar::internal(self.0, self.1)
@@ -54,16 +62,27 @@ impl Kernel {
 /// Returns every function of this module.
 pub(crate) fn all() -> impl Iterator<Item = ScalarUDF> {
     let others = [NEGATE, convert::CONVERT, convert::APPROXIMATE, convert::PARSE];
-    decimals::ALL.into_iter().chain(floats::ALL).chain(others).map(Kernel::udf)
+    let strict = DIVISIONS.map(|(division, name)| Kernel(name, division.1));
+    decimals::ALL.into_iter().chain(floats::ALL).chain(others).chain(strict).map(Kernel::udf)
+}
+
+/// Makes a division fail for a zero divisor in every clause.
+pub(crate) fn reject_zero(mut expr: Expr) -> Transformed<Expr> {
+    let Expr::ScalarFunction(call) = &mut expr else { return Transformed::no(expr) };
+    let found = DIVISIONS.into_iter().find(|(division, _)| division.0 == call.name());
+    if let Some((division, name)) = found {
+        call.func = Kernel(name, division.1).udf().into();
+    }
+    Transformed::new_transformed(expr, found.is_some())
 }
 
 /// Makes a division of decimals or floats return NULL for a zero divisor. A condition may be
 /// evaluated for rows that a join removes later.
 pub(crate) fn tolerate_zero(mut expr: Expr) -> Transformed<Expr> {
     let Expr::ScalarFunction(call) = &mut expr else { return Transformed::no(expr) };
-    let divisions = [decimals::DIVIDE, decimals::REMAINDER, floats::DIVIDE, floats::REMAINDER];
     let flag = lit("null on zero");
-    let is_strict = divisions.iter().any(|f| f.0 == call.name()) && call.args.last() != Some(&flag);
+    let is_strict =
+        DIVISIONS.iter().any(|(f, _)| f.0 == call.name()) && call.args.last() != Some(&flag);
     if is_strict {
         call.args.push(flag);
     }

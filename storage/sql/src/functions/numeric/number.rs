@@ -179,7 +179,10 @@ impl Number {
     fn leading(self) -> Option<(i32, i256)> {
         let weight =
             if self.is_zero() { 0 } else { (self.length() - 1 - self.scale).div_euclid(4) };
-        Some((weight, self.round(-4 * weight, Rounding::TowardZero)?.at(-4 * weight)?))
+        Some((
+            weight,
+            self.round(-4 * weight, Rounding::TowardZero)?.at(-4 * weight)?.wrapping_abs(),
+        ))
     }
 
     /// Divides with the scale that PostgreSQL's `select_div_scale` chooses for these values.
@@ -210,7 +213,7 @@ impl Number {
         Some(Self { digits: div_rem(self.at(scale)?, other.at(scale)?)?.1, scale })
     }
 
-    pub(super) fn power(self, exponent: i16) -> Option<Self> {
+    pub(crate) fn power(self, exponent: i16) -> Option<Self> {
         let base = if exponent < 0 { Self::ONE.divide_at(self, MAX_SCALE)? } else { self };
         let count = exponent.unsigned_abs();
         (0..u16::BITS - count.leading_zeros()).try_rfold(Self::ONE, |result, bit| {

@@ -18,7 +18,7 @@ use datafusion::sql::sqlparser::ast::{
 
 use super::columns::{default_name, has_single_table};
 use crate::rewrite::precedence::{call, take_expr};
-use crate::walk::Walk as _;
+use crate::walk::{visit_expressions_mut, Walk as _};
 
 static AGGREGATES: LazyLock<HashSet<String>> = LazyLock::new(|| {
     let names = all_default_aggregate_functions()
@@ -62,6 +62,7 @@ impl VisitorMut for Selects {
 
 /// Disambiguates the calls in a SELECT and in its sort keys, `order`.
 fn rename(select: &mut Select, mut order: Vec<&mut Expr>) {
+    separate_random(select);
     let mut calls = Calls {
         has_single_table: has_single_table(select),
         depth: 0,
@@ -98,6 +99,32 @@ fn rename(select: &mut Select, mut order: Vec<&mut Expr>) {
         {
             let _: ControlFlow<()> = expr.walk_mut(&mut calls);
         }
+    }
+}
+
+/// Makes each `sum(random())` of a select list draw its own values. DataFusion merges equal calls.
+fn separate_random(select: &mut Select) {
+    let is_random: fn(&Expr) -> bool =
+        |e| matches!(e, Expr::Function(f) if f.name.to_string().eq_ignore_ascii_case("random"));
+    let mut seen = HashSet::new();
+    for item in &mut select.projection {
+        let (SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. }) = item else {
+            continue;
+        };
+        let _: ControlFlow<()> = visit_expressions_mut(expr, |expr| {
+            let Expr::Function(function) = expr else { return ControlFlow::Continue(()) };
+            if is_aggregate(function) {
+                let name = function.name.to_string();
+                for value in values(function) {
+                    while value.walk(&mut Any(is_random)).is_break()
+                        && !seen.insert(format!("{name}({value})").to_lowercase())
+                    {
+                        *value = call("coalesce", vec![take_expr(value)]);
+                    }
+                }
+            }
+            ControlFlow::Continue(())
+        });
     }
 }
 
@@ -155,11 +182,16 @@ fn wrap(function: &mut Function, calls: usize) {
             wrap_value(value, calls);
         }
     }
-    let FunctionArguments::List(list) = &mut function.args else { return };
-    for arg in &mut list.args {
-        let FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) = arg else { continue };
-        wrap_value(value, calls);
-    }
+    values(function).into_iter().for_each(|value| wrap_value(value, calls));
+}
+
+fn values(function: &mut Function) -> Vec<&mut Expr> {
+    let FunctionArguments::List(list) = &mut function.args else { return Vec::new() };
+    let values = list.args.iter_mut().filter_map(|arg| match arg {
+        FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) => Some(value),
+        _ => None,
+    });
+    values.collect()
 }
 
 fn wrap_value(value: &mut Expr, calls: usize) {
