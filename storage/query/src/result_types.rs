@@ -15,6 +15,8 @@ impl QuerySession {
     pub(crate) fn result_types(&self) -> ResultTypes {
         let (scope, settings) = (&self.scope, &self.scope.session_settings);
         match (settings.is_postgres, settings.has_postgres_types()) {
+            // Planning has already reported any error.
+            _ if self.is_in_model().unwrap_or(false) => ResultTypes::Model,
             _ if scope.overlay.pack.is_some() || !scope.views.enclosing.is_empty() => {
                 ResultTypes::Stored
             }
@@ -36,6 +38,8 @@ impl QuerySession {
                 }
                 None => typing::keep_integers(plan).and_then(|p| typing::keep_fractions(p.data)),
             }
+        } else if self.is_in_model()? {
+            typing::keep_model_types(plan)
         } else if let Some(name) = enclosing.last().or(mart.map(|(_, name)| name)) {
             let plan = match self.views()?.all.get(name).filter(|view| !view.postgres_division) {
                 Some(view) => self.keep_division(plan, Some(view.schema())),

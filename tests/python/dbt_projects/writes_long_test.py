@@ -42,6 +42,11 @@ SCRIPTS = {
     ],
     "typed_through_a_table": [f"CREATE TABLE s AS {NUMBERS}", QUOTIENTS],
     "typed_through_a_view": [f"CREATE VIEW s AS {NUMBERS}", QUOTIENTS],
+    "documents": [
+        "CREATE TABLE r AS SELECT jsonb_build_object('a', id) AS j FROM silver.orders",
+        "CREATE TABLE s AS SELECT * FROM r",
+        "CREATE TABLE t AS SELECT jsonb_agg(j ORDER BY j)::text FROM s",
+    ],
     "outlives_its_source": [
         "CREATE TABLE t AS SELECT id::text, rank() OVER (ORDER BY id), 1 + 1 FROM silver.orders",
         "DROP TABLE silver.orders",
@@ -115,7 +120,9 @@ def test_a_pipeline_commits_as_a_whole(ours: Tenant) -> None:
     with ours.connect() as connection:
         connection.execute("CREATE TABLE t (a int UNIQUE)")
         with pytest.raises(psycopg.Error, match="UNIQUE"):
-            connection.cursor().executemany("INSERT INTO t VALUES (%s)", [[1], [1]])
+            connection.execute("INSERT INTO t VALUES (%s), (%s)", [1, 1])
+        with pytest.raises(psycopg.Error, match="many"):
+            connection.cursor().executemany("INSERT INTO t VALUES (%s)", [["1"], ["many"]])
         connection.cursor().executemany("INSERT INTO t VALUES (%s)", [[2], [3]])
     assert ours.sql("SELECT a FROM t ORDER BY 1") == [(2,), (3,)]
 

@@ -12,8 +12,7 @@ use datafusion::catalog::{
 };
 use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::common::{Column, DFSchema};
-use datafusion::datasource::empty::EmptyTable;
-use datafusion::datasource::ViewTable;
+use datafusion::datasource::{MemTable, ViewTable};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection};
@@ -98,7 +97,7 @@ impl QuerySession {
             stored.map_or(Ok(()), |table| self.require_in_snapshot(table))?;
         }
         match view.stored_as(&key) {
-            _ if own.is_checking && view.materialized => Ok(Some(stand_in(&key, &view))),
+            _ if own.is_checking && view.materialized => stand_in(&key, &view).map(Some),
             Some(table) if is_gold && table == name => Ok(None),
             Some(table) => {
                 let Some(gold) = TenantCatalog(self.scope.clone()).schema("gold") else {
@@ -201,10 +200,13 @@ fn build_columns(key: &str, view: &SavedView) -> Vec<Field> {
 
 /// Returns an empty table that represents a materialized view while a change is checked, because
 /// its stored columns may be outdated.
-fn stand_in(key: &str, view: &SavedView) -> Provider {
+fn stand_in(key: &str, view: &SavedView) -> Result<Provider, Error> {
     let mut fields = build_columns(key, view);
     fields.extend(view.schema().fields().iter().map(|field| field.as_ref().clone()));
-    Arc::new(EmptyTable::new(query_schema(&Schema::new(fields))))
+    let schema = Schema::new(fields);
+    let table =
+        MemTable::try_new(query_schema(&schema), vec![vec![]]).map_err(|e| query_error(&e))?;
+    Ok(Arc::new(table.with_column_defaults(lakewright_sql::declared::defaults(&schema))))
 }
 
 /// The reason of an error that needs no further view name.

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use arrow_array::RecordBatch;
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::PinViews;
+use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{quote, Error, ErrorCode, UserId};
-use lakewright_sql::typing::PG_TYPE;
 use lakewright_storage::pack::{Mart, MARTS};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -138,7 +138,7 @@ impl SavedView {
     /// Returns the view's columns.
     pub(crate) fn schema(&self) -> SchemaRef {
         let field = |(name, kind): &(String, String)| {
-            let metadata = [("description", &self.comments), (PG_TYPE, &self.type_names)]
+            let metadata = [("description", &self.comments), (SqlType::KEY, &self.type_names)]
                 .map(|(key, values)| Some((key.to_owned(), values.get(name)?.clone())));
             Field::new(name, kind.parse().unwrap_or(DataType::Null), true)
                 .with_metadata(metadata.into_iter().flatten().collect())

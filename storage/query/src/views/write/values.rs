@@ -12,6 +12,10 @@ use crate::views::tokens::Tokens;
 /// Maximum values of an `INSERT` that are not constants.
 const MAX_EXPRESSIONS: usize = 1_000;
 
+/// The cast of a number that is not written as an integer. Only an integer column needs it.
+const FRACTION: &str = "::numeric(38, 18)";
+const INTEGERS: [&str; 7] = ["smallint", "int", "integer", "bigint", "int2", "int4", "int8"];
+
 /// The values of column N. Each is one of a few expressions, which read its constant as `textN`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Column {
@@ -73,7 +77,9 @@ impl Values {
 
     /// Returns the expression that converts a column to a type, and then to that type's text.
     pub fn expression(&self, at: usize, of: &str) -> String {
+        let is_integer = INTEGERS.iter().any(|name| name.eq_ignore_ascii_case(of));
         let branch = |(number, form): (usize, &String)| {
+            let form = form.strip_suffix(FRACTION).filter(|_| !is_integer).unwrap_or(form);
             format!("WHEN {number} THEN CAST(CAST({form} AS {of}) AS text)")
         };
         let branches: Vec<_> = self.columns[at].forms.iter().enumerate().map(branch).collect();
@@ -96,6 +102,9 @@ fn constant(mut item: Tokens<'_>) -> Option<(Option<String>, String)> {
     } else {
         let sign = if item.symbol(&Token::Minus) { "-" } else { "" };
         let Token::Number(digits, _) = &item.0.split_off_first()?.token else { return None };
+        if digits.contains(['.', 'e', 'E']) {
+            cast.push_str(FRACTION);
+        }
         Some(format!("{sign}{digits}"))
     };
     item.0.is_empty().then_some((text, cast))
