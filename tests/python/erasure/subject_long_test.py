@@ -60,7 +60,7 @@ def test_past_days_stay_erased_after_the_restore_of_an_older_backup(node: Node) 
     node.start()
     club.build()
     backup = back_up(node)
-    club.read([member(7, v=5, name=f"{club.marker}c"), member(2, v=2)])
+    club.read([member(7, v=5, email=club.email, name=f"{club.marker}c"), member(2, v=2)])
     first = club.erase()
     assert [e["kind"] for e in first["exceptions"]] == ["aggregates"]
 
@@ -139,7 +139,7 @@ def test_the_certificate_waits_for_a_failing_sink(node: Node) -> None:
 
 def test_staged_requests_uploads_orphans_and_profiles(node: Node) -> None:
     club = Club(node).fill()
-    club.read([member(7, v=4, city=f"{club.marker}ton")])
+    club.read([member(7, v=4, name=f"{club.marker}b", city=f"{club.marker}ton")])
     bronze = node.lake / next(path for path in club.holders() if path.startswith("bronze"))
     shutil.copy(bronze, bronze.with_stem(bronze.stem[:-12] + "0" * 12))
     uploads = node.lake / "uploads" / bronze.relative_to(node.lake).parts[1]
