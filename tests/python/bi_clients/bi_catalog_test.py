@@ -32,7 +32,7 @@ def test_psql(shop: Shop, line: str) -> None:
 
 @pytest.mark.parametrize("name", SYNTAX)
 def test_syntax(shop: Shop, name: str) -> None:
-    assert result(shop.lake, SYNTAX[name]) == result(shop.postgres, SYNTAX[name])
+    shop.compare(SYNTAX[name])
 
 
 def test_sqlalchemy_reflects_and_joins_tables(shop: Shop) -> None:
@@ -48,7 +48,9 @@ def test_sqlalchemy_reflects_and_joins_tables(shop: Shop) -> None:
 @pytest.mark.parametrize("library", ["asyncpg", "duckdb", "ibis"])
 def test_library_reads_a_table(shop: Shop, library: str) -> None:
     command = ROOT / ".venv-drivers/bin/python", HERE / "read_sales.py", library
-    actual, expected = output(*command, url(shop.lake), url(shop.postgres)).splitlines()
+    # Ibis does not decode the `@` of a user name in a URL.
+    lake = {**shop.lake, "user": "token"} if library == "ibis" else shop.lake
+    actual, expected = output(*command, url(lake), url(shop.postgres)).splitlines()
     assert actual == expected
     assert "1200.00" in actual
 

@@ -136,7 +136,7 @@ def test_sqlalchemy(shop: Shop, call: str) -> None:
 
 @pytest.mark.parametrize("name", TOOLS)
 def test_tool_statement(shop: Shop, name: str) -> None:
-    assert result(shop.lake, TOOLS[name]) == result(shop.postgres, TOOLS[name])
+    shop.compare(TOOLS[name])
 
 
 def test_parallel_dump_restores_into_postgresql(shop: Shop, tmp_path: Path) -> None:
