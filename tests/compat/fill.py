@@ -1,6 +1,7 @@
 """Fills a lake with something of everything that is stored. A new kind of stored thing is added here, so that the next release keeps one."""
 import http.server, json, pathlib, subprocess, sys, threading
 
+import psycopg
 import pyarrow
 
 from lake import ROOT, wait_until
@@ -35,6 +36,7 @@ def fill(node):
     floats(node)
     appended(node)
     revised(node)
+    written(node)
     assert node.cli("audit", check=False).returncode, "the audit log needs a denied call"
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
     node.cli("webhook", "test", "ops", token=tokens["globex"])
@@ -141,6 +143,16 @@ def revised(node):
     node.cli("load", str(file))
     node.cli("undo", "stock", "--yes")
     node.cli("table", "rename", "stock", "inventory", "--yes")
+
+
+def written(node):
+    """Stores a schema, a seed and a table that SQL statements created."""
+    with psycopg.connect(**node.postgres(), autocommit=True) as connection, connection.transaction():
+        connection.execute("CREATE SCHEMA staging")
+        connection.execute("CREATE TABLE staging.shifts (id int, starts time, length interval, added timestamp)")
+        connection.execute("INSERT INTO staging.shifts VALUES (1, '08:30', '8 hours', '2026-03-29 02:30')")
+    with psycopg.connect(**node.postgres(), autocommit=True) as connection:
+        connection.execute("CREATE TABLE first_shifts AS SELECT id, added FROM staging.shifts")
 
 
 def lifecycle(node, tokens, admin):

@@ -35,6 +35,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v010", 12),
     ("v011", 13),
     ("v012", 14),
+    ("v013", 15),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -350,6 +351,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(super::compat_samples::of_level_12());
     out.extend(super::compat_samples::of_level_13());
     out.extend(super::compat_samples::of_level_14());
+    out.extend(super::compat_samples::of_level_15());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

@@ -1,4 +1,4 @@
-//! Samples of the records and commands of levels 10 to 14, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 to 15, for the tests in `compat`.
 
 use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, RunId, ShardEpoch, ShardId};
 use lakewright_storage::table::{BucketState, SilverDelta};
@@ -188,7 +188,12 @@ pub(super) fn of_level_13() -> Vec<(String, Vec<u8>)> {
     let (run, connector) = (RunId(id(2)), a_connector().id);
     let mut records = RecordSet::default();
     records.insert(ShardId(1), &(2..5).into());
-    let files = vec![LoadedFile { path: "p".into(), name: "n".into(), digest: "d".into(), sample: Vec::new() }];
+    let files = vec![LoadedFile {
+        path: "p".into(),
+        name: "n".into(),
+        digest: "d".into(),
+        sample: Vec::new(),
+    }];
     let operation = Operation {
         files: files.clone(),
         records: records.clone(),
@@ -344,5 +349,29 @@ pub(super) fn of_level_14() -> Vec<(String, Vec<u8>)> {
             "Lifecycle-current-rows",
             Command::Lifecycle(LifecycleCommand::SetPolicy { tenant: tenant(), old, new }),
         ),
+    ]
+}
+
+pub(super) fn of_level_15() -> Vec<(String, Vec<u8>)> {
+    let scram = Some(Box::new(ScramKeys { stored: [1; 32], server: [2; 32] }));
+    let Command::InitCluster { token, .. } = init() else { unreachable!() };
+    let token = Token { scram, ..token };
+    let compatible = Tenant { postgres_compatibility: true, ..a_tenant(1, "acme") };
+    let file =
+        LoadedFile { path: "p".into(), name: "n".into(), digest: "d".into(), sample: vec![1, 2] };
+    let load = Operation {
+        files: vec![file],
+        ..Operation::new(RunId(id(2)), OperationKind::Replace, "u", "s".into())
+    };
+    let mut commit = World::new().gold(100, 5, 10);
+    commit.build.refresh = Some(Box::new(Refresh { frozen: true, ..Refresh::default() }));
+    let Command::PinViews(mut views) = super::views::version(1, None) else { unreachable!() };
+    views.tables.push(TableBuild { pack: pack(), commit });
+    vec![
+        ("space-tenants-compatible".to_owned(), Tenants::encode(&compatible).unwrap()),
+        ("space-operations-sampled".to_owned(), Operations::encode(&load).unwrap()),
+        command("SetPostgresCompatibility", Command::SetPostgresCompatibility(tenant(), true)),
+        command("CreateToken-scram", Command::CreateToken { token, hash: [3; 32] }),
+        command("PinViews-tables", Command::PinViews(views)),
     ]
 }
