@@ -334,7 +334,7 @@ CASES = [
         "decimal-overflow",
         "a product of money beyond 38 digits fails; it is never another number",
         "SELECT sum((amount * 10000000000000000) * (amount * 10000000000000000)) FROM sale WHERE sale_id = 3",
-        "Overflow",
+        "out of range for decimal",
         source="datafusion#16406",
     ),
     Case(
