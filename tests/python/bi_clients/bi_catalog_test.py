@@ -48,9 +48,7 @@ def test_sqlalchemy_reflects_and_joins_tables(shop: Shop) -> None:
 @pytest.mark.parametrize("library", ["asyncpg", "duckdb", "ibis"])
 def test_library_reads_a_table(shop: Shop, library: str) -> None:
     command = ROOT / ".venv-drivers/bin/python", HERE / "read_sales.py", library
-    # Ibis does not decode the `@` of a user name in a URL.
-    lake = {**shop.lake, "user": "token"} if library == "ibis" else shop.lake
-    actual, expected = output(*command, url(lake), url(shop.postgres)).splitlines()
+    actual, expected = output(*command, url(shop.lake), url(shop.postgres)).splitlines()
     assert actual == expected
     assert "1200.00" in actual
 

@@ -42,7 +42,8 @@ def with_duckdb(url: str) -> object:
 def with_ibis(url: str) -> object:
     import ibis
 
-    sale = ibis.connect(url).table("sale", database="silver")
+    # Ibis does not decode the user name of a URL.
+    sale = ibis.connect(url.replace("%40", "@")).table("sale", database="silver")
     totals = sale.group_by("email").agg(total=sale.amount.sum()).order_by("email")
     rows = sale.head().execute().sort_values(["sale_no", "line"]).to_dict("records")
     return dict(sale.schema()), rows, totals.to_pyarrow().to_pylist()
