@@ -132,7 +132,7 @@ Packs and tables:
   storage/src/paths/names.rs:
     Table or column name: <s.len() <= ? && s.starts_with> bytes
     Bronze source name (`kind.stream`): <s.len() <= ? && s.split_once> bytes
-  storage/src/pack/fields.rs:
+  storage/src/pack/types.rs:
     Decimal precision: <..=?).contains(&precision)> digits
   storage/query/src/marts/shape.rs:
     Marts in a chain: <MAX_CHAIN>

@@ -16,6 +16,8 @@ arguments. See also [SQL differences from PostgreSQL](sql.md).
 """
 MANUAL = "https://datafusion.apache.org/user-guide/sql"
 MATCH_ARM = r'\((?:"\w+"(?: \| )?)+, [\d.]+\)(?= =>| if)|"\w+" =>|name == "\w+"'
+# Format specifiers and date words that are matched in the same files.
+NOT_FUNCTIONS = {"I", "L", "tomorrow", "yesterday"}
 # Rewritten calls and table functions are not in the registry. These patterns find their names.
 UNREGISTERED = {
     "storage/sql/src/functions/forms.rs": MATCH_ARM,
@@ -32,7 +34,8 @@ UNREGISTERED = {
 
 def unregistered() -> Iterator[str]:
     for path, pattern in UNREGISTERED.items():
-        yield from re.findall(r'"(\w+)"', " ".join(re.findall(pattern, rust.source(path))))
+        names = re.findall(r'"(\w+)"', " ".join(re.findall(pattern, rust.source(path))))
+        yield from set(names) - NOT_FUNCTIONS
 
 
 def json_names() -> Iterator[str]:
