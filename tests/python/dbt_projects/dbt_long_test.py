@@ -47,8 +47,9 @@ def test_models_and_seeds_change(
         for at in range(3):
             # Models change their kind in both directions, and their readers need the new column.
             project.model(f"a{at}", KINDS[(at + shift) % 3], f"select id c{turn} from {SOURCE}")
-            # Even on PostgreSQL, dbt loses a materialized view whose input becomes one.
-            project.model(f"b{at}", KINDS[2 - at], f"select sum(c{turn}) from {ref(f'a{at}')}")
+            # Even on PostgreSQL, dbt fails on a view whose input becomes a materialized view.
+            kind = "table" if at == 2 and turn else KINDS[2 - at]
+            project.model(f"b{at}", kind, f"select sum(c{turn}) from {ref(f'a{at}')}")
         project.write("seeds/rates.csv", f"Unit Name,rate\n a ,{turn}.5\n")
         run_on_both(project, ours, theirs, "build")
     project.write("seeds/rates.csv", "id,note\n" + f"1,{'x' * 120}\n" * 10_001)
