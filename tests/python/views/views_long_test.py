@@ -4,6 +4,7 @@ import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
 from backup_test import Lost
 from cluster import Cluster
 from dbt_projects.project import Database
@@ -62,7 +63,10 @@ def test_views_require_the_upgrade_and_survive_a_crash(tmp_path: Path) -> None:
         node.kill()
 
 
-def test_a_restore_rebuilds_a_view_whose_files_were_replaced(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("mode", "total"), [("--skip-journal", 45), ("--replay-journal", 46)])
+def test_a_restore_rebuilds_a_view_whose_files_were_replaced(
+    tmp_path: Path, mode: str, total: int
+) -> None:
     node = Lost(tmp_path)
     node.start()
     try:
@@ -79,9 +83,9 @@ def test_a_restore_rebuilds_a_view_whose_files_were_replaced(tmp_path: Path) -> 
         assert replaced
         for path in replaced:
             (node.lake / path).unlink()
-        node.restore("--yes")
+        node.restore("--yes", mode)
         node.start()
-        wait_until("the rebuild", lambda: shop.sql("SELECT n FROM m") == [(45,)], 120)
+        wait_until("the rebuild", lambda: shop.sql("SELECT n FROM m") == [(total,)], 120)
     finally:
         node.kill()
 
