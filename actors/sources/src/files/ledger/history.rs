@@ -159,11 +159,14 @@ impl Tracker {
         let mut is_known: HashMap<u32, bool> =
             added.iter().flat_map(|r| &r.sample).map(|hash| (*hash, false)).collect();
         let earlier = self.ledger.all().filter(|r| !self.pass.added.contains(&r.id));
-        for hash in earlier.filter(|r| r.state != State::Retired).flat_map(|r| &r.sample) {
+        let has_rows = |r: &&Record| r.state != State::Retired && !self.is_superseded(r);
+        for hash in earlier.filter(has_rows).flat_map(|r| &r.sample) {
             is_known.entry(*hash).and_modify(|is_known| *is_known = true);
         }
         let is_repeated = |hash: &&u32| {
-            is_known[*hash] || self.siblings.iter().any(|all| all.has_sampled(**hash))
+            let mut others = self.siblings.iter().flat_map(|all| all.sampled(**hash));
+            is_known[*hash]
+                || others.any(|was| self.latest(was.label).is_none_or(|now| now.time <= was.time))
         };
         let overlaps =
             |r: &&Record| 2 * r.sample.iter().filter(is_repeated).count() >= r.sample.len();

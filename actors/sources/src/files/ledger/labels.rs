@@ -52,7 +52,7 @@ impl Tracker {
         self.has_versions && self.siblings.is_some() && self.has_file_rows()
     }
 
-    fn latest(&self, label: u64) -> Option<Version> {
+    pub(super) fn latest(&self, label: u64) -> Option<Version> {
         let own = self.ledger.find(Term::Label, label).filter_map(Record::version);
         let others = self.siblings.iter().flat_map(|all| all.versions(label));
         own.chain(others).max_by_key(|version| version.time)

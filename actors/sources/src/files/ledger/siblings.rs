@@ -19,28 +19,31 @@ use crate::files::source::{FileError, SourceFile};
 /// Stands for a record of another ledger, whose own IDs start at 1.
 pub(super) const FOREIGN: u64 = 0;
 
-/// Tells the hash of a sampled record from a size.
-const SAMPLED: u64 = 1 << 63;
-
 /// The sorted marks and label versions of some records.
 #[derive(Default)]
 struct Summary {
     marks: Vec<u64>,
     versions: Vec<Version>,
+    /// The hashes of sampled records, each with the index of its version.
+    samples: Vec<(u32, u32)>,
 }
 
 impl Summary {
     fn of<'a>(records: impl Iterator<Item = &'a Record>, head_bytes: &mut HashSet<usize>) -> Self {
-        let mut all = Self::default();
+        let (mut all, mut owners) = (Self::default(), Vec::new());
         for record in records {
             head_bytes.extend(record.beginning.as_ref().map(|first| first.head_bytes()));
             all.marks.extend(record.marks());
             all.marks.push(hash(&record.name) ^ record.content.tag);
-            all.marks.extend(record.sample.iter().map(|hash| SAMPLED | u64::from(*hash)));
-            all.versions.extend(record.version());
+            owners.extend(record.version().map(|version| (version, &record.sample)));
+        }
+        owners.sort_unstable_by_key(|(version, _)| (version.label, version.time));
+        for (at, (version, sample)) in (0..).zip(owners) {
+            all.versions.push(version);
+            all.samples.extend(sample.iter().map(|hash| (*hash, at)));
         }
         all.marks.sort_unstable();
-        all.versions.sort_unstable_by_key(|version| (version.label, version.time));
+        all.samples.sort_unstable();
         all
     }
 
@@ -184,8 +187,13 @@ impl Siblings {
         !self.holders(mark).is_empty()
     }
 
-    pub(super) fn has_sampled(&self, hash: u32) -> bool {
-        self.has(SAMPLED | u64::from(hash))
+    /// Returns the versions whose sample has a record's hash.
+    pub(super) fn sampled(&self, hash: u32) -> impl Iterator<Item = Version> + '_ {
+        self.current.iter().flat_map(|of| self.parts(of)).flat_map(move |part| {
+            let from = part.samples.partition_point(|(other, _)| *other < hash);
+            let equal = part.samples[from..].iter().take_while(move |(other, _)| *other == hash);
+            equal.map(|(_, at)| part.versions[*at as usize])
+        })
     }
 
     /// Returns the latest record with a mark.
