@@ -47,6 +47,9 @@ SCRIPTS = {
         "CREATE TABLE s AS SELECT * FROM r",
         "CREATE TABLE t AS SELECT jsonb_agg(j ORDER BY j)::text FROM s",
     ],
+    "unnamed_columns": [
+        "CREATE TABLE t AS SELECT id % 2, count(*) FROM silver.orders GROUP BY 1 ORDER BY count",
+    ],
     "outlives_its_source": [
         "CREATE TABLE t AS SELECT id::text, rank() OVER (ORDER BY id), 1 + 1 FROM silver.orders",
         "DROP TABLE silver.orders",

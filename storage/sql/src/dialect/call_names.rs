@@ -17,6 +17,7 @@ use datafusion::sql::sqlparser::ast::{
 use crate::functions::forms::text;
 use crate::functions::sorted::{contains, OR_OUTPUT};
 use crate::rewrite::names::aggregates::is_aggregate;
+use crate::rewrite::names::columns::has_single_table;
 use crate::rewrite::precedence::take_expr;
 use crate::walk::{visit_expressions, Walk as _};
 
@@ -30,7 +31,24 @@ pub(super) fn resolve(statement: &mut Statement) {
         });
         ControlFlow::Continue(())
     });
-    let _: ControlFlow<()> = statement.walk_mut(&mut Calls { used, uses_all, depth: 0 });
+    let renamed = renamed_columns(statement);
+    let _: ControlFlow<()> = statement.walk_mut(&mut Calls { used, uses_all, renamed, depth: 0 });
+}
+
+/// Returns the columns that a statement selects, if it only renames those of one subquery.
+fn renamed_columns(statement: &Statement) -> Option<HashSet<String>> {
+    let Statement::Query(query) = statement else { return None };
+    let select = query.body.as_select()?;
+    let only_selects = query.with.is_none()
+        && query.order_by.is_none()
+        && has_single_table(select)
+        && select.selection.is_none()
+        && matches!(&select.group_by, GroupByExpr::Expressions(keys, _) if keys.is_empty());
+    let columns = select.projection.iter().map(|item| match item {
+        SelectItem::ExprWithAlias { expr, .. } if only_selects => column(expr),
+        _ => None,
+    });
+    columns.collect()
 }
 
 struct Calls {
@@ -38,6 +56,8 @@ struct Calls {
     used: HashSet<String>,
     /// Whether a whole row may become a JSON object, which shows its names.
     uses_all: bool,
+    /// A stored view's query is wrapped in one that selects its columns by their result names.
+    renamed: Option<HashSet<String>>,
     depth: usize,
 }
 
@@ -88,7 +108,9 @@ impl VisitorMut for Calls {
             }
             let sorts_union =
                 is_union && query.order_by.as_ref().is_some_and(|order| contains(order, is_name));
-            if self.depth > 0 || sorts_union {
+            let is_result = self.depth == 0
+                || self.depth == 1 && self.renamed.as_ref().is_some_and(|all| !all.contains(name));
+            if !is_result || sorts_union {
                 let alias = Ident::with_quote('"', name);
                 *item = SelectItem::ExprWithAlias { expr: take_expr(call), alias };
             } else if let Some(OrderByKind::Expressions(keys)) =
@@ -105,11 +127,12 @@ impl VisitorMut for Calls {
     }
 }
 
-/// Returns the name of the function that an expression calls, beneath any casts.
+/// Returns PostgreSQL's name for a call, an operation or a constant, beneath any casts.
 fn function(expr: &Expr) -> Option<String> {
     let keyword = match expr {
         Expr::Function(call) => return Some(call.name.to_string().to_lowercase()),
         Expr::Cast { expr: inner, .. } | Expr::Nested(inner) => return function(inner),
+        Expr::BinaryOp { .. } | Expr::Value(_) => "?column?",
         Expr::Ceil { .. } => "ceil",
         Expr::Extract { .. } => "extract",
         Expr::Floor { .. } => "floor",

@@ -53,3 +53,5 @@ SELECT CASE WHEN kind = 'axle' THEN (SELECT sum(132 / b.n) FROM item b WHERE b.k
 SELECT id FROM item WHERE n > 0 AND (at - day) / n > '1 hour' AND substr(kind, 1, n::int - 1) <> split_part(kind, 'l', n::int)
 SELECT id, sum(100 / n) FILTER (WHERE n > 0) OVER (ORDER BY id) FROM item WHERE price < 99 AND price::numeric(4, 2) > 0
 SELECT kind, array_agg(100 / n ORDER BY id) FILTER (WHERE n > 0) FROM item GROUP BY kind
+-- DuckDB's postgres_query selects a subquery's columns by PostgreSQL's names.
+SELECT "count", "?column?" FROM (SELECT count(*), max(n) + 1 FROM item) t
