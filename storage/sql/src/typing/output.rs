@@ -11,6 +11,7 @@ use super::values::Value;
 use super::ResultTypes;
 use crate::functions::numeric::convert::parts;
 use crate::functions::numeric::decimals::dimensions;
+use crate::functions::numeric::floats::SHORTEN;
 use crate::functions::operands::PRODUCT;
 
 /// From this scale on, 128 bits leave too few digits before the point.
@@ -106,6 +107,10 @@ pub(super) fn to_postgres(value: &mut Value) -> DfResult<Option<String>> {
         _ => None,
     };
     value.convert(shown)?;
+    // The last two digits of a float would be wrong in a `numeric`.
+    if name == Some("numeric") && value.of.held == DataType::Float64 {
+        value.expr = SHORTEN.call(vec![std::mem::take(&mut value.expr)]);
+    }
     if prefix.is_some() {
         value.trim()?;
     }
