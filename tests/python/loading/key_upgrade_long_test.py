@@ -62,7 +62,7 @@ def test_tables_from_before_the_ledger(tmp_path: Path, request: pytest.FixtureRe
     assert loader.load("fuel.csv", "car,n / b,1 / b,2")["inserted"] == 0
     assert loader.load("copy.csv", large, "--name", "fuel")["inserted"] == 0
     edited = loader.load("edited.csv", large + "9", "--name", "fuel")
-    assert edited["inserted"] == 9_000 and "if the file was moved" in str(edited["notices"])
+    assert edited["inserted"] == 9_000 and "if a file was moved" in str(edited["notices"])
 
     assert "--repair" in str(loader.load("bins.ndjson", '{"id":5.0,"n":2}')["notices"])
     wait_until("the alert", lambda: alerts(node, "key_duplicated"), 120)
