@@ -272,7 +272,8 @@ impl Trace {
                 return Ok(None);
             }
             LogicalPlan::TableScan(_) if !is_complete() => {
-                Search::completing(plan, rows, &query.used).map(|search| vec![Step::Search(search)])
+                Search::completing(plan, rows, &query.used)
+                    .map(|search| vec![Step::Search(search.into())])
             }
             LogicalPlan::TableScan(scan) => {
                 match table_of(scan) {

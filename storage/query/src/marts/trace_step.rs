@@ -31,7 +31,7 @@ pub(super) enum Step {
     /// They are part of the node's own rows.
     Known(Planned, Rows),
     /// The input must be run.
-    Search(Search),
+    Search(Box<Search>),
 }
 
 /// A query whose first columns are compared with wanted values.
@@ -216,7 +216,7 @@ fn projected(
                 && !expr.column_refs().iter().any(|c| c.name.starts_with("string_agg("))
         });
     }
-    Ok(vec![Step::Search(Search::new(input, conditions, used)?)])
+    Ok(vec![Step::Search(Search::new(input, conditions, used)?.into())])
 }
 
 fn grouped(aggregate: &Aggregate, rows: &Rows, used: &HashSet<String>) -> Result<Vec<Step>> {
@@ -232,7 +232,7 @@ fn grouped(aggregate: &Aggregate, rows: &Rows, used: &HashSet<String>) -> Result
         rows.retain(|at, _| {
             *at < keys.len() && (id == 0 || (id >> (keys.len() - 1 - at)) & 1 == 0)
         });
-        Search::new(&aggregate.input, paired(&keys, &rows), used).map(Step::Search)
+        Search::new(&aggregate.input, paired(&keys, &rows), used).map(Box::new).map(Step::Search)
     };
     sets.into_iter().map(search).collect()
 }
@@ -279,7 +279,7 @@ fn windowed(window: &Window, mut rows: Rows, used: &HashSet<String>) -> Result<V
         }
     }
     Ok(vec![match reads_peers {
-        true => Step::Search(Search::completing(&window.input, &rows, used)?),
+        true => Step::Search(Search::completing(&window.input, &rows, used)?.into()),
         false => known(&window.input, rows),
     }])
 }

@@ -128,7 +128,8 @@ impl ExprPlanner for QuotedOperands {
                 unify(vec![&mut e.left, &mut e.right], schema);
             }
             BinaryOperator::AtArrow | BinaryOperator::ArrowAt => {
-                if unify(vec![&mut e.left, &mut e.right], schema) {
+                let has_quoted = unify(vec![&mut e.left, &mut e.right], schema);
+                if has_quoted {
                     if e.op == BinaryOperator::ArrowAt {
                         std::mem::swap(&mut e.left, &mut e.right);
                     }

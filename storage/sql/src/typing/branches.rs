@@ -34,11 +34,12 @@ fn mark_implicit(expr: &mut Expr, schema: &DFSchema) {
     let has_note = notes::split(expr).0.is_some();
     match expr {
         Expr::Alias(alias) => mark_implicit(&mut alias.expr, schema),
-        Expr::Cast(cast) if !has_note && element(cast.field.data_type()).is_numeric() => {
-            if cast.expr.get_type(schema).is_ok_and(|own| element(&own).is_numeric()) {
-                *expr =
-                    noted(take(&mut cast.expr), cast.field.data_type().clone(), notes::IMPLICIT);
-            }
+        Expr::Cast(cast)
+            if !has_note
+                && element(cast.field.data_type()).is_numeric()
+                && cast.expr.get_type(schema).is_ok_and(|own| element(&own).is_numeric()) =>
+        {
+            *expr = noted(take(&mut cast.expr), cast.field.data_type().clone(), notes::IMPLICIT);
         }
         _ => {}
     }

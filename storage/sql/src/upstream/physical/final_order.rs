@@ -48,6 +48,7 @@ fn restore_order(node: Plan) -> DfResult<Transformed<Plan>> {
 
 #[cfg(test)]
 mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use arrow_schema::{DataType, Field, Schema};
     use datafusion::physical_expr::expressions::Column;
     use datafusion::physical_expr::{LexOrdering, PhysicalSortExpr};
