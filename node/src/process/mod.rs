@@ -8,4 +8,5 @@ mod jobs;
 mod listeners;
 pub mod query_server;
 pub mod serve;
+mod systemd;
 mod tasks;

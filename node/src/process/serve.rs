@@ -157,6 +157,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         ticket_ring::rotate(ring, TICKET_KEY_LIFE, stop)
     });
     addresses.write(&parts.config.node.data_dir)?;
+    super::systemd::notify_ready();
     tracing::info!(
         admin = %addresses.admin,
         flight = %addresses.flight,
