@@ -21,6 +21,8 @@ pub use names::{is_identifier, is_name_letter, source, validate_source, validate
 pub const CLUSTER_MARKER: &str = "_lakewright/cluster.json";
 /// Root of catalog backups, one directory each.
 pub const BACKUP_ROOT: &str = "_lakewright/backups";
+/// The prefix of the objects that describe nodes.
+pub const NODES_ROOT: &str = "_lakewright/nodes";
 /// Root of manifests, which list the older files of tables.
 pub const MANIFEST_ROOT: &str = "_lakewright/manifests";
 
@@ -47,7 +49,12 @@ const SCRATCH_ROOT: &str = "_lakewright/scratch";
 
 /// Returns the key at which a node records its Raft commitments outside its own disk.
 pub fn node_witness(node: NodeId) -> String {
-    format!("_lakewright/nodes/{node}.json")
+    format!("{NODES_ROOT}/{node}.json")
+}
+
+/// Returns the key of the address at which new nodes can join through `node`.
+pub fn node_address(node: NodeId) -> String {
+    format!("{NODES_ROOT}/{node}.address")
 }
 
 /// Returns a node's scratch prefix. Its contents are valid only for the process that wrote them.

@@ -186,6 +186,7 @@ pub async fn open(
     let service = PeerService {
         node: id,
         admitted: Arc::clone(&admitted),
+        shared_token: join::shared_token(config),
         port: raft.port(),
         log: here.clone(),
         members: members.clone(),

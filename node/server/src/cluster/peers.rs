@@ -294,7 +294,7 @@ impl RaftTransport for Peers {
         };
         let mut client =
             self.client(TrafficClass::Raft, address).map_err(|e| unreachable(e.message))?;
-        match client.raft(pb::RaftCall { kind: kind as i32, body }).await {
+        match client.raft(pb::RaftCall { kind: kind as i32, body, target: node }).await {
             Ok(answer) => Ok(answer.into_inner().body),
             Err(status) if status.code() == Code::Unavailable => {
                 Err(unreachable(error_chain(&status)))

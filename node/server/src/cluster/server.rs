@@ -5,13 +5,11 @@ use std::sync::Arc;
 
 use lakewright_api::cluster::peer_server::{Peer, PeerServer};
 use lakewright_api::cluster::{self as pb, propose_answer, raft_call};
-use lakewright_catalog::command::Command;
 use lakewright_catalog::{decode_command, Catalog};
 use lakewright_flight::exchange::ExchangeService;
 use lakewright_proto::{Error, ErrorCode, NodeId};
 use lakewright_raft::{Call, Members, Proposed, RaftMetaLog, RaftNode, RaftPort};
 use lakewright_storage::clock::now_us;
-use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -47,6 +45,8 @@ pub struct PeerService {
     pub log: RaftMetaLog,
     /// The membership.
     pub members: Members,
+    /// The token derived from `cluster.join_secret`.
+    pub shared_token: Option<String>,
     /// For join tokens.
     pub catalog: Catalog,
     /// The cluster keys that authenticate callers.
@@ -152,6 +152,10 @@ impl Peer for PeerService {
             return Err(Status::unavailable("this node is not a member of a multi-node cluster"));
         }
         let request = request.into_inner();
+        // A replacement at a member's address must not vote or acknowledge entries in its name.
+        if request.target != 0 && request.target != self.node {
+            return Err(Status::unavailable(format!("node {} has this address", self.node)));
+        }
         let call = match request.kind() {
             raft_call::Kind::Append => Call::Append,
             raft_call::Kind::Vote => Call::Vote,
@@ -282,9 +286,7 @@ impl Peer for PeerService {
         request: Request<pb::WelcomeRequest>,
     ) -> Result<Response<pb::WelcomeAnswer>, Status> {
         let r = request.into_inner();
-        let hash: [u8; 32] = Sha256::digest(r.token.trim().as_bytes()).into();
-        let command = Command::UseJoinToken { hash, node: NodeId(r.node), instance: r.instance };
-        self.catalog.propose("join", command).await.map_err(Error::from)?;
+        super::membership::join::redeem(&self.catalog, self.shared_token.as_deref(), &r).await?;
         let cluster = self.catalog.view().cluster().map_err(Error::from)?;
         let cluster = cluster.ok_or_else(|| {
             Error::new(ErrorCode::Unavailable, "the cluster is not initialised yet; retry")
@@ -387,6 +389,7 @@ mod tests {
             worker: WorkerEndpoint::default(),
             node: 1,
             admitted: Arc::default(),
+            shared_token: None,
             port: raft.port(),
             log: raft.meta_log(),
             members: raft.members(),

@@ -105,8 +105,9 @@ pub fn load(sources: &Sources) -> Result<Config, ConfigError> {
     }
     let figment = layers.into_iter().fold(Figment::new(), |f, layer| f.merge(layer));
     let mut reader = Reader { figment: &figment, faults: &mut faults };
-    let config = Config::read(&mut reader);
-    if let Some(config) = &config {
+    let mut config = Config::read(&mut reader);
+    if let Some(config) = &mut config {
+        super::joining::resolve(config, &mut |key, reason| reader.fault(key, reason));
         validate(config, &mut |key, reason| reader.fault(key, reason));
     }
     match config {

@@ -2,6 +2,7 @@
 //! are rejected, and all errors are reported together.
 
 mod caches;
+mod joining;
 mod load;
 mod nodes;
 mod query_memory;

@@ -167,13 +167,21 @@ sections! {
         /// HOST:PORT addresses of existing nodes to join. If empty, a new node creates a new
         /// cluster.
         join: Vec<String> = "[]",
-        /// Single-use token from `lakewright cluster token`, required when a new node joins.
+        /// Single-use token from `lakewright cluster token`, for a new node without a join secret.
         join_token: SecretText = "\"\"",
+        /// At least 32 random characters that all nodes share. A new node then finds the cluster
+        /// through the lake, and joins with an unused ID and without a token.
+        join_secret: SecretText = "\"\"",
+        /// With cluster.join_secret and no cluster.cert, each node issues its own certificate.
+        auto_tls: bool = "true",
+        /// With cluster.join_secret, permanently remove a node that has been dead this long and no
+        /// longer votes. 0s keeps it.
+        remove_dead_after: Duration = "\"0s\"",
         /// Time without a leader after which this node rejects requests, because it cannot learn of
         /// revoked access. At least 5s, or 0s to serve indefinitely.
         leaderless_timeout: Duration = "\"1m\"",
         /// Node certificate chain (PEM file), as created by `lakewright cluster issue`. If empty,
-        /// traffic between nodes is not encrypted.
+        /// traffic between nodes is encrypted only by cluster.auto_tls.
         cert: Option<PathBuf> = "\"\"",
         /// Private key (PEM file) for cluster.cert.
         key: Option<PathBuf> = "\"\"",

@@ -83,7 +83,7 @@ fn cluster(c: &Config, fault: &mut dyn FnMut(&str, String)) {
         }
         must_be_file(key, path, fault);
     }
-    if !s.listen.ip().is_loopback() && named == 0 && !c.tls.insecure {
+    if !s.listen.ip().is_loopback() && named == 0 && !c.tls.insecure && !c.issues_certificate() {
         let listen = s.listen;
         fault("cluster.listen", format!("{listen} is reachable from other machines and there is no TLS between nodes: set cluster.cert, cluster.key and cluster.ca, or tls.insecure = true"));
     }

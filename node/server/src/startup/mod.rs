@@ -20,7 +20,7 @@ use lakewright_storage::shares::Shares;
 
 use crate::backup::restore::refuse_half_restored;
 use crate::cluster::links::{self, Links};
-use crate::cluster::membership::{join, resync};
+use crate::cluster::membership::{automatic, join, resync};
 use crate::cluster::peers::ExchangeChannels;
 use crate::cluster::server;
 use crate::cluster::startup_retry::wait_for;
@@ -52,11 +52,11 @@ pub struct RunningNode {
 
 /// Starts the node. `flight` is its Flight SQL address, and `threads` runs background work.
 pub async fn start(
-    config: Config,
+    mut config: Config,
     flight: SocketAddr,
     threads: Lanes,
 ) -> Result<RunningNode, Error> {
-    let data = &config.node.data_dir;
+    let data = &config.node.data_dir.clone();
     std::fs::create_dir_all(data).map_err(|e| {
         startup_error(&format!("creating the data directory {}", data.display()), e)
     })?;
@@ -66,6 +66,9 @@ pub async fn start(
     let renews = resync::begin(&config)?;
     let first_start = !renews && !catalog_dir.exists();
     let listener = server::bind(config.cluster.listen).await?;
+    let bound = listener.local_addr().map_err(|e| startup_error("reading cluster.listen", e))?;
+    let address = links::advertised(&config, bound);
+    Box::pin(automatic::prepare(&mut config, &address, first_start)).await?;
     let joins = first_start && !config.cluster.join.is_empty();
     if first_start && !joins {
         lake::refuse_taken(&config).await?;
@@ -116,6 +119,13 @@ pub async fn start(
         .await
         .map_err(|e| startup_error("starting the actors", e))?;
     loops::start(&config, &services)?;
+    if config.has_join_secret() {
+        wait_for(&raft, "its store", || automatic::publish_address(&services, &address)).await?;
+        let (members, after) = (links.members.clone(), config.cluster.remove_dead_after);
+        loops::spawn_loop(&services, "remove_dead", move |services| {
+            automatic::remove_dead(services, members.clone(), after)
+        });
+    }
     let watched = (Arc::clone(&services), links.clone());
     tokio::spawn(lakewright_actors::runtime::supervise::supervise("clock", move || {
         crate::cluster::clock::watch(Arc::clone(&watched.0), watched.1.clone())

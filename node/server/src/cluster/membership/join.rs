@@ -6,10 +6,13 @@ use std::time::Duration;
 
 use lakewright_api::cluster::peer_client::PeerClient;
 use lakewright_api::cluster::{JoinRequest, WelcomeRequest};
+use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::NodeState;
 use lakewright_catalog::{levels, Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, NodeId};
+use sha2::{Digest as _, Sha256};
+use subtle::ConstantTimeEq as _;
 use uuid::Uuid;
 
 use crate::cluster::peers::{within, Peers};
@@ -17,6 +20,8 @@ use crate::config::Config;
 use crate::platform::log_throttle::LogThrottle;
 use crate::secrets::{write_private, ClusterKey};
 
+/// Distinguishes a [`shared_token`] from a single-use one.
+const SHARED_PREFIX: &str = "lws_";
 /// Timeout for joining.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval between warnings about unreachable members.
@@ -64,7 +69,11 @@ fn mark(data: &Path) -> PathBuf {
     data.join("joining")
 }
 
-fn set_mark(data: &Path) -> Result<(), Error> {
+pub(super) fn is_unfinished(data: &Path) -> bool {
+    mark(data).exists()
+}
+
+pub(super) fn set_mark(data: &Path) -> Result<(), Error> {
     match write_private(&mark(data), b"") {
         // An earlier join was interrupted.
         Err(e) if e.kind() == std::io::ErrorKind::AlreadyExists => Ok(()),
@@ -79,7 +88,7 @@ fn set_mark(data: &Path) -> Result<(), Error> {
 /// # Errors
 /// Returns `Conflict` if a join was interrupted.
 pub fn may_found(data: &Path) -> Result<(), Error> {
-    if !mark(data).exists() {
+    if !is_unfinished(data) {
         return Ok(());
     }
     let message =
@@ -115,6 +124,32 @@ fn token_rejected_error(config: &Config, why: &Error) -> Error {
     Error::new(ErrorCode::Conflict, message)
 }
 
+/// Returns the reusable token of the nodes that have this `cluster.join_secret`.
+pub fn shared_token(config: &Config) -> Option<String> {
+    config.join_key("token").map(|key| format!("{SHARED_PREFIX}{}", hex::encode(*key)))
+}
+
+/// Accepts this node's `shared` token, or uses up a single-use one.
+///
+/// # Errors
+/// Returns `Unauthenticated` for any other token.
+pub async fn redeem(
+    catalog: &Catalog,
+    shared: Option<&str>,
+    request: &WelcomeRequest,
+) -> Result<(), Error> {
+    let token = request.token.trim();
+    if !token.starts_with(SHARED_PREFIX) {
+        let (hash, instance) = (Sha256::digest(token.as_bytes()).into(), request.instance.clone());
+        let command = Command::UseJoinToken { hash, node: NodeId(request.node), instance };
+        catalog.propose("join", command).await?;
+    } else if !shared.is_some_and(|own| bool::from(own.as_bytes().ct_eq(token.as_bytes()))) {
+        let message = "cluster.join_secret differs from that of the cluster";
+        return Err(Error::new(ErrorCode::Unauthenticated, message));
+    }
+    Ok(())
+}
+
 /// Exchanges the join token for the cluster key and saves it, unless the node already has a key.
 ///
 /// # Errors
@@ -128,7 +163,10 @@ pub async fn fetch_key(config: &Config, instance: &str) -> Result<(), Error> {
         return Ok(());
     }
     let request = WelcomeRequest {
-        token: config.cluster.join_token.expose().to_owned(),
+        token: match config.cluster.join_token.expose() {
+            "" => shared_token(config).unwrap_or_default(),
+            token => token.to_owned(),
+        },
         node: config.node.id,
         instance: instance.to_owned(),
         version: env!("CARGO_PKG_VERSION").to_owned(),

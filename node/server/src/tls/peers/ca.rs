@@ -16,11 +16,15 @@ use zeroize::Zeroizing;
 
 use super::certificates::{certificates, chain_expiry, day, named_node, node_name};
 use super::identity::Identity;
+use super::PeerFiles;
 use crate::secrets::write_new;
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// Ten years, including leap days.
 const CA_DAYS: u32 = 3652;
+/// The DER encoding that precedes an Ed25519 seed (RFC 8410, section 7).
+const ED25519_PKCS8_PREFIX: &[u8] =
+    b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20";
 
 /// The files of a newly issued certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,11 +39,27 @@ pub struct IssuedCertificate {
 
 /// Creates a CA as `ca.pem` and `ca.key`.
 pub fn init(dir: &Path) -> Result<IssuedCertificate, Error> {
-    let key = new_key()?;
-    let mut ca = authority(&key);
+    create(dir, &new_key()?)
+}
+
+fn create(dir: &Path, key: &KeyPair) -> Result<IssuedCertificate, Error> {
+    let mut ca = authority(key);
     let until = set_validity(&mut ca, UnixTime::now(), CA_DAYS, None);
-    let cert = ca.self_signed(&key).map_err(generation_error)?;
-    save(dir, "ca", &cert, &key, until)
+    let cert = ca.self_signed(key).map_err(generation_error)?;
+    save(dir, "ca", &cert, key, until)
+}
+
+/// Replaces `dir` with a node's certificate from the CA that `seed` determines.
+pub fn issue_from_seed(seed: &[u8; 32], dir: &Path, node: u64) -> Result<PeerFiles, Error> {
+    let failed = |e: std::io::Error| invalid(format!("{} cannot be written: {e}", dir.display()));
+    if dir.exists() {
+        std::fs::remove_dir_all(dir).map_err(failed)?;
+    }
+    let der = Zeroizing::new([ED25519_PKCS8_PREFIX, seed.as_slice()].concat());
+    let ca = create(dir, &KeyPair::try_from(der.as_slice()).map_err(generation_error)?)?;
+    let issued = issue(dir, node, CA_DAYS, &[]);
+    std::fs::remove_file(ca.key).map_err(failed)?;
+    issued.map(|issued| PeerFiles { cert: issued.cert, key: issued.key, ca: ca.cert })
 }
 
 /// Creates `node-N.pem` and `node-N.key`, also valid for the given host names and IP addresses.
@@ -229,7 +249,7 @@ mod tests {
 
     use super::*;
     use crate::config::TlsSection;
-    use crate::tls::peers::{PeerFiles, PeerTls};
+    use crate::tls::peers::PeerTls;
 
     fn words(words: &[&str]) -> Vec<String> {
         words.iter().map(|w| (*w).to_owned()).collect()

@@ -239,7 +239,9 @@ pub(crate) fn describe_error(error: &rustls::Error) -> String {
             )
         }
         InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature) => {
-            "the certificate is not signed by the cluster's CA (cluster.ca)".to_owned()
+            "the certificate is not signed by the cluster's CA (cluster.ca), or cluster.join_secret \
+             differs"
+                .to_owned()
         }
         InvalidCertificate(CertificateError::Other(OtherError(fault))) => fault.to_string(),
         NoCertificatesPresented => "no certificate was presented".to_owned(),
