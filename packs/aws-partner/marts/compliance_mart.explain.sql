@@ -8,7 +8,7 @@ WITH checks AS (
 ),
 inputs AS (
   SELECT
-    CAST(changed_at AS DATE) AS day, 'review' AS area, review_status AS kind,
+    changed_on AS day, 'review' AS area, review_status AS kind,
     'review' AS counted_as, pc_opportunity_id AS record, 1 AS events, review_seconds,
     'partner_central_opportunity' AS _table, key_scope AS _key_scope, pc_opportunity_id AS _source_key
   FROM gold.review_changes

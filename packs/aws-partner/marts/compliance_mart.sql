@@ -12,9 +12,9 @@ WITH figures AS (
   UNION ALL
   SELECT CAST(rejected_at AS DATE), 'quality', reason, 'rejected_records', 1 FROM system.dead_letters
   UNION ALL
-  SELECT CAST(changed_at AS DATE), 'review', review_status, review_status AS figure, 1 FROM gold.review_changes
+  SELECT changed_on, 'review', review_status, review_status AS figure, 1 FROM gold.review_changes
   UNION ALL
-  SELECT CAST(changed_at AS DATE), 'review', review_status, 'review_seconds', review_seconds FROM gold.review_changes
+  SELECT changed_on, 'review', review_status, 'review_seconds', review_seconds FROM gold.review_changes
   UNION ALL
   SELECT CAST(invitation_date AS DATE), 'invitation', status, status AS figure, 1
   FROM silver.partner_central_invitation

@@ -26,5 +26,7 @@ changes AS (
 )
 SELECT
   pc_opportunity_id, key_scope, last_modified_at AS changed_at, review_status,
-  CASE WHEN review_status <> 'Submitted' THEN (CAST(last_modified_at AS BIGINT) - CAST(submitted_at AS BIGINT)) / 1000000 END AS review_seconds
+  CASE WHEN review_status <> 'Submitted' THEN (CAST(last_modified_at AS BIGINT) - CAST(submitted_at AS BIGINT)) / 1000000 END AS review_seconds,
+  -- An approved opportunity can be edited, so its first version does not date the approval.
+  CASE WHEN review_status <> 'Approved' OR status_before IS NOT NULL THEN CAST(last_modified_at AS DATE) END AS changed_on
 FROM changes
