@@ -99,6 +99,16 @@ spaces! {
     Tokens = 0x14 "tokens": [u8; 32] => Token;
     /// A tenant's tokens.
     TokenIds = 0x15 "token_ids": (TenantId, TokenId) => [u8; 32];
+    /// The origin and use of tokens.
+    TokenDetails = 0xe8 "token_details": (TenantId, TokenId) => TokenDetail;
+    /// Parent and child token to the child's tenant.
+    TokenChildren = 0xe9 "token_children": (TokenId, TokenId) => TenantId;
+    /// Passwords by e-mail in lower case.
+    Passwords = 0xea "passwords": (String, TenantId, UserId) => Password;
+    /// OpenID Connect providers.
+    IdentityProviders = 0xeb "identity_providers": TenantId => IdentityProvider;
+    /// The accounts of users at those providers.
+    ExternalAccounts = 0xec "external_accounts": (TenantId, UserId) => ExternalAccount;
     /// Connectors of a tenant.
     Connectors = 0x16 "connectors": (TenantId, ConnectorId) => Connector;
     /// Name to connector.
@@ -250,6 +260,8 @@ spaces! {
     Renamings = 0x9d "renamings": (TenantId, u64) => Renaming;
     /// Retention and tiering policies.
     LifecyclePolicies = 0x90 "lifecycle_policies": TenantId => LifecyclePolicy;
+    /// Groups, grants and row policies.
+    TenantRules = 0xd8 "access_rules": TenantId => AccessRules;
     /// Legal holds by name.
     Holds = 0x91 "holds": (TenantId, String) => Hold;
     /// What retention has removed from each table.

@@ -17,6 +17,7 @@ mod apply;
 mod census;
 pub mod levels;
 mod propose;
+mod provider_groups;
 pub mod reads;
 mod wording;
 

@@ -19,6 +19,7 @@ mod disk;
 mod ended;
 mod folding;
 mod gold;
+mod grants;
 mod index;
 mod keys;
 mod levels;

@@ -41,6 +41,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &AlterTable) -> Result<Reply, ApplyError
         TableChange::Rename(to, swap) => {
             unpin(tx, &table, swap)?;
             extend_erasures(tx, &table, None, to)?;
+            super::grants::follow(tx, &table, Some(to.as_str()))?;
             rename(tx, table, to)?;
             rename(tx, changes, &format!("{to}__changes"))?;
             follow_in_indexes(tx, c, to)?;

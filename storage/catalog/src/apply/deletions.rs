@@ -29,6 +29,7 @@ pub(super) fn delete(
 
 fn token(tx: &mut Tx<'_>, key: (TenantId, TokenId)) -> Result<(), ApplyError> {
     let hash = tx.need::<TokenIds>(&key, || format!("token {}", key.1))?;
+    super::identity::forget_token(tx, key)?;
     tx.remove::<Tokens>(&hash);
     tx.remove::<TokenIds>(&key);
     Ok(decrement(tx, key.0, &TOKENS, 1)?)
@@ -52,8 +53,10 @@ fn user(tx: &mut Tx<'_>, key: (TenantId, UserId)) -> Result<(), ApplyError> {
             token(tx, id)?;
         }
     }
+    super::identity::forget_user(tx, &user);
     tx.remove::<UserEmails>(&(user.email, key.0));
     tx.remove::<Users>(&key);
+    super::grants::edit(tx, key.0, |rules| rules.forget(&Grantee::User(key.1)))?;
     Ok(decrement(tx, key.0, &USERS, 1)?)
 }
 

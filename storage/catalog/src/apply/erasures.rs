@@ -127,6 +127,7 @@ pub(super) fn begin_table(
             );
         }
     }
+    super::grants::follow(tx, &table, None)?;
     let changes = table.changes.map(|changes| table_by_id(tx, changes)).transpose()?;
     for table in changes.into_iter().chain([table]) {
         tx.remove::<Tables>(&(tenant, table.layer, table.name.clone()));

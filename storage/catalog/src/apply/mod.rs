@@ -20,6 +20,8 @@ mod dismissals;
 mod erasures;
 mod fold;
 mod gold;
+mod grants;
+mod identity;
 mod index;
 mod ingest;
 mod keys;
@@ -188,7 +190,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         }
         Command::SetPostgresCompatibility(id, is_on) => control::set_compatibility(tx, *id, *is_on),
         Command::CreateToken { token, hash } => control::create_token(tx, token, hash),
-        Command::RevokeToken { tenant, token } => control::revoke_token(tx, *tenant, *token),
+        Command::RevokeToken { tenant, token } => {
+            identity::revoke_with_sessions(tx, (*tenant, *token))
+        }
+        Command::Identity(c) => identity::apply(tx, c),
         Command::CreateConnector { connector, secrets } => {
             control::create_connector(tx, connector, secrets)
         }
@@ -204,6 +209,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         }
         Command::PutPack(p) => tables::put_pack(tx, p),
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
+        Command::Grants(tenant, c) => grants::apply(tx, *tenant, c),
         Command::Clock(c) => clock::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),
         Command::Archive(c) => archive::apply(tx, c),

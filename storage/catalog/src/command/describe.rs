@@ -27,6 +27,7 @@ impl fmt::Display for Command {
             Self::CreateToken { token, .. } => {
                 write!(f, "create token {} of user {}", token.id, token.user_id)
             }
+            Self::Identity(c) => write!(f, "{c}"),
             Self::RevokeToken { token, .. } => write!(f, "revoke token {token}"),
             Self::CreateConnector { connector, .. } => {
                 write!(f, "create connector {}", connector.name)
@@ -43,6 +44,7 @@ impl fmt::Display for Command {
             }
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
+            Self::Grants(_, c) => write!(f, "{c}"),
             Self::Clock(c) => write!(f, "{c}"),
             Self::PinViews(c) => f.write_str(&c.action),
             Self::AlterTable(c) => write!(f, "{c}"),
@@ -178,6 +180,7 @@ impl Command {
     /// Returns whether the command is audited. Pipeline commits appear in lineage instead.
     pub fn is_audited(&self) -> bool {
         match self {
+            Self::Identity(c) => c.is_audited(),
             Self::Lifecycle(c) => c.is_audited(),
             Self::Operation(c) => c.is_audited(),
             Self::Publish(_) => false,
@@ -251,6 +254,7 @@ impl Command {
             | Self::ReopenMonth(tenant, _)
             | Self::DeleteSink(tenant, _)
             | Self::Dismiss(tenant, _)
+            | Self::Grants(tenant, _)
             | Self::Delete { tenant, .. }
             | Self::ClearSchedule { tenant, .. }
             | Self::RequestRebuild { tenant, .. }
@@ -259,6 +263,7 @@ impl Command {
             Self::Operation(c) => Some(c.tenant),
             Self::PinViews(c) => Some(c.tenant),
             Self::AlterTable(c) => Some(c.tenant),
+            Self::Identity(c) => c.tenant(),
             Self::Lifecycle(c) => c.tenant(),
             Self::Publish(c) => c.tenant(),
             Self::Rewrite(c) => c.tenant(),

@@ -25,10 +25,12 @@ impl Envelope {
             Command::StartRun { trigger, .. } if trigger == "schedule" => Deferred,
             Command::FinishRun { status: RunStatus::Settling, .. } => Deferred,
             // Operators must be able to sign in, withdraw access and control ingestion.
+            Command::Identity(c) if c.is_audited() => Preferred,
             Command::CreateToken { .. }
             | Command::RevokeToken { .. }
             | Command::Delete { what: Deletion::Token(_) | Deletion::User(_), .. }
             | Command::UpdateUser { .. }
+            | Command::Grants(..)
             | Command::UpdateTenant { status: Some(_), .. }
             | Command::SetConnectorStatus { .. }
             | Command::StartRun { .. }

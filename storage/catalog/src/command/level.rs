@@ -4,13 +4,20 @@ use lakewright_proto::Layer;
 use lakewright_storage::table::IndexRun;
 
 use super::{Command, CommitRebuild, Expired, LifecycleCommand, RewriteCommand};
-use crate::records::CONDITIONS;
+use crate::records::{Role, User, CONDITIONS};
 
 impl Command {
     /// Returns the level that every node needs for this command, or 0 if it predates levels. A
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::Identity(_) => crate::records::IDENTITY_LEVEL,
+            Self::Grants(..) => 16,
+            Self::CreateUser(User { roles, .. }) | Self::UpdateUser { roles: Some(roles), .. }
+                if roles.contains(&Role::Viewer) =>
+            {
+                16
+            }
             Self::SetPostgresCompatibility(..) => 15,
             Self::CreateToken { token, .. } if token.scram.is_some() => 15,
             Self::Archive(_) => crate::records::archive::LEVEL,

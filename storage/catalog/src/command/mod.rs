@@ -5,6 +5,8 @@ mod commits;
 mod delete;
 pub(crate) mod describe;
 pub(crate) mod durability;
+mod grants;
+mod identity;
 mod keys;
 mod lake;
 mod level;
@@ -25,6 +27,8 @@ pub use crate::records::table_spec::TableSpec;
 pub use clock::ClockCommand;
 pub use commits::*;
 pub use delete::*;
+pub use grants::GrantCommand;
+pub use identity::*;
 pub use keys::*;
 pub use lake::*;
 pub use reply::*;
@@ -483,4 +487,8 @@ pub enum Command {
     Operation(OperationCommand),
     /// Drops or renames a table of a pinned pack.
     AlterTable(AlterTable),
+    /// Changes groups, grants or row policies.
+    Grants(TenantId, GrantCommand),
+    /// Changes how users sign in.
+    Identity(IdentityCommand),
 }

@@ -27,9 +27,15 @@ pub(crate) fn remaining_keys(
 ) -> Result<Vec<Vec<u8>>> {
     let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
     for (key, hash) in found.under::<TokenIds>(&tenant)? {
+        if let Some(detail) = catalog.get::<TokenDetails>(&key)? {
+            found.keys.extend(detail.parent.map(|(_, id)| TokenChildren::key(&(id, key.1))));
+            found.keys.push(TokenDetails::key(&key));
+        }
         found.keys.extend([Tokens::key(&hash), TokenIds::key(&key)]);
     }
     for (key, user) in found.under::<Users>(&tenant)? {
+        let password = crate::records::Password::key(&user);
+        found.keys.extend(catalog.get::<Passwords>(&password)?.map(|_| Passwords::key(&password)));
         found.keys.extend([UserEmails::key(&(user.email, tenant)), Users::key(&key)]);
     }
     for (key, shard) in found.under::<SourceShards>(&tenant)? {
@@ -57,6 +63,7 @@ pub(crate) fn remaining_keys(
         LineageEvents,
         Sinks,
         LifecyclePolicies,
+        TenantRules,
         Holds,
         Closings,
         PackPins,
@@ -76,6 +83,7 @@ pub(crate) fn remaining_keys(
         Counts
     );
     all!(Dismissals, ViewVersions, AuditDays, AuditTallies, OpenOperations, OperationRuns);
+    all!(IdentityProviders, ExternalAccounts);
     all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);
     Ok(found.keys)
 }

@@ -66,6 +66,8 @@ pub enum Role {
     Engineer,
     /// Runs queries and reads raw records.
     Analyst,
+    /// Queries what has been granted.
+    Viewer,
 }
 
 /// A user or service account of one tenant.

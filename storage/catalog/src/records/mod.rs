@@ -6,7 +6,9 @@ mod clock;
 mod cluster;
 mod control;
 mod gold;
+mod grants;
 mod history;
+mod identity;
 mod index;
 mod ingest;
 mod lifecycle;
@@ -38,7 +40,9 @@ pub use control::{
     User,
 };
 pub use gold::{GoldBuild, GoldInput, Refresh};
+pub use grants::*;
 pub use history::{Closing, ClosingCheck, Restatement, TableEvent};
+pub use identity::*;
 pub use index::{BackupPin, ReplacedRun};
 pub use ingest::{
     Arrival, BronzeCommit, BronzeSource, EntityCounts, EntityLedger, LookupCommit, Run, RunStatus,

@@ -53,6 +53,12 @@ rejections! {
         "the build of {} is dated in the future; check this node's clock";
     MartChanged: Conflict,
         "gold.{} changed during its build";
+    CredentialWithdrawn: Unauthenticated,
+        "the token, invitation or password is no longer valid";
+    LinkedToAnotherAccount: PermissionDenied,
+        "user {} belongs to another account at the identity provider; contact an administrator";
+    RulesChanged: Conflict,
+        "the access rules changed concurrently; retry";
     ArchiveChanged: Conflict,
         "the records changed while they were archived; retry";
 }
