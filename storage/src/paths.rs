@@ -237,6 +237,11 @@ pub fn system_root(tenant: TenantId, table: &str) -> String {
     format!("system/tenant_id={tenant}/table={table}")
 }
 
+/// The root of the access log. The catalog does not list its files, and their names are no [`Key`]s.
+pub fn access_log_root(tenant: TenantId) -> String {
+    system_root(tenant, "access_log")
+}
+
 /// The root of a mart.
 pub fn gold_root(tenant: TenantId, mart: &str) -> String {
     format!("gold/tenant_id={tenant}/mart={mart}")

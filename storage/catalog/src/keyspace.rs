@@ -240,6 +240,14 @@ spaces! {
     AuditDays = 0x87 "audit_days": (TenantId, u32, String) => AuditDay;
     /// The progress of those counts.
     AuditTallies = 0x88 "audit_tallies": TenantId => AuditTally;
+    /// Totals of the access log by UTC day and kind.
+    AccessDays = 0x89 "access_days": (TenantId, u32, String) => AccessCount;
+    /// The periods that those totals include, by UTC day.
+    AccessPeriods = 0x8a "access_periods": (TenantId, u32, FileId) => AccessPeriod;
+    /// The state of those totals.
+    AccessTallies = 0x8b "access_tallies": TenantId => AccessTally;
+    /// Plans by name.
+    Plans = 0x8c "plans": String => PlanLimits;
     /// Alerts, by catalog time.
     Alerts = 0x81 "alerts": (TenantId, u64) => Alert;
     /// Number of alerts per tenant.

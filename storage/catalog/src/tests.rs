@@ -36,6 +36,7 @@ mod rewrite;
 mod rights;
 mod schedules;
 mod specs;
+mod usage;
 mod views;
 mod waits;
 mod webhooks;

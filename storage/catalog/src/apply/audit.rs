@@ -16,13 +16,18 @@ pub(crate) const MAX_AUDIT_ENTRIES: u64 = 100_000;
 /// Retention in microseconds, long enough for an annual audit.
 pub(crate) const KEEP: i64 = 400 * 24 * 3_600 * 1_000_000;
 /// Maximum entries pruned per new entry: enough to clear a backlog, yet cheap to apply.
-const PRUNE_BATCH: usize = 4;
+pub(super) const PRUNE_BATCH: usize = 4;
 /// Maximum entries counted per new entry. It exceeds `PRUNE_BATCH`, so that entries from before an
 /// upgrade are counted before they are pruned.
 const COUNT_BATCH: usize = 256;
 
 /// Records a command and prunes its tenant's oldest entries.
-pub(super) fn record(tx: &mut Tx<'_>, envelope: &Envelope, refused: Option<Error>) -> Result<()> {
+pub(super) fn record(
+    tx: &mut Tx<'_>,
+    envelope: &Envelope,
+    refused: Option<Error>,
+    changes: String,
+) -> Result<()> {
     let tenant = envelope.command.tenant();
     let entry = AuditEntry {
         at: tx.now,
@@ -31,6 +36,7 @@ pub(super) fn record(tx: &mut Tx<'_>, envelope: &Envelope, refused: Option<Error
         principal: envelope.principal.clone(),
         action: envelope.command.to_string(),
         refused,
+        changes,
     };
     // Every command has a unique timestamp.
     let (of, at) = (tenant.unwrap_or(TenantId(Uuid::nil())), tx.now as u64);

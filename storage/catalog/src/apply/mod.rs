@@ -11,6 +11,7 @@ mod anomalies;
 mod appended;
 mod archive;
 pub(super) mod audit;
+mod changes;
 mod clock;
 mod closings;
 mod control;
@@ -48,6 +49,7 @@ mod streams;
 mod subject;
 mod table_events;
 mod tables;
+mod usage;
 mod views;
 mod webhooks;
 
@@ -150,8 +152,10 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
             envelope.id,
         )));
     }
+    let mut changed = String::new();
     let result: CommandResult = match archive::with_archive(tx, &envelope, apply_command) {
         Ok(reply) => {
+            changed = changes::describe(tx, &envelope.command)?;
             tx.accept();
             Ok(reply)
         }
@@ -168,7 +172,7 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
     tx.put::<Answers>(&envelope.id, &Answer { content_hash, reply: reply.clone(), made })?;
     tx.put::<AnswerExpiry>(&((tx.now + RESPONSE_TTL_US) as u64, envelope.id), &())?;
     if envelope.command.is_audited() {
-        audit::record(tx, &envelope, result.err())?;
+        audit::record(tx, &envelope, result.err(), changed)?;
     }
     tx.accept();
     Ok(reply)
@@ -176,6 +180,7 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
 
 fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError> {
     limits::admit(tx, command)?;
+    usage::admit(tx, command)?;
     match command {
         Command::InitCluster { .. } | Command::RotateTicketKey { .. } => {
             control::cluster(tx, command)
@@ -213,6 +218,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::Clock(c) => clock::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),
         Command::Archive(c) => archive::apply(tx, c),
+        Command::Usage(c) => usage::apply(tx, c),
         Command::Index(c) => index::apply(tx, c),
         Command::Lifecycle(c) => lifecycle::apply(tx, c),
         Command::Publish(c) => publish::apply(tx, c),

@@ -142,6 +142,7 @@ fn control(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
         r.period(&mut v.created_at, v.expires_at.as_mut());
         r.past(&mut v.revoked_at);
     })?;
+    t.each::<TokenDetails>(tx, |r, _, v| r.past(&mut v.last_used_at))?;
     t.each::<Packs>(tx, |r, _, v| r.past([&mut v.created_at]))?;
     t.each::<Closings>(tx, |r, _, v| r.past([&mut v.known_at]))?;
     t.each::<Sinks>(tx, |r, _, v| {
@@ -259,6 +260,8 @@ fn logs(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
         r.past([&mut v.at]);
     })?;
     t.each::<AuditOf>(tx, |r, key, ()| r.key(&mut key.1))?;
+    t.each::<AccessPeriods>(tx, |r, _, v| r.past([&mut v.counted_at]))?;
+    t.each::<AccessTallies>(tx, |r, _, v| r.past([&mut v.known_since]))?;
     t.each::<AuditTallies>(tx, |r, _, v| r.key(&mut v.next))?;
     t.each::<Alerts>(tx, |r, key, v| {
         r.key(&mut key.1);

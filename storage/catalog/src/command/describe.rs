@@ -50,6 +50,7 @@ impl fmt::Display for Command {
             Self::AlterTable(c) => write!(f, "{c}"),
             Self::Operation(c) => write!(f, "{c}"),
             Self::Index(c) => write!(f, "{c}"),
+            Self::Usage(c) => write!(f, "{c}"),
             Self::Archive(c) => write!(f, "{c}"),
             Self::Lifecycle(c) => write!(f, "{c}"),
             Self::Publish(c) => write!(f, "{c}"),
@@ -209,6 +210,7 @@ impl Command {
                 | Self::SettleSink(_)
                 | Self::NoteLineage(..)
                 | Self::Tick
+                | Self::Usage(super::UsageCommand::Count(..))
                 | Self::Index(_)
                 | Self::Archive(_)
                 | Self::Rebuild(_)

@@ -15,6 +15,7 @@ mod request;
 mod restore;
 mod sinks;
 pub(super) mod statistics;
+mod usage;
 mod views;
 
 use lakewright_proto::{
@@ -35,6 +36,7 @@ pub use reply::*;
 pub use request::*;
 pub use restore::*;
 pub use sinks::SettleSink;
+pub use usage::UsageCommand;
 pub use views::{PinViews, TableBuild};
 
 use super::records::*;
@@ -487,6 +489,8 @@ pub enum Command {
     Operation(OperationCommand),
     /// Drops or renames a table of a pinned pack.
     AlterTable(AlterTable),
+    /// Changes a plan or counts accesses.
+    Usage(UsageCommand),
     /// Changes groups, grants or row policies.
     Grants(TenantId, GrantCommand),
     /// Changes how users sign in.

@@ -82,6 +82,7 @@ pub(crate) fn remaining_keys(
         Conditions,
         Counts
     );
+    all!(AccessDays, AccessPeriods, AccessTallies);
     all!(Dismissals, ViewVersions, AuditDays, AuditTallies, OpenOperations, OperationRuns);
     all!(IdentityProviders, ExternalAccounts);
     all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);

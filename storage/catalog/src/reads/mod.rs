@@ -12,6 +12,8 @@ pub mod manifests;
 pub(crate) mod repack_due;
 pub mod sealed;
 pub(crate) mod slices;
+pub mod tokens;
+pub mod usage;
 pub(crate) mod waits;
 pub(crate) mod work_owners;
 

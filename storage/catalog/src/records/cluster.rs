@@ -144,6 +144,9 @@ pub struct AuditEntry {
     pub action: String,
     /// The error, if the command was rejected.
     pub refused: Option<Error>,
+    /// The old and new values of what the command changed.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub changes: String,
 }
 
 /// Alert kind: a source could not deliver some of its data.

@@ -26,7 +26,7 @@ pub struct Tenant {
     pub slug: String,
     /// The display name.
     pub name: String,
-    /// Sets default quotas: `standard`, `large`.
+    /// The name of its plan, which sets no limits unless it is defined.
     pub plan: String,
     /// Active or suspended.
     pub status: Status,

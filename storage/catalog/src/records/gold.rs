@@ -22,6 +22,11 @@ pub struct GoldInput {
 impl GoldInput {
     /// Represents `system.audit_days`, which is not a stored table.
     pub const AUDIT: TableId = TableId(uuid::Uuid::nil());
+    /// Represents `system.access_days`.
+    pub const ACCESS: TableId = TableId(uuid::Uuid::from_u128(u128::MAX - 1));
+    /// The computed system tables that marts can read.
+    pub const COUNTS: [(TableId, &'static str); 2] =
+        [(Self::AUDIT, "audit_days"), (Self::ACCESS, "access_days")];
     /// Represents the metrics and rates that other packs define.
     pub const DEFINITIONS: TableId = TableId(uuid::Uuid::max());
 
@@ -30,9 +35,17 @@ impl GoldInput {
         Self { table, watermark: CommitSeq(0), looked_up: version, rebuilt_at: None }
     }
 
+    /// Returns the input's qualified name if it is one of [`Self::COUNTS`].
+    pub fn counts_name(&self) -> Option<String> {
+        Self::COUNTS
+            .iter()
+            .find(|(id, _)| *id == self.table)
+            .map(|(_, name)| format!("system.{name}"))
+    }
+
     /// Returns whether the input is a stored table.
     pub fn is_table(&self) -> bool {
-        ![Self::AUDIT, Self::DEFINITIONS].contains(&self.table)
+        ![Self::AUDIT, Self::ACCESS, Self::DEFINITIONS].contains(&self.table)
     }
 }
 

@@ -25,6 +25,7 @@ mod streams;
 mod subject;
 pub(crate) mod table_spec;
 mod tables;
+mod usage;
 mod webhook;
 
 pub use audit_days::{AuditDay, AuditTally};
@@ -70,4 +71,5 @@ pub use tables::{
     Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,
     PackedFile, Pause, RebuildRequest, Rebuilt, Table, TableLookups, TableName,
 };
+pub use usage::{AccessCount, AccessCounts, AccessPeriod, AccessTally, PlanLimits, USAGE_LEVEL};
 pub use webhook::{Delivery, Webhook, WebhookFormat};

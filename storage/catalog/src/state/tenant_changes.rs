@@ -11,6 +11,7 @@ use crate::keyspace::*;
 
 /// Tenant-prefixed key spaces that determine a tenant's work.
 const OF_TENANTS: &[u8] = &[
+    AccessTallies::PREFIX,
     AuditTallies::PREFIX,
     Tenants::PREFIX,
     Connectors::PREFIX,

@@ -430,7 +430,7 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
             Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
             BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
             ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
-            TenantRules, LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers,
+            TenantRules, LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers, AccessDays, AccessPeriods, AccessTallies, Plans,
             ReplacedRuns, ReaderPins, BackupPins, RebuildStages, ArchiveFiles, StaleRecords, ReplacedArchiveFiles,
             Operations, OpenOperations, OperationRuns, Withdrawals, Dismissals, Renamings, StreamStates,
             SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),

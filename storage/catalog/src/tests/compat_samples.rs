@@ -65,6 +65,23 @@ pub(super) fn of_level_11() -> Vec<(String, Vec<u8>)> {
     [lineage, of_publishing(), of_lifecycle(), of_erasure()].concat()
 }
 
+pub(super) fn of_usage() -> Vec<(String, Vec<u8>)> {
+    let count = AccessCount { accesses: 3, refused: 1, rows: 5, took_us: 7 };
+    let limits = PlanLimits { max_users: Some(2), ..PlanLimits::default() };
+    vec![
+        space::<AccessDays>(&count),
+        space::<AccessPeriods>(&AccessPeriod {
+            counted_at: 2,
+            counts: [("query".into(), count)].into(),
+        }),
+        space::<AccessTallies>(&AccessTally { version: 2, known_since: 1 }),
+        space::<Plans>(&limits),
+        command("Usage", super::usage::count(1, 2)),
+        command("Usage-set_plan", Command::Usage(UsageCommand::SetPlan("p".into(), limits))),
+        command("Usage-delete_plan", Command::Usage(UsageCommand::DeletePlan("p".into()))),
+    ]
+}
+
 fn of_publishing() -> Vec<(String, Vec<u8>)> {
     use super::publish::{commit, publication, step};
     let mut w = World::new();

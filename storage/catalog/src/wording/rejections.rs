@@ -59,6 +59,10 @@ rejections! {
         "user {} belongs to another account at the identity provider; contact an administrator";
     RulesChanged: Conflict,
         "the access rules changed concurrently; retry";
+    PlanLimit: ResourceExhausted,
+        "the tenant has reached its plan's limit of {} {}; see `lakewright tenant usage`";
+    PlanMissing: NotFound,
+        "plan {} does not exist; see `lakewright plan list`";
     ArchiveChanged: Conflict,
         "the records changed while they were archived; retry";
 }
