@@ -328,6 +328,8 @@ fn begin(data: &Path) -> std::io::Result<()> {
 }
 
 fn end(data: &Path) -> std::io::Result<()> {
+    // This node may have tried to join the lost cluster.
+    crate::cluster::membership::join::mark_joined(data);
     std::fs::remove_file(data.join(UNFINISHED))?;
     File::open(data)?.sync_all()
 }
