@@ -143,6 +143,7 @@ engines() {
 
 deployment_tools() {
   conda_install /opt/lakewright-packaging kubernetes-helm=4.2.0 actionlint=1.7.12 docker-compose=5.5.1
+  conda_install /opt/lakewright-kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16
 }
 
 test_tools() {
@@ -155,6 +156,7 @@ test_tools() {
   postgresql
   postgresql_clients
   kinesalite
+  npm_package .node-oidc oidc-provider@8.8.1
   tool_venvs taps ministack harlequin
 }
 

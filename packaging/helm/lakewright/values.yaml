@@ -7,10 +7,12 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# More than one node requires settings.storage.url, and cluster.secretName or tls.insecure.
+# More than one node requires settings.storage.url.
 replicaCount: 1
-# The node ID of each pod; 1, 2, 3 and so on by default. A pod that lost its volume needs a new ID.
+# With cluster.secretName, the node ID of each pod; 1, 2, 3 and so on by default.
 nodeIds: []
+# Start the pods without their nodes, for offline commands such as `backup restore`.
+maintenance: false
 
 # Sections and keys of cluster.toml, such as {storage: {url: "s3://company-lake/prod"}}.
 settings: {}
@@ -27,7 +29,10 @@ tls:
   insecure: false
 
 cluster:
-  # A Secret with ca.pem, and with node-N.pem and node-N.key for each node.
+  # A Secret with at least 32 random characters under the key join-secret. By default, the chart
+  # creates one. Set this if you apply the output of `helm template`, as Argo CD does.
+  joinSecretName: ""
+  # To use your own CA, a Secret with ca.pem, and with node-N.pem and node-N.key for each node.
   secretName: ""
 
 metrics:
@@ -37,19 +42,50 @@ metrics:
 service:
   type: ClusterIP
   annotations: {}
+  # Defaults to ClientIP, and to None for a LoadBalancer, because EKS rejects ClientIP.
+  sessionAffinity: ""
+
+# An Ingress for the console, created if host is set.
+ingress:
+  host: ""
+  className: ""
+  annotations: {}
+  tlsSecretName: ""
+
+networkPolicy:
+  # Admit only the nodes to port 7404, and only the peers below to the other ports.
+  enabled: false
+  clients: [{podSelector: {}}]
+  metrics: [{podSelector: {}}]
 
 serviceAccount:
+  # An existing service account. By default, the chart creates one.
+  name: ""
   # For example, eks.amazonaws.com/role-arn for access to S3.
   annotations: {}
 
 persistence:
   size: 50Gi
   storageClassName: ""
+  # Creates a StorageClass with this provisioner, such as ebs.csi.aws.com, and these parameters.
+  provisioner: ""
+  parameters: {}
 
-# The node derives its query memory budget from the limit.
+# The node derives its query memory budget from the limit, and can use most of it.
 resources:
-  requests: {cpu: "1", memory: 4Gi}
+  requests: {cpu: "1", memory: 8Gi}
   limits: {memory: 8Gi}
 
 nodeSelector: {}
 tolerations: []
+affinity: {}
+# With DoNotSchedule, a pod waits instead of binding its volume to a crowded zone or host.
+spread:
+  kubernetes.io/hostname: ScheduleAnyway
+  topology.kubernetes.io/zone: ScheduleAnyway
+podAnnotations: {}
+# For a private CA, taps or a second cluster key.
+extraVolumes: []
+extraVolumeMounts: []
+extraEnv: []
+initContainers: []

@@ -4,12 +4,8 @@
 {{- if lt (len (uniq $ids)) (max $replicas (len $ids)) }}
 {{- fail "set nodeIds to a different ID for each pod" }}
 {{- end }}
-{{- $hasPeers := or .Values.cluster.secretName .Values.tls.insecure }}
-{{- if and (gt $replicas 1) (not (hasPrefix "s3://" (dig "storage" "url" "" .Values.settings))) }}
+{{- if and (gt $replicas 1) (not (include "lakewright.sharesLake" .)) }}
 {{- fail "the nodes of a cluster share one lake; set settings.storage.url to s3://BUCKET/PREFIX" }}
-{{- end }}
-{{- if and (gt $replicas 1) (not $hasPeers) }}
-{{- fail "the nodes of a cluster need certificates; set cluster.secretName or tls.insecure" }}
 {{- end }}
 
 {{- /* The node serves metrics to other hosts only with tls.insecure, which disables no certificate. */}}
@@ -26,23 +22,21 @@
 {{- range $listener, $port := include "lakewright.clientPorts" . | fromYaml }}
 {{- $_ := set $settings $listener (dict "listen" (print $host ":" $port)) }}
 {{- end }}
+{{- with (.Values.ingress).host }}
+{{- $_ := set $settings.console "hosts" (list .) }}
+{{- end }}
 
-{{- if $hasPeers }}
+{{- if include "lakewright.sharesLake" . }}
+{{- $_ := set $settings "cluster" (dict "listen" "0.0.0.0:7404" "auto_tls" (not .Values.tls.insecure)) }}
 {{- $_ := set $settings "nodes" dict }}
-{{- $members := list }}
 {{- range $ordinal := until $replicas }}
-{{- $members = append $members (printf "%s-%d.%s-nodes.%s.svc:7404" $name $ordinal $name $.Release.Namespace) }}
-{{- end }}
-{{- range $ordinal, $member := $members }}
 {{- $id := index $ids $ordinal }}
-{{- $cluster := dict "listen" "0.0.0.0:7404" "advertise" (trimSuffix ":7404" $member) }}
-{{- if ne $id "1" }}
-{{- $_ := set $cluster "join" (without $members $member) }}
-{{- end }}
+{{- $pod := printf "%s-%d" $name $ordinal }}
+{{- $cluster := dict "advertise" (printf "%s.%s-nodes.%s.svc" $pod $name $.Release.Namespace) }}
 {{- if $.Values.cluster.secretName }}
 {{- $_ := merge $cluster (dict "ca" "cluster/ca.pem" "cert" (print "cluster/node-" $id ".pem") "key" (print "cluster/node-" $id ".key")) }}
 {{- end }}
-{{- $_ := set $settings.nodes $id (dict "cluster" $cluster) }}
+{{- $_ := set $settings.nodes $id (dict "cluster" $cluster "node" (dict "name" (dig "node" "name" $pod $.Values.settings))) }}
 {{- end }}
 {{- end -}}
 
@@ -53,9 +47,11 @@ metadata:
   labels: {{- include "lakewright.labels" . | nindent 4 }}
 data:
   node-ids: {{ join " " $ids | quote }}
+  node-id: |
+    cut -d ' ' -f $((${POD_NAME##*-} + 1)) settings/node-ids
   probe: |
     set -e
-    # A node that still waits for its join token, quorum or store must not be restarted.
+    # A node that still waits for its cluster or store must not be restarted.
     if [ ! -e "$2/addresses.json" ]; then exec test "$1" = livez; fi
     port=$(sed -E 's/.*"metrics":"[^"]*:([0-9]+)".*/\1/' "$2/addresses.json")
     exec 3<>"/dev/tcp/127.0.0.1/$port"

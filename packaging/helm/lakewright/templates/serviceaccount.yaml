@@ -1,3 +1,4 @@
+{{- if not .Values.serviceAccount.name -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -5,3 +6,4 @@ metadata:
   labels: {{- include "lakewright.labels" . | nindent 4 }}
   annotations: {{ toJson .Values.serviceAccount.annotations }}
 automountServiceAccountToken: false
+{{- end }}

@@ -11,6 +11,7 @@ spec:
   ports:
     - {name: metrics, port: 7403}
     - {name: cluster, port: 7404}
+{{- if include "lakewright.acceptsClients" . }}
 ---
 apiVersion: v1
 kind: Service
@@ -20,10 +21,13 @@ metadata:
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
-  # Sessions and query cancellation are local to a node.
-  sessionAffinity: ClientIP
+  # Sessions are local to a node.
+  sessionAffinity: {{ .Values.service.sessionAffinity | default (ternary "None" "ClientIP" (eq .Values.service.type "LoadBalancer")) }}
   selector: {{- include "lakewright.selector" . | nindent 4 }}
   ports:
     {{- range $listener, $port := include "lakewright.clientPorts" . | fromYaml }}
     - {name: {{ $listener }}, port: {{ $port }}}
     {{- end }}
+{{- else if or (ne .Values.service.type "ClusterIP") (.Values.ingress).host }}
+{{- fail "the nodes listen only on loopback; set tls.secretName or tls.insecure" }}
+{{- end }}
