@@ -9,13 +9,18 @@ use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 use lakewright_proto::TenantId;
-use lakewright_storage::network::NetworkPolicy;
+use lakewright_storage::network::{is_local_name, NetworkPolicy};
 use lakewright_storage::object::{OwnBucket, StoreConfig, StoreUrl};
 use reqwest::Url;
 
 /// Placeholder for the tenant's slug. It must be the last path component, because no tenant owns
 /// the parent directories and so none can place a symlink there.
 pub const TENANT: &str = "{tenant}";
+
+/// The remedy for a refused address.
+pub(crate) const ALLOW_PRIVATE: &str =
+    "the node's operator can list the host in network.private_addresses, or allow all with \
+     sources.private_endpoints in cluster.toml";
 
 /// Maximum length of a chain of dangling symlinks. Matches the Linux limit.
 const MAX_LINKS: usize = 40;
@@ -31,8 +36,10 @@ pub struct SourceReach {
     pub lake: Option<OwnBucket>,
     /// Whether sources without credentials may use the node's.
     pub own_credentials: bool,
-    /// Whether endpoints may use plain HTTP and private addresses.
-    pub private_endpoints: bool,
+    /// The ARNs of the roles that hold the node's own rights.
+    pub own_roles: Vec<String>,
+    /// The addresses that endpoints may use.
+    pub addresses: NetworkPolicy,
     /// Programs that connectors may run on this node.
     pub taps: Vec<PathBuf>,
     /// Upper bound on a source's record size limit, so that one fetch fits in the node's budget.
@@ -47,7 +54,8 @@ impl SourceReach {
             own: Vec::new(),
             lake: None,
             own_credentials: true,
-            private_endpoints: true,
+            own_roles: Vec::new(),
+            addresses: NetworkPolicy::Private,
             taps: Vec::new(),
             record_bytes: usize::MAX,
         }
@@ -57,7 +65,11 @@ impl SourceReach {
     pub fn of_tenant(&self, slug: &str) -> Self {
         let its =
             |d: &PathBuf| if d.ends_with(TENANT) { d.with_file_name(slug) } else { d.clone() };
-        Self { directories: self.directories.iter().map(its).collect(), ..self.clone() }
+        Self {
+            directories: self.directories.iter().map(its).collect(),
+            addresses: self.addresses.of_tenant(slug),
+            ..self.clone()
+        }
     }
 
     /// Returns whether a canonical path may be read.
@@ -96,22 +108,19 @@ impl SourceReach {
 
     /// Returns an error message if an endpoint may not be called.
     pub fn check_endpoint(&self, key: &str, url: &str) -> Option<String> {
-        if self.private_endpoints {
+        let parsed = Url::parse(url).ok();
+        let host =
+            parsed.as_ref().and_then(Url::host_str).unwrap_or_default().trim_end_matches('.');
+        if self.addresses.lists(host) {
             return None;
         }
-        let open =
-            "the node's operator can allow it with sources.private_endpoints in cluster.toml";
-        let Some(parsed) = Url::parse(url).ok().filter(|u| u.scheme() == "https") else {
-            return Some(format!("{key}: {url} is not https://; {open}"));
+        let Some(parsed) = parsed.as_ref().filter(|u| u.scheme() == "https") else {
+            return Some(format!("{key}: {url} is not https://; {ALLOW_PRIVATE}"));
         };
-        let host = parsed.host_str().unwrap_or_default().trim_end_matches('.');
-        // Single-label and local-network names are rejected now, others once they resolve.
-        let is_local = !host.contains(['.', ':'])
-            || [".local", ".internal", ".localhost", ".localdomain"]
-                .iter()
-                .any(|e| host.ends_with(e));
-        (is_local || !NetworkPolicy::Public.may_allow_url(&parsed))
-            .then(|| format!("{key}: {host} is a private address; {open}"))
+        // Names that cannot have an allowed address are rejected now, others once they resolve.
+        let is_local = self.addresses == NetworkPolicy::Public && is_local_name(host);
+        (is_local || !self.addresses.may_allow_url(parsed))
+            .then(|| format!("{key}: {host} is a private address; {ALLOW_PRIVATE}"))
     }
 
     /// Returns the path of an allowed program, or an error message.
@@ -127,11 +136,19 @@ impl SourceReach {
 
     /// Returns the networks that an allowed host name may resolve to.
     pub fn network(&self) -> NetworkPolicy {
-        if self.private_endpoints {
-            NetworkPolicy::Private
-        } else {
-            NetworkPolicy::Public
-        }
+        self.addresses
+    }
+
+    /// Returns an error message if a role would give a tenant the node's rights. Such a role trusts
+    /// the node whatever the external ID.
+    pub fn check_role(&self, arn: &str) -> Option<String> {
+        // A name is unique in its account, regardless of its path and case.
+        let key = |arn: &str| {
+            [arn.split(':').nth(4), arn.rsplit('/').next()]
+                .map(|part| part.unwrap_or_default().trim().to_lowercase())
+        };
+        (!self.own_credentials && self.own_roles.iter().any(|own| key(own) == key(arn)))
+            .then(|| format!("role_arn: {arn} belongs to the node; create a role for this tenant"))
     }
 
     /// Returns an error message if a region is not safe to use in an AWS host name.

@@ -3,16 +3,18 @@
 use std::collections::HashMap;
 use std::future::Future;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::clock::now_us;
-use lakewright_storage::network::NetworkPolicy;
+use lakewright_storage::network::{NetworkPolicy, Outbound};
 use parking_lot::Mutex;
 use reqwest::header::HeaderMap;
 use reqwest::{Client, RequestBuilder, StatusCode};
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::CertificateDer;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
@@ -23,6 +25,14 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 const MAX_RESPONSE_BYTES: usize = 128 << 20;
 /// How long an object's schema is cached.
 const SCHEMA_TTL: Duration = Duration::from_secs(3_600);
+
+/// The system's CA certificates, and those of the node's settings.
+pub static SYSTEM_CERTIFICATES: LazyLock<Vec<CertificateDer<'static>>> = LazyLock::new(|| {
+    let own = Outbound::current().ca.as_deref().unwrap_or_default();
+    let mut all = rustls_native_certs::load_native_certs().certs;
+    all.extend(CertificateDer::pem_slice_iter(own.as_bytes()).flatten());
+    all
+});
 
 /// The reason that a request returned no usable response.
 #[derive(Debug)]

@@ -22,6 +22,10 @@ pub trait Configured: Sized + Send + Sync + 'static {
 
     /// Parses a configuration, returning all errors if it is invalid.
     fn read(config: &Value) -> Result<Self, Vec<String>>;
+    /// Returns the catalog level from which all nodes understand the configuration.
+    fn level(&self) -> u32 {
+        0
+    }
     /// Returns the configuration's violations of the tenant's access policy.
     fn access_violations(&self, _: TenantId, _: &SourceReach) -> Vec<String> {
         Vec::new()
@@ -55,6 +59,10 @@ impl<C: Configured> ConnectorKind for Kind<C> {
 
     fn check(&self, config: &Value) -> Vec<String> {
         C::read(config).err().unwrap_or_default()
+    }
+
+    fn level(&self, config: &Value) -> u32 {
+        C::read(config).map_or(0, |config| config.level())
     }
 
     fn check_access(&self, config: &Value, tenant: TenantId, reach: &SourceReach) -> Vec<String> {

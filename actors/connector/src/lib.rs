@@ -198,7 +198,7 @@ pub enum Fetch {
 }
 
 /// Why a source could not be read.
-#[derive(Debug, thiserror::Error)]
+#[derive(Clone, Debug, thiserror::Error)]
 pub enum SourceError {
     /// A transient error, such as throttling, a lost connection or a missing directory.
     #[error("{message}")]
@@ -244,6 +244,15 @@ impl SourceError {
             "{source} has no API quota and does not support backfills; use `lakewright run \
              start ... --full`"
         ))
+    }
+}
+
+impl From<SourceError> for Error {
+    fn from(e: SourceError) -> Self {
+        match e {
+            SourceError::Retry { message, .. } => Self::new(ErrorCode::Unavailable, message),
+            other => Self::new(ErrorCode::InvalidArgument, other.to_string()),
+        }
     }
 }
 
@@ -338,6 +347,10 @@ pub trait Connector: Send + Sync + 'static {
     /// Releases resources at the source when the connector is deleted.
     async fn release(&self) -> Result<(), SourceError> {
         Ok(())
+    }
+    /// Reads referenced secrets again, and returns whether they may have changed since an instant.
+    async fn has_new_secrets(&self, _since: std::time::Instant) -> bool {
+        false
     }
     /// Returns whether a sample reads a whole stream, and readers support [`ShardReader::recopy`].
     fn can_recopy(&self) -> bool {

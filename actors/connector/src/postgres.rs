@@ -18,7 +18,9 @@ use tokio_postgres::config::{Host, SslMode};
 use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
-use crate::http::is_tls_mismatch;
+use crate::access::ALLOW_PRIVATE;
+use crate::aws::identity::Identity;
+use crate::http::{is_tls_mismatch, SYSTEM_CERTIFICATES};
 use crate::SourceError;
 
 /// Timeout per address, including authentication.
@@ -30,7 +32,7 @@ const KEEPALIVE: Duration = Duration::from_secs(30);
 
 static SYSTEM_ROOTS: LazyLock<Arc<RootCertStore>> = LazyLock::new(|| {
     let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    roots.add_parsable_certificates(SYSTEM_CERTIFICATES.iter().cloned());
     Arc::new(roots)
 });
 
@@ -96,28 +98,35 @@ fn read_roots(pem: &str) -> Result<Arc<RootCertStore>, String> {
     Ok(Arc::new(roots))
 }
 
-/// Connects and authenticates. Dropping the client closes the connection.
+/// Connects and authenticates, with an RDS token if `iam` is set. Dropping the client closes the
+/// connection.
 ///
 /// # Errors
 /// The error is fatal if the host is not allowed or the server rejects the login.
 pub async fn connect(
     config: &Config,
     verify: &Verify,
-    private_allowed: bool,
+    iam: Option<&Identity>,
+    reach: NetworkPolicy,
 ) -> Result<Client, SourceError> {
     // Through a socket, or without a user, a tenant would log in as the node's own account.
-    let ([Host::Tcp(host)], [], Some(_)) =
+    let ([Host::Tcp(host)], [], Some(user)) =
         (config.get_hosts(), config.get_hostaddrs(), config.get_user())
     else {
         let message = "specify a user and exactly one host; sockets and hostaddr are not supported";
         return Err(SourceError::Fatal(message.to_owned()));
     };
-    let reach = if private_allowed { NetworkPolicy::Private } else { NetworkPolicy::Public };
+    let mut config = config.clone();
+    if let Some(identity) = iam {
+        let port = config.get_ports().first().copied().unwrap_or(5432);
+        let token = identity.signer().await?.database_token(host, port, user);
+        // The token is sent as a clear-text password.
+        config
+            .password(token.map_err(|e| SourceError::Fatal(e.message))?)
+            .ssl_mode(SslMode::Require);
+    }
     let tls = tls(verify).map_err(|e| SourceError::Fatal(format!("TLS cannot be set up: {e}")))?;
-    let mut failure = SourceError::Fatal(format!(
-        "{host} is a private address; the node's operator can allow it with \
-         sources.private_endpoints in cluster.toml"
-    ));
+    let mut failure = SourceError::Fatal(format!("{host} is a private address; {ALLOW_PRIVATE}"));
     for address in look_up(host, reach).await? {
         // Connect to the validated address, because a second DNS lookup could return another.
         let mut config = config.clone();
@@ -148,7 +157,7 @@ pub async fn connect(
 async fn look_up(host: &str, reach: NetworkPolicy) -> Result<Vec<IpAddr>, SourceError> {
     let found = tokio::net::lookup_host((host, 0)).await;
     let found = found.map_err(|e| retry(format!("{host}: {e}")))?;
-    Ok(found.map(|a| a.ip()).filter(|ip| reach.has(*ip)).take(MAX_ADDRESSES).collect())
+    Ok(found.map(|a| a.ip()).filter(|ip| reach.has(host, *ip)).take(MAX_ADDRESSES).collect())
 }
 
 /// Creates a retryable error.

@@ -8,6 +8,7 @@ use lakewright_catalog::command::{Command, SettleSink};
 use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::{Alert, Sink};
 use lakewright_catalog::Read as _;
+use lakewright_connector::aws::secrets;
 use lakewright_proto::{Error, Layer};
 use lakewright_query::{OpenIndex, QueryEngine};
 use lakewright_search::index::{Chunk, Index};
@@ -116,6 +117,9 @@ impl Follower {
         services.check_store().await?;
         let index = engine.session(sink.tenant_id, None)?.search_index(&sink.index).await?;
         let (secret, reach) = (secret(services, sink)?, services.reach_of(sink.tenant_id)?);
+        // A failure discards the listing, and may have been caused by a rotated secret.
+        let max_age = self.listed_at.map_or(Duration::ZERO, |_| secrets::MAX_AGE);
+        let secret = secrets::resolve(&secret, sink.tenant_id, &reach, max_age).await?;
         let store = with_timeout(open(sink, &secret, &reach)).await?;
         let (prefix, until) = (prefix(sink), Instant::now() + SLICE);
         while self.listed_at.is_none() {

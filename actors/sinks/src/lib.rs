@@ -26,6 +26,7 @@ pub use follower::Follower;
 
 use lakewright_actors::services::Services;
 use lakewright_connector::access::SourceReach;
+use lakewright_connector::aws::{secrets, IDENTITY_LEVEL};
 
 /// The timeout for one store operation.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -92,7 +93,7 @@ async fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Box<dyn 
     }
     Ok(match sink.kind {
         SinkKind::Pgvector => Box::new(pgvector::Table::open(sink, secret, reach).await?),
-        SinkKind::OpenSearch => Box::new(opensearch::Index::open(sink, secret, reach).await?),
+        SinkKind::OpenSearch => Box::new(opensearch::Index::open(sink, secret, reach)?),
         SinkKind::Pinecone => Box::new(pinecone::Namespace::open(sink, secret, reach).await?),
     })
 }
@@ -124,6 +125,12 @@ fn check_index(services: &Services, sink: &Sink) -> Result<(), Error> {
 pub async fn check(services: &Services, sink: &Sink, secret: &str) -> Result<(), Error> {
     check_index(services, sink)?;
     let reach = &services.reach_of(sink.tenant_id)?;
+    if secrets::is_reference(secret)
+        || (sink.kind == SinkKind::Pgvector && pgvector::uses_iam(secret))
+    {
+        services.catalog.require_level(IDENTITY_LEVEL)?;
+    }
+    let secret = &secrets::resolve(secret, sink.tenant_id, reach, Duration::ZERO).await?;
     let listed =
         async { open(sink, secret, reach).await?.list(&follower::prefix(sink), None).await };
     with_timeout(listed).await.map(drop).map_err(|e| invalid(e.message))

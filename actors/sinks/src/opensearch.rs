@@ -3,7 +3,8 @@
 use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
-use lakewright_connector::aws::signing::Signer;
+use lakewright_connector::aws::identity::Identity;
+use lakewright_connector::aws::Access;
 use lakewright_proto::{Error, ErrorCode};
 use reqwest::Method;
 use serde_json::{json, Value};
@@ -23,11 +24,11 @@ pub struct Index {
 enum Auth {
     None,
     Password(String),
-    Aws(Signer),
+    Aws(Box<Identity>),
 }
 
 impl Index {
-    pub async fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Self, Error> {
+    pub fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Self, Error> {
         if sink.url.contains(".aoss.") {
             return Err(invalid(
                 "url: OpenSearch Serverless is not supported, because sinks need the refresh API; \
@@ -38,7 +39,8 @@ impl Index {
         let auth = if !endpoint.user.is_empty() {
             Auth::Password(secret.to_owned())
         } else if secret.trim_start().starts_with('{') {
-            Auth::Aws(Box::pin(Signer::from_secret(secret, sink.tenant_id, reach)).await?)
+            let access = Access::from_secret(secret, sink.tenant_id, reach)?;
+            Auth::Aws(Box::new(Identity::new(access, reach.network())))
         } else {
             Auth::None
         };
@@ -50,7 +52,11 @@ impl Index {
         let request = match &self.auth {
             Auth::None => request,
             Auth::Password(password) => request.basic_auth(&self.endpoint.user, Some(password)),
-            Auth::Aws(signer) => signer.sign("es", request)?,
+            Auth::Aws(identity) => identity
+                .signer()
+                .await
+                .map_err(|e| unavailable(e.to_string()))?
+                .sign("es", request)?,
         };
         call(request).await
     }

@@ -3,6 +3,8 @@
 use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
+use lakewright_connector::aws::identity::Identity;
+use lakewright_connector::aws::{Access, SETTINGS};
 use lakewright_connector::postgres::{connect, describe, parse_url};
 use lakewright_proto::Error;
 use tokio_postgres::Client;
@@ -24,13 +26,21 @@ fn postgres_error(e: tokio_postgres::Error) -> Error {
     unavailable(format!("PostgreSQL: {}", describe(&e)))
 }
 
+/// Returns whether a secret holds AWS settings instead of a password.
+pub fn uses_iam(secret: &str) -> bool {
+    let settings: serde_json::Value = serde_json::from_str(secret).unwrap_or_default();
+    SETTINGS.iter().any(|key| settings.get(*key).is_some())
+}
+
 impl Table {
-    pub async fn open(sink: &Sink, password: &str, reach: &SourceReach) -> Result<Self, Error> {
+    pub async fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Self, Error> {
         let (mut config, verify) = parse_url(&sink.url, None).map_err(invalid)?;
         if config.get_password().is_some() {
             return Err(password_in_url());
         }
-        let client = connect(config.password(password), &verify, reach.private_endpoints).await;
+        let access = uses_iam(secret).then(|| Access::from_secret(secret, sink.tenant_id, reach));
+        let iam = access.transpose()?.map(|access| Identity::new(access, reach.network()));
+        let client = connect(config.password(secret), &verify, iam.as_ref(), reach.network()).await;
         let name = format!("\"{}\"", sink.target.replace('.', "\".\""));
         Ok(Self { client: client.map_err(|e| unavailable(e.to_string()))?, name })
     }

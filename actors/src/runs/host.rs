@@ -23,6 +23,7 @@ use super::live_keys::LiveKeys;
 const LEDGER_LEVEL: u32 = 13;
 
 /// Gives a source access to the catalog and object store.
+#[derive(Clone)]
 pub struct NodeHost {
     /// The owning tenant.
     pub tenant: TenantId,

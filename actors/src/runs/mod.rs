@@ -1,5 +1,6 @@
 //! Starts runs by listing the source's shards, and raises alerts for failed runs.
 
+mod current;
 pub mod host;
 pub(crate) mod live_keys;
 mod offloaded;

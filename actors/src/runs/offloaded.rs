@@ -2,9 +2,11 @@
 
 use std::future::Future;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
+use lakewright_connector::aws::secrets::MAX_AGE;
 use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceShard,
     StreamInfo,
@@ -12,27 +14,49 @@ use lakewright_connector::{
 use lakewright_proto::{SourcePosition, TenantId};
 use tokio_util::task::AbortOnDropHandle;
 
+use super::current::CurrentSource;
 use crate::runtime::workers::Workers;
 
 /// A source whose calls run on the worker pool.
 pub struct OffloadedSource {
-    source: Arc<dyn Connector>,
+    source: CurrentSource,
     workers: Workers,
     tenant: TenantId,
 }
 
 impl OffloadedSource {
     /// Wraps a tenant's source.
-    pub fn new(source: Arc<dyn Connector>, workers: Workers, tenant: TenantId) -> Self {
+    pub fn new(source: CurrentSource, workers: Workers, tenant: TenantId) -> Self {
         Self { source, workers, tenant }
     }
 
-    async fn call<T, F>(&self, call: impl FnOnce(Arc<dyn Connector>) -> F) -> Result<T, SourceError>
+    /// Makes a call, and repeats it once if it failed with a secret that has since been rotated.
+    async fn call<T, F>(
+        &self,
+        call: impl FnOnce(Arc<dyn Connector>) -> F + Clone,
+    ) -> Result<T, SourceError>
     where
         T: Send + 'static,
         F: Future<Output = Result<T, SourceError>> + Send + 'static,
     {
-        let future = self.workers.clone().of_tenant(self.tenant, call(Arc::clone(&self.source)));
+        let (source, started) = (self.source.get(MAX_AGE).await?, Instant::now());
+        let first = call.clone()(source);
+        let error = match self.run(first).await {
+            Err(e @ (SourceError::Fatal(_) | SourceError::Persistent(_))) => e,
+            other => return other,
+        };
+        if !self.source.has_new_secrets(started).await {
+            return Err(error);
+        }
+        let source = self.source.get(Duration::ZERO).await?;
+        self.run(call(source)).await
+    }
+
+    async fn run<T: Send + 'static>(
+        &self,
+        call: impl Future<Output = Result<T, SourceError>> + Send + 'static,
+    ) -> Result<T, SourceError> {
+        let future = self.workers.clone().of_tenant(self.tenant, call);
         let request = AbortOnDropHandle::new(self.workers.spawn(future));
         request.await.unwrap_or_else(|e| {
             Err(SourceError::Fatal(format!("internal error in the connector: {e}")))
@@ -43,7 +67,8 @@ impl OffloadedSource {
 #[async_trait]
 impl Connector for OffloadedSource {
     async fn test(&self) -> Result<String, SourceError> {
-        self.call(|source| async move { source.test().await }).await
+        let source = self.source.get(Duration::ZERO).await?;
+        self.run(async move { source.test().await }).await
     }
 
     async fn discover(&self) -> Result<Vec<StreamInfo>, SourceError> {
@@ -87,15 +112,19 @@ impl Connector for OffloadedSource {
         self.call(|source| async move { source.release().await }).await
     }
 
+    async fn has_new_secrets(&self, since: Instant) -> bool {
+        self.source.has_new_secrets(since).await
+    }
+
     fn can_recopy(&self) -> bool {
-        self.source.can_recopy()
+        self.source.last().is_some_and(|source| source.can_recopy())
     }
 
     fn streams_share_fate(&self) -> bool {
-        self.source.streams_share_fate()
+        self.source.last().is_none_or(|source| source.streams_share_fate())
     }
 
     fn classifies_errors(&self) -> bool {
-        self.source.classifies_errors()
+        self.source.last().is_none_or(|source| source.classifies_errors())
     }
 }

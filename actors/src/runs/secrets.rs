@@ -7,6 +7,7 @@ use lakewright_catalog::command::{Command, Reseal, SwapSecret};
 use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::{Connector, SealedSecret};
 use lakewright_catalog::{Catalog, Read as _};
+use lakewright_connector::aws::secrets::{is_reference, Fields};
 use lakewright_connector::host::SecretStore;
 use lakewright_connector::SourceError;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
@@ -14,24 +15,33 @@ use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
 use crate::services::{SecretOpener, Services};
 
 /// The secrets of one version of a connector.
+#[derive(Clone)]
 pub struct CatalogSecrets {
     catalog: Catalog,
     keys: Arc<dyn SecretOpener>,
     tenant: TenantId,
     connector: ConnectorId,
     version: u64,
+    /// The values of the secrets that are stored as references.
+    resolved: Fields,
 }
 
 impl CatalogSecrets {
     /// Returns the store of the source that is built from `record`.
-    pub fn of(services: &Services, record: &Connector) -> Arc<dyn SecretStore> {
-        Arc::new(Self {
+    pub fn of(services: &Services, record: &Connector) -> Self {
+        Self {
             catalog: services.catalog.clone(),
             keys: Arc::clone(&services.secrets),
             tenant: record.tenant_id,
             connector: record.id,
             version: record.version,
-        })
+            resolved: Fields::new(),
+        }
+    }
+
+    /// Returns a store that reads `values` in place of references.
+    pub fn resolving(&self, values: &Fields) -> Arc<dyn SecretStore> {
+        Arc::new(Self { resolved: values.clone(), ..self.clone() })
     }
 
     fn stored(&self, field: &str) -> Result<Option<(SealedSecret, String)>, Error> {
@@ -43,7 +53,8 @@ impl CatalogSecrets {
             return Err(Error::new(ErrorCode::Conflict, "the connector was updated"));
         }
         let text = self.keys.open(self.tenant, self.connector, field, &sealed)?;
-        Ok(Some((sealed, text)))
+        let value = self.resolved.get(field).filter(|_| is_reference(&text)).cloned();
+        Ok(Some((sealed, value.unwrap_or(text))))
     }
 
     async fn try_swap(
@@ -55,6 +66,10 @@ impl CatalogSecrets {
         let (old, text) = self.stored(field)?.unzip();
         if text.as_deref() != expected {
             return Ok(false);
+        }
+        // Only a value that the vendor has rotated replaces a reference.
+        if new == expected && self.resolved.contains_key(field) {
+            return Ok(true);
         }
         let version = old.as_ref().map_or(0, |old| old.version);
         let new = new.map(|new| self.keys.seal(self.tenant, self.connector, field, version, new));

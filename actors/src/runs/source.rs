@@ -8,6 +8,7 @@ use lakewright_catalog::Read as _;
 use lakewright_connector::{Connector, ConnectorKind};
 use lakewright_proto::{Error, ErrorCode};
 
+use crate::runs::current::{CurrentSource, Recipe};
 use crate::runs::host::NodeHost;
 use crate::runs::offloaded::OffloadedSource;
 use crate::runs::secrets::CatalogSecrets;
@@ -49,17 +50,12 @@ pub fn configuration(services: &Services, record: &Record) -> Result<serde_json:
 pub fn build_source(services: &Services, record: &Record) -> Result<Arc<dyn Connector>, Error> {
     let (kind, config) = (kind_of(services, record)?, configuration(services, record)?);
     let reach = Arc::new(services.reach_of(record.tenant_id)?);
-    let refused = kind.check_access(&config, record.tenant_id, &reach);
-    if !refused.is_empty() {
-        return Err(Error::new(
-            ErrorCode::PermissionDenied,
-            format!("connector {:?}: {}", record.name, refused.join("; ")),
-        ));
-    }
     let (catalog, store) = (services.catalog.clone(), services.store.clone());
     let (tenant, share) = (record.tenant_id, services.work.shares().of(record.tenant_id));
-    let secrets = Some(CatalogSecrets::of(services, record));
-    let host = NodeHost { tenant, connector: record.id, catalog, store, reach, share, secrets };
-    let source = Arc::from(kind.build(&config, Arc::new(host))?);
+    let host =
+        NodeHost { tenant, connector: record.id, catalog, store, reach, share, secrets: None };
+    let (name, secrets) = (record.name.clone(), CatalogSecrets::of(services, record));
+    let source =
+        CurrentSource::new(Recipe { name, kind: Arc::clone(kind), config, host, secrets })?;
     Ok(Arc::new(OffloadedSource::new(source, services.work.clone(), record.tenant_id)))
 }

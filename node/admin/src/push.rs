@@ -15,6 +15,7 @@ use hmac::{Hmac, Mac as _};
 use lakewright_actors::runs::source::configuration;
 use lakewright_api::cluster::PushedRequest;
 use lakewright_catalog::records::{Connector, Status};
+use lakewright_connector::aws::secrets;
 use lakewright_connector::config_error;
 use lakewright_connector::inbox::{
     Arrivals, Inbox, Request as StoredRequest, REQUEST_FORMAT_LEVEL,
@@ -59,6 +60,10 @@ fn is_current((at, requests, bytes): &Count) -> bool {
     let is_small = *requests < MAX_BACKLOG.0 / 100 && *bytes < MAX_BACKLOG.1 / 100;
     at.elapsed() < if is_small { SMALL_BACKLOG_TTL } else { BACKLOG_TTL }
 }
+
+/// The minimum interval at which wrong signatures cause a referenced secret to be read again.
+const ROTATION_CHECK: Duration = Duration::from_secs(5);
+const UNREADABLE_SECRET: &str = "the signature cannot be checked now; try again";
 
 /// Handles HTTP push requests.
 #[derive(Clone)]
@@ -166,7 +171,7 @@ impl PushEndpoint {
     }
 
     /// Verifies a request's signature and returns the target connector.
-    fn authorize_signature(
+    async fn authorize_signature(
         &self,
         headers: &HeaderMap,
         (tenant, name): (&str, &str),
@@ -177,12 +182,18 @@ impl PushEndpoint {
         let connector = self.admin.connector(tenant.id, name)?;
         let config = self.config(&connector)?;
         let signature = text(headers, &config.signature_header).unwrap_or_default();
-        match &config.secret {
-            Some(secret) if connector.kind == KIND && is_signed(secret, signature, body) => {
-                Ok((config, connector))
+        let secret = config.secret.as_deref().filter(|_| connector.kind == KIND);
+        let secret = secret.ok_or_else(unauthenticated)?;
+        let reach = self.admin.services().reach_of(tenant.id)?;
+        for max_age in [secrets::MAX_AGE, ROTATION_CHECK] {
+            let secret = secrets::resolve(secret, tenant.id, &reach, max_age).await;
+            let secret =
+                secret.map_err(|_| Error::new(ErrorCode::Unavailable, UNREADABLE_SECRET))?;
+            if !secret.is_empty() && is_signed(&secret, signature, body) {
+                return Ok((config, connector));
             }
-            _ => Err(unauthenticated()),
         }
+        Err(unauthenticated())
     }
 
     fn config(&self, connector: &Connector) -> Result<Config, Error> {
@@ -227,10 +238,15 @@ impl PushEndpoint {
         let body = read(body).await?;
         let (config, connector) = match connector {
             Some(connector) => (self.config(&connector)?, connector),
-            // Always return the same error, so unauthenticated callers cannot discover connectors.
-            None => self
-                .authorize_signature(&parts.headers, to, &body)
-                .map_err(|_| unauthenticated())?,
+            // Return one error, so unauthenticated callers cannot discover connectors. An outage
+            // is the exception, because senders do not repeat a rejected request.
+            None => self.authorize_signature(&parts.headers, to, &body).await.map_err(|e| {
+                if e.code == ErrorCode::Unavailable {
+                    e
+                } else {
+                    unauthenticated()
+                }
+            })?,
         };
         let encoding = text(&parts.headers, header::CONTENT_ENCODING.as_str());
         let body = tokio::task::block_in_place(|| decompress(body, encoding))?;

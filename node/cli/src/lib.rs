@@ -147,9 +147,11 @@ fn completions(out: &output::Output, shell: clap_complete::Shell) -> Result<(), 
     out.bytes(&script)
 }
 
-/// Loads the configuration from the file, environment and flags.
+/// Loads the configuration from the file, environment and flags, and applies its network settings.
 fn load_config(args: &ConfigArgs) -> Result<Config, Error> {
-    Ok(config::load(&args.sources())?)
+    let config = config::load(&args.sources())?;
+    config.outbound()?.install();
+    Ok(config)
 }
 
 #[cfg(test)]

@@ -83,7 +83,14 @@ fn source_reach(config: &Config, cluster: ClusterId) -> SourceReach {
         own: std::iter::once(config.node.data_dir.clone()).chain(lake).collect(),
         lake: OwnBucket::of(&store_config(config), cluster),
         own_credentials: config.sources.own_credentials,
-        private_endpoints: config.sources.private_endpoints,
+        own_roles: config
+            .iceberg_rest
+            .role_arn
+            .iter()
+            .cloned()
+            .chain(std::env::var("AWS_ROLE_ARN").ok())
+            .collect(),
+        addresses: network_policy(config.sources.private_endpoints),
         taps: config.sources.taps.clone(),
         record_bytes: config.ingest.max_record_bytes.as_usize(),
     }
@@ -91,7 +98,11 @@ fn source_reach(config: &Config, cluster: ClusterId) -> SourceReach {
 
 /// Returns the address restrictions for webhooks.
 pub fn reach(config: &Config) -> NetworkPolicy {
-    if config.webhooks.allow_private {
+    network_policy(config.webhooks.allow_private)
+}
+
+fn network_policy(allows_private: bool) -> NetworkPolicy {
+    if allows_private {
         NetworkPolicy::Private
     } else {
         NetworkPolicy::Public
@@ -161,6 +172,7 @@ pub fn store_config(config: &Config) -> StoreConfig {
         allow_http: s.allow_http,
         virtual_hosted: s.virtual_hosted,
         checksums: s.checksums,
+        kms_key_id: s.kms_key_id.clone(),
         ..defaults
     }
 }

@@ -13,6 +13,7 @@ use lakewright_server::config::Config;
 use lakewright_server::options::store_config;
 use lakewright_storage::cache::Cache;
 use lakewright_storage::clock::cluster_us;
+use lakewright_storage::network::NetworkPolicy;
 use lakewright_storage::object::bucket::address::Address;
 use lakewright_storage::object::bucket::s3;
 use lakewright_storage::object::StoreUrl;
@@ -133,6 +134,7 @@ impl ReaderRole {
             .behavior_version(BehaviorVersion::latest())
             .region(Region::new(self.region.clone()))
             .credentials_provider(own)
+            .http_client(NetworkPolicy::Private.aws_client())
             .retry_config(RetryConfig::standard())
             .timeout_config(TimeoutConfig::builder().operation_timeout(TIMEOUT).build());
         config.set_endpoint_url(self.sts_endpoint.clone());

@@ -2,12 +2,26 @@
 
 use std::fmt;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_proto::{Error, ErrorCode};
+use object_store::aws::AwsCredentialProvider;
 use serde::{Deserialize, Serialize};
 
 use crate::network::NetworkPolicy;
+
+/// Credentials that are renewed, such as those of an assumed role.
+#[derive(Clone)]
+pub struct StoreIdentity(pub AwsCredentialProvider);
+
+impl PartialEq for StoreIdentity {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Eq for StoreIdentity {}
 
 /// The object store's settings. Unknown keys are refused.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,6 +37,11 @@ pub struct StoreConfig {
     pub access_key_id: Option<String>,
     /// S3 only: the secret of `access_key_id`. Never printed.
     pub secret_access_key: Option<String>,
+    /// S3 only: replaces the keys. Set by the caller, never by the configuration.
+    #[serde(skip)]
+    pub identity: Option<StoreIdentity>,
+    /// S3 only: the KMS key that encrypts new objects.
+    pub kms_key_id: Option<String>,
     /// S3 only: permit an `http://` endpoint.
     pub allow_http: bool,
     /// S3 only: use virtual-hosted requests. `endpoint` may include or omit the bucket name.
@@ -48,6 +67,8 @@ impl Default for StoreConfig {
             region: "us-east-1".to_owned(),
             access_key_id: None,
             secret_access_key: None,
+            identity: None,
+            kms_key_id: None,
             allow_http: false,
             virtual_hosted: false,
             checksums: true,
@@ -187,7 +208,7 @@ impl StoreConfig {
     /// Returns whether the network policy must be enforced. Default AWS endpoints are exempt
     /// because they can have private addresses in a VPC.
     pub(super) fn is_confined(&self) -> bool {
-        self.reach == NetworkPolicy::Public && self.endpoint.is_some()
+        self.reach != NetworkPolicy::Private && self.endpoint.is_some()
     }
 
     pub(crate) fn connect_timeout(&self) -> Duration {

@@ -22,7 +22,7 @@ mod store;
 mod tests;
 
 pub use bucket::own::OwnBucket;
-pub use config::{StoreConfig, StoreUrl};
+pub use config::{StoreConfig, StoreIdentity, StoreUrl};
 pub use fault::FaultStore;
 pub use marker::ClusterMarker;
 pub use object_store::ObjectMeta;

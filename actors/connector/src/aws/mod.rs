@@ -2,6 +2,8 @@
 //! lookup.
 
 pub mod clock;
+pub mod identity;
+pub mod secrets;
 pub mod signing;
 
 use std::sync::Arc;
@@ -18,7 +20,7 @@ use aws_sdk_sts::config::{
 use aws_sdk_sts::error::{BoxError, ProvideErrorMetadata, SdkError};
 use aws_sdk_sts::operation::assume_role::AssumeRoleError;
 use bytes::Bytes;
-use lakewright_proto::TenantId;
+use lakewright_proto::{invalid, Error, TenantId};
 use lakewright_storage::network::NetworkPolicy;
 use parking_lot::Mutex;
 use reqwest::Url;
@@ -42,8 +44,11 @@ const NO_CREDENTIALS: &str =
 /// Settings whose values are secrets.
 pub const SECRETS: &[&str] = &["secret_access_key", "session_token", "external_id"];
 
+/// The catalog level from which all nodes support secret references, and roles for S3 and RDS.
+pub const IDENTITY_LEVEL: u32 = 16;
+
 /// The settings of [`Access`].
-const SETTINGS: [&str; 8] = [
+pub const SETTINGS: [&str; 8] = [
     "region",
     "endpoint_url",
     "sts_endpoint_url",
@@ -116,6 +121,29 @@ impl Access {
         }
     }
 
+    /// Parses and checks the AWS settings that a sink keeps as JSON in its secret.
+    pub fn from_secret(secret: &str, tenant: TenantId, reach: &SourceReach) -> Result<Self, Error> {
+        // The parser's message could quote the secret.
+        let mut settings: Map<String, Value> = serde_json::from_str(secret)
+            .map_err(|_| invalid("secret: AWS settings must be a JSON object"))?;
+        let mut errors = Vec::new();
+        let access = Self::take_regional(&mut settings, &mut errors);
+        errors.extend(settings.keys().map(|key| format!("{key}: unknown setting")));
+        errors.extend(access.check_access(tenant, reach, false));
+        match errors.is_empty() {
+            true => Ok(access),
+            false => Err(invalid(format!("secret: {}", errors.join("; ")))),
+        }
+    }
+
+    /// Like [`Self::take`], without a default region.
+    pub fn take_regional(config: &mut Map<String, Value>, errors: &mut Vec<String>) -> Self {
+        if !config.contains_key("region") {
+            errors.push("region: required, because it is part of the signature".to_owned());
+        }
+        Self::take(config, errors)
+    }
+
     /// Returns access policy violations. Set `calls_sts` if STS is called even without a role.
     pub fn check_access(
         &self,
@@ -137,7 +165,8 @@ impl Access {
             (Some(_), _) => {}
             (None, None) => out.extend(reach.check_credentials("access_key_id")),
             // The node assumes the role, so the external ID must prove that the tenant owns it.
-            (None, Some((_, id))) => {
+            (None, Some((role, id))) => {
+                out.extend(reach.check_role(role));
                 let wanted = external_id(tenant);
                 if id.as_deref() != Some(&wanted) {
                     out.push(format!(
@@ -155,6 +184,8 @@ impl Access {
     pub async fn sdk_config(&self, network: NetworkPolicy) -> SdkConfig {
         let mut loader = aws_config::defaults(BehaviorVersion::latest())
             .region(Region::new(self.region.clone()))
+            // AWS's own endpoints can have private addresses in a VPC.
+            .http_client(NetworkPolicy::Private.aws_client())
             .retry_config(RetryConfig::disabled())
             .timeout_config(
                 TimeoutConfig::builder()
@@ -254,11 +285,15 @@ pub fn is_persistent<E>(e: &SdkError<E>) -> bool
 where
     E: ProvideErrorMetadata + std::error::Error + 'static,
 {
-    let first: &(dyn std::error::Error + 'static) = e;
-    let role = std::iter::successors(Some(first), |e| e.source())
-        .find_map(|cause| cause.downcast_ref::<SdkError<AssumeRoleError>>());
-    let is_rejected = is_rejection(e) || role.is_some_and(is_rejection);
+    let is_rejected = is_rejection(e) || role_error(e).is_some_and(is_rejection);
     is_rejected && !clock::is_skew_error(&causes(e)) || crate::http::is_tls_mismatch(e)
+}
+
+/// Finds a failed `AssumeRole` call among an error's causes.
+fn role_error<'a>(
+    e: &'a (dyn std::error::Error + 'static),
+) -> Option<&'a SdkError<AssumeRoleError>> {
+    std::iter::successors(Some(e), |e| e.source()).find_map(|cause| cause.downcast_ref())
 }
 
 /// An unparsed response.

@@ -1,25 +1,24 @@
 //! AWS Signature Version 4 for the services that are called without an SDK.
 
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
-use aws_credential_types::provider::ProvideCredentials as _;
 use aws_credential_types::Credentials;
 use aws_sigv4::http_request::{
-    sign, PayloadChecksumKind, SignableBody, SignableRequest, SigningSettings,
+    sign, PayloadChecksumKind, SignableBody, SignableRequest, SignatureLocation,
+    SigningInstructions, SigningSettings,
 };
 use aws_sigv4::sign::v4;
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode};
 use object_store::aws::AwsCredential;
-use reqwest::RequestBuilder;
-use serde_json::{Map, Value};
+use reqwest::{Method, Request, RequestBuilder, Url};
 
-use super::Access;
-use crate::access::SourceReach;
+/// The lifetime of an RDS authentication token.
+const TOKEN_LIFETIME: Duration = Duration::from_secs(900);
 
 /// Signs requests. Its credentials are not renewed, so it must be short-lived.
 pub struct Signer {
-    credentials: Credentials,
-    region: String,
+    pub(super) credentials: Credentials,
+    pub(super) region: String,
 }
 
 impl Signer {
@@ -30,38 +29,40 @@ impl Signer {
         Self { credentials, region: region.to_owned() }
     }
 
-    /// Resolves the credentials of a secret that holds a connector's AWS settings as JSON.
-    pub async fn from_secret(
-        secret: &str,
-        tenant: TenantId,
-        reach: &SourceReach,
-    ) -> Result<Self, Error> {
-        // The parser's message could quote the secret.
-        let mut settings: Map<String, Value> = serde_json::from_str(secret)
-            .map_err(|_| invalid("secret: AWS settings must be a JSON object"))?;
-        let mut errors = Vec::new();
-        if !settings.contains_key("region") {
-            errors.push("region: required, because it is part of the signature".to_owned());
+    /// Returns the password for IAM authentication to an RDS database.
+    pub fn database_token(&self, host: &str, port: u16, user: &str) -> Result<String, Error> {
+        let query = [("Action", "connect"), ("DBUser", user)];
+        let mut url = Url::parse_with_params(&format!("https://{host}:{port}/"), query)
+            .map_err(|e| failed(&e))?;
+        let mut settings = SigningSettings::default();
+        settings.signature_location = SignatureLocation::QueryParams;
+        settings.expires_in = Some(TOKEN_LIFETIME);
+        let signed =
+            self.instructions("rds-db", &Request::new(Method::GET, url.clone()), settings)?;
+        for (name, value) in signed.params() {
+            url.query_pairs_mut().append_pair(name, value);
         }
-        let access = Access::take(&mut settings, &mut errors);
-        errors.extend(settings.keys().map(|key| format!("{key}: unknown setting")));
-        errors.extend(access.check_access(tenant, reach, false));
-        if !errors.is_empty() {
-            return Err(invalid(format!("secret: {}", errors.join("; "))));
-        }
-        let provider = access.sdk_config(reach.network()).await.credentials_provider();
-        let provider = provider.ok_or_else(|| invalid("secret: no AWS credentials"))?;
-        let credentials = provider.provide_credentials().await.map_err(|e| failed(&e))?;
-        Ok(Self { credentials, region: access.region })
+        Ok(url.as_str().trim_start_matches("https://").replace('+', "%20"))
     }
 
     /// Adds the signature headers to a complete request.
     pub fn sign(&self, service: &str, request: RequestBuilder) -> Result<RequestBuilder, Error> {
         let (client, request) = request.build_split();
         let request = request.map_err(|e| failed(&e))?;
-        let identity = self.credentials.clone().into();
         let mut settings = SigningSettings::default();
         settings.payload_checksum_kind = PayloadChecksumKind::XAmzSha256;
+        let signed = self.instructions(service, &request, settings)?;
+        let request = RequestBuilder::from_parts(client, request);
+        Ok(signed.headers().fold(request, |r, (name, value)| r.header(name, value)))
+    }
+
+    fn instructions(
+        &self,
+        service: &str,
+        request: &Request,
+        settings: SigningSettings,
+    ) -> Result<SigningInstructions, Error> {
+        let identity = self.credentials.clone().into();
         let params = v4::SigningParams::builder()
             .identity(&identity)
             .region(&self.region)
@@ -79,8 +80,7 @@ impl Signer {
         let signed = SignableRequest::new(method, url, headers, SignableBody::Bytes(body))
             .and_then(|signable| sign(signable, &params.into()))
             .map_err(|e| failed(&e))?;
-        let request = RequestBuilder::from_parts(client, request);
-        Ok(signed.output().headers().fold(request, |r, (name, value)| r.header(name, value)))
+        Ok(signed.into_parts().0)
     }
 }
 

@@ -151,12 +151,9 @@ impl LineageJob {
             .map_err(|e| e.message)?;
         let events = self.events(tenant, queued).boxed().await.map_err(|e| e.message)?;
         let mut outcome = Ok(events.len());
+        let sender = self.sender.of_tenant(&self.services, tenant).map_err(|e| e.message)?;
         for event in events {
-            match self
-                .sender
-                .send_json(&webhook.url, &api_key, event.to_string(), cluster_us())
-                .await
-            {
+            match sender.send_json(&webhook.url, &api_key, event.to_string(), cluster_us()).await {
                 Err(e) if e.is_invalid => outcome = Err(e),
                 sent => sent?,
             }

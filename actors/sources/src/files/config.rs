@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use encoding_rs::Encoding;
-use lakewright_connector::access::SourceReach;
+use lakewright_connector::aws;
 use lakewright_connector::names::{is_stream_name, is_stream_of, is_upload_name, stream_name};
-use lakewright_storage::object::{StoreConfig, StoreUrl};
+use lakewright_storage::object::StoreUrl;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -104,6 +104,14 @@ pub struct FilesConfig {
     pub access_key_id: Option<String>,
     /// The secret for `access_key_id`. Stored encrypted.
     pub secret_access_key: Option<String>,
+    /// The session token of temporary keys. Stored encrypted.
+    pub session_token: Option<String>,
+    /// The role to assume.
+    pub role_arn: Option<String>,
+    /// The role's external ID. Stored encrypted.
+    pub external_id: Option<String>,
+    /// A custom STS endpoint.
+    pub sts_endpoint_url: Option<String>,
     /// Permit an `http://` endpoint.
     pub allow_http: bool,
     /// Put the bucket's name into the host name.
@@ -170,6 +178,10 @@ impl Default for FilesConfig {
             region: "us-east-1".to_owned(),
             access_key_id: None,
             secret_access_key: None,
+            session_token: None,
+            role_arn: None,
+            external_id: None,
+            sts_endpoint_url: None,
             allow_http: false,
             virtual_hosted: false,
             pattern: None,
@@ -220,6 +232,10 @@ const KEYS: &[&str] = &[
     "region",
     "access_key_id",
     "secret_access_key",
+    "session_token",
+    "role_arn",
+    "external_id",
+    "sts_endpoint_url",
     "allow_http",
     "virtual_hosted",
     "pattern",
@@ -267,7 +283,7 @@ impl FilesConfig {
             let one = Value::Object([(k.clone(), v.clone())].into_iter().collect());
             if let Err(e) = serde_json::from_value::<Self>(one) {
                 // Do not echo the value, which may be a credential.
-                let secret = matches!(k.as_str(), "access_key_id" | "secret_access_key");
+                let secret = k == "access_key_id" || aws::SECRETS.contains(&k.as_str());
                 errors.push(if secret {
                     format!("{k}: must be a string")
                 } else {
@@ -291,40 +307,6 @@ impl FilesConfig {
         }
     }
 
-    /// Returns the configuration's access policy violations.
-    pub fn check_access(&self, reach: &SourceReach) -> Vec<String> {
-        let mut errors: Vec<String> = match StoreUrl::parse(&self.url) {
-            // Uploads always belong to the tenant.
-            _ if self.upload().is_some() => Vec::new(),
-            Ok(StoreUrl::Local(path)) => reach.check_path(&path).into_iter().collect(),
-            Err(why) => vec![why.to_string()],
-            Ok(StoreUrl::S3 { .. }) => {
-                let credentials = self
-                    .access_key_id
-                    .is_none()
-                    .then(|| reach.check_credentials("access_key_id"))
-                    .flatten();
-                let endpoint = match &self.endpoint {
-                    Some(endpoint) => reach.check_endpoint("endpoint", endpoint),
-                    None => SourceReach::check_region(&self.region),
-                };
-                credentials
-                    .into_iter()
-                    .chain(endpoint)
-                    .chain(reach.check_bucket(&self.store()))
-                    .collect()
-            }
-        };
-        if self.max_record_bytes > reach.record_bytes {
-            errors.push(format!(
-                "max_record_bytes: {} exceeds the node's limit; set it to {} or less, or \
-                 raise ingest.max_record_bytes on the nodes",
-                self.max_record_bytes, reach.record_bytes
-            ));
-        }
-        errors
-    }
-
     fn validate(&self) -> Vec<String> {
         let mut errors = match self.upload() {
             Some(name) if !is_upload_name(name) => {
@@ -335,6 +317,7 @@ impl FilesConfig {
             Some(_) => Vec::new(),
             None => self.store().check(),
         };
+        self.temporary_access(&mut errors);
         if let Some(Err(why)) = self.pattern.as_deref().map(glob::compile) {
             errors.push(format!("pattern: {why}"));
         }
@@ -398,20 +381,6 @@ impl FilesConfig {
             );
         }
         errors
-    }
-
-    /// Returns the object store settings.
-    pub fn store(&self) -> StoreConfig {
-        StoreConfig {
-            url: self.url.clone(),
-            endpoint: self.endpoint.clone(),
-            region: self.region.clone(),
-            access_key_id: self.access_key_id.clone(),
-            secret_access_key: self.secret_access_key.clone(),
-            allow_http: self.allow_http,
-            virtual_hosted: self.virtual_hosted,
-            ..StoreConfig::default()
-        }
     }
 
     /// Returns the name in an `upload:` URL.

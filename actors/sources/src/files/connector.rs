@@ -7,11 +7,13 @@ use std::time::Duration;
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
+use lakewright_connector::aws::{self, IDENTITY_LEVEL};
 use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 
 use super::config::{FilesConfig, Mode};
@@ -27,13 +29,17 @@ use super::source::SourceFile;
 /// The catalog level from which all nodes add partition columns.
 const PARTITIONS_LEVEL: u32 = 13;
 /// The settings that nodes below a catalog level reject.
-const SETTING_LEVELS: [(&str, u32); 6] = [
+const SETTING_LEVELS: [(&str, u32); 10] = [
     ("/csv/quotes", 13),
     ("/leading_zeros", 13),
     ("/read_copies", 13),
     ("/keep_rewritten", 13),
     ("/folders", PARTITIONS_LEVEL),
     ("/binary_hex", 14),
+    ("/session_token", IDENTITY_LEVEL),
+    ("/role_arn", IDENTITY_LEVEL),
+    ("/external_id", IDENTITY_LEVEL),
+    ("/sts_endpoint_url", IDENTITY_LEVEL),
 ];
 
 /// Builds `files` connectors.
@@ -54,12 +60,12 @@ impl ConnectorKind for FilesKind {
         used.map(|(_, level)| *level).max().unwrap_or(0)
     }
 
-    fn check_access(&self, config: &Value, _: TenantId, reach: &SourceReach) -> Vec<String> {
-        FilesConfig::parse(config).map_or_else(|errors| errors, |c| c.check_access(reach))
+    fn check_access(&self, config: &Value, tenant: TenantId, reach: &SourceReach) -> Vec<String> {
+        FilesConfig::parse(config).map_or_else(|errors| errors, |c| c.check_access(tenant, reach))
     }
 
     fn secret_keys(&self) -> &'static [&'static str] {
-        &["secret_access_key"]
+        aws::SECRETS
     }
 
     fn build(
@@ -69,7 +75,11 @@ impl ConnectorKind for FilesKind {
     ) -> Result<Box<dyn Connector>, Error> {
         let config =
             FilesConfig::parse(config).map_err(|errors| config_error(self.name(), &errors))?;
-        Ok(Box::new(FilesConnector { config: Arc::new(config), host }))
+        Ok(Box::new(FilesConnector {
+            store: config.tenant_store(host.reach()),
+            config: Arc::new(config),
+            host,
+        }))
     }
 }
 
@@ -93,6 +103,8 @@ impl ShardReader for IdleReader {
 
 struct FilesConnector {
     config: Arc<FilesConfig>,
+    /// Shared by all listings, so that they use one role session.
+    store: StoreConfig,
     host: Arc<dyn SourceHost>,
 }
 
@@ -109,7 +121,8 @@ struct Sum {
 impl FilesConnector {
     fn listing(&self) -> Result<Listing, SourceError> {
         let uploads = self.config.upload().map(|name| self.host.uploads(name)).transpose()?;
-        Ok(Listing::open(&self.config, self.host.reach(), uploads)?.sharing(self.host.share()))
+        Ok(Listing::open(&self.config, self.host.reach(), self.store.clone(), uploads)?
+            .sharing(self.host.share()))
     }
 
     /// Gives an engine its ledger, unless it reads its files only once or mirrors their names.

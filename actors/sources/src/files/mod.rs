@@ -21,6 +21,7 @@
 //! treat a longer file as an append if its first 16 MiB (4 MiB on S3) and the last 4 KiB before the
 //! offset are unchanged, and read any other changed file again.
 
+mod access;
 pub mod config;
 mod connector;
 mod ending;

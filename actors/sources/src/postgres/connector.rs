@@ -6,13 +6,16 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
+use lakewright_connector::access::SourceReach;
+use lakewright_connector::aws::identity::Identity;
+use lakewright_connector::aws::{self, Access};
 use lakewright_connector::kind::{Configured, Kind};
 use lakewright_connector::postgres::{self, postgres_error, Verify};
 use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
     SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition};
+use lakewright_proto::{Error, SourcePosition, TenantId};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -22,7 +25,6 @@ use super::publication::Publication;
 use super::reader::TableReader;
 use super::session::Session;
 use super::table::Table;
-use crate::common::settings;
 
 /// Session settings. They fix the output formats, fail if row security would hide rows, and cancel
 /// queries from a dead node so that the slot is released. Decoding has no time limit, but a locked
@@ -43,6 +45,8 @@ pub type PostgresKind = Kind<Config>;
 pub struct Config {
     server: tokio_postgres::Config,
     verify: Verify,
+    /// The identity for IAM authentication to RDS.
+    iam: Option<Access>,
     publication: String,
     /// The polling interval for an idle table in a streaming run.
     poll: Duration,
@@ -63,15 +67,27 @@ struct Raw {
 
 impl Configured for Config {
     const NAME: &'static str = "postgres";
-    const SECRETS: &'static [&'static str] = &["password"];
+    const SECRETS: &'static [&'static str] =
+        &["password", "secret_access_key", "session_token", "external_id"];
 
     fn read(config: &Value) -> Result<Self, Vec<String>> {
-        let raw: Raw = settings::rest(config.clone(), &[])?;
+        let (mut config, mut errors) = (config.clone(), Vec::new());
+        let uses_iam = aws::SETTINGS.iter().any(|key| !config[*key].is_null());
+        let iam = config.as_object_mut().and_then(|settings| {
+            settings
+                .retain(|key, value| !(value.is_null() && aws::SETTINGS.contains(&key.as_str())));
+            uses_iam.then(|| Access::take_regional(settings, &mut errors))
+        });
+        let raw: Raw = aws::rest(config)?;
         let parsed = postgres::parse_url(&raw.url, raw.sslrootcert.as_deref());
         let (mut server, verify) = parsed.map_err(|fault| vec![fault])?;
         let poll = raw.poll_seconds.unwrap_or(1.0);
         let publication = raw.publication.unwrap_or_else(|| "lakewright".to_owned());
-        let errors = [
+        let checks = [
+            (
+                uses_iam && raw.password.is_some(),
+                "password: AWS settings select IAM authentication; remove them or the password",
+            ),
             (
                 server.get_password().is_some(),
                 "url: must not contain a password, because other users can see it; set \
@@ -79,18 +95,27 @@ impl Configured for Config {
             ),
             (!(0.1..=3_600.0).contains(&poll), "poll_seconds: must be between 0.1 and 3600"),
         ];
-        let errors: Vec<_> = errors.iter().filter(|f| f.0).map(|f| f.1.to_owned()).collect();
+        errors.extend(checks.iter().filter(|f| f.0).map(|f| f.1.to_owned()));
         if !errors.is_empty() {
             return Err(errors);
         }
         if let Some(password) = raw.password {
             server.password(password);
         }
-        Ok(Self { server, verify, publication, poll: Duration::from_secs_f64(poll) })
+        Ok(Self { server, verify, iam, publication, poll: Duration::from_secs_f64(poll) })
+    }
+
+    fn level(&self) -> u32 {
+        self.iam.as_ref().map_or(0, |_| aws::IDENTITY_LEVEL)
+    }
+
+    fn access_violations(&self, tenant: TenantId, reach: &SourceReach) -> Vec<String> {
+        self.iam.iter().flat_map(|access| access.check_access(tenant, reach, false)).collect()
     }
 
     fn connect(self, host: Arc<dyn SourceHost>) -> Result<Box<dyn Connector>, Error> {
         Ok(Box::new(Database {
+            iam: self.iam.clone().map(|access| Identity::new(access, host.reach().network())),
             config: self,
             host,
             session: Mutex::default(),
@@ -101,6 +126,7 @@ impl Configured for Config {
 
 struct Database {
     config: Config,
+    iam: Option<Identity>,
     host: Arc<dyn SourceHost>,
     /// The readers' connection, which closes with the last of them.
     session: Mutex<Weak<Session>>,
@@ -111,7 +137,9 @@ struct Database {
 impl Database {
     async fn client(&self) -> Result<Client, SourceError> {
         let Config { server, verify, .. } = &self.config;
-        let client = postgres::connect(server, verify, self.host.reach().private_endpoints).await?;
+        let client =
+            postgres::connect(server, verify, self.iam.as_ref(), self.host.reach().network())
+                .await?;
         client.batch_execute(SESSION).await.map_err(postgres_error)?;
         Ok(client)
     }

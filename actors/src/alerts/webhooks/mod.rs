@@ -140,6 +140,7 @@ async fn serve(
             };
             // The stored attempt count applies only to the first pending alert.
             let attempts = if from == webhook.next { webhook.attempts } else { 0 };
+            let sender = sender.of_tenant(services, tenant)?;
             let sent = sender.send(&webhook.url, secret, at, &alert, clock()).await;
             delivery_of(sent, name, attempts, at, clock())
         } else {

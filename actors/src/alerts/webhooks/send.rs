@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use chrono::DateTime;
+use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::network::NetworkPolicy;
 use lakewright_storage::retry::retry_after_at;
 use reqwest::header::RETRY_AFTER;
@@ -12,9 +14,13 @@ use reqwest::{Client, RequestBuilder, StatusCode, Url};
 use serde_json::json;
 
 use super::sign::sign;
+use crate::services::Services;
 
 /// The request timeout. The specification recommends 15 to 30 s.
 const TIMEOUT: Duration = Duration::from_secs(20);
+
+const ALLOW_PRIVATE: &str = "to allow it, list the host in `network.private_addresses` or set \
+    `webhooks.allow_private = true` on the node";
 
 /// A failed delivery.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,15 +46,12 @@ pub fn check_url(url: &str, reach: NetworkPolicy) -> Result<Url, Error> {
     let invalid = |m: String| Error::new(ErrorCode::InvalidArgument, m);
     let url = Url::parse(url).map_err(|e| invalid(format!("invalid URL {url:?}: {e}")))?;
     let Some(host) = url.host_str() else { return Err(invalid(format!("URL {url} has no host"))) };
-    match (url.scheme(), reach) {
-        ("https", _) | ("http", NetworkPolicy::Private) => {}
-        ("http", NetworkPolicy::Public) => {
-            return Err(invalid(format!(
-                "{url} does not use https://; to allow http://, set `webhooks.allow_private = \
-                 true` on the node"
-            )));
+    match url.scheme() {
+        "http" if !reach.lists(host) => {
+            return Err(invalid(format!("{url} does not use https://; {ALLOW_PRIVATE}")));
         }
-        (other, _) => {
+        "http" | "https" => {}
+        other => {
             return Err(invalid(format!("unsupported webhook scheme {other}://; use https://")))
         }
     }
@@ -60,10 +63,7 @@ pub fn check_url(url: &str, reach: NetworkPolicy) -> Result<Url, Error> {
         ));
     }
     if !reach.may_allow_url(&url) {
-        return Err(invalid(format!(
-            "{host} is a private address; to allow it, set `webhooks.allow_private = true` on the \
-             node"
-        )));
+        return Err(invalid(format!("{host} is a private address; {ALLOW_PRIVATE}")));
     }
     Ok(url)
 }
@@ -78,19 +78,21 @@ pub struct Sender {
 impl Sender {
     /// Creates a sender that does not follow redirects.
     pub fn new(reach: NetworkPolicy) -> Result<Self, Error> {
-        let client =
-            reach.client_without_redirects().timeout(TIMEOUT).no_proxy().build().map_err(|e| {
-                Error::new(
-                    ErrorCode::Internal,
-                    format!("cannot create the webhook HTTP client: {e}"),
-                )
-            })?;
+        let client = reach.client_without_redirects().timeout(TIMEOUT).build().map_err(|e| {
+            Error::new(ErrorCode::Internal, format!("cannot create the webhook HTTP client: {e}"))
+        })?;
         Ok(Self { client, reach })
     }
 
-    /// Returns the allowed destinations.
-    pub fn reach(&self) -> NetworkPolicy {
-        self.reach
+    /// Returns a tenant's sender. One with private hosts shares no connections with other tenants.
+    pub fn of_tenant(&self, services: &Services, tenant: TenantId) -> Result<Self, Error> {
+        let record = services.catalog.view().get::<Tenants>(&tenant).map_err(Error::from)?;
+        let reach = record.map_or(self.reach, |record| self.reach.of_tenant(&record.slug));
+        if reach == self.reach {
+            Ok(self.clone())
+        } else {
+            Self::new(reach)
+        }
     }
 
     /// Sends one alert. Any 2xx status counts as delivered.
@@ -227,7 +229,7 @@ mod tests {
     #[tokio::test]
     async fn rejects_hosts_that_resolve_to_private_addresses() {
         let sender = Sender::new(NetworkPolicy::Public).unwrap();
-        let alert = Alert::new(lakewright_proto::TenantId::generate(), "k", "s", "m");
+        let alert = Alert::new(TenantId::generate(), "k", "s", "m");
         let refused = sender
             .send("https://localhost/", &new_secret(&[1; 32]), 1, &alert, 0)
             .await

@@ -60,8 +60,14 @@ pub(super) async fn read_shard(
     let waits = WaitReporter::new(&services, run.id, &shard, epoch);
     let (mut shard, mut mismatches) = (shard, 0);
     loop {
+        let started = Instant::now();
         let read = read_with_pack(&services, &source, &run, &shard, epoch, &stop, &waits).await;
         match &read {
+            Err(WorkError::Broken(why) | WorkError::Restart(why))
+                if source.has_new_secrets(started).await =>
+            {
+                return Err(WorkError::Source(why.clone()));
+            }
             Err(WorkError::Restart(why) | WorkError::Source(why)) => waits.report_reason(why).await,
             Err(e @ WorkError::Lake(_)) => {
                 waits.report_reason(&format!("{e}; the run will resume automatically")).await

@@ -105,13 +105,13 @@ fn keep(kind: &str, old: &Value, new: &mut Value, had: &[(String, String)]) -> R
 /// account ID is inherited from `old`.
 fn address(kind: &str, old: &Value, config: &Value) -> Value {
     let keys: &[&str] = match kind {
-        "files" => &["endpoint", "access_key_id"],
+        "files" => &["endpoint", "sts_endpoint_url", "access_key_id", "role_arn"],
         "partner_central" | "sqs" | "kinesis" | "marketplace" => {
             &["endpoint_url", "sts_endpoint_url", "access_key_id", "role_arn", "queue_url"]
         }
         "salesforce" => &["client_id", "username"],
         // The URL also controls server verification, and `sslrootcert` selects the trusted CA.
-        "postgres" => &["url", "sslrootcert"],
+        "postgres" => &["url", "sslrootcert", "sts_endpoint_url", "access_key_id", "role_arn"],
         "singer" | "airbyte" => &["tap"],
         // HubSpot's token is sent to `url`, handled below. A push secret is never sent.
         "hubspot" | "push" => &[],

@@ -1,6 +1,7 @@
 //! Connector RPCs.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use lakewright_actors::runs::source::build_source;
 use lakewright_api::admin as pb;
@@ -8,6 +9,8 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Connectors, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
 use lakewright_catalog::Read as _;
+use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
+use lakewright_connector::aws::IDENTITY_LEVEL;
 use lakewright_connector::ConnectorKind;
 use lakewright_proto::ids::validate_slug;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
@@ -91,6 +94,13 @@ impl AdminService {
         contacts_source: bool,
     ) -> Result<(String, Vec<(String, SealedSecret)>), Error> {
         let invalid = |m: String| Error::new(ErrorCode::InvalidArgument, m);
+        let reach = self.services().reach_of(tenant)?;
+        let mut references = references(&config, kind.secret_keys());
+        if !references.is_empty() {
+            self.services().catalog.require_level(IDENTITY_LEVEL)?;
+        }
+        let values = resolve_all(&references, tenant, &reach, Duration::ZERO).await?;
+        config = with_values(config, &values);
         let faults = kind.check(&config);
         if !faults.is_empty() {
             return Err(invalid(format!(
@@ -100,7 +110,6 @@ impl AdminService {
             )));
         }
         self.services().catalog.require_level(kind.level(&config))?;
-        let reach = self.services().reach_of(tenant)?;
         let refused = kind.check_access(&config, tenant, &reach);
         if !refused.is_empty() {
             return Err(Error::new(
@@ -114,6 +123,9 @@ impl AdminService {
         if contacts_source {
             config = kind.complete(config, &reach).await?;
         }
+        // The references are stored, unless the login has replaced a single-use token.
+        references.retain(|key, _| config[*key].as_str() == values.get(key).map(String::as_str));
+        config = with_values(config, &references);
         let mut secrets = Vec::new();
         if let Some(object) = config.as_object_mut() {
             for field in kind.secret_keys() {

@@ -44,7 +44,7 @@ impl AdminService {
             );
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
-        let url = check_url(&r.url, self.facts().webhooks)?;
+        let url = check_url(&r.url, self.facts().webhooks.of_tenant(&caller.tenant.slug))?;
         let (format, secret) = format_and_secret(&r)?;
         let tenant = caller.tenant.id;
         let sealed =

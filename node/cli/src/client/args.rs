@@ -28,7 +28,7 @@ pub(crate) struct Globals {
     /// Data directory of a local node. Client commands authenticate with its admin.token file.
     #[arg(long, global = true, help_heading = SHARED, hide_short_help = true, env = "LAKEWRIGHT_DATA_DIR", value_name = "DIR")]
     pub data_dir: Option<PathBuf>,
-    /// CA certificate (PEM) used to verify the node. Required for https addresses.
+    /// CA certificate (PEM) used to verify the node. Defaults to the system's CAs.
     #[arg(long, global = true, help_heading = SHARED, hide_short_help = true, env = "LAKEWRIGHT_CA", value_name = "FILE")]
     pub ca: Option<PathBuf>,
     /// Client certificate (PEM), if the node requires mutual TLS.

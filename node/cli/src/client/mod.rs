@@ -14,6 +14,7 @@ use lakewright_api::admin::admin_client::AdminClient;
 use lakewright_api::admin::{GetNodeRequest, Node};
 use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_server::config::admin_token_file;
+use lakewright_server::tls::client::{connect_by_proxy, is_tls_mismatch, system_roots};
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::service::interceptor::InterceptedService;
 use tonic::service::Interceptor;
@@ -150,23 +151,30 @@ async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Chann
     if url.starts_with("https://") {
         endpoint = endpoint.tls_config(client_tls(globals)?).map_err(|e| wrong(root_cause(&e)))?;
     }
+    // Many proxies refuse internal hosts, so a direct connection is tried next.
+    let by_proxy = match connect_by_proxy(&endpoint).await {
+        Some(Ok(channel)) => return Ok(channel),
+        Some(Err(e)) => format!(" through the proxy ({}) or directly", root_cause(&e)),
+        None => String::new(),
+    };
     endpoint.connect().await.map_err(|e| {
-        Error::new(
-            ErrorCode::Unavailable,
-            format!(
-                "cannot connect to {url}: {}; run `lakewright start` in the directory that has \
-                 lakewright-data, or set another address with {option}",
-                root_cause(&e)
+        let remedy = match is_tls_mismatch(&e) {
+            true => "check the address, and set --ca or LAKEWRIGHT_CA to the node's CA".to_owned(),
+            false => format!(
+                "run `lakewright start` in the directory that has lakewright-data, or set another \
+                 address with {option}"
             ),
-        )
+        };
+        let message = format!("cannot connect to {url}{by_proxy}: {}; {remedy}", root_cause(&e));
+        Error::new(ErrorCode::Unavailable, message)
     })
 }
 
 fn client_tls(globals: &Globals) -> Result<ClientTlsConfig, Error> {
-    let ca = globals.ca.as_ref().ok_or_else(|| {
-        invalid("an https address requires the node's CA certificate; set --ca or LAKEWRIGHT_CA")
-    })?;
-    let mut tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(read(ca)?));
+    let mut tls = match &globals.ca {
+        Some(ca) => ClientTlsConfig::new().ca_certificate(Certificate::from_pem(read(ca)?)),
+        None => system_roots(),
+    };
     if let (Some(cert), Some(key)) = (&globals.client_cert, &globals.client_key) {
         tls = tls.identity(Identity::from_pem(read(cert)?, read(key)?));
     }

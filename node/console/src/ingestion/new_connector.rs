@@ -54,6 +54,8 @@ const SOURCES: &[Source] = &[
             text("url", "Directory or URL", "s3://bucket/exports"),
             STREAM,
             REGION,
+            ROLE,
+            EXTERNAL_ID,
             KEY_ID,
             SECRET_KEY,
         ],

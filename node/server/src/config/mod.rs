@@ -4,6 +4,7 @@
 mod caches;
 mod joining;
 mod load;
+mod network;
 mod nodes;
 mod query_memory;
 mod sections;

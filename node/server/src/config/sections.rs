@@ -6,6 +6,8 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use lakewright_storage::network::HostRule;
+
 use super::load::Reader;
 use super::units::ByteSize;
 use super::value::{LogFormat, SecretText};
@@ -222,6 +224,22 @@ sections! {
         /// Send a SHA-256 checksum with each upload, which Object Lock requires. Turn this off if
         /// the store rejects it.
         checksums: bool = "true",
+        /// ARN, ID or alias of the KMS key that encrypts new objects (SSE-KMS). If empty, the
+        /// bucket's default encryption applies.
+        kms_key_id: Option<String> = "\"\"",
+    }
+    /// Outgoing connections (see docs/operations/network.md). Use the same settings on all nodes.
+    network: NetworkSection {
+        /// Proxy for HTTP and HTTPS requests, such as http://proxy.internal:3128. If empty,
+        /// HTTP_PROXY, HTTPS_PROXY and ALL_PROXY apply.
+        proxy: SecretText = "\"\"",
+        /// Domains, addresses and networks that bypass the proxy, in addition to NO_PROXY.
+        no_proxy: Vec<String> = "[]",
+        /// CA certificates (PEM file) to trust in addition to the system's.
+        ca: Option<PathBuf> = "\"\"",
+        /// Private hosts and networks that each tenant's sources, sinks, webhooks and identity
+        /// provider may use, such as {acme = ["10.1.0.0/16", "db.internal"]}.
+        private_addresses: BTreeMap<String, Vec<HostRule>> = "{}",
     }
     /// The replicated catalog.
     catalog: CatalogSection {
@@ -287,7 +305,8 @@ sections! {
         directories: Vec<PathBuf> = "[]",
         /// Allow connectors without credentials to use the node's AWS credentials.
         own_credentials: bool = "false",
-        /// Allow sources to use http:// URLs and private network addresses.
+        /// Allow the sources of all tenants to use http:// URLs and any private address. Prefer
+        /// network.private_addresses.
         private_endpoints: bool = "false",
         /// Absolute paths of Singer taps and Airbyte sources that connectors may run. They run as
         /// the node's user with tenant-supplied settings, so do not list a program whose settings

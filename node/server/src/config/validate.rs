@@ -16,6 +16,7 @@ pub(super) fn validate(c: &Config, fault: &mut dyn FnMut(&str, String)) {
     cluster(c, fault);
     tls(c, fault);
     storage(c, fault);
+    super::network::validate(c, fault);
     sizes(c, fault);
     restart(c, fault);
     if let Err(e) = EnvFilter::try_new(&c.log.filter) {

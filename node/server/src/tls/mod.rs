@@ -2,6 +2,7 @@
 
 pub mod certificate_expiry;
 mod channel_binding;
+pub mod client;
 pub mod file_watcher;
 pub mod handshakes;
 pub mod peers;

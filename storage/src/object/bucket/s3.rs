@@ -8,12 +8,13 @@ use aws_sdk_s3::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use lakewright_proto::{Error, ErrorCode};
 use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, Checksum, S3ConditionalPut};
-use object_store::{BackoffConfig, ClientOptions, RetryConfig};
+use object_store::{BackoffConfig, Certificate, ClientOptions, RetryConfig};
 
 use super::address::Address;
 use super::http::{Connector, RestrictedConnector};
 use super::lifecycle::{self, Lake};
-use crate::error::Result;
+use crate::error::{Result, StorageError};
+use crate::network::{NetworkPolicy, Outbound};
 use crate::object::config::StoreConfig;
 
 /// More retries than fit in the longest `retry_timeout_s` (about 140), so the timeout applies
@@ -35,18 +36,16 @@ pub(crate) fn retries(config: &StoreConfig) -> RetryConfig {
 
 /// The bucket as an object store, with timeouts and bounded retries.
 pub fn build(config: &StoreConfig, bucket: &str) -> Result<Arc<AmazonS3>> {
-    let base = match (&config.access_key_id, &config.secret_access_key) {
-        (Some(id), Some(secret)) => {
+    let base = match (&config.identity, &config.access_key_id, &config.secret_access_key) {
+        (Some(identity), ..) => AmazonS3Builder::new().with_credentials(Arc::clone(&identity.0)),
+        (None, Some(id), Some(secret)) => {
             AmazonS3Builder::new().with_access_key_id(id).with_secret_access_key(secret)
         }
         _ => AmazonS3Builder::from_env(),
     };
-    let client = ClientOptions::new()
-        .with_connect_timeout(config.connect_timeout())
-        .with_timeout(config.request_timeout())
-        .with_allow_http(config.allow_http);
     let address = Address::of(config, bucket);
-    let mut b = base
+    let client = client_options(config, &address)?;
+    let mut b = with_encryption(base, config)?
         .with_bucket_name(bucket)
         .with_region(&config.region)
         .with_virtual_hosted_style_request(address.in_host)
@@ -71,6 +70,45 @@ pub fn build(config: &StoreConfig, bucket: &str) -> Result<Arc<AmazonS3>> {
     Ok(Arc::new(b.build()?))
 }
 
+fn client_options(config: &StoreConfig, address: &Address) -> Result<ClientOptions> {
+    let mut options = ClientOptions::new()
+        .with_connect_timeout(config.connect_timeout())
+        .with_timeout(config.request_timeout())
+        .with_allow_http(config.allow_http);
+    let outbound = Outbound::current();
+    let is_plain = address.endpoint.as_ref().is_some_and(|url| url.starts_with("http://"));
+    if let Some(proxy) = outbound.proxy_of(if is_plain { "http" } else { "https" }) {
+        options = options
+            .with_proxy_url(proxy.as_str())
+            .with_proxy_excludes(outbound.exemptions().join(","));
+    }
+    let roots =
+        Certificate::from_pem_bundle(outbound.ca.as_deref().unwrap_or_default().as_bytes())?;
+    Ok(roots.into_iter().fold(options, ClientOptions::with_root_certificate))
+}
+
+/// Applies the encryption settings, wherever the credentials come from.
+fn with_encryption(mut builder: AmazonS3Builder, config: &StoreConfig) -> Result<AmazonS3Builder> {
+    for name in ["AWS_SERVER_SIDE_ENCRYPTION", "AWS_SSE_KMS_KEY_ID", "AWS_SSE_BUCKET_KEY_ENABLED"] {
+        // An SSE-C key is also sent with reads, so it would reach the servers of tenants.
+        if let Some(value) = std::env::var(name).ok().filter(|v| !v.is_empty() && v != "sse-c") {
+            builder =
+                builder.with_config(name.to_ascii_lowercase().parse::<AmazonS3ConfigKey>()?, value);
+        }
+    }
+    Ok(match &config.kms_key_id {
+        Some(key) => builder.with_sse_kms_encryption(key),
+        None => builder,
+    })
+}
+
+/// Recovers the coded error of a [`StoreConfig::identity`].
+fn credentials_error(e: object_store::Error) -> StorageError {
+    let own =
+        std::error::Error::source(&e).and_then(|cause| cause.downcast_ref::<Error>()).cloned();
+    own.map_or_else(|| e.into(), StorageError::from)
+}
+
 fn refuse(code: ErrorCode, message: String) -> Error {
     Error::new(code, message)
 }
@@ -81,7 +119,7 @@ pub(crate) async fn client(
     bucket: &str,
     store: &AmazonS3,
 ) -> Result<aws_sdk_s3::Client> {
-    let c = store.credentials().get_credential().await?;
+    let c = store.credentials().get_credential().await.map_err(credentials_error)?;
     let address = Address::of(config, bucket);
     let mut b = aws_sdk_s3::Config::builder()
         .behavior_version(BehaviorVersion::v2026_01_12())
@@ -103,10 +141,8 @@ pub(crate) async fn client(
     if let Some(endpoint) = address.endpoint {
         b = b.endpoint_url(endpoint);
     }
-    if config.is_confined() {
-        b = b.http_client(config.reach.aws_client());
-    }
-    Ok(aws_sdk_s3::Client::from_conf(b.build()))
+    let policy = if config.is_confined() { config.reach } else { NetworkPolicy::Private };
+    Ok(aws_sdk_s3::Client::from_conf(b.http_client(policy.aws_client()).build()))
 }
 
 /// Checks that the bucket exists and is accessible.

@@ -154,6 +154,7 @@ impl Listing {
     pub fn open(
         config: &FilesConfig,
         reach: &Arc<SourceReach>,
+        settings: StoreConfig,
         uploads: Option<Store>,
     ) -> Result<Self, SourceError> {
         if let Some(store) = uploads {
@@ -161,7 +162,6 @@ impl Listing {
             return Ok(Self { is_complete: config.settle_ms == 0, ..listing });
         }
         let fatal = |e: String| SourceError::Fatal(e);
-        let settings = StoreConfig { reach: reach.network(), ..config.store() };
         let root = match StoreUrl::parse(&config.url).map_err(|e| fatal(e.message))? {
             StoreUrl::Local(dir) => Root::Local(dir, Arc::clone(reach)),
             StoreUrl::S3 { .. } => {

@@ -2,6 +2,7 @@
 
 mod group;
 mod log;
+mod network;
 mod pipe;
 mod rewrites;
 
@@ -31,20 +32,7 @@ use super::config::Config;
 use crate::common::rotation::Lease;
 
 /// The environment variables passed to the program.
-const INHERITED_ENV: [&str; 12] = [
-    "PATH",
-    "LANG",
-    "LC_ALL",
-    "TZ",
-    "HTTP_PROXY",
-    "HTTPS_PROXY",
-    "NO_PROXY",
-    "http_proxy",
-    "https_proxy",
-    "no_proxy",
-    "SSL_CERT_FILE",
-    "SSL_CERT_DIR",
-];
+const INHERITED_ENV: [&str; 6] = ["PATH", "LANG", "LC_ALL", "TZ", "SSL_CERT_FILE", "SSL_CERT_DIR"];
 /// The prefix of temporary directory names, followed by the node's process ID.
 const FOLDER: &str = "lakewright-tap-";
 /// Maximum size of the discovery output in bytes.
@@ -162,6 +150,7 @@ impl Process {
         command
             .env_clear()
             .envs(INHERITED_ENV.iter().filter_map(|key| Some((key, std::env::var_os(key)?))));
+        command.envs(network::variables(&folder)?);
         command.env("HOME", &folder.0).env("TMPDIR", &folder.0).current_dir(&folder.0);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let (mut child, group) = Group::spawn(&mut command, &folder.0)

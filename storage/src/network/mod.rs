@@ -2,17 +2,26 @@
 //! name can resolve to any address, so addresses are validated during DNS resolution and only
 //! validated addresses are used.
 
-use std::env;
+mod hosts;
+mod outbound;
+mod sdk;
+
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use aws_smithy_http_client::tls::{rustls_provider::CryptoMode, Provider};
-use aws_smithy_runtime_api::client::dns::{DnsFuture, ResolveDns, ResolveDnsError};
-use aws_smithy_runtime_api::client::http::SharedHttpClient;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
-use reqwest::{redirect, ClientBuilder, Url};
+use reqwest::{redirect, ClientBuilder, Proxy, Url};
+
+pub use hosts::{is_local_name, is_loopback, HostRule};
+use hosts::{is_public, literal};
+pub use outbound::{parse_proxy, read_ca, Outbound};
+
+/// Ends the proxy's alias, `TARGET.SCHEME.RANDOM.invalid`. The resolver is reqwest's only
+/// asynchronous hook and sees only the proxy's name, so that name carries the target to check.
+static ALIAS: LazyLock<String> =
+    LazyLock::new(|| format!(".{}.invalid", uuid::Uuid::new_v4().simple()));
 
 /// Maximum consecutive redirects.
 const MAX_REDIRECTS: usize = 10;
@@ -24,28 +33,94 @@ pub enum NetworkPolicy {
     /// https:// to addresses of the public internet.
     #[default]
     Public,
+    /// Also http:// and https:// to the listed hosts.
+    Listed(&'static [HostRule]),
     /// Also http://, and to private, loopback and link-local addresses.
     Private,
 }
 
 impl NetworkPolicy {
-    /// Returns whether an IP address is allowed.
-    pub fn has(self, ip: IpAddr) -> bool {
-        self == Self::Private || is_public(ip)
+    /// Adds the private hosts that the node's settings list for a tenant.
+    #[must_use]
+    pub fn of_tenant(self, slug: &str) -> Self {
+        match (self, Outbound::current().private_addresses.get(slug)) {
+            (Self::Public, Some(rules)) => Self::Listed(rules),
+            _ => self,
+        }
+    }
+
+    /// Returns whether `host` may be called at the address `ip`.
+    pub fn has(self, host: &str, ip: IpAddr) -> bool {
+        match self {
+            Self::Public => is_public(ip),
+            Self::Listed(rules) => is_public(ip) || rules.iter().any(|rule| rule.admits(host, ip)),
+            Self::Private => true,
+        }
+    }
+
+    /// Returns whether a host is allowed as it is written, which also permits http://.
+    pub fn lists(self, host: &str) -> bool {
+        match (self, literal(host)) {
+            (Self::Listed(rules), Some(ip)) => rules.iter().any(|rule| rule.admits(host, ip)),
+            (Self::Listed(rules), None) => rules.iter().any(|rule| rule.matches(host)),
+            _ => self == Self::Private,
+        }
     }
 
     /// Returns whether a URL passes the checks that need no DNS lookup.
     pub fn may_allow_url(self, url: &Url) -> bool {
         let host = url.host_str().unwrap_or_default();
-        let literal = host.trim_start_matches('[').trim_end_matches(']').parse::<IpAddr>();
-        self == Self::Private
-            || (url.scheme() == "https" && literal.map_or_else(|_| !is_proxy(host), is_public))
+        self.lists(host)
+            || (url.scheme() == "https"
+                && literal(host).map_or_else(|| !Outbound::current().is_proxy(host), is_public))
+    }
+
+    /// Checks a name that the proxy will resolve, to any of its addresses. In a closed network,
+    /// only the proxy can resolve public names.
+    async fn check_proxied(self, name: &str) -> io::Result<()> {
+        let is_allowed = self == Self::Private
+            || match tokio::net::lookup_host((name, 0)).await {
+                Ok(mut found) => found.all(|address| self.has(name, address.ip())),
+                Err(_) => self.lists(name) || !is_local_name(name),
+            };
+        let refusal = || {
+            io::Error::new(io::ErrorKind::PermissionDenied, format!("{name} is a private address"))
+        };
+        is_allowed.then_some(()).ok_or_else(refusal)
+    }
+
+    /// Returns the proxy for a URL, under its [`ALIAS`] if the URL's name must be checked.
+    fn proxy_for(self, url: &Url) -> Option<Url> {
+        let mut proxy = Outbound::current().proxy_for(url)?.clone();
+        let Some(name) = url.domain().filter(|_| self != Self::Private) else { return Some(proxy) };
+        // The certificate of an https:// proxy would not match the alias.
+        if proxy.scheme() != "http" {
+            return (self.lists(name) || !is_local_name(name)).then_some(proxy);
+        }
+        proxy
+            .set_host(Some(&format!("{}.{}{}", hosts::normalize(name), url.scheme(), *ALIAS)))
+            .ok()?;
+        Some(proxy)
+    }
+
+    /// Resolves the name of a target or of the proxy.
+    async fn addresses(self, name: &str) -> io::Result<Vec<IpAddr>> {
+        let outbound = Outbound::current();
+        let alias = name.strip_suffix(ALIAS.as_str()).and_then(|alias| alias.rsplit_once('.'));
+        let Some((target, scheme)) = alias else {
+            // The proxy may be private. `may_allow_url` stops tenants from targeting it.
+            let policy = if outbound.is_proxy(name) { Self::Private } else { self };
+            return policy.look_up(name).await;
+        };
+        self.check_proxied(target).await?;
+        let proxy = outbound.proxy_of(scheme).and_then(Url::host_str).unwrap_or_default();
+        Self::Private.look_up(proxy.trim_matches(['[', ']'])).await
     }
 
     /// Resolves a host name to its allowed addresses.
     async fn look_up(self, name: &str) -> io::Result<Vec<IpAddr>> {
         let found = tokio::net::lookup_host((name, 0)).await?;
-        let allowed: Vec<IpAddr> = found.map(|a| a.ip()).filter(|ip| self.has(*ip)).collect();
+        let allowed: Vec<IpAddr> = found.map(|a| a.ip()).filter(|ip| self.has(name, *ip)).collect();
         if allowed.is_empty() {
             return Err(io::Error::new(
                 io::ErrorKind::PermissionDenied,
@@ -70,7 +145,12 @@ impl NetworkPolicy {
             );
             attempt.error(why)
         });
-        reqwest::Client::builder()
+        let roots = Outbound::current().ca.as_deref().map(outbound::certificates);
+        roots
+            .into_iter()
+            .flatten()
+            .fold(reqwest::Client::builder(), ClientBuilder::add_root_certificate)
+            .proxy(Proxy::custom(move |url| self.proxy_for(url)))
             .dns_resolver(Arc::new(self))
             .redirect(redirects)
             .connect_timeout(CONNECT_TIMEOUT)
@@ -81,71 +161,15 @@ impl NetworkPolicy {
     pub fn client_without_redirects(self) -> ClientBuilder {
         self.client().redirect(redirect::Policy::none())
     }
-
-    /// Returns an AWS SDK client that enforces this policy. It follows no redirects.
-    pub fn aws_client(self) -> SharedHttpClient {
-        aws_smithy_http_client::Builder::new()
-            .tls_provider(Provider::Rustls(CryptoMode::AwsLc))
-            .build_with_resolver(self)
-    }
 }
 
 impl Resolve for NetworkPolicy {
     fn resolve(&self, name: Name) -> Resolving {
         let reach = *self;
         Box::pin(async move {
-            // The proxy may be private. `may_allow_url` stops tenants from targeting it.
-            let reach = if is_proxy(name.as_str()) { Self::Private } else { reach };
-            let found = reach.look_up(name.as_str()).await?;
+            let found = reach.addresses(name.as_str()).await?;
             Ok(Box::new(found.into_iter().map(|ip| SocketAddr::new(ip, 0))) as Addrs)
         })
-    }
-}
-
-impl ResolveDns for NetworkPolicy {
-    fn resolve_dns<'a>(&'a self, name: &'a str) -> DnsFuture<'a> {
-        DnsFuture::new(async move { self.look_up(name).await.map_err(ResolveDnsError::new) })
-    }
-}
-
-/// Returns whether a host is one of the proxies configured in the environment.
-fn is_proxy(name: &str) -> bool {
-    let named =
-        ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "all_proxy"]
-            .into_iter()
-            .filter_map(|v| env::var(v).ok());
-    let urls = named.filter_map(|p| {
-        Url::parse(&if p.contains("://") { p } else { format!("http://{p}") }).ok()
-    });
-    urls.into_iter().any(|url| url.host_str().is_some_and(|host| host.eq_ignore_ascii_case(name)))
-}
-
-fn is_public(ip: IpAddr) -> bool {
-    match ip {
-        IpAddr::V4(ip) => {
-            let [a, b, ..] = ip.octets();
-            let shared = a == 100 && (64..128).contains(&b);
-            let odd =
-                a == 0 || a >= 240 || (a == 192 && b == 0) || (a == 198 && (b == 18 || b == 19));
-            !(ip.is_loopback()
-                || ip.is_private()
-                || ip.is_link_local()
-                || ip.is_multicast()
-                || ip.is_documentation()
-                || shared
-                || odd)
-        }
-        IpAddr::V6(ip) => match ip.to_ipv4() {
-            Some(v4) => is_public(IpAddr::V4(v4)),
-            None => {
-                let first = ip.segments()[0];
-                // Global unicast, without documentation (2001:db8::/32), 6to4 and translated
-                // addresses, which hide another.
-                (first & 0xe000) == 0x2000
-                    && first != 0x2002
-                    && !(first == 0x2001 && matches!(ip.segments()[1], 0 | 0xdb8))
-            }
-        },
     }
 }
 
@@ -154,6 +178,7 @@ mod tests {
     //! DNS names and redirects cannot bypass the address policy.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
+    use aws_smithy_runtime_api::client::dns::ResolveDns as _;
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 
