@@ -14,6 +14,8 @@ pub const UNDEFINED_TABLE: &str = "undefined_table";
 pub const UNDEFINED_SETTING: &str = "undefined_setting";
 /// A query exceeded its time limit.
 pub const QUERY_TIMEOUT: &str = "query_timeout";
+/// The tenant already runs as many queries as it may.
+pub const QUERY_LIMIT: &str = "query_limit";
 /// A query exceeded its memory budget.
 pub const QUERY_MEMORY: &str = "query_memory";
 /// A statement or its parameters are too large.

@@ -24,6 +24,7 @@ use lakewright_storage::deletion_vector::DeletedRows;
 use object_store::ObjectStore;
 use parking_lot::Mutex;
 
+use super::activity::Activity;
 use super::client::{self, SessionSettings};
 use super::distributed::Cluster;
 use super::failure::query_error;
@@ -44,7 +45,7 @@ use super::views::ViewScope;
 
 /// The `system` tables that not every user who can query may read. Sessions hide them by default,
 /// because all such users can read the results of stored SQL, such as a mart.
-pub(crate) const RESTRICTED: &[&str] = &["users", "audit"];
+pub(crate) const RESTRICTED: &[&str] = &["users", "audit", "access_log"];
 
 /// Parameters for opening a session.
 #[derive(Clone, Debug)]
@@ -126,6 +127,7 @@ struct Node {
 /// Creates query sessions. Cheap to clone.
 #[derive(Clone)]
 pub struct QueryEngine {
+    activity: Arc<Activity>,
     catalog: Catalog,
     store: Arc<dyn ObjectStore>,
     options: Arc<QueryOptions>,
@@ -170,6 +172,7 @@ impl QueryEngine {
             deletes: Arc::clone(&deletes),
         };
         Self {
+            activity: Arc::new(Activity::new(options.node, catalog.clone(), Arc::clone(&store))),
             catalog,
             store,
             shapes: Arc::new(Shapes::new(options.key_cache)),
@@ -189,6 +192,11 @@ impl QueryEngine {
     /// Returns the search indexes that are open on this node.
     pub fn segments(&self) -> &Arc<Segments> {
         &self.segments
+    }
+
+    /// Returns the access log and the running queries.
+    pub fn activity(&self) -> &Arc<Activity> {
+        &self.activity
     }
 
     /// Returns the catalog.

@@ -253,8 +253,18 @@ async fn every_system_table_can_be_read() {
     let (lake, t, _) = acme().await;
     for table in super::system::SystemTable::ALL {
         let n = ints(&lake, &t, &format!("SELECT count(*) FROM system.{}", table.name())).await;
-        let least =
-            i64::from(!["alerts", "indexes", "mart_builds", "passport"].contains(&table.name()));
+        let least = i64::from(
+            ![
+                "access_days",
+                "access_log",
+                "running_queries",
+                "alerts",
+                "indexes",
+                "mart_builds",
+                "passport",
+            ]
+            .contains(&table.name()),
+        );
         assert!(n[0] >= least, "{} has {} rows", table.name(), n[0]);
     }
     assert_eq!(

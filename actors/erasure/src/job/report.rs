@@ -20,7 +20,10 @@ use crate::rewrite::Found;
 const NEVER_CHECKED: [(&str, &str); 7] = [
     ("object_versions", "earlier versions, replicas and snapshots of the lake's storage"),
     ("backups", "catalog backups with their journal and archive files, which can quote values"),
-    ("catalog_history", "the audit log, positions in commit records and earlier pack versions"),
+    (
+        "catalog_history",
+        "the audit and access logs, positions in commit records and earlier pack versions",
+    ),
     ("node_files", "the Raft log, the catalog's files and log files on each node"),
     ("sinks", "vector stores are synchronized but not searched"),
     ("external", "sources, exports, query results, and delivered alerts and lineage events"),

@@ -186,6 +186,8 @@ pub(super) async fn rescan(
             }
             let is_hit = match place {
                 _ if journal::contains(&path) => continue,
+                // Like the audit log, it names users and holds no values.
+                _ if path.starts_with(&paths::access_log_root(tenant)) => continue,
                 Some(("models" | "key_indexes", _)) => continue,
                 None if path.ends_with(".parquet") => parquet(store, detector, &path, size).await,
                 _ => raw(store, detector, &path, size).await,

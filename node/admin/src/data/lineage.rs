@@ -317,9 +317,7 @@ impl Walk {
                 for input in build.iter().flat_map(|build| &build.inputs) {
                     let table = view.get::<TableIds>(&input.table)?;
                     reads.extend(table.map(|t| format!("{}.{}", t.layer, t.name)));
-                    reads.extend(
-                        (input.table == GoldInput::AUDIT).then(|| "system.audit_days".to_owned()),
-                    );
+                    reads.extend(input.counts_name());
                 }
                 let at = build.map(|b| {
                     fact("reads", reads.join(","));

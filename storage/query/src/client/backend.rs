@@ -20,9 +20,6 @@ pub struct Effects {
 pub trait Control: Send + Sync {
     /// Validates a setting and returns the value that it would have.
     fn check(&self, name: &str, value: Option<&str>) -> Result<String, Error>;
-
-    /// Cancels the query of another connection of the same user. Returns whether there is one.
-    fn cancel(&self, pid: i32) -> bool;
 }
 
 /// A connection of the PostgreSQL listener.

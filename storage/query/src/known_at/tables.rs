@@ -22,7 +22,7 @@ use super::{external, require_retained, silver, unknown};
 use crate::failure::query_error;
 use crate::marts::last_build;
 use crate::system::pages::in_catalog;
-use crate::system::{audit_days_at, SystemTable};
+use crate::system::{access_days_at, audit_days_at, SystemTable};
 use crate::{QuerySession, Relation, Substitute};
 
 const UNKNOWN_COLUMN: &str = "unknown_column";
@@ -56,11 +56,13 @@ impl PastTables {
             return Ok(None);
         }
         if layer == Layer::System && SystemTable::by_name(name).is_some() {
-            if name != "audit_days" {
-                return Err(without_history(&format!("system.{name}")));
-            }
+            let read = match name {
+                "audit_days" => audit_days_at,
+                "access_days" => access_days_at,
+                _ => return Err(without_history(&format!("system.{name}"))),
+            };
             let scope = scope.clone();
-            let rows = in_catalog(move || Ok(audit_days_at(&scope, at))).await??;
+            let rows = in_catalog(move || Ok(read(&scope, at))).await??;
             return Relation::from_batches(rows.schema(), vec![rows]).map(Some);
         }
         if self.session.mart(layer, name)?.is_some_and(|(_, mart)| mart.clustering.is_none()) {

@@ -84,7 +84,7 @@ pub fn table_of(scan: &TableScan) -> Option<(Layer, String)> {
         .or_else(|| provider.downcast_ref::<Named>().map(|named| named.name.clone()))
         .or_else(|| {
             system
-                .filter(|name| *name == super::inputs::AUDIT_DAYS)
+                .filter(|name| super::inputs::counts_input(name).is_some())
                 .map(|name| (Layer::System, name.to_owned()))
         })
 }

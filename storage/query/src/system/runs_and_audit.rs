@@ -57,6 +57,7 @@ pub(crate) const AUDIT_COLUMNS: &[(&str, Kind)] = &[
     ("done", Flag),
     ("refused", Text),
     ("command_id", Text),
+    ("changes", Text),
 ];
 
 /// Returns the scan plan for runs, whose IDs increase with request time.
@@ -189,6 +190,7 @@ impl AuditReader {
                 done,
                 maybe(refusal),
                 text(a.command),
+                maybe(Some(a.changes).filter(|changes| !changes.is_empty())),
             ]
         };
         let rows: Vec<Vec<Cell>> = entries.into_iter().map(row).collect();

@@ -289,6 +289,12 @@ impl QuerySession {
             return Err(invalid("names that start with pg_ are reserved for system tables"));
         }
         let Some(layer) = self.layer_of(name, None)? else { return Ok(()) };
+        // Users' views may have had these names before the system tables did.
+        if layer == Layer::System
+            && ["access_days", "access_log", "running_queries"].contains(&name)
+        {
+            return Ok(());
+        }
         let message = format!("table {layer}.{name} already exists; give the view another name");
         Err(Error::new(ErrorCode::AlreadyExists, message))
     }

@@ -8,7 +8,8 @@ use datafusion::common::{exec_datafusion_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use lakewright_proto::{invalid, reasons};
 
-use super::{as_integer, as_string, first, flag, from_end, number, one, text, Function};
+use super::{as_integer, as_string, first, from_end, number, one, text, Function};
+use crate::activity::{Request, Target};
 use crate::client::backend::Backend;
 use crate::client::evaluate::CallContext;
 use crate::failure::external;
@@ -41,13 +42,7 @@ pub(in crate::client) fn functions() -> Vec<Function> {
             }
             text("")
         }),
-        one("pg_cancel_backend", 1..=1, Boolean, |a, args| {
-            let control = &backend(a)?.control;
-            flag(
-                as_integer(first(args))
-                    .map(|pid| i32::try_from(pid).is_ok_and(|pid| control.cancel(pid))),
-            )
-        }),
+        one("pg_cancel_backend", 1..=1, Boolean, cancel_backend),
         one("pg_postmaster_start_time", 0..=0, time.clone(), |a, _| {
             timestamp(backend(a)?.listening_since)
         }),
@@ -64,6 +59,21 @@ pub(in crate::client) fn functions() -> Vec<Function> {
         }),
         one("txid_current", 0..=0, Int64, |a, _| number(a.scope.version.try_into().ok())),
     ]
+}
+
+fn cancel_backend(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<ScalarValue> {
+    let scope = context.scope;
+    if scope.session_settings.user.is_empty() {
+        return Err(exec_datafusion_err!("a stored query cannot cancel queries"));
+    }
+    let Some(pid) = as_integer(first(args)) else { return Ok(ScalarValue::Boolean(None)) };
+    let Ok(target) = i32::try_from(pid).map(Target::Backend) else { return Ok(false.into()) };
+    let (activity, user) = (scope.engine.activity(), scope.own_queries());
+    if activity.cancel(scope.tenant, user.as_deref(), target) {
+        return Ok(true.into());
+    }
+    let done = activity.ask_blocking(scope.tenant, Request::Cancel(user, target));
+    Ok(done.map_err(external)?.is_cancelled.into())
 }
 
 fn set_config(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<ScalarValue> {

@@ -1,6 +1,7 @@
 //! The `pg_catalog` tables that do not depend on the tenant's relations.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 
 use chrono::{Days, Offset as _, TimeZone as _, Utc};
 use chrono_tz::{OffsetComponents as _, OffsetName as _, TzOffset, TZ_VARIANTS};
@@ -56,7 +57,7 @@ pub(crate) static TABLES: &[Generator] = &[
         name: "pg_settings",
         rows: |known| Ok(SETTINGS.values().map(|s| setting(known, s)).collect()),
     },
-    Generator { name: "pg_stat_activity", rows: |known| connection(known, activity) },
+    Generator { name: "pg_stat_activity", rows: activity },
     Generator { name: "pg_stat_gssapi", rows: |known| connection(known, |_, _| Vec::new()) },
     Generator {
         name: "pg_stat_ssl",
@@ -156,21 +157,49 @@ fn connection(
     Ok(known.scope.session_settings.backend.as_deref().map(row).into_iter().collect())
 }
 
-fn activity(known: &Metadata<'_>, own: &Backend) -> SparseRow {
-    let mut row = vec![
-        ("datid", number(DATABASE)),
-        ("datname", text(&known.scope.slug)),
-        ("usesysid", number(OWNER)),
-        ("usename", text(&known.scope.session_settings.user)),
-        ("application_name", maybe(value(known.scope, "application_name"))),
-        ("client_addr", text(own.client.ip())),
-        ("client_port", number(own.client.port())),
-        ("backend_start", number(own.connected_at)),
-        ("state", text("active")),
-        ("backend_type", text("client backend")),
-    ];
-    row.extend(["leader_pid", "backend_xid", "backend_xmin", "query_id"].map(|c| (c, Cell::Null)));
-    row
+/// Lists the visible connections of all nodes, and the queries of other protocols.
+fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let backend = |pid: i32,
+                   user: &str,
+                   address: Option<SocketAddr>,
+                   since: i64,
+                   application: &str| {
+        let mut row = vec![
+            ("datid", number(DATABASE)),
+            ("datname", text(&known.scope.slug)),
+            ("pid", number(pid)),
+            (
+                "usesysid",
+                if user == known.scope.session_settings.user { number(OWNER) } else { Cell::Null },
+            ),
+            ("usename", text(user)),
+            ("application_name", text(application)),
+            ("client_addr", maybe(address.map(|address| address.ip()))),
+            ("client_port", address.map_or(Cell::Null, |address| number(address.port()))),
+            ("backend_start", number(since)),
+            ("backend_type", text("client backend")),
+        ];
+        row.extend(
+            ["leader_pid", "backend_xid", "backend_xmin", "query_id"].map(|c| (c, Cell::Null)),
+        );
+        row
+    };
+    let (running, mut rows) = (known.scope.running()?, BTreeMap::new());
+    for c in running.connections {
+        let mut row = backend(c.pid, &c.user, c.address, c.connected_at, &c.application);
+        let state = if c.is_in_transaction { "idle in transaction" } else { "idle" };
+        row.extend([("state", text(state)), ("query", text(""))]);
+        rows.insert(c.pid, row);
+    }
+    // Later values replace earlier ones.
+    for q in running.queries {
+        let row = rows
+            .entry(q.pid)
+            .or_insert_with(|| backend(q.pid, &q.user, q.address, q.started_at, &q.protocol));
+        row.extend([("state", text("active")), ("query", text(q.statement))]);
+        row.extend(["query_start", "state_change"].map(|column| (column, number(q.started_at))));
+    }
+    Ok(rows.into_values().collect())
 }
 
 fn offset_row(offset: &TzOffset) -> SparseRow {

@@ -1,0 +1,149 @@
+//! The access log and the running queries.
+//!
+//! A node appends each entry to a spool on its disk, and copies the spool to Parquet files in the
+//! lake. The catalog receives only hourly totals, so reading changes no table version, and entries
+//! survive both a lost quorum and a restore.
+
+mod entry;
+pub(crate) mod lake;
+mod peers;
+mod redact;
+mod running;
+mod spool;
+#[cfg(test)]
+mod tests;
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use lakewright_catalog::reads::usage;
+use lakewright_catalog::records::PlanLimits;
+use lakewright_catalog::{Catalog, ReadCache};
+use lakewright_proto::{Error, NodeId, TenantId, TokenId};
+use lakewright_storage::clock::cluster_us;
+use object_store::ObjectStore;
+use parking_lot::Mutex;
+
+use entry::Entry;
+pub(crate) use entry::COLUMNS;
+pub use peers::{Peers, Reply, Request, Response, Target};
+pub use running::{Connected, ConnectionInfo, QueryInfo, Statement};
+use spool::Spool;
+
+/// How long the further calls of a client that sends its token with each belong to one login.
+const LOGIN_LASTS: Duration = Duration::from_secs(3_600);
+const MAX_LOGINS: u64 = 16_384;
+
+/// How a request reached the node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// The listener, such as `postgres`.
+    pub protocol: &'static str,
+    /// The peer's address.
+    pub address: Option<SocketAddr>,
+    /// The token that it presented.
+    pub token: Option<TokenId>,
+    /// The process ID of a PostgreSQL connection.
+    pub pid: Option<i32>,
+    /// Whether the result leaves as a file.
+    pub is_export: bool,
+}
+
+/// Who makes a request.
+#[derive(Clone, Debug)]
+pub struct Actor {
+    /// The user's tenant, or `system` if it is unknown.
+    pub tenant: TenantId,
+    /// The user's e-mail address, or empty if it is unknown.
+    pub user: String,
+    /// The connection.
+    pub client: Client,
+}
+
+/// What the clients of this node do.
+pub struct Activity {
+    node: NodeId,
+    catalog: Catalog,
+    store: Arc<dyn ObjectStore>,
+    /// The spools' directory. Nothing is recorded without one.
+    dir: OnceLock<PathBuf>,
+    spools: Mutex<HashMap<TenantId, Arc<Spool>>>,
+    running: Mutex<running::Running>,
+    peers: OnceLock<Box<dyn Peers>>,
+    logins: moka::sync::Cache<Client, ()>,
+    limits: ReadCache<TenantId, PlanLimits>,
+}
+
+impl Activity {
+    pub(crate) fn new(node: NodeId, catalog: Catalog, store: Arc<dyn ObjectStore>) -> Self {
+        Self {
+            node,
+            catalog,
+            store,
+            dir: OnceLock::new(),
+            spools: Mutex::default(),
+            running: Mutex::default(),
+            peers: OnceLock::new(),
+            logins: moka::sync::Cache::builder()
+                .max_capacity(MAX_LOGINS)
+                .time_to_live(LOGIN_LASTS)
+                .build(),
+            limits: ReadCache::default(),
+        }
+    }
+
+    /// Starts recording in `dir`, and takes over what earlier processes left there.
+    pub fn open(&self, dir: PathBuf) -> std::io::Result<()> {
+        *self.spools.lock() = spool::recover(&dir)?;
+        self.dir.get_or_init(|| dir);
+        Ok(())
+    }
+
+    /// Returns the limits of a tenant's plan.
+    pub fn limits(&self, tenant: TenantId) -> Result<PlanLimits, Error> {
+        let read = || usage::limits(&self.catalog.view(), tenant).map(Some);
+        Ok(self.limits.get(self.catalog.store(), tenant, read)?.unwrap_or_default())
+    }
+
+    /// Records a login. The message of a refusal is stored.
+    pub fn login(&self, actor: &Actor, method: &str, refusal: Option<&Error>) {
+        let mut entry = Entry::new(self.node, actor, "login", method.to_owned());
+        if let Some(refusal) = refusal {
+            entry.refuse(refusal);
+        }
+        self.record(actor.tenant, entry);
+    }
+
+    /// Records a call as a login, unless its token was recently used from the same host.
+    pub fn login_once(&self, actor: &Actor) {
+        let address = actor.client.address.map(|address| SocketAddr::new(address.ip(), 0));
+        let key = Client { address, is_export: false, ..actor.client };
+        if self.logins.entry(key).or_insert(()).is_fresh() {
+            self.login(actor, "token", None);
+        }
+    }
+
+    /// Records an API call that returns data.
+    pub fn call(&self, actor: &Actor, name: &str, table: Option<String>, error: Option<&Error>) {
+        let mut entry =
+            Entry::new(self.node, actor, entry::kind(actor.client.is_export), name.to_owned());
+        entry.tables.extend(table);
+        if let Some(error) = error {
+            entry.fail(error);
+        }
+        self.record(actor.tenant, entry);
+    }
+
+    fn record(&self, tenant: TenantId, mut entry: Entry) {
+        let Some(dir) = self.dir.get() else { return };
+        entry.at = cluster_us();
+        let spool = Arc::clone(self.spools.lock().entry(tenant).or_default());
+        if let Err(error) = spool.append(dir, tenant, &entry) {
+            metrics::counter!("lakewright_access_log_dropped_total").increment(1);
+            tracing::error!(%tenant, %error, ?entry, "cannot store an entry of the access log");
+        }
+    }
+}
