@@ -265,7 +265,9 @@ Sources:
     Page URL: <MAX_URL_BYTES|bytes>
   actors/connector/src/http.rs:
     CRM API response: <MAX_RESPONSE_BYTES|bytes> within <REQUEST_TIMEOUT|seconds>
-  storage/src/network.rs:
+  actors/connector/src/aws/secrets.rs:
+    Reuse of a value from Secrets Manager: <MAX_AGE|seconds>
+  storage/src/network/mod.rs:
     Consecutive HTTP redirects: <MAX_REDIRECTS>
   actors/sources/src/crm/connector.rs:
     CRM `poll_seconds`: <"poll_seconds", 60.0, ?,> to <"poll_seconds", 60.0, 0.1, ?)>
