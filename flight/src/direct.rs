@@ -1,5 +1,6 @@
 //! Sessions for other protocols, with the authentication, limits and plan cache of Flight SQL.
 
+mod activity;
 mod write;
 
 use std::sync::Arc;
@@ -7,6 +8,7 @@ use std::sync::Arc;
 use arrow_schema::{DataType, SchemaRef};
 use futures::StreamExt as _;
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::activity::{Client, Connected, Statement};
 use lakewright_query::{Passport, Planned, QuerySession};
 use tokio_util::task::task_tracker::TaskTrackerToken;
 use uuid::Uuid;
@@ -24,9 +26,11 @@ use crate::state::{FlightState, Rows, SqlService};
 /// A user's session. The token is checked again for every statement.
 pub struct SqlSession {
     service: Arc<FlightState>,
-    protocol: &'static str,
     token: String,
     caller: Caller,
+    /// The statement that is being handled.
+    statement: Option<Statement>,
+    listing: Option<Connected>,
 }
 
 /// A query that is planned at one catalog version and meets the session's requirements.
@@ -36,19 +40,19 @@ pub struct BoundQuery {
     /// The freshness and quality of the tables that it reads.
     pub passport: Arc<Passport>,
     ready: PlannedQuery,
+    statement: Statement,
 }
 
 impl SqlService {
-    /// Opens a session. If `user` is given, the token must belong to that user. The audit log
-    /// records denials under the name `protocol`.
+    /// Opens a session. If `user` is given, the token must belong to that user.
     pub async fn connect(
         &self,
-        protocol: &'static str,
+        client: Client,
         user: Option<&str>,
         token: &str,
     ) -> Result<SqlSession, Error> {
-        let service = Arc::clone(&self.state);
-        let who = match service.auth.login(protocol, user, token) {
+        let (service, protocol) = (Arc::clone(&self.state), client.protocol);
+        let mut who = match service.auth.login(protocol, user, token) {
             // The token may have just been created through another node.
             Err(e) if e.code == ErrorCode::Unauthenticated => {
                 service.current.catch_up().await.map_err(|_| e)?;
@@ -56,8 +60,9 @@ impl SqlService {
             }
             who => who?,
         };
+        who.client = Client { token: who.client.token, ..client };
         let caller = Caller { who, state: Arc::default() };
-        Ok(SqlSession { service, protocol, token: token.to_owned(), caller })
+        Ok(SqlSession { service, token: token.to_owned(), caller, statement: None, listing: None })
     }
 }
 
@@ -83,7 +88,9 @@ impl SqlSession {
     }
 
     fn current_caller(&self) -> Result<Caller, Error> {
-        let who = self.service.auth.login(self.protocol, None, &self.token)?;
+        let client = self.caller.client;
+        let who =
+            SqlUser { client, ..self.service.auth.login(client.protocol, None, &self.token)? };
         Ok(Caller { who, state: Arc::clone(&self.caller.state) })
     }
 
@@ -136,16 +143,18 @@ impl SqlSession {
         let handle = handle.filter(|_| self.draft().is_empty());
         let ready = Box::pin(self.service.plan_latest(&caller, &claims, handle)).await?;
         let schema = ready.query.schema_with_origins(&ready.planned).await?;
-        Ok(BoundQuery { schema, passport: Arc::clone(&ready.passport), ready })
+        let statement =
+            self.statement.clone().unwrap_or_else(|| self.service.statement(&caller, sql));
+        Ok(BoundQuery { schema, statement, passport: Arc::clone(&ready.passport), ready })
     }
 
     /// Starts a query. It counts towards the tenant's limit until the stream is dropped, which also
     /// cancels it.
     pub async fn run(&self, query: BoundQuery) -> Result<Rows, Error> {
-        let (caller, ready) = (&self.caller, query.ready);
-        let slot = self.service.running.begin(caller, Uuid::new_v4())?;
-        let stream = Box::pin(ready.query.run(ready.planned.clone())).await?;
-        caller.state.record_passport(&ready.passport);
-        Ok(with_metrics(StartedQuery { stream, first: None, slot, ready }, &caller.slug).boxed())
+        let caller = self.current_caller()?;
+        let slot = self.service.running.admit(&caller, Uuid::new_v4(), query.statement)?;
+        let started = Box::pin(StartedQuery::new(query.ready, slot)).await?;
+        caller.state.record_passport(&query.passport);
+        Ok(with_metrics(started, &caller.slug).boxed())
     }
 }

@@ -8,6 +8,7 @@ use lakewright_proto::{Error, ErrorCode};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tonic::service::interceptor::InterceptedService;
 use tonic::service::Interceptor;
+use tonic::transport::server::Connected;
 use tonic::transport::Server;
 use tonic::{Request, Status};
 
@@ -33,14 +34,14 @@ impl SqlService {
         self.state.running.close().await;
     }
 
-    /// Returns a new Flight SQL connection for a client in this process.
+    /// Returns a new Flight SQL connection for the console.
     pub fn in_process(
         &self,
     ) -> InterceptedService<
         FlightServiceServer<FlightGate>,
         impl Interceptor + Clone + Send + Sync + 'static,
     > {
-        let connection = Connection::default();
+        let connection = Connection::of_console();
         InterceptedService::new(service(self.clone()), move |mut request: Request<()>| {
             request.extensions_mut().insert(connection.clone());
             Ok::<_, Status>(request)
@@ -49,7 +50,7 @@ impl SqlService {
 }
 
 /// Serves connections until `shutdown` resolves, then completes in-flight requests.
-pub async fn serve<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
+pub async fn serve<S: Connected + AsyncRead + AsyncWrite + Unpin + Send + 'static>(
     connections: impl Stream<Item = std::io::Result<S>> + Send,
     sql: SqlService,
     shutdown: impl Future<Output = ()> + Send,

@@ -405,6 +405,8 @@ fn session() -> SqlUser {
         principal: "ann@acme.com".into(),
         user_id: UserId(Uuid::from_u128(2)),
         hidden: Vec::new(),
+        client: Default::default(),
+        plan: Default::default(),
         may_send: false,
     }
 }

@@ -100,6 +100,24 @@ impl SqlError {
         Self { routine: Some("RevalidateCachedQuery"), ..error }
     }
 
+    /// Returns the error's category for the access log.
+    pub(crate) fn category(&self) -> Error {
+        let code = match self.state {
+            SqlState::INSUFFICIENT_PRIVILEGE => ErrorCode::PermissionDenied,
+            SqlState::INVALID_PASSWORD => ErrorCode::Unauthenticated,
+            SqlState::QUERY_CANCELED | SqlState::CONNECTION_FAILURE => ErrorCode::Cancelled,
+            state => {
+                let reason = REASONS.iter().find(|(_, known)| *known == state);
+                let name = reason.map_or_else(
+                    || format!("sqlstate_{}", state.0.to_lowercase()),
+                    |(name, _)| (*name).to_owned(),
+                );
+                return Error::new(ErrorCode::InvalidArgument, "").because(&name, &[]);
+            }
+        };
+        Error::new(code, "")
+    }
+
     /// Returns the fields of an `ErrorResponse` or `NoticeResponse`.
     pub(crate) fn fields(&self, severity: &str) -> Vec<(u8, String)> {
         let position = self.position.map(|at| at.to_string());

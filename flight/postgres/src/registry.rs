@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{TenantId, UserId};
+use lakewright_flight::SqlSession;
+use lakewright_proto::TenantId;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -23,7 +24,6 @@ pub struct Limits {
 
 struct Entry {
     tenant: TenantId,
-    user: UserId,
     secret: i32,
     cancel: watch::Sender<()>,
 }
@@ -41,15 +41,13 @@ pub(crate) struct Registration {
 }
 
 impl Registry {
-    pub(crate) fn admit(
-        &self,
-        tenant: TenantId,
-        user: UserId,
-        limits: &Limits,
-    ) -> Result<Registration> {
+    pub(crate) fn admit(&self, session: &mut SqlSession, limits: &Limits) -> Result<Registration> {
+        let (tenant, plan) = (session.user().tenant_id, session.user().plan);
+        let of_plan = plan.max_connections.map_or(usize::MAX, |limit| limit as usize);
         let mut all = self.0.lock();
         let own = all.values().filter(|entry| entry.tenant == tenant).count();
         for (open, limit, setting) in [
+            (own, of_plan, "the plan's max_connections"),
             (own, limits.tenant_connections, "postgres.max_tenant_connections"),
             (all.len(), limits.connections, "postgres.max_connections"),
         ] {
@@ -67,15 +65,9 @@ impl Registry {
             }
         };
         let (secret, (cancel, cancelled)) = (rand::random(), watch::channel(()));
-        all.insert(pid, Entry { tenant, user, secret, cancel });
+        session.list(pid, cancel.clone());
+        all.insert(pid, Entry { tenant, secret, cancel });
         Ok(Registration { pid, secret, cancelled, registry: self.clone() })
-    }
-
-    /// Cancels the query of a user's connection, and returns whether there is such a connection.
-    pub(crate) fn cancel_own(&self, pid: i32, owner: (TenantId, UserId)) -> bool {
-        let all = self.0.lock();
-        let entry = all.get(&pid).filter(|entry| (entry.tenant, entry.user) == owner);
-        entry.inspect(|entry| entry.cancel.send_replace(())).is_some()
     }
 
     pub(crate) fn cancel(&self, pid: i32, secret: Option<i32>) {

@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 use lakewright_flight::session::auth::Account;
 use lakewright_flight::{Options, SqlService, SqlSession};
+use lakewright_proto::{invalid, Error};
+use lakewright_query::activity::Client;
 use lakewright_query::{Backend, COMPATIBILITY};
 use parking_lot::Mutex;
 use pgwire::messages::startup::{
@@ -109,16 +111,32 @@ impl Listener {
         }
         let user = parameters.remove("user").unwrap_or_default();
         let database = parameters.remove("database").unwrap_or_default();
-        let session = self.authenticate(reader, writer, channel, &user, &database).await?;
-        let slug = session.user().slug.as_str();
+        let mut session = self.authenticate(reader, writer, channel, &user, &database).await?;
+        let admitted = self.admit(&mut session, channel, &user, database, parameters);
+        session.record_login(admitted.as_ref().err().map(|e| invalid(e.message.as_str())).as_ref());
+        let registration = admitted?;
+        writer.send(&Authentication::Ok)?;
+        Ok(Some((session, registration)))
+    }
+
+    /// Registers an authenticated connection and applies its startup options.
+    fn admit(
+        &self,
+        session: &mut SqlSession,
+        channel: &Channel,
+        user: &str,
+        database: String,
+        mut parameters: BTreeMap<String, String>,
+    ) -> Result<Registration> {
+        let who = session.user().clone();
+        let slug = who.slug.as_str();
         // Clients default to the user name.
-        if ![slug, ANY_DATABASE, user.as_str(), ""].contains(&database.as_str()) {
+        if ![slug, ANY_DATABASE, user, ""].contains(&database.as_str()) {
             return Err(SqlState::UNDEFINED_DATABASE.fatal(format!(
                 "database {database:?} does not exist; this token can access only {slug:?}"
             )));
         }
-        let who = session.user();
-        let registration = self.registry.admit(who.tenant_id, who.user_id, &self.limits)?;
+        let registration = self.registry.admit(session, &self.limits)?;
         let mut options = Options::postgres(Arc::new(Backend {
             pid: registration.pid,
             database_alias: Some(database).filter(|name| !name.is_empty() && name != slug),
@@ -127,7 +145,7 @@ impl Listener {
             is_encrypted: channel.is_encrypted,
             listening_since: self.started_at,
             connected_at: chrono::Utc::now().timestamp_micros(),
-            control: Box::new(UserControl { user: who.clone(), registry: self.registry.clone() }),
+            control: Box::new(UserControl { user: who.clone() }),
             effects: Mutex::default(),
         }));
         options.set(slug, COMPATIBILITY, self.sql.is_compatible(who.tenant_id)?.then_some("on"))?;
@@ -136,8 +154,7 @@ impl Listener {
             set_option(&mut options, slug, &name.to_lowercase(), Some(&value))?;
         }
         session.restore(options);
-        writer.send(&Authentication::Ok)?;
-        Ok(Some((session, registration)))
+        Ok(registration)
     }
 
     async fn authenticate(
@@ -154,11 +171,20 @@ impl Listener {
                  is its owner's e-mail address or {ANY_USER:?})"
             ))
         };
+        let client =
+            Client { protocol: "postgres", address: Some(channel.client), ..Client::default() };
+        let record = |token: &str, why: &Error| {
+            self.sql.record_refusal(client, account(user, database).as_ref(), token, why)
+        };
         let token = match account(user, database) {
             Some(account) if self.sql.offers_scram(account.clone()).await? => {
                 let end_point = channel.end_point.as_deref();
                 let proven = scram::exchange(&self.sql, reader, writer, account, end_point).await?;
-                proven.ok_or_else(|| failed("invalid token or user name, or wrong database"))?
+                proven.ok_or_else(|| {
+                    let why = "invalid token or user name, or wrong database";
+                    record("", &invalid(why));
+                    failed(why)
+                })?
             }
             _ => {
                 scram::ask(reader, writer, Authentication::CleartextPassword)
@@ -167,9 +193,8 @@ impl Listener {
                     .password
             }
         };
-        let session =
-            self.sql.connect("postgres", (user != ANY_USER).then_some(user), &token).await;
-        session.map_err(|e| match SqlError::from(e) {
+        let session = self.sql.connect(client, (user != ANY_USER).then_some(user), &token).await;
+        session.inspect_err(|e| record(&token, e)).map_err(|e| match SqlError::from(e) {
             e if e.state == SqlState::INVALID_PASSWORD => failed(&e.message),
             e => e,
         })

@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
 use lakewright_proto::Error;
+use lakewright_query::activity::Statement;
 use lakewright_query::views::{Draft, WriteStatement};
 use uuid::Uuid;
 
@@ -23,6 +24,7 @@ impl SqlSession {
 
     /// Adds a statement to the uncommitted changes.
     pub async fn write(&self, statement: &WriteStatement) -> Result<(), Error> {
+        self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (&self.service, self.current_caller()?);
         let _slot = service.running.begin(&caller, Uuid::new_v4())?;
         // The statement may depend on a model that was just built through another node.

@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use uuid::Uuid;
 
 use super::plan_cache::PlannedQuery;
-use super::running::{cancelled, until_cancelled, QueryPermit};
+use super::running::{cancelled, until_cancelled, Slot};
 
 /// One poll waits this long for the first rows.
 const POLL: Duration = Duration::from_secs(2);
@@ -25,8 +25,20 @@ const TTL: Duration = Duration::from_secs(60);
 pub(crate) struct StartedQuery {
     pub(crate) stream: QueryStream,
     pub(crate) first: Option<RecordBatch>,
-    pub(crate) slot: QueryPermit,
+    pub(crate) slot: Slot,
     pub(crate) ready: PlannedQuery,
+}
+
+impl StartedQuery {
+    pub(crate) async fn new(ready: PlannedQuery, slot: Slot) -> Result<Self, Error> {
+        slot.statement.reads(&ready.passport);
+        let stream = tokio::select! {
+            stream = Box::pin(ready.query.run(ready.planned.clone())) => stream,
+            () = until_cancelled(slot.permit.cancelled.clone()) => Err(cancelled()),
+        };
+        let stream = stream.inspect_err(|e| slot.statement.finish(Some(e)))?;
+        Ok(Self { stream, first: None, slot, ready })
+    }
 }
 
 type Outcome = Arc<Mutex<Option<Result<StartedQuery, Error>>>>;
@@ -46,7 +58,7 @@ impl PolledQueries {
     }
 
     /// Starts a query in the background unless another call already has.
-    pub(crate) fn begin(&self, query: Uuid, ready: PlannedQuery, slot: QueryPermit) {
+    pub(crate) fn begin(&self, query: Uuid, ready: PlannedQuery, slot: Slot) {
         let (notify, done) = watch::channel(false);
         let outcome = Outcome::default();
         match self.0.lock().entry(query) {
@@ -57,7 +69,7 @@ impl PolledQueries {
         };
         let polled_queries = self.clone();
         tokio::spawn(async move {
-            let mut cancel = slot.cancelled.clone();
+            let mut cancel = slot.permit.cancelled.clone();
             let started = tokio::select! {
                 started = begin(ready, slot) => started,
                 () = until_cancelled(cancel.clone()) => Err(cancelled()),
@@ -103,8 +115,9 @@ impl PolledQueries {
     }
 }
 
-async fn begin(ready: PlannedQuery, slot: QueryPermit) -> Result<StartedQuery, Error> {
-    let mut stream = ready.query.run(ready.planned.clone()).await?;
-    let first = stream.next().await.transpose()?;
-    Ok(StartedQuery { stream, first, slot, ready })
+async fn begin(ready: PlannedQuery, slot: Slot) -> Result<StartedQuery, Error> {
+    let mut started = StartedQuery::new(ready, slot).await?;
+    let first = started.stream.next().await.transpose();
+    started.first = first.inspect_err(|e| started.slot.statement.finish(Some(e)))?;
+    Ok(started)
 }

@@ -16,7 +16,7 @@ use lakewright_query::QueryStream;
 use tonic::{Response, Status};
 
 use super::polled::StartedQuery;
-use super::running::{cancelled, until_cancelled, QueryPermit};
+use super::running::{cancelled, until_cancelled, Slot};
 
 /// Target message size, which is efficient and below the 4 MiB default limit of clients.
 const MESSAGE: usize = 2 << 20;
@@ -34,7 +34,7 @@ pub(crate) fn batch(batch: RecordBatch) -> Response<DataStream> {
 pub(crate) fn query(started: StartedQuery, tenant: &str) -> Response<DataStream> {
     let (schema, passport) = (started.stream.schema(), started.ready.passport.to_json());
     // The query can end while its prefetched batches are still being sent.
-    let active = started.slot.active.clone();
+    let active = started.slot.permit.active.clone();
     let batches = prefetch(with_metrics(started, tenant)).inspect(move |_| {
         let _held = &active;
     });
@@ -44,12 +44,12 @@ pub(crate) fn query(started: StartedQuery, tenant: &str) -> Response<DataStream>
 /// Wraps a query's batches to record metrics.
 pub(crate) fn with_metrics(started: StartedQuery, tenant: &str) -> MeteredStream {
     let StartedQuery { stream, first, slot, .. } = started;
-    let stop = Box::pin(until_cancelled(slot.cancelled.clone()));
+    let stop = Box::pin(until_cancelled(slot.permit.cancelled.clone()));
     let labels = [("tenant", tenant.to_owned())];
     metrics::counter!("lakewright_queries_total", &labels).increment(1);
     // Register at zero so that `increase()` sees the first failure.
     metrics::counter!("lakewright_query_failures_total", &labels).increment(0);
-    MeteredStream { first, stream: Some(stream), _slot: slot, stop, labels, began: Instant::now() }
+    MeteredStream { first, stream: Some(stream), slot, stop, labels, began: Instant::now() }
 }
 
 /// Computes batches while earlier ones are being sent. Single-batch results skip the extra task.
@@ -119,7 +119,7 @@ type Stop = Pin<Box<dyn std::future::Future<Output = ()> + Send>>;
 pub(crate) struct MeteredStream {
     first: Option<RecordBatch>,
     stream: Option<QueryStream>,
-    _slot: QueryPermit,
+    slot: Slot,
     stop: Stop,
     labels: [(&'static str, String); 1],
     began: Instant,
@@ -131,6 +131,7 @@ impl Stream for MeteredStream {
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let Some(mut stream) = self.stream.take() else { return Poll::Ready(None) };
         if self.stop.as_mut().poll(cx).is_ready() {
+            self.slot.statement.finish(Some(&cancelled()));
             return Poll::Ready(Some(Err(cancelled())));
         }
         let next = match self.first.take() {
@@ -144,6 +145,7 @@ impl Stream for MeteredStream {
             }
             Poll::Ready(Some(Ok(batch))) => {
                 self.stream = Some(stream);
+                self.slot.statement.add_rows(batch.num_rows());
                 metrics::counter!("lakewright_query_rows_total", &self.labels)
                     .increment(batch.num_rows() as u64);
                 metrics::counter!("lakewright_query_bytes_total", &self.labels)
@@ -151,10 +153,14 @@ impl Stream for MeteredStream {
                 Poll::Ready(Some(Ok(batch)))
             }
             Poll::Ready(Some(Err(e))) => {
+                self.slot.statement.finish(Some(&e));
                 metrics::counter!("lakewright_query_failures_total", &self.labels).increment(1);
                 Poll::Ready(Some(Err(e)))
             }
-            Poll::Ready(None) => Poll::Ready(None),
+            Poll::Ready(None) => {
+                self.slot.statement.finish(None);
+                Poll::Ready(None)
+            }
         }
     }
 }

@@ -4,7 +4,8 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{reasons, Error, ErrorCode, TenantId};
+use lakewright_query::activity::Statement;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
@@ -59,8 +60,15 @@ pub(crate) struct QueryPermit {
     query: Uuid,
     number: u64,
     running: RunningQueries,
+    cancel: watch::Sender<bool>,
     pub(crate) cancelled: watch::Receiver<bool>,
     pub(crate) active: TaskTrackerToken,
+}
+
+/// A query that has a permit and is listed.
+pub(crate) struct Slot {
+    pub(crate) permit: QueryPermit,
+    pub(crate) statement: Statement,
 }
 
 /// Returns the error for a cancelled query.
@@ -96,24 +104,47 @@ impl RunningQueries {
         }
         let (tenant, labels) = (user.tenant_id, [("tenant", user.slug.clone())]);
         let count = state.tenants.entry(tenant).or_default();
-        let is_full = *count >= self.per_tenant;
+        let limit = user.plan.max_queries.unwrap_or(u64::MAX).min(self.per_tenant as u64);
+        let is_full = *count as u64 >= limit;
         metrics::counter!("lakewright_queries_refused_total", &labels).increment(is_full.into());
         if is_full {
             let message = format!(
-                "the tenant has reached its limit of {} concurrent queries; retry when one \
-                 finishes",
-                self.per_tenant
+                "the tenant has reached its limit of {limit} concurrent queries; retry when one \
+                 finishes"
             );
-            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+            return Err(Error::new(ErrorCode::ResourceExhausted, message)
+                .because(reasons::QUERY_LIMIT, &[]));
         }
         *count += 1;
         metrics::gauge!("lakewright_queries_running", &labels).set(*count as f64);
-        let (sender, cancelled) = watch::channel(false);
+        let (cancel, cancelled) = watch::channel(false);
         state.last += 1;
         let number = state.last;
-        state.queries.entry(query).or_default().push((number, sender));
+        state.queries.entry(query).or_default().push((number, cancel.clone()));
         let active = self.active.token();
-        Ok(QueryPermit { tenant, labels, query, number, running: self.clone(), cancelled, active })
+        Ok(QueryPermit {
+            tenant,
+            labels,
+            query,
+            number,
+            running: self.clone(),
+            cancel,
+            cancelled,
+            active,
+        })
+    }
+
+    /// Like [`Self::begin`], for a statement that can be cancelled from the list of running queries.
+    pub(crate) fn admit(
+        &self,
+        user: &SqlUser,
+        query: Uuid,
+        statement: Statement,
+    ) -> Result<Slot, Error> {
+        statement.keep();
+        let permit = self.begin(user, query).inspect_err(|e| statement.finish(Some(e)))?;
+        statement.on_cancel(permit.cancel.clone());
+        Ok(Slot { permit, statement })
     }
 
     /// Cancels a running or future execution of a query.
@@ -169,6 +200,8 @@ mod tests {
             principal: "ann@acme.com".into(),
             user_id: lakewright_proto::UserId(Uuid::nil()),
             hidden: Vec::new(),
+            client: Default::default(),
+            plan: Default::default(),
             may_send: false,
         };
         (RunningQueries::new(4), user, Uuid::from_u128(2))

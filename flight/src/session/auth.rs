@@ -3,7 +3,9 @@
 use std::num::NonZeroU32;
 
 use base64::prelude::{Engine, BASE64_STANDARD_NO_PAD};
+use lakewright_catalog::records::PlanLimits;
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_query::activity::{Actor, Client};
 use tonic::metadata::MetadataMap;
 use tonic::Status;
 
@@ -47,6 +49,16 @@ pub struct SqlUser {
     pub hidden: Vec<&'static str>,
     /// Whether the user may use bulk ingestion.
     pub may_send: bool,
+    /// How the user is connected.
+    pub client: Client,
+    /// The limits of the tenant's plan.
+    pub plan: PlanLimits,
+}
+
+impl SqlUser {
+    pub(crate) fn actor(&self) -> Actor {
+        Actor { tenant: self.tenant_id, user: self.principal.clone(), client: self.client }
+    }
 }
 
 /// Authenticates callers. Runs on every call, so it must not do I/O.
@@ -54,6 +66,9 @@ pub trait Authenticate: Send + Sync + 'static {
     /// Authenticates an API token. If `user` is given, as `email` or `tenant/email`, the token must
     /// belong to that user. Denials are audited under the name `protocol`.
     fn login(&self, protocol: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error>;
+
+    /// Records a refused login under the token's owner or, without one, the claimed account.
+    fn record_refusal(&self, _: Client, _claimed: Option<&Account>, _token: &str, _: &Error) {}
 
     /// Returns whether an account logs in with SCRAM. This may block.
     fn offers_scram(&self, _account: &Account) -> Result<bool, Error> {

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::io::{IoSlice, Result};
+use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -21,12 +22,20 @@ type Users = HashMap<(TenantId, UserId), Arc<Session>>;
 
 /// The sessions of one connection, by user.
 #[derive(Clone, Default)]
-pub(crate) struct Connection(Arc<Mutex<Users>>);
+pub(crate) struct Connection {
+    users: Arc<Mutex<Users>>,
+    pub(crate) address: Option<SocketAddr>,
+    pub(crate) is_console: bool,
+}
 
 impl Connection {
+    pub(crate) fn of_console() -> Self {
+        Self { is_console: true, ..Self::default() }
+    }
+
     /// Returns or creates a user's session.
     pub(crate) fn state(&self, tenant: TenantId, user: UserId) -> Arc<Session> {
-        let mut users = self.0.lock();
+        let mut users = self.users.lock();
         if let Some(known) = users.get(&(tenant, user)) {
             return Arc::clone(known);
         }
@@ -39,7 +48,7 @@ impl Connection {
 
     /// Ends the session of a user on this connection.
     pub(crate) fn forget(&self, tenant: TenantId, user: UserId) {
-        self.0.lock().remove(&(tenant, user));
+        self.users.lock().remove(&(tenant, user));
     }
 }
 
@@ -49,9 +58,15 @@ pub(crate) struct Conn<S> {
     connection: Connection,
 }
 
-impl<S> Conn<S> {
+impl<S: Connected> Conn<S> {
     pub(crate) fn new(stream: S) -> Self {
-        Self { stream, connection: Connection::default() }
+        // tonic finds the address of both plain and TLS streams.
+        let mut probe = tonic::Request::new(());
+        probe.extensions_mut().insert(stream.connect_info());
+        Self {
+            stream,
+            connection: Connection { address: probe.remote_addr(), ..Connection::default() },
+        }
     }
 }
 

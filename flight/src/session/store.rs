@@ -195,6 +195,8 @@ mod tests {
             principal: "ann@acme.com".into(),
             user_id: UserId(Uuid::from_u128(user)),
             hidden: Vec::new(),
+            client: Default::default(),
+            plan: Default::default(),
             may_send: false,
         };
         Caller { who, state: Arc::default() }

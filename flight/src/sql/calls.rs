@@ -10,7 +10,6 @@ use prost::Message;
 use tonic::{Request, Response, Status};
 
 use super::settings::setting;
-use crate::session::auth::caller;
 use crate::session::connection::Connection;
 use crate::session::store::{session_cookie, Caller};
 use crate::state::FlightState;
@@ -38,7 +37,7 @@ impl FlightSql {
         if let Some(known) = r.extensions().get::<Caller>() {
             return Ok(known.clone());
         }
-        let who = caller(self.parts.auth.as_ref(), r.metadata())?;
+        let who = self.authenticate(r)?.0;
         let state = match session_cookie(r.metadata()) {
             Some(id) => self.parts.sessions.find(id, &who)?,
             None => connection(r).map(|c| c.state(who.tenant_id, who.user_id)).unwrap_or_default(),
@@ -93,10 +92,13 @@ impl FlightSql {
         sql: String,
         rows: Option<&RecordBatch>,
     ) -> Result<i64, Status> {
-        match setting(&sql)? {
-            Some(setting) => {
-                self.parts.apply_setting(caller, &setting).await.map(|_| 0).map_err(Status::from)
-            }
+        match setting(&sql).inspect_err(|e| self.parts.record_failure(caller, &sql, e))? {
+            Some(setting) => self
+                .parts
+                .run_setting(caller, &sql, &setting)
+                .await
+                .map(|_| 0)
+                .map_err(Status::from),
             None => Ok(self.parts.execute_and_count(caller, sql, rows).await?),
         }
     }

@@ -1,15 +1,65 @@
-//! What the PostgreSQL listener needs to know before a session exists.
+//! The logins of Flight SQL, and what the PostgreSQL listener needs before a session exists.
 
 use std::sync::Arc;
 
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_query::activity::Client;
+use tonic::{Request, Status};
 
-use crate::session::auth::{Account, Authenticate, Proven};
+use super::calls::{connection, FlightSql};
+use crate::session::auth::{
+    credentials, Account, Authenticate, Credentials, Proven, SqlUser, PROTOCOL,
+};
 use crate::state::SqlService;
 
+/// The header with which a client says that it saves the result as a file.
+const EXPORT_HEADER: &str = "lakewright-export";
+
+impl FlightSql {
+    /// Authenticates a request, records the login, and returns the user and the token.
+    pub(super) fn authenticate<T>(&self, r: &Request<T>) -> Result<(SqlUser, String), Status> {
+        let (user, token) = match credentials(r.metadata())? {
+            Credentials::Basic(user, token) => (Some(user), token),
+            Credentials::Bearer(token) => (None, token),
+        };
+        let is_console = connection(r).is_some_and(|c| c.is_console);
+        let client = Client {
+            protocol: if is_console { "console" } else { PROTOCOL },
+            address: connection(r).and_then(|c| c.address).or_else(|| r.remote_addr()),
+            is_export: r.metadata().contains_key(EXPORT_HEADER),
+            ..Client::default()
+        };
+        let auth = &self.parts.auth;
+        let mut who = auth.login(PROTOCOL, user.as_deref(), &token).inspect_err(|e| {
+            let claimed = user.as_deref().map(|user| {
+                let (tenant, email) =
+                    user.split_once('/').map_or((None, user), |(t, e)| (Some(t), e));
+                Account { tenant: tenant.map(str::to_owned), email: Some(email.to_owned()) }
+            });
+            auth.record_refusal(client, claimed.as_ref(), &token, e);
+        })?;
+        who.client = Client { token: who.client.token, ..client };
+        if !is_console {
+            self.parts.engine.activity().login_once(&who.actor());
+        }
+        Ok((who, token))
+    }
+}
+
 impl SqlService {
+    /// Records a refused login under the token's owner or, without one, the claimed account.
+    pub fn record_refusal(
+        &self,
+        client: Client,
+        claimed: Option<&Account>,
+        token: &str,
+        why: &Error,
+    ) {
+        self.state.auth.record_refusal(client, claimed, token, why);
+    }
+
     /// Returns a tenant's default for `postgres_compatibility`.
     pub fn is_compatible(&self, tenant: TenantId) -> Result<bool, Error> {
         let record = self.state.engine.catalog().view().get::<Tenants>(&tenant)?;

@@ -11,5 +11,6 @@ pub(crate) mod server_info;
 pub(crate) mod service;
 pub(crate) mod settings;
 mod snapshots;
+mod start;
 pub(crate) mod statements;
 mod views;

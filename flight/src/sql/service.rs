@@ -21,7 +21,7 @@ use super::metadata::table_keys::{self, TableFilter};
 use super::{ingest, server_info};
 use crate::execution::parameters;
 use crate::execution::result_stream;
-use crate::session::auth::{caller, credentials, Credentials, PROTOCOL};
+use crate::session::auth::caller;
 use crate::session::store::Caller;
 
 /// All transactions share one ID because writes are committed immediately.
@@ -56,16 +56,7 @@ impl FlightSqlService for FlightSql {
         Status,
     > {
         // The password is an API token. Validate it and return it as the bearer token.
-        let token = match credentials(request.metadata())? {
-            Credentials::Basic(user, password) => {
-                self.parts.auth.login(PROTOCOL, Some(&user), &password)?;
-                password
-            }
-            Credentials::Bearer(token) => {
-                self.parts.auth.login(PROTOCOL, None, &token)?;
-                token
-            }
-        };
+        let (_, token) = self.authenticate(&request)?;
         let header = format!("Bearer {token}").parse();
         let header = header.map_err(|_| {
             Status::from(Error::new(

@@ -1,6 +1,7 @@
 //! Plans statements for GetFlightInfo and executes them for DoGet.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use arrow_array::RecordBatch;
 use arrow_flight::sql::{
@@ -10,7 +11,6 @@ use arrow_flight::sql::{
 use arrow_flight::{FlightDescriptor, FlightEndpoint, FlightInfo, PollInfo, Ticket};
 use arrow_schema::Schema;
 use bytes::Bytes;
-use futures::TryStreamExt;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::{Passport, QuerySession, SessionRequest};
 use prost::Message;
@@ -21,7 +21,6 @@ use super::metadata::columns::with_column_metadata;
 use super::settings::{setting, Setting};
 use crate::execution::parameters::{self, message};
 use crate::execution::plan_cache::{is_reusable, Constant, PlannedQuery};
-use crate::execution::polled::StartedQuery;
 use crate::execution::result_stream::{self, DataStream};
 use crate::execution::ticket::{now, open, sign, system_time, Claims, Use, NEVER, TICKET_LIFE};
 use crate::session::auth::SqlUser;
@@ -42,8 +41,10 @@ impl FlightState {
         handle: Option<Uuid>,
         descriptor: FlightDescriptor,
     ) -> Result<Response<FlightInfo>, Status> {
-        if let Some(setting) = setting(&sql)? {
-            let cookie = self.apply_setting(caller, &setting).await?;
+        if let Some(setting) =
+            setting(&sql).inspect_err(|e| self.record_failure(caller, &sql, e))?
+        {
+            let cookie = self.run_setting(caller, &sql, &setting).await?;
             let claims = self.new_claims(caller, Use::Ticket, sql, None, None);
             let mut answer =
                 Response::new(self.build_flight_info(&claims, &setting.schema(), descriptor)?);
@@ -51,13 +52,11 @@ impl FlightState {
             return Ok(answer);
         }
         let mut claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
-        let ready = self.plan_latest(caller, &claims, handle).await?;
+        let failed = |e: &Error| self.record_failure(caller, &claims.sql, e);
+        let ready = self.plan_latest(caller, &claims, handle).await.inspect_err(failed)?;
+        let schema = ready.query.schema(&ready.planned).await.inspect_err(failed)?;
         claims.version = Some(ready.query.version());
-        let info = self.build_flight_info(
-            &claims,
-            ready.query.schema(&ready.planned).await?.as_ref(),
-            descriptor,
-        )?;
+        let info = self.build_flight_info(&claims, &schema, descriptor)?;
         let info = info.with_app_metadata(ready.passport.to_json());
         self.plans.keep(claims.query, claims.options, ready);
         Ok(Response::new(info))
@@ -76,23 +75,6 @@ impl FlightState {
             Some(ready) => Ok(ready),
             None => self.plan_and_bind(caller, claims, handle).await,
         }
-    }
-
-    /// Starts one execution of a DoExchange query, caching its plan under `handle`.
-    pub(crate) async fn execute_exchange(
-        &self,
-        caller: &Caller,
-        sql: &str,
-        handle: Uuid,
-        rows: &RecordBatch,
-    ) -> Result<StartedQuery, Error> {
-        let parameters = Some(parameters::encode(rows)?);
-        let claims = self.new_claims(caller, Use::Ticket, sql.to_owned(), parameters, None);
-        let slot = self.running.begin(caller, claims.query)?;
-        let ready = self.plan_latest(caller, &claims, Some(handle)).await?;
-        caller.state.record_passport(&ready.passport);
-        let stream = ready.query.run(ready.planned.clone()).await?;
-        Ok(StartedQuery { stream, first: None, slot, ready })
     }
 
     /// In a `fresh` session, waits for all acknowledged commits. Call before choosing a version.
@@ -167,8 +149,10 @@ impl FlightState {
         last: Option<Arc<Passport>>,
     ) -> Result<QuerySession, Error> {
         let options = &claims.options;
-        let (version, session_settings) =
+        let (version, mut session_settings) =
             (version.or(options.snapshot), options.session_settings(&caller.principal));
+        let allowed = caller.plan.query_timeout_ms.map(Duration::from_millis);
+        session_settings.timeout = session_settings.timeout.into_iter().chain(allowed).min();
         let ask = SessionRequest {
             version,
             hidden: &caller.hidden,
@@ -192,7 +176,7 @@ impl FlightState {
 
     /// Plans and binds a query and checks the session's requirements. Caches the plan under
     /// `handle`.
-    async fn plan_and_bind(
+    pub(super) async fn plan_and_bind(
         &self,
         caller: &Caller,
         claims: &Claims,
@@ -233,8 +217,8 @@ impl FlightState {
         let mut claims = self.verify_handle(caller, handle)?;
         claims.query = Uuid::new_v4();
         claims.options = caller.state.options();
-        if let Some(Setting::View(statement)) = setting(&claims.sql)? {
-            self.change_view(caller, &statement).await?;
+        if let Some(view @ Setting::View(_)) = setting(&claims.sql)? {
+            self.run_setting(caller, &claims.sql, &view).await?;
         }
         self.catch_up_if_fresh(&claims).await?;
         self.execute(caller, claims).await
@@ -256,20 +240,6 @@ impl FlightState {
         Ok(result_stream::query(started, &caller.slug))
     }
 
-    async fn start_query(&self, caller: &Caller, claims: &Claims) -> Result<StartedQuery, Error> {
-        let slot = self.running.begin(caller, claims.query)?;
-        let ready = match self.plans.take(claims.query) {
-            Some((_, ready)) => ready,
-            None => self.plan_and_bind(caller, claims, None).await?,
-        };
-        let cancel = slot.cancelled.clone();
-        let stream = tokio::select! {
-            stream = ready.query.run(ready.planned.clone()) => stream?,
-            () = crate::execution::running::until_cancelled(cancel) => return Err(crate::execution::running::cancelled()),
-        };
-        Ok(StartedQuery { stream, first: None, slot, ready })
-    }
-
     /// Starts a query in the background if needed and waits briefly for its first rows.
     pub(crate) async fn poll_query(
         &self,
@@ -283,11 +253,7 @@ impl FlightState {
         let fault = |e| Status::from(internal("cannot encode the poll response", e));
         if setting(&claims.sql)?.is_none() {
             if !self.polled_queries.has(claims.query) {
-                let slot = self.running.begin(caller, claims.query)?;
-                let ready = match self.plans.take(claims.query) {
-                    Some((_, ready)) => ready,
-                    None => self.plan_and_bind(caller, &claims, None).await?,
-                };
+                let (ready, slot) = self.admit_ticket(caller, &claims).await?;
                 self.polled_queries.begin(claims.query, ready, slot);
             }
             if !self.polled_queries.poll(claims.query).await? {
@@ -366,7 +332,9 @@ impl FlightState {
         sql: String,
     ) -> Result<ActionCreatePreparedStatementResult, Status> {
         let claims = self.new_claims(caller, Use::Handle, sql, None, None);
-        let (dataset_schema, parameter_schema) = if let Some(setting) = setting(&claims.sql)? {
+        let failed = |e: &Error| self.record_failure(caller, &claims.sql, e);
+        let session_statement = setting(&claims.sql).inspect_err(failed)?;
+        let (dataset_schema, parameter_schema) = if let Some(setting) = session_statement {
             (message(&with_column_metadata(&setting.schema(), None))?, message(&Schema::empty())?)
         } else if let Some(constant) = self
             .plans
@@ -378,11 +346,10 @@ impl FlightState {
         } else {
             self.catch_up_if_fresh(&claims).await?;
             let query = self.open_session(caller, &claims, None, None)?;
-            let planned = query.plan(&claims.sql).await?;
-            let schemas = (
-                message(&with_column_metadata(query.schema(&planned).await?.as_ref(), None))?,
-                parameters::schema(&planned)?,
-            );
+            let planned = query.plan(&claims.sql).await.inspect_err(failed)?;
+            let schema = query.schema(&planned).await.inspect_err(failed)?;
+            let schemas =
+                (message(&with_column_metadata(&schema, None))?, parameters::schema(&planned)?);
             if is_reusable(&claims.sql, &planned)? {
                 let passport = Arc::new(query.passport(&planned).await?);
                 let ready = PlannedQuery { query, planned, passport };
@@ -419,31 +386,6 @@ impl FlightState {
     pub(crate) fn close_prepared(&self, session: &SqlUser, handle: &[u8]) {
         if let Ok(claims) = self.verify_handle(session, handle) {
             self.plans.take(claims.query);
-        }
-    }
-
-    /// Runs a query and returns only its row count. Drivers use this for batches of parameters.
-    pub(crate) async fn execute_and_count(
-        &self,
-        caller: &Caller,
-        sql: String,
-        rows: Option<&RecordBatch>,
-    ) -> Result<i64, Error> {
-        let parameters = rows.map(parameters::encode).transpose()?;
-        let claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
-        self.catch_up_if_fresh(&claims).await?;
-        let mut started = self.start_query(caller, &claims).await?;
-        let cancelled = started.slot.cancelled.clone();
-        let counted = async {
-            let mut all = 0;
-            while let Some(batch) = started.stream.try_next().await? {
-                all += batch.num_rows() as i64;
-            }
-            Ok(all)
-        };
-        tokio::select! {
-            counted = counted => counted,
-            () = crate::execution::running::until_cancelled(cancelled) => Err(crate::execution::running::cancelled()),
         }
     }
 

@@ -4,7 +4,7 @@ use lakewright_api::admin as pb;
 pub(crate) use lakewright_api::time;
 use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, EntityLedger, Role, Run, RunMode, RunScope, RunStatus,
-    Shard, Status, Table, Tenant, Token, User,
+    Shard, Status, Table, Tenant, User,
 };
 use lakewright_proto::Layer;
 use lakewright_storage::table::OutcomeCounts;
@@ -15,6 +15,7 @@ pub(super) fn tenant(t: &Tenant, pack: String) -> pb::Tenant {
         slug: t.slug.clone(),
         name: t.name.clone(),
         plan: plan_code(&t.plan) as i32,
+        plan_name: t.plan.clone(),
         status: match t.status {
             Status::Active => pb::TenantStatus::Active,
             Status::Suspended => pb::TenantStatus::Suspended,
@@ -70,19 +71,6 @@ pub(super) fn user(u: &User) -> pb::User {
         } as i32,
         roles: u.roles.iter().map(|r| role(*r) as i32).collect(),
         created_at: Some(time(u.created_at)),
-    }
-}
-
-pub(super) fn token(t: &Token) -> pb::Token {
-    pb::Token {
-        id: t.id.to_string(),
-        tenant_id: t.tenant_id.to_string(),
-        user_id: t.user_id.to_string(),
-        name: t.name.clone(),
-        created_at: Some(time(t.created_at)),
-        expires_at: t.expires_at.map(time),
-        revoked_at: t.revoked_at.map(time),
-        user: String::new(),
     }
 }
 

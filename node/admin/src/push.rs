@@ -21,8 +21,9 @@ use lakewright_connector::inbox::{
     Arrivals, Inbox, Request as StoredRequest, REQUEST_FORMAT_LEVEL,
 };
 use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode};
+use lakewright_query::activity::Client;
 use lakewright_raft::MetaLog as _;
-use lakewright_server::auth::{authorize, Action, Authenticator};
+use lakewright_server::auth::{authorize, client_of, Action, Authenticator, LoginLog};
 use lakewright_server::cluster::log::ClusterLog;
 use lakewright_sources::push::body::{decompress, BadBody, MAX_BODY_BYTES};
 use lakewright_sources::push::headers::metadata;
@@ -156,10 +157,13 @@ impl PushEndpoint {
     /// Authorizes a token and returns the target connector.
     fn authorize_token(
         &self,
+        client: Client,
         token: &str,
         (tenant, name): (&str, &str),
     ) -> Result<Connector, Error> {
-        let principal = self.authenticator.header(token)?;
+        let principal = self.authenticator.header(token);
+        LoginLog::new(self.admin.engine()).note_header(client, token, principal.as_ref());
+        let principal = principal?;
         let tenant = self.admin.tenant(&principal, tenant)?;
         let allowed = authorize(&principal, Action::IngestData, tenant.id);
         self.admin.denials().audit(&principal, "push", allowed)?;
@@ -233,7 +237,8 @@ impl PushEndpoint {
             self.log.read_index().await?;
         }
         let token = text(&parts.headers, header::AUTHORIZATION.as_str());
-        let connector = token.map(|token| self.authorize_token(token, to)).transpose()?;
+        let client = client_of("push", &parts.extensions);
+        let connector = token.map(|token| self.authorize_token(client, token, to)).transpose()?;
         let _turn = self.turns[usize::from(token.is_none())].acquire().await;
         let body = read(body).await?;
         let (config, connector) = match connector {

@@ -11,9 +11,10 @@ use lakewright_catalog::records::SealedSecret;
 use lakewright_proto::{ConnectorId, Error, TenantId};
 use lakewright_publish::tables::{Options, Publisher};
 use lakewright_publish::vectors::LancePublisher;
+use lakewright_query::activity::Client;
 use lakewright_query::QueryEngine;
 use lakewright_raft::RaftStatus;
-use lakewright_server::auth::{DenialLog, Principal};
+use lakewright_server::auth::{client_of, DenialLog, Principal};
 use lakewright_server::backup::Backups;
 use lakewright_server::cluster::links::Links;
 use lakewright_server::secrets::{KeyRing, Purpose};
@@ -21,6 +22,7 @@ use lakewright_server::startup::RunningNode;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::logins::Logins;
 use crate::new_tokens::NewTokens;
 use crate::run_index::RunIndexes;
 
@@ -54,6 +56,26 @@ pub struct NodeInfo {
 /// Maximum concurrent verifications and pack diffs. Each can use several hundred MiB.
 const MAX_VERIFICATIONS: usize = 2;
 
+/// The calls that return values of records, which the access log records as queries.
+const DATA_CALLS: &[&str] = &[
+    "close_month",
+    "compare_metric",
+    "diff_pack",
+    "explain",
+    "explain_metric_change",
+    "explain_query",
+    "get_dead_letter",
+    "get_pack_drift",
+    "group_dead_letters",
+    "infer_pack",
+    "list_closings",
+    "list_dead_letters",
+    "list_quality_results",
+    "plan_subject_erasure",
+    "verify_connector",
+    "verify_table_from_bronze",
+];
+
 /// The admin API implementation.
 #[derive(Clone)]
 pub struct AdminService {
@@ -68,6 +90,7 @@ pub struct AdminService {
     backups: Arc<Backups>,
     /// Permits for verifications and pack diffs.
     verifying: Arc<Turns>,
+    logins: Arc<Logins>,
     new_tokens: Arc<NewTokens>,
     denials: Arc<DenialLog>,
     run_indexes: RunIndexes,
@@ -81,6 +104,7 @@ impl AdminService {
         engine: Arc<QueryEngine>,
         backups: Arc<Backups>,
         facts: NodeInfo,
+        logins: Logins,
     ) -> Result<Self, Error> {
         let (services, secrets) = (Arc::clone(&parts.services), Arc::clone(&parts.keys));
         let (raft, links) = (parts.raft.status(), parts.links.clone());
@@ -105,6 +129,7 @@ impl AdminService {
             backups,
             facts: Arc::new(facts),
             verifying: Arc::new(Turns::new(MAX_VERIFICATIONS)),
+            logins: Arc::new(logins),
             new_tokens: Arc::default(),
             run_indexes: RunIndexes::default(),
             loads: Arc::default(),
@@ -144,6 +169,10 @@ impl AdminService {
     /// Returns the secrets that retried requests can still get.
     pub fn new_tokens(&self) -> &NewTokens {
         &self.new_tokens
+    }
+
+    pub(crate) fn logins(&self) -> &Arc<Logins> {
+        &self.logins
     }
 
     pub(crate) fn run_indexes(&self) -> &RunIndexes {
@@ -194,11 +223,16 @@ impl AdminService {
 
     fn respond<T>(
         &self,
-        by: Option<&Principal>,
+        by: Option<&(Principal, Client)>,
         call: &str,
         mut result: Result<T, Error>,
     ) -> Result<Response<T>, Status> {
-        if let Some(by) = by {
+        if let Some((by, client)) = by {
+            let is_export = call == "export_backup";
+            if is_export || DATA_CALLS.contains(&call) {
+                let actor = by.actor(Client { is_export, ..*client });
+                self.engine.activity().call(&actor, call, None, result.as_ref().err());
+            }
             result = self.denials.audit(by, call, result);
         }
         result.map(Response::new).map_err(|e| {
@@ -208,6 +242,13 @@ impl AdminService {
             Status::from(e)
         })
     }
+}
+
+/// Returns who sent a request. Only the console's calls do not come through a listener.
+fn origin<T>(request: &Request<T>) -> Option<(Principal, Client)> {
+    let known = request.extensions();
+    let client = known.get::<Client>().copied().unwrap_or_else(|| client_of("console", known));
+    Some((known.get::<Principal>()?.clone(), client))
 }
 
 /// Forwards each RPC to the inherent method of the same name.
@@ -220,14 +261,14 @@ macro_rules! calls {
         #[tonic::async_trait]
         impl pb::admin_server::Admin for AdminService {
             $(async fn $call(&self, request: Request<pb::$ask>) -> Result<Response<pb::$answer>, Status> {
-                let by = request.extensions().get::<Principal>().cloned();
+                let by = origin(&request);
                 self.respond(by.as_ref(), stringify!($call), self.$call(request).await)
             })*
             $(async fn $take(
                 &self,
                 request: Request<Streaming<pb::$piece>>,
             ) -> Result<Response<pb::$taken>, Status> {
-                let by = request.extensions().get::<Principal>().cloned();
+                let by = origin(&request);
                 self.respond(by.as_ref(), stringify!($take), self.$take(request).await)
             })*
             type LoadFilesStream = ReceiverStream<Result<pb::LoadFilesResponse, Status>>;
@@ -236,13 +277,13 @@ macro_rules! calls {
                 &self,
                 request: Request<Streaming<pb::LoadFilesRequest>>,
             ) -> Result<Response<Self::LoadFilesStream>, Status> {
-                let by = request.extensions().get::<Principal>().cloned();
+                let by = origin(&request);
                 self.respond(by.as_ref(), "load_files", self.load_files(request).await)
             }
             $(type $stream = ReceiverStream<Result<pb::$part, Status>>;
 
             async fn $follow(&self, request: Request<pb::$of>) -> Result<Response<Self::$stream>, Status> {
-                let by = request.extensions().get::<Principal>().cloned();
+                let by = origin(&request);
                 self.respond(by.as_ref(), stringify!($follow), self.$follow(request).await)
             })*
         }
@@ -271,6 +312,10 @@ calls! {
         create_token(CreateTokenRequest) -> CreateTokenResponse;
         list_tokens(ListTokensRequest) -> ListTokensResponse;
         revoke_token(RevokeTokenRequest) -> Token;
+        invite_user(InviteUserRequest) -> CreateTokenResponse;
+        set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider;
+        get_identity_provider(GetIdentityProviderRequest) -> IdentityProvider;
+        delete_identity_provider(DeleteIdentityProviderRequest) -> DeleteIdentityProviderResponse;
         create_connector(CreateConnectorRequest) -> Connector;
         update_connector(UpdateConnectorRequest) -> Connector;
         list_connectors(ListConnectorsRequest) -> ListConnectorsResponse;
@@ -283,6 +328,8 @@ calls! {
         list_metrics(ListMetricsRequest) -> ListMetricsResponse;
         get_metric(GetMetricRequest) -> GetMetricResponse;
         explain_metric_change(ExplainMetricChangeRequest) -> MetricChange;
+        compare_metric(CompareMetricRequest) -> MetricComparison;
+        configure_pack(ConfigurePackRequest) -> ConfigurePackResponse;
         close_month(CloseMonthRequest) -> Closing;
         list_closings(ListClosingsRequest) -> ListClosingsResponse;
         reopen_month(ReopenMonthRequest) -> ReopenMonthResponse;
@@ -334,6 +381,12 @@ calls! {
         dismiss_dead_letters(DismissDeadLettersRequest) -> DismissDeadLettersResponse;
         walk_lineage(WalkLineageRequest) -> WalkLineageResponse;
         list_audit(ListAuditRequest) -> ListAuditResponse;
+        list_queries(ListQueriesRequest) -> ListQueriesResponse;
+        cancel_query(CancelQueryRequest) -> CancelQueryResponse;
+        set_plan(SetPlanRequest) -> Plan;
+        list_plans(ListPlansRequest) -> ListPlansResponse;
+        delete_plan(DeletePlanRequest) -> DeletePlanResponse;
+        get_tenant_usage(GetTenantUsageRequest) -> TenantUsage;
         create_backup(CreateBackupRequest) -> Backup;
         list_backups(ListBackupsRequest) -> ListBackupsResponse;
         reseal_secrets(ResealSecretsRequest) -> ResealSecretsResponse;

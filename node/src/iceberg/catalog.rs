@@ -11,8 +11,9 @@ use lakewright_admin::AdminService;
 use lakewright_catalog::records::TableName;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_publish::tables::{names, Publisher};
+use lakewright_query::activity::Client;
 use lakewright_raft::MetaLog as _;
-use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
+use lakewright_server::auth::{authorize, client_of, Action, Authenticator, LoginLog, Principal};
 use lakewright_server::cluster::log::ClusterLog;
 use lakewright_server::startup::RunningNode;
 use serde_json::{json, Value};
@@ -50,20 +51,34 @@ impl RestCatalog {
         Ok(Self { admin, authenticator, log: parts.links.log.clone(), publisher, store })
     }
 
-    async fn caller(&self, headers: &HeaderMap) -> Result<Principal, Error> {
+    async fn caller(&self, headers: &HeaderMap, client: Client) -> Result<Principal, Error> {
         // Catch up with the leader so that recently revoked tokens are rejected.
         if !self.log.is_alone() {
             self.log.read_index().await?;
         }
         let token = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
-        let caller = self.authenticator.header(token.unwrap_or_default())?;
-        let allowed = authorize(&caller, Action::QueryData, caller.tenant_id);
-        self.admin.denials().audit(&caller, "iceberg_rest", allowed)?;
-        Ok(caller)
+        let token = token.unwrap_or_default();
+        let caller = self.authenticator.header(token).and_then(|caller| {
+            let allowed = authorize(&caller, Action::QueryData, caller.tenant_id);
+            self.admin.denials().audit(&caller, "iceberg_rest", allowed)?;
+            Ok(caller)
+        });
+        LoginLog::new(self.admin.engine()).note_header(client, token, caller.as_ref());
+        caller
     }
 
     async fn handle(&self, request: &Parts) -> Result<Option<Value>, Failure> {
-        let caller = self.caller(&request.headers).await?;
+        let client = client_of("iceberg", &request.extensions);
+        let caller = self.caller(&request.headers, client).await?;
+        let record = |call: &str, layer: Layer, name: &str, error: Option<&Error>| {
+            let actor = caller.actor(Client { is_export: true, ..client });
+            self.admin.engine().activity().call(
+                &actor,
+                call,
+                Some(format!("{layer}.{name}")),
+                error,
+            );
+        };
         let is_head = request.method == Method::HEAD;
         let body = match Route::parse(&request.method, &request.uri)? {
             Route::Config { warehouse: Some(name) } if name != caller.tenant_slug => {
@@ -87,11 +102,15 @@ impl RestCatalog {
             }
             Route::Table(layer, name) => {
                 let table = self.find(&caller, layer, &name)?;
-                self.load(&caller, &table, wants_credentials(&request.headers)).await?
+                let loaded = self.load(&caller, &table, wants_credentials(&request.headers)).await;
+                record("load_table", layer, &name, loaded.as_ref().err());
+                loaded?
             }
             Route::Credentials(layer, name) => {
                 let table = self.find(&caller, layer, &name)?;
-                let vended = self.credentials(&caller, &table).await?;
+                let vended = self.credentials(&caller, &table).await;
+                record("load_credentials", layer, &name, vended.as_ref().err());
+                let vended = vended?;
                 json!({ "storage-credentials": vended.as_slice() })
             }
             Route::Views => json!({ "identifiers": [] }),

@@ -15,12 +15,15 @@ use lakewright_flight::{
 };
 use lakewright_postgres::{Limits, Socket, Tls};
 use lakewright_proto::{Error, NodeId};
+use lakewright_query::activity::{Activity, Client};
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_raft::MetaLog as _;
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_server::auth::ticket_ring::TicketRing;
-use lakewright_server::auth::{authorize, scram, Action, Authenticator, DenialLog, Principal};
+use lakewright_server::auth::{
+    authorize, scram, Action, Authenticator, DenialLog, LoginLog, Principal,
+};
 use lakewright_server::cluster::log::ClusterLog;
 use lakewright_server::config::Config;
 use lakewright_server::platform::startup_error;
@@ -94,6 +97,8 @@ pub fn engine(
         deletes,
         Arc::clone(&services.manifests),
     );
+    let spool = parts.config.node.data_dir.join("access-log");
+    engine.activity().open(spool).map_err(|e| startup_error("opening the access log", e))?;
     let links = &parts.links;
     links.worker.open(&engine, Arc::clone(services), Arc::clone(&links.peers), links.here.clone());
     Ok(engine)
@@ -172,10 +177,11 @@ pub fn service(
     };
     let current = Arc::new(ClusterReadBarrier(parts.links.log.clone()));
     let catalog = engine.catalog().clone();
+    let (logins, activity) = (LoginLog::new(&engine), Arc::clone(engine.activity()));
     SqlService::from(FlightParts {
         engine,
         current,
-        auth: Arc::new(QueryAuthenticator { authenticator, denials, catalog }),
+        auth: Arc::new(QueryAuthenticator { authenticator, denials, logins, activity, catalog }),
         keys: Arc::new(ring),
         tables: Some(Arc::new(tables)),
         views: Some(Arc::new(views)),
@@ -197,16 +203,23 @@ impl ReadBarrier for ClusterReadBarrier {
 }
 
 /// System tables that require the same permission as their admin API calls.
-const GUARDED: [(&str, Action); 2] = [("users", Action::ReadUsers), ("audit", Action::ReadAudit)];
+const GUARDED: [(&str, Action); 3] =
+    [("access_log", Action::ReadAudit), ("users", Action::ReadUsers), ("audit", Action::ReadAudit)];
 
 /// Authenticates callers and requires permission to query.
 struct QueryAuthenticator {
     authenticator: Authenticator,
     denials: Arc<DenialLog>,
+    logins: LoginLog,
+    activity: Arc<Activity>,
     catalog: Catalog,
 }
 
 impl Authenticate for QueryAuthenticator {
+    fn record_refusal(&self, client: Client, claimed: Option<&Account>, token: &str, why: &Error) {
+        self.logins.note(client, claimed, token, Some(why));
+    }
+
     fn offers_scram(&self, account: &Account) -> Result<bool, Error> {
         scram::is_offered(&self.catalog, account)
     }
@@ -231,8 +244,10 @@ impl Authenticate for QueryAuthenticator {
             .iter()
             .filter(|(_, action)| authorize(&principal, *action, principal.tenant_id).is_err());
         let hidden = hidden.map(|(table, _)| *table).collect();
+        let client = Client { token: Some(principal.token_id), ..Client::default() };
+        let plan = self.activity.limits(principal.tenant_id)?;
         let may_send = BulkIngestEndpoint::admit(&principal).is_ok();
         let Principal { tenant_id, tenant_slug: slug, email: principal, user_id, .. } = principal;
-        Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, may_send })
+        Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, may_send, client, plan })
     }
 }

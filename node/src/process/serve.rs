@@ -4,14 +4,16 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_actors::services::outages::watch_lake;
-use lakewright_admin::{AdminService, NodeInfo, PushEndpoint};
+use lakewright_admin::{AdminService, Logins, NodeInfo, PushEndpoint};
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
+use lakewright_api::admin::login_server::LoginServer;
 use lakewright_flight::SqlService;
+use lakewright_oidc::OidcClient;
 use lakewright_proto::Error;
 use lakewright_server::auth::directory::CatalogDirectory;
 use lakewright_server::auth::{recovery_socket, recovery_token, ticket_ring};
-use lakewright_server::auth::{AuthInterceptor, Authenticator};
+use lakewright_server::auth::{AuthInterceptor, Authenticator, LoginLog};
 use lakewright_server::backup::Backups;
 use lakewright_server::cluster;
 use lakewright_server::cluster::fresh::Fresh;
@@ -46,6 +48,8 @@ const STOP_WITHIN: Duration = Duration::from_secs(8);
 const CALL_WITHIN: Duration = Duration::from_secs(600);
 /// Interval between checks for a restore of the cluster elsewhere.
 const STORE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// Limits the requests that need no token.
+const MAX_LOGIN_BYTES: usize = 32 << 10;
 /// The ticket key rotation interval.
 const TICKET_KEY_LIFE: Duration = Duration::from_secs(24 * 3_600);
 
@@ -87,7 +91,12 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         parts.config.catalog.backups_kept,
     ));
     backups.open_journal().await;
-    let service = AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts)?;
+    let logins = Logins::new(authenticator.clone(), Box::new(OidcClient));
+    let token_uses = authenticator.uses().clone();
+    let state = (token_uses.clone(), parts.services.catalog.clone());
+    tasks.spawn_loop("token_uses", state, |(uses, catalog), stop| uses.run(catalog, stop));
+    let service =
+        AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts, logins)?;
     let push = PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.log.clone());
     let publisher = Arc::clone(service.publisher());
     let iceberg = RestCatalog::new(&parts, service.clone(), authenticator.clone(), publisher)?;
@@ -103,6 +112,9 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let (log, caches) = (parts.raft.log_store(), parts.config.caches());
     tasks.spawn_loop("budgets", (service.clone(), log, caches), |(admin, log, caches), stop| {
         budgets::watch(admin, log, caches, stop)
+    });
+    tasks.spawn_loop("access_log", Arc::clone(engine.activity()), |activity, _| async move {
+        activity.maintain().await
     });
     super::jobs::start(&parts, &engine, &service)?;
     let ring =
@@ -195,12 +207,19 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         }
     }
     let ended = parts.root.drain(STOP_WITHIN).await;
+    let store = Box::pin(token_uses.store(&parts.services.catalog));
+    let _ = tokio::time::timeout(Duration::from_secs(1), store).await;
     stop.cancel();
     cluster::hand_over(&links).await;
     // Let the leader reassign this node's work immediately.
     cluster::heartbeat::send_heartbeat(&parts.services, &links, true).await;
     let _ = tokio::time::timeout(flush_within, futures::future::join(admin_server, flight_server))
         .await;
+    if is_requested {
+        // This disk may never be used again. Otherwise the next start sends what is left.
+        let flush = engine.activity().flush_all(Duration::ZERO);
+        let _ = tokio::time::timeout(Duration::from_secs(2), flush).await;
+    }
     links.stop.cancel();
     // Record the final state so that a rolled-back disk can be detected.
     let _ = tokio::time::timeout(Duration::from_secs(1), witness.catch_up()).await;
@@ -271,16 +290,17 @@ async fn admin_server(
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
         .build_v1alpha()
         .map_err(|e| startup_error("building server reflection", e))?;
+    let login = LoginServer::new(service.clone()).max_decoding_message_size(MAX_LOGIN_BYTES);
+    let authenticate =
+        LoginLog::new(service.engine()).intercept(AuthInterceptor::new(authenticator));
     // Catch up before authenticating so that tokens just created on other nodes work.
-    let admin = Fresh::new(
-        AdminServer::with_interceptor(service, AuthInterceptor::new(authenticator)),
-        &parts.links,
-    );
+    let admin = Fresh::new(AdminServer::with_interceptor(service, authenticate), &parts.links);
     let routes = Routes::new(push)
         .add_service(iceberg)
         .add_service(health_service)
         .add_service(reflection)
         .add_service(reflection_alpha)
+        .add_service(Fresh::new(login, &parts.links))
         .add_service(admin);
     let probes = health::probes(parts);
     // The gRPC fallback returns HTTP 200, which push clients would treat as success.

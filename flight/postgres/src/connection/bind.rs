@@ -19,6 +19,7 @@ impl Connection<'_> {
             return self.open_command(command, prepared).await;
         };
         let target = self.statement(&name)?;
+        self.session.begin_statement(&target.template.sql);
         target.check_count(arguments.len(), SqlState::SYNTAX_ERROR)?;
         let values: Result<Vec<_>> =
             target.parameters.iter().zip(&arguments).map(|(p, a)| p.argument(a)).collect();
@@ -47,7 +48,7 @@ impl Connection<'_> {
             }
             other => (self.columns_of(&other).await?, Action::Other(Some(other))),
         };
-        Ok(Portal { action, columns, formats, is_held: false, number: 0 })
+        Ok(Portal { action, columns, formats, is_held: false, number: 0, statement: None })
     }
 
     /// Plans a query and sends the notices of its passport.

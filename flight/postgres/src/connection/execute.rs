@@ -1,6 +1,7 @@
 //! Runs portals and sends their rows.
 
 use bytes::{BufMut as _, BytesMut};
+use lakewright_query::activity::Statement;
 use pgwire::messages::copy::{CopyDone, CopyOutResponse, MESSAGE_TYPE_BYTE_COPY_DATA as COPY_DATA};
 use pgwire::messages::data::MESSAGE_TYPE_BYTE_DATA_ROW as DATA_ROW;
 use pgwire::messages::extendedquery::PortalSuspended;
@@ -136,6 +137,7 @@ impl Connection<'_> {
     }
 
     async fn copy(&mut self, sql: &str, format: &CopyFormat) -> Result<()> {
+        self.session.statement().iter().for_each(Statement::exports);
         let (mut cursor, columns) = self.plan(sql, None).await?;
         let (is_binary, forced) = (format.is_binary(), format.forced(&columns)?);
         let codes = vec![is_binary.into(); columns.len()];

@@ -20,7 +20,7 @@ use tokio::time::timeout;
 
 use super::portal::Action;
 use super::prepared::Prepared;
-use super::settings::reported;
+use super::settings::{current, reported};
 use super::state::Connection;
 use super::write::is_dbt_table;
 use crate::error::{Result, SqlError, SqlState};
@@ -86,6 +86,8 @@ impl Connection<'_> {
                         handled = self.handle(request).boxed() => handled,
                         error = reader.disconnected() => Err(error),
                     };
+                    let failure = handled.as_ref().err().map(SqlError::category);
+                    self.session.end_statement(failure.as_ref());
                     if let Err(error) = handled {
                         is_discarding = !ends_exchange;
                         self.fail(error).await?;
@@ -139,6 +141,8 @@ impl Connection<'_> {
             self.finish_transaction(true);
         }
         self.report_parameters()?;
+        let application = current(&self.session, "application_name");
+        self.session.report(application, self.status != TransactionStatus::Idle);
         self.out.send(&ReadyForQuery::new(self.status))?;
         self.out.flush().await
     }
@@ -174,6 +178,7 @@ impl Connection<'_> {
     }
 
     async fn on_query(&mut self, script: &str) -> Result<()> {
+        self.session.begin_statement(script);
         self.session.check_access()?;
         self.statements.remove("");
         self.portals.remove("");
@@ -184,6 +189,8 @@ impl Connection<'_> {
         self.is_in_script = statements.len() > 1;
         self.is_dbt_table = is_dbt_table(script);
         for (at, sql) in statements.iter().enumerate() {
+            self.session.end_statement(None);
+            self.session.begin_statement(sql);
             self.is_last = at + 1 == statements.len();
             self.is_final.store(false, Ordering::Relaxed);
             let limit = self.time_limit();
@@ -205,6 +212,7 @@ impl Connection<'_> {
     }
 
     async fn on_parse(&mut self, message: Parse) -> Result<()> {
+        self.session.begin_statement(&message.query);
         let name = name_of(message.name);
         if name.is_empty() {
             self.statements.remove("");
@@ -235,6 +243,7 @@ impl Connection<'_> {
 
     async fn on_bind(&mut self, message: Bind) -> Result<()> {
         let prepared = self.statement(&name_of(message.statement_name))?;
+        self.session.begin_statement(&prepared.template.sql);
         prepared.check_count(message.parameters.len(), SqlState::PROTOCOL_VIOLATION)?;
         let formats = Formats::new(message.parameter_format_codes, message.parameters.len())?;
         let mut values = Vec::new();
@@ -247,6 +256,7 @@ impl Connection<'_> {
         if let Some(columns) = &portal.columns {
             portal.formats = Formats::new(message.result_column_format_codes, columns.len())?;
         }
+        portal.statement = self.session.statement().take();
         self.add_portal(name_of(message.portal_name), portal)?;
         self.out.send(&BindComplete::new())
     }
@@ -255,6 +265,7 @@ impl Connection<'_> {
         let name = name_of(message.name);
         let description = if is_statement(message.target_type)? {
             let prepared = self.statement(&name)?;
+            self.session.begin_statement(&prepared.template.sql);
             let columns = self.describe(&prepared).await;
             let columns =
                 columns.map_err(|e| e.within(&prepared.template.sql, prepared.template.start))?;
@@ -272,8 +283,9 @@ impl Connection<'_> {
     }
 
     async fn on_execute(&mut self, message: Execute) -> Result<()> {
-        self.session.check_access()?;
         let name = name_of(message.name);
+        *self.session.statement() = self.portals.get_mut(&name).and_then(|p| p.statement.take());
+        self.session.check_access()?;
         self.check_usable(match &self.portal(&name)?.action {
             Action::Other(command) => command.as_ref(),
             Action::Query { .. } => None,

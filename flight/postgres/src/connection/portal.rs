@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use arrow::array::RecordBatch;
 use futures::TryStreamExt as _;
 use lakewright_flight::{BoundQuery, Rows, SqlSession};
+use lakewright_query::activity::Statement;
 
 use crate::error::{Result, SqlState};
 use crate::statement::command::{Command, Direction};
@@ -23,6 +24,8 @@ pub(super) struct Portal {
     pub(super) is_held: bool,
     /// Its position in the order of creation, by which a rollback finds the portals to close.
     pub(super) number: u64,
+    /// Its statement, between `Bind` and the first `Execute`.
+    pub(super) statement: Option<Statement>,
 }
 
 pub(super) enum Action {

@@ -4,12 +4,9 @@ use lakewright_flight::{Options, SetOptionError, SqlSession, SqlUser};
 use lakewright_proto::Error;
 use lakewright_query::{posix_zone, setting, Control, POSTGRES_VERSION};
 
-use crate::registry::Registry;
-
-/// Acts on connections for the functions that a user's queries call.
+/// Validates settings for the functions that a user's queries call.
 pub(crate) struct UserControl {
     pub(crate) user: SqlUser,
-    pub(crate) registry: Registry,
 }
 
 impl Control for UserControl {
@@ -20,10 +17,6 @@ impl Control for UserControl {
             ("search_path" | "transaction_isolation" | "timezone", Some(value)) => value.to_owned(),
             _ => shown(&trial, &self.user.slug, name),
         })
-    }
-
-    fn cancel(&self, pid: i32) -> bool {
-        self.registry.cancel_own(pid, (self.user.tenant_id, self.user.user_id))
     }
 }
 

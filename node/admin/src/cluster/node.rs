@@ -112,6 +112,7 @@ impl AdminService {
                 tenant,
                 principal: e.principal,
                 action: e.action,
+                changes: e.changes,
             });
         }
         Ok(pb::ListAuditResponse { entries, next_page_token })

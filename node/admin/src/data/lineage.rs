@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet, VecDeque};
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{GoldBuilds, SilverCommits, TableIds};
-use lakewright_catalog::records::{BronzeCommit, GoldInput, Table};
+use lakewright_catalog::records::{BronzeCommit, Table};
 use lakewright_catalog::{Catalog, Cursor, Direction, LineageEdge, LineageNode, Read as _, View};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, RecordAddress, TableId, TenantId};
 use lakewright_query::marts::stored_table;

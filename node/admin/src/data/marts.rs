@@ -4,6 +4,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_marts::{status, Status};
 use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_query::activity;
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::{Days, Mart};
@@ -30,7 +31,12 @@ impl AdminService {
         request: Request<pb::RebuildMartRequest>,
     ) -> Result<pb::Mart, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
-        self.build_mart(caller.tenant.id, &request.get_ref().mart).await
+        let (tenant, name) = (caller.tenant.id, &request.get_ref().mart);
+        let reads = self.mart_status(tenant, &self.mart(tenant, name)?).await?.reads;
+        if reads.iter().any(|table| table == "system.access_days") {
+            self.engine().activity().ask(tenant, activity::Request::Count).await?;
+        }
+        self.build_mart(tenant, name).await
     }
 
     /// Builds a mart in full, after its stale upstream marts.

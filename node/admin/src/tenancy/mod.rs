@@ -1,6 +1,8 @@
-//! Tenants, users, tokens and webhooks.
+//! Tenants, users and webhooks.
 
 pub(crate) mod delete_tenant;
+mod plans;
+mod queries;
 pub(crate) mod tenants;
 pub(crate) mod users;
 pub(crate) mod webhooks;

@@ -27,7 +27,7 @@ impl AdminService {
         let by = self.requester(&caller, &r.request_id, &r)?;
         validate_slug("tenant slug", &r.slug)?;
         let id = TenantId::generate();
-        let plan = convert::plan_name(r.plan()).to_owned();
+        let plan = self.chosen_plan(&r.plan_name, r.plan())?;
         let name = if r.name.is_empty() { r.slug.clone() } else { r.name };
         let tenant = Tenant {
             id,
@@ -117,8 +117,8 @@ impl AdminService {
         }
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
         let r = request.into_inner();
-        let plan = (r.plan() != pb::TenantPlan::Unspecified)
-            .then(|| convert::plan_name(r.plan()).to_owned());
+        let has_plan = r.plan() != pb::TenantPlan::Unspecified || !r.plan_name.is_empty();
+        let plan = has_plan.then(|| self.chosen_plan(&r.plan_name, r.plan())).transpose()?;
         let id = caller.tenant.id;
         self.change_tenant(
             &caller.principal,
@@ -138,7 +138,7 @@ impl AdminService {
         let action = if is_admin { Action::ManageUsers } else { Action::ManagePacks };
         let caller = self.caller(&request, &request.get_ref().tenant, action)?;
         let (r, id) = (request.into_inner(), caller.tenant.id);
-        if r.name.is_some() || r.plan() != pb::TenantPlan::Unspecified {
+        if r.name.is_some() || !r.plan_name.is_empty() || r.plan() != pb::TenantPlan::Unspecified {
             let message = "change postgres_compatibility separately from the name and the plan";
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }

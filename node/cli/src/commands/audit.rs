@@ -58,6 +58,7 @@ pub(crate) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
                     ("TENANT", "tenant"),
                     ("ACTION", "action"),
                     ("REFUSED", "refused"),
+                    ("CHANGES", "changes"),
                 ],
                 "no audit entries",
             )

@@ -1,7 +1,7 @@
 //! `lakewright tenant`.
 
 use clap::builder::BoolishValueParser;
-use clap::{Subcommand, ValueEnum};
+use clap::Subcommand;
 use lakewright_api::admin::delete_request::What as DeleteTarget;
 use lakewright_api::admin::{
     self as api, CreateTenantRequest, GetTenantRequest, GetTenantStorageRequest, LayerStorage,
@@ -26,9 +26,9 @@ pub(crate) enum Cmd {
         /// Display name. The slug is used if this is empty.
         #[arg(long, default_value = "")]
         name: String,
-        /// Plan label. It does not affect limits.
-        #[arg(long, value_enum, default_value_t = Plan::Standard)]
-        plan: Plan,
+        /// Plan: `standard`, `large` or a name from `plan list`.
+        #[arg(long, default_value = "standard")]
+        plan: String,
     },
     /// List tenants.
     List(LimitArgs),
@@ -42,6 +42,8 @@ pub(crate) enum Cmd {
         /// Tenant slug or ID. Defaults to the selected tenant.
         slug: Option<String>,
     },
+    /// Show each tenant's size against its plan, and its ingestion and queries in a month.
+    Usage(super::plan::UsageArgs),
     /// Change a tenant's name, plan or SQL default.
     Update {
         /// Tenant slug or ID.
@@ -49,9 +51,9 @@ pub(crate) enum Cmd {
         /// New display name.
         #[arg(long)]
         name: Option<String>,
-        /// Plan label. It does not affect limits.
-        #[arg(long, value_enum)]
-        plan: Option<Plan>,
+        /// Plan: `standard`, `large` or a name from `plan list`.
+        #[arg(long)]
+        plan: Option<String>,
         /// Whether new PostgreSQL connections use PostgreSQL's result types and READ COMMITTED.
         #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new())]
         #[arg(hide_possible_values = true, conflicts_with_all = ["name", "plan"])]
@@ -77,18 +79,12 @@ pub(crate) enum Cmd {
     },
 }
 
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum Plan {
-    Standard,
-    Large,
-}
-
-impl From<Plan> for api::TenantPlan {
-    fn from(p: Plan) -> Self {
-        match p {
-            Plan::Standard => Self::Standard,
-            Plan::Large => Self::Large,
-        }
+/// Returns the fields `plan` and `plan_name`. Servers of earlier releases read only the first.
+fn plan_fields(name: String) -> (i32, String) {
+    match name.as_str() {
+        "standard" => (api::TenantPlan::Standard.into(), String::new()),
+        "large" => (api::TenantPlan::Large.into(), String::new()),
+        _ => (0, name),
     }
 }
 
@@ -96,9 +92,15 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let (slug, response) = match cmd {
         Cmd::Create { slug, name, plan } => {
-            let plan = api::TenantPlan::from(plan).into();
+            let (plan, plan_name) = plan_fields(plan);
             let created = admin
-                .create_tenant(CreateTenantRequest { slug, name, plan, ..Default::default() })
+                .create_tenant(CreateTenantRequest {
+                    slug,
+                    name,
+                    plan,
+                    plan_name,
+                    ..Default::default()
+                })
                 .await
                 .map_err(|s| crate::local::explain_for_admin(ctx, &s))?
                 .into_inner();
@@ -138,6 +140,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 }
             };
         }
+        Cmd::Usage(args) => return Box::pin(super::plan::usage(ctx, args)).await,
         Cmd::Delete { slug, yes } => {
             return super::delete::run(ctx, DeleteTarget::WholeTenant(slug), yes).await
         }
@@ -146,12 +149,13 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             (slug, response)
         }
         Cmd::Update { slug, name, plan, postgres_compatibility } => {
-            let plan = plan.map_or(0, |p| api::TenantPlan::from(p).into());
+            let (plan, plan_name) = plan_fields(plan.unwrap_or_default());
             let response = admin
                 .update_tenant(UpdateTenantRequest {
                     tenant: slug.clone(),
                     name,
                     plan,
+                    plan_name,
                     postgres_compatibility,
                     ..Default::default()
                 })

@@ -31,9 +31,10 @@ fn embedded(s: &str) -> Value {
 }
 
 pub(crate) fn tenant(t: &api::Tenant) -> Value {
+    let code = word(t.plan().as_str_name(), "TENANT_PLAN_");
     json!({
         "id": t.id, "slug": t.slug, "name": t.name,
-        "plan": word(t.plan().as_str_name(), "TENANT_PLAN_"),
+        "plan": if t.plan_name.is_empty() { json!(code) } else { json!(t.plan_name) },
         "status": word(t.status().as_str_name(), "TENANT_STATUS_"),
         "created_at": time(&t.created_at), "pack": text(&t.pack),
         "postgres_compatibility": t.postgres_compatibility,
@@ -54,6 +55,7 @@ pub(crate) fn token(t: &api::Token) -> Value {
     json!({
         "id": t.id, "tenant_id": t.tenant_id, "user_id": t.user_id, "user": text(&t.user), "name": t.name, "state": state,
         "created_at": time(&t.created_at), "expires_at": time(&t.expires_at), "revoked_at": time(&t.revoked_at),
+        "kind": text(&t.kind), "parent_id": text(&t.parent_id), "last_used_at": time(&t.last_used_at),
     })
 }
 
@@ -248,6 +250,7 @@ pub(crate) fn lineage_edge(e: &api::LineageEdge) -> Value {
 pub(crate) fn audit(a: &api::AuditEntry) -> Value {
     json!({
         "at": time(&a.at), "tenant": text(&a.tenant), "principal": a.principal, "action": a.action, "refused": text(&a.refused), "command_id": a.command_id,
+        "changes": text(&a.changes),
     })
 }
 

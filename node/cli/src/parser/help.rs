@@ -14,12 +14,25 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("Search and export", &["model", "sink", "lance"]),
     (
         "Control access and retention",
-        &["tenant", "user", "token", "audit", "retention", "hold", "erase"],
+        &[
+            "tenant",
+            "plan",
+            "user",
+            "token",
+            "login",
+            "logout",
+            "sso",
+            "audit",
+            "retention",
+            "hold",
+            "erase",
+        ],
     ),
     (
         "Operate",
         &[
             "status",
+            "query",
             "node",
             "check-config",
             "cluster",

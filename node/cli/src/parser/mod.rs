@@ -7,8 +7,8 @@ use clap::{Parser, Subcommand};
 use crate::client::args::{CheckConfigArgs, CompletionsArgs, ConfigArgs, Globals};
 use crate::commands::{
     audit, backup, cluster, connector, console, deadletter, erase, explain, lance, lifecycle,
-    lineage, load, mart, metric, model, monitoring, pack, quality, run, schedule, sink, sql, table,
-    tenant, token, undo, user, webhook,
+    lineage, load, login, mart, metric, model, monitoring, pack, plan, quality, query, run,
+    schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
 };
 
 /// Lakewright: a self-hosted, multi-tenant ingestion lakehouse.
@@ -50,6 +50,13 @@ pub(crate) enum Command {
     /// Manage a tenant's users.
     #[command(subcommand)]
     User(user::Cmd),
+    /// Sign in with single sign-on or a password.
+    Login(login::LoginArgs),
+    /// End the session that `login` saved.
+    Logout,
+    /// Configure single sign-on for a tenant.
+    #[command(subcommand)]
+    Sso(sso::Cmd),
     /// Manage API tokens.
     #[command(subcommand)]
     Token(token::Cmd),
@@ -112,6 +119,12 @@ pub(crate) enum Command {
     Lineage(lineage::Cmd),
     /// Show the audit log, newest first.
     Audit(audit::ListArgs),
+    /// List and cancel running queries.
+    #[command(subcommand)]
+    Query(query::Cmd),
+    /// Define the limits of tenants.
+    #[command(subcommand)]
+    Plan(plan::Cmd),
     /// Back up the catalog or restore a cluster.
     #[command(subcommand)]
     Backup(backup::Cmd),

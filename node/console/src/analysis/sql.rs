@@ -110,7 +110,7 @@ async fn execute(cx: &Context, params: &Params) -> Result<Output> {
 
 /// Streams all rows. A later error aborts the response, so a partial file never looks complete.
 pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
-    let Query { schema, mut batches, .. } = Script::parse(&text(&form))?.start(&cx).await?;
+    let Query { schema, mut batches, .. } = Script::parse(&text(&form))?.export(&cx).await?;
     let is_safe = form.get("format") != "exact";
     let first = batches.try_next().await?.unwrap_or_else(|| RecordBatch::new_empty(schema));
     let first = to_csv(&first, true, is_safe)?;

@@ -34,7 +34,7 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         let connectors = connectors(&cx, &tenant.id).await?;
         let problems = of_connectors(&cx, &tenant.id, &connectors).await?;
         rows.push(Row {
-            plan: fmt::label(&word(tenant.plan().as_str_name())),
+            plan: fmt::label(&tenant.plan_name),
             suspended: tenant.status() == pb::TenantStatus::Suspended,
             connectors: connectors.len(),
             problems: problems.len() as u64,

@@ -4,18 +4,25 @@ mod authenticator;
 mod denials;
 pub mod directory;
 mod interceptor;
+mod logins;
+pub mod oidc;
+pub mod password;
 mod permission;
 pub mod recovery_socket;
 pub mod recovery_token;
 pub mod scram;
 pub mod ticket_ring;
 mod token;
+mod token_uses;
 
 pub use authenticator::{Authenticator, Directory, Principal, TokenRecord};
 pub use denials::DenialLog;
 pub use interceptor::{principal_of, AuthInterceptor};
+pub use lakewright_console::{LINK_TOKEN_NAME, SESSION_LIFETIME, SESSION_TOKEN_NAME};
+pub use logins::{client_of, LoginLog};
 pub use permission::{allowed, allowed_across_tenants, authorize, Action};
 pub use token::{TokenSecret, TOKEN_PREFIX};
+pub use token_uses::TokenUses;
 
 #[cfg(test)]
 mod tests;

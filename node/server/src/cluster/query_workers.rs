@@ -3,12 +3,17 @@
 use std::convert::Infallible;
 use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
+use std::time::Duration;
 
+use bytes::Bytes;
 use futures::future::BoxFuture;
+use futures::FutureExt as _;
 use lakewright_actors::placement::labelled;
 use lakewright_actors::services::Services;
-use lakewright_catalog::records::{NodeRecord, NodeState};
+use lakewright_api::cluster::ActivityMessage;
+use lakewright_catalog::records::{NodeRecord, NodeState, USAGE_LEVEL};
 use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_query::activity::{Activity, Peers, Reply};
 use lakewright_query::{QueryEngine, WorkerService, Workers};
 use lakewright_raft::RaftMetaLog;
 use tokio::runtime::Handle;
@@ -20,14 +25,15 @@ use tonic::transport::Channel;
 use tonic::Status;
 use tower::ServiceExt as _;
 
-use super::peers::SharedPeers;
+use super::peers::{within, SharedPeers};
 
 /// The catalog level from which nodes run query stages.
 const LEVEL: u32 = 12;
+const ACTIVITY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Runs query stages for other nodes. It trusts the plans, so only the peer listener may serve it.
 #[derive(Clone, Default)]
-pub struct WorkerEndpoint(Arc<OnceLock<WorkerService>>);
+pub struct WorkerEndpoint(Arc<OnceLock<(WorkerService, Arc<Activity>)>>);
 
 impl WorkerEndpoint {
     /// Starts accepting stages, and lets `engine` send its own to the members of `log`.
@@ -38,13 +44,20 @@ impl WorkerEndpoint {
         peers: SharedPeers,
         log: RaftMetaLog,
     ) {
-        engine.set_workers(Arc::new(ClusterWorkers {
-            services,
-            peers,
-            log,
-            network: Handle::current(),
-        }));
-        self.0.get_or_init(|| engine.worker_service());
+        let workers = ClusterWorkers { services, peers, log, network: Handle::current() };
+        engine.activity().set_peers(Box::new(workers.clone()));
+        engine.set_workers(Arc::new(workers));
+        self.0.get_or_init(|| (engine.worker_service(), Arc::clone(engine.activity())));
+    }
+
+    /// Answers another node's request about the clients of this one.
+    pub(super) async fn activity(
+        &self,
+        message: ActivityMessage,
+    ) -> Result<ActivityMessage, Status> {
+        let (_, activity) =
+            self.0.get().ok_or_else(|| Status::unavailable("this node is still starting"))?;
+        Ok(ActivityMessage { body: activity.answer(&message.body).await? })
     }
 }
 
@@ -63,7 +76,7 @@ impl tower::Service<Request<Body>> for WorkerEndpoint {
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         match self.0.get() {
-            Some(service) => Box::pin(service.clone().oneshot(request)),
+            Some((service, _)) => Box::pin(service.clone().oneshot(request)),
             None => {
                 let refusal = Status::unavailable("this node is still starting");
                 Box::pin(std::future::ready(Ok(refusal.into_http())))
@@ -72,6 +85,7 @@ impl tower::Service<Request<Body>> for WorkerEndpoint {
     }
 }
 
+#[derive(Clone)]
 struct ClusterWorkers {
     services: Arc<Services>,
     peers: SharedPeers,
@@ -118,5 +132,26 @@ impl Workers for ClusterWorkers {
 
     fn stamp(&self, metadata: &mut MetadataMap) {
         self.peers.stamp(metadata);
+    }
+}
+
+impl Peers for ClusterWorkers {
+    fn broadcast(&self, body: Bytes) -> Result<Vec<Reply>, Error> {
+        let unavailable =
+            || Error::new(ErrorCode::Unavailable, "the node is down or runs an earlier release");
+        let send = |node: NodeRecord| {
+            let can_answer = node.state != NodeState::Dead && node.level >= USAGE_LEVEL;
+            let address = self.log.address_of(node.id.0).filter(|_| can_answer);
+            let (peers, body) = (Arc::clone(&self.peers), body.clone());
+            let call = self.network.spawn(async move {
+                let mut client = peers.to(&address.ok_or_else(unavailable)?)?;
+                within(ACTIVITY_TIMEOUT, client.activity(ActivityMessage { body }))
+                    .await
+                    .map(|answer| answer.body)
+            });
+            (node.id, call.map(move |done| done.unwrap_or_else(|_| Err(unavailable()))).boxed())
+        };
+        let members = self.services.catalog.view().members()?;
+        Ok(members.into_iter().filter(|node| node.id != self.services.node).map(send).collect())
     }
 }

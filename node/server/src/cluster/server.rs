@@ -272,6 +272,14 @@ impl Peer for PeerService {
         Ok(Response::new(pb::CompactAnswer {}))
     }
 
+    async fn activity(
+        &self,
+        request: Request<pb::ActivityMessage>,
+    ) -> Result<Response<pb::ActivityMessage>, Status> {
+        self.check(&request)?;
+        self.worker.activity(request.into_inner()).await.map(Response::new)
+    }
+
     async fn pushed(
         &self,
         request: Request<pb::PushedRequest>,
@@ -432,6 +440,10 @@ mod tests {
             ),
             ("beat", code(peer.beat(call(pb::BeatRequest::default(), proof)).await.err())),
             ("compact", code(peer.compact(call(pb::CompactRequest::default(), proof)).await.err())),
+            (
+                "activity",
+                code(peer.activity(call(pb::ActivityMessage::default(), proof)).await.err()),
+            ),
             ("join", code(peer.join(call(pb::JoinRequest::default(), proof)).await.err())),
         ]
     }

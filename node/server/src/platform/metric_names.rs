@@ -197,7 +197,9 @@ metrics! {
     QUERIES_RUNNING = "lakewright_queries_running" Gauge;
     /// Maximum concurrent queries per tenant on this node (`flight.max_queries`).
     QUERIES_LIMIT = "lakewright_queries_limit" Gauge;
-    /// Queries refused because the tenant had reached `flight.max_queries`. Labels: tenant.
+    /// Entries of the access log that went to the node's log because they could not be stored.
+    ACCESS_LOG_DROPPED = "lakewright_access_log_dropped_total" Counter;
+    /// Queries refused because of `flight.max_queries` or the tenant's plan. Labels: tenant.
     QUERIES_REFUSED = "lakewright_queries_refused_total" Counter;
     /// The value of `catalog.backup_every`, which is 0 if scheduled backups are off.
     CATALOG_BACKUP_INTERVAL = "lakewright_catalog_backup_interval_seconds" Gauge;

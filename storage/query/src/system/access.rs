@@ -10,7 +10,7 @@ use lakewright_catalog::keyspace::AccessTallies;
 use lakewright_catalog::reads::usage::access_days;
 use lakewright_catalog::records::AccessCount;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::Error;
 use lakewright_storage::error::{Result, StorageError};
 
 use super::cells::Kind::{self, Date, Number, Text, Time};
@@ -38,7 +38,7 @@ pub(super) const RUNNING_COLUMNS: &[(&str, Kind)] = &[
 impl Scope {
     /// Returns the only user whose queries the session may see and cancel, or `None` for all.
     pub(crate) fn own_queries(&self) -> Option<String> {
-        self.is_withheld(Layer::System, "audit").then(|| self.session_settings.user.clone())
+        self.hidden.contains(&"audit").then(|| self.session_settings.user.clone())
     }
 
     /// Lists the visible queries and connections of all nodes. It blocks.

@@ -4,6 +4,7 @@ use sqlparser::dialect::PostgreSqlDialect;
 use sqlparser::tokenizer::{Location, Token, Tokenizer};
 
 use super::Query;
+use crate::web::backend::Flight;
 use crate::web::{Context, Error, Result};
 
 /// Maximum statements in one run.
@@ -39,7 +40,17 @@ impl Script {
 
     /// Runs all statements but the last, and plans that one.
     pub async fn start(&self, cx: &Context) -> Result<Query> {
-        let session = cx.flight()?;
+        self.start_in(cx.flight()?).await
+    }
+
+    /// Like [`Self::start`], for a result that the access log records as an export.
+    pub async fn export(&self, cx: &Context) -> Result<Query> {
+        let mut session = cx.flight()?;
+        session.set_header("lakewright-export", "csv");
+        self.start_in(session).await
+    }
+
+    async fn start_in(&self, session: Flight) -> Result<Query> {
         for (at, statement) in self.before.iter().enumerate() {
             let run = async { Query::plan(session.clone(), &statement.text).await?.fetch(0).await };
             if let Err(mut e) = run.await {

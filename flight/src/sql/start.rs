@@ -1,0 +1,107 @@
+//! Starts statements, so that each is listed while it runs and is then recorded.
+
+use arrow_array::RecordBatch;
+use futures::TryStreamExt as _;
+use lakewright_proto::Error;
+use lakewright_query::activity::Statement;
+use tonic::metadata::{Ascii, MetadataValue};
+use uuid::Uuid;
+
+use super::settings::Setting;
+use crate::execution::parameters;
+use crate::execution::plan_cache::PlannedQuery;
+use crate::execution::polled::StartedQuery;
+use crate::execution::result_stream::with_metrics;
+use crate::execution::running::Slot;
+use crate::execution::ticket::{Claims, Use};
+use crate::session::store::Caller;
+use crate::state::FlightState;
+
+impl FlightState {
+    pub(crate) fn statement(&self, caller: &Caller, sql: &str) -> Statement {
+        self.engine.activity().start(caller.actor(), sql)
+    }
+
+    /// Records a statement that failed before it could start.
+    pub(super) fn record_failure(&self, caller: &Caller, sql: &str, error: &Error) {
+        self.statement(caller, sql).finish(Some(error));
+    }
+
+    /// Executes a statement that is not a query, and returns the session's cookie if it needs one.
+    pub(super) async fn run_setting(
+        &self,
+        caller: &Caller,
+        sql: &str,
+        setting: &Setting,
+    ) -> Result<Option<MetadataValue<Ascii>>, Error> {
+        let statement = self.statement(caller, sql);
+        if matches!(setting, Setting::View(_) | Setting::Drop(_)) {
+            statement.keep();
+        }
+        let done = self.apply_setting(caller, setting).await;
+        statement.finish(done.as_ref().err());
+        done
+    }
+
+    fn admit(&self, caller: &Caller, claims: &Claims) -> Result<Slot, Error> {
+        self.running.admit(caller, claims.query, self.statement(caller, &claims.sql))
+    }
+
+    /// Admits a ticket's query and returns its plan.
+    pub(super) async fn admit_ticket(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+    ) -> Result<(PlannedQuery, Slot), Error> {
+        let slot = self.admit(caller, claims)?;
+        let ready = match self.plans.take(claims.query) {
+            Some((_, ready)) => Ok(ready),
+            None => self.plan_and_bind(caller, claims, None).await,
+        };
+        Ok((ready.inspect_err(|e| slot.statement.finish(Some(e)))?, slot))
+    }
+
+    pub(super) async fn start_query(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+    ) -> Result<StartedQuery, Error> {
+        let (ready, slot) = self.admit_ticket(caller, claims).await?;
+        StartedQuery::new(ready, slot).await
+    }
+
+    /// Starts one execution of a DoExchange query, caching its plan under `handle`.
+    pub(crate) async fn execute_exchange(
+        &self,
+        caller: &Caller,
+        sql: &str,
+        handle: Uuid,
+        rows: &RecordBatch,
+    ) -> Result<StartedQuery, Error> {
+        let parameters = Some(parameters::encode(rows)?);
+        let claims = self.new_claims(caller, Use::Ticket, sql.to_owned(), parameters, None);
+        let slot = self.admit(caller, &claims)?;
+        let ready = self.plan_latest(caller, &claims, Some(handle)).await;
+        let ready = ready.inspect_err(|e| slot.statement.finish(Some(e)))?;
+        caller.state.record_passport(&ready.passport);
+        StartedQuery::new(ready, slot).await
+    }
+
+    /// Runs a query and returns only its row count. Drivers use this for batches of parameters.
+    pub(crate) async fn execute_and_count(
+        &self,
+        caller: &Caller,
+        sql: String,
+        rows: Option<&RecordBatch>,
+    ) -> Result<i64, Error> {
+        let parameters = rows.map(parameters::encode).transpose()?;
+        let claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
+        self.catch_up_if_fresh(&claims).await?;
+        let mut batches = with_metrics(self.start_query(caller, &claims).await?, &caller.slug);
+        let mut count = 0;
+        while let Some(batch) = batches.try_next().await? {
+            count += batch.num_rows() as i64;
+        }
+        Ok(count)
+    }
+}

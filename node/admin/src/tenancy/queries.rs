@@ -1,0 +1,69 @@
+//! RPCs that list and cancel running queries.
+
+use lakewright_api::admin as pb;
+use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_query::activity::{self, QueryInfo, Target};
+use lakewright_server::auth::{authorize, Action};
+use tonic::Request;
+
+use crate::access::Caller;
+use crate::convert::time;
+use crate::service::AdminService;
+
+/// Returns the only user whose queries the caller may see and cancel, or `None` for all.
+fn own_queries(Caller { principal, tenant }: &Caller) -> Option<String> {
+    authorize(principal, Action::ReadAudit, tenant.id).is_err().then(|| principal.email.clone())
+}
+
+impl AdminService {
+    pub(crate) async fn list_queries(
+        &self,
+        request: Request<pb::ListQueriesRequest>,
+    ) -> Result<pb::ListQueriesResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let list = activity::Request::List(own_queries(&caller));
+        let found = self.engine().activity().ask(caller.tenant.id, list).await?;
+        let message = |q: QueryInfo| pb::RunningQuery {
+            id: q.id.to_string(),
+            node: q.node,
+            principal: q.user,
+            protocol: q.protocol,
+            address: q.address.map(|address| address.ip().to_string()).unwrap_or_default(),
+            started_at: Some(time(q.started_at)),
+            statement: q.statement,
+            rows: q.rows,
+        };
+        Ok(pb::ListQueriesResponse {
+            queries: found.queries.into_iter().map(message).collect(),
+            unreachable_nodes: found.unreachable,
+        })
+    }
+
+    pub(crate) async fn cancel_query(
+        &self,
+        request: Request<pb::CancelQueryRequest>,
+    ) -> Result<pb::CancelQueryResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let id: uuid::Uuid = request
+            .get_ref()
+            .id
+            .parse()
+            .map_err(|_| invalid("invalid query ID; see `lakewright query list`"))?;
+        let cancel = activity::Request::Cancel(own_queries(&caller), Target::Query(id));
+        let done = self.engine().activity().ask(caller.tenant.id, cancel).await?;
+        if done.is_cancelled {
+            tracing::info!(tenant = caller.tenant.slug, principal = caller.principal.email, %id, "query cancelled");
+            return Ok(pb::CancelQueryResponse {});
+        }
+        Err(match done.unreachable.first() {
+            Some(node) => Error::new(
+                ErrorCode::Unavailable,
+                format!("query {id} was not found, but node {node} did not respond"),
+            ),
+            None => Error::new(
+                ErrorCode::NotFound,
+                format!("query {id} is not running or cannot be cancelled"),
+            ),
+        })
+    }
+}

@@ -1,0 +1,58 @@
+//! `lakewright query`.
+
+use clap::Subcommand;
+use lakewright_api::admin::{CancelQueryRequest, ListQueriesRequest, RunningQuery};
+use lakewright_proto::Error;
+use serde_json::{json, Value};
+
+use crate::client::explain;
+use crate::output::views::time;
+use crate::Context;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Cmd {
+    /// List your running queries on all nodes. An administrator sees those of all users.
+    List,
+    /// Cancel a running query.
+    Cancel {
+        /// Query ID, as shown by `query list`.
+        id: String,
+    },
+}
+
+fn view(q: &RunningQuery) -> Value {
+    json!({
+        "id": q.id, "principal": q.principal, "started_at": time(&q.started_at), "rows": q.rows,
+        "node": q.node, "protocol": q.protocol, "address": q.address, "statement": q.statement,
+    })
+}
+
+pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
+    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    if let Cmd::Cancel { id } = cmd {
+        let request = CancelQueryRequest { tenant, id: id.clone() };
+        admin.cancel_query(request).await.map_err(|s| explain(&s))?;
+        return ctx.out.summary(&format!("cancelled query {id}"), &json!({ "id": id }));
+    }
+    let found = admin
+        .list_queries(ListQueriesRequest { tenant })
+        .await
+        .map_err(|s| explain(&s))?
+        .into_inner();
+    for node in found.unreachable_nodes {
+        ctx.out.remark(&format!("node {node} did not respond, so its queries are missing"));
+    }
+    let columns = [
+        ("ID", "id"),
+        ("WHO", "principal"),
+        ("STARTED", "started_at"),
+        ("NODE", "node"),
+        ("ROWS", "rows"),
+        ("STATEMENT", "statement"),
+    ];
+    ctx.out.list(
+        &found.queries.iter().map(view).collect::<Vec<_>>(),
+        &columns,
+        "no running queries",
+    )
+}
