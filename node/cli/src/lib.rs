@@ -108,7 +108,7 @@ async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
         Command::Stop => local::stop(ctx).await,
         Command::Status => commands::audit::status(ctx).await,
         Command::Backup(c) => commands::backup::run(ctx, c).await,
-        Command::Query(cmd) => commands::query::run(ctx, cmd).await,
+        Command::Queries(cmd) => commands::query::run(ctx, cmd).await,
         Command::Plan(cmd) => commands::plan::run(ctx, cmd).await,
         Command::Audit(args) => commands::audit::list(ctx, args).await,
         Command::Cluster(c) => commands::cluster::run(ctx, c).await,

@@ -21,6 +21,8 @@ inputs AS (
   UNION ALL
   SELECT day, 'audit', kind, 'action', NULL AS record, actions, NULL, NULL, NULL, NULL FROM system.audit_days
   UNION ALL
+  SELECT day, 'access', kind, 'access' AS counted_as, NULL AS record, accesses, NULL, NULL, NULL, NULL FROM system.access_days
+  UNION ALL
   SELECT CAST(checked_at AS DATE), 'quality', kind, counted_as, concat(address_shard, '/', address_offset), 1, NULL, NULL, NULL, NULL FROM checks
 )
 SELECT counted_as, record, events, review_seconds, _table, _key_scope, _source_key

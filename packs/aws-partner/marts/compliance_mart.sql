@@ -4,6 +4,10 @@ WITH figures AS (
   UNION ALL
   SELECT day, 'audit', kind, 'refused', refused FROM system.audit_days
   UNION ALL
+  SELECT day, 'access', kind, 'accesses', accesses FROM system.access_days
+  UNION ALL
+  SELECT day, 'access', kind, 'refused_accesses', refused FROM system.access_days
+  UNION ALL
   SELECT CAST(checked_at AS DATE), 'quality', kind, 'violations', 1
   FROM (SELECT checked_at, unnest(failed_rules) AS kind FROM system.data_quality_results) AS violations
   UNION ALL
@@ -31,6 +35,8 @@ SELECT
   count(*) FILTER (WHERE figure IN ('Approved', 'ACCEPTED')) AS approvals,
   count(*) FILTER (WHERE figure IN ('Rejected', 'REJECTED')) AS rejections,
   coalesce(sum(amount) FILTER (WHERE figure = 'review_seconds'), 0) AS review_seconds,
-  count(amount) FILTER (WHERE figure = 'review_seconds') AS timed_reviews
+  count(amount) FILTER (WHERE figure = 'review_seconds') AS timed_reviews,
+  coalesce(sum(amount) FILTER (WHERE figure = 'accesses'), 0) AS accesses,
+  coalesce(sum(amount) FILTER (WHERE figure = 'refused_accesses'), 0) AS refused_accesses
 FROM figures
 GROUP BY day, area, kind

@@ -48,7 +48,7 @@ impl AdminService {
             .get_ref()
             .id
             .parse()
-            .map_err(|_| invalid("invalid query ID; see `lakewright query list`"))?;
+            .map_err(|_| invalid("invalid query ID; see `lakewright queries list`"))?;
         let cancel = activity::Request::Cancel(own_queries(&caller), Target::Query(id));
         let done = self.engine().activity().ask(caller.tenant.id, cancel).await?;
         if done.is_cancelled {

@@ -1,4 +1,4 @@
-//! `lakewright query`.
+//! `lakewright queries`.
 
 use clap::Subcommand;
 use lakewright_api::admin::{CancelQueryRequest, ListQueriesRequest, RunningQuery};
@@ -15,7 +15,7 @@ pub(crate) enum Cmd {
     List,
     /// Cancel a running query.
     Cancel {
-        /// Query ID, as shown by `query list`.
+        /// Query ID, as shown by `queries list`.
         id: String,
     },
 }

@@ -32,7 +32,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
         "Operate",
         &[
             "status",
-            "query",
+            "queries",
             "node",
             "check-config",
             "cluster",

@@ -121,7 +121,7 @@ pub(crate) enum Command {
     Audit(audit::ListArgs),
     /// List and cancel running queries.
     #[command(subcommand)]
-    Query(query::Cmd),
+    Queries(query::Cmd),
     /// Define the limits of tenants.
     #[command(subcommand)]
     Plan(plan::Cmd),

@@ -4,7 +4,7 @@ use askama::Template;
 use lakewright_api::admin as pb;
 
 use super::attention::of_connectors;
-use super::lists::{connectors, word};
+use super::lists::connectors;
 use crate::web::cookies::TENANT;
 use crate::web::{fmt, icon, Context, Form, Markup, Page, Response, Result, PAGE_SIZE};
 
