@@ -3,9 +3,11 @@
 
 pub mod cost;
 mod job;
+mod limit;
 mod pass;
 pub mod retention;
 pub mod tiers;
 
 pub use job::LifecycleJob;
+pub use limit::StorageLimitJob;
 pub use pass::{Pass, DAY_US};

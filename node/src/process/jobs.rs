@@ -70,6 +70,7 @@ pub(super) fn start(
         backups_kept: config.catalog.backups_kept,
     };
     spawn(services, Eraser { services: Arc::clone(services), engine: Arc::clone(engine), host });
+    spawn(services, lakewright_lifecycle::StorageLimitJob(Arc::clone(services)));
     spawn(services, SourceRecovery(Arc::clone(services)));
 
     let engine = Arc::clone(engine);
