@@ -407,6 +407,7 @@ fn session() -> SqlUser {
         hidden: Vec::new(),
         client: Default::default(),
         plan: Default::default(),
+        rights: None,
         may_send: false,
     }
 }

@@ -10,6 +10,7 @@ use lakewright_query::{Passport, Planned, QuerySession};
 use parking_lot::Mutex;
 use uuid::Uuid;
 
+use crate::session::auth::SqlUser;
 use crate::session::options::Options;
 
 /// Maximum number of cached plans. Each holds its query's file list.
@@ -26,6 +27,12 @@ pub(crate) struct PlannedQuery {
 }
 
 impl PlannedQuery {
+    /// Returns whether the query was planned with the rights that a user has now.
+    pub(crate) fn is_for(&self, user: &SqlUser) -> bool {
+        self.query.withheld() == user.hidden.as_slice()
+            && self.query.rights() == user.rights.as_ref()
+    }
+
     /// Returns whether the query reads neither a table nor a view.
     pub(crate) fn is_constant(&self, sql: &str) -> Result<bool, Error> {
         Ok(self.planned.reads_nothing()? && !self.query.views()?.may_be_read_by(sql))

@@ -202,6 +202,7 @@ mod tests {
             hidden: Vec::new(),
             client: Default::default(),
             plan: Default::default(),
+            rights: None,
             may_send: false,
         };
         (RunningQueries::new(4), user, Uuid::from_u128(2))

@@ -1,10 +1,12 @@
 //! Authentication by a basic-auth handshake or an `authorization` header on each call.
 
 use std::num::NonZeroU32;
+use std::sync::Arc;
 
 use base64::prelude::{Engine, BASE64_STANDARD_NO_PAD};
 use lakewright_catalog::records::PlanLimits;
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_query::access::Rights;
 use lakewright_query::activity::{Actor, Client};
 use tonic::metadata::MetadataMap;
 use tonic::Status;
@@ -47,6 +49,8 @@ pub struct SqlUser {
     pub user_id: UserId,
     /// Tables in the `system` schema that are hidden from the user's roles.
     pub hidden: Vec<&'static str>,
+    /// What the user can read, unless a role lets them read all data.
+    pub rights: Option<Arc<Rights>>,
     /// Whether the user may use bulk ingestion.
     pub may_send: bool,
     /// How the user is connected.

@@ -197,6 +197,7 @@ mod tests {
             hidden: Vec::new(),
             client: Default::default(),
             plan: Default::default(),
+            rights: None,
             may_send: false,
         };
         Caller { who, state: Arc::default() }

@@ -121,7 +121,9 @@ pub fn setting(sql: &str) -> Result<Option<Setting>, Error> {
         "drop" if strip_word(rest, "table").is_some() => {
             strip_word(rest, "table").and_then(table_of_silver).map(Setting::Drop)
         }
-        "create" | "drop" | "refresh" | "alter" => ViewStatement::parse(sql)?.map(Setting::View),
+        "create" | "drop" | "refresh" | "alter" | "grant" | "revoke" => {
+            ViewStatement::parse(sql)?.map(Setting::View)
+        }
         "discard" if rest.eq_ignore_ascii_case("all") => Some(Setting::Reset),
         "show" if NAMES.contains(&name(rest).as_str()) && !is_postgres(&name(rest)) => {
             Some(Setting::Show(name(rest)))

@@ -54,7 +54,7 @@ impl FlightState {
         claims: &Claims,
     ) -> Result<(PlannedQuery, Slot), Error> {
         let slot = self.admit(caller, claims)?;
-        let ready = match self.plans.take(claims.query) {
+        let ready = match self.plans.take(claims.query).filter(|kept| kept.1.is_for(caller)) {
             Some((_, ready)) => Ok(ready),
             None => self.plan_and_bind(caller, claims, None).await,
         };

@@ -100,7 +100,7 @@ impl FlightState {
         if options != claims.options
             || ready.query.version() != version
             || ready.query.tenant() != caller.tenant_id
-            || ready.query.withheld() != caller.hidden.as_slice()
+            || !ready.is_for(caller)
             // The passport must report a snapshot that has become outdated.
             || options.has_implicit_snapshot() && version != self.engine.version()?
             // Views can change while a transaction keeps its version.
@@ -156,6 +156,7 @@ impl FlightState {
         let ask = SessionRequest {
             version,
             hidden: &caller.hidden,
+            rights: caller.rights.clone(),
             first: options.schema,
             last,
             session_settings,

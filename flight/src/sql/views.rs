@@ -41,7 +41,12 @@ impl FlightState {
         let builds = match statement {
             ViewStatement::Create(create) => create.materialized,
             ViewStatement::Refresh(_) => true,
-            ViewStatement::Drop(_) => false,
+            ViewStatement::Access(_) if options.transaction => {
+                return Err(invalid(
+                    "a change of access could not be rolled back; run COMMIT first",
+                ))
+            }
+            ViewStatement::Drop(_) | ViewStatement::Access(_) => false,
         };
         if builds && options.snapshot.is_some() {
             return Err(invalid(

@@ -1,10 +1,14 @@
 //! Caller identification, tenant resolution and authorization.
 
+use std::sync::Arc;
+
 use lakewright_catalog::command::{Command, Envelope, Reply, Requester};
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{CreatedObject, Tenant};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{CommandId, Error, ErrorCode, TenantId, UserId};
+use lakewright_query::access::Rights;
+use lakewright_query::{QuerySession, SessionRequest};
 use lakewright_server::auth::{authorize, Action, Principal};
 use tonic::Request;
 
@@ -16,6 +20,21 @@ pub(crate) struct Caller {
     pub principal: Principal,
     /// The target tenant.
     pub tenant: Tenant,
+}
+
+impl Caller {
+    /// Returns whether the caller's roles permit an action.
+    pub(crate) fn can(&self, action: Action) -> bool {
+        authorize(&self.principal, action, self.tenant.id).is_ok()
+    }
+
+    /// Replaces a message that may quote a row, unless the caller can read all rows.
+    pub(crate) fn withhold(&self, message: &mut String) {
+        if !message.is_empty() && !self.can(Action::QueryData) {
+            *message =
+                "only an analyst or engineer can see the details, which may quote data".to_owned();
+        }
+    }
 }
 
 pub(super) fn not_found(what: impl std::fmt::Display) -> Error {
@@ -38,8 +57,41 @@ impl AdminService {
     ) -> Result<Caller, Error> {
         let principal = principal(request)?;
         let tenant = self.tenant(&principal, tenant)?;
-        authorize(&principal, action, tenant.id)?;
+        self.permit(&principal, action, tenant.id)?;
         Ok(Caller { principal, tenant })
+    }
+
+    /// Like [`authorize`], but also honours a viewer's grant of raw data.
+    pub(super) fn permit(
+        &self,
+        by: &Principal,
+        action: Action,
+        tenant: TenantId,
+    ) -> Result<(), Error> {
+        let Err(refusal) = authorize(by, action, tenant) else { return Ok(()) };
+        let is_granted = action == Action::ReadRawData
+            && authorize(by, Action::RunQueries, tenant).is_ok()
+            && self.engine().rights(tenant, by.user_id)?.reads_raw();
+        is_granted.then_some(()).ok_or(refusal)
+    }
+
+    /// Fails unless the user may query. Returns their rights if they are restricted.
+    pub fn reader(&self, by: &Principal) -> Result<Option<Arc<Rights>>, Error> {
+        authorize(by, Action::RunQueries, by.tenant_id)?;
+        match authorize(by, Action::QueryData, by.tenant_id) {
+            Ok(()) => Ok(None),
+            Err(_) => self.engine().rights(by.tenant_id, by.user_id).map(Some),
+        }
+    }
+
+    /// Returns the session whose grants limit the caller's lists of tables, if any.
+    pub(crate) fn listing(&self, caller: &Caller) -> Result<Option<QuerySession>, Error> {
+        if caller.can(Action::ReadTables) {
+            return Ok(None);
+        }
+        let request =
+            SessionRequest { rights: self.reader(&caller.principal)?, ..Default::default() };
+        self.engine().open(caller.tenant.id, request).map(Some)
     }
 
     pub(super) fn tenant(&self, principal: &Principal, name: &str) -> Result<Tenant, Error> {

@@ -46,6 +46,7 @@ pub(super) fn role(r: Role) -> pb::Role {
         Role::Operator => pb::Role::Operator,
         Role::Engineer => pb::Role::Engineer,
         Role::Analyst => pb::Role::Analyst,
+        Role::Viewer => pb::Role::Viewer,
     }
 }
 
@@ -55,6 +56,7 @@ pub(super) fn role_of(r: pb::Role) -> Option<Role> {
         pb::Role::Operator => Role::Operator,
         pb::Role::Engineer => Role::Engineer,
         pb::Role::Analyst => Role::Analyst,
+        pb::Role::Viewer => Role::Viewer,
         pb::Role::Unspecified => return None,
     })
 }

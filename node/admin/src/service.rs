@@ -308,6 +308,9 @@ calls! {
         get_caller(GetCallerRequest) -> GetCallerResponse;
         get_user(GetUserRequest) -> User;
         list_users(ListUsersRequest) -> ListUsersResponse;
+        change_access(ChangeAccessRequest) -> ChangeAccessResponse;
+        list_access_rules(ListAccessRulesRequest) -> ListAccessRulesResponse;
+        get_user_access(GetUserAccessRequest) -> UserAccess;
         update_user(UpdateUserRequest) -> User;
         create_token(CreateTokenRequest) -> CreateTokenResponse;
         list_tokens(ListTokensRequest) -> ListTokensResponse;

@@ -117,6 +117,7 @@ async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
         Command::Login(args) => Box::pin(commands::login::run(ctx, args)).await,
         Command::Logout => Box::pin(commands::login::sign_out(ctx)).await,
         Command::Sso(c) => Box::pin(commands::sso::run(ctx, c)).await,
+        Command::Access(c) => commands::access::run(ctx, c).await,
         Command::Token(c) => commands::token::run(ctx, c).await,
         Command::Connector(c) => commands::connector::run(ctx, c).await,
         Command::Run(c) => commands::run::run(ctx, c).await,

@@ -59,7 +59,7 @@ impl RestCatalog {
         let token = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
         let token = token.unwrap_or_default();
         let caller = self.authenticator.header(token).and_then(|caller| {
-            let allowed = authorize(&caller, Action::QueryData, caller.tenant_id);
+            let allowed = authorize(&caller, Action::RunQueries, caller.tenant_id);
             self.admin.denials().audit(&caller, "iceberg_rest", allowed)?;
             Ok(caller)
         });
@@ -80,7 +80,16 @@ impl RestCatalog {
             );
         };
         let is_head = request.method == Method::HEAD;
-        let body = match Route::parse(&request.method, &request.uri)? {
+        let route = Route::parse(&request.method, &request.uri)?;
+        if let Route::Table(layer, name) | Route::Credentials(layer, name) = &route {
+            if !self.reads_files(&caller, *layer)? {
+                let message = format!("masks and policies cannot apply to files, so a viewer needs FILES on schema {layer}");
+                let refusal = Error::new(ErrorCode::PermissionDenied, message);
+                record("load_table", *layer, name, Some(&refusal));
+                return Err(refusal.into());
+            }
+        }
+        let body = match route {
             Route::Config { warehouse: Some(name) } if name != caller.tenant_slug => {
                 let own = &caller.tenant_slug;
                 let message = format!("warehouse {name:?} does not exist; this token's is {own:?}");
@@ -119,7 +128,14 @@ impl RestCatalog {
         Ok((!is_head).then_some(body))
     }
 
+    fn reads_files(&self, caller: &Principal, layer: Layer) -> Result<bool, Error> {
+        Ok(self.admin.reader(caller)?.is_none_or(|rights| rights.reads_files(layer)))
+    }
+
     fn tables(&self, caller: &Principal, layer: Layer) -> Result<Vec<TableName>, Error> {
+        if !self.reads_files(caller, layer)? {
+            return Ok(Vec::new());
+        }
         let all = names(&self.admin.services().catalog.view(), caller.tenant_id)?;
         Ok(all.into_iter().map(|(name, _)| name).filter(|name| name.layer == layer).collect())
     }

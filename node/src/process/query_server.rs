@@ -21,9 +21,7 @@ use lakewright_raft::MetaLog as _;
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_server::auth::ticket_ring::TicketRing;
-use lakewright_server::auth::{
-    authorize, scram, Action, Authenticator, DenialLog, LoginLog, Principal,
-};
+use lakewright_server::auth::{authorize, scram, Action, Authenticator, LoginLog, Principal};
 use lakewright_server::cluster::log::ClusterLog;
 use lakewright_server::config::Config;
 use lakewright_server::platform::startup_error;
@@ -168,9 +166,8 @@ pub fn service(
     ring: TicketRing,
     admin: AdminService,
 ) -> SqlService {
-    let denials = Arc::clone(admin.denials());
     let views = ViewEndpoint::new(admin.clone());
-    let tables = BulkIngestEndpoint::new(admin, authenticator.clone());
+    let tables = BulkIngestEndpoint::new(admin.clone(), authenticator.clone());
     let limits = FlightLimits {
         queries_per_tenant: parts.config.flight.max_queries as usize,
         ..FlightLimits::default()
@@ -181,7 +178,7 @@ pub fn service(
     SqlService::from(FlightParts {
         engine,
         current,
-        auth: Arc::new(QueryAuthenticator { authenticator, denials, logins, activity, catalog }),
+        auth: Arc::new(QueryAuthenticator { authenticator, admin, logins, activity, catalog }),
         keys: Arc::new(ring),
         tables: Some(Arc::new(tables)),
         views: Some(Arc::new(views)),
@@ -209,7 +206,7 @@ const GUARDED: [(&str, Action); 3] =
 /// Authenticates callers and requires permission to query.
 struct QueryAuthenticator {
     authenticator: Authenticator,
-    denials: Arc<DenialLog>,
+    admin: AdminService,
     logins: LoginLog,
     activity: Arc<Activity>,
     catalog: Catalog,
@@ -238,8 +235,8 @@ impl Authenticate for QueryAuthenticator {
             Some(user) => self.authenticator.basic(user, token)?,
             None => self.authenticator.bearer(token)?,
         };
-        let allowed = authorize(&principal, Action::QueryData, principal.tenant_id);
-        self.denials.audit(&principal, protocol, allowed)?;
+        let rights =
+            self.admin.denials().audit(&principal, protocol, self.admin.reader(&principal))?;
         let hidden = GUARDED
             .iter()
             .filter(|(_, action)| authorize(&principal, *action, principal.tenant_id).is_err());
@@ -248,6 +245,6 @@ impl Authenticate for QueryAuthenticator {
         let plan = self.activity.limits(principal.tenant_id)?;
         let may_send = BulkIngestEndpoint::admit(&principal).is_ok();
         let Principal { tenant_id, tenant_slug: slug, email: principal, user_id, .. } = principal;
-        Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, may_send, client, plan })
+        Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, rights, may_send, client, plan })
     }
 }

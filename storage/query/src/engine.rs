@@ -15,6 +15,7 @@ use datafusion::execution::runtime_env::{RuntimeEnv, RuntimeEnvBuilder};
 use datafusion::execution::{FunctionRegistry as _, SessionState, SessionStateBuilder};
 use datafusion::prelude::SessionConfig;
 use lakewright_catalog::keyspace::{PackPins, Tenants};
+use lakewright_catalog::records::AccessRules;
 use lakewright_catalog::{Catalog, ManifestCache, Read, ReadCache};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_search::embed::Embedder;
@@ -24,6 +25,7 @@ use lakewright_storage::deletion_vector::DeletedRows;
 use object_store::ObjectStore;
 use parking_lot::Mutex;
 
+use super::access::{Access, Rights};
 use super::activity::Activity;
 use super::client::{self, SessionSettings};
 use super::distributed::Cluster;
@@ -54,6 +56,8 @@ pub struct SessionRequest<'a> {
     pub version: Option<u64>,
     /// The `system` tables that are hidden from the caller. Defaults to all restricted tables.
     pub hidden: &'a [&'static str],
+    /// What a restricted user can read. By default, the session reads all data.
+    pub rights: Option<Arc<Rights>>,
     /// The first schema on the search path.
     pub first: Option<Layer>,
     /// The passport of the client's last query, shown in `system.passport`.
@@ -74,6 +78,7 @@ impl Default for SessionRequest<'_> {
         Self {
             version: None,
             hidden: RESTRICTED,
+            rights: None,
             first: None,
             last: None,
             session_settings: SessionSettings::default(),
@@ -140,6 +145,7 @@ pub struct QueryEngine {
     pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
     known: Arc<ReadCache<TenantId, (String, u64)>>,
+    pub(crate) rules: Arc<ReadCache<TenantId, Arc<AccessRules>>>,
     node: Arc<Node>,
     /// The templates of recently active tenants.
     tenants: Arc<Mutex<HashMap<TenantId, SessionTemplate>>>,
@@ -184,6 +190,7 @@ impl QueryEngine {
             segments,
             cluster: Arc::default(),
             known: Arc::default(),
+            rules: Arc::default(),
             node: Arc::new(node),
             tenants: Arc::default(),
         }
@@ -289,6 +296,7 @@ impl QueryEngine {
         let SessionRequest {
             version,
             hidden,
+            rights,
             first,
             last,
             session_settings,
@@ -338,6 +346,7 @@ impl QueryEngine {
             session_settings: Arc::new(session_settings),
             version,
             hidden: hidden.into(),
+            access: Access::new(rights),
             last,
             keys: self.keys.clone(),
             overrides: overrides.unwrap_or_default(),

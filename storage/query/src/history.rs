@@ -19,6 +19,7 @@ use lakewright_sql::walk::Walk as _;
 use lakewright_storage::table::stored_schema::decode_schema;
 
 use super::session::QuerySession;
+use super::table::resolve::Scope;
 
 const HISTORY: &str = "__history";
 const VERSIONS: &str = "__versions";
@@ -94,9 +95,22 @@ impl VisitorMut for Histories<'_> {
     }
 }
 
+impl Scope {
+    /// Returns whether a name is that of a history table that resolves instead of being expanded.
+    pub(crate) fn guards_history(&self, name: &str) -> bool {
+        let table = name.strip_suffix(HISTORY).or_else(|| name.strip_suffix(VERSIONS));
+        let changes =
+            table.filter(|_| self.access.rights.is_some()).map(|t| format!("{t}__changes"));
+        changes.is_some_and(|changes| matches!(self.find(Layer::Silver, &changes), Ok(Some(_))))
+    }
+}
+
 impl QuerySession {
     /// Replaces history table references with subqueries.
     pub(super) fn expand_history_tables(&self, statement: &mut Statement) -> Result<(), Error> {
+        if self.rights().is_some() {
+            return Ok(());
+        }
         let mut histories = Histories { session: self, named: HashSet::new(), failed: None };
         let _ = statement.walk_mut(&mut histories);
         histories.failed.map_or(Ok(()), Err)

@@ -1,6 +1,7 @@
 //! The query engine for Flight SQL and marts: sessions, name resolution and table providers. A
 //! session reads one tenant's tables at one catalog version.
 
+pub mod access;
 pub mod activity;
 mod client;
 mod cpu_meter;

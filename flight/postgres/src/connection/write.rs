@@ -32,6 +32,7 @@ impl Connection<'_> {
         self.session.write(statement).await.map_err(|e| match SqlError::from(e) {
             // The session is read-only for this user, as it reports.
             e if e.state == SqlState::INSUFFICIENT_PRIVILEGE
+                && !statement.changes_access()
                 && self.session.options().reports_read_only() =>
             {
                 SqlError { state: SqlState::READ_ONLY, ..e }

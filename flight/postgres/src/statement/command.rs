@@ -150,7 +150,6 @@ impl Command {
 fn read_only(what: &str) -> SqlError {
     let hint = match what {
         "UPDATE" | "DELETE" | "MERGE" => IN_PLACE_HINT,
-        "GRANT" | "REVOKE" => "a user's roles apply to all tables; see `lakewright user`",
         _ => "SQL can create views and tables, and `lakewright load` loads data",
     };
     SqlState::READ_ONLY.error(format!("cannot execute {what}: {hint}"))

@@ -12,7 +12,7 @@ use arrow_flight::sql::{
 use arrow_flight::{FlightDescriptor, FlightEndpoint, FlightInfo, Ticket};
 use arrow_schema::Schema;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_query::QuerySession;
+use lakewright_query::{QuerySession, SessionRequest};
 use prost::Message;
 use tonic::{Response, Status};
 
@@ -49,7 +49,12 @@ fn is_like(name: &str, pattern: Option<&str>) -> bool {
 
 impl FlightState {
     pub(crate) fn session(&self, session: &SqlUser) -> Result<QuerySession, Status> {
-        Ok(self.engine.session_without(session.tenant_id, None, &session.hidden)?)
+        let request = SessionRequest {
+            hidden: &session.hidden,
+            rights: session.rights.clone(),
+            ..SessionRequest::default()
+        };
+        Ok(self.engine.open(session.tenant_id, request)?)
     }
 
     pub(crate) fn catalogs(

@@ -3,7 +3,7 @@
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_marts::{status, Status};
-use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::activity;
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
@@ -19,9 +19,17 @@ impl AdminService {
         &self,
         request: Request<pb::ListMartsRequest>,
     ) -> Result<pb::ListMartsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
-        let all = status(self.services(), self.engine(), caller.tenant.id, None, now_us()).await?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
+        let mut all =
+            status(self.services(), self.engine(), caller.tenant.id, None, now_us()).await?;
+        if let Some(session) = self.listing(&caller)? {
+            all.retain(|status| session.is_granted(status.mart.layer, &status.mart.name));
+        }
         let mut marts: Vec<pb::Mart> = all.into_iter().map(message).collect();
+        for mart in &mut marts {
+            caller.withhold(&mut mart.error);
+            caller.withhold(&mut mart.waiting);
+        }
         marts.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(pb::ListMartsResponse { marts })
     }

@@ -63,12 +63,15 @@ impl AdminService {
         &self,
         request: Request<pb::ListTablesRequest>,
     ) -> Result<pb::ListTablesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let r = request.into_inner();
         let layer = convert::layer_of(r.layer());
         let mut all =
             self.services().catalog.view().tables(caller.tenant.id).map_err(Error::from)?;
         all.retain(|t| layer.is_none_or(|l| t.layer == l));
+        if let Some(session) = self.listing(&caller)? {
+            all.retain(|t| session.is_granted(t.layer, &t.name));
+        }
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
         Ok(pb::ListTablesResponse {
             tables: rows
@@ -83,8 +86,11 @@ impl AdminService {
         &self,
         request: Request<pb::DescribeTableRequest>,
     ) -> Result<pb::DescribeTableResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let table = self.table(caller.tenant.id, &request.get_ref().table)?;
+        if self.listing(&caller)?.is_some_and(|own| !own.is_granted(table.layer, &table.name)) {
+            return Err(not_found(format_args!("table {:?}", request.get_ref().table)));
+        }
         let schema = decode_schema(&table.name, &table.schema_ipc).map_err(Error::from)?;
         let columns = schema.fields().iter().map(|f| pb::Column {
             id: f
@@ -119,7 +125,7 @@ impl AdminService {
             table: Some(self.table_message(&caller, &table)?),
             columns,
             buckets: buckets.into_iter().map(bucket).collect(),
-            rebuild: self.table_rebuild(&table),
+            rebuild: self.table_rebuild(&table).filter(|_| caller.can(Action::ReadTables)),
         })
     }
 

@@ -10,6 +10,7 @@ use lakewright_proto::{ConnectorId, Error, RunId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use crate::access::Caller;
 use crate::convert;
 use crate::pages::{limit, offset, page};
 use crate::service::AdminService;
@@ -27,6 +28,17 @@ const RECOVERIES: [(&str, &str); 4] = [
     ("metric_restated", "metric_restored"),
     ("sink_failed", "sink_restored"),
 ];
+
+/// Kinds whose messages can quote rows or figures.
+const QUOTING: [&str; 5] =
+    ["mart_differs", "mart_failed", "metric_check_failed", "metric_restated", "metric_restored"];
+
+fn shown_to(caller: &Caller, mut alerts: Vec<pb::Alert>) -> Vec<pb::Alert> {
+    for alert in alerts.iter_mut().filter(|alert| QUOTING.contains(&alert.kind.as_str())) {
+        caller.withhold(&mut alert.message);
+    }
+    alerts
+}
 
 /// An alert filter. Unset fields match all alerts.
 #[derive(Debug, Default)]
@@ -72,7 +84,10 @@ impl AdminService {
             let at = Some(convert::time(since));
             alerts.push(pb::Alert { at, kind, subject, message, ..Default::default() });
         }
-        Ok(pb::ListAlertsResponse { alerts, next_page_token: String::new() })
+        Ok(pb::ListAlertsResponse {
+            alerts: shown_to(&caller, alerts),
+            next_page_token: String::new(),
+        })
     }
 
     pub(crate) async fn list_alerts(
@@ -106,7 +121,7 @@ impl AdminService {
         }
         let (rows, next_page_token) = page(found, r.page_size, &r.page_token)?;
         Ok(pb::ListAlertsResponse {
-            alerts: rows.iter().map(convert::alert).collect(),
+            alerts: shown_to(&caller, rows.iter().map(convert::alert).collect()),
             next_page_token,
         })
     }

@@ -141,7 +141,7 @@ impl AdminService {
         &self,
         request: Request<pb::ListDeadLettersRequest>,
     ) -> Result<pb::ListDeadLettersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
         let r = request.into_inner();
         let of_run = match r.with_replays {
             true => self.of_run(&caller.tenant, &r.run_id).await?,
@@ -199,7 +199,7 @@ impl AdminService {
         &self,
         request: Request<pb::GroupDeadLettersRequest>,
     ) -> Result<pb::GroupDeadLettersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
         let r = request.into_inner();
         let of_run = self.of_run(&caller.tenant, &r.run_id).await?;
         let wanted = filter([
@@ -234,7 +234,7 @@ impl AdminService {
         &self,
         request: Request<pb::GetDeadLetterRequest>,
     ) -> Result<pb::DeadLetter, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
         let r = request.into_inner();
         let a: RecordAddress = r.address.parse()?;
         let here = Some(format!("address_shard = {} AND address_offset = {}", a.shard, a.offset));

@@ -69,6 +69,8 @@ impl AdminService {
             "SELECT * FROM system.data_quality_results {wanted} ORDER BY address_shard, address_offset, checked_at LIMIT {} OFFSET {start}",
             size + 1
         );
+        let shows_keys =
+            self.permit(&caller.principal, Action::ReadRawData, caller.tenant.id).is_ok();
         let mut results = Vec::new();
         for batch in self.rows(&caller.tenant, &sql).await? {
             let c = Columns(&batch);
@@ -83,7 +85,7 @@ impl AdminService {
                         c.number("address_shard", row)?,
                         c.number("address_offset", row)?
                     ),
-                    source_key: c.text("source_key", row)?,
+                    source_key: if shows_keys { c.text("source_key", row)? } else { String::new() },
                     is_valid: c.flag("is_valid", row)?,
                     failed_rules: c.texts("failed_rules", row)?,
                     warnings: c.texts("warnings", row)?,

@@ -1,6 +1,7 @@
 //! Tenants, users and webhooks.
 
 pub(crate) mod delete_tenant;
+mod grants;
 mod plans;
 mod queries;
 pub(crate) mod tenants;

@@ -1,5 +1,6 @@
 //! Command implementations, one module per command group.
 
+pub(crate) mod access;
 pub(crate) mod audit;
 pub(crate) mod backup;
 pub(crate) mod ca;

@@ -12,6 +12,7 @@ use arrow_schema::ArrowError;
 use clap::Args;
 use futures::TryStreamExt as _;
 use lakewright_proto::{quote, Error, ErrorCode};
+use lakewright_query::access::AccessStatement;
 use lakewright_query::views::ViewStatement;
 use lakewright_server::platform::terminal::printable;
 
@@ -52,6 +53,11 @@ pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
         (None, None) if terminal => None,
         _ => Some(read_stdin()?),
     };
+    if let Some(sql) = query.as_deref().filter(|_| args.set.is_empty()) {
+        if AccessStatement::parse(sql)?.is_some() {
+            return Box::pin(super::access::change(ctx, sql)).await;
+        }
+    }
     let mut client = connect_to_tenant(ctx).await?;
     for statement in &args.set {
         Box::pin(begin(&mut client, statement.clone())).await?;
@@ -119,6 +125,17 @@ pub(crate) async fn show(
     out: Output,
     max_rows: usize,
 ) -> Result<(), Error> {
+    show_styled(client, info, out, max_rows, Vec::new()).await
+}
+
+/// Like [`show`], with a label and a format for each column of table output.
+pub(crate) async fn show_styled(
+    client: &mut Client,
+    info: FlightInfo,
+    out: Output,
+    max_rows: usize,
+    styles: Vec<lakewright_metrics::Style>,
+) -> Result<(), Error> {
     // Only queries have a passport.
     if info.app_metadata.is_empty()
         && info.clone().try_decode_schema().is_ok_and(|s| s.fields().is_empty())
@@ -133,7 +150,8 @@ pub(crate) async fn show(
         let _ = writeln!(std::io::stderr(), "notice: {}", printable(notice));
     }
     let mut printer =
-        Printer::new(out, if out.format() == Format::Table { max_rows } else { usize::MAX });
+        Printer::new(out, if out.format() == Format::Table { max_rows } else { usize::MAX })
+            .with_styles(styles);
     for endpoint in info.endpoint {
         let Some(ticket) = endpoint.ticket else { continue };
         let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;

@@ -8,8 +8,8 @@ use lakewright_api::admin::{
 use lakewright_proto::Error;
 
 use crate::client::args::LimitArgs;
-use crate::client::pages;
 use crate::client::suggestions::{explain_with_suggestions, What};
+use crate::client::{explain, pages};
 use crate::output::views;
 use crate::Context;
 
@@ -26,6 +26,20 @@ pub(crate) enum Cmd {
         /// Roles to grant. Repeat the option or separate roles with commas.
         #[arg(long = "role", value_enum, required = true, value_delimiter = ',')]
         roles: Vec<Role>,
+    },
+    /// Print a one-time link with which a user sets their password.
+    Invite {
+        /// The user's email address.
+        email: String,
+        /// Create the user first, with these roles.
+        #[arg(long = "role", value_enum, value_delimiter = ',')]
+        roles: Vec<Role>,
+        /// Also remove the current password and end the user's sessions.
+        #[arg(long)]
+        reset: bool,
+        /// Address of the console, if it is reached through a proxy or a forwarded port.
+        #[arg(long, value_name = "URL")]
+        url: Option<String>,
     },
     /// List users.
     List(LimitArgs),
@@ -68,6 +82,8 @@ pub(crate) enum Role {
     Engineer,
     /// Runs queries and reads raw records in Bronze and dead letters.
     Analyst,
+    /// Queries the tables and rows that have been granted, with PII masked.
+    Viewer,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -76,12 +92,13 @@ pub(crate) enum Status {
     Suspended,
 }
 
-fn roles(roles: &[Role]) -> Vec<i32> {
+pub(super) fn roles(roles: &[Role]) -> Vec<i32> {
     let wire = |r: &Role| match r {
         Role::Admin => api::Role::Admin,
         Role::Operator => api::Role::Operator,
         Role::Engineer => api::Role::Engineer,
         Role::Analyst => api::Role::Analyst,
+        Role::Viewer => api::Role::Viewer,
     };
     roles.iter().map(|r| wire(r).into()).collect()
 }
@@ -116,6 +133,24 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     Err(explain_with_suggestions(&admin, What::Tenant, "", &tenant, status).await)
                 }
             }
+        }
+        Cmd::Invite { email, roles: r, reset, url } => {
+            let base = Box::pin(super::console::address(ctx, url)).await?;
+            if !r.is_empty() {
+                let (tenant, email) = (tenant.clone(), email.clone());
+                let request =
+                    CreateUserRequest { tenant, email, roles: roles(&r), ..Default::default() };
+                let user = admin.create_user(request).await.map_err(|s| explain(&s))?.into_inner();
+                ctx.out.remark(&format!("created user {}", user.email));
+            }
+            let request = api::InviteUserRequest { tenant, user: email, reset };
+            let created = admin.invite_user(request).await.map_err(|s| explain(&s))?.into_inner();
+            let link = format!("{base}/login?invitation={}", created.secret);
+            let mut shown = views::token(&created.token.unwrap_or_default());
+            shown["url"] = link.as_str().into();
+            let end = shown["expires_at"].as_str().unwrap_or_default();
+            ctx.out.remark(&format!("send this link to the user; it works once, until {end}"));
+            ctx.out.summary(&link, &shown)
         }
         Cmd::List(args) => {
             match pages!(admin, args.limit, list_users, ListUsersRequest { tenant: tenant }, users)

@@ -18,6 +18,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
             "tenant",
             "plan",
             "user",
+            "access",
             "token",
             "login",
             "logout",

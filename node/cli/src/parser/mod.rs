@@ -6,9 +6,9 @@ use clap::{Parser, Subcommand};
 
 use crate::client::args::{CheckConfigArgs, CompletionsArgs, ConfigArgs, Globals};
 use crate::commands::{
-    audit, backup, cluster, connector, console, deadletter, erase, explain, lance, lifecycle,
-    lineage, load, login, mart, metric, model, monitoring, pack, plan, quality, query, run,
-    schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
+    access, audit, backup, cluster, connector, console, deadletter, erase, explain, lance,
+    lifecycle, lineage, load, login, mart, metric, model, monitoring, pack, plan, quality, query,
+    run, schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
 };
 
 /// Lakewright: a self-hosted, multi-tenant ingestion lakehouse.
@@ -57,6 +57,9 @@ pub(crate) enum Command {
     /// Configure single sign-on for a tenant.
     #[command(subcommand)]
     Sso(sso::Cmd),
+    /// Show who can read what.
+    #[command(subcommand)]
+    Access(access::Cmd),
     /// Manage API tokens.
     #[command(subcommand)]
     Token(token::Cmd),

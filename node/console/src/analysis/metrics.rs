@@ -84,7 +84,7 @@ async fn explore(cx: &Context) -> Result<Response> {
     keys.retain(|key| !key.is_empty() && key != TOTAL);
     keys.dedup();
     let mut body = Metric {
-        can_query: cx.can("QueryData"),
+        can_query: cx.can("RunQueries"),
         groups: choices([&[TOTAL.to_owned()], metric.dimensions.as_slice()].concat(), by),
         splits: choices(&metric.dimensions, cx.param("split")),
         condition: cx.param("where").trim().to_owned(),

@@ -62,7 +62,7 @@ struct Table {
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let mut body = describe(&cx, cx.path("name")).await?;
     let is_unbuilt = body.stored.is_none() && body.mart.is_some();
-    if cx.can("QueryData") && !is_unbuilt {
+    if cx.can("RunQueries") && !is_unbuilt {
         let sql = preview_sql(&body);
         let result = select(&cx, &sql, PREVIEW_ROWS).await;
         // Only the query shows whether a view exists.
@@ -112,7 +112,7 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
         }
         _ => None,
     };
-    if let Some(status) = missing.filter(|_| mart.is_none() && !cx.can("QueryData")) {
+    if let Some(status) = missing.filter(|_| mart.is_none() && !cx.can("RunQueries")) {
         return Err(status.into());
     }
     let mut body = Table { href: link(&name).href, name, ..Table::default() };

@@ -69,8 +69,9 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
     let end = start + PAGE_SIZE as usize;
     let next = if end < items.len() { end.to_string() } else { String::new() };
     let mut items: Vec<Item> = items.into_iter().take(end).skip(start).collect();
-    let can_query = cx.can("QueryData");
-    let (passports, error) = match can_query {
+    let can_query = cx.can("RunQueries");
+    // One table that a viewer is refused would fail the query of all passports.
+    let (passports, error) = match cx.can("QueryData") {
         true => in_place(add_passports(&cx, &mut items).await)?,
         false => (None, String::new()),
     };

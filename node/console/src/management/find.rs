@@ -53,7 +53,7 @@ async fn names(cx: &Context, text: &str) -> Result<Vec<Hit>> {
     let wanted = text.to_lowercase();
     let mut kinds = vec![commands(cx), tables(cx).await?, connectors(cx).await?];
     kinds.push(runs(cx, &wanted).await?);
-    if cx.can("QueryData") {
+    if cx.can("RunQueries") {
         kinds.push(metrics(cx).await?);
         kinds.push(columns(cx, &wanted).await?);
     }
@@ -102,7 +102,8 @@ async fn connectors(cx: &Context) -> Result<Vec<Hit>> {
 }
 
 async fn runs(cx: &Context, id: &str) -> Result<Vec<Hit>> {
-    if id.len() < 6 || !id.chars().all(|c| c.is_ascii_hexdigit() || c == '-') {
+    if !cx.can("ReadRuns") || id.len() < 6 || !id.chars().all(|c| c.is_ascii_hexdigit() || c == '-')
+    {
         return Ok(Vec::new());
     }
     let tenant = cx.tenant();

@@ -37,7 +37,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     }
     let latest = lists::runs(&cx, &cx.tenant(), "", pb::RunStatus::Unspecified, SHOWN_RUNS).await?;
     let succeeded = lists::runs(&cx, &cx.tenant(), "", pb::RunStatus::Succeeded, 1).await?;
-    let charts = match cx.can("QueryData") && !cx.session.is_update {
+    let charts = match cx.can("RunQueries") && !cx.session.is_update {
         true => Box::pin(crate::analysis::home_charts(&cx)).await,
         false => Ok(String::new()),
     };

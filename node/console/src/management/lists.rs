@@ -8,6 +8,9 @@ use crate::web::{Context, Result};
 const LARGEST_PAGE: u32 = 1000;
 
 pub(super) async fn connectors(cx: &Context, tenant: &str) -> Result<Vec<pb::Connector>> {
+    if !cx.can("ReadConnectors") {
+        return Ok(Vec::new());
+    }
     let (mut all, mut page_token) = (Vec::new(), String::new());
     loop {
         let tenant = tenant.to_owned();
@@ -34,6 +37,9 @@ pub(super) async fn runs(
     status: pb::RunStatus,
     page_size: u32,
 ) -> Result<Vec<pb::IngestionRun>> {
+    if !cx.can("ReadRuns") {
+        return Ok(Vec::new());
+    }
     let request = pb::ListRunsRequest {
         tenant: tenant.to_owned(),
         connector: connector.to_owned(),
@@ -46,7 +52,7 @@ pub(super) async fn runs(
 
 /// Returns no tables if the user may not view them.
 pub(super) async fn tables(cx: &Context) -> Result<Vec<pb::Table>> {
-    if !cx.can("ReadTables") {
+    if !cx.can("ListTables") {
         return Ok(Vec::new());
     }
     catalog::tables(cx, pb::Layer::Unspecified).await

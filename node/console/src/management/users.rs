@@ -1,15 +1,18 @@
 //! A tenant's users and their roles.
 
 use askama::Template;
+use axum::http::HeaderMap;
 use lakewright_api::admin as pb;
 
+use crate::web::cookies::header;
 use crate::web::{fmt, icon, Context, Error, Form, Markup, Page, Response, Result, PAGE_SIZE};
 
-const ROLES: [(pb::Role, &str, &str); 4] = [
+const ROLES: [(pb::Role, &str, &str); 5] = [
     (pb::Role::Admin, "admin", "Manages users and tokens, and reads the audit log"),
     (pb::Role::Operator, "operator", "Creates and runs connectors"),
     (pb::Role::Engineer, "engineer", "Manages packs, replays dead letters and queries data"),
-    (pb::Role::Analyst, "analyst", "Queries data"),
+    (pb::Role::Analyst, "analyst", "Queries all data"),
+    (pb::Role::Viewer, "viewer", "Queries granted tables, with PII masked"),
 ];
 
 struct RoleChoice {
@@ -88,8 +91,27 @@ pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
         ..Default::default()
     };
     let user = cx.admin().create_user(request).await?.into_inner();
-    let notice = format!("Added {}, who needs a token to sign in.", user.email);
+    let notice = format!("Added {}. Open the user to create an invitation or a token.", user.email);
     Ok(cx.redirect(&cx.in_tenant("/users"), &notice))
+}
+
+#[derive(Template)]
+#[template(path = "management/invitation.html")]
+struct Invitation {
+    email: String,
+    token: pb::Token,
+    link: String,
+}
+
+pub(super) async fn invite(cx: Context, headers: HeaderMap) -> Result<Response> {
+    let (tenant, user) = (cx.tenant(), cx.path("id").to_owned());
+    let request =
+        pb::InviteUserRequest { tenant: tenant.clone(), user: user.clone(), reset: false };
+    let created = cx.admin().invite_user(request).await?.into_inner();
+    let user = cx.admin().get_user(pb::GetUserRequest { tenant, user }).await?.into_inner();
+    let link = format!("{}/login?invitation={}", header(&headers, "origin"), created.secret);
+    let body = Invitation { email: user.email, token: created.token.unwrap_or_default(), link };
+    cx.render(Page::new("users", "Invitation").parent("Users", "/users"), &body)
 }
 
 pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {

@@ -61,10 +61,10 @@ impl Context {
     /// Opens a new SQL session.
     pub fn flight(&self) -> Result<Flight> {
         // SQL always runs in the token's tenant, whose rows must not appear under another's name.
-        if !self.can("QueryData") {
+        if !self.can("RunQueries") {
             return Err(Error::denied(format!(
                 "{} is not allowed to read rows and records: this requires a user of the tenant \
-                 with the role engineer or analyst",
+                 with the role engineer or analyst or viewer",
                 self.email()
             )));
         }

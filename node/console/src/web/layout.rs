@@ -35,18 +35,18 @@ const MENU: [(&str, &[Screen]); 4] = [
         &[
             screen("connectors", "Connectors", "plug", &["ReadConnectors"]),
             screen("runs", "Runs", "play", &["ReadRuns"]),
-            screen("dead-letters", "Dead letters", "inbox", &["QueryData"]),
+            screen("dead-letters", "Dead letters", "inbox", &["ReadRawData"]),
             screen("packs", "Packs", "package", &["ReadPacks"]),
         ],
     ),
     (
         "Explore",
         &[
-            screen("tables", "Tables", "table", &["ReadTables"]),
-            screen("sql", "SQL", "code", &["QueryData"]),
-            screen("metrics", "Metrics", "chart", &["QueryData"]),
+            screen("tables", "Tables", "table", &["ListTables"]),
+            screen("sql", "SQL", "code", &["RunQueries"]),
+            screen("metrics", "Metrics", "chart", &["RunQueries"]),
             screen("lineage", "Lineage", "graph", &["ReadLineage"]),
-            screen("search", "Search", "search", &["QueryData"]),
+            screen("search", "Search", "search", &["RunQueries"]),
         ],
     ),
     (

@@ -26,24 +26,32 @@ pub enum Action {
     ManageOwnTokens,
     /// Create, update, test, discover, reset and delete connectors.
     ManageConnectors,
-    /// Pause, resume, clear a broken connector; start and cancel runs.
+    /// Pause, resume and clear connectors, start and cancel runs, and rebuild marts.
     RunConnectors,
     /// View connectors and their positions, without secrets.
     ReadConnectors,
     /// View and follow runs and their ledgers.
     ReadRuns,
-    /// Load, pin and plan pack versions.
+    /// Load, pin and plan pack versions, and create and alter tables.
     ManagePacks,
     /// Upload and delete embedding models.
     ManageModels,
     /// View packs.
     ReadPacks,
-    /// View table names, columns and sizes.
+    /// View the names, columns and sizes of all tables, and erasure requests.
     ReadTables,
-    /// Verify and compact tables.
+    /// Verify, compact, rebuild and delete tables, and erase a person.
     MaintainTables,
-    /// Read rows and raw records, including Bronze and dead letters.
+    /// Read and explain all rows without masks or policies, and save views.
     QueryData,
+    /// Connect with SQL. Without `QueryData`, grants decide what the user reads.
+    RunQueries,
+    /// List tables and metrics. Without `ReadTables`, only granted ones are listed.
+    ListTables,
+    /// Read dead letters and source keys. Viewers can be granted this as `RAW`.
+    ReadRawData,
+    /// View and change groups, grants and row policies.
+    ManageAccess,
     /// View quality scores and results.
     ReadQuality,
     /// View alerts and webhooks.
@@ -66,7 +74,7 @@ pub enum Action {
 
 impl Action {
     /// All actions, for tests and documentation.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 31] = [
         Self::ReadNode,
         Self::ManageNodes,
         Self::ManageTenants,
@@ -85,6 +93,10 @@ impl Action {
         Self::ReadTables,
         Self::MaintainTables,
         Self::QueryData,
+        Self::RunQueries,
+        Self::ListTables,
+        Self::ReadRawData,
+        Self::ManageAccess,
         Self::ReadQuality,
         Self::ReadAlerts,
         Self::ManageWebhooks,
@@ -113,9 +125,10 @@ impl Action {
             Self::ManagePacks => "load and pin packs",
             Self::ManageModels => "manage embedding models",
             Self::ReadPacks => "view packs",
-            Self::ReadTables => "view tables",
+            Self::ReadTables | Self::ListTables => "view tables",
             Self::MaintainTables => "verify and compact tables",
-            Self::QueryData => "read rows and records",
+            Self::QueryData | Self::RunQueries | Self::ReadRawData => "read rows and records",
+            Self::ManageAccess => "manage access",
             Self::ReadQuality => "view quality results",
             Self::ReadAlerts => "view alerts",
             Self::ManageWebhooks => "manage webhooks",
@@ -139,6 +152,7 @@ pub fn allowed(role: Role, action: Action) -> bool {
             A::ReadNode
                 | A::ReadTenant
                 | A::ManageUsers
+                | A::ManageAccess
                 | A::ReadUsers
                 | A::ManageTokens
                 | A::ManageOwnTokens
@@ -146,6 +160,7 @@ pub fn allowed(role: Role, action: Action) -> bool {
                 | A::ReadRuns
                 | A::ReadPacks
                 | A::ReadTables
+                | A::ListTables
                 | A::ReadAlerts
                 | A::ManageWebhooks
                 | A::ManageRetention
@@ -162,6 +177,7 @@ pub fn allowed(role: Role, action: Action) -> bool {
                 | A::ReadRuns
                 | A::ReadPacks
                 | A::ReadTables
+                | A::ListTables
                 | A::ReadQuality
                 | A::ReadAlerts
                 | A::ManageWebhooks
@@ -180,12 +196,19 @@ pub fn allowed(role: Role, action: Action) -> bool {
                 | A::ManageModels
                 | A::ReadPacks
                 | A::ReadTables
+                | A::ListTables
                 | A::MaintainTables
                 | A::QueryData
+                | A::RunQueries
+                | A::ReadRawData
                 | A::ReadQuality
                 | A::ReadAlerts
                 | A::ReplayDeadLetters
                 | A::ReadLineage
+        ),
+        Role::Viewer => matches!(
+            action,
+            A::ReadNode | A::ReadTenant | A::ManageOwnTokens | A::ListTables | A::RunQueries
         ),
         Role::Analyst => matches!(
             action,
@@ -196,7 +219,10 @@ pub fn allowed(role: Role, action: Action) -> bool {
                 | A::ReadRuns
                 | A::ReadPacks
                 | A::ReadTables
+                | A::ListTables
                 | A::QueryData
+                | A::RunQueries
+                | A::ReadRawData
                 | A::ReadQuality
                 | A::ReadAlerts
                 | A::ReadLineage
@@ -215,6 +241,7 @@ pub fn allowed_across_tenants(action: Action) -> bool {
             | A::ManageTenants
             | A::ReadTenant
             | A::ManageUsers
+            | A::ManageAccess
             | A::ReadUsers
             | A::ManageTokens
             | A::ReadConnectors
@@ -258,6 +285,7 @@ fn required_roles(action: Action) -> String {
         (Role::Operator, "operator"),
         (Role::Engineer, "engineer"),
         (Role::Analyst, "analyst"),
+        (Role::Viewer, "viewer"),
     ]
     .into_iter()
     .filter(|(role, _)| allowed(*role, action))

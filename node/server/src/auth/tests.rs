@@ -183,35 +183,39 @@ fn a_record_of_another_hash_is_not_trusted() {
 
 #[test]
 fn the_permission_table() {
-    // Columns: admin, operator, engineer, analyst, and an administrator of `system` in any tenant.
+    // Columns: admin, operator, engineer, analyst, viewer, and a system administrator in any tenant.
     let table = "
-        ReadNode          x x x x x
-        ManageNodes       . . . . x
-        ManageTenants     . . . . x
-        ReadTenant        x x x x x
-        ManageUsers       x . . . x
-        ReadUsers         x . . . x
-        ManageTokens      x . . . x
-        ManageOwnTokens   x x x x .
-        ManageConnectors  . x . . .
-        RunConnectors     . x x . .
-        ReadConnectors    x x x x x
-        ReadRuns          x x x x x
-        ManagePacks       . . x . .
-        ManageModels      . . x . x
-        ReadPacks         x x x x x
-        ReadTables        x x x x .
-        MaintainTables    . . x . .
-        QueryData         . . x x .
-        ReadQuality       . x x x .
-        ReadAlerts        x x x x .
-        ManageWebhooks    x x . . .
-        ReplayDeadLetters . . x . .
-        IngestData        . x . . .
-        ReadLineage       . x x x .
-        ReadAudit         x . . . x
-        ManageBackups     . . . . x
-        ManageRetention   x . . . x
+        ReadNode          x x x x x x
+        ManageNodes       . . . . . x
+        ManageTenants     . . . . . x
+        ReadTenant        x x x x x x
+        ManageUsers       x . . . . x
+        ReadUsers         x . . . . x
+        ManageTokens      x . . . . x
+        ManageOwnTokens   x x x x x .
+        ManageConnectors  . x . . . .
+        RunConnectors     . x x . . .
+        ReadConnectors    x x x x . x
+        ReadRuns          x x x x . x
+        ManagePacks       . . x . . .
+        ManageModels      . . x . . x
+        ReadPacks         x x x x . x
+        ReadTables        x x x x . .
+        MaintainTables    . . x . . .
+        QueryData         . . x x . .
+        ReadQuality       . x x x . .
+        ReadAlerts        x x x x . .
+        ManageWebhooks    x x . . . .
+        ReplayDeadLetters . . x . . .
+        IngestData        . x . . . .
+        ReadLineage       . x x x . .
+        ReadAudit         x . . . . x
+        ManageBackups     . . . . . x
+        ManageRetention   x . . . . x
+        RunQueries        . . x x x .
+        ListTables        x x x x x .
+        ReadRawData       . . x x . .
+        ManageAccess      x . . . . x
     ";
     let rows: Vec<Vec<&str>> = table
         .lines()
@@ -221,7 +225,7 @@ fn the_permission_table() {
     assert_eq!(rows.len(), Action::ALL.len());
     for action in Action::ALL {
         let row = rows.iter().find(|r| r[0] == format!("{action:?}")).unwrap();
-        let roles = [Role::Admin, Role::Operator, Role::Engineer, Role::Analyst];
+        let roles = [Role::Admin, Role::Operator, Role::Engineer, Role::Analyst, Role::Viewer];
         let mut is: Vec<bool> = roles.iter().map(|r| allowed(*r, action)).collect();
         is.push(allowed_across_tenants(action));
         let want: Vec<bool> = row[1..].iter().map(|c| *c == "x").collect();
@@ -231,7 +235,7 @@ fn the_permission_table() {
 
 #[test]
 fn tenants_are_isolated() {
-    for role in [Role::Admin, Role::Operator, Role::Engineer, Role::Analyst] {
+    for role in [Role::Admin, Role::Operator, Role::Engineer, Role::Analyst, Role::Viewer] {
         let p = principal(ACME, role);
         assert!(!p.is_system_admin);
         for action in Action::ALL {

@@ -142,10 +142,12 @@ pub(super) fn session_functions() -> Vec<Function> {
             }))
         }),
         one("pg_has_role", 2..=3, Boolean, |a, args| {
-            let role = from_end(args, 2);
+            let (role, user) = (from_end(args, 2), &a.scope.session_settings.user);
+            let is_self = args.len() == 2 || as_string(from_end(args, 3)).as_ref() == Some(user);
             flag(Some(
                 as_integer(role) == Some(pg_catalog::OWNER)
-                    || as_string(role).as_ref() == Some(&a.scope.session_settings.user),
+                    || as_string(role).as_ref() == Some(user)
+                    || is_self && as_string(role).is_some_and(|own| a.scope.access.is_member(&own)),
             ))
         }),
         one("has_function_privilege", 2..=3, Boolean, |_, args| {

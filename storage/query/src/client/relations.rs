@@ -211,7 +211,7 @@ pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
     for layer in SEARCH {
         let mut names: BTreeSet<String> = scope.names(layer)?.into_iter().collect();
         if layer == Layer::Gold {
-            names.extend(views.all.keys().cloned());
+            names.extend(views.all.keys().filter(|key| scope.is_granted(layer, key)).cloned());
         }
         for name in names {
             let system = SystemTable::by_name(&name).filter(|_| layer == Layer::System);
@@ -234,7 +234,9 @@ pub(super) fn relations(scope: &Scope) -> Result<Vec<Relation>> {
         }
     }
     for (name, columns) in crate::metrics::untyped_models(scope) {
-        out.push(new(oid_of(METRICS, &name), METRICS, &name, Source::Derived(columns)));
+        if scope.access.require(METRICS, &name).is_ok() {
+            out.push(new(oid_of(METRICS, &name), METRICS, &name, Source::Derived(columns)));
+        }
     }
     let mut taken = HashSet::new();
     for relation in &mut out {

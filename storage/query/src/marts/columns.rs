@@ -14,6 +14,8 @@ use lakewright_sql::walk::columns::{sources, Source};
 
 use super::{table_of, Computed};
 use crate::failure::query_error;
+use crate::search::table::SearchTable;
+use crate::system::SystemProvider;
 use crate::{Planned, QuerySession};
 
 /// How a stored column affects a result. Of several steps, the greatest role counts.
@@ -62,7 +64,29 @@ pub struct ColumnLineage {
     pub rows: Origins,
 }
 
+/// The lineage that masks follow. It includes all `system` tables, and a count has no origin.
+#[derive(Default)]
+pub(crate) struct Trace {
+    pub(crate) columns: Vec<(String, Origins)>,
+    pub(crate) tables: BTreeSet<(Layer, String)>,
+    /// Whether the query has a search, whose columns have no origins.
+    pub(crate) has_search: bool,
+}
+
 impl QuerySession {
+    /// Plans a query and traces its values.
+    pub(crate) async fn trace_values(&self, sql: &str) -> Result<Trace, Error> {
+        let planned = self.plan(sql).await?;
+        let schema = self.schema(&planned).await?;
+        self.run_on_query_pool(Box::pin(async move {
+            let mut walk = Walk { trace: Some(Trace::default()), ..Walk::default() };
+            let columns = walk.plan(planned.plan()).map_err(|e| query_error(&e))?;
+            let names = schema.fields().iter().map(|field| field.name().clone());
+            Ok(Trace { columns: names.zip(columns).collect(), ..walk.trace.unwrap_or_default() })
+        }))
+        .await
+    }
+
     /// Returns the column lineage of a query.
     pub async fn column_lineage(&self, planned: &Planned) -> Result<ColumnLineage, Error> {
         let (schema, planned) = (self.schema(planned).await?, planned.clone());
@@ -76,6 +100,12 @@ impl QuerySession {
     }
 }
 
+/// Returns the origins of each column of a plan, and those of its rows.
+pub(super) fn origins_of(plan: &LogicalPlan) -> Result<(Vec<Origins>, Origins)> {
+    let mut walk = Walk::default();
+    Ok((walk.plan(plan)?, walk.rows))
+}
+
 fn in_role(origins: Origins, role: Role) -> impl Iterator<Item = Origin> {
     origins.into_iter().map(move |origin| Origin { role: origin.role.max(role), ..origin })
 }
@@ -87,6 +117,7 @@ struct Walk {
     /// What is known so far about each recursive query.
     recursive: HashMap<String, Vec<Origins>>,
     rows: Origins,
+    trace: Option<Trace>,
 }
 
 impl Walk {
@@ -163,9 +194,16 @@ impl Walk {
     fn scan(&mut self, scan: &TableScan) -> Result<Vec<Origins>> {
         let schema = scan.source.schema();
         let provider = source_as_provider(&scan.source).ok();
-        let computed =
-            provider.as_ref().and_then(|p| (p.as_ref() as &dyn Any).downcast_ref::<Computed>());
-        let all = if let Some(table) = table_of(scan) {
+        let provider = provider.as_ref().map(|p| p.as_ref() as &dyn Any);
+        let (computed, mut table) =
+            (provider.and_then(|p| p.downcast_ref::<Computed>()), table_of(scan));
+        if let Some(trace) = &mut self.trace {
+            let system = provider.and_then(|p| p.downcast_ref::<SystemProvider>());
+            table = table.or(system.map(|system| (Layer::System, system.name().to_owned())));
+            trace.tables.extend(table.clone());
+            trace.has_search |= provider.is_some_and(|p| p.is::<SearchTable>());
+        }
+        let all = if let Some(table) = table {
             let origin = |column| Origin { table: table.clone(), column, role: Role::Identity };
             schema.fields().iter().map(|f| Origins::from([origin(f.name().clone())])).collect()
         } else if let Some(computed) = computed {
@@ -211,6 +249,7 @@ impl Walk {
         let (mut found, mut open) = (Origins::new(), vec![(expr, role)]);
         while let Some((expr, role)) = open.pop() {
             let own = match expr {
+                _ if self.trace.is_some() && counts_columns(expr) => continue,
                 Expr::Column(column) | Expr::OuterReferenceColumn(_, column) => self.named(column),
                 Expr::ScalarSubquery(subquery) => self.subquery(subquery, Some(Role::Identity))?,
                 Expr::InSubquery(e) => self.subquery(&e.subquery, Some(Role::Transformation))?,
@@ -234,6 +273,13 @@ impl Walk {
         }
         Ok(found)
     }
+}
+
+fn counts_columns(expr: &Expr) -> bool {
+    let Expr::AggregateFunction(call) = expr else { return false };
+    call.func.name() == "count"
+        && call.params.filter.is_none()
+        && call.params.args.iter().all(|arg| arg.try_as_col().is_some())
 }
 
 /// Returns the operands of an expression with their roles in it.

@@ -6,6 +6,7 @@
 //! - [`days`] and [`rates`] provide `MART__days` and `system.rates`.
 //! - [`trace`] follows result rows to Silver, one plan node at a time ([`trace_step`]).
 
+mod borrowed;
 mod columns;
 pub(crate) mod days;
 mod inputs;
@@ -13,10 +14,13 @@ mod overlay;
 mod packs;
 pub(crate) mod rates;
 mod relation;
+mod same_day;
 mod shape;
 mod trace;
 mod trace_step;
+mod typed_uses;
 
+pub(crate) use columns::Trace;
 pub use columns::{ColumnLineage, Origin, Origins, Role};
 pub(crate) use inputs::{input_of, pseudo_input};
 pub use inputs::{last_build, stored_table, Input};

@@ -44,6 +44,8 @@ pub(crate) struct Overlay {
     pub(crate) now_us: i64,
     /// The instant at which the tables are read, if `known_at` selected one.
     pub(crate) known_at: Option<i64>,
+    /// The instant at which exchange rates are read, if it differs from `known_at`.
+    pub(super) rates_at: Option<i64>,
     /// The last catalog version whose commits are known, if the instant is not precise enough.
     pub(crate) known_version: Option<u64>,
     pub(crate) partitions: Option<usize>,
@@ -103,7 +105,7 @@ impl Scope {
 
     /// Returns the scope of a mart's SQL, which does not depend on who causes it to run.
     pub(super) fn of_mart(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Self {
-        let mut scope = self.clone();
+        let mut scope = self.unrestricted();
         scope.hidden = RESTRICTED.into();
         scope.search = search(None);
         scope.session_settings = Arc::default();
@@ -141,6 +143,11 @@ impl QuerySession {
         scope.overlay.spools = Arc::default();
         change(&mut scope.overlay);
         scope.session()
+    }
+
+    /// Returns a session that reads the exchange rates as they were known at an instant.
+    pub fn with_rates_at(&self, at: i64) -> Result<Self, Error> {
+        self.derive(|overlay| overlay.rates_at = Some(at))
     }
 
     /// Returns a session in which `substitute` can replace any table.

@@ -18,6 +18,7 @@ use datafusion::physical_plan::ExecutionPlan;
 use lakewright_proto::{Error, Layer};
 use lakewright_sql::declared;
 
+use crate::access::Guarded;
 use crate::failure::query_error;
 use crate::known_at::Spool;
 use crate::system::SystemProvider;
@@ -82,6 +83,7 @@ pub fn table_of(scan: &TableScan) -> Option<(Layer, String)> {
     (provider.downcast_ref().map(SnapshotTable::name))
         .or_else(|| provider.downcast_ref().map(SegmentTable::name))
         .or_else(|| provider.downcast_ref::<Named>().map(|named| named.name.clone()))
+        .or_else(|| provider.downcast_ref::<Guarded>().map(|table| table.name.clone()))
         .or_else(|| {
             system
                 .filter(|name| super::inputs::counts_input(name).is_some())
@@ -136,8 +138,8 @@ impl TableProvider for Named {
 
 /// The result of a query in another session.
 pub(crate) struct Computed {
-    pub(super) session: QuerySession,
-    pub(super) planned: Planned,
+    pub(crate) session: QuerySession,
+    pub(crate) planned: Planned,
     schema: SchemaRef,
     defaults: HashMap<String, Expr>,
     reads: Vec<(Layer, String)>,

@@ -10,7 +10,7 @@ use datafusion::logical_expr::LogicalPlan;
 use lakewright_catalog::keyspace::{
     BronzeCommits, PackPins, Runs, TableFreshness, TableIds, TableQuality,
 };
-use lakewright_catalog::records::{valid_counts, GoldBuild, GoldInput, Table};
+use lakewright_catalog::records::{valid_counts, GoldBuild, Table};
 use lakewright_catalog::{Read, View};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::error::Result;
@@ -45,11 +45,13 @@ impl QuerySession {
         let read = move || passport(&scope, &tables, &summed).map_err(Error::from);
         let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
         let mut passport = tokio::task::spawn_blocking(read).await.map_err(failed)??;
+        passport.notices.extend(self.mask_notice(planned)?);
         for table in passport.tables.iter_mut().filter(|table| table.layer == Layer::Gold) {
             if let Some(build) = table.build.as_mut().filter(|build| !build.stale) {
                 build.stale = Box::pin(self.has_new_input(&table.table)).await?;
             }
         }
+        passport.notices.extend(self.scope.mart_notices(&passport.tables)?);
         Ok(passport)
     }
 
@@ -251,9 +253,7 @@ impl Inputs {
             let is_new = self.seen.insert(input.table);
             if !input.is_table() {
                 self.found.stale |= pseudo_input(view, self.tenant, input.table)? != *input;
-                if is_new && input.table == GoldInput::AUDIT {
-                    self.found.through.push("system.audit_days".to_owned());
-                }
+                self.found.through.extend(input.counts_name().filter(|_| is_new));
                 continue;
             }
             if view.get::<TableIds>(&input.table)?.is_none() {

@@ -40,7 +40,12 @@ const SIMILAR_QUERY_CHARS: usize = 2_000;
 
 /// Searches one index for one session.
 pub struct Searcher {
+    /// Reads source keys, so it must not run a restricted user's SQL.
     pub session: QuerySession,
+    /// The user's own session, if it is restricted.
+    pub reader: Option<QuerySession>,
+    /// Whether row policies apply.
+    pub hides_rows: bool,
     pub open: OpenIndex,
     /// The schema of the indexed Silver table.
     pub rows: SchemaRef,
@@ -80,6 +85,9 @@ impl Searcher {
                     Arc::new(Float64Array::from_iter_values(hits.iter().map(|h| h.score.into())))
                 }
                 (PASSAGE, _) => Arc::new(text(|hit| &hit.passage)),
+                (KEY, _) if self.session.rights().is_some_and(|rights| !rights.reads_raw()) => {
+                    Arc::new(StringArray::new_null(hits.len()))
+                }
                 (KEY, _) => Arc::new(text(|hit| &hit.row.1)),
                 (ALIKE, Some(like)) => Arc::new(like.alike(&rows, hits.len())?),
                 _ => cast(column(&rows, name)?, schema.field_with_name(name)?.data_type())?,
@@ -97,7 +105,7 @@ impl Searcher {
         like: Option<&Like>,
         columns: &[&str],
     ) -> Result<(Vec<Hit>, RecordBatch)> {
-        let index = match &request.filter {
+        let index = match request.filter.as_deref().or(self.hides_rows.then_some("true")) {
             Some(filter) => Arc::new(self.open.index.only(&self.matching_rows(filter).await?)),
             None => Arc::clone(&self.open.index),
         };
@@ -187,13 +195,38 @@ impl Searcher {
 
     /// Returns the IDs of the rows that match a filter.
     async fn matching_rows(&self, filter: &str) -> Result<HashSet<u64>> {
-        let table = &self.open.definition.table;
-        let sql = format!("SELECT _key_scope, {KEY} FROM silver.\"{table}\" WHERE (\n{filter}\n)");
-        let mut batches = self.session.run(self.session.plan(&sql).await?).await?;
+        const ADDRESS: &str = "_address_shard, _address_offset";
+        let from = format!("FROM silver.\"{}\"", self.open.definition.table);
+        let matching = |columns: &str| format!("SELECT {columns} {from} WHERE (\n{filter}\n)");
+        let Some(reader) = self.reader.as_ref().filter(|_| filter != "true") else {
+            return Self::row_ids(&self.session, &matching(&format!("_key_scope, {KEY}")), None)
+                .await;
+        };
+        let addresses = Self::row_ids(reader, &matching(ADDRESS), None).await?;
+        let keys = format!("SELECT _key_scope, {KEY}, {ADDRESS} {from}");
+        Self::row_ids(&self.session, &keys, Some(&addresses)).await
+    }
+
+    /// Hashes the first two columns of each row. With `among`, the next two must have such a hash.
+    async fn row_ids(
+        session: &QuerySession,
+        sql: &str,
+        among: Option<&HashSet<u64>>,
+    ) -> Result<HashSet<u64>> {
+        let mut batches = session.run(session.plan(sql).await?).await?;
         let mut rows = HashSet::new();
         while let Some(batch) = batches.try_next().await? {
-            let (scopes, keys) = (texts(&batch, 0)?, texts(&batch, 1)?);
-            rows.extend(scopes.iter().zip(&keys).filter_map(|(s, key)| Some(row_id(s?, key?))));
+            let ids = |at: usize| -> Result<Vec<u64>> {
+                let (first, second) = (texts(&batch, at)?, texts(&batch, at + 1)?);
+                Ok((0..batch.num_rows()).map(|i| row_id(first.value(i), second.value(i))).collect())
+            };
+            match among {
+                None => rows.extend(ids(0)?),
+                Some(among) => {
+                    let pairs = ids(0)?.into_iter().zip(ids(2)?);
+                    rows.extend(pairs.filter(|pair| among.contains(&pair.1)).map(|pair| pair.0));
+                }
+            }
             if rows.len() > MAX_FILTER_ROWS {
                 return Err(invalid(format!("the search filter matches more than {MAX_FILTER_ROWS} rows; narrow it or move it \
                  to the WHERE clause")).into());

@@ -52,7 +52,10 @@ impl SearchTable {
             }
         }
         fields.push(Field::new(KEY, DataType::Utf8, true));
-        let searcher = Arc::new(Searcher { session: session.clone(), open, rows });
+        let reader = session.rights().map(|_| session.clone());
+        let (session, hides_rows) =
+            session.for_search(&open.definition, call.function == Function::Similar)?;
+        let searcher = Arc::new(Searcher { session, reader, hides_rows, open, rows });
         Ok(Self { searcher, call, schema: Arc::new(Schema::new(fields)) })
     }
 

@@ -25,6 +25,7 @@ use super::chunks::SegmentTable;
 use super::keys::KeyCache;
 use super::scan::SnapshotTable;
 use super::snapshots::Snapshots;
+use crate::access::{Access, SUBJECT};
 use crate::client::{self, SessionSettings};
 use crate::failure::query_error;
 use crate::marts::{days, rates, Named, Overlay};
@@ -65,6 +66,7 @@ pub(crate) struct Scope {
     pub(crate) version: u64,
     /// The `system` tables that are hidden from the caller.
     pub(crate) hidden: Arc<[&'static str]>,
+    pub(crate) access: Access,
     /// The search path.
     pub(crate) search: Arc<[Layer]>,
     /// The passport of the client's last query.
@@ -193,7 +195,8 @@ impl Scope {
             names.extend(SystemTable::ALL.iter().map(|t| t.name().to_owned()));
             names.push(rates::NAME.to_owned());
         }
-        names.retain(|name| !self.is_withheld(layer, name));
+        drop(view);
+        names.retain(|name| !self.is_withheld(layer, name) && self.is_granted(layer, name));
         names.sort();
         names.dedup();
         Ok(names)
@@ -214,9 +217,16 @@ impl Scope {
         Ok(Some((view.table_snapshot(&table, Some(version))?, view.is_latest_only(&table)?)))
     }
 
-    async fn provider(&self, layer: Layer, name: &str) -> Result<Option<Arc<dyn TableProvider>>> {
+    /// Returns a table's rows as the session's user may read them.
+    pub(crate) async fn provider(
+        &self,
+        layer: Layer,
+        name: &str,
+    ) -> Result<Option<Arc<dyn TableProvider>>> {
         if self.is_withheld(layer, name) {
             return Ok(None);
+        } else if let Some(rights) = &self.access.rights {
+            return Ok(self.guarded(rights, layer, name).await?);
         }
         let stored = stored_name(name).filter(|_| layer == Layer::Silver);
         let stored = stored.as_deref().unwrap_or(name);
@@ -331,8 +341,14 @@ impl SchemaProvider for LayerSchema {
 
     async fn table(&self, name: &str) -> DfResult<Option<Arc<dyn TableProvider>>> {
         let failed = |e: StorageError| DataFusionError::External(Box::new(e));
+        if let Some((rows, _)) = self.scope.access.subject.as_ref().filter(|_| name == SUBJECT) {
+            return Ok(Some(Arc::clone(rows)));
+        }
         if let Some(layer) = self.scope.locate(&self.layers, name).map_err(failed)? {
             return self.scope.provider(layer, name).await.map_err(failed);
+        }
+        if self.layers.contains(&Layer::Silver) && self.scope.guards_history(name) {
+            return self.scope.provider(Layer::Silver, name).await.map_err(failed);
         }
         // As in PostgreSQL, `pg_catalog` is implicitly on the search path.
         match self.layers.len() > 1 && name.starts_with("pg_") {

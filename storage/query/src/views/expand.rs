@@ -168,6 +168,10 @@ impl QuerySession {
     /// Returns the session that plans a view's query, which uses the default search path.
     pub(super) fn inside_view(&self, name: &str) -> Result<Self, Error> {
         let mut scope = self.scope.clone();
+        if let Some(view) = self.views()?.all.get(name) {
+            let (schema, name) = view.address(name);
+            scope.access.enter(schema, name)?;
+        }
         scope.views.enclosing.push(name.to_owned());
         // A view has the same columns for every protocol.
         Arc::make_mut(&mut scope.session_settings).is_postgres = false;

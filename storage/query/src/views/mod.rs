@@ -7,7 +7,7 @@ mod expand;
 mod names;
 mod saved;
 mod statement;
-mod tokens;
+pub(crate) mod tokens;
 mod write;
 
 use std::sync::Arc;
@@ -28,6 +28,9 @@ use crate::table::resolve::Scope;
 
 /// The name under which a query reads [`ViewScope::inserted`].
 const INSERTED: &str = "lakewright_inserted_rows";
+
+/// The prefix of the seeds that include the rows of a query, whose lineage they lose.
+pub(crate) const QUERY_SEED: &str = "seed_of_query";
 
 fn invalid(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)

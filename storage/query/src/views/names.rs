@@ -53,7 +53,7 @@ impl Scope {
     }
 
     /// Returns the first schema that the session's `search_path` lists and that has this relation.
-    pub(super) fn listed_schema_of(&self, name: &str) -> Result<Option<&str>, Error> {
+    pub(crate) fn listed_schema_of(&self, name: &str) -> Result<Option<&str>, Error> {
         for schema in self.session_settings.listed_schemas() {
             let layer = SEARCH.into_iter().find(|layer| layer.as_str() == schema);
             if self.view_named(Some(schema), name)?.is_some()

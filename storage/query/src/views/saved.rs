@@ -70,6 +70,9 @@ pub(super) struct SavedTable {
     pub constraints: Vec<Constraint>,
     /// The Silver table into which its inserted rows were loaded.
     pub seed: Option<String>,
+    /// Whether its next seed includes rows that a query produced.
+    #[serde(skip)]
+    pub seeds_query: bool,
 }
 
 /// A condition or a list of expressions, in SQL.
@@ -96,6 +99,9 @@ pub struct Project {
     pub(super) replaceable: BTreeSet<String>,
     /// The table that this version builds, if it is not a version of all views.
     pub builds: Option<String>,
+    /// Where that table's values come from.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub derivation: Option<crate::access::Derivation>,
 }
 
 impl SavedView {

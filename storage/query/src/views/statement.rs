@@ -5,17 +5,18 @@ use lakewright_proto::Error;
 
 use super::invalid;
 use super::tokens::{tokenize, Tokens};
+use crate::access::AccessStatement;
 
 /// Maximum length of a statement in bytes.
 const MAX_VIEW_SQL: usize = 60 << 10;
 
 /// A view's name as written, with its optional catalog and schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ViewName(pub(super) Vec<String>);
+pub struct ViewName(pub(crate) Vec<String>);
 
 impl ViewName {
     /// Returns the schema, if one was written, and the unqualified name.
-    pub(super) fn split(&self, catalog: &str) -> Result<(Option<&str>, &str), Error> {
+    pub(crate) fn split(&self, catalog: &str) -> Result<(Option<&str>, &str), Error> {
         match self.0.as_slice() {
             [name] => Ok((None, name.as_str())),
             [schema, name] => Ok((Some(schema.as_str()), name.as_str())),
@@ -60,7 +61,7 @@ pub struct DropViews {
     pub(super) cascade: bool,
 }
 
-/// A statement that changes a view.
+/// A statement that changes a view or the access rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ViewStatement {
     /// Creates or replaces a view.
@@ -69,13 +70,18 @@ pub enum ViewStatement {
     Drop(DropViews),
     /// Rebuilds a materialized view.
     Refresh(ViewName),
+    /// Changes the access rules.
+    Access(Vec<AccessStatement>),
 }
 
 impl ViewStatement {
-    /// Parses a statement. Returns `None` if it is not about a view.
+    /// Parses a statement. Returns `None` if it is of another kind.
     pub fn parse(sql: &str) -> Result<Option<Self>, Error> {
         check_length(sql)?;
         let Some(tokens) = tokenize(sql) else { return Ok(None) };
+        if let Some(all) = AccessStatement::of(&tokens, sql)? {
+            return Ok(Some(Self::Access(all)));
+        }
         let mut rest = Tokens(&tokens);
         let statement = if rest.words("create") {
             rest.create(sql)?.map(Self::Create)
@@ -171,7 +177,7 @@ impl Tokens<'_> {
         !self.words("restrict") && self.words("cascade")
     }
 
-    pub(super) fn name(&mut self) -> Result<ViewName, Error> {
+    pub(crate) fn name(&mut self) -> Result<ViewName, Error> {
         self.list(&Token::Period, Self::identifier).map(ViewName)
     }
 }

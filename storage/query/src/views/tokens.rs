@@ -7,7 +7,7 @@ use lakewright_proto::{reasons, Error};
 use super::invalid;
 
 /// Returns the tokens without comments and final semicolons. The query planner reports errors.
-pub(super) fn tokenize(sql: &str) -> Option<Vec<TokenWithSpan>> {
+pub(crate) fn tokenize(sql: &str) -> Option<Vec<TokenWithSpan>> {
     let mut tokens = Tokenizer::new(&GenericDialect, sql).tokenize_with_location().ok()?;
     tokens.retain(|t| !matches!(t.token, Token::Whitespace(_)));
     while tokens.last().is_some_and(|t| t.token == Token::SemiColon) {
@@ -18,7 +18,7 @@ pub(super) fn tokenize(sql: &str) -> Option<Vec<TokenWithSpan>> {
 
 /// The tokens that remain to be parsed.
 #[derive(Clone, Copy)]
-pub(super) struct Tokens<'a>(pub &'a [TokenWithSpan]);
+pub(crate) struct Tokens<'a>(pub &'a [TokenWithSpan]);
 
 impl Tokens<'_> {
     pub fn list<T>(

@@ -7,7 +7,7 @@ use futures::FutureExt as _;
 use lakewright_actors::packs::infer::column_name;
 use lakewright_catalog::command::{CommitGold, TableBuild};
 use lakewright_catalog::keyspace::ErasureCounters;
-use lakewright_catalog::records::ErasureStep;
+use lakewright_catalog::records::{AccessRules, ErasureStep};
 use lakewright_catalog::Read as _;
 use lakewright_marts::Staging;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
@@ -30,6 +30,10 @@ impl ViewEndpoint {
         is_final: &AtomicBool,
     ) -> Result<(), Error> {
         let (admin, tenant) = (&self.admin, by.tenant.id);
+        if !draft.access.is_empty() {
+            is_final.store(true, Ordering::Relaxed);
+            return admin.commit_access(by, None, &draft.access).boxed().await.map(drop);
+        }
         if let Some((table, edit)) = &draft.silver {
             is_final.store(true, Ordering::Relaxed);
             return admin.edit_table(by, table, edit, false).boxed().await;
@@ -116,7 +120,13 @@ impl AdminService {
     ) -> Result<TableBuild, Error> {
         let erasures = self.services().catalog.view().get::<ErasureCounters>(&tenant)?;
         let erasures = erasures.unwrap_or_default();
-        let mut pack = load(&self.view_session(tenant)?.recipe(views, key).await?)?;
+        let planner = self.view_session(tenant)?;
+        let mut recipe = planner.recipe(views, key).await?;
+        if self.services().catalog.supports_level(AccessRules::LEVEL)? {
+            let derivation = planner.derivation(&load(&recipe)?, key).await?;
+            recipe.project.get_or_insert_default().derivation = Some(derivation);
+        }
+        let mut pack = load(&recipe)?;
         let staging = Staging {
             tenant,
             pack: Arc::clone(&pack),

@@ -46,6 +46,13 @@ impl ViewStore for ViewEndpoint {
             ViewStatement::Create(_) => "create_view",
             ViewStatement::Drop(_) => "drop_view",
             ViewStatement::Refresh(_) => "refresh_view",
+            ViewStatement::Access(all) => {
+                return self
+                    .admin
+                    .commit_access(&self.writer(user, true)?, first, all)
+                    .await
+                    .map(drop)
+            }
         };
         let result = self.execute(&by, &author, statement).await;
         self.admin.denials().audit(&by, call, result)
@@ -58,7 +65,7 @@ impl ViewStore for ViewEndpoint {
         draft: &Draft,
         statement: &WriteStatement,
     ) -> Result<Draft, Error> {
-        let by = self.writer(user)?;
+        let by = self.writer(user, statement.changes_access())?;
         let author = self.author(&by.principal, user, first)?;
         let new = self
             .admin
@@ -67,6 +74,9 @@ impl ViewStore for ViewEndpoint {
             .await?;
         if let Some((table, edit)) = new.silver.as_ref().filter(|_| draft.silver.is_none()) {
             self.admin.edit_table(&by, table, edit, true).boxed().await?;
+        }
+        if statement.changes_access() {
+            self.admin.engine().session(user.tenant_id, None)?.change_access(&new.access).await?;
         }
         Ok(new)
     }
@@ -77,7 +87,9 @@ impl ViewStore for ViewEndpoint {
         draft: Draft,
         is_final: &AtomicBool,
     ) -> Result<(), Error> {
-        self.commit_draft(&self.writer(user)?, draft, is_final).boxed().await
+        self.commit_draft(&self.writer(user, !draft.access.is_empty())?, draft, is_final)
+            .boxed()
+            .await
     }
 }
 
@@ -107,10 +119,14 @@ impl ViewEndpoint {
     }
 
     /// Authorizes a write transaction.
-    fn writer(&self, user: &SqlUser) -> Result<Caller, Error> {
+    fn writer(&self, user: &SqlUser, changes_access: bool) -> Result<Caller, Error> {
         let principal = self.principal(user)?;
-        let allowed = authorize(&principal, Action::ManagePacks, principal.tenant_id);
-        self.admin.denials().audit(&principal, "write_sql", allowed)?;
+        let (action, call) = match changes_access {
+            true => (Action::ManageAccess, "change_access"),
+            false => (Action::ManagePacks, "write_sql"),
+        };
+        let allowed = authorize(&principal, action, principal.tenant_id);
+        self.admin.denials().audit(&principal, call, allowed)?;
         self.admin.services().catalog.require_level(PinViews::TABLES_LEVEL)?;
         Ok(Caller { tenant: self.admin.tenant(&principal, "")?, principal })
     }
@@ -136,6 +152,8 @@ impl ViewEndpoint {
         author: &Author,
         statement: &ViewStatement,
     ) -> Result<(), Error> {
+        // A view is checked and built without restrictions.
+        authorize(by, Action::QueryData, by.tenant_id)?;
         if let ViewStatement::Refresh(name) = statement {
             let name = name.in_gold(&by.tenant_slug)?;
             let views = self.admin.views(by.tenant_id)?;
@@ -197,7 +215,7 @@ impl ViewEndpoint {
                 let dropped = before.all.keys().filter(|name| !views.all.contains_key(*name));
                 format!("drop view {}", Views::list(&dropped.cloned().collect()))
             }
-            ViewStatement::Refresh(_) => return Ok(()),
+            ViewStatement::Refresh(_) | ViewStatement::Access(_) => return Ok(()),
         };
         let change = session.check_views(&before, views).await?;
         if change.views.all == before.all {

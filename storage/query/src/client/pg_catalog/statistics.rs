@@ -12,6 +12,10 @@ use crate::table::scan::SnapshotTable;
 
 /// Loads the estimates of the stored tables that have rows.
 pub(in crate::client) async fn load(scope: &Scope, relations: &mut [Relation]) -> Result<()> {
+    // The estimates include masked columns and hidden rows.
+    if scope.access.rights.is_some() {
+        return Ok(());
+    }
     for r in relations {
         let Some((layer, name)) = r.stored.clone().filter(|_| r.rows() > 0) else { continue };
         let Some(provider) = scope.stored(layer, &name).await? else { continue };

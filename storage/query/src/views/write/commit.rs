@@ -16,7 +16,7 @@ use crate::session::QuerySession;
 use crate::views::invalid;
 use crate::views::names::hashed;
 use crate::views::saved::{Constraint, Pending, Project, SavedTable, SavedView, Views};
-use crate::views::ViewChange;
+use crate::views::{ViewChange, QUERY_SEED};
 
 /// The column of a seed's Silver table that identifies the load.
 const LOAD_COLUMN: &str = "seed_load";
@@ -101,12 +101,14 @@ impl Views {
         key: &str,
         column_name: fn(&str) -> String,
     ) -> Result<Option<Seed>, Error> {
+        let own = self.all.get(key).and_then(|view| view.table.as_ref());
+        let prefix = if own.is_some_and(|own| own.seeds_query) { QUERY_SEED } else { "seed" };
         // A renamed table keeps its seed, whose name is then not free.
-        let (mut table, is_renamed) = (hashed("seed", key), self.former_key(key).is_some());
+        let (mut table, is_renamed) = (hashed(prefix, key), self.former_key(key).is_some());
         let others = self.all.iter().filter(|(other, _)| *other != key);
         let taken: Vec<_> = others.filter_map(|(_, v)| v.table.as_ref()?.seed.as_ref()).collect();
         while taken.contains(&&table) {
-            table = hashed("seed", &table);
+            table = hashed(prefix, &table);
         }
         let Some(view) = self.all.get_mut(key).map(Arc::make_mut) else { return Ok(None) };
         let (revision, mut seed) = (Uuid::new_v4().simple().to_string(), None);
@@ -134,7 +136,7 @@ impl Views {
             seed = Some(Seed { table, rows });
         }
         let table = view.table.get_or_insert_default();
-        table.revision = revision;
+        (table.revision, table.seeds_query) = (revision, false);
         if !is_renamed {
             table.seed = seed.as_ref().map(|seed| seed.table.clone());
         }

@@ -62,12 +62,18 @@ impl QuerySession {
             execution.run(&statement.0).boxed().await?;
             let Execution { views, mut draft, .. } = execution;
             let changed = draft.record(&before, &views);
-            if draft.edits.len() + draft.schemas.len() > MAX_CHANGES {
+            if draft.edits.len() + draft.schemas.len() + draft.access.len() > MAX_CHANGES {
                 let message = format!("a transaction can change at most {MAX_CHANGES} relations");
                 return Err(Error::new(ErrorCode::ResourceExhausted, message));
             }
             if draft.silver.is_some() && !(draft.edits.is_empty() && draft.schemas.is_empty()) {
                 return Err(not_alone());
+            }
+            let has_others = draft.silver.is_some() || draft.edits.len() + draft.schemas.len() > 0;
+            if has_others && !draft.access.is_empty() {
+                return Err(invalid(
+                    "a transaction cannot change both access rules and relations; run COMMIT first",
+                ));
             }
             // A table's query runs at the commit, and must read the rows that it would read now.
             let is_changed = |name: &&String| match (before.all.get(*name), views.all.get(*name)) {
@@ -177,6 +183,11 @@ impl Execution<'_> {
                     table.constraints.extend(new);
                 }
                 self.put(key, view);
+            }
+            Write::View(ViewStatement::Access(all)) => {
+                for statement in all {
+                    self.draft.access.push(self.reader.qualify_access(statement)?);
+                }
             }
             // Every build records its statistics.
             Write::Analyze => {}

@@ -18,6 +18,7 @@ pub use commit::Seed;
 pub use parse::{TableEdit, WriteStatement};
 
 use super::saved::{SavedView, Views};
+use crate::access::AccessStatement;
 
 /// What to use instead of statements that change rows in place.
 pub const IN_PLACE_HINT: &str = "rows cannot be changed in place, so use a materialized view \
@@ -42,12 +43,17 @@ pub struct Draft {
     cascaded: BTreeSet<String>,
     /// A change to a Silver table, which is then the only one.
     pub silver: Option<(String, TableEdit)>,
+    /// Changes to the access rules, which exclude other changes.
+    pub access: Vec<AccessStatement>,
 }
 
 impl Draft {
     /// Returns whether there is nothing to commit.
     pub fn is_empty(&self) -> bool {
-        self.edits.is_empty() && self.schemas.is_empty() && self.silver.is_none()
+        self.edits.is_empty()
+            && self.schemas.is_empty()
+            && self.silver.is_none()
+            && self.access.is_empty()
     }
 
     /// Applies the changes. Fails if another transaction has changed one of the same relations.

@@ -5,6 +5,7 @@ use lakewright_proto::{quote, Error};
 
 use super::values::Values;
 use super::IN_PLACE_HINT;
+use crate::access::AccessStatement;
 use crate::views::invalid;
 use crate::views::saved::Constraint;
 use crate::views::statement::{check_length, CreateView, DropViews, ViewName, ViewStatement};
@@ -69,7 +70,7 @@ pub(super) enum Write {
     DropSchema { name: String, if_exists: bool, cascade: bool },
 }
 
-/// A statement that changes a view, a table or a schema.
+/// A statement that changes a view, a table, a schema or the access rules.
 #[derive(Debug)]
 pub struct WriteStatement(pub(super) Write);
 
@@ -77,6 +78,9 @@ impl WriteStatement {
     /// Parses a statement. Returns `None` if it is of another kind.
     pub fn parse(sql: &str) -> Result<Option<Self>, Error> {
         let Some(tokens) = tokenize(sql) else { return Ok(None) };
+        if let Some(all) = AccessStatement::of(&tokens, sql)? {
+            return Ok(Some(Self(Write::View(ViewStatement::Access(all)))));
+        }
         let mut rest = Tokens(&tokens);
         let Some(write) = rest.write(sql)? else {
             return Ok(ViewStatement::parse(sql)?.map(|view| Self(Write::View(view))));
@@ -107,10 +111,16 @@ impl WriteStatement {
             Write::Comment { .. } => "COMMENT",
             Write::Index { .. } => "CREATE INDEX",
             Write::Analyze => "ANALYZE",
+            Write::View(ViewStatement::Access(all)) => all.last().map_or("", |last| last.tag),
             Write::CreateSchema { .. } => "CREATE SCHEMA",
             Write::DropSchema { .. } => "DROP SCHEMA",
         };
         tag.to_owned()
+    }
+
+    /// Returns whether the statement changes the access rules.
+    pub fn changes_access(&self) -> bool {
+        matches!(self.0, Write::View(ViewStatement::Access(_)))
     }
 
     /// Returns the unqualified name of the permanent table that the statement creates.

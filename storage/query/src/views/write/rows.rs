@@ -13,8 +13,8 @@ use super::parse::Source;
 use super::IN_PLACE_HINT;
 use crate::session::QuerySession;
 use crate::views::saved::{Pending, SavedView, Views};
-use crate::views::{invalid, INSERTED};
-use crate::Relation;
+use crate::views::{invalid, INSERTED, QUERY_SEED};
+use crate::{Planned, Relation};
 
 /// Maximum memory for the rows of the tables into which a transaction inserts.
 const MAX_INSERTED_BYTES: usize = 64 << 20;
@@ -113,14 +113,23 @@ impl QuerySession {
         if !matches!(table.pending, Some(Pending::Rows(_))) {
             let column = |at: usize| Some(quote::identifier(&names[at]));
             let sql = select(&own, &texts, column, &format!("FROM {stored}"));
-            rows = self.texts(&sql, &mut bytes).await?;
+            rows = self.texts(self.plan(&sql).await?, &mut bytes).await?;
+            if let Some(own) = &mut table.table {
+                own.seeds_query = rows.iter().any(|batch| batch.num_rows() > 0)
+                    && (table.pending == Some(Pending::Query)
+                        || own.seed.as_ref().is_none_or(|seed| seed.starts_with(QUERY_SEED)));
+            }
         }
         let (mut session, batch, from) =
             (self.clone(), values.batch()?, format!("FROM {INSERTED}"));
         session.scope.views.inserted = Some(Relation::from_batches(batch.schema(), vec![batch])?);
         let value = |at: usize| Some(values.expression(position(at)?, &types[at]));
         let sql = select(&own, &texts, value, &from);
-        rows.extend(session.texts(&sql, &mut bytes).await?);
+        let planned = session.plan(&sql).await?;
+        if let Some(own) = &mut table.table {
+            own.seeds_query |= !session.tables_of(&planned)?.is_empty();
+        }
+        rows.extend(session.texts(planned, &mut bytes).await?);
         table.sql = select(&names, &types, |at| Some(own[at].clone()), &from);
         table.pending = Some(Pending::Rows(rows));
         table.reads.clear();
@@ -133,8 +142,8 @@ impl QuerySession {
     }
 
     /// Collects the rows of a query, and adds their size to `bytes`.
-    async fn texts(&self, sql: &str, bytes: &mut usize) -> Result<Vec<RecordBatch>, Error> {
-        let (mut all, mut result) = (Vec::new(), self.run(self.plan(sql).await?).await?);
+    async fn texts(&self, planned: Planned, bytes: &mut usize) -> Result<Vec<RecordBatch>, Error> {
+        let (mut all, mut result) = (Vec::new(), self.run(planned).await?);
         while let Some(batch) = result.try_next().await? {
             let batch = uniform(&batch).map_err(|e| invalid(e.to_string()))?;
             *bytes += batch.get_array_memory_size();

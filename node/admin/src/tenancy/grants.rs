@@ -1,0 +1,115 @@
+//! Changes and explains a tenant's groups, grants and row policies.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, GrantCommand};
+use lakewright_catalog::records::{AccessRules, Status};
+use lakewright_catalog::Rejection;
+use lakewright_proto::{invalid, Error, Layer};
+use lakewright_query::access::AccessStatement;
+use lakewright_query::SessionRequest;
+use lakewright_server::auth::{allowed, Action};
+use tonic::Request;
+
+use crate::access::Caller;
+use crate::convert;
+use crate::service::AdminService;
+
+/// Attempts of a change that other changes overtake.
+const MAX_RULE_ATTEMPTS: usize = 50;
+
+impl AdminService {
+    pub(crate) async fn change_access(
+        &self,
+        request: Request<pb::ChangeAccessRequest>,
+    ) -> Result<pb::ChangeAccessResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
+        let statements = AccessStatement::parse(&request.get_ref().sql)?
+            .ok_or_else(|| invalid("expected statements such as GRANT or CREATE POLICY"))?;
+        Ok(pb::ChangeAccessResponse {
+            notices: self.commit_access(&caller, None, &statements).await?,
+        })
+    }
+
+    /// Commits the statements of an authorized caller, and returns the notices.
+    pub(crate) async fn commit_access(
+        &self,
+        by: &Caller,
+        first: Option<Layer>,
+        statements: &[AccessStatement],
+    ) -> Result<Vec<String>, Error> {
+        self.services().catalog.require_level(AccessRules::LEVEL)?;
+        for _ in 0..MAX_RULE_ATTEMPTS {
+            let request = SessionRequest { first, ..SessionRequest::default() };
+            let change =
+                self.engine().open(by.tenant.id, request)?.change_access(statements).await?;
+            let command = GrantCommand::Replace { rules: change.rules, action: change.action };
+            match self.propose(&by.principal, "", Command::Grants(by.tenant.id, command)).await {
+                Err(e) if Rejection::RulesChanged.caused(&e) => {}
+                result => return result.map(|_| Vec::from_iter(change.notices)),
+            }
+        }
+        Err(Rejection::RulesChanged.error(&[]))
+    }
+
+    pub(crate) async fn list_access_rules(
+        &self,
+        request: Request<pb::ListAccessRulesRequest>,
+    ) -> Result<pb::ListAccessRulesResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
+        let statements = self.engine().session(caller.tenant.id, None)?.access_rules()?;
+        Ok(pb::ListAccessRulesResponse { statements })
+    }
+
+    pub(crate) async fn get_user_access(
+        &self,
+        request: Request<pb::GetUserAccessRequest>,
+    ) -> Result<pb::UserAccess, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let (by, tenant) = (&caller.principal, caller.tenant.id);
+        let name =
+            Some(&request.get_ref().user).filter(|name| !name.is_empty()).unwrap_or(&by.email);
+        if *name != by.email {
+            self.permit(by, Action::ManageAccess, tenant)?;
+        }
+        let user = self.user(tenant, name)?;
+        let role_for = |action| {
+            let role = user.roles.iter().find(|role| allowed(**role, action));
+            role.filter(|_| user.status == Status::Active)
+                .map(|role| format!("role {role:?}").to_lowercase())
+        };
+        let rights = self.engine().rights(tenant, user.id)?;
+        let mut access = pb::UserAccess {
+            user: Some(convert::user(&user)),
+            groups: rights.groups().map(str::to_owned).collect(),
+            ..Default::default()
+        };
+        let unrestricted = role_for(Action::QueryData);
+        let Some(role) = unrestricted.clone().or(role_for(Action::RunQueries)) else {
+            return Ok(access);
+        };
+        let mut request = SessionRequest {
+            rights: unrestricted.is_none().then_some(rights),
+            ..Default::default()
+        };
+        if role_for(Action::ReadAudit).is_some() {
+            request.hidden = &[];
+        }
+        let session = self.engine().open(tenant, request)?;
+        access.privileges = match session.rights() {
+            Some(rights) => session.special_grants(rights)?,
+            None => vec![format!("{role}: all rows, raw data and files, without masks")],
+        };
+        for found in session.table_access().await? {
+            let basis =
+                if found.grants.is_empty() { role.clone() } else { found.grants.join("; ") };
+            access.tables.push(pb::TableAccess {
+                table: found.table,
+                readable: found.refusal.is_none(),
+                reason: found.refusal.unwrap_or(basis),
+                masked: found.masked.into_iter().collect(),
+                policies: Vec::from_iter(found.policies),
+            });
+        }
+        Ok(access)
+    }
+}

@@ -1,0 +1,402 @@
+//! Applies statements to a copy of a tenant's access rules.
+
+use std::collections::BTreeSet;
+
+use futures::future::BoxFuture;
+use lakewright_catalog::keyspace::{KeySpace as _, TenantRules, Users};
+use lakewright_catalog::records::{
+    AccessRules, Grantee, Privilege, Role, RowPolicy, RowSecurity, Securable, User,
+};
+use lakewright_catalog::Read as _;
+use lakewright_metrics::SCHEMA as METRICS;
+use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Layer};
+
+use super::report::keywords;
+use super::statement::{PolicyEdit, Step, Target};
+use super::{is_open, is_raw, AccessStatement, Address};
+use crate::views::ViewName;
+use crate::{QuerySession, SEARCH};
+
+/// Maximum size of a tenant's rules, which one catalog command carries.
+const MAX_RULES_BYTES: usize = 2 << 20;
+/// Maximum length of an audit entry's text.
+const SUMMARY_BYTES: usize = 4_000;
+/// The roles that no rule affects.
+const OTHER_ROLES: [&str; 4] = ["admin", "operator", "engineer", "analyst"];
+/// The names for all viewers.
+const EVERYONE: [&str; 2] = ["public", "viewer"];
+
+/// The result of some statements.
+pub struct RuleChange {
+    /// The new rules.
+    pub rules: AccessRules,
+    /// The text for the audit log.
+    pub action: String,
+    /// Likely mistakes.
+    pub notices: BTreeSet<String>,
+}
+
+struct Editor<'a> {
+    session: &'a QuerySession,
+    tables: BTreeSet<Address>,
+    users: Vec<User>,
+    rules: AccessRules,
+    notices: BTreeSet<String>,
+}
+
+fn missing(what: &str, name: &str) -> Error {
+    Error::new(ErrorCode::NotFound, format!("{what} {name} does not exist"))
+}
+
+fn exists(what: &str, name: &str) -> Error {
+    Error::new(ErrorCode::AlreadyExists, format!("{what} {name} already exists"))
+}
+
+impl QuerySession {
+    /// Returns the addresses of all relations, including the marts that are not built yet.
+    pub(super) fn addresses(&self) -> Result<BTreeSet<Address>, Error> {
+        let scope = self.scope.unrestricted();
+        let mut stored: Vec<_> =
+            self.marts()?.into_iter().map(|(_, m)| (m.layer, m.name)).collect();
+        stored.extend(self.views()?.all.keys().map(|key| (Layer::Gold, key.clone())));
+        for layer in SEARCH {
+            stored.extend(scope.names(layer)?.into_iter().map(|name| (layer, name)));
+        }
+        let definitions = self.definitions()?;
+        let models = definitions.models.iter().map(|m| Ok((METRICS.to_owned(), m.name.clone())));
+        stored.iter().map(|(layer, name)| scope.address(*layer, name)).chain(models).collect()
+    }
+
+    /// Returns the tenant's rules after some statements, whose names this session resolves.
+    pub fn change_access<'a>(
+        &'a self,
+        statements: &'a [AccessStatement],
+    ) -> BoxFuture<'a, Result<RuleChange, Error>> {
+        Box::pin(async move {
+            let (catalog, tenant) = (&self.scope.catalog, self.tenant());
+            let rules = catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
+            let users = catalog.view().scan::<Users>(&tenant)?.into_iter().map(|u| u.1).collect();
+            let mut editor = Editor {
+                session: self,
+                tables: self.addresses()?,
+                users,
+                rules,
+                notices: BTreeSet::new(),
+            };
+            for statement in statements {
+                editor.run(&statement.step).await?;
+            }
+            let Editor { mut rules, mut notices, .. } = editor;
+            remove_empty(&mut rules);
+            if TenantRules::encode(&rules)?.len() > MAX_RULES_BYTES {
+                let message = format!("a tenant's access rules are limited to {MAX_RULES_BYTES} bytes; grant to groups");
+                return Err(Error::new(ErrorCode::ResourceExhausted, message));
+            }
+            for (table, _) in rules.row_security.iter().filter(|(_, own)| !own.is_enabled) {
+                notices.insert(format!("the policies of {table} have no effect until ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
+            }
+            let mut action =
+                Vec::from_iter(statements.iter().map(|s| s.summary.as_str())).join("; ");
+            if action.len() > SUMMARY_BYTES {
+                action.truncate(action.floor_char_boundary(SUMMARY_BYTES));
+                action += &format!("... ({} statements)", statements.len());
+            }
+            Ok(RuleChange { rules, action, notices })
+        })
+    }
+
+    /// Qualifies a statement's table names, so that it no longer depends on the search path.
+    pub fn qualify_access(&self, statement: &AccessStatement) -> Result<AccessStatement, Error> {
+        let mut statement = statement.clone();
+        let names: &mut [ViewName] = match &mut statement.step {
+            Step::Privileges { on: Target::Tables(names), .. } => names.as_mut_slice(),
+            Step::RowSecurity { table, .. } | Step::Policy { table, .. } => {
+                std::slice::from_mut(table)
+            }
+            _ => &mut [],
+        };
+        for written in names {
+            let (schema, name) = self.resolve_address(written)?;
+            *written = ViewName(vec![schema, name]);
+        }
+        Ok(statement)
+    }
+
+    fn resolve_address(&self, written: &ViewName) -> Result<Address, Error> {
+        let (scope, (schema, name)) = (&self.scope, written.split(&self.slug)?);
+        let schema =
+            match schema.filter(|schema| *schema != "public").or(scope.listed_schema_of(name)?) {
+                Some(schema) => schema,
+                None if scope.view_named(None, name)?.is_some() => "gold",
+                None => scope.locate(&scope.search, name)?.unwrap_or(Layer::Gold).as_str(),
+            };
+        Ok((schema.to_owned(), name.to_owned()))
+    }
+}
+
+/// Removes the entries that have no effect.
+fn remove_empty(rules: &mut AccessRules) {
+    let held = rules.grants.iter().filter(|grant| !grant.privileges.is_empty());
+    let held: BTreeSet<_> = held.map(|grant| (grant.to.clone(), grant.on.clone())).collect();
+    rules.grants.retain(|grant| match &grant.on {
+        Securable::Table(schema, _) if grant.privileges.is_empty() => {
+            held.contains(&(grant.to.clone(), Securable::NewTables(schema.clone())))
+        }
+        _ => !grant.privileges.is_empty(),
+    });
+    rules.row_security.retain(|_, own| *own != RowSecurity::default());
+}
+
+impl Editor<'_> {
+    async fn run(&mut self, step: &Step) -> Result<(), Error> {
+        match step {
+            Step::CreateGroup { name, members } => {
+                if name.is_empty()
+                    || name.contains('@')
+                    || OTHER_ROLES.iter().chain(&EVERYONE).any(|own| *own == name.as_str())
+                {
+                    return Err(invalid(format!(
+                        "the name {name:?} is reserved for a role or user"
+                    )));
+                } else if self.rules.groups.insert(name.clone(), Default::default()).is_some() {
+                    return Err(exists("group", name));
+                }
+                self.set_members(true, name, members)?;
+            }
+            Step::DropGroups { names, if_exists } => {
+                for name in names {
+                    // Dropping a restrictive policy with its group would show more rows.
+                    let group = Grantee::Group(name.clone());
+                    let mut tables = self.rules.row_security.iter();
+                    if let Some((table, _)) =
+                        tables.find(|(_, own)| own.policies.values().any(|p| p.to.contains(&group)))
+                    {
+                        return Err(invalid(format!(
+                            "a policy of {table} names group {name}; change it first"
+                        )));
+                    } else if self.rules.groups.remove(name).is_none() && !if_exists {
+                        return Err(missing("group", name));
+                    }
+                    self.rules.forget(&group);
+                }
+            }
+            Step::Members { adds, groups, members } => {
+                groups.iter().try_for_each(|group| self.set_members(*adds, group, members))?;
+            }
+            Step::Privileges { adds, privileges, on, to } => {
+                self.set_privileges(*adds, privileges, on, to)?
+            }
+            Step::RowSecurity { table, is_enabled } => {
+                let table = self.stored_table(table)?;
+                self.security(&table).is_enabled = *is_enabled;
+            }
+            Step::Policy { table, name, edit } => {
+                Box::pin(self.edit_policy(table, name, edit)).await?
+            }
+        }
+        Ok(())
+    }
+
+    fn grantees(&mut self, names: &[String]) -> Result<BTreeSet<Grantee>, Error> {
+        let mut all = BTreeSet::new();
+        for name in names {
+            all.insert(if EVERYONE.contains(&name.as_str()) {
+                Grantee::Public
+            } else if self.rules.groups.contains_key(name) {
+                Grantee::Group(name.clone())
+            } else if OTHER_ROLES.contains(&name.as_str()) {
+                return Err(invalid(format!("grants and policies apply only to viewers, not to the role {name}")));
+            } else {
+                let user = self.users.iter().find(|user| user.email == *name);
+                let user = user.ok_or_else(|| missing("group or user", name))?;
+                if user.roles.iter().any(|role| matches!(role, Role::Analyst | Role::Engineer)) {
+                    self.notices.insert(format!("{name} is an analyst or engineer, and reads all data regardless of the rules"));
+                }
+                Grantee::User(user.id)
+            });
+        }
+        Ok(all)
+    }
+
+    fn set_members(&mut self, adds: bool, name: &str, members: &[String]) -> Result<(), Error> {
+        let members = self.grantees(members)?;
+        if adds && !self.rules.memberships(&Grantee::Group(name.to_owned())).is_disjoint(&members) {
+            return Err(invalid(format!("group {name} cannot contain PUBLIC or itself")));
+        }
+        let group = self.rules.groups.get_mut(name).ok_or_else(|| missing("group", name))?;
+        if adds {
+            group.members.extend(members);
+        } else {
+            group.members.retain(|member| !members.contains(member));
+            group.provided.retain(|id| !members.contains(&Grantee::User(*id)));
+        }
+        Ok(())
+    }
+
+    /// Resolves a name, which may also be that of a dropped view whose rules remain.
+    fn table(&self, written: &ViewName) -> Result<Address, Error> {
+        let address = self.session.resolve_address(written)?;
+        let (schema, name) = (address.0.as_str(), address.1.as_str());
+        let (shown, object) =
+            (format!("{schema}.{name}"), Securable::Table(schema.into(), name.into()));
+        let is_known = self.tables.contains(&address)
+            || self.rules.row_security.contains_key(&shown)
+            || self.rules.grants.iter().any(|grant| grant.on == object);
+        let base = crate::views::base(name);
+        match is_known {
+            _ if is_open(schema, name) => {
+                Err(invalid(format!("roles alone decide who reads {shown}")))
+            }
+            true if is_raw(schema, name) => Err(self.raw(&shown)),
+            true => Ok(address),
+            false if base != name => Err(invalid(format!("{name} follows the rules of {base}"))),
+            false => {
+                Err(missing("relation", &written.0.join("."))
+                    .because(reasons::UNDEFINED_TABLE, &[]))
+            }
+        }
+    }
+
+    fn raw(&self, name: &str) -> Error {
+        invalid(format!(
+            "{name} is raw data; use RAW ON DATABASE {}",
+            quote::identifier(&self.session.slug)
+        ))
+    }
+
+    fn stored_table(&self, written: &ViewName) -> Result<Address, Error> {
+        let (schema, name) = self.table(written)?;
+        let view = self.session.scope.view_named(Some(schema.as_str()), &name)?;
+        let is_view = schema == METRICS || view.is_some_and(|(_, view)| !view.materialized);
+        if is_view && !self.rules.row_security.contains_key(&format!("{schema}.{name}")) {
+            return Err(invalid(format!("{schema}.{name} is not a table; it applies the policies of the tables that it reads")));
+        }
+        Ok((schema, name))
+    }
+
+    fn security(&mut self, (schema, name): &Address) -> &mut RowSecurity {
+        self.rules.row_security.entry(format!("{schema}.{name}")).or_default()
+    }
+
+    /// Returns the tables of some schemas, including dropped ones that still have grants.
+    fn tables_in(&self, schemas: &[String]) -> Result<BTreeSet<Securable>, Error> {
+        let known = self.session.schema_names()?;
+        let is_known = |name: &String| {
+            known.contains(name)
+                || self.rules.grants.iter().any(|grant| match &grant.on {
+                    Securable::Database => false,
+                    Securable::Schema(own)
+                    | Securable::NewTables(own)
+                    | Securable::Table(own, _) => own == name,
+                })
+        };
+        if let Some(name) = schemas.iter().find(|name| !is_known(name)) {
+            return Err(missing("schema", name));
+        }
+        let tables = self.tables.iter().filter(|(s, name)| !is_raw(s, name) && !is_open(s, name));
+        let tables = tables.map(|(schema, name)| Securable::Table(schema.clone(), name.clone()));
+        let all = tables.chain(self.rules.grants.iter().map(|grant| grant.on.clone()));
+        Ok(all
+            .filter(|on| matches!(on, Securable::Table(schema, _) if schemas.contains(schema)))
+            .collect())
+    }
+
+    fn set_privileges(
+        &mut self,
+        adds: bool,
+        listed: &[Privilege],
+        on: &Target,
+        to: &[String],
+    ) -> Result<(), Error> {
+        use Privilege::{BypassRls, Files, Raw, Select, Unmask, Usage};
+        let possible: &[Privilege] = match on {
+            Target::Database(_) => &[Raw],
+            Target::Schemas(_) => &[Usage, Files],
+            _ => &[Select, Unmask, BypassRls],
+        };
+        // The privileges that lift masks and policies must be named.
+        let mut privileges = if listed.is_empty() { possible } else { listed }.to_vec();
+        privileges.retain(|own| !adds || !listed.is_empty() || matches!(own, Select | Usage));
+        if privileges.is_empty() || privileges.iter().any(|own| !possible.contains(own)) {
+            return Err(invalid(format!(
+                "the privileges of this kind of object are {}",
+                keywords(possible)
+            )));
+        }
+        let grantees = self.grantees(to)?;
+        let objects: BTreeSet<Securable> = match on {
+            Target::Database(name) if *name == self.session.slug => [Securable::Database].into(),
+            Target::Database(name) => return Err(missing("database", name)),
+            Target::AllTables(all) | Target::NewTables(all)
+                if all.iter().any(|own| own == "bronze") =>
+            {
+                return Err(self.raw("bronze"))
+            }
+            Target::AllTables(schemas) => self.tables_in(schemas)?,
+            Target::Schemas(schemas) => {
+                self.tables_in(schemas)?;
+                schemas.iter().cloned().map(Securable::Schema).collect()
+            }
+            Target::NewTables(schemas) => {
+                // Existing tables keep their privileges.
+                for table in self.tables_in(schemas)? {
+                    for grantee in &grantees {
+                        self.rules.entry(grantee, &table);
+                    }
+                }
+                schemas.iter().cloned().map(Securable::NewTables).collect()
+            }
+            Target::Tables(names) => {
+                let tables =
+                    names.iter().map(|name| self.table(name).map(|t| Securable::Table(t.0, t.1)));
+                tables.collect::<Result<_, _>>()?
+            }
+        };
+        for grantee in &grantees {
+            for object in &objects {
+                let held = self.rules.entry(grantee, object);
+                match adds {
+                    true => held.extend(&privileges),
+                    false => held.retain(|own| !privileges.contains(own)),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn edit_policy(
+        &mut self,
+        table: &ViewName,
+        name: &str,
+        edit: &PolicyEdit,
+    ) -> Result<(), Error> {
+        let table = self.stored_table(table)?;
+        let (name, policy) = match (edit, self.security(&table).policies.remove(name)) {
+            (PolicyEdit::Create { .. }, Some(_)) => return Err(exists("policy", name)),
+            (PolicyEdit::Create { is_restrictive, to, condition }, None) => {
+                let (to, condition) = (self.grantees(to)?, condition.clone());
+                (name, RowPolicy { to, is_restrictive: *is_restrictive, condition })
+            }
+            (PolicyEdit::Drop { .. }, Some(_)) | (PolicyEdit::Drop { if_exists: true }, None) => {
+                return Ok(())
+            }
+            (_, None) => return Err(missing("policy", name)),
+            (PolicyEdit::Rename(new), Some(old)) => (new.as_str(), old),
+            (PolicyEdit::Alter { to, condition }, Some(old)) => {
+                let to = to.as_ref().map_or(Ok(old.to), |to| self.grantees(to))?;
+                let condition = condition.clone().unwrap_or(old.condition);
+                (name, RowPolicy { to, condition, is_restrictive: old.is_restrictive })
+            }
+        };
+        let (schema, own) = (quote::identifier(&table.0), quote::identifier(&table.1));
+        let sql =
+            format!("SELECT 1 FROM {schema}.{own} AS {own} WHERE false OR ({})", policy.condition);
+        let session = self.session.with_empty_marts()?;
+        let planned = session.plan(&sql).await?.bind(Vec::new())?;
+        session.schema(&planned).await?;
+        match self.security(&table).policies.insert(name.to_owned(), policy) {
+            Some(_) => Err(exists("policy", name)),
+            None => Ok(()),
+        }
+    }
+}

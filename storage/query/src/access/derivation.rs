@@ -1,0 +1,238 @@
+//! Follows the columns of a mart to Silver and `system` tables, through the queries that built its
+//! stored rows. The result is the same for every user.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::{Arc, LazyLock};
+
+use futures::future::BoxFuture;
+use lakewright_catalog::keyspace::{GoldBuilds, TableIds};
+use lakewright_catalog::records::GoldBuild;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, Layer, TableId};
+use lakewright_storage::cache::Cache;
+use lakewright_storage::pack::{Clustering, Mart};
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::marts::{days, last_build, Role, Trace};
+use crate::table::resolve::Scope;
+use crate::views::Views;
+use crate::{LoadedPack, QuerySession};
+
+/// The memory for cached traces, and the estimate for one origin.
+const TRACE_CACHE_BYTES: u64 = 16 << 20;
+const ORIGIN_BYTES: usize = 160;
+/// The columns that a build adds.
+const BUILD_COLUMNS: [&str; 3] = ["_built_at", "_snapshot", "as_of_date"];
+
+/// Traces by a digest of the mart and the pinned packs.
+static TRACES: LazyLock<Cache<u128, Arc<Trace>>> = LazyLock::new(|| Cache::new(TRACE_CACHE_BYTES));
+
+/// A table that a mart reads.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Source {
+    /// By ID, because it can be renamed.
+    Silver(TableId),
+    Other(Layer, String),
+}
+
+/// Where the values of a derived table come from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Derivation {
+    /// The stored columns from which each column is computed.
+    pub(super) columns: BTreeMap<String, BTreeSet<(Source, String)>>,
+    /// All tables that it reads, directly or not.
+    pub(super) tables: BTreeSet<Source>,
+    /// Whether some rows could not be traced.
+    pub(super) is_incomplete: bool,
+}
+
+impl Derivation {
+    fn unknown() -> Self {
+        Self { is_incomplete: true, ..Self::default() }
+    }
+
+    fn add(&mut self, other: Self) {
+        for (name, origins) in other.columns {
+            self.columns.entry(name).or_default().extend(origins);
+        }
+        self.tables.extend(other.tables);
+        self.is_incomplete |= other.is_incomplete;
+    }
+}
+
+/// Derives the marts of one chain, each once.
+pub(super) struct Deriver {
+    /// An unrestricted session of the current version.
+    session: QuerySession,
+    /// By pack version and mart. An unfinished entry is unknown, which ends cycles.
+    known: BTreeMap<(String, Layer, String), Derivation>,
+}
+
+impl Deriver {
+    pub(super) fn new(scope: &Scope) -> Result<Self, Error> {
+        Ok(Self { session: scope.engine.session(scope.tenant, None)?, known: BTreeMap::new() })
+    }
+
+    /// Returns the builds whose rows a name reads, one for each pack version.
+    fn builds(&self, layer: Layer, name: &str) -> Result<Vec<GoldBuild>, Error> {
+        let (scope, base) = (&self.session.scope, days::base(layer, name));
+        let Some(table) = scope.find(layer, base)? else { return Ok(Vec::new()) };
+        let view = scope.catalog.view();
+        if base == name && view.is_latest_only(&table)? {
+            return Ok(Vec::from_iter(last_build(&view, table.id)?));
+        }
+        let (all, mut packs) = (view.scan::<GoldBuilds>(&table.id)?, HashSet::new());
+        Ok(all
+            .into_iter()
+            .rev()
+            .map(|(_, build)| build)
+            .filter(|build| packs.insert(build.pack.clone()))
+            .collect())
+    }
+
+    /// Combines every definition from which a table's rows can come, including that in the
+    /// `reader`'s pack version.
+    pub(super) fn of_table<'a>(
+        &'a mut self,
+        layer: Layer,
+        name: &'a str,
+        reader: Option<&'a Arc<LoadedPack>>,
+    ) -> BoxFuture<'a, Result<Derivation, Error>> {
+        Box::pin(async move {
+            let (base, mut all) = (days::base(layer, name), Derivation::default());
+            for build in self.builds(layer, name)? {
+                all.add(self.of_build(layer, base, &build).await?);
+            }
+            let pinned = self.session.mart(layer, base)?.map(|(pack, _)| pack);
+            let reader = reader.filter(|pack| pack.mart(layer, base).is_some());
+            for pack in Vec::from_iter(pinned.iter().chain(reader)) {
+                all.add(self.of_mart(pack, layer, base).await?);
+            }
+            all.is_incomplete |= all.columns.is_empty();
+            for name in BUILD_COLUMNS {
+                all.columns.entry(name.to_owned()).or_default();
+            }
+            Ok(all)
+        })
+    }
+
+    async fn of_build(
+        &mut self,
+        layer: Layer,
+        name: &str,
+        build: &GoldBuild,
+    ) -> Result<Derivation, Error> {
+        let Some(pack) = self.session.scope.engine.pack(&build.pack)? else {
+            return Ok(Derivation::unknown());
+        };
+        let views = Views::of(std::slice::from_ref(&pack));
+        if let Some(recorded) = views.project.as_ref().and_then(|p| p.derivation.clone()) {
+            return Ok(recorded);
+        }
+        let mut found = self.of_mart(&pack, layer, name).await?;
+        // The query's names must still mean the tables that it read.
+        let view = self.session.scope.catalog.view();
+        for input in build.inputs.iter().filter(|input| input.is_table()) {
+            found.is_incomplete |= match view.get::<TableIds>(&input.table)? {
+                None => true,
+                Some(table) if table.layer == Layer::Silver => {
+                    !found.tables.contains(&Source::Silver(input.table))
+                }
+                Some(_) => {
+                    build.is_frozen()
+                        && last_build(&view, input.table)?
+                            .is_some_and(|last| last.is_frozen() && last.built_at > build.built_at)
+                }
+            };
+        }
+        Ok(found)
+    }
+
+    async fn of_mart(
+        &mut self,
+        pack: &Arc<LoadedPack>,
+        layer: Layer,
+        name: &str,
+    ) -> Result<Derivation, Error> {
+        let key = (pack.pack.hash().to_owned(), layer, name.to_owned());
+        if let Some(known) = self.known.get(&key) {
+            return Ok(known.clone());
+        }
+        self.known.insert(key.clone(), Derivation::unknown());
+        let Some(mart) = pack.mart(layer, name) else { return Ok(Derivation::unknown()) };
+        let trace = match Box::pin(self.trace(pack, mart)).await {
+            Err(e) if matches!(e.code, ErrorCode::InvalidArgument | ErrorCode::NotFound) => {
+                return Ok(Derivation::unknown())
+            }
+            trace => trace?,
+        };
+        let mut found = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
+        let mut inputs = BTreeMap::new();
+        for table in &trace.tables {
+            let (layer, name) = (table.0, table.1.as_str());
+            let mut source = Source::Other(layer, days::base(layer, name).to_owned());
+            let mut upstream = Derivation::default();
+            if layer == Layer::Silver {
+                let scope = &self.session.scope;
+                // A table that `reads:` lends is empty.
+                let Some(stored) = scope.find(layer, &scope.address(layer, name)?.1)? else {
+                    continue;
+                };
+                source = Source::Silver(stored.id);
+            } else if matches!(layer, Layer::Gold | Layer::Platinum) {
+                upstream = self.of_table(layer, name, Some(pack)).await?;
+            }
+            found.tables.insert(source.clone());
+            inputs.insert(table, (source, std::mem::take(&mut upstream.columns)));
+            found.add(upstream);
+        }
+        for (name, origins) in &trace.columns {
+            let own = found.columns.entry(name.clone()).or_default();
+            // The greater roles only select, match or order rows.
+            for origin in origins.iter().filter(|origin| origin.role <= Role::Conditional) {
+                let Some((source, upstream)) = inputs.get(&origin.table) else { continue };
+                let stored = || BTreeSet::from([(source.clone(), origin.column.clone())]);
+                own.extend(upstream.get(&origin.column).cloned().unwrap_or_else(stored));
+            }
+        }
+        if mart.clustering.is_some() {
+            let all: BTreeSet<_> = found.columns.values().flatten().cloned().collect();
+            found.columns = Clustering::schema()
+                .fields()
+                .iter()
+                .map(|f| (f.name().clone(), all.clone()))
+                .collect();
+        }
+        self.known.insert(key, found.clone());
+        Ok(found)
+    }
+
+    async fn trace(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Arc<Trace>, Error> {
+        let pinned: String = self.session.packs()?.iter().map(|own| own.pack.hash()).collect();
+        let (tenant, hash) = (self.session.tenant(), pack.pack.hash());
+        let key =
+            xxh3_128(format!("{tenant} {hash} {}.{} {pinned}", mart.layer, mart.name).as_bytes());
+        if let Some(known) = TRACES.get(&key) {
+            return Ok(known);
+        }
+        let session = self.session.with_pinned(pack)?.with_empty_marts()?.for_mart(pack, mart)?;
+        let trace = Arc::new(session.trace_values(&mart.sql).await?);
+        let origins: usize = trace.columns.iter().map(|(_, origins)| 1 + origins.len()).sum();
+        TRACES.put(key, Arc::clone(&trace), origins * ORIGIN_BYTES);
+        Ok(trace)
+    }
+}
+
+impl QuerySession {
+    /// Derives a table that SQL creates. The result is stored with the rows, which outlive the
+    /// definitions of their inputs.
+    pub fn derivation<'a>(
+        &'a self,
+        recipe: &'a Arc<LoadedPack>,
+        name: &'a str,
+    ) -> BoxFuture<'a, Result<Derivation, Error>> {
+        Box::pin(async move { Deriver::new(&self.scope)?.of_mart(recipe, Layer::Gold, name).await })
+    }
+}

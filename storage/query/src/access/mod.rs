@@ -1,0 +1,229 @@
+//! What restricted users can read. Unrestricted sessions have no [`Rights`] and skip all of it.
+//!
+//! Every table that a restricted session resolves becomes a [`guarded`] table, which applies the
+//! [`protection`] that follows from the user's rights, the [`masks`] of stored columns and a mart's
+//! [`derivation`]. A [`statement`] makes a [`change`] to the rules, and [`report`] explains them.
+
+mod change;
+mod derivation;
+mod guarded;
+mod masks;
+mod protection;
+mod report;
+mod statement;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use datafusion::catalog::TableProvider;
+use lakewright_catalog::keyspace::TenantRules;
+use lakewright_catalog::records::{
+    AccessRules, Grantee, Privilege, RowPolicy, RowSecurity, Securable,
+};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId, UserId};
+
+pub use change::RuleChange;
+pub use derivation::Derivation;
+pub(crate) use guarded::{Guarded, SUBJECT};
+pub use report::TableAccess;
+pub use statement::AccessStatement;
+
+use crate::engine::RESTRICTED;
+use crate::marts::days;
+use crate::table::resolve::Scope;
+use crate::{QueryEngine, QuerySession};
+
+/// The `system` tables that need no grant, because clients depend on them.
+const OPEN: [&str; 7] =
+    ["indexes", "mart_builds", "metric_dimensions", "metrics", "passport", "queries", "tenants"];
+/// The `system` tables that can be granted. The others can quote records, and count as raw data.
+const GRANTABLE: [&str; 8] = [
+    "access_days",
+    "audit_days",
+    "data_quality_results",
+    "nodes",
+    "rates",
+    "runs",
+    "storage",
+    "tables",
+];
+
+type Privileges = BTreeSet<Privilege>;
+/// The schema and name under which a relation is granted.
+type Address = (String, String);
+
+fn is_open(schema: &str, name: &str) -> bool {
+    // Roles alone decide about the restricted tables.
+    schema == "system" && (OPEN.contains(&name) || RESTRICTED.contains(&name))
+}
+
+fn is_raw(schema: &str, name: &str) -> bool {
+    schema == "bronze" || schema == "system" && !is_open(schema, name) && !GRANTABLE.contains(&name)
+}
+
+fn denied(what: &str, why: &str) -> Error {
+    Error::new(ErrorCode::PermissionDenied, format!("permission denied for {what}: {why}"))
+}
+
+/// The rules that apply to one restricted user.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Rights {
+    rules: Arc<AccessRules>,
+    grantees: BTreeSet<Grantee>,
+}
+
+impl Rights {
+    fn on(&self, object: &Securable) -> Privileges {
+        let grants = self.grantees.iter().filter_map(|to| self.rules.grant(to, object));
+        grants.flat_map(|grant| grant.privileges.iter().copied()).collect()
+    }
+
+    fn on_table(&self, schema: &str, name: &str) -> Privileges {
+        self.on(&Securable::Table(schema.to_owned(), name.to_owned()))
+    }
+
+    /// Returns whether the user can read raw data.
+    pub fn reads_raw(&self) -> bool {
+        self.on(&Securable::Database).contains(&Privilege::Raw)
+    }
+
+    /// Returns whether the user can read the files of a layer, to which no mask or policy applies.
+    pub fn reads_files(&self, layer: Layer) -> bool {
+        self.on(&Securable::Schema(layer.to_string())).contains(&Privilege::Files)
+    }
+
+    /// Returns the user's groups.
+    pub fn groups(&self) -> impl Iterator<Item = &str> {
+        self.grantees.iter().filter_map(|grantee| match grantee {
+            Grantee::Group(name) => Some(name.as_str()),
+            _ => None,
+        })
+    }
+
+    fn security(&self, schema: &str, name: &str) -> Option<&RowSecurity> {
+        self.rules.row_security.get(&format!("{schema}.{name}")).filter(|own| own.is_enabled)
+    }
+
+    /// Returns the policies that limit the user's rows of a table, or `None` if they read all.
+    fn policies(&self, schema: &str, name: &str) -> Option<Vec<(String, RowPolicy)>> {
+        let mut own = Vec::from_iter(self.security(schema, name)?.policies.clone());
+        own.retain(|(_, policy)| !policy.to.is_disjoint(&self.grantees));
+        let is_true = |policy: &RowPolicy| policy.condition.eq_ignore_ascii_case("true");
+        let reads_all = own.iter().all(|(_, policy)| !policy.is_restrictive)
+            && own.iter().any(|(_, policy)| is_true(policy))
+            || self.on_table(schema, name).contains(&Privilege::BypassRls);
+        (!reads_all).then_some(own)
+    }
+}
+
+/// A session's restrictions.
+#[derive(Clone, Default)]
+pub(crate) struct Access {
+    /// `None` if the session is unrestricted.
+    pub(crate) rights: Option<Arc<Rights>>,
+    /// The user's privileges on the enclosing views, which extend to the tables that those read.
+    inherited: Privileges,
+    /// Set while a search matches its hits with rows.
+    sees_keys: bool,
+    /// While a policy is evaluated, the rows that it filters and the rights of their reader.
+    pub(crate) subject: Option<(Arc<dyn TableProvider>, Arc<Rights>)>,
+}
+
+impl Access {
+    pub(crate) fn new(rights: Option<Arc<Rights>>) -> Self {
+        Self { rights, ..Self::default() }
+    }
+
+    /// Fails unless a grant covers a relation.
+    pub(crate) fn require(&self, schema: &str, name: &str) -> Result<(), Error> {
+        let Some(rights) = &self.rights else { return Ok(()) };
+        let missing = match is_raw(schema, name) {
+            true if rights.reads_raw() => return Ok(()),
+            true => "RAW".to_owned(),
+            _ if is_open(schema, name) || self.inherited.contains(&Privilege::Select) => {
+                return Ok(())
+            }
+            _ if !rights.on_table(schema, name).contains(&Privilege::Select) => "SELECT".to_owned(),
+            _ if rights.on(&Securable::Schema(schema.to_owned())).contains(&Privilege::Usage) => {
+                return Ok(())
+            }
+            _ => format!("USAGE on schema {schema}"),
+        };
+        Err(denied(&format!("table {schema}.{name}"), &format!("it requires {missing}")))
+    }
+
+    /// Enters the definition of a view or metric model.
+    pub(crate) fn enter(&mut self, schema: &str, name: &str) -> Result<(), Error> {
+        let Some(rights) = &self.rights else { return Ok(()) };
+        self.require(schema, name)?;
+        if rights.policies(schema, name).is_some() {
+            return Err(denied(
+                &format!("view {schema}.{name}"),
+                "it has replaced a table with row policies",
+            ));
+        }
+        self.inherited.extend(rights.on_table(schema, name));
+        Ok(())
+    }
+
+    /// Returns whether the user is restricted and belongs to a group.
+    pub(crate) fn is_member(&self, group: &str) -> bool {
+        let rights = self.rights.as_ref().or(self.subject.as_ref().map(|(_, rights)| rights));
+        rights.is_some_and(|rights| rights.groups().any(|own| own == group))
+    }
+}
+
+impl Scope {
+    pub(crate) fn unrestricted(&self) -> Self {
+        Self { access: Access::default(), ..self.clone() }
+    }
+
+    /// Returns the address of a stored table. Its history and earlier days share it.
+    fn address(&self, layer: Layer, name: &str) -> Result<Address, Error> {
+        let name = match layer {
+            Layer::Silver
+                if self.find(layer, name)?.is_none_or(|table| table.changes.is_none()) =>
+            {
+                crate::views::base(name)
+            }
+            _ => days::base(layer, name),
+        };
+        let views = self.saved_views()?;
+        let view = views.all.get(name).filter(|_| layer == Layer::Gold);
+        let (schema, name) = view.map_or((layer.as_str(), name), |view| view.address(name));
+        Ok((schema.to_owned(), name.to_owned()))
+    }
+
+    /// Returns whether a grant covers a table or view.
+    pub(crate) fn is_granted(&self, layer: Layer, name: &str) -> bool {
+        self.access.rights.is_none()
+            || self.address(layer, name).and_then(|own| self.access.require(&own.0, &own.1)).is_ok()
+    }
+}
+
+impl QuerySession {
+    /// Returns the user's rights, if the session is restricted.
+    pub fn rights(&self) -> Option<&Arc<Rights>> {
+        self.scope.access.rights.as_ref()
+    }
+
+    /// Returns whether a grant covers a table or view.
+    pub fn is_granted(&self, layer: Layer, name: &str) -> bool {
+        self.scope.is_granted(layer, name)
+    }
+
+    /// Fails unless a grant covers a metric model.
+    pub fn require_model(&self, name: &str) -> Result<(), Error> {
+        self.scope.access.require(lakewright_metrics::SCHEMA, name)
+    }
+}
+
+impl QueryEngine {
+    /// Returns what the tenant's current rules allow a restricted user.
+    pub fn rights(&self, tenant: TenantId, user: UserId) -> Result<Arc<Rights>, Error> {
+        let read = || self.catalog().view().get::<TenantRules>(&tenant).map(|r| r.map(Arc::new));
+        let rules = self.rules.get(self.catalog().store(), tenant, read)?.unwrap_or_default();
+        Ok(Arc::new(Rights { grantees: rules.memberships(&Grantee::User(user)), rules }))
+    }
+}

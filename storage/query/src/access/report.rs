@@ -1,0 +1,217 @@
+//! Describes the rules, and their effect on a user or a query.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures::future::BoxFuture;
+use lakewright_catalog::keyspace::{TenantRules, Users};
+use lakewright_catalog::records::{Grant, Grantee, Privilege, RowPolicy, Securable};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{quote, Error, ErrorCode};
+
+use super::statement::PRIVILEGES;
+use super::{is_open, is_raw, Rights};
+use crate::{Planned, QuerySession};
+
+/// What a user can read of one relation.
+#[derive(Debug, Default)]
+pub struct TableAccess {
+    /// The qualified name.
+    pub table: String,
+    /// The grants that cover it. Empty if a role does.
+    pub grants: Vec<String>,
+    /// Why it cannot be read despite them.
+    pub refusal: Option<String>,
+    /// The masked columns of the relation or of the tables behind it, with the causes.
+    pub masked: BTreeMap<String, String>,
+    /// The policies that apply.
+    pub policies: BTreeSet<String>,
+}
+
+pub(super) fn keywords(privileges: &[Privilege]) -> String {
+    let own = PRIVILEGES.iter().filter(|(_, privilege)| privileges.contains(privilege));
+    Vec::from_iter(own.map(|(word, _)| *word)).join(", ")
+}
+
+fn name(name: &str) -> String {
+    match name.starts_with(|c: char| c.is_ascii_lowercase())
+        && name.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '_'))
+    {
+        true => name.to_owned(),
+        false => quote::identifier(name),
+    }
+}
+
+fn kind(policy: &RowPolicy) -> &'static str {
+    if policy.is_restrictive {
+        " AS RESTRICTIVE"
+    } else {
+        ""
+    }
+}
+
+impl QuerySession {
+    fn grantee(&self, grantee: &Grantee) -> Result<String, Error> {
+        Ok(match grantee {
+            Grantee::Public => "PUBLIC".to_owned(),
+            Grantee::Group(group) => name(group),
+            Grantee::User(id) => {
+                let user = self.scope.catalog.view().get::<Users>(&(self.tenant(), *id))?;
+                name(&user.map_or_else(|| id.to_string(), |user| user.email))
+            }
+        })
+    }
+
+    fn grant_statement(&self, grant: &Grant) -> Result<String, Error> {
+        let what = keywords(&Vec::from_iter(grant.privileges.iter().copied()));
+        let start = match &grant.on {
+            Securable::Database => format!("GRANT {what} ON DATABASE {}", name(&self.slug)),
+            Securable::Schema(schema) => format!("GRANT {what} ON SCHEMA {}", name(schema)),
+            Securable::NewTables(schema) => format!(
+                "ALTER DEFAULT PRIVILEGES IN SCHEMA {} GRANT {what} ON TABLES",
+                name(schema)
+            ),
+            Securable::Table(schema, table) => {
+                format!("GRANT {what} ON {}.{}", name(schema), name(table))
+            }
+        };
+        Ok(format!("{start} TO {}", self.grantee(&grant.to)?))
+    }
+
+    /// Returns the tenant's rules as statements.
+    pub fn access_rules(&self) -> Result<Vec<String>, Error> {
+        let mut rules =
+            self.scope.catalog.view().get::<TenantRules>(&self.tenant())?.unwrap_or_default();
+        let mut all =
+            Vec::from_iter(rules.groups.keys().map(|g| format!("CREATE GROUP {}", name(g))));
+        for (group, own) in &rules.groups {
+            for member in &own.members {
+                all.push(format!("GRANT {} TO {}", name(group), self.grantee(member)?));
+            }
+            for id in &own.provided {
+                let user = self.grantee(&Grantee::User(*id))?;
+                all.push(format!("-- The identity provider lists {user} in {}", name(group)));
+            }
+        }
+        // List the grants that tables received by default.
+        let tables = self.addresses()?;
+        for Grant { to, on, .. } in rules.grants.clone() {
+            let Securable::NewTables(schema) = on else { continue };
+            for (_, table) in
+                tables.iter().filter(|(s, t)| *s == schema && !is_raw(s, t) && !is_open(s, t))
+            {
+                rules.entry(&to, &Securable::Table(schema.clone(), table.clone()));
+            }
+        }
+        for grant in rules.grants.iter().filter(|grant| !grant.privileges.is_empty()) {
+            all.push(self.grant_statement(grant)?);
+        }
+        for (table, own) in &rules.row_security {
+            let table = Vec::from_iter(table.splitn(2, '.').map(name)).join(".");
+            all.extend(
+                own.is_enabled.then(|| format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY")),
+            );
+            for (title, policy) in &own.policies {
+                let to: Result<Vec<_>, _> = policy.to.iter().map(|to| self.grantee(to)).collect();
+                let (title, to, condition) = (name(title), to?.join(", "), &policy.condition);
+                all.push(format!(
+                    "CREATE POLICY {title} ON {table}{} TO {to} USING ({condition})",
+                    kind(policy)
+                ));
+            }
+        }
+        Ok(all)
+    }
+
+    /// Returns the grants of raw data and files that a user has.
+    pub fn special_grants(&self, rights: &Rights) -> Result<Vec<String>, Error> {
+        let own = rights.rules.grants.iter().filter(|grant| {
+            rights.grantees.contains(&grant.to)
+                && grant
+                    .privileges
+                    .iter()
+                    .any(|own| matches!(own, Privilege::Raw | Privilege::Files))
+        });
+        own.map(|grant| self.grant_statement(grant)).collect()
+    }
+
+    /// Lists what the session can read, by planning a query of each relation.
+    pub fn table_access(&self) -> BoxFuture<'_, Result<Vec<TableAccess>, Error>> {
+        Box::pin(async move {
+            let mut all = Vec::new();
+            for (schema, table) in self.addresses()? {
+                let mut found =
+                    TableAccess { table: format!("{schema}.{table}"), ..TableAccess::default() };
+                if let Some(rights) = self.rights().filter(|_| !is_open(&schema, &table)) {
+                    let on = match is_raw(&schema, &table) {
+                        true => Securable::Database,
+                        false => Securable::Table(schema.clone(), table.clone()),
+                    };
+                    for to in &rights.grantees {
+                        let grant =
+                            rights.rules.grant(to, &on).filter(|g| !g.privileges.is_empty());
+                        found.grants.extend(grant.map(|g| self.grant_statement(g)).transpose()?);
+                    }
+                    if found.grants.is_empty() {
+                        continue;
+                    }
+                    let sql = format!(
+                        "SELECT * FROM {}.{}",
+                        quote::identifier(&schema),
+                        quote::identifier(&table)
+                    );
+                    match self.plan(&sql).await {
+                        Ok(planned) => self.add_protections(&planned, &mut found)?,
+                        Err(e)
+                            if matches!(
+                                e.code,
+                                ErrorCode::PermissionDenied | ErrorCode::InvalidArgument
+                            ) =>
+                        {
+                            found.refusal = Some(e.message)
+                        }
+                        Err(e) => return Err(e),
+                    }
+                }
+                all.push(found);
+            }
+            Ok(all)
+        })
+    }
+
+    fn add_protections(&self, planned: &Planned, found: &mut TableAccess) -> Result<(), Error> {
+        self.visit_guarded(planned, &mut |guarded, read| {
+            let own = &guarded.protection;
+            let table = format!("{}.{}", own.address.0, own.address.1);
+            for (column, cause) in
+                own.masked.iter().filter(|(column, _)| read.index_of(column).is_ok())
+            {
+                let column =
+                    if table == found.table { column.clone() } else { format!("{table}.{column}") };
+                found.masked.insert(column, cause.clone());
+            }
+            let Some(policies) = &own.policies else { return };
+            if policies.iter().all(|(_, policy)| policy.is_restrictive) {
+                found.policies.insert(format!("no policy of {table} permits any row"));
+            }
+            for (title, policy) in policies {
+                found.policies.insert(format!(
+                    "{title} ON {table}{} USING ({})",
+                    kind(policy),
+                    policy.condition
+                ));
+            }
+        })
+    }
+
+    /// Returns the notice for a query that reads masked columns, which also affects its figures.
+    pub(crate) fn mask_notice(&self, planned: &Planned) -> Result<Option<String>, Error> {
+        if self.rights().is_none() {
+            return Ok(None);
+        }
+        let mut found = TableAccess::default();
+        self.add_protections(planned, &mut found)?;
+        let columns = Vec::from_iter(found.masked.into_keys()).join(", ");
+        Ok((!columns.is_empty())
+            .then(|| format!("these columns are masked, and read as null: {columns}")))
+    }
+}
