@@ -138,7 +138,7 @@ pub fn stream_names(
 }
 
 /// Returns the streams that pinned packs consume.
-fn mapped_streams(services: &Services, tenant: TenantId) -> Result<BTreeSet<String>, Error> {
+pub fn mapped_streams(services: &Services, tenant: TenantId) -> Result<BTreeSet<String>, Error> {
     let mut known = BTreeSet::new();
     let pins = services.catalog.view().scan::<PackPins>(&tenant).map_err(Error::from)?;
     for (_, hash) in pins {

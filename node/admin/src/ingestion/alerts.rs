@@ -64,17 +64,22 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
         let (tenant, catalog) = (caller.tenant.id, &self.services().catalog);
         let oldest = lakewright_storage::clock::now_us() - OPEN_FOR;
-        let (mut seen, mut alerts) = (HashSet::new(), Vec::new());
+        let (mut seen, mut recent, mut alerts) = (HashSet::new(), Vec::new(), Vec::new());
         catalog.back::<Alerts>(&tenant, None, |_, alert| {
             let kind = alert.kind.as_str();
             let resolves = RECOVERIES.iter().find(|pair| pair.1 == kind).map(|pair| pair.0);
             let key = (resolves.unwrap_or(kind).to_owned(), alert.subject.clone());
             let is_condition = CONDITIONS.iter().any(|pair| pair.0 == kind || pair.1 == kind);
             if seen.insert(key) && resolves.is_none() && !is_condition && alert.at >= oldest {
+                recent.push(alert.clone());
+            }
+            alert.at >= oldest && recent.len() < MAX_OPEN
+        })?;
+        for alert in recent {
+            if !self.is_resolved(tenant, &alert)? {
                 alerts.push(convert::alert(&alert));
             }
-            alert.at >= oldest && alerts.len() < MAX_OPEN
-        })?;
+        }
         let view = catalog.view();
         for ((_, kind, subject), since) in view.scan::<Conditions>(&tenant)? {
             // The alert itself may have been deleted to make room for newer ones.

@@ -4,14 +4,13 @@ use askama::Template;
 use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_proto::quote;
-use tonic::Code;
 
 use super::catalog;
 use super::chart::bars::{Bar, Bars, Style};
 use super::chart::compact;
 use super::result::passport::Passport;
 use super::result::{select, ResultSet, Row, MAX_ROWS};
-use crate::web::{fmt, url, Context, Result};
+use crate::web::{fmt, url, Context, Error, Result};
 
 const STAGES: [(&str, &str); 6] = [
     ("prospect", "Prospect"),
@@ -48,7 +47,8 @@ struct Card {
 #[template(path = "analysis/parts/home.html")]
 struct Charts {
     cards: Vec<Card>,
-    errors: Vec<String>,
+    /// The title of each card that cannot be computed, and the reason.
+    errors: Vec<(&'static str, String)>,
 }
 
 /// Returns the charts as HTML, which is empty unless their marts have rows.
@@ -57,23 +57,23 @@ pub(crate) async fn home_charts(cx: &Context) -> Result<String> {
     // Amounts are read as cents, so that the bridge adds up exactly.
     let stages = "lifecycle_stage AS name, sum(opportunities)::bigint AS opportunities, \
         sum(entered)::bigint AS entered, sum(without_value)::bigint AS without_value, \
-        (sum(pipeline_value_usd) * 100)::bigint AS open, \
-        (sum(won_value_usd) * 100)::bigint AS won";
-    let steps = STEPS.map(|(_, column, _)| format!("(sum({column}) * 100)::bigint AS {column}"));
+        (sum(pipeline_value_usd) * 100)::numeric(38, 0) AS open, \
+        (sum(won_value_usd) * 100)::numeric(38, 0) AS won";
+    let steps =
+        STEPS.map(|(_, column, _)| format!("(sum({column}) * 100)::numeric(38, 0) AS {column}"));
     let months = format!("month AS name, sum(unpriced)::bigint AS unpriced, {}", steps.join(", "));
     let (pipeline, revenue) = futures::join!(
         Box::pin(totals(cx, &tables, "pipeline_mart", stages, MAX_ROWS)),
         Box::pin(totals(cx, &tables, "revenue_mart", &months, 12)),
     );
     let mut charts = Charts::default();
-    for card in
-        [pipeline.map(|found| found.map(funnel)), revenue.map(|found| found.and_then(bridge))]
-    {
+    for (title, card) in [
+        ("Pipeline funnel", pipeline.map(|found| found.map(funnel))),
+        ("MRR bridge", revenue.map(|found| found.and_then(bridge))),
+    ] {
         match card {
             Ok(card) => charts.cards.extend(card),
-            // A tenant's own mart can have the same name and other columns.
-            Err(e) if matches!(e.code, Code::InvalidArgument | Code::NotFound) => {}
-            Err(e) => charts.errors.push(e.message),
+            Err(e) => charts.errors.push((title, e.message)),
         }
     }
     Ok(charts.render()?.trim().to_owned())
@@ -87,7 +87,15 @@ async fn totals(
     columns: &str,
     limit: usize,
 ) -> Result<Option<ResultSet>> {
-    if !tables.iter().any(|table| table.name == mart && table.rows > 0) {
+    let table = tables.iter().find(|table| table.name == mart);
+    if table.is_none() && cx.can("ReadAlerts") {
+        let request = pb::ListOpenAlertsRequest { tenant: cx.tenant() };
+        let alerts = cx.admin().list_open_alerts(request).await?.into_inner().alerts;
+        if alerts.iter().any(|alert| alert.kind == "mart_failed" && alert.subject == mart) {
+            return Err(Error::invalid(format!("the build of {mart} failed, as described above")));
+        }
+    }
+    if table.is_none_or(|table| table.rows == 0) {
         return Ok(None);
     }
     let day = match mart {
@@ -100,7 +108,18 @@ async fn totals(
     };
     let sql =
         format!("SELECT {columns} FROM gold.{mart} {day} GROUP BY 1 ORDER BY 1 DESC LIMIT {limit}");
-    Ok(Some(select(cx, &sql, limit).await?).filter(|result| !result.rows.is_empty()))
+    let result = select(cx, &sql, limit).await?;
+    let is_too_large = |row: &Row| {
+        ["open", "won"].into_iter().chain(STEPS.map(|step| step.1)).any(|column| {
+            result.get(row, column).is_some_and(|cents| cents.parse::<i64>().is_err())
+        })
+    };
+    if result.rows.iter().any(is_too_large) {
+        return Err(Error::invalid(format!(
+            "a total in {mart} is too large to be real; check the largest amounts at the source"
+        )));
+    }
+    Ok(Some(result).filter(|result| !result.rows.is_empty()))
 }
 
 fn sum<'a>(result: &ResultSet, rows: impl IntoIterator<Item = &'a Row>, column: &str) -> i64 {

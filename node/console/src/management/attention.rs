@@ -1,6 +1,6 @@
 //! Finds the problems that need a person.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use lakewright_api::admin as pb;
 use prost_types::Timestamp;
@@ -10,13 +10,16 @@ use crate::analysis::catalog::qualified;
 use crate::web::{fmt, segment, url, Context, Result};
 
 /// Runs per connector in which to find each stream's latest.
-const RECENT_RUNS: u32 = 20;
+const RECENT_RUNS: u32 = 200;
 /// With this many failed runs, the recent runs of every connector are read.
 const MANY_FAILED: u32 = 200;
 /// Runs per status that are checked for a wait.
 const ACTIVE_RUNS: u32 = 1000;
-/// Alerts that describe normal processing, or whose state is read from the connector instead.
-const NOT_PROBLEMS: [&str; 11] = [
+const MART_FAILED: &str = "mart_failed";
+/// Alerts that describe normal processing, or whose state is read from the runs instead.
+const NOT_PROBLEMS: [&str; 13] = [
+    "schema_mismatch",
+    "source_unavailable",
     "connector_broken",
     "run_failed",
     "cells_merged",
@@ -31,6 +34,7 @@ const NOT_PROBLEMS: [&str; 11] = [
 ];
 
 /// An open problem and the page on which to resolve it.
+#[derive(Default)]
 pub(super) struct Problem {
     pub tone: &'static str,
     pub title: String,
@@ -38,6 +42,10 @@ pub(super) struct Problem {
     pub since: Option<Timestamp>,
     pub action: &'static str,
     pub href: String,
+    /// The other messages of the same problem.
+    pub more: Vec<String>,
+    /// The field and value with which `/retry` tries again.
+    pub retry: Option<(&'static str, String)>,
 }
 
 /// Reports broken connectors, streams whose latest run failed, and waiting runs.
@@ -62,37 +70,82 @@ pub(super) async fn of_connectors(
                 since: broken.since,
                 action: "Open connector",
                 href: format!("/connectors/{}", segment(name)),
+                retry: retry_of(cx, connector),
+                more: Vec::new(),
             });
         } else if is_partial || failed.iter().any(|run| run.connector == *name) {
-            let mut latest =
-                runs(cx, tenant, &connector.id, pb::RunStatus::Unspecified, RECENT_RUNS).await?;
-            let mut streams = HashSet::new();
-            latest.retain(|run| run.replay_of.is_empty() && streams.insert(run.entity.clone()));
-            latest.retain(|run| run.status() == pb::RunStatus::Failed);
-            all.extend(latest.iter().filter_map(of_run));
+            let problem = of_runs(&failed_streams(cx, tenant, &connector.id).await?);
+            all.extend(
+                problem.map(|problem| Problem { retry: retry_of(cx, connector), ..problem }),
+            );
         }
     }
+    let mut waiting: BTreeMap<String, Vec<pb::IngestionRun>> = BTreeMap::new();
     for status in [pb::RunStatus::Running, pb::RunStatus::Settling] {
         let active = runs(cx, tenant, "", status, ACTIVE_RUNS).await?;
-        all.extend(active.iter().filter_map(of_run));
+        for run in active.into_iter().filter(|run| !run.waits_for.is_empty()) {
+            waiting.entry(run.connector_id.clone()).or_default().push(run);
+        }
     }
+    all.extend(waiting.values().filter_map(|runs| of_runs(runs)));
     Ok(all)
 }
 
-fn of_run(run: &pb::IngestionRun) -> Option<Problem> {
-    let (tone, state, detail, since) = match run.status() {
-        pb::RunStatus::Failed => ("bad", "failed", &run.error, run.ended_at),
-        _ if !run.waits_for.is_empty() => ("warn", "is waiting", &run.waits_for, run.waits_since),
-        _ => return None,
+/// Returns the latest run of each stream of a connector, if it failed.
+pub(super) async fn failed_streams(
+    cx: &Context,
+    tenant: &str,
+    connector: &str,
+) -> Result<Vec<pb::IngestionRun>> {
+    let mut latest = runs(cx, tenant, connector, pb::RunStatus::Unspecified, RECENT_RUNS).await?;
+    let mut streams = HashSet::new();
+    latest.retain(|run| run.replay_of.is_empty() && streams.insert(run.entity.clone()));
+    latest.retain(|run| run.status() == pb::RunStatus::Failed);
+    Ok(latest)
+}
+
+/// Returns whether a connector reads the files of loads, which are rolled back if they fail.
+pub(super) fn is_of_loads(connector: &pb::Connector) -> bool {
+    let config: serde_json::Value =
+        serde_json::from_str(&connector.config_json).unwrap_or_default();
+    config["url"].as_str().is_some_and(|url| url.starts_with("upload:"))
+}
+
+fn retry_of(cx: &Context, connector: &pb::Connector) -> Option<(&'static str, String)> {
+    (cx.can("RunConnectors") && !is_of_loads(connector))
+        .then(|| ("connector", connector.name.clone()))
+}
+
+/// Returns the first message, and the others that differ.
+fn distinct<'a>(messages: impl Iterator<Item = &'a String>) -> (String, Vec<String>) {
+    let mut seen = HashSet::new();
+    let mut all = messages.filter(|message| seen.insert(*message)).cloned();
+    (all.next().unwrap_or_default(), all.collect())
+}
+
+/// Reports a connector's failed runs, or its waiting runs, as one problem.
+fn of_runs(runs: &[pb::IngestionRun]) -> Option<Problem> {
+    let first = runs.first()?;
+    let (name, has_failed) = (&first.connector, first.status() == pb::RunStatus::Failed);
+    let (tone, one, many, since) = match has_failed {
+        true => ("bad", "failed", "failed", first.ended_at),
+        false => ("warn", "is waiting", "are waiting", first.waits_since),
     };
-    Some(Problem {
-        tone,
-        title: format!("The run of {} from {} {state}", run.entity, run.connector),
-        detail: detail.clone(),
-        since,
-        action: "Open run",
-        href: format!("/runs/{}", run.id),
-    })
+    let (detail, more) =
+        distinct(runs.iter().map(|run| if has_failed { &run.error } else { &run.waits_for }));
+    let (title, action, href) = match runs.len() {
+        1 => (
+            format!("The run of {} from {name} {one}", first.entity),
+            "Open run",
+            format!("/runs/{}", first.id),
+        ),
+        count => (
+            format!("{count} runs from {name} {many}"),
+            "Open connector",
+            format!("/connectors/{}", segment(name)),
+        ),
+    };
+    Some(Problem { tone, title, detail, more, since, action, href, retry: None })
 }
 
 pub(super) fn of_table(cx: &Context, table: &pb::Table) -> Option<Problem> {
@@ -111,6 +164,7 @@ pub(super) fn of_table(cx: &Context, table: &pb::Table) -> Option<Problem> {
         since: table.updated_at,
         action,
         href,
+        ..Problem::default()
     })
 }
 
@@ -120,27 +174,39 @@ pub(super) async fn of_alerts(cx: &Context) -> Result<Vec<Problem>> {
     }
     let request = pb::ListOpenAlertsRequest { tenant: cx.tenant() };
     let alerts = cx.admin().list_open_alerts(request).await?.into_inner().alerts;
-    let problems = alerts.into_iter().filter(|a| !NOT_PROBLEMS.contains(&a.kind.as_str()));
-    Ok(problems.map(of_alert).collect())
+    let mut groups: BTreeMap<(String, String), Vec<pb::Alert>> = BTreeMap::new();
+    for alert in alerts.into_iter().filter(|a| !NOT_PROBLEMS.contains(&a.kind.as_str())) {
+        // Each mart has its own query, and so its own cause.
+        let origin = if alert.kind == MART_FAILED { &alert.subject } else { &alert.connector_id };
+        groups.entry((alert.kind.clone(), origin.clone())).or_default().push(alert);
+    }
+    Ok(groups.values().filter_map(|group| of_group(cx, group)).collect())
 }
 
-fn of_alert(alert: pb::Alert) -> Problem {
-    let pb::Alert { kind, subject, run_id, .. } = &alert;
+/// Reports alerts of one kind and origin as one problem.
+fn of_group(cx: &Context, alerts: &[pb::Alert]) -> Option<Problem> {
+    let pb::Alert { kind, subject, run_id, at, .. } = alerts.first()?;
     // A source's subject starts with its connector's ID, which means nothing to a reader.
     let shown = match subject.split_once('/') {
         Some((id, stream)) if id.parse::<lakewright_proto::ConnectorId>().is_ok() => stream,
         _ => subject.as_str(),
     };
     let mut title = format!("{}: {shown}", fmt::label(kind));
-    let (action, href) = if kind == "freshness" {
+    let history = ("View alerts", url("/alerts", &[("kind", kind.as_str())]));
+    let (action, href) = if alerts.len() > 1 {
+        title = format!("{title} and {} more", alerts.len() - 1);
+        history
+    } else if kind == "freshness" {
         title = format!("silver.{subject} is stale");
         ("Open table", format!("/tables/silver.{}", segment(subject)))
     } else if run_id.is_empty() {
-        ("View alerts", url("/alerts", &[("kind", kind.as_str())]))
+        history
     } else {
         ("Open run", format!("/runs/{run_id}"))
     };
-    Problem { tone: "warn", title, detail: alert.message, since: alert.at, action, href }
+    let (detail, more) = distinct(alerts.iter().map(|alert| &alert.message));
+    let retry = (kind == MART_FAILED && cx.can("RunConnectors")).then(|| ("mart", subject.clone()));
+    Some(Problem { tone: "warn", title, detail, more, since: *at, action, href, retry })
 }
 
 pub(super) fn of_cluster(node: &pb::Node, cluster: &pb::Cluster) -> Vec<Problem> {
@@ -151,6 +217,7 @@ pub(super) fn of_cluster(node: &pb::Node, cluster: &pb::Cluster) -> Vec<Problem>
         since,
         action: "Open cluster",
         href: "/cluster".to_owned(),
+        ..Problem::default()
     };
     let mut all = Vec::new();
     for why in &node.problems {

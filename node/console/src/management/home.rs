@@ -24,6 +24,19 @@ struct Home<'a> {
     chart_error: String,
 }
 
+impl Home<'_> {
+    /// Returns the seconds between updates, which are short while a retry may fail again.
+    fn refresh(&self) -> u32 {
+        let is_active =
+            |run: &pb::IngestionRun| run.ended_at.is_none() && run.mode() == pb::RunMode::Batch;
+        if self.runs.iter().any(|(run, ..)| is_active(run)) {
+            3
+        } else {
+            30
+        }
+    }
+}
+
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let node = cx.admin().get_node(pb::GetNodeRequest {}).await?.into_inner();
     // Without a leader, only the cluster's status can be read.

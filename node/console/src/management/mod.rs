@@ -7,6 +7,7 @@ mod help;
 mod home;
 mod lists;
 mod logs;
+mod retry;
 mod tenants;
 mod tokens;
 mod users;
@@ -20,6 +21,7 @@ pub(crate) fn routes() -> Router {
         .route("/find", get(find::show))
         .route("/help", get(help::show))
         .route("/alerts", get(logs::alerts))
+        .route("/retry", post(retry::submit))
         .route("/audit", get(logs::audit))
         .route("/cluster", get(cluster::show))
         .route("/cluster/nodes/{id}", post(cluster::set_state))
@@ -29,6 +31,7 @@ pub(crate) fn routes() -> Router {
         .route("/select-tenant", post(tenants::select))
         .route("/users", get(users::list).post(users::create))
         .route("/users/{id}", get(users::show).post(users::update))
+        .route("/users/{id}/invite", post(users::invite))
         .route("/users/{id}/delete", post(users::delete))
         .route("/tokens", get(tokens::list).post(tokens::create))
         .route("/tokens/{id}/revoke", post(tokens::revoke))
