@@ -8,9 +8,11 @@ mod ingestion;
 mod lifetimes;
 mod management;
 mod server;
+mod sheet;
 mod web;
 
 pub use analysis::{as_text, to_csv};
-pub use lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME};
+pub use lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME, SESSION_TOKEN_NAME};
 pub use server::serve;
+pub use sheet::{Sheet, SheetCell, WriteSheet};
 pub use web::backend::{Backend, Connect, Grpc, Transport};

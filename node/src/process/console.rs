@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use lakewright_admin::AdminService;
 use lakewright_api::admin::admin_server::AdminServer;
+use lakewright_api::admin::login_server::LoginServer;
 use lakewright_console::{Backend, Grpc};
 use lakewright_flight::SqlService;
 use lakewright_proto::Error;
@@ -25,6 +26,7 @@ pub(super) fn start(
     listener: TcpListener,
     tasks: &Tasks,
 ) -> Result<(), Error> {
+    let login = Grpc::new(Fresh::new(LoginServer::new(service.clone()), &parts.links));
     let admin = AdminServer::with_interceptor(service, AuthInterceptor::new(authenticator));
     let admin = Grpc::new(Fresh::new(admin, &parts.links));
     let flight = move || Grpc::new(sql.in_process());
@@ -33,7 +35,9 @@ pub(super) fn start(
     let _ = std::fs::remove_dir_all(&staging);
     let backend = Backend {
         admin,
+        login,
         flight: Arc::new(flight),
+        write_sheet: |sheet| super::workbook::write(sheet).map_err(|e| e.to_string()),
         staging,
         tls: tls.is_some(),
         hosts: parts.config.console.hosts.clone(),
@@ -42,12 +46,15 @@ pub(super) fn start(
     if let Some(tls) = tls {
         tasks.spawn_listener(
             "console",
-            lakewright_console::serve(tls.incoming(listener), backend, stop),
+            lakewright_console::serve(tls.incoming(listener), |tls| tls.get_ref().0, backend, stop),
         );
     } else {
         let accept = |tcp: TcpStream| std::future::ready(tcp.set_nodelay(true).map(|()| tcp));
         let connections = handshakes::incoming(listener, "a browser", accept);
-        tasks.spawn_listener("console", lakewright_console::serve(connections, backend, stop));
+        tasks.spawn_listener(
+            "console",
+            lakewright_console::serve(connections, |tcp| tcp, backend, stop),
+        );
     }
     Ok(())
 }

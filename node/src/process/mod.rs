@@ -10,3 +10,4 @@ pub mod query_server;
 pub mod serve;
 mod systemd;
 mod tasks;
+mod workbook;

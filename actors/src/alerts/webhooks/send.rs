@@ -119,6 +119,26 @@ impl Sender {
         Self::post(request, now_us).await
     }
 
+    /// Sends one alert to a Slack incoming webhook, whose URL is a secret.
+    pub async fn send_to_slack(
+        &self,
+        url: &str,
+        alert: &Alert,
+        now_us: i64,
+    ) -> Result<(), DeliveryError> {
+        let url = check_url(url, self.reach)
+            .map_err(|_| format!("the address is private or lacks TLS; {ALLOW_PRIVATE}"))?;
+        let text = format!(
+            "*{}*: {}\n{}",
+            alert.kind.replace('_', " "),
+            alert.subject,
+            alert.display_message()
+        );
+        // Unescaped, a name such as `<!channel>` would notify everyone.
+        let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+        Self::post(self.client.post(url).body(json!({ "text": text }).to_string()), now_us).await
+    }
+
     /// Posts a JSON document, with a bearer token unless that is empty.
     pub async fn send_json(
         &self,

@@ -44,7 +44,12 @@ impl AdminService {
         if reads.iter().any(|table| table == "system.access_days") {
             self.engine().activity().ask(tenant, activity::Request::Count).await?;
         }
-        self.build_mart(tenant, name).await
+        self.build_mart(tenant, name).await.map_err(|mut e| {
+            if e.code != ErrorCode::Unavailable {
+                caller.withhold(&mut e.message);
+            }
+            e
+        })
     }
 
     /// Builds a mart in full, after its stale upstream marts.

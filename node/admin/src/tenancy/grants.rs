@@ -68,7 +68,7 @@ impl AdminService {
         let (by, tenant) = (&caller.principal, caller.tenant.id);
         let name =
             Some(&request.get_ref().user).filter(|name| !name.is_empty()).unwrap_or(&by.email);
-        if *name != by.email {
+        if *name != by.email || request.get_ref().all {
             self.permit(by, Action::ManageAccess, tenant)?;
         }
         let user = self.user(tenant, name)?;
@@ -87,23 +87,24 @@ impl AdminService {
         let Some(role) = unrestricted.clone().or(role_for(Action::RunQueries)) else {
             return Ok(access);
         };
-        let mut request = SessionRequest {
+        let mut options = SessionRequest {
             rights: unrestricted.is_none().then_some(rights),
             ..Default::default()
         };
         if role_for(Action::ReadAudit).is_some() {
-            request.hidden = &[];
+            options.hidden = &[];
         }
-        let session = self.engine().open(tenant, request)?;
+        let session = self.engine().open(tenant, options)?;
         access.privileges = match session.rights() {
             Some(rights) => session.special_grants(rights)?,
             None => vec![format!("{role}: all rows, raw data and files, without masks")],
         };
-        for found in session.table_access().await? {
+        for found in session.table_access(request.get_ref().all).await? {
             let basis =
                 if found.grants.is_empty() { role.clone() } else { found.grants.join("; ") };
             access.tables.push(pb::TableAccess {
                 table: found.table,
+                own_privileges: found.own,
                 readable: found.refusal.is_none(),
                 reason: found.refusal.unwrap_or(basis),
                 masked: found.masked.into_iter().collect(),

@@ -52,7 +52,10 @@ impl AdminService {
         let webhook = Webhook {
             tenant_id: tenant,
             name: r.name.clone(),
-            url: url.to_string(),
+            url: match format {
+                WebhookFormat::Slack => without_path(url.as_str()),
+                _ => url.to_string(),
+            },
             kinds: r.kinds,
             secret: SealedSecret { sealed, version: 1 },
             created_at: 0,
@@ -74,7 +77,7 @@ impl AdminService {
             WebhookFormat::Alerts => {
                 self.services().secrets.open_webhook(tenant, &r.name, &created.secret)?
             }
-            WebhookFormat::OpenLineage => String::new(),
+            WebhookFormat::OpenLineage | WebhookFormat::Slack => String::new(),
         };
         Ok(pb::CreateWebhookResponse { webhook: Some(message(&created)), secret })
     }
@@ -137,7 +140,7 @@ impl AdminService {
         let webhook = self.webhook(caller.tenant.id, &request.into_inner().name)?;
         let text = format!("test alert requested for webhook {:?}", webhook.name);
         let command = match webhook.format {
-            WebhookFormat::Alerts => Command::RaiseAlert(Alert::new(
+            WebhookFormat::Alerts | WebhookFormat::Slack => Command::RaiseAlert(Alert::new(
                 caller.tenant.id,
                 "webhook_test",
                 webhook.name,
@@ -150,7 +153,7 @@ impl AdminService {
     }
 }
 
-/// Returns the requested format, with a new signing secret or the given API key.
+/// Returns the requested format, with its secret.
 fn format_and_secret(r: &pb::CreateWebhookRequest) -> Result<(WebhookFormat, String), Error> {
     let is_token =
         r.api_key.len() <= MAX_API_KEY && r.api_key.bytes().all(|b| b.is_ascii_graphic());
@@ -160,7 +163,10 @@ fn format_and_secret(r: &pb::CreateWebhookRequest) -> Result<(WebhookFormat, Str
             rand::rng().fill_bytes(&mut random);
             return Ok((WebhookFormat::Alerts, new_secret(&random)));
         }
-        Ok(pb::WebhookFormat::Alerts) => {
+        Ok(pb::WebhookFormat::Slack) if r.api_key.is_empty() => {
+            return Ok((WebhookFormat::Slack, r.url.clone()))
+        }
+        Ok(pb::WebhookFormat::Alerts | pb::WebhookFormat::Slack) => {
             "an API key requires the format openlineage; alerts are signed instead".to_owned()
         }
         Ok(_) if !r.kinds.is_empty() => {
@@ -192,6 +198,7 @@ fn message(w: &Webhook) -> pb::Webhook {
         format: i32::from(match w.format {
             WebhookFormat::Alerts => pb::WebhookFormat::Alerts,
             WebhookFormat::OpenLineage => pb::WebhookFormat::Openlineage,
+            WebhookFormat::Slack => pb::WebhookFormat::Slack,
         }),
         created_at: Some(time(w.created_at)),
         delivered: w.delivered,

@@ -32,7 +32,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             _ => all.iter().try_for_each(|statement| ctx.out.text(&format!("{statement};\n"))),
         };
     };
-    let request = GetUserAccessRequest { tenant, user: user.unwrap_or_default() };
+    let request = GetUserAccessRequest { tenant, user: user.unwrap_or_default(), all: false };
     let found = admin.get_user_access(request).await.map_err(|s| explain(&s))?.into_inner();
     let (user, is_json) =
         (views::user(&found.user.unwrap_or_default()), ctx.out.format() == Format::Json);

@@ -22,6 +22,8 @@ pub(crate) enum Format {
     Alerts,
     /// OpenLineage events for runs and mart builds.
     Openlineage,
+    /// Alerts as messages for a Slack incoming webhook.
+    Slack,
 }
 
 #[derive(Debug, Subcommand)]
@@ -67,6 +69,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let format = i32::from(match format {
                 Format::Alerts => WebhookFormat::Alerts,
                 Format::Openlineage => WebhookFormat::Openlineage,
+                Format::Slack => WebhookFormat::Slack,
             });
             let api_key = api_key_file.as_deref().map(secret_in).transpose()?.unwrap_or_default();
             let done = format!("created webhook {name}");

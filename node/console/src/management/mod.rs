@@ -2,7 +2,9 @@
 
 mod attention;
 mod cluster;
+mod destinations;
 mod find;
+mod grants;
 mod help;
 mod home;
 mod lists;
@@ -22,6 +24,7 @@ pub(crate) fn routes() -> Router {
         .route("/help", get(help::show))
         .route("/alerts", get(logs::alerts))
         .route("/retry", post(retry::submit))
+        .route("/alerts/destinations", get(destinations::list).post(destinations::act))
         .route("/audit", get(logs::audit))
         .route("/cluster", get(cluster::show))
         .route("/cluster/nodes/{id}", post(cluster::set_state))
@@ -32,6 +35,7 @@ pub(crate) fn routes() -> Router {
         .route("/users", get(users::list).post(users::create))
         .route("/users/{id}", get(users::show).post(users::update))
         .route("/users/{id}/invite", post(users::invite))
+        .route("/users/{id}/access", get(grants::show).post(grants::update))
         .route("/users/{id}/delete", post(users::delete))
         .route("/tokens", get(tokens::list).post(tokens::create))
         .route("/tokens/{id}/revoke", post(tokens::revoke))

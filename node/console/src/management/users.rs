@@ -21,7 +21,7 @@ struct RoleChoice {
     granted: bool,
 }
 
-fn choices(granted: &[i32]) -> [RoleChoice; 4] {
+fn choices(granted: &[i32]) -> [RoleChoice; ROLES.len()] {
     ROLES.map(|(role, name, description)| RoleChoice {
         name,
         description,
@@ -44,7 +44,7 @@ fn chosen(form: &Form) -> Result<Vec<i32>> {
 struct User<'a> {
     cx: &'a Context,
     user: pb::User,
-    roles: [RoleChoice; 4],
+    roles: [RoleChoice; ROLES.len()],
     suspended: bool,
 }
 
@@ -58,7 +58,7 @@ fn view(cx: &Context, user: pb::User) -> User<'_> {
 struct Users<'a> {
     cx: &'a Context,
     rows: Vec<User<'a>>,
-    roles: [RoleChoice; 4],
+    roles: [RoleChoice; ROLES.len()],
     pager: Markup,
 }
 

@@ -13,11 +13,18 @@ use axum::http::{HeaderValue, Request, Response};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use lakewright_api::admin::admin_client::AdminClient;
+use lakewright_api::admin::login_client::LoginClient;
 use tonic::body::Body;
+use tonic::transport::server::TcpConnectInfo;
 use tower::util::BoxCloneSyncService;
 use tower::{BoxError, Service, ServiceExt as _};
 
 const MAX_MESSAGE_BYTES: usize = 64 << 20;
+
+tokio::task_local! {
+    /// The browser's connection, to which in-process calls are attributed.
+    pub(crate) static BROWSER: TcpConnectInfo;
+}
 
 pub(crate) type Admin = AdminClient<Transport>;
 pub(crate) type Flight = FlightSqlServiceClient<Transport>;
@@ -29,14 +36,24 @@ pub type Connect = Arc<dyn Fn() -> Grpc + Send + Sync>;
 pub struct Backend {
     /// The admin API, including its authentication.
     pub admin: Grpc,
+    /// The service that exchanges credentials for tokens.
+    pub login: Grpc,
     /// Flight SQL.
     pub flight: Connect,
+    /// The encoder of Excel downloads.
+    pub write_sheet: crate::sheet::WriteSheet,
     /// The directory for uploaded files that await loading.
     pub staging: PathBuf,
     /// Whether the listener uses TLS.
     pub tls: bool,
     /// Host names accepted without TLS, in addition to `localhost` and IP addresses.
     pub hosts: Vec<String>,
+}
+
+impl Backend {
+    pub(crate) fn login(&self) -> LoginClient<Transport> {
+        LoginClient::new(self.login.with_token(""))
+    }
 }
 
 /// A gRPC service in this process.
@@ -60,7 +77,7 @@ impl Grpc {
     pub fn with_token(&self, token: &str) -> Transport {
         let mut bearer = HeaderValue::try_from(format!("Bearer {token}")).ok();
         bearer.iter_mut().for_each(|value| value.set_sensitive(true));
-        Transport { service: self.clone(), bearer }
+        Transport { service: self.clone(), bearer, browser: BROWSER.try_with(Clone::clone).ok() }
     }
 }
 
@@ -69,6 +86,7 @@ impl Grpc {
 pub struct Transport {
     service: Grpc,
     bearer: Option<HeaderValue>,
+    browser: Option<TcpConnectInfo>,
 }
 
 impl Transport {
@@ -94,6 +112,9 @@ impl Service<Request<Body>> for Transport {
     fn call(&mut self, mut request: Request<Body>) -> Self::Future {
         if let Some(bearer) = &self.bearer {
             request.headers_mut().insert(AUTHORIZATION, bearer.clone());
+        }
+        if let Some(browser) = &self.browser {
+            request.extensions_mut().insert(browser.clone());
         }
         self.service.0.call(request)
     }

@@ -31,7 +31,7 @@ pub(super) fn create(tx: &mut Tx<'_>, webhook: &Webhook) -> Done {
     }
     // Earlier alerts and events are not delivered.
     let next = match webhook.format {
-        WebhookFormat::Alerts => tx.now as u64,
+        WebhookFormat::Alerts | WebhookFormat::Slack => tx.now as u64,
         WebhookFormat::OpenLineage => super::lineage::enable(tx, webhook.tenant_id)?,
     };
     let new = Webhook { created_at: tx.now, next, ..webhook.clone() };

@@ -4,7 +4,7 @@ use lakewright_proto::Layer;
 use lakewright_storage::table::IndexRun;
 
 use super::{Command, CommitRebuild, Expired, LifecycleCommand, RewriteCommand};
-use crate::records::{Role, User, CONDITIONS};
+use crate::records::{Role, User, WebhookFormat, CONDITIONS};
 
 impl Command {
     /// Returns the level that every node needs for this command, or 0 if it predates levels. A
@@ -13,6 +13,7 @@ impl Command {
         match self {
             Self::Identity(_) => crate::records::IDENTITY_LEVEL,
             Self::Grants(..) => 16,
+            Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => 16,
             Self::CreateUser(User { roles, .. }) | Self::UpdateUser { roles: Some(roles), .. }
                 if roles.contains(&Role::Viewer) =>
             {

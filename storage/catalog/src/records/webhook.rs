@@ -13,11 +13,17 @@ pub enum WebhookFormat {
     Alerts,
     /// OpenLineage run events.
     OpenLineage,
+    /// Alerts as Slack messages. The webhook's secret is its full URL.
+    Slack,
 }
 
 impl WebhookFormat {
-    /// Returns whether this is the default format.
+    /// Returns whether the webhook receives alerts.
     pub fn is_alerts(&self) -> bool {
+        *self != Self::OpenLineage
+    }
+
+    fn is_default(&self) -> bool {
         *self == Self::Alerts
     }
 }
@@ -50,7 +56,7 @@ pub struct Webhook {
     /// Alerts whose delivery failed permanently.
     pub given_up: u64,
     /// What it receives. Absent before catalog level 11.
-    #[serde(default, skip_serializing_if = "WebhookFormat::is_alerts")]
+    #[serde(default, skip_serializing_if = "WebhookFormat::is_default")]
     pub format: WebhookFormat,
 }
 

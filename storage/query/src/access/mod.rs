@@ -35,8 +35,15 @@ use crate::table::resolve::Scope;
 use crate::{QueryEngine, QuerySession};
 
 /// The `system` tables that need no grant, because clients depend on them.
-const OPEN: [&str; 7] =
-    ["indexes", "mart_builds", "metric_dimensions", "metrics", "passport", "queries", "tenants"];
+const OPEN: [&str; 7] = [
+    "indexes",
+    "mart_builds",
+    "metric_dimensions",
+    "metrics",
+    "passport",
+    "running_queries",
+    "tenants",
+];
 /// The `system` tables that can be granted. The others can quote records, and count as raw data.
 const GRANTABLE: [&str; 8] = [
     "access_days",

@@ -19,6 +19,8 @@ pub struct TableAccess {
     pub table: String,
     /// The grants that cover it. Empty if a role does.
     pub grants: Vec<String>,
+    /// The privileges that were granted to the user by name.
+    pub own: Vec<String>,
     /// Why it cannot be read despite them.
     pub refusal: Option<String>,
     /// The masked columns of the relation or of the tables behind it, with the causes.
@@ -134,8 +136,12 @@ impl QuerySession {
         own.map(|grant| self.grant_statement(grant)).collect()
     }
 
-    /// Lists what the session can read, by planning a query of each relation.
-    pub fn table_access(&self) -> BoxFuture<'_, Result<Vec<TableAccess>, Error>> {
+    /// Lists what the session can read, by planning a query of each relation. `with_others` adds the
+    /// relations that no grant covers.
+    pub fn table_access(
+        &self,
+        with_others: bool,
+    ) -> BoxFuture<'_, Result<Vec<TableAccess>, Error>> {
         Box::pin(async move {
             let mut all = Vec::new();
             for (schema, table) in self.addresses()? {
@@ -149,9 +155,14 @@ impl QuerySession {
                     for to in &rights.grantees {
                         let grant =
                             rights.rules.grant(to, &on).filter(|g| !g.privileges.is_empty());
+                        if let (Some(grant), Grantee::User(_)) = (grant, to) {
+                            found.own.extend(grant.privileges.iter().map(|own| keywords(&[*own])));
+                        }
                         found.grants.extend(grant.map(|g| self.grant_statement(g)).transpose()?);
                     }
                     if found.grants.is_empty() {
+                        found.refusal = Some("not granted".to_owned());
+                        all.extend(with_others.then_some(found));
                         continue;
                     }
                     let sql = format!(

@@ -1,0 +1,88 @@
+//! Lists the webhooks, and sets up alerts to Slack.
+
+use askama::Template;
+use lakewright_api::admin as pb;
+
+use crate::web::{fmt, icon, Context, Error, Form, Page, Response, Result};
+
+const PATH: &str = "/alerts/destinations";
+
+/// The choices of the form, with their kinds of alerts.
+const TOPICS: [(&str, &str); 4] = [
+    ("Failures", "run_failed connector_broken schedule_failed source_unavailable source_restored source_gap \
+        schema_mismatch mart_failed rebuild_failed sink_failed sink_restored lake_away lake_back"),
+    ("Stale tables", "freshness freshness_restored"),
+    ("Unusual data", "anomaly_volume anomaly_nulls anomaly_rejects anomaly_values"),
+    ("Changes to closed months", "metric_restated metric_restored metric_check_failed"),
+];
+
+#[derive(Template)]
+#[template(path = "management/destinations.html")]
+struct Destinations<'a> {
+    cx: &'a Context,
+    /// Each webhook, with what it receives.
+    rows: Vec<(pb::Webhook, String)>,
+    topics: [&'static str; TOPICS.len()],
+}
+
+fn describe(webhook: &pb::Webhook) -> String {
+    if webhook.format() == pb::WebhookFormat::Openlineage {
+        return "Lineage events".to_owned();
+    } else if webhook.kinds.is_empty() {
+        return "All alerts".to_owned();
+    }
+    let mut names: Vec<&str> = webhook.kinds.iter().map(String::as_str).collect();
+    for (topic, kinds) in TOPICS {
+        if kinds.split(' ').all(|kind| names.contains(&kind)) {
+            names.retain(|name| {
+                *name != "webhook_test" && kinds.split(' ').all(|kind| kind != *name)
+            });
+            names.push(topic);
+        }
+    }
+    names.join(", ")
+}
+
+pub(super) async fn list(cx: Context) -> Result<Response> {
+    let request =
+        pb::ListWebhooksRequest { tenant: cx.tenant(), page_size: 1_000, ..Default::default() };
+    let all = cx.admin().list_webhooks(request).await?.into_inner().webhooks;
+    let rows = all.iter().map(|webhook| (webhook.clone(), describe(webhook))).collect();
+    let body = Destinations { cx: &cx, rows, topics: TOPICS.map(|(topic, _)| topic) };
+    cx.render(Page::new("", "Destinations").parent("Alerts", "/alerts"), &body)
+}
+
+pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
+    let (mut admin, tenant) = (cx.admin(), cx.tenant());
+    let name = form.get("name").trim().trim_start_matches('#').to_lowercase().replace(' ', "-");
+    match form.get("do") {
+        "delete" => {
+            admin
+                .delete_webhook(pb::DeleteWebhookRequest { tenant, name, ..Default::default() })
+                .await?;
+            return Ok(cx.redirect(PATH, "Deleted the destination."));
+        }
+        "create" => {
+            let chosen = TOPICS.iter().filter(|(topic, _)| form.all("topic").contains(topic));
+            let mut kinds: Vec<String> =
+                chosen.flat_map(|(_, kinds)| kinds.split(' ')).map(str::to_owned).collect();
+            if kinds.is_empty() {
+                return Err(Error::invalid("select at least one kind of alert"));
+            }
+            kinds.push("webhook_test".to_owned());
+            let request = pb::CreateWebhookRequest {
+                tenant: tenant.clone(),
+                name: name.clone(),
+                url: form.get("url").trim().to_owned(),
+                kinds,
+                format: pb::WebhookFormat::Slack.into(),
+                ..Default::default()
+            };
+            admin.create_webhook(request).await?;
+        }
+        _ => {}
+    }
+    let notice = format!("A test message is on its way to {name}.");
+    admin.test_webhook(pb::TestWebhookRequest { tenant, name }).await?;
+    Ok(cx.redirect(PATH, &notice))
+}

@@ -1,0 +1,104 @@
+//! Shows what a user can read, and changes a viewer's own grants.
+
+use askama::Template;
+use lakewright_api::admin as pb;
+use lakewright_proto::quote;
+
+use crate::web::{Context, Form, Page, Response, Result};
+
+struct Row {
+    table: String,
+    selects: bool,
+    unmasks: bool,
+    /// The grants of groups, and the policies and masks.
+    notes: Vec<String>,
+}
+
+#[derive(Template)]
+#[template(path = "management/grants.html")]
+struct Grants<'a> {
+    cx: &'a Context,
+    user: pb::User,
+    groups: String,
+    privileges: Vec<String>,
+    is_restricted: bool,
+    schemas: Vec<(String, Vec<Row>)>,
+}
+
+fn split(table: &pb::TableAccess) -> (&str, &str) {
+    table.table.split_once('.').unwrap_or_default()
+}
+
+fn holds(table: &pb::TableAccess, privilege: &str) -> bool {
+    table.own_privileges.iter().any(|own| own == privilege)
+}
+
+async fn read(cx: &Context) -> Result<pb::UserAccess> {
+    let request =
+        pb::GetUserAccessRequest { tenant: cx.tenant(), user: cx.path("id").to_owned(), all: true };
+    let mut found = cx.admin().get_user_access(request).await?.into_inner();
+    found.tables.retain(|table| !matches!(split(table).0, "bronze" | "system"));
+    found.tables.sort_by_key(|table| split(table).0 != "metrics");
+    Ok(found)
+}
+
+fn row(table: &pb::TableAccess) -> Row {
+    let (selects, mut notes) = (holds(table, "SELECT"), table.policies.clone());
+    notes.extend((selects != table.readable).then(|| table.reason.clone()));
+    let mut masked: Vec<&str> =
+        table.masked.keys().map(String::as_str).filter(|name| !name.starts_with('_')).collect();
+    masked.sort_unstable();
+    notes.extend((!masked.is_empty()).then(|| format!("Masked: {}", masked.join(", "))));
+    Row { table: table.table.clone(), selects, unmasks: holds(table, "UNMASK"), notes }
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let found = read(&cx).await?;
+    let user = found.user.unwrap_or_default();
+    let has = |role| user.roles().any(|own| own == role);
+    let is_restricted =
+        has(pb::Role::Viewer) && !has(pb::Role::Analyst) && !has(pb::Role::Engineer);
+    let schemas = found.tables.chunk_by(|a, b| split(a).0 == split(b).0);
+    let schemas = schemas.map(|all| (split(&all[0]).0.to_owned(), all.iter().map(row).collect()));
+    let page = Page::new("users", "Data access")
+        .parent("Users", "/users")
+        .parent(user.email.clone(), format!("/users/{}", user.id));
+    let (groups, privileges) = (found.groups.join(", "), found.privileges);
+    cx.render(
+        page,
+        &Grants { cx: &cx, user, groups, privileges, is_restricted, schemas: schemas.collect() },
+    )
+}
+
+pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {
+    let found = read(&cx).await?;
+    let user = found.user.unwrap_or_default();
+    let (to, mut statements) = (quote::identifier(&user.email), Vec::new());
+    for table in &found.tables {
+        let (schema, name) = split(table);
+        let is_all = form.get("all") == schema;
+        let (schema, name) = (quote::identifier(schema), quote::identifier(name));
+        for privilege in ["SELECT", "UNMASK"] {
+            let is_wanted = form.all(privilege).contains(&table.table.as_str())
+                || is_all && privilege == "SELECT";
+            let usage = format!("GRANT USAGE ON SCHEMA {schema} TO {to}");
+            if is_wanted && !statements.contains(&usage) {
+                statements.push(usage);
+            }
+            match (holds(table, privilege), is_wanted) {
+                (false, true) => {
+                    statements.push(format!("GRANT {privilege} ON {schema}.{name} TO {to}"))
+                }
+                (true, false) => {
+                    statements.push(format!("REVOKE {privilege} ON {schema}.{name} FROM {to}"))
+                }
+                _ => {}
+            }
+        }
+    }
+    if !statements.is_empty() {
+        let request = pb::ChangeAccessRequest { tenant: cx.tenant(), sql: statements.join("; ") };
+        cx.admin().change_access(request).await?;
+    }
+    Ok(cx.redirect(&cx.in_tenant(&format!("/users/{}/access", user.id)), "Saved the grants."))
+}
