@@ -1,10 +1,11 @@
 """Fills a lake with something of everything that is stored. A new kind of stored thing is added here, so that the next release keeps one."""
-import http.server, json, pathlib, subprocess, sys, threading
+import http.server, json, pathlib, subprocess, sys, threading, urllib.request
 
 import psycopg
 import pyarrow
 
 from lake import ROOT, wait_until
+from mock_provider import mock_provider
 from notes import ENTITIES, by_model, current
 
 DEALS = pathlib.Path(__file__).resolve().parent / "deals"
@@ -41,6 +42,7 @@ def fill(node):
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
     node.cli("webhook", "test", "ops", token=tokens["globex"])
     admin = (node.data / "admin.token").read_text().strip()
+    logins(node, admin)
     lifecycle(node, tokens, admin)
     node.cli("backup", "create", token=admin)
     deletions(node, tokens["globex"], admin)
@@ -56,7 +58,9 @@ def opportunities(node, token):
     subprocess.run([sys.executable, ROOT / "tests" / "tools" / "gen_opportunities.py", "-n", "600", *shares, "--seed", "41", "-o", source / "1.ndjson"],
                    check=True, stdout=subprocess.DEVNULL)
     (node.dir / "rates.yaml").write_text(RATES)
+    node.cli("pack", "load", "aws-partner", "--pin")  # The next pin replaces its rates.
     node.cli("pack", "load", str(ROOT / "packs" / "aws-partner"), "--pin", "--rates", str(node.dir / "rates.yaml"))
+    node.cli("pack", "set", "aws-partner", "grace_days=7")
     connector(node, "opportunities", url=str(source), stream="opportunity")
     # One with a secret. It is paused, so nobody is called.
     connector(node, "bucket", url="s3://bucket/deals", stream="opportunity", endpoint="https://s3.example", access_key_id="AK", secret_access_key="SK")
@@ -163,9 +167,22 @@ def lifecycle(node, tokens, admin):
     node.cli("erase", "run", "--subject", "member7@example.com", "--yes", timeout=300)
     node.cli("table", "publish")
     node.cli("hold", "create", "audit", "--table", "silver.members", "--tenant", "initech", token=admin)
+    node.cli("plan", "set", "large", "--max-users", "1000", token=admin)
     # A stored lake must not expire as it ages.
     for slug in tokens:
         node.cli("retention", "disable", "--tenant", slug, token=admin)
+
+
+def logins(node, admin):
+    """Stores a password, a provider with its secret, and a linked account."""
+    link = node.json("user", "invite", "user@globex.example", "--tenant", "globex", token=admin)["url"]
+    origin, query = link.split("/login?")
+    form = f"{query}&new_password=stored-password&repeated=stored-password".encode()
+    urllib.request.urlopen(urllib.request.Request(origin + "/login", form, {"Origin": origin})).close()
+    (secret := node.dir / "client.secret").write_text("stored-secret")
+    with mock_provider() as provider:
+        node.cli("sso", "set", *provider.flags, "--default-role", "analyst", "--secret-file", str(secret), "--tenant", "initech", token=admin)
+        node.cli("login", "--ttl", "1h")
 
 
 def deletions(node, token, admin):

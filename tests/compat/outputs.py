@@ -3,10 +3,11 @@
 # By tenant, whose token is used; `admin` is the cluster's administrator. What stands in braces is found in answers before it.
 QUESTIONS = {
     "admin": ["status", "cluster status", "tenant list", "tenant show acme", "user list --tenant acme", "token list --tenant acme", "backup list", "audit",
-              "retention show --tenant acme"],
+              "retention show --tenant acme", "plan list", "tenant usage acme"],
     "initech": ["erase list", "table publish --status"],
     "acme": ["connector list", "connector show opportunities", "schedule list", "mart list", "pack list", "pack plan aws-partner", "pack drift", "model list", "sink list",
-             "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed"],
+             "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed",
+             "pack set aws-partner", "metric compare open_opportunities --to 2026-Q2 --by lifecycle_stage"],
     "globex": ["run list", "run show {run}", "webhook list", "quality results", "quality alerts", "deadletter list", "deadletter show {letter}",
                "explain row silver.deal D-2", "explain cell silver.deal amount D-2", "lineage walk silver.deal", "undo deal --list", "undo deal --dry-run",
                "table rename deal deal2 --dry-run"],
@@ -18,7 +19,10 @@ def outputs(node, tokens):
     tokens = {**tokens, "admin": (node.data / "admin.token").read_text().strip()}
     names = {"run": node.json("run", "list", token=tokens["globex"])[0]["id"],
              "letter": node.json("deadletter", "list", token=tokens["globex"])[0]["address"]}
-    return {q: fields(node.json(*q.format(**names).split(), token=tokens[tenant])) for tenant, asked in QUESTIONS.items() if tenant in tokens for q in asked}
+    # The packs of the first releases have no metrics.
+    has_metrics = "open_opportunities" in node.cli("metric", "list", token=tokens["acme"]).stdout
+    return {q: fields(node.json(*q.format(**names).split(), token=tokens[tenant])) for tenant, asked in QUESTIONS.items() if tenant in tokens for q in asked
+            if has_metrics or not q.startswith("metric compare")}
 
 
 def fields(value, within=""):

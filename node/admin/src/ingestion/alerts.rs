@@ -10,6 +10,7 @@ use lakewright_proto::{ConnectorId, Error, RunId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::resolved::LASTING;
 use crate::access::Caller;
 use crate::convert;
 use crate::pages::{limit, offset, page};
@@ -21,6 +22,8 @@ const MAX_RUN_ALERTS: usize = 100;
 const OPEN_FOR: i64 = 86_400_000_000;
 /// Maximum number of such alerts in a response.
 const MAX_OPEN: usize = 200;
+/// The older alerts that are searched for lasting failures.
+const MAX_OLDER: usize = 1_000;
 /// Kinds that the catalog does not track as conditions, and the kinds that resolve them.
 const RECOVERIES: [(&str, &str); 4] = [
     ("index_late", "index_caught_up"),
@@ -65,15 +68,18 @@ impl AdminService {
         let (tenant, catalog) = (caller.tenant.id, &self.services().catalog);
         let oldest = lakewright_storage::clock::now_us() - OPEN_FOR;
         let (mut seen, mut recent, mut alerts) = (HashSet::new(), Vec::new(), Vec::new());
+        let mut older = 0;
         catalog.back::<Alerts>(&tenant, None, |_, alert| {
             let kind = alert.kind.as_str();
             let resolves = RECOVERIES.iter().find(|pair| pair.1 == kind).map(|pair| pair.0);
             let key = (resolves.unwrap_or(kind).to_owned(), alert.subject.clone());
             let is_condition = CONDITIONS.iter().any(|pair| pair.0 == kind || pair.1 == kind);
-            if seen.insert(key) && resolves.is_none() && !is_condition && alert.at >= oldest {
+            let is_current = alert.at >= oldest || LASTING.contains(&kind);
+            older += usize::from(alert.at < oldest);
+            if seen.insert(key) && resolves.is_none() && !is_condition && is_current {
                 recent.push(alert.clone());
             }
-            alert.at >= oldest && recent.len() < MAX_OPEN
+            older < MAX_OLDER && recent.len() < MAX_OPEN
         })?;
         for alert in recent {
             if !self.is_resolved(tenant, &alert)? {

@@ -9,6 +9,10 @@ use lakewright_query::marts::last_build;
 
 use crate::service::AdminService;
 
+/// The failures that are raised once and then retried, and so stay open until they are resolved.
+pub(super) const LASTING: [&str; 4] =
+    ["mart_failed", "publish_stalled", "rebuild_failed", "schedule_failed"];
+
 impl AdminService {
     pub(super) fn is_resolved(&self, tenant: TenantId, alert: &Alert) -> Result<bool, Error> {
         let (catalog, subject) = (&self.services().catalog, alert.subject.as_str());
@@ -45,7 +49,7 @@ impl AdminService {
         let name = alert.subject.as_str();
         let packs = self.engine().packs(tenant)?;
         let is_index =
-            packs.iter().flat_map(|p| p.pack.indexes()).any(|i| name.starts_with(&i.name));
+            packs.iter().flat_map(|p| p.pack.search()).any(|i| name.starts_with(&i.name));
         let layer = match self.mart(tenant, name) {
             Ok(mart) => mart.layer,
             Err(_) if is_index => Layer::Platinum,

@@ -120,6 +120,7 @@ async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
     if let Some(error) = &feedback.error {
         page = page.status(error.http_status());
     }
+    connector.recent_runs.clone_from(&runs);
     let shard_count = connector.shards.len();
     connector.shards.truncate(MAX_SHARDS_SHOWN);
     let exists = connector.status() != pb::ConnectorStatus::Deleted;

@@ -26,6 +26,8 @@ Metric history:
   storage/catalog/src/records/history.rs:
     Closings per tenant: <MAX>
     Figures per closing: <MAX_FIGURES>
+  node/admin/src/data/metrics/compare.rs:
+    Contributors in `metric compare`: <MAX_CONTRIBUTORS>
   node/admin/src/data/metrics/why.rs:
     Rows per part in `metric why`: <MAX_ROWS>
 Retention:
@@ -36,6 +38,12 @@ Retention:
   storage/catalog/src/apply/alerts.rs:
     Alerts per tenant: The latest <MAX_ALERTS>
     Gaps listed on a run: The latest <MAX_GAPS>
+  storage/query/src/activity/lake.rs:
+    Access log entries: At least <KEEP_DAYS> days
+  storage/query/src/activity/spool.rs:
+    Access log entries that wait for the lake, per tenant and node: <MAX_SPOOL_BYTES|bytes>
+  storage/query/src/activity/redact.rs:
+    Text of a statement in the access log: <MAX_TEXT_BYTES|bytes>
   storage/catalog/src/apply/audit.rs:
     Audit entries per tenant: The latest <MAX_AUDIT_ENTRIES>, for <KEEP|micros>
   node/server/src/auth/denials.rs:
@@ -316,6 +324,9 @@ Metric definitions:
     Models per pack: <MAX_MODELS>
     Metrics per pack: <MAX_METRICS>
     Joins per model: <MAX_JOINS>
+    Values in a dimension's order: <MAX_ORDERED_VALUES>
+  storage/metrics/src/style.rs:
+    Format: <MAX_FORMAT_BYTES|bytes>
   storage/metrics/src/parse/sql.rs:
     Expression or condition: <MAX_EXPRESSION_BYTES|bytes>
   storage/metrics/src/parse/expression.rs:

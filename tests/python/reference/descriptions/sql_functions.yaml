@@ -133,7 +133,7 @@ sections:
     pg_is_in_recovery(): True, except on the PostgreSQL listener with `postgres_compatibility`.
     set_config(name, value, is_local): Like `SET [LOCAL]`, from the next statement on. Only on the PostgreSQL listener.
     pg_sleep(seconds): Delays the result. Only on the PostgreSQL listener.
-    pg_cancel_backend(pid): Cancels the query of one of the user's PostgreSQL connections to this node.
+    pg_cancel_backend(pid): Cancels a query that `pg_stat_activity` shows, on any node.
     inet_client_addr(); inet_client_port(); inet_server_addr(); inet_server_port(): The addresses of a PostgreSQL connection.
     pg_postmaster_start_time(): When the node's PostgreSQL listener started.
     pg_stat_get_snapshot_timestamp(): The time of the statement.

@@ -1,4 +1,29 @@
 # Descriptions of the `system` schema. One entry can cover several comma-separated columns.
+access_days:
+  about: The number of queries, exports and logins by day.
+  note: Updated hourly. Names no user and needs no `admin` role.
+  columns:
+    day: The UTC date.
+    kind: "`query`, `export` or `login`."
+    accesses: Number of entries in the access log, including refused ones.
+    refused: Number of refused ones.
+access_log:
+  about: Every query, export and login.
+  note: Requires the `admin` role in addition to a role that can query. See [Access log](../operations/access-log.md).
+  columns:
+    at: When it ended.
+    principal: The user's e-mail address, if known.
+    kind: "`query`, `export` or `login`."
+    outcome: "`ok`, `refused`, `cancelled` or `failed`."
+    statement: The SQL without literals, the name of the API call, or the login method.
+    tables: The stored tables that SQL read, also through views and metrics, or the Iceberg table.
+    rows, took_ms: Rows produced and elapsed milliseconds, for SQL.
+    error: The name of the error, or why a login was refused.
+    protocol: "`admin`, `console`, `flight_sql`, `iceberg`, `postgres` or `push`."
+    address: The IP address of the client or its proxy.
+    token_id: The token that was used.
+    node: The node that served it.
+    id: Unique ID.
 alerts:
   about: Recent alerts.
   columns:
@@ -17,6 +42,7 @@ audit:
     done: Whether the action succeeded.
     refused: The error, if the action was rejected.
     command_id: ID of the catalog command.
+    changes: The objects that changed, with old and new values.
 audit_days:
   about: The number of audited actions of users, by day and kind.
   note: Names no user, needs no `admin` role and is kept after audit entries expire.
@@ -124,6 +150,24 @@ mart_builds:
     refresh: "`full` or `incremental`."
     full_reason: Why the build was full.
     changed_keys: Keys that an incremental build recomputed.
+metrics:
+  about: The metrics of the schema `metrics`.
+  columns:
+    model, name: The table and the column.
+    label, format, description: The presentation, as defined.
+    sort_order: "`asc` or `desc`, if groups are ranked by the metric."
+    expression: The expression as written.
+    timing: The `at`, `window` or `ago` setting.
+    aggregate: The aggregate that a query builder can use in place of `MEASURE`.
+    dimensions: The columns by which the metric can be grouped and filtered.
+metric_dimensions:
+  about: The dimensions of the schema `metrics`.
+  columns:
+    model, name: The table and the column.
+    label, format, description: The presentation, as defined.
+    sort_order: "`asc`, `desc` or `listed`."
+    expression: The SQL of a computed dimension.
+    sort_values: The values that come first, if the order is `listed`.
 nodes:
   about: The node that runs the query.
   note: To list all nodes, use `lakewright cluster status`.
@@ -148,6 +192,7 @@ passport:
     open_dead_letters: Rejected records that no replay, rebuild or later record has resolved.
     built_at: For a mart, the time of its latest build.
     stale: For a mart, whether a rebuild is due.
+    notices: The query's notices, one per line.
 rates:
   about: Exchange rates of the pinned packs.
   note: A mart sees only the rates of its own pack.
@@ -156,6 +201,17 @@ rates:
     valid_from, valid_to: The period of the rate. The end is exclusive, and 9999-12-31 for the latest rate.
     rate: US dollars per unit.
     rate_e8: The rate multiplied by 100,000,000, for integer arithmetic.
+running_queries:
+  about: The running statements of all nodes.
+  note: Without the `admin` role, users see only their own.
+  columns:
+    id: The ID for `lakewright queries cancel`, and of its later entry in `access_log`.
+    pid: The argument for `pg_cancel_backend`.
+    principal: The user's e-mail address.
+    started_at: When it started.
+    statement: The SQL without literals.
+    rows: Rows produced so far.
+    protocol, address, node: The listener, the client's IP address and its node.
 runs:
   about: Ingestion runs and their [ledgers](../concepts/runs.md#the-ledger).
   columns:
