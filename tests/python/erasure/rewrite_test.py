@@ -36,7 +36,8 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
 
 
 def hashes(node: Node) -> set[str]:
-    files = [p for p in node.lake.rglob("*.parquet") if "_iceberg" not in p.parts]
+    others = {"_iceberg", "table=access_log"}
+    files = [p for p in node.lake.rglob("*.parquet") if others.isdisjoint(p.parts)]
     return {hashlib.sha256(path.read_bytes()).hexdigest() for path in files}
 
 

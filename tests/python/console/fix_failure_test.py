@@ -1,0 +1,80 @@
+"""A failure appears on Home once, is retried from there, and then disappears."""
+
+import json
+import os
+
+from console_site import Site, Visit, axe
+from lake import INGEST_PACK, wait_until
+from partner import Standin
+from playwright.sync_api import expect
+
+MARTS = """marts:
+  - {name: pipeline_mart, description: Sum, sql: sum.sql, grain: [n], columns: {n: Sum}}
+"""
+
+
+def test_a_denied_source_is_one_problem_until_a_retry_succeeds(site: Site, visit: Visit) -> None:
+    token = site.tenant("denied")
+    site.cli(token, "pack", "load", INGEST_PACK, "--pin")
+    with Standin(generate=3, reads_per_second=0) as source:
+        account = source.told["accounts"][0]
+        config = {key: account[key] for key in ("access_key_id", "secret_access_key")} | {
+            "endpoint_url": source.address,
+            "sts_endpoint_url": source.address,
+            "streams": ["opportunity", "solution"],
+        }
+        flags = ["--name", "aws", "--kind", "partner-central", "--config", json.dumps(config)]
+        site.cli(token, "connector", "create", *flags)
+        denial = {"kind": "denied", "operation": "*", "rate": 1}
+        source.control("POST", "faults", {"seed": 1, "rules": [denial]})
+        page = visit(token)
+        page.goto("/connectors/aws")
+        page.get_by_role("button", name="Start run").click()
+        page.goto("/")
+        expect(page.locator("#latest").get_by_text("Failed")).to_have_count(2)
+        page.goto("/connectors")
+        expect(page.locator("main .badge.bad")).to_have_count(1)
+        page.goto("/")
+        problems = page.locator("#attention li")
+        expect(problems).to_have_count(1)
+        expect(problems).to_contain_text("not authorized")
+        assert not axe(page)
+        for theme, width in ("light", 1280), ("dark", 390):
+            page.emulate_media(color_scheme=theme)
+            page.set_viewport_size({"width": width, "height": 800})
+            assert page.evaluate("document.documentElement.scrollWidth") <= width
+            if folder := os.environ.get("CONSOLE_SCREENSHOTS"):
+                page.screenshot(path=f"{folder}/failure-{theme}.png")
+
+        source.control("POST", "faults", {"seed": 1, "rules": []})
+        page.get_by_role("button", name="Retry").click()
+        expect(page.locator("#latest").get_by_text("Succeeded")).to_have_count(2)
+        expect(problems).to_contain_text("Nothing needs attention")
+
+
+def test_fixed_causes_leave_home_and_a_missing_chart_says_why(site: Site) -> None:
+    token = site.tenant("mended")
+    client = site.http(token)
+    site.cli(token, "pack", "load", INGEST_PACK, "--pin")
+    (files := site.node.source / "mended").mkdir()
+    (files / "a.csv").write_text("id,n\n1,0\n")
+    config = json.dumps({"url": str(files), "stream": "parts"})
+    site.cli(token, "connector", "create", "--name", "feed", "--kind", "files", "--config", config)
+    site.cli(token, "run", "start", "feed", "--follow")
+    assert "no pack maps" in client.get("/").text
+
+    (pack := site.node.dir / "mended").mkdir()
+    inferred = site.node.cli("pack", "infer", "--connector", "feed", token=token, as_json=False)
+    (pack / "entities.yaml").write_text(inferred.stdout)
+    (pack / "marts.yaml").write_text(MARTS)
+    (pack / "sum.sql").write_text("SELECT 6 / sum(n) AS n FROM parts HAVING count(*) > 0")
+    site.cli(token, "pack", "load", pack, "--pin")
+    site.cli(token, "run", "start", "feed", "--full", "--follow")
+    wait_until("the build fails", lambda: "Mart failed" in client.get("/").text, 60)
+    home = client.get("/").text
+    assert "no pack maps" not in home and "cannot be computed: the build of" in home
+
+    (files / "b.csv").write_text("id,n\n2,3\n")
+    site.cli(token, "run", "start", "feed", "--follow")
+    home = client.post("/retry", {"mart": "pipeline_mart"}).text
+    assert "Mart failed" not in home and "cannot be computed: column" in home
