@@ -47,6 +47,7 @@ struct Card {
 #[template(path = "analysis/parts/home.html")]
 struct Charts {
     cards: Vec<Card>,
+    can_compare: bool,
     /// The title of each card that cannot be computed, and the reason.
     errors: Vec<(&'static str, String)>,
 }
@@ -66,7 +67,7 @@ pub(crate) async fn home_charts(cx: &Context) -> Result<String> {
         Box::pin(totals(cx, &tables, "pipeline_mart", stages, MAX_ROWS)),
         Box::pin(totals(cx, &tables, "revenue_mart", &months, 12)),
     );
-    let mut charts = Charts::default();
+    let mut charts = Charts { can_compare: cx.can("QueryData"), ..Charts::default() };
     for (title, card) in [
         ("Pipeline funnel", pipeline.map(|found| found.map(funnel))),
         ("MRR bridge", revenue.map(|found| found.and_then(bridge))),
