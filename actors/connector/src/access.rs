@@ -36,7 +36,9 @@ pub struct SourceReach {
     pub lake: Option<OwnBucket>,
     /// Whether sources without credentials may use the node's.
     pub own_credentials: bool,
-    /// The ARNs of the roles that hold the node's own rights.
+    /// The ARN of the node's role, if it is known.
+    pub node_role: Option<String>,
+    /// The ARNs of other roles that hold the node's rights.
     pub own_roles: Vec<String>,
     /// The addresses that endpoints may use.
     pub addresses: NetworkPolicy,
@@ -54,6 +56,7 @@ impl SourceReach {
             own: Vec::new(),
             lake: None,
             own_credentials: true,
+            node_role: None,
             own_roles: Vec::new(),
             addresses: NetworkPolicy::Private,
             taps: Vec::new(),
@@ -147,8 +150,9 @@ impl SourceReach {
             [arn.split(':').nth(4), arn.rsplit('/').next()]
                 .map(|part| part.unwrap_or_default().trim().to_lowercase())
         };
-        (!self.own_credentials && self.own_roles.iter().any(|own| key(own) == key(arn)))
-            .then(|| format!("role_arn: {arn} belongs to the node; create a role for this tenant"))
+        (!self.own_credentials
+            && self.own_roles.iter().chain(&self.node_role).any(|own| key(own) == key(arn)))
+        .then(|| format!("role_arn: {arn} belongs to the node; create a role for this tenant"))
     }
 
     /// Returns an error message if a region is not safe to use in an AWS host name.

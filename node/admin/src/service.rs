@@ -315,11 +315,17 @@ calls! {
         create_token(CreateTokenRequest) -> CreateTokenResponse;
         list_tokens(ListTokensRequest) -> ListTokensResponse;
         revoke_token(RevokeTokenRequest) -> Token;
+        save_bookmark(SaveBookmarkRequest) -> Bookmark;
+        get_bookmark(BookmarkRequest) -> Bookmark;
+        list_bookmarks(ListBookmarksRequest) -> ListBookmarksResponse;
+        delete_bookmark(BookmarkRequest) -> Bookmark;
         invite_user(InviteUserRequest) -> CreateTokenResponse;
         set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider;
         get_identity_provider(GetIdentityProviderRequest) -> IdentityProvider;
         delete_identity_provider(DeleteIdentityProviderRequest) -> DeleteIdentityProviderResponse;
         create_connector(CreateConnectorRequest) -> Connector;
+        describe_sources(DescribeSourcesRequest) -> DescribeSourcesResponse;
+        connect_source(ConnectSourceRequest) -> ConnectSourceResponse;
         update_connector(UpdateConnectorRequest) -> Connector;
         list_connectors(ListConnectorsRequest) -> ListConnectorsResponse;
         get_connector(GetConnectorRequest) -> Connector;

@@ -33,6 +33,7 @@ const EXIT_NO_RESTART: u8 = 78;
 pub fn main(
     arguments: impl IntoIterator<Item = OsString>,
     start: impl FnOnce(Config) -> Result<(), Error>,
+    serve_mcp: commands::mcp::Serve,
 ) -> ExitCode {
     lakewright_server::tls::install_provider();
     let cli = match parser::help::parse(arguments) {
@@ -53,7 +54,8 @@ pub fn main(
         _ => None,
     };
     let Some(args) = node else {
-        return run(cli).map_or_else(|e| failed(e, ExitCode::FAILURE), |()| ExitCode::SUCCESS);
+        return run(cli, serve_mcp)
+            .map_or_else(|e| failed(e, ExitCode::FAILURE), |()| ExitCode::SUCCESS);
     };
     let config = match load_config(&args) {
         Ok(config) => config,
@@ -69,7 +71,7 @@ pub fn main(
     }
 }
 
-fn run(cli: Cli) -> Result<(), Error> {
+fn run(cli: Cli, serve_mcp: commands::mcp::Serve) -> Result<(), Error> {
     let out = output::Output::new(cli.globals.output);
     let mut globals = cli.globals;
     local::adopt(&mut globals);
@@ -93,10 +95,14 @@ fn run(cli: Cli) -> Result<(), Error> {
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(|e| {
             Error::new(ErrorCode::Internal, format!("cannot start the async runtime: {e}"))
         })?;
-    runtime.block_on(Box::pin(dispatch(&ctx, command)))
+    runtime.block_on(Box::pin(dispatch(&ctx, command, serve_mcp)))
 }
 
-async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
+async fn dispatch(
+    ctx: &Context,
+    command: Command,
+    serve_mcp: commands::mcp::Serve,
+) -> Result<(), Error> {
     match command {
         Command::Node(_) | Command::CheckConfig(_) | Command::Completions(_) => Ok(()),
         Command::Load(args) => commands::load::run(ctx, args).await,
@@ -119,11 +125,13 @@ async fn dispatch(ctx: &Context, command: Command) -> Result<(), Error> {
         Command::Sso(c) => Box::pin(commands::sso::run(ctx, c)).await,
         Command::Access(c) => commands::access::run(ctx, c).await,
         Command::Token(c) => commands::token::run(ctx, c).await,
+        Command::Connect(args) => Box::pin(commands::connect::run(ctx, args)).await,
         Command::Connector(c) => commands::connector::run(ctx, c).await,
         Command::Run(c) => commands::run::run(ctx, c).await,
         Command::Schedule(c) => commands::schedule::run(ctx, c).await,
         Command::Mart(c) => commands::mart::run(ctx, c).await,
         Command::Metric(c) => Box::pin(commands::metric::run(ctx, c)).await,
+        Command::Mcp(args) => Box::pin(commands::mcp::run(ctx, args, serve_mcp)).await,
         Command::Model(c) => commands::model::run(ctx, c).await,
         Command::Explain(c) => commands::explain::run(ctx, c).await,
         Command::Pack(c) => commands::pack::run(ctx, c).await,

@@ -83,13 +83,12 @@ fn source_reach(config: &Config, cluster: ClusterId) -> SourceReach {
         own: std::iter::once(config.node.data_dir.clone()).chain(lake).collect(),
         lake: OwnBucket::of(&store_config(config), cluster),
         own_credentials: config.sources.own_credentials,
-        own_roles: config
-            .iceberg_rest
-            .role_arn
-            .iter()
-            .cloned()
-            .chain(std::env::var("AWS_ROLE_ARN").ok())
-            .collect(),
+        node_role: config
+            .sources
+            .node_role_arn
+            .clone()
+            .or_else(|| std::env::var("AWS_ROLE_ARN").ok()),
+        own_roles: config.iceberg_rest.role_arn.iter().cloned().collect(),
         addresses: network_policy(config.sources.private_endpoints),
         taps: config.sources.taps.clone(),
         record_bytes: config.ingest.max_record_bytes.as_usize(),

@@ -2,14 +2,38 @@
 
 use std::sync::Arc;
 
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::aws::identity::Identity;
 use lakewright_connector::aws::Access;
-use lakewright_proto::TenantId;
+use lakewright_connector::SourceError;
+use lakewright_proto::{ErrorCode, TenantId};
 use lakewright_storage::object::{StoreConfig, StoreIdentity, StoreUrl};
 use serde_json::{json, Map};
 
 use super::config::FilesConfig;
+use super::listing::{Listing, Root};
+
+/// The objects among which [`check_readable`] chooses.
+const PROBE_CANDIDATES: usize = 1_000;
+
+/// Reads one byte of a recent object, because a role that can list may not be able to read.
+pub(super) async fn check_readable(listing: Listing) -> Result<(), SourceError> {
+    let Root::Remote(store, _) = &listing.root else { return Ok(()) };
+    let objects: Vec<_> =
+        store.list("").take(PROBE_CANDIDATES).try_collect().await.unwrap_or_default();
+    let newest = objects
+        .iter()
+        .filter(|o| o.size > 0 && listing.is_included(o.location.as_ref()))
+        .max_by_key(|o| o.last_modified);
+    let Some(key) = newest.map(|object| object.location.to_string()) else { return Ok(()) };
+    match store.get_range(&key, 0..1).await {
+        Err(e) if e.code() == ErrorCode::PermissionDenied => Err(SourceError::Persistent(format!(
+            "{store}/{key} cannot be read; allow s3:GetObject, and kms:Decrypt on its key"
+        ))),
+        _ => Ok(()),
+    }
+}
 
 impl FilesConfig {
     /// Returns the object store settings.

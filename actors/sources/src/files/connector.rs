@@ -16,6 +16,7 @@ use lakewright_proto::{Error, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 
+use super::access::check_readable;
 use super::config::{FilesConfig, Mode};
 use super::engine::Engine;
 use super::ledger::{LedgerStore, Siblings, Tracker, BUDGET, HISTORY_LEVEL, VERSIONS_LEVEL};
@@ -197,6 +198,9 @@ impl Connector for FilesConnector {
         let (files, bytes) = sums
             .values()
             .fold((0, 0), |(files, bytes), sum| (files + sum.files, bytes + sum.bytes));
+        if self.config.role_arn.is_some() {
+            check_readable(self.listing()?).await?;
+        }
         let place = if self.config.is_local() { "directory" } else { "prefix" };
         if files == 0 {
             return Ok(format!(

@@ -13,9 +13,9 @@ use lakewright_proto::{Error, ErrorCode, SourcePosition, TenantId};
 use serde_json::{json, Value};
 
 use super::api::pace::quota_name;
-use super::api::pages;
 use super::api::retry::{ApiClient, RequestError};
 use super::api::Call;
+use super::api::{pages, permissions};
 use super::config::{Config, DEFAULT_CATALOG};
 use super::events::{EventFilter, Events};
 use super::position::Position;
@@ -198,6 +198,7 @@ impl Connector for PartnerCentral {
         let response =
             source.caller.call(&call, QuotaClass::Live, 1).await.map_err(to_source_error)?;
         let page = pages::parse(Stream::Opportunity, &response.body).map_err(SourceError::Fatal)?;
+        Box::pin(permissions::check(&source.caller, &source.config.streams, &page)).await?;
         let some = if page.token.is_some() { "at least " } else { "" };
         let (own, all) = source.host.quota_used(&quota_name(&source.account))?;
         Ok(format!(

@@ -48,6 +48,8 @@ pub struct Config {
     /// The identity for IAM authentication to RDS.
     iam: Option<Access>,
     publication: String,
+    /// The streams to offer, or `None` for all.
+    streams: Option<Vec<String>>,
     /// The polling interval for an idle table in a streaming run.
     poll: Duration,
 }
@@ -60,6 +62,7 @@ struct Raw {
     password: Option<String>,
     sslrootcert: Option<String>,
     publication: Option<String>,
+    streams: Option<Vec<String>>,
     poll_seconds: Option<f64>,
     #[expect(dead_code, reason = "the pipeline reads it")]
     key_scope: Option<String>,
@@ -102,11 +105,22 @@ impl Configured for Config {
         if let Some(password) = raw.password {
             server.password(password);
         }
-        Ok(Self { server, verify, iam, publication, poll: Duration::from_secs_f64(poll) })
+        Ok(Self {
+            server,
+            verify,
+            iam,
+            publication,
+            streams: raw.streams,
+            poll: Duration::from_secs_f64(poll),
+        })
     }
 
     fn level(&self) -> u32 {
-        self.iam.as_ref().map_or(0, |_| aws::IDENTITY_LEVEL)
+        if self.iam.is_some() || self.streams.is_some() {
+            aws::IDENTITY_LEVEL
+        } else {
+            0
+        }
     }
 
     fn access_violations(&self, tenant: TenantId, reach: &SourceReach) -> Vec<String> {
@@ -156,6 +170,15 @@ impl Database {
         Ok(session)
     }
 
+    /// Returns the tables that the configuration selects.
+    fn selected<'a>(&self, publication: &'a Publication) -> Vec<&'a Table> {
+        let streams = self.config.streams.as_ref();
+        publication
+            .offered()
+            .filter(|table| streams.is_none_or(|s| s.contains(&table.stream)))
+            .collect()
+    }
+
     async fn publication(&self) -> Result<Publication, SourceError> {
         self.session().await?.describe().await
     }
@@ -167,8 +190,11 @@ impl Connector for Database {
         let session = self.session().await?;
         session.slots().check().await?;
         let publication = session.describe().await?;
-        let tables: Vec<&Table> = publication.offered().collect();
-        let (name, count) = (&self.config.publication, tables.len());
+        for stream in self.config.streams.iter().flatten() {
+            publication.table(stream)?;
+        }
+        let tables = self.selected(&publication);
+        let (name, count) = (&self.config.publication, publication.offered().count());
         let mut summary = vec![format!(
             "publication {name} has {count} tables, which share one replication slot"
         )];
@@ -192,7 +218,8 @@ impl Connector for Database {
             },
             estimate: table.rows.map(|rows| (rows, table.bytes)),
         };
-        Ok(self.publication().await?.offered().map(info).collect())
+        let publication = self.publication().await?;
+        Ok(self.selected(&publication).into_iter().map(info).collect())
     }
 
     async fn columns(&self, stream: &str) -> Result<Vec<DeclaredColumn>, SourceError> {

@@ -1,6 +1,7 @@
 //! Connectors, runs, schedules, dead letters, quality results and alerts.
 
 pub(crate) mod alerts;
+mod connect;
 pub(crate) mod connector_delete;
 pub(crate) mod connector_plan;
 pub(crate) mod connector_secrets;

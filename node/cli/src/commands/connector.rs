@@ -185,7 +185,7 @@ impl TypedValueParser for JsonOrFile {
 }
 
 /// Returns the argument, or the contents of `@FILE`, after checking that it is a JSON object.
-fn json_or_file(s: &str) -> Result<String, String> {
+pub(super) fn json_or_file(s: &str) -> Result<String, String> {
     let text = match s.strip_prefix('@') {
         Some(path) => {
             std::fs::read_to_string(path).map_err(|e| format!("cannot read {path}: {e}"))?

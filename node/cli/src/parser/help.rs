@@ -9,8 +9,11 @@ use super::Cli;
 
 const GROUPS: [(&str, &[&str]); 7] = [
     ("Get started", &["load", "sql", "undo", "table", "console", "demo", "start", "stop"]),
-    ("Ingest from sources", &["connector", "run", "schedule", "pack", "deadletter", "quality"]),
-    ("Analyze", &["metric", "mart", "explain", "lineage"]),
+    (
+        "Ingest from sources",
+        &["connect", "connector", "run", "schedule", "pack", "deadletter", "quality"],
+    ),
+    ("Analyze", &["metric", "mart", "explain", "lineage", "mcp"]),
     ("Search and export", &["model", "sink", "lance"]),
     (
         "Control access and retention",

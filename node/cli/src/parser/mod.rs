@@ -6,9 +6,9 @@ use clap::{Parser, Subcommand};
 
 use crate::client::args::{CheckConfigArgs, CompletionsArgs, ConfigArgs, Globals};
 use crate::commands::{
-    access, audit, backup, cluster, connector, console, deadletter, erase, explain, lance,
-    lifecycle, lineage, load, login, mart, metric, model, monitoring, pack, plan, quality, query,
-    run, schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
+    access, audit, backup, cluster, connect, connector, console, deadletter, erase, explain, lance,
+    lifecycle, lineage, load, login, mart, mcp, metric, model, monitoring, pack, plan, quality,
+    query, run, schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
 };
 
 /// Lakewright: a self-hosted, multi-tenant ingestion lakehouse.
@@ -63,6 +63,8 @@ pub(crate) enum Command {
     /// Manage API tokens.
     #[command(subcommand)]
     Token(token::Cmd),
+    /// Connect a source: test access, pin its packs, schedule it and read it.
+    Connect(connect::ConnectArgs),
     /// Manage connectors to data sources.
     #[command(subcommand)]
     Connector(connector::Cmd),
@@ -84,6 +86,8 @@ pub(crate) enum Command {
     /// Query metrics, explain their changes and close months.
     #[command(subcommand)]
     Metric(metric::Cmd),
+    /// Serve read-only tools to an assistant over the Model Context Protocol.
+    Mcp(mcp::Args),
     /// Manage embedding models for semantic search.
     #[command(subcommand)]
     Model(model::Cmd),

@@ -79,6 +79,7 @@ struct Show<'a> {
     cx: &'a Context,
     connector: pb::Connector,
     href: String,
+    title: String,
     config: String,
     shard_count: usize,
     runs: Vec<pb::IngestionRun>,
@@ -124,8 +125,10 @@ async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
     let shard_count = connector.shards.len();
     connector.shards.truncate(MAX_SHARDS_SHOWN);
     let exists = connector.status() != pb::ConnectorStatus::Deleted;
+    let title = new_connector::title(cx, &connector).await?;
     let body = Show {
         cx,
+        title,
         href: href(cx),
         is_upload: config["url"].as_str().is_some_and(|url| url.starts_with("upload:")),
         is_paused: connector.status() == pb::ConnectorStatus::Paused,

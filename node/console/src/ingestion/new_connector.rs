@@ -1,219 +1,206 @@
-//! The form that creates a connector. The API validates the settings.
+//! The guided form that connects a source, and the progress of its first runs.
 
 use askama::Template;
-use lakewright_api::admin::{self as pb, ConnectorKind};
-use serde_json::{Map, Value};
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::response::IntoResponse as _;
+use lakewright_api::admin as pb;
 
 use super::view;
-use crate::web::{self, segment, Context, Error, Form, Params, Response, Result};
+use crate::web::{self, fmt, segment, url, Context, Error, Form, Params, Response, Result};
 
-/// A common setting, which has its own input.
-struct Field {
-    key: &'static str,
-    label: &'static str,
-    example: &'static str,
-    is_secret: bool,
-}
-
-const fn text(key: &'static str, label: &'static str, example: &'static str) -> Field {
-    Field { key, label, example, is_secret: false }
-}
-
-const fn secret(key: &'static str, label: &'static str) -> Field {
-    Field { key, label, example: "", is_secret: true }
-}
-
-const STREAM: Field = text("stream", "Stream name", "orders");
-const REGION: Field = text("region", "AWS region", "us-east-1");
-const KEY_ID: Field = text("access_key_id", "AWS access key ID", "");
-const SECRET_KEY: Field = secret("secret_access_key", "AWS secret access key");
-const ROLE: Field = text("role_arn", "Role ARN", "arn:aws:iam::111111111111:role/lakewright");
-const EXTERNAL_ID: Field = text("external_id", "External ID", "lakewright-TENANT_ID");
-
-struct Source {
-    kind: ConnectorKind,
-    title: &'static str,
-    icon: &'static str,
-    about: &'static str,
-    fields: &'static [Field],
-}
-
-impl Source {
-    fn slug(&self) -> String {
-        self.kind.as_str_name().trim_start_matches("CONNECTOR_KIND_").to_lowercase()
-    }
-}
-
-const SOURCES: &[Source] = &[
-    Source {
-        kind: ConnectorKind::Files,
-        title: "Files",
-        icon: "file",
-        about: "CSV, JSON, Excel, Parquet or Avro in a directory or on S3",
-        fields: &[
-            text("url", "Directory or URL", "s3://bucket/exports"),
-            STREAM,
-            REGION,
-            ROLE,
-            EXTERNAL_ID,
-            KEY_ID,
-            SECRET_KEY,
-        ],
-    },
-    Source {
-        kind: ConnectorKind::Postgres,
-        title: "PostgreSQL",
-        icon: "server",
-        about: "Tables, kept current by logical replication",
-        fields: &[
-            text("url", "URL", "postgresql://reader@db.example/shop"),
-            secret("password", "Password"),
-        ],
-    },
-    Source {
-        kind: ConnectorKind::Salesforce,
-        title: "Salesforce",
-        icon: "building",
-        about: "Accounts, contacts and opportunities",
-        fields: &[
-            text("url", "URL", "https://acme.my.salesforce.com"),
-            text("client_id", "Client ID", ""),
-            secret("client_secret", "Client secret"),
-        ],
-    },
-    Source {
-        kind: ConnectorKind::Hubspot,
-        title: "HubSpot",
-        icon: "users",
-        about: "Companies, contacts and deals",
-        fields: &[secret("access_token", "Access token")],
-    },
-    Source {
-        kind: ConnectorKind::PartnerCentral,
-        title: "AWS Partner Central",
-        icon: "graph",
-        about: "Opportunities, solutions and engagements",
-        fields: &[ROLE, EXTERNAL_ID],
-    },
-    Source {
-        kind: ConnectorKind::Marketplace,
-        title: "AWS Marketplace",
-        icon: "package",
-        about: "Products, offers and agreements",
-        fields: &[ROLE, EXTERNAL_ID],
-    },
-    Source {
-        kind: ConnectorKind::Sqs,
-        title: "Amazon SQS",
-        icon: "inbox",
-        about: "Messages from a queue",
-        fields: &[text("queue_url", "Queue URL", ""), STREAM, ROLE, EXTERNAL_ID],
-    },
-    Source {
-        kind: ConnectorKind::Kinesis,
-        title: "Amazon Kinesis",
-        icon: "chart",
-        about: "Records from a data stream",
-        fields: &[text("kinesis_stream", "Kinesis stream", "clicks"), REGION, KEY_ID, SECRET_KEY],
-    },
-    Source {
-        kind: ConnectorKind::Push,
-        title: "HTTP push",
-        icon: "upload",
-        about: "Records that your applications send",
-        fields: &[STREAM],
-    },
-    Source {
-        kind: ConnectorKind::Sitemap,
-        title: "Website",
-        icon: "search",
-        about: "The pages in a sitemap, as documents",
-        fields: &[text("url", "Sitemap URL", "https://docs.example/sitemap.xml")],
-    },
-    Source {
-        kind: ConnectorKind::Singer,
-        title: "Singer",
-        icon: "code",
-        about: "A tap that is installed on the node",
-        fields: &[text("tap", "Tap", "tap-hubspot")],
-    },
-    Source {
-        kind: ConnectorKind::Airbyte,
-        title: "Airbyte",
-        icon: "plug",
-        about: "A source that is installed on the node",
-        fields: &[text("tap", "Source", "source-faker")],
-    },
+const SCHEDULES: [(&str, &str); 4] = [
+    ("0 * * * *", "Hourly"),
+    ("*/15 * * * *", "Every 15 minutes"),
+    ("0 6 * * *", "Daily at 06:00 UTC"),
+    ("none", "On demand"),
 ];
+const MAX_CONNECTORS: usize = 8;
+const MAX_RUNS: u32 = 1_000;
+
+pub(super) async fn describe(
+    cx: &Context,
+    settings: Option<pb::SourceSettings>,
+) -> Result<pb::DescribeSourcesResponse> {
+    let request = pb::DescribeSourcesRequest { tenant: cx.tenant(), settings };
+    Ok(cx.admin().describe_sources(request).await?.into_inner())
+}
 
 /// Returns the name of a connector's kind.
-pub(super) fn title(connector: &pb::Connector) -> &'static str {
-    SOURCES.iter().find(|source| source.kind == connector.kind()).map_or("Other", |s| s.title)
+pub(super) async fn title(cx: &Context, connector: &pb::Connector) -> Result<String> {
+    let kind = connector.kind().as_str_name().trim_start_matches("CONNECTOR_KIND_").to_lowercase();
+    let source = describe(cx, None).await?.sources.into_iter().find(|source| source.name == kind);
+    Ok(source.map_or(kind, |source| source.title))
 }
 
 #[derive(Template)]
-#[template(path = "ingestion/new_connector.html")]
-struct New<'a> {
-    sources: &'static [Source],
-    chosen: Option<&'static Source>,
+#[template(path = "ingestion/connect/sources.html")]
+struct Sources {
+    sources: Vec<pb::SourceForm>,
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/connect/form.html")]
+struct Guide<'a> {
+    source: pb::SourceForm,
+    aws: pb::DescribeSourcesResponse,
     form: &'a Params,
+    outcome: pb::ConnectSourceResponse,
     error: Option<Error>,
+    schedules: Vec<(&'static str, &'static str, bool)>,
 }
 
-fn chosen(form: &Params) -> Option<&'static Source> {
-    SOURCES.iter().find(|source| source.slug() == form.get("kind"))
-}
-
-fn render(
-    cx: &Context,
-    chosen: Option<&'static Source>,
-    form: &Params,
-    error: Option<Error>,
-) -> Result<Response> {
-    let mut page = view::page("connectors", "New connector").parent("Connectors", "/connectors");
-    if let Some(error) = &error {
-        page = page.status(error.http_status());
+impl Guide<'_> {
+    fn is_aws(&self) -> bool {
+        self.source.fields.iter().any(|field| field.aws_credential)
     }
-    cx.render(page, &New { sources: SOURCES, chosen, form, error })
+
+    fn is_chosen(&self, key: &str, choice: &str) -> bool {
+        let chosen = self.form.all(key);
+        chosen.is_empty() || chosen.contains(&choice)
+    }
+
+    fn default_name(&self) -> String {
+        self.source.name.replace('_', "-")
+    }
+}
+
+fn choice_label(choice: &str) -> String {
+    let capitalized =
+        |word: &str| word.split_at_checked(1).map(|(first, rest)| first.to_uppercase() + rest);
+    choice.split('_').filter_map(capitalized).collect::<Vec<_>>().join(" ")
+}
+
+fn settings(source: &pb::SourceForm, form: &Params) -> pb::SourceSettings {
+    let mut settings = pb::SourceSettings {
+        source: source.name.clone(),
+        config_json: form.get("config").to_owned(),
+        ..Default::default()
+    };
+    // A group of boxes also sends an empty value, which tells "none" from "not shown".
+    let mut groups = vec!["streams"];
+    for field in &source.fields {
+        let value = if field.secret { form.get(&field.key) } else { form.get(&field.key).trim() };
+        if !field.choices.is_empty() {
+            groups.push(&field.key);
+        } else if !value.is_empty() {
+            settings.fields.insert(field.key.clone(), value.to_owned());
+        }
+    }
+    for key in groups.into_iter().filter(|key| !form.all(key).is_empty()) {
+        settings.fields.insert(key.to_owned(), form.all(key).join(","));
+    }
+    settings
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    if !cx.can("ManageConnectors") {
-        return Err(Error::denied("creating a connector requires the role operator"));
-    }
-    render(&cx, chosen(cx.params()), &Params::default(), None)
+    respond(&cx, cx.param("kind"), &Params::default(), "policy").await
 }
 
 pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
-    match submit(&cx, &form).await {
-        Ok(name) => Ok(
-            cx.redirect(&format!("/connectors/{}?new=1", segment(&name)), "Created the connector.")
-        ),
-        Err(e) => render(&cx, chosen(&form), &form, Some(e)),
-    }
+    respond(&cx, form.get("kind"), &form, form.get("do")).await
 }
 
-async fn submit(cx: &Context, form: &Params) -> Result<String> {
-    let source = chosen(form).ok_or_else(|| Error::invalid("choose a source"))?;
-    let mut config: Map<String, Value> = match form.get("config").trim() {
-        "" => Map::new(),
-        json => serde_json::from_str(json).map_err(|e| {
-            Error::invalid(format!("the other settings must be a JSON object: {e}"))
-        })?,
+async fn respond(cx: &Context, kind: &str, form: &Params, action: &str) -> Result<Response> {
+    if !cx.can("ManageConnectors") {
+        return Err(Error::denied("creating a connector requires the role operator"));
+    }
+    let mut page = view::page("connectors", "New connector").parent("Connectors", "/connectors");
+    let aws = describe(cx, None).await?;
+    let Some(source) = aws.sources.iter().find(|source| source.name == kind).cloned() else {
+        return cx.render(page, &Sources { sources: aws.sources });
     };
-    for field in source.fields {
-        let value = form.get(field.key);
-        let value = if field.is_secret { value } else { value.trim() };
-        if !value.is_empty() && config.insert(field.key.to_owned(), value.into()).is_some() {
-            return Err(Error::invalid(format!("{} is set twice; remove one", field.key)));
+    let schedules = SCHEDULES.map(|(cron, label)| (cron, label, cron == form.get("cron"))).to_vec();
+    let mut guide =
+        Guide { source, aws, form, outcome: Default::default(), error: None, schedules };
+    match Box::pin(act(cx, &mut guide, action)).await {
+        Ok(Some(response)) => return Ok(response),
+        Ok(None) => {}
+        Err(e) => {
+            page = page.status(e.http_status());
+            guide.error = Some(e);
         }
     }
-    let request = pb::CreateConnectorRequest {
+    cx.render(page, &guide)
+}
+
+/// Returns the response, or `None` to show the form again.
+async fn act(cx: &Context, guide: &mut Guide<'_>, action: &str) -> Result<Option<Response>> {
+    let (form, settings) = (guide.form, Some(settings(&guide.source, guide.form)));
+    guide.aws = describe(cx, settings.clone()).await?;
+    match action {
+        "policy" => return Ok(None),
+        "template" if guide.aws.policy.is_empty() => {
+            return Err(Error::invalid("Enter the bucket, queue or stream first."))
+        }
+        "template" => {
+            let headers = [
+                (CONTENT_TYPE, "application/json"),
+                (CONTENT_DISPOSITION, "attachment; filename=\"lakewright-role.json\""),
+            ];
+            return Ok(Some((headers, guide.aws.cloudformation.clone()).into_response()));
+        }
+        _ => {}
+    }
+    let request = pb::ConnectSourceRequest {
         tenant: cx.tenant(),
+        settings,
         name: form.get("name").trim().to_owned(),
-        kind: source.kind.into(),
-        config_json: Value::from(config).to_string(),
-        request_id: String::new(),
+        cron: Some(form.get("cron").trim_start_matches("none").to_owned()),
+        create_only: action != "connect",
+        offer_tables: true,
     };
-    Ok(cx.admin().create_connector(request).await?.into_inner().name)
+    guide.outcome = cx.admin().connect_source(request).await?.into_inner();
+    let pb::ConnectSourceResponse { checks, tables, notices, .. } = &guide.outcome;
+    if !tables.is_empty() || checks.iter().any(|check| !check.ok) {
+        return Ok(None);
+    }
+    let names: Vec<_> =
+        checks.iter().map(|check| ("connector", check.connector.as_str())).collect();
+    Ok(Some(match names.as_slice() {
+        _ if action == "connect" => {
+            let summaries =
+                checks.iter().map(|check| format!("{}: {}", check.connector, check.message));
+            let all: Vec<String> = notices.iter().cloned().chain(summaries).collect();
+            cx.redirect(&url("/new-connector/progress", &names), &all.join(". "))
+        }
+        [(_, name)] => {
+            cx.redirect(&format!("/connectors/{}?new=1", segment(name)), "Created the connector.")
+        }
+        _ => cx.redirect("/connectors", "Created the connectors."),
+    }))
+}
+
+#[derive(Template)]
+#[template(path = "ingestion/connect/progress.html")]
+struct Progress<'a> {
+    cx: &'a Context,
+    /// The latest run of each stream.
+    runs: Vec<pb::IngestionRun>,
+    ended: usize,
+    succeeded: usize,
+    read: String,
+}
+
+pub(super) async fn progress(cx: Context) -> Result<Response> {
+    let mut runs = Vec::new();
+    for connector in cx.params().all("connector").into_iter().take(MAX_CONNECTORS) {
+        let request = pb::ListRunsRequest {
+            tenant: cx.tenant(),
+            connector: connector.to_owned(),
+            page_size: MAX_RUNS,
+            ..Default::default()
+        };
+        let mut own = cx.admin().list_runs(request).await?.into_inner().runs;
+        own.sort_by(|a, b| a.entity.cmp(&b.entity));
+        own.dedup_by(|a, b| a.entity == b.entity);
+        runs.extend(own);
+    }
+    let ended = runs.iter().filter(|run| run.ended_at.is_some()).count();
+    let succeeded = runs.iter().filter(|run| run.status() == pb::RunStatus::Succeeded).count();
+    let read: u64 = runs.iter().map(|run| run.counts.unwrap_or_default().read).sum();
+    let page = view::page("connectors", "First run").parent("Connectors", "/connectors");
+    cx.render(
+        page,
+        &Progress { cx: &cx, runs, ended, succeeded, read: fmt::plural(read, "record") },
+    )
 }

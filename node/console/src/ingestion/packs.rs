@@ -3,8 +3,8 @@
 use askama::Template;
 use lakewright_api::admin as pb;
 
-use super::view;
-use crate::web::{self, fmt, Context, Error, Markup, Response, Result, PAGE_SIZE};
+use super::{new_connector, view};
+use crate::web::{self, fmt, Context, Error, Form, Markup, Response, Result, PAGE_SIZE};
 
 fn is_pinned(cx: &Context, pack: &pb::Pack) -> bool {
     pack.pinned_by.contains(&cx.tenant())
@@ -24,6 +24,7 @@ fn figures(numbers: Option<&pb::ColumnNumbers>) -> String {
 struct List<'a> {
     cx: &'a Context,
     packs: Vec<pb::Pack>,
+    builtin: Vec<String>,
     pager: Markup,
 }
 
@@ -35,7 +36,20 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
     };
     let found = cx.admin().list_packs(request).await?.into_inner();
     let pager = cx.pager(&found.next_page_token);
-    cx.render(view::page("packs", "Packs"), &List { cx: &cx, packs: found.packs, pager })
+    let builtin = match cx.can("ManagePacks") {
+        true => new_connector::describe(&cx, None).await?.builtin_packs,
+        false => Vec::new(),
+    };
+    cx.render(view::page("packs", "Packs"), &List { cx: &cx, packs: found.packs, builtin, pager })
+}
+
+/// Stores a built-in pack, and opens it for review.
+pub(super) async fn add_builtin(cx: Context, form: Form) -> Result<Response> {
+    let request = pb::LoadPackRequest { name: form.get("name").to_owned(), ..Default::default() };
+    let stored = cx.admin().load_pack(request).await?.into_inner();
+    let faults: Vec<String> = stored.faults.into_iter().map(|fault| fault.message).collect();
+    let pack = stored.pack.ok_or_else(|| Error::invalid(faults.join("; ")))?;
+    Ok(cx.redirect(&format!("/packs/{}", pack.hash), "Review the pack, then pin it."))
 }
 
 #[derive(Template)]

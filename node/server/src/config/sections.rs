@@ -305,6 +305,9 @@ sections! {
         directories: Vec<PathBuf> = "[]",
         /// Allow connectors without credentials to use the node's AWS credentials.
         own_credentials: bool = "false",
+        /// ARN of the IAM role with which the nodes run, for the trust policies that tenants are
+        /// shown. If empty, AWS_ROLE_ARN is used.
+        node_role_arn: Option<String> = "\"\"",
         /// Allow the sources of all tenants to use http:// URLs and any private address. Prefer
         /// network.private_addresses.
         private_endpoints: bool = "false",

@@ -4,6 +4,7 @@ pub(crate) mod failing;
 pub(crate) mod list_entries;
 pub(crate) mod pace;
 pub(crate) mod pages;
+pub(crate) mod permissions;
 pub(crate) mod quota_share;
 pub(crate) mod retry;
 

@@ -5,6 +5,7 @@ pub(crate) mod delete;
 pub(crate) mod diff;
 mod follow;
 pub(crate) mod infer;
+mod settings;
 mod store;
 mod view_pack;
 pub mod views;
@@ -21,7 +22,7 @@ use lakewright_marts::check;
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{Action, Principal};
-use lakewright_storage::pack::{Pack, PackFault, PackFaults, KEY_REPAIRS, RATES};
+use lakewright_storage::pack::{Pack, PackFault, PackFaults, KEY_REPAIRS, RATES, SETTINGS};
 use tonic::Request;
 
 use crate::access::{not_found, principal};
@@ -41,6 +42,15 @@ impl AdminService {
         let caller = self.caller(&request, &pin, Action::ManagePacks)?;
         let mut r = request.into_inner();
         let by = self.requester(&caller, &r.request_id, &r)?;
+        let builtin = lakewright_server::packs::BUILTIN.iter().find(|(name, _)| *name == r.name);
+        if let Some((_, files)) = builtin.filter(|_| r.files.is_empty()) {
+            r.files.extend(
+                files.iter().map(|&(path, text)| pb::PackFile {
+                    path: path.to_owned(),
+                    content: text.into(),
+                }),
+            );
+        }
         let pack = self.read_files((!pin.is_empty()).then_some(caller.tenant.id), &mut r.files)?;
         let loaded = match pack {
             Ok(pack) => with_files(pack, r.files),
@@ -339,7 +349,7 @@ impl AdminService {
         })
     }
 
-    /// Parses pack files, adding the tenant's current exchange rates and key repairs unless the
+    /// Parses pack files, adding the tenant's exchange rates, settings and key repairs unless the
     /// files include them.
     fn read_files(
         &self,
@@ -367,7 +377,12 @@ impl AdminService {
                 .flatten();
             record.map(|p| p.files).unwrap_or_default()
         };
+        let settings = given
+            .iter()
+            .find(|f| f.path == SETTINGS)
+            .and_then(|f| pack.settings().inherit(&f.content));
         given.retain(|f| [RATES, KEY_REPAIRS].contains(&f.path.as_str()));
+        given.extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
         given.retain(|f| files.iter().all(|own| own.path != f.path));
         if given.is_empty() {
             return Ok(Ok(pack));

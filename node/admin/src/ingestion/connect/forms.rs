@@ -1,0 +1,309 @@
+//! Each source's form and built-in pack, and the connectors that a completed form describes.
+
+use lakewright_api::admin as pb;
+use lakewright_connector::access::external_id;
+use lakewright_proto::{invalid, Error, TenantId};
+use serde_json::{json, Map, Value};
+
+struct Field {
+    key: &'static str,
+    label: &'static str,
+    example: &'static str,
+    is_secret: bool,
+    choices: &'static [&'static str],
+}
+
+const fn text(key: &'static str, label: &'static str, example: &'static str) -> Field {
+    Field { key, label, example, is_secret: false, choices: &[] }
+}
+
+const fn secret(key: &'static str, label: &'static str) -> Field {
+    Field { is_secret: true, ..text(key, label, "") }
+}
+
+const fn choices(
+    key: &'static str,
+    label: &'static str,
+    choices: &'static [&'static str],
+) -> Field {
+    Field { choices, ..text(key, label, "") }
+}
+
+const STREAM: Field = text("stream", "Stream name", "orders");
+const REGION: Field = text("region", "AWS region", "us-east-1");
+const PRODUCT_CODES: Field =
+    text("product_codes", "Product codes, to read entitlements", "code1, code2");
+const CREDENTIALS: &[Field] = &[
+    text("role_arn", "Role ARN", "arn:aws:iam::111111111111:role/lakewright"),
+    text("access_key_id", "AWS access key ID", ""),
+    secret("secret_access_key", "AWS secret access key"),
+];
+/// The fields whose values are comma-separated.
+const LISTS: [&str; 4] = ["services", "objects", "streams", "product_codes"];
+
+struct Source {
+    name: &'static str,
+    title: &'static str,
+    icon: &'static str,
+    about: &'static str,
+    fields: &'static [Field],
+    is_aws: bool,
+}
+
+const SOURCES: &[Source] = &[
+    Source {
+        name: "aws",
+        title: "AWS seller account",
+        icon: "building",
+        about: "Partner Central, Marketplace and the seller data feeds",
+        fields: &[
+            choices("services", "Services", &["partner_central", "marketplace"]),
+            PRODUCT_CODES,
+            text("feeds_url", "Data feed bucket, if any", "s3://company-feeds"),
+            text("feeds_region", "Region of the bucket", "us-east-1"),
+        ],
+        is_aws: true,
+    },
+    Source {
+        name: "files",
+        title: "Files",
+        icon: "file",
+        about: "CSV, JSON, Excel, Parquet or Avro in a directory or on S3",
+        fields: &[text("url", "Directory or URL", "s3://bucket/exports"), STREAM, REGION],
+        is_aws: true,
+    },
+    Source {
+        name: "postgres",
+        title: "PostgreSQL",
+        icon: "server",
+        about: "Tables, kept current by logical replication",
+        fields: &[
+            text("url", "URL", "postgresql://reader@db.example/shop"),
+            secret("password", "Password"),
+            text("publication", "Publication", "lakewright"),
+        ],
+        is_aws: false,
+    },
+    Source {
+        name: "salesforce",
+        title: "Salesforce",
+        icon: "building",
+        about: "Accounts, contacts and opportunities",
+        fields: &[
+            text("url", "URL", "https://acme.my.salesforce.com"),
+            text("client_id", "Client ID", ""),
+            secret("client_secret", "Client secret"),
+            choices("objects", "Tables", &["Account", "Contact", "Lead", "Opportunity"]),
+        ],
+        is_aws: false,
+    },
+    Source {
+        name: "hubspot",
+        title: "HubSpot",
+        icon: "users",
+        about: "Companies, contacts and deals",
+        fields: &[
+            secret("access_token", "Access token"),
+            choices("objects", "Tables", &["companies", "contacts", "deals"]),
+        ],
+        is_aws: false,
+    },
+    Source {
+        name: "partner_central",
+        title: "AWS Partner Central",
+        icon: "graph",
+        about: "Opportunities, solutions and engagements",
+        fields: &[],
+        is_aws: true,
+    },
+    Source {
+        name: "marketplace",
+        title: "AWS Marketplace",
+        icon: "package",
+        about: "Products, offers and agreements",
+        fields: &[PRODUCT_CODES],
+        is_aws: true,
+    },
+    Source {
+        name: "sqs",
+        title: "Amazon SQS",
+        icon: "inbox",
+        about: "Messages from a queue",
+        fields: &[text("queue_url", "Queue URL", ""), STREAM],
+        is_aws: true,
+    },
+    Source {
+        name: "kinesis",
+        title: "Amazon Kinesis",
+        icon: "chart",
+        about: "Records from a data stream",
+        fields: &[text("kinesis_stream", "Kinesis stream", "clicks"), REGION],
+        is_aws: true,
+    },
+    Source {
+        name: "push",
+        title: "HTTP push",
+        icon: "upload",
+        about: "Records that your applications send",
+        fields: &[STREAM],
+        is_aws: false,
+    },
+    Source {
+        name: "sitemap",
+        title: "Website",
+        icon: "search",
+        about: "The pages in a sitemap, as documents",
+        fields: &[text("url", "Sitemap URL", "https://docs.example/sitemap.xml")],
+        is_aws: false,
+    },
+    Source {
+        name: "singer",
+        title: "Singer",
+        icon: "code",
+        about: "A tap that is installed on the node",
+        fields: &[text("tap", "Tap", "tap-hubspot")],
+        is_aws: false,
+    },
+    Source {
+        name: "airbyte",
+        title: "Airbyte",
+        icon: "plug",
+        about: "A source that is installed on the node",
+        fields: &[text("tap", "Source", "source-faker")],
+        is_aws: false,
+    },
+];
+
+fn pack_of(kind: &str) -> Option<&'static str> {
+    match kind {
+        "partner_central" | "marketplace" => Some("aws-partner"),
+        "salesforce" | "hubspot" => Some("crm"),
+        "sitemap" => Some("documents"),
+        _ => None,
+    }
+}
+
+pub(super) fn all() -> Vec<pb::SourceForm> {
+    let field = |field: &Field, aws_credential: bool| pb::SourceField {
+        key: field.key.to_owned(),
+        label: field.label.to_owned(),
+        example: field.example.to_owned(),
+        secret: field.is_secret,
+        choices: field.choices.iter().map(|choice| (*choice).to_owned()).collect(),
+        aws_credential,
+    };
+    let form = |source: &Source| {
+        let credentials = CREDENTIALS.iter().filter(|_| source.is_aws).map(|f| field(f, true));
+        pb::SourceForm {
+            name: source.name.to_owned(),
+            title: source.title.to_owned(),
+            icon: source.icon.to_owned(),
+            about: source.about.to_owned(),
+            fields: source.fields.iter().map(|f| field(f, false)).chain(credentials).collect(),
+        }
+    };
+    SOURCES.iter().map(form).collect()
+}
+
+/// A connector to create.
+pub(super) struct Part {
+    pub name: String,
+    pub kind: &'static str,
+    pub config: Value,
+    /// The built-in pack, or `None` to infer one.
+    pub pack: Option<&'static str>,
+}
+
+/// Returns the connectors of a form. Their kinds validate the settings later.
+pub(super) fn parts(
+    given: &pb::SourceSettings,
+    name: &str,
+    tenant: TenantId,
+) -> Result<Vec<Part>, Error> {
+    let source =
+        SOURCES.iter().find(|s| s.name == given.source.replace('-', "_")).ok_or_else(|| {
+            let known: Vec<&str> = SOURCES.iter().map(|source| source.name).collect();
+            invalid(format!(
+                "unknown source {:?}; expected one of {}",
+                given.source,
+                known.join(", ")
+            ))
+        })?;
+    let name = if name.is_empty() { source.name.replace('_', "-") } else { name.to_owned() };
+    let mut config = configuration(given)?;
+    if config.contains_key("role_arn") {
+        config.entry("external_id").or_insert_with(|| external_id(tenant).into());
+    }
+    if source.name == "aws" {
+        return seller_parts(config, &name);
+    }
+    Ok(vec![Part { name, kind: source.name, config: config.into(), pack: pack_of(source.name) }])
+}
+
+fn configuration(given: &pb::SourceSettings) -> Result<Map<String, Value>, Error> {
+    let mut config: Map<String, Value> = match given.config_json.trim() {
+        "" => Map::new(),
+        // The parser's message could quote a secret.
+        json => serde_json::from_str(json).map_err(|e| {
+            invalid(format!("the other settings must be a JSON object; see line {}", e.line()))
+        })?,
+    };
+    for (key, text) in &given.fields {
+        let value: Value = match LISTS.contains(&key.as_str()) {
+            true => text.split(',').map(str::trim).filter(|item| !item.is_empty()).collect(),
+            false => text.as_str().into(),
+        };
+        if value == json!([]) && key != "services" {
+            return Err(invalid(format!("{key}: choose at least one")));
+        }
+        match (config.get_mut(key), value) {
+            (Some(Value::Array(more)), Value::Array(mut chosen)) => {
+                chosen.retain(|item| !more.contains(item));
+                more.append(&mut chosen);
+            }
+            (Some(_), _) => return Err(invalid(format!("{key} is set twice; remove one"))),
+            (None, value) => drop(config.insert(key.clone(), value)),
+        }
+    }
+    Ok(config)
+}
+
+fn seller_parts(mut shared: Map<String, Value>, name: &str) -> Result<Vec<Part>, Error> {
+    let [services, codes, invoices, url, region] =
+        ["services", "product_codes", "invoices", "feeds_url", "feeds_region"]
+            .map(|key| shared.remove(key));
+    let part = |suffix: &str, kind: &'static str, own: &[(&str, &Option<Value>)]| {
+        let mut config = shared.clone();
+        config.extend(
+            own.iter()
+                .filter_map(|(key, value)| Some(((*key).to_owned(), value.as_ref()?.clone()))),
+        );
+        Part { name: format!("{name}-{suffix}"), kind, config: config.into(), pack: pack_of(kind) }
+    };
+    let unknown = || invalid("services: expected a list of partner_central and marketplace");
+    let services = services.unwrap_or_else(|| json!(["partner_central", "marketplace"]));
+    let mut parts = Vec::new();
+    for service in services.as_array().ok_or_else(unknown)? {
+        parts.push(match service.as_str() {
+            Some("partner_central" | "partner-central") => {
+                part("partner-central", "partner_central", &[])
+            }
+            Some("marketplace") => part(
+                "marketplace",
+                "marketplace",
+                &[("product_codes", &codes), ("invoices", &invoices)],
+            ),
+            _ => return Err(unknown()),
+        });
+    }
+    if url.is_some() {
+        let by = Some(json!("directory"));
+        let feeds =
+            part("feeds", "files", &[("url", &url), ("region", &region), ("stream_by", &by)]);
+        parts.push(Part { pack: Some("aws-feeds"), ..feeds });
+    }
+    match parts.is_empty() {
+        true => Err(invalid("choose a service or enter the data feed bucket")),
+        false => Ok(parts),
+    }
+}

@@ -1,0 +1,275 @@
+//! Connects a source in one call. Each step is an ordinary RPC with the caller's rights, and can be
+//! repeated, so a second call completes an interrupted one.
+
+mod forms;
+mod policy;
+
+use futures::FutureExt as _;
+use lakewright_actors::runs::mapped_streams;
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::{PackPins, SourceShards};
+use lakewright_catalog::records::{Connector, ConnectorStatus};
+use lakewright_catalog::Read as _;
+use lakewright_connector::access::external_id;
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_server::auth::Action;
+use lakewright_server::packs::BUILTIN;
+use serde_json::Value;
+use tonic::Request;
+
+use crate::service::AdminService;
+use forms::Part;
+
+const DEFAULT_CRON: &str = "0 * * * *";
+/// Keeps the runs of all tenants from starting in the same second.
+const JITTER_SECONDS: u64 = 50;
+
+impl AdminService {
+    pub(crate) async fn describe_sources(
+        &self,
+        request: Request<pb::DescribeSourcesRequest>,
+    ) -> Result<pb::DescribeSourcesResponse, Error> {
+        let tenant =
+            self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?.tenant.id;
+        let (node, id) = (self.services().reach.node_role.as_deref(), external_id(tenant));
+        let parts = request.into_inner().settings.map(|given| forms::parts(&given, "", tenant));
+        let permissions = policy::permissions(&parts.transpose()?.unwrap_or_default());
+        let pretty = |json: Value| format!("{json:#}");
+        Ok(pb::DescribeSourcesResponse {
+            sources: forms::all(),
+            builtin_packs: BUILTIN.iter().map(|(name, _)| (*name).to_owned()).collect(),
+            node_role_arn: node.unwrap_or_default().to_owned(),
+            trust_policy: pretty(policy::trust(&node.unwrap_or("NODE_ROLE_ARN").into(), &id)),
+            cloudformation: permissions
+                .as_ref()
+                .map(|p| pretty(policy::template(p, node, &id)))
+                .unwrap_or_default(),
+            policy: permissions.map(pretty).unwrap_or_default(),
+            external_id: id,
+        })
+    }
+
+    pub(crate) async fn connect_source(
+        &self,
+        request: Request<pb::ConnectSourceRequest>,
+    ) -> Result<pb::ConnectSourceResponse, Error> {
+        let r = request.get_ref();
+        let tenant = self.caller(&request, &r.tenant, Action::ManageConnectors)?.tenant.id;
+        let parts = forms::parts(&r.settings.clone().unwrap_or_default(), &r.name, tenant)?;
+        let mut flow = Flow { admin: self, request: &request, tenant, done: Default::default() };
+        for part in &parts {
+            flow.check(part).boxed().await?;
+        }
+        if r.create_only || !flow.done.tables.is_empty() || flow.done.checks.iter().any(|c| !c.ok) {
+            return Ok(flow.done);
+        }
+        for part in &parts {
+            flow.pin(part).boxed().await?;
+        }
+        for part in &parts {
+            flow.start(part).boxed().await?;
+        }
+        Ok(flow.done)
+    }
+}
+
+struct Flow<'a> {
+    admin: &'a AdminService,
+    request: &'a Request<pb::ConnectSourceRequest>,
+    tenant: TenantId,
+    done: pb::ConnectSourceResponse,
+}
+
+impl Flow<'_> {
+    /// Returns a request from the same caller.
+    fn call<T>(&self, message: T) -> Request<T> {
+        Request::from_parts(
+            self.request.metadata().clone(),
+            self.request.extensions().clone(),
+            message,
+        )
+    }
+
+    fn names(&self, part: &Part) -> (String, String) {
+        (self.tenant.to_string(), part.name.clone())
+    }
+
+    fn has_run(&self, connector: &Connector) -> Result<bool, Error> {
+        let view = self.admin.services().catalog.view();
+        Ok(!view.scan::<SourceShards>(&(self.tenant, connector.id))?.is_empty())
+    }
+
+    /// Stores and tests a connector, or lists the tables to choose from.
+    async fn check(&mut self, part: &Part) -> Result<(), Error> {
+        let (r, stored) = (self.request.get_ref(), self.store(part).boxed().await);
+        let outcome = match stored {
+            // The login at the source failed.
+            Err(e) if e.code == ErrorCode::Unavailable && !r.create_only => Err(e.message),
+            Err(e) => return Err(e),
+            Ok(_) if r.create_only => Ok(String::new()),
+            Ok(config)
+                if r.offer_tables && part.kind == "postgres" && config["streams"].is_null() =>
+            {
+                self.done.tables = self.streams(part).await.unwrap_or_default();
+                match self.done.tables.len() {
+                    0 => self.test(part).await?,
+                    _ => Ok("the database can be read".to_owned()),
+                }
+            }
+            Ok(_) => self.test(part).await?,
+        };
+        let (connector, ok) = (part.name.clone(), outcome.is_ok());
+        let (Ok(message) | Err(message)) = outcome;
+        self.done.checks.push(pb::ConnectorCheck { connector, ok, message });
+        Ok(())
+    }
+
+    async fn test(&self, part: &Part) -> Result<Result<String, String>, Error> {
+        let (tenant, connector) = self.names(part);
+        let test = self
+            .admin
+            .test_connector(self.call(pb::TestConnectorRequest { tenant, connector }))
+            .await?;
+        Ok(if test.ok { Ok(test.message) } else { Err(test.message) })
+    }
+
+    async fn streams(&self, part: &Part) -> Result<Vec<pb::Stream>, Error> {
+        let (tenant, connector) = self.names(part);
+        let request = self.call(pb::DiscoverConnectorRequest { tenant, connector });
+        Ok(self.admin.discover_connector(request).await?.streams)
+    }
+
+    /// Creates or updates a connector, and returns its settings.
+    async fn store(&self, part: &Part) -> Result<Value, Error> {
+        let (tenant, name) = self.names(part);
+        let old = self.admin.connector(self.tenant, &name).ok();
+        let Some(old) =
+            old.filter(|old| old.kind == part.kind && !self.request.get_ref().create_only)
+        else {
+            let kind = pb::ConnectorKind::from_str_name(&format!(
+                "CONNECTOR_KIND_{}",
+                part.kind.to_uppercase()
+            ));
+            let (kind, config_json) = (kind.unwrap_or_default().into(), part.config.to_string());
+            let create = pb::CreateConnectorRequest {
+                tenant,
+                name,
+                kind,
+                config_json,
+                ..Default::default()
+            };
+            self.admin.create_connector(self.call(create)).boxed().await?;
+            return Ok(part.config.clone());
+        };
+        let config = if self.has_run(&old)? { extended(&old, part)? } else { part.config.clone() };
+        let update = pb::UpdateConnectorRequest {
+            tenant,
+            connector: name,
+            config_json: config.to_string(),
+            if_version: old.version,
+            ..Default::default()
+        };
+        self.admin.update_connector(self.call(update)).boxed().await?;
+        Ok(config)
+    }
+
+    /// Pins the built-in pack or an inferred one. A pinned pack is never replaced.
+    async fn pin(&mut self, part: &Part) -> Result<(), Error> {
+        let (tenant, connector) = self.names(part);
+        let mut load = pb::LoadPackRequest { pin_tenant: tenant.clone(), ..Default::default() };
+        if let Some(name) = part.pack {
+            load.name = name.to_owned();
+        } else {
+            let (streams, mapped) =
+                (self.streams(part).await?, mapped_streams(self.admin.services(), self.tenant)?);
+            if let Some(stream) = streams.iter().find(|stream| mapped.contains(&stream.name)) {
+                self.done.notices.push(format!(
+                    "a pinned pack already maps stream {}, so none was inferred",
+                    stream.name
+                ));
+                return Ok(());
+            }
+            let infer = pb::InferPackRequest { tenant, connector, ..Default::default() };
+            let inferred = self.admin.infer_pack(self.call(infer)).boxed().await?;
+            self.done.notices.extend(inferred.remarks);
+            load.files = inferred.files;
+            load.name = self.load(pb::LoadPackRequest { check_only: true, ..load.clone() }).await?;
+        }
+        let key = (self.tenant, load.name.clone());
+        let is_pinned = self.admin.services().catalog.view().get::<PackPins>(&key)?.is_some();
+        if !is_pinned {
+            self.load(load).await?;
+        } else if part.pack.is_none() {
+            return Err(invalid(format!(
+                "a pack named {} is already pinned; choose another name",
+                key.1
+            )));
+        }
+        Ok(())
+    }
+
+    /// Loads a pack and returns its name.
+    async fn load(&mut self, request: pb::LoadPackRequest) -> Result<String, Error> {
+        let loaded = self.admin.load_pack(self.call(request)).boxed().await?;
+        self.done.notices.extend(loaded.notices);
+        let faults: Vec<String> = loaded.faults.into_iter().map(|fault| fault.message).collect();
+        loaded
+            .pack
+            .map(|pack| pack.name)
+            .ok_or_else(|| invalid(format!("the pack cannot be pinned: {}", faults.join("; "))))
+    }
+
+    async fn start(&mut self, part: &Part) -> Result<(), Error> {
+        let record = self.admin.connector(self.tenant, &part.name)?;
+        if matches!(record.status, ConnectorStatus::Broken { .. }) {
+            let (tenant, connector) = self.names(part);
+            let clear = pb::ClearBrokenRequest { tenant, connector, ..Default::default() };
+            self.admin.clear_broken(self.call(clear)).boxed().await?;
+        }
+        let default = if self.has_run(&record)? { "" } else { DEFAULT_CRON };
+        let cron = self.request.get_ref().cron.clone().unwrap_or_else(|| default.to_owned());
+        if !cron.is_empty() {
+            let (tenant, connector) = self.names(part);
+            let schedule = pb::SetScheduleRequest {
+                tenant,
+                connector,
+                cron,
+                jitter_seconds: JITTER_SECONDS,
+                ..Default::default()
+            };
+            self.admin.set_schedule(self.call(schedule)).boxed().await?;
+        }
+        let (tenant, connector) = self.names(part);
+        let start = self.call(pb::StartRunRequest { tenant, connector, ..Default::default() });
+        match self.admin.start_run(start).boxed().await {
+            Ok(started) => self.done.runs.extend(started.runs),
+            Err(e) if e.code == ErrorCode::AlreadyExists => self.done.notices.push(e.message),
+            Err(e) if e.code == ErrorCode::NotFound => {
+                self.done.notices.push(format!("{} has no data yet: {}", part.name, e.message))
+            }
+            Err(e) => return Err(e),
+        }
+        Ok(())
+    }
+}
+
+/// Adds settings and secrets to a connector that has run. Changing a setting could make it read
+/// another source from its old position.
+fn extended(old: &Connector, part: &Part) -> Result<Value, Error> {
+    let mut config: serde_json::Map<String, Value> =
+        serde_json::from_str(&old.config_json).unwrap_or_default();
+    for (key, value) in part.config.as_object().into_iter().flatten() {
+        let stored = config.insert(key.clone(), value.clone());
+        if stored.map_or(["role_arn", "access_key_id"].contains(&key.as_str()), |stored| {
+            stored != *value
+        }) {
+            let message = format!(
+                "connector {:?} has run with another {key}; choose another name, or edit its \
+                 configuration",
+                old.name
+            );
+            return Err(Error::new(ErrorCode::AlreadyExists, message));
+        }
+    }
+    Ok(config.into())
+}
