@@ -87,7 +87,7 @@ pub(crate) fn relation(name: &str) -> String {
 }
 
 /// Converts the name of an Arrow type to the name that packs use.
-pub(super) fn type_name(arrow: &str) -> String {
+pub(crate) fn type_name(arrow: &str) -> String {
     match arrow.split('(').next().unwrap_or_default() {
         "Utf8" | "LargeUtf8" | "Utf8View" => "string".to_owned(),
         "Time64" => "time".to_owned(),

@@ -158,7 +158,7 @@ impl AdminService {
     }
 
     /// Reads a record from Bronze.
-    async fn source_record(
+    pub(crate) async fn source_record(
         &self,
         tenant: TenantId,
         address: RecordAddress,
