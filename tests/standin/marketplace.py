@@ -35,6 +35,8 @@ class Marketplace(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.entities, self.agreements, self.entitlements = {}, {}, []
         self.calls, self.throttled = [], 0
+        # How an accepted credential starts.
+        self.credential = f"{KEY}/"
         # Accepted terms by agreement, and error codes by operation, ID or entity type.
         self.terms, self.refused = {}, {}
         # Invoices and credit memos by agreement.
@@ -225,7 +227,7 @@ class Handler(BaseHTTPRequestHandler):
         with shop.checking:
             faults = shop.shapes[service].faults_of_input(operation, checked)
         key = asked.get("EntityId") or asked.get("agreementId") or asked.get("EntityType")
-        if f"Credential={KEY}/" not in self.headers["authorization"]:
+        if f"Credential={shop.credential}" not in self.headers["authorization"]:
             status, told = 403, {"__type": "UnrecognizedClientException", "message": "No such key"}
         elif shop.throttled > 0:
             shop.throttled -= 1

@@ -157,7 +157,7 @@ test_tools() {
   postgresql_clients
   kinesalite
   npm_package .node-oidc oidc-provider@8.8.1
-  tool_venvs taps ministack harlequin
+  tool_venvs taps ministack harlequin cfn-lint
 }
 
 has cargo || fail "cargo was not found; install Rust 1.95 or later from https://rustup.rs"

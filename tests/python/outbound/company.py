@@ -10,17 +10,20 @@ import select
 import socket
 import socketserver
 import ssl
+import subprocess
 import threading
 import uuid
 from collections.abc import Iterator
 from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from typing import TypeVar
 from urllib.parse import parse_qsl, urlsplit
 
 from botocore.auth import SigV4Auth, SigV4QueryAuth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
+from lake import BINARY
 from stores import SECRET
 
 # The source address of the proxy's connections.
@@ -36,6 +39,19 @@ def running(server: Server) -> Iterator[Server]:
             yield server
         finally:
             server.shutdown()
+
+
+def issue_certificates(folder: Path) -> Path:
+    names = [f"--address={name}" for name in ("127.0.0.1", "localhost", "node.invalid")]
+    for command in (["init-ca", folder], ["issue", folder, "--node=1", *names]):
+        subprocess.run([BINARY, "cluster", *command], check=True, capture_output=True)
+    return folder
+
+
+def server_tls(certs: Path) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certs / "node-1.pem", certs / "node-1.key")
+    return context
 
 
 def relay(a: socket.socket, b: socket.socket) -> None:
@@ -72,6 +88,7 @@ class Account(ThreadingHTTPServer):
         self.sessions: dict[str, str] = {}
         self.session_seconds = 3600
         self.outages: set[str] = set()
+        self.denied_paths: set[str] = set()
 
     def callers(self, service: str, path: str = "") -> set[str]:
         return {c.caller for c in self.calls if c.service == service and path in c.path}
@@ -116,6 +133,8 @@ class AccountHandler(BaseHTTPRequestHandler):
             assert signature(auth, request, self.headers["x-amz-date"]) == given
         if service in account.outages:
             self.reply(503, "{}")
+        elif self.path in account.denied_paths:
+            self.reply(403, "<Error><Code>AccessDenied</Code></Error>")
         elif service == "sts":
             self.reply(*account.assume_role(dict(parse_qsl(body.decode()))))
         elif service == "es":

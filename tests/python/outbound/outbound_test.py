@@ -14,11 +14,12 @@ from typing import Any
 import pytest
 import requests
 import servers
-from company import Account, Proxy, Rds, running
 from embeddings import Meanings
 from lake import BINARY, ROOT, Node, wait_until
 from notes import by_model, installed
 from stores import KEY, SECRET, Moto
+
+from outbound.company import Account, Proxy, Rds, issue_certificates, running, server_tls
 
 sys.path.insert(0, str(ROOT / "tests" / "standin"))
 import hubspot
@@ -49,18 +50,12 @@ def without_ambient_proxy() -> Iterator[None]:
 
 @pytest.fixture(scope="module")
 def certs(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = tmp_path_factory.mktemp("ca") / "certs"
-    lakewright("cluster", "init-ca", folder).check_returncode()
-    names = [f"--address={name}" for name in ("127.0.0.1", "localhost", "node.invalid")]
-    lakewright("cluster", "issue", folder, "--node", 1, *names).check_returncode()
-    return folder
+    return issue_certificates(tmp_path_factory.mktemp("ca") / "certs")
 
 
 @pytest.fixture(scope="module")
 def tls(certs: Path) -> ssl.SSLContext:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(certs / "node-1.pem", certs / "node-1.key")
-    return context
+    return server_tls(certs)
 
 
 @pytest.fixture(scope="module")

@@ -47,7 +47,7 @@ impl AdminService {
             .ok_or_else(|| not_found(format_args!("connector {name:?}")))
     }
 
-    fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
+    pub(super) fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
         let kinds = &self.services().kinds;
         kinds.iter().find(|k| k.name() == name).ok_or_else(|| {
             let known: Vec<_> = kinds.iter().map(|k| k.name()).collect();

@@ -94,7 +94,8 @@ impl Flow<'_> {
         (self.tenant.to_string(), part.name.clone())
     }
 
-    fn has_run(&self, connector: &Connector) -> Result<bool, Error> {
+    fn has_run(&self, part: &Part) -> Result<bool, Error> {
+        let connector = self.admin.connector(self.tenant, &part.name)?;
         let view = self.admin.services().catalog.view();
         Ok(!view.scan::<SourceShards>(&(self.tenant, connector.id))?.is_empty())
     }
@@ -106,9 +107,12 @@ impl Flow<'_> {
             // The login at the source failed.
             Err(e) if e.code == ErrorCode::Unavailable && !r.create_only => Err(e.message),
             Err(e) => return Err(e),
-            Ok(_) if r.create_only => Ok(String::new()),
-            Ok(config)
-                if r.offer_tables && part.kind == "postgres" && config["streams"].is_null() =>
+            Ok(()) if r.create_only => Ok(String::new()),
+            Ok(())
+                if r.offer_tables
+                    && part.kind == "postgres"
+                    && part.config["streams"].is_null()
+                    && !self.has_run(part)? =>
             {
                 self.done.tables = self.streams(part).await.unwrap_or_default();
                 match self.done.tables.len() {
@@ -116,7 +120,7 @@ impl Flow<'_> {
                     _ => Ok("the database can be read".to_owned()),
                 }
             }
-            Ok(_) => self.test(part).await?,
+            Ok(()) => self.test(part).await?,
         };
         let (connector, ok) = (part.name.clone(), outcome.is_ok());
         let (Ok(message) | Err(message)) = outcome;
@@ -139,8 +143,8 @@ impl Flow<'_> {
         Ok(self.admin.discover_connector(request).await?.streams)
     }
 
-    /// Creates or updates a connector, and returns its settings.
-    async fn store(&self, part: &Part) -> Result<Value, Error> {
+    /// Creates or updates a connector.
+    async fn store(&self, part: &Part) -> Result<(), Error> {
         let (tenant, name) = self.names(part);
         let old = self.admin.connector(self.tenant, &name).ok();
         let Some(old) =
@@ -159,9 +163,13 @@ impl Flow<'_> {
                 ..Default::default()
             };
             self.admin.create_connector(self.call(create)).boxed().await?;
-            return Ok(part.config.clone());
+            return Ok(());
         };
-        let config = if self.has_run(&old)? { extended(&old, part)? } else { part.config.clone() };
+        let config = if self.has_run(part)? {
+            extended(&old, part, self.admin.kind(part.kind)?.secret_keys())?
+        } else {
+            part.config.clone()
+        };
         let update = pb::UpdateConnectorRequest {
             tenant,
             connector: name,
@@ -170,7 +178,7 @@ impl Flow<'_> {
             ..Default::default()
         };
         self.admin.update_connector(self.call(update)).boxed().await?;
-        Ok(config)
+        Ok(())
     }
 
     /// Pins the built-in pack or an inferred one. A pinned pack is never replaced.
@@ -182,11 +190,19 @@ impl Flow<'_> {
         } else {
             let (streams, mapped) =
                 (self.streams(part).await?, mapped_streams(self.admin.services(), self.tenant)?);
-            if let Some(stream) = streams.iter().find(|stream| mapped.contains(&stream.name)) {
-                self.done.notices.push(format!(
-                    "a pinned pack already maps stream {}, so none was inferred",
-                    stream.name
-                ));
+            let (known, unknown): (Vec<_>, Vec<_>) = streams
+                .into_iter()
+                .map(|stream| stream.name)
+                .partition(|name| mapped.contains(name));
+            if !known.is_empty() {
+                let why = format!("a pinned pack already maps {}", known.join(", "));
+                if !unknown.is_empty() && !self.has_run(part)? {
+                    return Err(invalid(format!(
+                        "{why}, but not {}; leave out one group, or pin a pack for all",
+                        unknown.join(", ")
+                    )));
+                }
+                self.done.notices.push(format!("{why}, so the rows go to its tables"));
                 return Ok(());
             }
             let infer = pb::InferPackRequest { tenant, connector, ..Default::default() };
@@ -226,7 +242,7 @@ impl Flow<'_> {
             let clear = pb::ClearBrokenRequest { tenant, connector, ..Default::default() };
             self.admin.clear_broken(self.call(clear)).boxed().await?;
         }
-        let default = if self.has_run(&record)? { "" } else { DEFAULT_CRON };
+        let default = if self.has_run(part)? { "" } else { DEFAULT_CRON };
         let cron = self.request.get_ref().cron.clone().unwrap_or_else(|| default.to_owned());
         if !cron.is_empty() {
             let (tenant, connector) = self.names(part);
@@ -253,16 +269,14 @@ impl Flow<'_> {
     }
 }
 
-/// Adds settings and secrets to a connector that has run. Changing a setting could make it read
+/// Replaces the secrets of a connector that has run. Changing a setting could make it read
 /// another source from its old position.
-fn extended(old: &Connector, part: &Part) -> Result<Value, Error> {
+fn extended(old: &Connector, part: &Part, secrets: &[&str]) -> Result<Value, Error> {
     let mut config: serde_json::Map<String, Value> =
         serde_json::from_str(&old.config_json).unwrap_or_default();
     for (key, value) in part.config.as_object().into_iter().flatten() {
         let stored = config.insert(key.clone(), value.clone());
-        if stored.map_or(["role_arn", "access_key_id"].contains(&key.as_str()), |stored| {
-            stored != *value
-        }) {
+        if stored.as_ref() != Some(value) && !secrets.contains(&key.as_str()) {
             let message = format!(
                 "connector {:?} has run with another {key}; choose another name, or edit its \
                  configuration",
