@@ -43,6 +43,7 @@ def fill(node):
     node.cli("webhook", "test", "ops", token=tokens["globex"])
     admin = (node.data / "admin.token").read_text().strip()
     logins(node, admin)
+    grants(node, admin)
     lifecycle(node, tokens, admin)
     node.cli("backup", "create", token=admin)
     deletions(node, tokens["globex"], admin)
@@ -183,6 +184,15 @@ def logins(node, admin):
     with mock_provider() as provider:
         node.cli("sso", "set", *provider.flags, "--default-role", "analyst", "--secret-file", str(secret), "--tenant", "initech", token=admin)
         node.cli("login", "--ttl", "1h")
+
+
+def grants(node, admin):
+    """Stores a viewer with a group, grants and a row policy."""
+    node.cli("user", "create", "--tenant", "acme", "--email", "viewer@acme.example", "--role", "viewer", token=admin)
+    rules = """CREATE GROUP sales WITH USER "viewer@acme.example"; GRANT USAGE ON SCHEMA silver TO sales;
+        GRANT SELECT ON partner_central_opportunity TO sales; ALTER TABLE partner_central_opportunity ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY won ON partner_central_opportunity TO sales USING (outcome = 'won')"""
+    node.cli("sql", "--tenant", "acme", rules, token=admin)
 
 
 def deletions(node, token, admin):

@@ -17,7 +17,10 @@ _running = contextlib.ExitStack()
 
 @functools.cache
 def _site(directory: pathlib.Path) -> Site:
-    node = Node(tempfile.mkdtemp(dir=directory), settings=["ingest.silver_commit_interval=200ms"])
+    node = Node(
+        tempfile.mkdtemp(dir=directory),
+        settings=["ingest.silver_commit_interval=200ms", "webhooks.allow_private=true"],
+    )
     node.start()
     _running.callback(node.kill)
     _running.callback(_site.cache_clear)

@@ -165,14 +165,18 @@ fn funnel(result: ResultSet) -> Card {
                 dollars(cents)
             ),
             class: if stage == "launched" { "gain" } else { "series-1" }.to_owned(),
-            href: url(
-                "/explain",
-                &[
-                    ("table", "metrics.pipeline"),
-                    ("column", "stages_entered"),
-                    ("key", key.as_str()),
-                ],
-            ),
+            href: if result.passport.is_restricted {
+                String::new()
+            } else {
+                url(
+                    "/explain",
+                    &[
+                        ("table", "metrics.pipeline"),
+                        ("column", "stages_entered"),
+                        ("key", key.as_str()),
+                    ],
+                )
+            },
         });
     }
     let mut note = "Opportunities that have entered each stage.".to_owned();

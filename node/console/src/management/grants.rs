@@ -85,7 +85,9 @@ pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {
             if is_wanted && !statements.contains(&usage) {
                 statements.push(usage);
             }
-            match (holds(table, privilege), is_wanted) {
+            // Only the boxes that changed count, so that grants made in the meantime stay.
+            let was_shown = form.all(&format!("had-{privilege}")).contains(&table.table.as_str());
+            match (was_shown, is_wanted) {
                 (false, true) => {
                     statements.push(format!("GRANT {privilege} ON {schema}.{name} TO {to}"))
                 }

@@ -346,12 +346,11 @@ fn kind(command: &Command) -> String {
 /// Name and bytes of everything that is persisted today.
 fn today() -> Vec<(String, Vec<u8>)> {
     let (mut w, mut out) = everything();
-    out.extend(super::compat_samples::of_level_10());
-    out.extend(super::compat_samples::of_level_11());
-    out.extend(super::compat_samples::of_level_12());
-    out.extend(super::compat_samples::of_level_13());
-    out.extend(super::compat_samples::of_level_14());
-    out.extend(super::compat_samples::of_level_15());
+    out.extend(super::compat_samples::of_levels());
+    out.extend(super::identity::samples());
+    out.extend(super::grants::samples());
+    out.extend(super::compat_samples::of_usage());
+    out.push(super::compat_samples::of_rates());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
@@ -429,10 +428,10 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
             Cluster, Nodes, JoinTokens, ShardsRead, QuietRuns, PastRuns, Tenants, TenantSlugs, Users, UserEmails, Tokens, TokenIds, Connectors, ConnectorNames, Secrets, Packs, PackPins,
             Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
             BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
-            ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
+            PastRates, ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
             TenantRules, LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers, AccessDays, AccessPeriods, AccessTallies, Plans,
             ReplacedRuns, ReaderPins, BackupPins, RebuildStages, ArchiveFiles, StaleRecords, ReplacedArchiveFiles,
-            Operations, OpenOperations, OperationRuns, Withdrawals, Dismissals, Renamings, StreamStates,
+            Operations, OpenOperations, OperationRuns, Withdrawals, Dismissals, Renamings, StreamStates, TokenDetails, TokenChildren, Passwords, IdentityProviders, ExternalAccounts, Bookmarks,
             SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
         _ => panic!("{name} is not known"),
     }

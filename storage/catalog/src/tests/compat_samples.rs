@@ -10,16 +10,21 @@ use crate::encode_command;
 use crate::keyspace::*;
 use crate::records::*;
 
-fn space<S: KeySpace>(value: &S::Value) -> (String, Vec<u8>) {
+pub(super) fn space<S: KeySpace>(value: &S::Value) -> (String, Vec<u8>) {
     (format!("space-{}", S::NAME), S::encode(value).unwrap())
 }
 
-fn command(name: &str, command: Command) -> (String, Vec<u8>) {
+pub(super) fn command(name: &str, command: Command) -> (String, Vec<u8>) {
     let envelope = Envelope { id: CommandId(id(1)), ..Envelope::new("node", command) };
     (format!("command-{name}"), encode_command(&envelope).unwrap())
 }
 
-pub(super) fn of_level_10() -> Vec<(String, Vec<u8>)> {
+pub(super) fn of_levels() -> Vec<(String, Vec<u8>)> {
+    [of_level_10(), of_level_11(), of_level_12(), of_level_13(), of_level_14(), of_level_15()]
+        .concat()
+}
+
+fn of_level_10() -> Vec<(String, Vec<u8>)> {
     let closing = Closing {
         tenant: tenant(),
         month: "2026-03".into(),
@@ -54,7 +59,7 @@ pub(super) fn of_level_10() -> Vec<(String, Vec<u8>)> {
     ]
 }
 
-pub(super) fn of_level_11() -> Vec<(String, Vec<u8>)> {
+fn of_level_11() -> Vec<(String, Vec<u8>)> {
     let webhook = Webhook { format: WebhookFormat::OpenLineage, ..a_webhook("lineage") };
     let lineage = vec![
         space::<LineageQueues>(&LineageQueue { first: 1, next: 2 }),
@@ -162,7 +167,7 @@ fn of_erasure() -> Vec<(String, Vec<u8>)> {
     ]
 }
 
-pub(super) fn of_level_12() -> Vec<(String, Vec<u8>)> {
+fn of_level_12() -> Vec<(String, Vec<u8>)> {
     let (table, bucket, epoch, attempt) = (silver(), 0, ShardEpoch(1), id(2));
     let (run, file) = (super::index::ranged_run(3), FileId(id(4)));
     let delta = SilverDelta { index_added: vec![run.clone()], ..SilverDelta::default() };
@@ -201,7 +206,7 @@ pub(super) fn of_level_12() -> Vec<(String, Vec<u8>)> {
     ]
 }
 
-pub(super) fn of_level_13() -> Vec<(String, Vec<u8>)> {
+fn of_level_13() -> Vec<(String, Vec<u8>)> {
     let (run, connector) = (RunId(id(2)), a_connector().id);
     let mut records = RecordSet::default();
     records.insert(ShardId(1), &(2..5).into());
@@ -313,7 +318,7 @@ pub(super) fn of_level_13() -> Vec<(String, Vec<u8>)> {
     ]
 }
 
-pub(super) fn of_level_14() -> Vec<(String, Vec<u8>)> {
+fn of_level_14() -> Vec<(String, Vec<u8>)> {
     let file = ArchiveFile {
         id: FileId(id(1)),
         first: "a".into(),
@@ -369,7 +374,7 @@ pub(super) fn of_level_14() -> Vec<(String, Vec<u8>)> {
     ]
 }
 
-pub(super) fn of_level_15() -> Vec<(String, Vec<u8>)> {
+fn of_level_15() -> Vec<(String, Vec<u8>)> {
     let scram = Some(Box::new(ScramKeys { stored: [1; 32], server: [2; 32] }));
     let Command::InitCluster { token, .. } = init() else { unreachable!() };
     let token = Token { scram, ..token };
@@ -391,4 +396,8 @@ pub(super) fn of_level_15() -> Vec<(String, Vec<u8>)> {
         command("CreateToken-scram", Command::CreateToken { token, hash: [3; 32] }),
         command("PinViews-tables", Command::PinViews(views)),
     ]
+}
+
+pub(super) fn of_rates() -> (String, Vec<u8>) {
+    space::<PastRates>(&vec![("EUR".to_owned(), 1, Some("2".to_owned()))])
 }

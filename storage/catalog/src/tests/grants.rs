@@ -2,13 +2,14 @@
 
 use lakewright_proto::{ErrorCode, UserId};
 
+use super::compat_samples::command;
 use super::world::*;
 use crate::command::{Command, Deletion, GrantCommand};
-use crate::keyspace::TenantRules;
+use crate::keyspace::{KeySpace as _, TenantRules};
 use crate::records::*;
 use crate::Read as _;
 
-pub(super) fn rules() -> AccessRules {
+fn rules() -> AccessRules {
     let (mut rules, sales) = (AccessRules::default(), Grantee::Group("sales".into()));
     let ann = Grantee::User(UserId(id(7)));
     rules.groups.entry("sales".into()).or_default();
@@ -27,13 +28,23 @@ pub(super) fn rules() -> AccessRules {
     rules
 }
 
-pub(super) fn replace() -> Command {
+fn replace() -> Command {
     Command::Grants(tenant(), GrantCommand::Replace { rules: rules(), action: "a".into() })
 }
 
-pub(super) fn provide() -> Command {
+fn provide() -> Command {
     let (user, groups) = (UserId(id(7)), ["sales".into()].into());
     Command::Grants(tenant(), GrantCommand::Provide { user, email: "a@b".into(), groups })
+}
+
+pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
+    let slack = Webhook { format: WebhookFormat::Slack, ..a_webhook("slack") };
+    vec![
+        ("space-access_rules".to_owned(), TenantRules::encode(&rules()).unwrap()),
+        command("Grants-replace", replace()),
+        command("Grants-provide", provide()),
+        command("CreateWebhook-slack", Command::CreateWebhook(slack)),
+    ]
 }
 
 #[test]

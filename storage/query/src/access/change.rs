@@ -207,7 +207,8 @@ impl Editor<'_> {
             } else if OTHER_ROLES.contains(&name.as_str()) {
                 return Err(invalid(format!("grants and policies apply only to viewers, not to the role {name}")));
             } else {
-                let user = self.users.iter().find(|user| user.email == *name);
+                let user = self.users.iter().filter(|user| user.email.eq_ignore_ascii_case(name));
+let user = user.max_by_key(|user| user.email == *name);
                 let user = user.ok_or_else(|| missing("group or user", name))?;
                 if user.roles.iter().any(|role| matches!(role, Role::Analyst | Role::Engineer)) {
                     self.notices.insert(format!("{name} is an analyst or engineer, and reads all data regardless of the rules"));

@@ -136,6 +136,10 @@ impl Guarded {
         scope.version = scope.engine.version()?;
         scope.overlay = Overlay::new(None, scope.overlay.partitions, false);
         (scope.views, scope.definitions, scope.search) = (Default::default(), None, search(None));
+        // The reader's time zone or date style must not move a policy's bounds.
+        let user = scope.session_settings.user.clone();
+        scope.session_settings = Arc::default();
+        Arc::make_mut(&mut scope.session_settings).user = user;
         scope.access.subject = Some((Arc::clone(&self.rows), Arc::clone(&self.rights)));
         let session = scope.session()?;
         let plan = session.logical_plan(&self.statement(schema)).await?;

@@ -136,7 +136,15 @@ impl<'a> Masks<'a> {
         match &field.source {
             FieldSource::Payload => return Ok(self.raw()),
             _ if field.payload && !self.rights.reads_raw() => return Ok(self.raw()),
-            FieldSource::Id | FieldSource::Tenant => {}
+            FieldSource::Tenant => {}
+            // The ID is a hash of the key, so it would confirm a guess.
+            FieldSource::Id => {
+                is_pii |= entity
+                    .key_and()
+                    .iter()
+                    .chain([entity.key()])
+                    .any(|key| reads_pii(&pack, entity, key))
+            }
             FieldSource::Path(path, _) => is_pii |= reads_pii(&pack, entity, path),
             FieldSource::FirstOf(first) => {
                 let used = first

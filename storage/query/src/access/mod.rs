@@ -21,7 +21,7 @@ use lakewright_catalog::records::{
     AccessRules, Grantee, Privilege, RowPolicy, RowSecurity, Securable,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId, UserId};
+use lakewright_proto::{invalid, Error, ErrorCode, Layer, TenantId, UserId};
 
 pub use change::RuleChange;
 pub use derivation::Derivation;
@@ -87,6 +87,10 @@ impl Rights {
     }
 
     fn on_table(&self, schema: &str, name: &str) -> Privileges {
+        // dbt's working copies of a model do not have its policies.
+        if name.contains("__dbt_") {
+            return Privileges::new();
+        }
         self.on(&Securable::Table(schema.to_owned(), name.to_owned()))
     }
 
@@ -200,6 +204,16 @@ impl Scope {
         let view = views.all.get(name).filter(|_| layer == Layer::Gold);
         let (schema, name) = view.map_or((layer.as_str(), name), |view| view.address(name));
         Ok((schema.to_owned(), name.to_owned()))
+    }
+
+    /// Fails if a table would lose its row policies with its name.
+    pub(crate) fn require_renamable(&self, (schema, name): (&str, &str)) -> Result<(), Error> {
+        let rules = self.catalog.view().get::<TenantRules>(&self.tenant)?.unwrap_or_default();
+        let table = format!("{schema}.{name}");
+        match rules.row_security.get(&table).is_some_and(|own| own.is_enabled) {
+            true => Err(invalid(format!("{table} cannot be renamed while it has row security"))),
+            false => Ok(()),
+        }
     }
 
     /// Returns whether a grant covers a table or view.

@@ -160,10 +160,10 @@ def test_the_download_has_the_rows_that_the_page_omits(client: Client) -> None:
     sql = "SELECT n, '=a,\"b' AS t FROM generate_series(1, 20000) AS s(n) ORDER BY n"
     page = run(client, sql)
     assert "First 1,000 rows" in page and len(rows(page)) == 1000
-    for kind, text in [("", "'=a,\"b"), ("exact", '=a,"b')]:
+    for kind, first, text in [("", "\ufeffn", "'=a,\"b"), ("exact", "n", '=a,"b')]:
         found = csv.reader(io.StringIO(ok(client.post("/sql/csv", {"q": sql, "format": kind}))))
-        assert list(found) == [["n", "t"], *([str(n), text] for n in range(1, 20001))]
-    assert ok(client.post("/sql/csv", {"q": "SELECT id FROM sales WHERE id < 0"})) == "id\n"
+        assert list(found) == [[first, "t"], *([str(n), text] for n in range(1, 20001))]
+    assert ok(client.post("/sql/csv", {"q": "SELECT id FROM sales WHERE id < 0"})) == "\ufeffid\n"
     assert client.post("/sql/csv", {"q": "SELECT 1 / (id - id) FROM sales"}).status == 400
 
 
@@ -175,9 +175,18 @@ def test_charts_have_the_exact_values(client: Client) -> None:
     assert path.count("M") == 2
     many = "SELECT n, 'NaN'::float FROM generate_series(1, 50) AS s(n)"
     page = run(client, many, "bar")
-    assert "36 of the 50 values" in page and "NaN%" not in page
+    assert "Other (49)" in page and "NaN%" not in page
     assert not plotted(run(client, days, "none"))
     assert not plotted(run(client, "SELECT NULL::text AS label, amount FROM sales"))
+
+
+def test_a_chart_ranks_all_rows_before_it_combines_the_rest(client: Client) -> None:
+    amount = "CASE n WHEN 1500 THEN -700 ELSE 0.1 END AS v FROM generate_series(1, 1500) AS s(n)"
+    bars = plotted(run(client, f"SELECT 'k' || n, {amount} ORDER BY n", "bar"))
+    assert (len(bars), bars[0], bars[-1]) == (16, "k1500, v: -700.0", "Other (1485), v: 148.5")
+    split = "SELECT DATE '2026-01-01', 's' || n, n FROM generate_series(1, 9) AS s(n)"
+    series = [title.partition(", ")[2] for title in plotted(run(client, split))]
+    assert series == [*(f"s{n}: {n}" for n in range(9, 4, -1)), "Other (4): 10"]
 
 
 def test_lineage_follows_the_requested_steps(client: Client) -> None:

@@ -9,6 +9,10 @@ Tenants:
     Pack versions per tenant: '<"packs", max_count: ?,>'
     Tables per tenant: '<"tables", max_count: ?,>'
     Runs per tenant, excluding archived runs: '<"runs", max_count: ?,>'
+  storage/query/src/access/change.rs:
+    Groups, grants and row policies of a tenant: <MAX_RULES_BYTES|bytes>
+  node/console/src/analysis/download.rs:
+    Excel download: <MAX_SHEET_CELLS> cells and <MAX_SHEET_BYTES|bytes>
   storage/catalog/src/apply/webhooks.rs:
     Webhooks per tenant: <MAX_WEBHOOKS>
   storage/catalog/src/apply/lineage.rs:
@@ -325,7 +329,7 @@ Metric definitions:
     Metrics per pack: <MAX_METRICS>
     Joins per model: <MAX_JOINS>
     Values in a dimension's order: <MAX_ORDERED_VALUES>
-  storage/metrics/src/style.rs:
+  proto/src/format.rs:
     Format: <MAX_FORMAT_BYTES|bytes>
   storage/metrics/src/parse/sql.rs:
     Expression or condition: <MAX_EXPRESSION_BYTES|bytes>

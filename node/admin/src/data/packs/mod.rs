@@ -25,7 +25,7 @@ use lakewright_server::auth::{Action, Principal};
 use lakewright_storage::pack::{Pack, PackFault, PackFaults, KEY_REPAIRS, RATES, SETTINGS};
 use tonic::Request;
 
-use crate::access::{not_found, principal};
+use crate::access::not_found;
 use crate::convert;
 use crate::pages::page;
 use crate::service::AdminService;
@@ -195,7 +195,8 @@ impl AdminService {
         &self,
         request: Request<pb::ListPacksRequest>,
     ) -> Result<pb::ListPacksResponse, Error> {
-        let principal = principal(&request)?;
+        let principal =
+            self.caller(&request, &request.get_ref().tenant, Action::ReadPacks)?.principal;
         let r = request.into_inner();
         let mut packs = if principal.is_system_admin && r.tenant.is_empty() {
             self.services()

@@ -46,6 +46,11 @@ impl Query {
         Ok(Self { schema: Arc::new(info.try_decode_schema()?), passport, batches })
     }
 
+    fn read_by(mut self, cx: &Context) -> Self {
+        self.passport.is_restricted = !cx.can("QueryData");
+        self
+    }
+
     /// Reads at most `limit` rows.
     pub async fn fetch(self, limit: usize) -> Result<ResultSet> {
         let Self { schema, passport, mut batches } = self;
@@ -75,6 +80,12 @@ pub(crate) struct ResultSet {
 }
 
 impl ResultSet {
+    /// Keeps the rows that fit on a page.
+    pub fn shorten(&mut self) {
+        self.is_truncated |= self.rows.len() > MAX_ROWS;
+        self.rows.truncate(MAX_ROWS);
+    }
+
     /// Returns a row's value in the named column, or `None` if it is null or absent.
     pub fn get<'a>(&self, row: &'a [Option<String>], column: &str) -> Option<&'a str> {
         row.get(self.schema.index_of(column).ok()?)?.as_deref()
@@ -83,15 +94,14 @@ impl ResultSet {
 
 /// Runs one query in a new session.
 pub(super) async fn select(cx: &Context, sql: &str, limit: usize) -> Result<ResultSet> {
-    Query::plan(cx.flight()?, sql).await?.fetch(limit).await
+    Query::plan(cx.flight()?, sql).await?.read_by(cx).fetch(limit).await
 }
 
-/// Separates the error of a statement, which a page shows in place, from a lost login or right.
+/// Separates the error of a statement, which a page shows in place, from a lost login.
 pub(super) fn in_place<T>(result: Result<T>) -> Result<(Option<T>, String)> {
-    use tonic::Code::{PermissionDenied, Unauthenticated};
     match result {
         Ok(value) => Ok((Some(value), String::new())),
-        Err(e) if matches!(e.code, PermissionDenied | Unauthenticated) => Err(e),
+        Err(e) if e.code == tonic::Code::Unauthenticated => Err(e),
         Err(e) => Ok((None, e.message)),
     }
 }

@@ -12,7 +12,10 @@ use crate::web::{fmt, Error, Markup, Result};
 pub(crate) struct Passport {
     pub snapshot: u64,
     pub tables: Vec<Entry>,
-    notices: Vec<String>,
+    /// Whether the reader is a viewer, who cannot trace values.
+    #[serde(skip)]
+    pub is_restricted: bool,
+    pub notices: Vec<String>,
 }
 
 #[derive(Clone, Default, Deserialize)]
@@ -36,11 +39,12 @@ impl Passport {
         serde_json::from_slice(json).map_err(|e| Error::internal(format!("invalid passport: {e}")))
     }
 
-    /// Returns whether the query read a table whose rows derive from source records.
+    /// Returns whether the query read a table whose rows the reader can trace to records.
     pub fn has_sources(&self) -> bool {
-        self.tables
-            .iter()
-            .any(|t| !matches!(t.schema.as_str(), "bronze" | "system") || t.table == "dead_letters")
+        !self.is_restricted
+            && self.tables.iter().any(|t| {
+                !matches!(t.schema.as_str(), "bronze" | "system") || t.table == "dead_letters"
+            })
     }
 
     /// Returns the tables and the inputs of the marts among them, each once.

@@ -1,7 +1,7 @@
 //! The statements of the editor's text, which run in one session.
 
 use sqlparser::dialect::PostgreSqlDialect;
-use sqlparser::tokenizer::{Location, Token, Tokenizer};
+use sqlparser::tokenizer::{Location, Token, Tokenizer, Whitespace};
 
 use super::Query;
 use crate::web::backend::Flight;
@@ -15,6 +15,10 @@ struct Statement {
     text: String,
     /// The first two words, in lower case.
     words: Vec<String>,
+    /// The first position of the cursor that selects it.
+    start: Option<Location>,
+    /// The length of the space and comments that the text begins with.
+    blank_bytes: usize,
 }
 
 impl Statement {
@@ -38,9 +42,36 @@ impl Script {
         Ok(Self { before, last })
     }
 
+    /// Returns the text of the statement at the cursor, after the settings that precede it.
+    pub fn text_at(sql: &str, line: u64, column: u64) -> String {
+        let mut before = split(sql);
+        let cursor = Some(Location::new(line, column));
+        before.truncate(before.partition_point(|s| s.start <= cursor).max(1));
+        before
+            .pop()
+            .map(|last| Self { before, last }.repeatable().trim().to_owned())
+            .unwrap_or_default()
+    }
+
+    /// Returns a copy that cannot change anything, for a script that another user wrote.
+    pub fn read_only(&self) -> Result<Self> {
+        let is_query = self.last.words.first().is_some_and(|word| {
+            matches!(word.as_str(), "select" | "with" | "table" | "from" | "values")
+        });
+        if !is_query || !self.before.iter().all(Statement::is_setting) {
+            return Err(Error::invalid("only a query, with any settings before it, can be saved"));
+        }
+        // Dialects disagree about comments, so none may precede the word that was checked.
+        let bare = |s: &Statement| Statement {
+            text: s.text[s.blank_bytes..].to_owned(),
+            ..Statement::default()
+        };
+        Ok(Self { before: self.before.iter().map(bare).collect(), last: bare(&self.last) })
+    }
+
     /// Runs all statements but the last, and plans that one.
     pub async fn start(&self, cx: &Context) -> Result<Query> {
-        self.start_in(cx.flight()?).await
+        Ok(self.start_in(cx.flight()?).await?.read_by(cx))
     }
 
     /// Like [`Self::start`], for a result that the access log records as an export.
@@ -89,11 +120,20 @@ impl Script {
 fn split(sql: &str) -> Vec<Statement> {
     let Ok(tokens) = Tokenizer::new(&PostgreSqlDialect {}, sql).tokenize_with_location() else {
         // The engine reports the syntax error.
-        return vec![Statement { text: sql.to_owned(), words: Vec::new() }];
+        return vec![Statement { text: sql.to_owned(), ..Statement::default() }];
     };
     let (mut all, mut current, mut is_blank) = (Vec::new(), Statement::default(), true);
     let (mut chars, mut at) = (sql.chars(), Location::new(1, 1));
+    let mut previous_end = Location::empty();
     for token in tokens {
+        // Indentation and comments belong to the next statement, except on the previous one's line.
+        let Location { line, column } = token.span.start;
+        current.start = current.start.or(match &token.token {
+            Token::Whitespace(Whitespace::Space | Whitespace::Tab | Whitespace::Newline) => None,
+            _ if line > previous_end.line => Some(Location::new(line, 1)),
+            Token::Whitespace(_) => None,
+            _ => Some(Location::new(line, column.max(previous_end.column + 1))),
+        });
         while at < token.span.end {
             let Some(c) = chars.next() else { break };
             current.text.push(c);
@@ -103,9 +143,11 @@ fn split(sql: &str) -> Vec<Statement> {
             };
         }
         match token.token {
+            Token::Whitespace(_) if is_blank => current.blank_bytes = current.text.len(),
             Token::Whitespace(_) => {}
             Token::SemiColon => {
                 current.text.pop();
+                previous_end = at;
                 all.extend((!is_blank).then_some(current));
                 (current, is_blank) = (Statement::default(), true);
             }

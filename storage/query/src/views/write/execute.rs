@@ -354,6 +354,8 @@ impl Execution<'_> {
         self.views.all.remove(&old);
         if name.ends_with(BACKUP) {
             self.draft.backups.insert(old, key.clone());
+        } else {
+            self.reader.scope.require_renamable(view.address(&old))?;
         }
         self.put(
             key,

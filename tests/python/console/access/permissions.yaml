@@ -1,0 +1,84 @@
+# The permissions that each admin call and console page requires. `user` is any signed-in user.
+# A call can require more for some arguments.
+calls:
+  public: BeginSingleSignOn SignIn
+  ListTables: ListMarts ListMetrics GetMetric ListTables DescribeTable
+  MaintainTables: VerifyTable VerifyTableFromBronze CompactTable RebuildTable PlanSubjectErasure
+    StartSubjectErasure LiftSubjectErasure PublishLanceDatasets PublishTables
+  MaintainTables ManagePacks: RepairTable UndoOperation
+  ManageAccess: ChangeAccess ListAccessRules
+  ManageBackups: CreateBackup ListBackups ExportBackup VerifyBackup ReleaseBackup
+  ManageConnectors: CreateConnector UpdateConnector TestConnector DiscoverConnector PlanConnector
+    SetSchedule ClearSchedule ResetConnector DeleteConnector InferPack DeleteSink UploadFile
+    ConnectSource
+  ManageConnectors QueryData: CreateSink
+  ManageConnectors RunConnectors: LoadFiles
+  ManageNodes: CheckClock CreateJoinToken SetMemberState ResealSecrets
+  ManageOwnTokens: CreateToken ListTokens RevokeToken
+  ManagePacks: LoadPack PinPack PlanPack DiffPack GetPackDrift AlterTable
+  ManageRetention: UpdateLifecyclePolicy TierFiles CreateHold ListHolds ReleaseHold ExpireData
+  ManageTenants: CreateTenant UpdateTenant SuspendTenant SetPlan ListPlans DeletePlan
+  ManageUsers: CreateUser UpdateUser InviteUser SetIdentityProvider DeleteIdentityProvider Delete
+  ManageWebhooks: CreateWebhook DeleteWebhook TestWebhook
+  QueryData: Explain ExplainQuery ExplainMetricChange CompareMetric CloseMonth ListClosings
+    ReopenMonth
+  ReadAlerts: ListAlerts ListOpenAlerts ListWebhooks
+  ReadAudit: ListAudit
+  ReadConnectors: GetConnector ListConnectors ListSchedules ListSinks DescribeSources
+  ReadLineage: WalkLineage
+  ReadNode: GetNode GetCluster
+  ReadPacks: ListModels ListPacks GetPack ConfigurePack
+  ReadQuality: ListQualityScores ListQualityResults
+  ReadRawData: ListDeadLetters GroupDeadLetters GetDeadLetter
+  ReadRuns: GetRun ListRuns FollowRun ListOperations
+  ReadTables: GetSubjectErasure ListSubjectErasures GetErasureCertificate ListLanceDatasets
+  ReadTenant: GetCaller GetTenant ListTenants GetTenantStorage GetLifecyclePolicy GetStorageCost
+    ListQueries CancelQuery GetTenantUsage GetUserAccess
+  ReadUsers: GetUser ListUsers GetIdentityProvider
+  ReplayDeadLetters: ReplayDeadLetters DismissDeadLetters
+  RunConnectors: VerifyConnector PauseConnector ResumeConnector ClearBroken StartRun CancelRun
+    RebuildMart
+  RunQueries: SaveBookmark GetBookmark ListBookmarks DeleteBookmark
+
+# Encoded requests, for the calls whose permission an empty one does not determine.
+requests:
+  Delete: 1a0178  # user: "x"
+  LoadFiles: 0a00  # options: {}
+
+# A POST sends the parameters as its form too.
+pages:
+  public: [GET /login, POST /login, POST /login/sso, "GET /login/sso/{tenant}", "GET /assets/{name}"]
+  user: [GET /, GET /find, GET /help, POST /logout, POST /theme]
+  ListTables: [GET /tables, "GET /tables/{name}", GET /metrics]
+  ManageAccess: ["GET /users/{id}/access", "POST /users/{id}/access"]
+  ManageBackups: [GET /cluster/backups, POST /cluster/backups]
+  ManageConnectors: [GET /new-connector, "POST /new-connector?kind=files"]
+  ManageConnectors ManagePacks: [GET /load, POST /load, "GET /load/{id}", "POST /load/{id}",
+    POST /dead-letters/record, POST /sample-data/remove]
+  ManageNodes: ["POST /cluster/nodes/{id}?state=active"]
+  ManageOwnTokens: [GET /tokens, POST /tokens, "POST /tokens/{id}/revoke"]
+  ManagePacks: [POST /packs, "POST /packs/{hash}", "POST /packs/{hash}/pin", GET /drift,
+    "POST /tables/{name}/changes?do=undo"]
+  ManageTenants: [POST /tenants, "POST /tenants/{slug}"]
+  ManageUsers: ["POST /users?role=viewer", "POST /users/{id}?role=viewer", "POST /users/{id}/invite",
+    "POST /users/{id}/delete", "POST /invite?role=viewer"]
+  ManageWebhooks: [POST /alerts/destinations]
+  QueryData: [GET /compare, "GET /explain?table=silver.t&key=1", "POST /explain?q=SELECT+1", GET /close,
+    POST /close, GET /close/restated]
+  ReadAlerts: [GET /alerts, GET /alerts/destinations]
+  ReadAudit: [GET /audit]
+  ReadConnectors: [GET /connectors, "GET /connectors/{name}"]
+  ReadLineage: ["GET /lineage?table=silver.t"]
+  ReadNode: [GET /cluster]
+  ReadPacks: [GET /packs, "GET /packs/{hash}"]
+  ReadRawData: [GET /dead-letters, GET /dead-letters/records, GET /dead-letters/record]
+  ReadRuns: [GET /runs, "GET /runs/{id}", "GET /new-connector/progress?connector=c",
+    "GET /tables/{name}/changes"]
+  ReadTenant: [GET /tenants, POST /select-tenant]
+  ReadUsers: [GET /users, "GET /users/{id}", GET /invite]
+  ReplayDeadLetters: [POST /dead-letters/replay, POST /dead-letters/dismiss]
+  RunConnectors: ["POST /tables/{name}/rebuild", "POST /connectors/{name}?do=pause",
+    "POST /runs/{id}/cancel", "POST /retry?mart=m"]
+  RunQueries: [GET /sql, POST /sql, "POST /sql/csv?q=SELECT+1", GET /sql/schema, GET /search,
+    GET /saved, POST /saved, "GET /saved/{id}", "GET /saved/{id}/result", "POST /saved/{id}/delete",
+    GET /close/payout, GET /close/statement]
