@@ -58,6 +58,7 @@ const MAX_VERIFICATIONS: usize = 2;
 
 /// The calls that return values of records, which the access log records as queries.
 const DATA_CALLS: &[&str] = &[
+    "alter_table",
     "close_month",
     "compare_metric",
     "diff_pack",
@@ -72,6 +73,7 @@ const DATA_CALLS: &[&str] = &[
     "list_dead_letters",
     "list_quality_results",
     "plan_subject_erasure",
+    "undo_operation",
     "verify_connector",
     "verify_table_from_bronze",
 ];
@@ -228,7 +230,7 @@ impl AdminService {
         mut result: Result<T, Error>,
     ) -> Result<Response<T>, Status> {
         if let Some((by, client)) = by {
-            let is_export = call == "export_backup";
+            let is_export = matches!(call, "export_backup" | "create_sink");
             if is_export || DATA_CALLS.contains(&call) {
                 let actor = by.actor(Client { is_export, ..*client });
                 self.engine.activity().call(&actor, call, None, result.as_ref().err());

@@ -29,6 +29,7 @@ pub(super) async fn submit(cx: Context, form: Form) -> Result<Response> {
         };
         cx.admin().clear_broken(request).await?;
     }
+    let mut refusal = None;
     for run in &failed {
         // A full run has already reset its position, and continues from where it failed.
         let scope =
@@ -41,7 +42,10 @@ pub(super) async fn submit(cx: Context, form: Form) -> Result<Response> {
             scope: scope.into(),
             ..Default::default()
         };
-        cx.admin().start_run(request).await?;
+        refusal = refusal.or(cx.admin().start_run(request).await.err());
+    }
+    if let Some(refusal) = refusal {
+        return Err(refusal.into());
     }
     let notice = match failed.len() {
         0 => format!("No stream of {} needs a retry.", connector.name),

@@ -197,7 +197,7 @@ metrics! {
     QUERIES_RUNNING = "lakewright_queries_running" Gauge;
     /// Maximum concurrent queries per tenant on this node (`flight.max_queries`).
     QUERIES_LIMIT = "lakewright_queries_limit" Gauge;
-    /// Entries of the access log that went to the node's log because they could not be stored.
+    /// Entries of the access log that were not stored, because of a limit or a full disk.
     ACCESS_LOG_DROPPED = "lakewright_access_log_dropped_total" Counter;
     /// Queries refused because of `flight.max_queries` or the tenant's plan. Labels: tenant.
     QUERIES_REFUSED = "lakewright_queries_refused_total" Counter;

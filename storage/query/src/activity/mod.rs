@@ -35,6 +35,8 @@ use spool::Spool;
 
 /// How long the further calls of a client that sends its token with each belong to one login.
 const LOGIN_LASTS: Duration = Duration::from_secs(3_600);
+/// Refused logins without a known token, per tenant and minute. Anyone can cause them.
+const MAX_ANONYMOUS: u32 = 600;
 const MAX_LOGINS: u64 = 16_384;
 
 /// How a request reached the node.
@@ -74,6 +76,8 @@ pub struct Activity {
     running: Mutex<running::Running>,
     peers: OnceLock<Box<dyn Peers>>,
     logins: moka::sync::Cache<Client, ()>,
+    /// The current minute, and its refused logins without a known token.
+    anonymous: Mutex<(i64, HashMap<TenantId, u32>)>,
     limits: ReadCache<TenantId, PlanLimits>,
 }
 
@@ -91,6 +95,7 @@ impl Activity {
                 .max_capacity(MAX_LOGINS)
                 .time_to_live(LOGIN_LASTS)
                 .build(),
+            anonymous: Mutex::default(),
             limits: ReadCache::default(),
         }
     }
@@ -113,8 +118,22 @@ impl Activity {
         let mut entry = Entry::new(self.node, actor, "login", method.to_owned());
         if let Some(refusal) = refusal {
             entry.refuse(refusal);
+            if actor.client.token.is_none() && !self.admits_anonymous(actor.tenant) {
+                metrics::counter!("lakewright_access_log_dropped_total").increment(1);
+                return;
+            }
         }
         self.record(actor.tenant, entry);
+    }
+
+    fn admits_anonymous(&self, tenant: TenantId) -> bool {
+        let (mut seen, minute) = (self.anonymous.lock(), cluster_us() / 60_000_000);
+        if seen.0 != minute {
+            *seen = (minute, HashMap::new());
+        }
+        let count = seen.1.entry(tenant).or_default();
+        *count += 1;
+        *count <= MAX_ANONYMOUS
     }
 
     /// Records a call as a login, unless its token was recently used from the same host.

@@ -125,25 +125,33 @@ pub(super) fn recover(root: &Path) -> io::Result<HashMap<TenantId, Arc<Spool>>> 
     let mut all: HashMap<TenantId, Arc<Spool>> = HashMap::new();
     for dir in fs::read_dir(root)? {
         let Some((tenant, mut period)) = parse(&dir?.path()) else { continue };
-        for file in fs::read_dir(&period.dir)? {
-            let file = file?.path();
-            let Some(number) = file.file_stem().and_then(|stem| stem.to_str()?.parse::<u32>().ok())
-            else {
-                continue;
-            };
-            if file == period.file(number) {
-                let bytes = fs::metadata(&file)?.len();
-                read(&file, bytes)?.iter().for_each(|entry| entry.count(&mut period.counts));
-                period.parts.insert(number, Part { bytes, uploaded: 0, is_recovered: true });
-            } else if !period.file(number).exists() {
-                for (kind, count) in serde_json::from_slice::<AccessCounts>(&fs::read(&file)?)? {
-                    period.counts.entry(kind).or_default().add_all(&count);
-                }
-            }
+        if let Err(error) = recover_parts(&mut period) {
+            tracing::error!(dir = ?period.dir, %error, "cannot read a part of the access log's spool");
+            continue;
         }
         all.entry(tenant).or_default().periods.lock().push(period);
     }
     Ok(all)
+}
+
+fn recover_parts(period: &mut Period) -> io::Result<()> {
+    for file in fs::read_dir(&period.dir)? {
+        let file = file?.path();
+        let Some(number) = file.file_stem().and_then(|stem| stem.to_str()?.parse::<u32>().ok())
+        else {
+            continue;
+        };
+        if file == period.file(number) {
+            let bytes = fs::metadata(&file)?.len();
+            read(&file, bytes)?.iter().for_each(|entry| entry.count(&mut period.counts));
+            period.parts.insert(number, Part { bytes, uploaded: 0, is_recovered: true });
+        } else if !period.file(number).exists() {
+            for (kind, count) in serde_json::from_slice::<AccessCounts>(&fs::read(&file)?)? {
+                period.counts.entry(kind).or_default().add_all(&count);
+            }
+        }
+    }
+    Ok(())
 }
 
 fn parse(dir: &Path) -> Option<(TenantId, Period)> {

@@ -46,6 +46,8 @@ Retention:
     Access log entries: At least <KEEP_DAYS> days
   storage/query/src/activity/spool.rs:
     Access log entries that wait for the lake, per tenant and node: <MAX_SPOOL_BYTES|bytes>
+  storage/query/src/activity/mod.rs:
+    Recorded logins with unknown credentials, per tenant and node: <MAX_ANONYMOUS> per minute
   storage/query/src/activity/redact.rs:
     Text of a statement in the access log: <MAX_TEXT_BYTES|bytes>
   storage/catalog/src/apply/audit.rs:
