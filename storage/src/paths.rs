@@ -23,6 +23,8 @@ pub const CLUSTER_MARKER: &str = "_lakewright/cluster.json";
 pub const BACKUP_ROOT: &str = "_lakewright/backups";
 /// The prefix of the objects that describe nodes.
 pub const NODES_ROOT: &str = "_lakewright/nodes";
+/// The addresses of the live nodes, one per line.
+pub const NODE_ADDRESSES: &str = "_lakewright/nodes/addresses";
 /// Root of manifests, which list the older files of tables.
 pub const MANIFEST_ROOT: &str = "_lakewright/manifests";
 
@@ -50,11 +52,6 @@ const SCRATCH_ROOT: &str = "_lakewright/scratch";
 /// Returns the key at which a node records its Raft commitments outside its own disk.
 pub fn node_witness(node: NodeId) -> String {
     format!("{NODES_ROOT}/{node}.json")
-}
-
-/// Returns the key of the address at which new nodes can join through `node`.
-pub fn node_address(node: NodeId) -> String {
-    format!("{NODES_ROOT}/{node}.address")
 }
 
 /// Returns a node's scratch prefix. Its contents are valid only for the process that wrote them.

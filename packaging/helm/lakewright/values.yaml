@@ -25,7 +25,9 @@ terminationGracePeriodSeconds: 45
 tls:
   # A Secret with tls.crt and tls.key.
   secretName: ""
-  # Accept unencrypted connections on listeners that have no certificate.
+  # Accept unencrypted connections on listeners that have no certificate. To keep encryption between
+  # nodes, also set settings.cluster.auto_tls to true. After switching that encryption on or off,
+  # delete all pods together.
   insecure: false
 
 cluster:
@@ -55,6 +57,7 @@ ingress:
 networkPolicy:
   # Admit only the nodes to port 7404, and only the peers below to the other ports.
   enabled: false
+  # Add your Ingress controller or load balancer.
   clients: [{podSelector: {}}]
   metrics: [{podSelector: {}}]
 

@@ -81,6 +81,7 @@ def test_a_node_that_found_no_member_can_restore_the_cluster(launch: Launch) -> 
     lost = launch()
     assert lost.is_up(), lost.tail()
     lost.cli("tenant", "create", "acme")
+    wait_until("its address is listed", (lost.lake / "_lakewright/nodes/addresses").exists)
     lost.kill()
     node = launch()
     wait_until("it tries to join", lambda: "no cluster member is reachable" in node.logged(), 60)

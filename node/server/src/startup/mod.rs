@@ -120,10 +120,9 @@ pub async fn start(
         .map_err(|e| startup_error("starting the actors", e))?;
     loops::start(&config, &services)?;
     if config.has_join_secret() {
-        wait_for(&raft, "its store", || automatic::publish_address(&services, &address)).await?;
         let (members, after) = (links.members.clone(), config.cluster.remove_dead_after);
-        loops::spawn_loop(&services, "remove_dead", move |services| {
-            automatic::remove_dead(services, members.clone(), after)
+        loops::spawn_loop(&services, "members", move |services| {
+            automatic::maintain(services, members.clone(), after)
         });
     }
     let watched = (Arc::clone(&services), links.clone());

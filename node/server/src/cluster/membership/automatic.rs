@@ -24,8 +24,6 @@ use crate::tls::peers::ca;
 
 /// The node that creates the cluster.
 const FIRST: u64 = 1;
-/// Maximum number of addresses that a new node tries.
-const MAX_ADDRESSES: usize = 64;
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const LOG_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -77,33 +75,25 @@ async fn claim(store: &Store, id: u64, instance: &str) -> Result<bool, Error> {
 }
 
 async fn claim_next(store: &Store, instance: &str) -> Result<u64, Error> {
-    let mut id = listed(store, ".json").await?.first().copied().unwrap_or(FIRST) + 1;
+    let objects: Vec<_> = store.list(paths::NODES_ROOT).try_collect().await?;
+    let mut id = 1 + objects
+        .iter()
+        .filter_map(|object| object.location.filename()?.strip_suffix(".json")?.parse().ok())
+        .fold(FIRST, u64::max);
     while !claim(store, id, instance).await? {
         id += 1;
     }
     Ok(id)
 }
 
-/// Returns the IDs of the nodes that have an object with this suffix, highest first.
-async fn listed(store: &Store, suffix: &str) -> Result<Vec<u64>, Error> {
-    let objects: Vec<_> = store.list(paths::NODES_ROOT).try_collect().await?;
-    let names = objects.iter().filter_map(|object| object.location.filename());
-    let mut ids: Vec<u64> = names.filter_map(|n| n.strip_suffix(suffix)?.parse().ok()).collect();
-    ids.sort_unstable_by(|a, b| b.cmp(a));
-    Ok(ids)
-}
-
 async fn wait_for_members(store: &Store, own: &str) -> Result<Vec<String>, Error> {
     let seldom = LogThrottle::new(LOG_INTERVAL);
     loop {
-        let mut found = Vec::new();
-        for id in listed(store, ".address").await?.into_iter().take(MAX_ADDRESSES) {
-            match store.get(&paths::node_address(NodeId(id))).await {
-                Ok(address) => found.push(String::from_utf8_lossy(&address).into_owned()),
-                Err(e) if e.code() == ErrorCode::NotFound => {}
-                Err(e) => return Err(e.into()),
-            }
-        }
+        let mut found: Vec<String> = match store.get(paths::NODE_ADDRESSES).await {
+            Ok(text) => String::from_utf8_lossy(&text).lines().map(str::to_owned).collect(),
+            Err(e) if e.code() == ErrorCode::NotFound => Vec::new(),
+            Err(e) => return Err(e.into()),
+        };
         // A replacement can have its predecessor's address.
         found.retain(|address| address != own);
         if !found.is_empty() {
@@ -117,22 +107,15 @@ async fn wait_for_members(store: &Store, own: &str) -> Result<Vec<String>, Error
                     store.location(&paths::node_witness(NodeId(FIRST)))
                 ),
             };
-            tracing::warn!("waiting for a member that has cluster.join_secret; {remedy}");
+            tracing::warn!("waiting for a leader that has cluster.join_secret; {remedy}");
         }
         tokio::time::sleep(CHECK_INTERVAL).await;
     }
 }
 
-/// Lists this member's address in the lake.
-///
-/// # Errors
-/// Fails on a lake error.
-pub async fn publish_address(services: &Services, address: &str) -> Result<(), Error> {
-    Ok(services.store.put(&paths::node_address(services.node), address.to_owned().into()).await?)
-}
-
-/// Removes dead nodes that were replaced, or that this leader has seen dead for a nonzero `after`.
-pub async fn remove_dead(services: Arc<Services>, members: Members, after: Duration) {
+/// While this node leads, keeps the addresses in the lake current and removes dead nodes.
+pub async fn maintain(services: Arc<Services>, members: Members, after: Duration) {
+    let (mut published, seldom) = (String::new(), LogThrottle::new(LOG_INTERVAL));
     let mut dead_since = HashMap::new();
     loop {
         tokio::select! {
@@ -141,12 +124,31 @@ pub async fn remove_dead(services: Arc<Services>, members: Members, after: Durat
         }
         if !members.leads() {
             dead_since.clear();
-        } else if let Err(e) = remove_due(&services, &members, after, &mut dead_since).await {
-            tracing::warn!(error = %e, "failed to remove a dead node");
+            published.clear();
+            continue;
+        }
+        let removed = remove_due(&services, &members, after, &mut dead_since).await;
+        match publish(&services, &mut published).await.and(removed) {
+            Err(e) if seldom.is_due("") => {
+                tracing::warn!(error = %e, "failed to update the members")
+            }
+            _ => {}
         }
     }
 }
 
+async fn publish(services: &Services, published: &mut String) -> Result<(), Error> {
+    let mut nodes = services.catalog.view().members()?;
+    nodes.retain(|node| node.state != NodeState::Dead);
+    let text: String = nodes.into_iter().map(|node| node.cluster_address + "\n").collect();
+    if text != *published {
+        services.store.put(paths::NODE_ADDRESSES, text.clone().into()).await?;
+        *published = text;
+    }
+    Ok(())
+}
+
+/// Removes dead nodes that were replaced, or that this leader has seen dead for a nonzero `after`.
 async fn remove_due(
     services: &Services,
     members: &Members,
@@ -169,7 +171,6 @@ async fn remove_due(
             tracing::warn!(node = node.id.0, is_replaced, "removing a dead node");
             let command = Command::SetNodeState { node: node.id, state: NodeState::Left };
             services.catalog.propose("leader", command).await?;
-            services.store.delete(&paths::node_address(node.id)).await?;
         }
     }
     Ok(())
