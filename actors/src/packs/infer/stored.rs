@@ -253,6 +253,20 @@ impl Stored {
         self.key_paths().map(find).collect::<Option<_>>().unwrap_or_default()
     }
 
+    /// Returns the columns of `key` that may be empty, because their path falls back to another.
+    pub fn optional_in(&self, table: &Table, key: &[usize]) -> Vec<usize> {
+        let optional = |path: &Path| {
+            let mut columns = sources(path).filter_map(|source| {
+                key.iter()
+                    .copied()
+                    .find(|at| fold_name(&table.fields[*at].from) == fold_name(source))
+            });
+            let first = columns.next()?;
+            columns.any(|other| other != first).then_some(first)
+        };
+        self.key_paths().filter_map(optional).collect()
+    }
+
     /// Adds a fallback path for each column that a file with these `names` spells differently.
     /// Returns a notice for each.
     ///

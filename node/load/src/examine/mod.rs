@@ -182,7 +182,10 @@ impl Pass<'_> {
             *key = self.load.candidate(&first)?;
             let entity =
                 self.load.stored.filter(|_| !self.load.replaces).map(|stored| &stored.entity);
-            self.check = KeyCheck::new(key, self.inputs.len()).with_types(&first, entity);
+            let optional = self.load.stored.map(|stored| stored.optional_in(&first, key));
+            self.check = KeyCheck::new(key, self.inputs.len())
+                .with_optional(optional.unwrap_or_default())
+                .with_types(&first, entity);
         }
         let is_beginning = start.is_none_or(|at| inference.records() - at < FirstRows::LAST);
         let mut beginning = beginnings.get_mut(file).filter(|_| is_beginning);

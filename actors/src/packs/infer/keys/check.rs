@@ -69,6 +69,9 @@ pub struct KeyCheck {
     /// The canonical form of each typed key column.
     forms: Vec<Option<KeyForm>>,
     buffer: String,
+    /// The key columns that may be empty.
+    optional: Vec<usize>,
+    /// The number of other key columns.
     parts: usize,
     compares_content: bool,
     pub(super) run_records: usize,
@@ -88,12 +91,20 @@ impl KeyCheck {
         let end = columns.iter().max().map_or(0, |last| last + 1);
         Self {
             in_key: (0..end).map(|at| columns.contains(&at)).collect(),
-            parts: columns.len(),
+            parts: (0..end).filter(|at| columns.contains(at)).count(),
             compares_content: files > 1 && !columns.is_empty(),
             run_records: RUN_RECORDS,
             evidence: Evidence { is_row_number: columns.len() == 1, ..Evidence::default() },
             ..Self::default()
         }
+    }
+
+    /// Also checks the records in which these key columns are empty.
+    #[must_use]
+    pub fn with_optional(mut self, columns: Vec<usize>) -> Self {
+        self.parts -= (0..self.in_key.len()).filter(|at| columns.contains(at)).count();
+        self.optional = columns;
+        self
     }
 
     /// Compares keys by value, as the merge does. `table` describes the first records, and `stored`
@@ -144,7 +155,7 @@ impl KeyCheck {
         self.record.content = self.record.content.wrapping_add(hash);
         if is_key && !text.is_empty() {
             self.record.key = self.record.key.wrapping_add(hash);
-            self.record.parts += 1;
+            self.record.parts += usize::from(!self.optional.contains(&column));
             self.in_file += 1;
             self.evidence.is_row_number =
                 self.evidence.is_row_number && text.parse::<u64>() == Ok(self.in_file);

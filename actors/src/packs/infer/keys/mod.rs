@@ -133,7 +133,10 @@ impl Load<'_> {
     ) -> Result<(Identity, Option<String>), Error> {
         let name = &table.name;
         let merged = (evidence.repeated > 0).then(|| {
-            let (count, key) = (evidence.repeated, list(key.iter().copied()));
+            // Several parts can fall back to one column.
+            let is_first = |at: &usize| key[..*at].iter().all(|f| f.name != key[*at].name);
+            let columns = (0..key.len()).filter(is_first).map(|at| key[at]);
+            let (count, key) = (evidence.repeated, list(columns));
             format!("{count} records repeat the key {key} within a file; the latest is kept")
         });
         let undo = format!("`lakewright load --name {name} --key none`");
