@@ -1,8 +1,21 @@
 # Entities, field mappings and validation rules for AWS Partner Central and AWS Marketplace.
 pack: aws-partner
 
-# The revenue marts include usage if that pack is pinned.
-reads: [aws-usage]
+# The marts include usage, resold agreements and CRM accounts if those packs are pinned.
+reads: [aws-usage, aws-feeds, crm]
+
+# Change these with `lakewright pack set aws-partner NAME=VALUE`.
+settings:
+  # A renewal that starts at most this many days late leaves no gap in MRR.
+  grace_days: 30
+  # Domains, AWS accounts and DUNS numbers that never link customers.
+  ignored_identifiers: [
+    amazon.com, aws.amazon.com, aws.com, example.com, facebook.com, github.com, gmail.com, google.com, hotmail.com, icloud.com,
+    instagram.com, linkedin.com, na.com, none.com, outlook.com, sites.google.com, tbd.com, test.com, twitter.com, unknown.com,
+    x.com, yahoo.com, "123456789", "999999999",
+  ]
+  # Neither does an identifier that is given for more company names than this.
+  max_names_per_identifier: 10
 
 # USD per unit of each currency, by start date. Override per tenant with `lakewright pack load DIR --rates FILE --pin`.
 rates:
@@ -33,9 +46,10 @@ entities:
         type: decimal(38,2)
         first_of:
           - {field: total_contract_value, currency: total_contract_value_currency}
+          - {field: software_value_amount, currency: software_value_currency}
           - {field: aws_monthly_revenue, currency: aws_monthly_revenue_currency, times: contract_months, times_default: 12}
         rates_at: close_date
-        description: "the partner's total contract value or, if absent, the AWS monthly estimate times the contract length (default 12 months)"
+        description: "the partner's total contract value, else its software revenue, else the AWS monthly estimate times the contract length (default 12 months)"
       - {name: close_date, type: date, from: $.LifeCycle.TargetCloseDate, description: "target close date, without a time zone"}
       - {name: partner_solution_id, type: string, from: "$.RelatedEntityIdentifiers.Solutions[0] | $.RelatedEntityIdentifiers.AwsMarketplaceSolutions[0]", description: "Partner Central ID of the first solution or, if absent, its AWS Marketplace ARN"}
       - {name: engagement_status, type: enum, lookup: invitation.status, description: "status of the latest invitation to an associated engagement; null if there is none"}
@@ -137,6 +151,7 @@ entities:
       - {name: aws_visibility, type: enum, lookup: aws.visibility}
       - {name: aws_engagement_score, type: enum, lookup: aws.engagement_score}
       - {name: aws_next_best_actions, type: string, lookup: aws.next_best_actions}
+      - {name: owner_email, type: string, from: "$.OpportunityTeam[BusinessTitle=OpportunityOwner].Email", pii: true, description: "the owner in the partner's team"}
     lookups:
       - name: invitation
         steps:
@@ -465,6 +480,8 @@ entities:
       - {name: instalment_days, type: list<string>, from: "$.termSummary.instalments[*].day", description: "UTC dates of the scheduled payments"}
       - {name: instalment_amounts, type: list<string>, from: "$.termSummary.instalments[*].amount", description: "scheduled payments, in the order of instalment_days"}
       - {name: resource_type, type: string, from: "$.proposalSummary.resources[0].type", description: "product type, such as SaaSProduct or ProfessionalServicesProduct"}
+      - {name: term_price, type: 'decimal(38,2)', from: $.termSummary.termPrice, on_error: round_and_flag, description: "rate card price of the current quantities for the whole term"}
+      - {name: variable_cap, type: 'decimal(38,2)', from: $.termSummary.variableCap, on_error: round_and_flag, description: "the most that the seller may request under a variable payment term"}
     lookups:
       - name: product
         steps:
@@ -540,5 +557,26 @@ entities:
       - {name: agreement_id, type: string, from: $.agreement_id}
       - {name: from_month, type: date, from: $.from_month, description: "first day of the first month to which the override applies"}
       - {name: mrr, type: 'decimal(38,2)', from: $.mrr, description: "MRR in the agreement's currency; null restores the computed MRR"}
+      - {name: account_id, type: string, from: $.account_id, description: "the buyer's AWS account, for an agreement that no source lists"}
+      - {name: currency, type: enum, from: $.currency, description: "the currency of such an agreement; null means USD"}
     rules:
       - {name: mrr_not_negative, type: business, field: mrr, is: ">= 0"}
+
+  # The seller's corrections to the links between customer records.
+  - name: CustomerOverride
+    table: customer_override
+    streams: [customer_override]
+    key: {path: $.source_id, and: [$.source], rekey: true}
+    fields:
+      - name: source
+        type: enum
+        from: $.source
+        map: {aws_account: aws_account, opportunity: opportunity, crm_account: crm_account}
+        only_mapped: true
+        description: "aws_account, opportunity or crm_account"
+      - {name: source_id, type: string, from: $.source_id, description: "the record's ID in its source"}
+      - {name: customer_id, type: string, from: $.customer_id, description: "the customer to which the record belongs"}
+      - {name: customer_name, type: string, from: $.customer_name, pii: true, description: "the name of the record's customer"}
+      - {name: detach, type: bool, from: $.detach, description: "whether the record's automatic links are ignored"}
+    rules:
+      - {name: required_fields, type: schema, required: [source, source_id]}

@@ -13,15 +13,15 @@ marts:
       partner_solution_id: "the opportunity's current first solution"
       close_quarter: "the first day of the quarter of the current close_date"
       opportunities: "number of opportunities currently in the stage"
-      open_opportunities: "number of opportunities in the stage that are neither won nor lost"
+      open_opportunities: "number of opportunities in the stage that are not won, lost or rejected"
       won: "number of launched opportunities"
-      lost: "number of opportunities closed as lost"
+      lost: "number of opportunities closed as lost, except rejected ones"
       pipeline_value_usd: "expected revenue of open opportunities (total_pipeline_value); missing values count as zero"
       without_value: "number of open opportunities without an expected revenue"
       won_value_usd: "expected revenue of won opportunities"
       entered: "number of opportunities ever observed in the stage"
       moved_on: "number of opportunities that moved from this stage directly to a later one other than closed_lost"
-      stage_conversion: "moved_on / entered"
+      stage_conversion: "share of the opportunities that reached this open stage that also reached a later one"
       left_stage: "number of completed visits to the stage"
       left_censored: "number of completed visits of unknown duration, because they began before the first observation"
       avg_days_in_stage: "stage velocity: average days per completed visit with a known start"
@@ -29,7 +29,7 @@ marts:
       avg_days_to_win: "average days from created_at to launch, for opportunities whose change to launched was observed"
 
   - name: stage_visits
-    description: "one row for each current opportunity and each stage that it has visited"
+    description: "one row for each current opportunity and each stage that it has or may have visited"
     sql: marts/stage_visits.sql
     explain: marts/stage_visits.explain.sql
     requires: [partner_central_opportunity]
@@ -40,13 +40,13 @@ marts:
     columns:
       pc_opportunity_id: "opportunity ID"
       key_scope: "the opportunity's catalog or, if it has none, the connector's key scope"
-      lifecycle_stage: "the visited stage"
+      lifecycle_stage: "the stage"
       partner_solution_id: "the opportunity's current first solution"
       close_date: "the opportunity's current target close date"
       opportunities: "1 if this is the current stage, otherwise 0"
-      open_opportunities: "1 if this is the current stage and it is neither won nor lost"
+      open_opportunities: "1 if this is the current stage and the opportunity is not won, lost or rejected"
       won: "1 if this is the current stage and it is launched"
-      lost: "1 if this is the current stage and it is closed_lost"
+      lost: "1 if this is the current stage and the opportunity is lost"
       value_usd: "expected revenue; null except in the current stage"
       moved_on: "1 if any visit ended with a move to a later stage other than closed_lost"
       left_stage: "number of completed visits"
@@ -54,6 +54,13 @@ marts:
       seconds_in_stage: "total duration of completed visits with a known start"
       timed_wins: "number of observed changes to launched with a known creation time"
       seconds_to_win: "total time from creation to those changes"
+      entered: "1 if the opportunity was observed in the stage"
+      reached: "1 if the stage is open and the opportunity was observed in it or a later one"
+      passed: "1 if it was observed in a later stage"
+      lost_unseen: "1 if the opportunity was lost in an unknown stage"
+      aws_origin: "the opportunity's current origin"
+      industry: "the opportunity's current industry"
+      owner: "the opportunity's current owner_email"
 
   - name: compliance_mart
     description: "actions, rule violations and approvals by day"
@@ -65,8 +72,8 @@ marts:
     debounce_seconds: 15
     columns:
       day: "UTC day; null for invitations without a date"
-      area: "audit, quality, review or invitation"
-      kind: "the kind of action, the rule, the reason for rejection or the status"
+      area: "audit, access, quality, review or invitation"
+      kind: "the kind of action or access, the rule, the reason for rejection or the status"
       actions: "number of actions by users, including refused ones"
       refused: "number of actions that were refused"
       violations: "number of times that a record failed a rule"
@@ -77,6 +84,8 @@ marts:
       rejections: "number of rejected reviews and invitations"
       review_seconds: "total time from submission to decision of the timed reviews"
       timed_reviews: "number of review decisions whose submission was observed"
+      accesses: "number of queries, exports or logins, including refused ones"
+      refused_accesses: "number of queries, exports or logins that were refused"
 
   - name: review_changes
     description: "one row for each submission, approval and rejection of an opportunity"
@@ -92,6 +101,102 @@ marts:
       changed_at: "last_modified_at of the version that changed the status"
       review_status: "Submitted, Approved or Rejected"
       review_seconds: "for a decision, whole seconds since its submission; null if that was not observed"
+      changed_on: "UTC day of the change; null for an approval before the first read"
+
+  - name: customer_identifiers
+    description: "the identifiers that link AWS accounts, opportunities and CRM accounts"
+    sql: marts/customers/customer_identifiers.sql
+    grain: [record, identifier]
+    days: latest
+    requires: &customers [subscription, crm_account, customer_override, mrr_override, billing_event, feed_agreement, feed_account]
+    debounce_seconds: 1
+    columns:
+      record: "the record, as SOURCE:ID"
+      identifier: "the record itself, another record, or a domain, DUNS number or overriding name"
+      name: "the record's company name"
+      name_rank: "1 for an override, 2 for a CRM, 3 for the seller feeds and 4 for an opportunity"
+      created_at: "creation time of the record"
+
+  - name: customer_links
+    description: "the customer of each opportunity, CRM account and linked or named AWS account"
+    sql: marts/customers/customer_links.sql
+    explain: marts/customers/customer_links.explain.sql
+    grain: [source, source_id]
+    days: latest
+    requires: *customers
+    debounce_seconds: 1
+    columns:
+      source: "aws_account, opportunity or crm_account"
+      source_id: "the record's ID in its source"
+      source_name: "the record's own company name"
+      customer_id: "matches customer_mart.customer_id"
+      customer_name: "the customer's name, or its ID if it has none"
+
+  - name: customer_mart
+    description: "one row per customer or prospect, with its records in all sources"
+    sql: marts/customers/customer_mart.sql
+    grain: [customer_id]
+    days: latest
+    requires: *customers
+    debounce_seconds: 1
+    columns:
+      customer_id: "the customer's first AWS account or, without one, its oldest CRM account or opportunity as SOURCE:ID"
+      customer_name: "the customer's name, or its ID if it has none"
+      aws_accounts: "its AWS accounts"
+      opportunities: "its Partner Central opportunities"
+      crm_accounts: "its CRM accounts"
+      customer_since: "day on which it accepted its first agreement; null for a prospect"
+
+  - name: customer_suggestions
+    description: "pairs of customers with similar names, which may be one company"
+    sql: marts/customers/customer_suggestions.sql
+    grain: [customer_id, similar_customer_id]
+    days: latest
+    requires: *customers
+    debounce_seconds: 1
+    columns:
+      customer_id: "matches customer_mart.customer_id"
+      customer_name: "the customer's name, or its ID if it has none"
+      similar_customer_id: "the other customer"
+      similar_customer_name: "its name"
+      similarity: "from 0 to 1, ignoring case, punctuation and legal forms"
+
+  - name: contract_versions
+    description: "the first version and the later active versions of each agreement"
+    sql: marts/revenue/contract_versions.sql
+    grain: [agreement_id, last_updated_at]
+    by: agreement_id
+    days: latest
+    requires: &agreements [subscription, mrr_override, billing_event, feed_agreement]
+    debounce_seconds: 1
+    columns:
+      agreement_id: "the agreement"
+      last_updated_at: "update time of the version"
+      is_first: "whether this is the first version that was read"
+      account_id: "the buyer's AWS account"
+      customer_id: "matches customer_mart.customer_id"
+      customer_name: "the customer's name, or its ID if it has none"
+      chain_id: "the first agreement in the chain of renewals and replacements"
+      product_id: "matches marketplace_product.id"
+      product: "the product's title or, if that is unknown, its entity ID"
+      offer_id: "the accepted offer"
+      reseller: "the channel partner that sold the agreement; null for a direct sale"
+      currency: "the agreement's currency"
+      source: "api, resale, or invoice or override for an agreement that only those mention"
+      status: "the current status in the API"
+      is_service: "whether the product is a professional service"
+      accepted_on: "day of acceptance"
+      stop_day: "day on which the agreement ends or was closed"
+      start_at: "start of the agreement"
+      agreed_end: "the version's agreed end"
+      current_end: "the current agreed end"
+      committed: "the version's value, less the cap of any variable payment term"
+      current_committed: "the same amount in the current version"
+      is_variable: "whether the agreement has a variable payment term"
+      term_price: "rate card price of the version's quantities for the whole term"
+      monthly_fee: "recurring monthly price"
+      instalment_days: "dates of the scheduled payments"
+      instalment_amounts: "scheduled payments"
 
   - name: contract_details
     description: "the customer, product and opportunity of each agreement"
@@ -99,11 +204,11 @@ marts:
     grain: [agreement_id]
     by: chain_id
     days: latest
-    requires: [subscription]
+    requires: *agreements
     debounce_seconds: 1
     columns:
       agreement_id: "the agreement"
-      customer_id: "the buyer's AWS account (subscriber_account_id)"
+      customer_id: "matches customer_mart.customer_id"
       chain_id: "the first agreement in the chain of renewals and replacements"
       product_id: "matches marketplace_product.id"
       offer_id: "the accepted offer"
@@ -112,6 +217,15 @@ marts:
       pc_opportunity_id: "the won opportunity to which the chain is attributed"
       partner_solution_id: "the solution of that opportunity"
       aws_origin: "the origin of that opportunity"
+      account_id: "the buyer's AWS account"
+      customer_name: "the customer's name, or its ID if it has none"
+      product: "the product's title or, if that is unknown, its entity ID"
+      reseller: "the channel partner that sold the agreement; null for a direct sale"
+      source: "api, resale, or invoice or override for an agreement that only those mention"
+      status: "the current status in the API"
+      is_service: "whether the product is a professional service"
+      accepted_on: "day of acceptance"
+      stop_day: "day on which the agreement ends or was closed"
 
   - name: contract_spans
     description: "periods of constant MRR: one for the start of each agreement and one for each amendment"
@@ -119,12 +233,12 @@ marts:
     grain: [agreement_id, last_updated_at]
     by: customer_id
     days: latest
-    requires: [subscription]
+    requires: *agreements
     debounce_seconds: 1
     columns:
       agreement_id: "the agreement"
       last_updated_at: "update time of the version that set the MRR"
-      customer_id: "the buyer's AWS account (subscriber_account_id)"
+      customer_id: "matches customer_mart.customer_id"
       chain_id: "the first agreement in the chain of renewals and replacements"
       currency: "the agreement's currency"
       from_day: "first day of the span"
@@ -132,6 +246,78 @@ marts:
       agreed_end: "the version's agreed end"
       booked_local: "new money in the agreement's currency"
       mrr_local: "MRR in the agreement's currency, before overrides; null if the value is unknown"
+      arr_local: "ARR in the agreement's currency, before overrides"
+      yearly_local: "committed value per year, including services and excluding monthly fees"
+      net_local: "booked_local less the instalments of the replaced agreement that are never billed"
+      priced_end: "the end up to which the value is spread"
+      product: "the product's title or, if that is unknown, its entity ID"
+      estimated_until: "day before which MRR is an estimate, because units were added before the first read"
+      entry: "new, renewal, replacement or amendment"
+      booked_on: "day of acceptance or amendment"
+      reversed_local: "in the agreement's last span, the change in its bookings when it stopped"
+      reversed_on: "day of that change"
+
+  - name: contract_renewals
+    description: "the renewal of each agreement that has MRR"
+    sql: marts/revenue/contract_renewals.sql
+    grain: [agreement_id]
+    by: customer_id
+    days: latest
+    requires: *agreements
+    debounce_seconds: 1
+    columns:
+      agreement_id: "the agreement"
+      customer_id: "matches customer_mart.customer_id"
+      stop_day: "first day without its MRR, before any grace period"
+      renewed_on: "day on which its renewal or replacement was accepted"
+      bridged_until: "start of a renewal that was late, but within the grace period"
+
+  - name: contract_invoices
+    description: "invoices and credit memos from the seller feeds and the API, each once"
+    sql: marts/revenue/contract_invoices.sql
+    grain: [agreement_id, invoice_id, day, currency]
+    by: invoice_id
+    days: latest
+    requires: [marketplace_invoice, billing_event]
+    debounce_seconds: 1
+    columns:
+      agreement_id: "the agreement"
+      invoice_id: "the invoice or credit memo"
+      day: "day of issue"
+      currency: "the pricing currency"
+      amount: "amount before tax; negative for a credit"
+
+  - name: usage_coverage
+    description: "the start of the usage feed, before which usage is unknown"
+    sql: marts/revenue/usage_coverage.sql
+    grain: [first_month]
+    days: latest
+    requires: [daily_usage]
+    debounce_seconds: 1
+    columns:
+      first_month: "first day of the first month with usage"
+
+  - name: booking_ledger
+    description: "bookings by day of acceptance, with their reversals"
+    sql: marts/revenue/booking_ledger.sql
+    grain: [agreement_id, booked_on, entry]
+    by: agreement_id
+    days: latest
+    requires: *agreements
+    debounce_seconds: 1
+    columns:
+      agreement_id: "the agreement"
+      booked_on: "day of the entry"
+      entry: "new, renewal, replacement, amendment, reversal or refund"
+      customer_id: "matches customer_mart.customer_id"
+      customer_name: "the customer's name, or its ID if it has none"
+      product: "the product's title or, if that is unknown, its entity ID"
+      reseller: "the channel partner that sold the agreement; null for a direct sale"
+      aws_origin: "the origin of the opportunity to which the agreement is attributed"
+      currency: "the agreement's currency"
+      amount_local: "amount in that currency; null if it is unknown"
+      amount_usd: "amount at the rate of the agreement's day of acceptance; null without a rate"
+      revenue_type: "recurring, services, or no_term if the amount is missing from MRR"
 
   - name: contract_mart
     description: "MRR, bookings, usage and invoices by agreement and month"
@@ -140,19 +326,19 @@ marts:
     grain: [month, agreement_id]
     by: agreement_id
     days: latest
-    requires: [subscription, daily_usage, marketplace_invoice]
+    requires: &revenue [subscription, daily_usage, marketplace_invoice, mrr_override, billing_event, feed_agreement]
     debounce_seconds: 1
     columns:
       month: "first day of the month"
       agreement_id: "the agreement"
-      customer_id: "the buyer's AWS account (subscriber_account_id)"
+      customer_id: "matches customer_mart.customer_id"
       chain_id: "the first agreement in the chain of renewals and replacements"
       product_id: "matches marketplace_product.id"
       offer_id: "the accepted offer"
       currency: "the agreement's currency"
       mrr_local: "MRR on the reporting day in the agreement's currency; null if the value is unknown"
       mrr_usd: "mrr_local in USD; null without a rate"
-      booked_usd: "new money that took effect in the month; null without a value or a rate"
+      booked_usd: "the month's entries in booking_ledger; null without a value or a rate"
       usage_usd: "estimated revenue from usage, to six decimal places"
       agreed_end: "agreed end as of the reporting day"
       pc_opportunity_id: "the won opportunity to which the chain is attributed"
@@ -161,7 +347,33 @@ marts:
       billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none"
       revalued_usd: "mrr_local at the next month's rate; null in the current month or if not in force"
       in_force: "whether the agreement is in force on the reporting day"
-      unpriced: "1 if MRR, usage or an invoice is left out for lack of a value or a rate, otherwise 0"
+      unpriced: "1 if MRR is estimated, or if MRR, usage or an invoice lacks a value, term or rate; otherwise 0"
+      account_id: "the buyer's AWS account"
+      customer_name: "the customer's name, or its ID if it has none"
+      product_name: "the product's title or, if that is unknown, its entity ID"
+      reseller: "the channel partner that sold the agreement; null for a direct sale"
+      contract_arr_usd: "ARR on the reporting day; null without a value or a rate"
+      pending_arr_usd: "ARR of an agreement that is accepted but has not started"
+      backlog_usd: "committed value of the time after the reporting day; null if it is unknown"
+      renewal_date: "first day after the term, unless the agreement has no MRR, has stopped or has an accepted renewal"
+      is_current: "whether the month is the current one"
+      is_paying: "whether the agreement is in force and has MRR or charges"
+      known_usage_usd: "usage_usd, or null before the first month of the usage feed"
+
+  - name: product_revenue_mart
+    description: "the columns of revenue_mart by customer and product"
+    sql: marts/revenue/product_revenue_mart.sql
+    explain: marts/revenue/product_revenue_mart.explain.sql
+    grain: [month, customer_id, product]
+    by: customer_id
+    days: latest
+    requires: *revenue
+    debounce_seconds: 1
+    columns:
+      product: "the product's title or, if that is unknown, its entity ID"
+      products: "number of the customer's rows in the month"
+      was_active: "the previous month's is_active"
+      is_active: "whether the customer pays for the product on the reporting day"
 
   - name: revenue_mart
     description: "MRR, ARR and their monthly movements by customer"
@@ -170,23 +382,28 @@ marts:
     grain: [month, customer_id]
     by: customer_id
     days: latest
-    requires: [subscription, daily_usage, marketplace_invoice]
+    requires: *revenue
     debounce_seconds: 1
     columns:
       month: "first day of the month"
-      customer_id: "the buyer's AWS account (subscriber_account_id)"
+      customer_id: "matches customer_mart.customer_id"
       opening_usd: "the previous month's mrr_usd"
-      new_usd: "MRR of a customer that is active for the first time"
+      new_usd: "the first MRR of a customer"
       expansion_usd: "increase for a customer that stays active"
       reactivation_usd: "MRR of a customer that becomes active again"
       contraction_usd: "decrease for a customer that stays active; negative"
       churn_usd: "loss from a customer that becomes inactive; negative"
       fx_usd: "the previous month's MRR at this month's rates, less opening_usd"
       mrr_usd: "MRR on the reporting day: opening_usd plus the six movements"
-      arr_usd: "12 times mrr_usd"
+      arr_usd: "annual recurring revenue: 12 times MRR before rounding"
       usage_usd: "estimated revenue from usage, which is not part of MRR"
       mrr_year_ago_usd: "mrr_usd twelve months earlier"
       was_active: "the previous month's is_active"
-      is_active: "whether a chain that has had MRR is in force on the reporting day"
-      unpriced: "number of agreements whose MRR, usage or invoices are left out for lack of a value or a rate"
+      is_active: "whether an agreement that is in force on the reporting day has MRR or charges"
+      unpriced: "number of agreements whose MRR is estimated, or whose MRR, usage or invoices lack a value, term or rate"
       billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none"
+      customer_name: "the customer's name, or its ID if it has none"
+      product_churn_usd: "loss from products for which the customer stopped paying, even if it keeps others; negative"
+      known_mrr_usd: "mrr_usd, or null if that is 0 and an agreement is unpriced"
+      known_arr_usd: "arr_usd, or null in the same case"
+      known_usage_usd: "usage_usd, or null before the first month of the usage feed"

@@ -23,7 +23,7 @@ clusters:
     count: 8
     pii: true  # a sole trader's company name is PII
 
-# A knowledge graph of the relationships between partners, customers and AWS.
+# A knowledge graph of the relationships between partners, customers and AWS, and customer features.
 tables:
   - name: nodes
     description: "graph nodes for opportunities, leads, engagements and related entities"
@@ -41,3 +41,21 @@ tables:
       src: "ID of the source node"
       predicate: "relationship of dst to src"
       dst: "ID of the destination node"
+  - name: customer_features
+    description: "features of each customer at the end of each month, for churn and expansion models"
+    sql: platinum/customer_features.sql
+    grain: [customer_id, month]
+    requires: [subscription, billing_event, mrr_override]
+    debounce_seconds: 60
+    columns:
+      customer_id: "matches customer_mart.customer_id"
+      customer_name: "the customer's name"
+      month: "first day of the month"
+      reporting_day: "the month's last day, or today"
+      is_active: "whether the customer pays on the reporting day"
+      tenure_months: "months since the first month in which the customer was active"
+      mrr_usd: "MRR; null if a part of it is unknown"
+      mrr_trend: "relative change in MRR over three months; null without MRR then"
+      usage_usd: "usage revenue of the month; null before the usage feed begins"
+      usage_trend: "relative change in usage between the three preceding months and the three before them; null without usage then"
+      days_to_renewal: "days until the next end of an agreement whose renewal was not yet accepted"

@@ -4,6 +4,11 @@ pack: crm
 # marketing_mart counts Partner Central leads if that pack is pinned.
 reads: [aws-partner]
 
+# Change these with `lakewright pack set crm NAME=VALUE,VALUE`.
+settings:
+  # HubSpot lifecycle stages in which a contact is, or has been, sales qualified.
+  sql_stages: [salesqualifiedlead, opportunity, customer, evangelist]
+
 entities:
   - name: CrmAccount
     table: crm_account
@@ -155,7 +160,7 @@ entities:
       - {name: id, type: uuid, from: $id}
       - {name: tenant_id, type: uuid, from: $tenant_id}
       - {name: day, type: date, from: *day}
-      - {name: channel, type: string, from: "$.channel | $.Channel", description: "matches the source of leads and deals, ignoring case"}
+      - {name: channel, type: string, from: "$.channel | $.Channel", description: "matches the source of leads and deals, ignoring case, spaces and punctuation"}
       - {name: campaign, type: string, from: "$.campaign | $.Campaign"}
       - {name: amount, type: 'decimal(38,2)', from: "$.amount | $.Amount", on_error: round_and_flag}
       - {name: currency, type: enum, from: "$.currency | $.Currency", description: "currency code; null means USD"}

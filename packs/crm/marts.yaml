@@ -19,6 +19,10 @@ marts:
       spend_usd: "marketing spend"
       unpriced: "number of those deals and spend rows that lack an amount or an exchange rate"
       unpriced_spend: "number of spend rows among the unpriced"
+      spend_rows: "number of spend rows"
+      unassigned_deals: "number of won deals without an account, which may or may not be new customers"
+      customers_without_spend: "new_customers if no channel has spend in the month, otherwise 0"
+      unmatched_spend: "number of spend rows whose channel no lead or counted deal has"
 
   - name: marketing_events
     description: "one row for each lead, first won deal and spend row"
@@ -30,7 +34,7 @@ marts:
       source_table: "the Silver table of the row"
       key_scope: "_key_scope of the Silver row"
       source_key: "_source_key of the Silver row"
-      event: "lead, customer or spend"
+      event: "lead, customer, spend, or unassigned for a won deal without an account"
       day: "UTC day of the lead's creation, the deal's close or the spend"
       channel: "the source in lower case, aws for Partner Central leads, or unknown"
       is_mql: "whether the lead has ever been marketing or sales qualified"

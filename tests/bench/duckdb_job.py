@@ -93,8 +93,9 @@ def job(source, out):
         try_cast(r.Project.ExpectedContractDuration.Value AS BIGINT) AS contract_months FROM parsed),
       money AS (SELECT * EXCLUDE (own, aws), try_cast(own.Amount AS DECIMAL(38,2)) AS total_contract_value, try_cast(aws.Amount AS DECIMAL(38,2)) AS aws_monthly_revenue,
         own.CurrencyCode AS total_contract_value_currency, aws.CurrencyCode AS aws_monthly_revenue_currency FROM typed),
-      chosen AS (SELECT *, coalesce(total_contract_value, aws_monthly_revenue * coalesce(contract_months, 12)) AS picked,
-        CASE WHEN total_contract_value IS NOT NULL THEN total_contract_value_currency ELSE aws_monthly_revenue_currency END AS picked_currency FROM money),
+      chosen AS (SELECT *, coalesce(total_contract_value, try_cast(r.SoftwareRevenue.Value.Amount AS DECIMAL(38,2)), aws_monthly_revenue * coalesce(contract_months, 12)) AS picked,
+        CASE WHEN total_contract_value IS NOT NULL THEN total_contract_value_currency
+          WHEN r.SoftwareRevenue.Value.Amount IS NOT NULL THEN r.SoftwareRevenue.Value.CurrencyCode ELSE aws_monthly_revenue_currency END AS picked_currency FROM money),
       ruled AS (SELECT *, CASE WHEN picked_currency = 'USD' THEN picked END AS expected_revenue_usd,
         CASE WHEN r.Id IS NULL OR r.LastModifiedDate IS NULL THEN 'required_fields' WHEN modified_at IS NULL THEN 'type:last_modified_at'
              WHEN is_delete THEN NULL WHEN r.LifeCycle.TargetCloseDate IS NOT NULL AND close_date IS NULL THEN 'type:close_date'

@@ -30,7 +30,18 @@ import mrr_model  # noqa: E402
 Target = tuple[str, str, str, bool]
 PARTS = ("refresh", "metrics", "revenue")
 PIPELINE = ("stage_visits", "pipeline_mart")
-REVENUE = ("contract_details", "contract_spans", "contract_mart", "revenue_mart")
+REVENUE = (
+    "customer_identifiers",
+    "customer_links",
+    "contract_versions",
+    "contract_details",
+    "contract_spans",
+    "contract_renewals",
+    "booking_ledger",
+    "contract_mart",
+    "product_revenue_mart",
+    "revenue_mart",
+)
 STAGES = ["Prospect", "Qualified", "Technical Validation", "Committed", "Launched", "Closed Lost"]
 
 PEER = f"""

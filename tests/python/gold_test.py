@@ -49,8 +49,8 @@ def test_the_mart_follows_silver_and_its_figures_are_those_of_the_history(node):
     prospect, qualified = got["prospect"], got["qualified"]
     assert (prospect["opportunities"], prospect["entered"], prospect["moved_on"], prospect["stage_conversion"]) == (0, 1, 1, 1.0)
     assert (prospect["left_stage"], prospect["left_censored"], prospect["avg_days_in_stage"]) == (1, 0, 10.0)
-    # O1 went on after 20 days; O2 was lost, and its visit began before the first sight.
-    assert (qualified["entered"], qualified["moved_on"], qualified["stage_conversion"]) == (2, 1, 0.5)
+    # O1 went on after 20 days; O2 was lost, and its visit began before the first sight. O3 passed the stage unseen.
+    assert (qualified["entered"], qualified["moved_on"], qualified["stage_conversion"]) == (2, 1, 2 / 3)
     assert (qualified["left_stage"], qualified["left_censored"], qualified["avg_days_in_stage"]) == (2, 1, 20.0)
     assert float(got["committed"]["pipeline_value_usd"]) == 100.0
     assert got["closed_lost"]["opportunities"] == 2 and float(got["closed_lost"]["pipeline_value_usd"]) == 0

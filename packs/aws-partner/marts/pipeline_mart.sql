@@ -8,7 +8,9 @@ WITH stages AS (
     sum(value_usd) FILTER (WHERE open_opportunities = 1) AS pipeline_value_usd,
     count(*) FILTER (WHERE open_opportunities = 1 AND value_usd IS NULL) AS without_value,
     sum(value_usd) FILTER (WHERE won = 1) AS won_value_usd,
-    count(*) AS entered,
+    sum(entered) AS entered,
+    sum(reached) AS reached,
+    sum(passed) AS passed,
     sum(moved_on) AS moved_on,
     sum(left_stage) AS left_stage,
     sum(left_censored) AS left_censored,
@@ -24,10 +26,11 @@ SELECT
   without_value,
   CAST(coalesce(won_value_usd, 0) AS DECIMAL(38, 2)) AS won_value_usd,
   entered, moved_on,
-  CAST(moved_on AS DOUBLE) / entered AS stage_conversion,
+  CAST(passed AS DOUBLE) / nullif(reached, 0) AS stage_conversion,
   left_stage, left_censored,
   CAST(seconds_in_stage AS DOUBLE) / nullif(left_stage - left_censored, 0) / 86400.0 AS avg_days_in_stage,
-  CAST(sum(won) OVER w AS DOUBLE) / nullif(sum(opportunities - open_opportunities) OVER w, 0) AS win_rate,
+  CAST(sum(won) OVER w AS DOUBLE) / nullif(sum(won + lost) OVER w, 0) AS win_rate,
   CAST(seconds_to_win AS DOUBLE) / nullif(timed_wins, 0) / 86400.0 AS avg_days_to_win
 FROM stages
+WHERE entered > 0
 WINDOW w AS (PARTITION BY partner_solution_id, close_quarter)

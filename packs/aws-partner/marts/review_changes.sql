@@ -1,10 +1,20 @@
 -- All windows share one sort. Deleted opportunities remain, because their reviews took place.
-WITH delivered AS (
+WITH withdrawn AS (
+  -- A rebuild deletes an opportunity whose records were undone.
+  SELECT pc_opportunity_id, _key_scope, _change_commit
+  FROM silver.partner_central_opportunity__all_changes
+  WHERE _change = 'delete' AND _change_cause = 'rebuild'
+),
+delivered AS (
   SELECT
     pc_opportunity_id, _key_scope AS key_scope, _version, review_status, last_modified_at,
     lead(_version) OVER w AS next_version
-  FROM silver.partner_central_opportunity__all_changes
+  FROM silver.partner_central_opportunity__all_changes c
   WHERE _change IN ('insert', 'update_after', 'version') AND (catalog IS DISTINCT FROM 'Sandbox')
+    AND NOT EXISTS (
+      SELECT 1 FROM withdrawn u
+      WHERE u.pc_opportunity_id = c.pc_opportunity_id AND u._key_scope = c._key_scope AND u._change_commit > c._change_commit
+    )
   WINDOW w AS (
     PARTITION BY pc_opportunity_id, _key_scope
     ORDER BY _version, _change_commit, _changed_at, _commit_seq, _address_offset

@@ -4,14 +4,15 @@ WITH stacked AS (
   SELECT
     pc_opportunity_id, _key_scope AS key_scope, true AS is_current, _version,
     0 AS _change_commit, NULL AS _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
-    partner_solution_id, close_date, is_closed, outcome = 'won' AS is_won, outcome = 'lost' AS is_lost, expected_revenue_usd
+    partner_solution_id, close_date, expected_revenue_usd, aws_origin, industry, owner_email,
+    CASE WHEN outcome = 'won' THEN 'won' WHEN review_status = 'Rejected' THEN 'rejected' ELSE coalesce(outcome, 'open') END AS status
   FROM silver.partner_central_opportunity
   WHERE catalog IS DISTINCT FROM 'Sandbox'
   UNION ALL
   SELECT
     pc_opportunity_id, _key_scope, false, _version,
     _change_commit, _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
-    NULL, NULL, NULL, NULL, NULL, NULL
+    NULL, NULL, NULL, NULL, NULL, NULL, NULL
   FROM silver.partner_central_opportunity__all_changes
   WHERE _change IN ('insert', 'update_after', 'version')
 ),
@@ -22,6 +23,14 @@ attributed AS (
     first_value(CASE WHEN is_current THEN _version END) OVER w AS current_version,
     first_value(partner_solution_id) OVER w AS current_solution,
     first_value(close_date) OVER w AS current_close_date,
+    first_value(aws_origin) OVER w AS current_origin,
+    first_value(industry) OVER w AS current_industry,
+    first_value(owner_email) OVER w AS current_owner,
+    first_value(status) OVER w AS current_status,
+    CASE lifecycle_stage
+      WHEN 'prospect' THEN 1 WHEN 'qualified' THEN 2 WHEN 'technical_validation' THEN 3
+      WHEN 'business_validation' THEN 4 WHEN 'committed' THEN 5 WHEN 'launched' THEN 6
+    END AS step,
     lag(_version) OVER w AS newer_version
   FROM stacked
   WINDOW w AS (
@@ -39,7 +48,9 @@ versions AS (
 ),
 -- The first version of each visit, and the current row for its value.
 starts AS (
-  SELECT *, lag(last_modified_at) OVER w AS next_at, lag(lifecycle_stage) OVER w AS next_stage
+  SELECT
+    *, lag(last_modified_at) OVER w AS next_at, lag(lifecycle_stage) OVER w AS next_stage, lag(step) OVER w AS next_step,
+    max(step) OVER w AS furthest
   FROM versions
   WHERE is_current OR NOT seen_before OR (stage_before IS DISTINCT FROM lifecycle_stage)
   WINDOW w AS (PARTITION BY pc_opportunity_id, key_scope ORDER BY is_current DESC, _version DESC ROWS UNBOUNDED PRECEDING)
@@ -53,29 +64,39 @@ visits AS (
     CAST(CASE WHEN next_stage IS DISTINCT FROM lifecycle_stage THEN next_at END AS BIGINT) AS left_at,
     CASE WHEN lifecycle_stage = 'launched' AND seen_before AND (stage_before IS DISTINCT FROM 'launched')
       THEN CAST(last_modified_at AS BIGINT) - CAST(created_at AS BIGINT) END AS age_at_win,
-    CASE lifecycle_stage
-      WHEN 'prospect' THEN next_stage IN ('qualified', 'technical_validation', 'business_validation', 'committed', 'launched')
-      WHEN 'qualified' THEN next_stage IN ('technical_validation', 'business_validation', 'committed', 'launched')
-      WHEN 'technical_validation' THEN next_stage IN ('business_validation', 'committed', 'launched')
-      WHEN 'business_validation' THEN next_stage IN ('committed', 'launched')
-      WHEN 'committed' THEN next_stage = 'launched'
-    END AS is_forward
+    -- 0 is the visit itself. The oldest visit knows the furthest stage, and adds the open stages up to it.
+    unnest(range(0, 1 + CASE WHEN seen_before OR current_status = 'rejected' THEN 0
+                             WHEN furthest IS NOT NULL OR current_status = 'lost' THEN least(furthest, 5) ELSE 0 END)) AS implied
   FROM starts
+),
+stages AS (
+  SELECT
+    *, implied = 0 AS is_visit,
+    CASE implied
+      WHEN 1 THEN 'prospect' WHEN 2 THEN 'qualified' WHEN 3 THEN 'technical_validation'
+      WHEN 4 THEN 'business_validation' WHEN 5 THEN 'committed' ELSE lifecycle_stage
+    END AS stage
+  FROM visits
 )
 SELECT
-  pc_opportunity_id, key_scope, lifecycle_stage,
+  pc_opportunity_id, key_scope, stage AS lifecycle_stage,
   current_solution AS partner_solution_id,
   current_close_date AS close_date,
-  count(*) FILTER (WHERE is_current) AS opportunities,
-  count(*) FILTER (WHERE NOT is_closed) AS open_opportunities,
-  count(*) FILTER (WHERE is_won) AS won,
-  count(*) FILTER (WHERE is_lost) AS lost,
-  max(expected_revenue_usd) AS value_usd,
-  max(CASE WHEN is_forward THEN 1 ELSE 0 END) AS moved_on,
-  count(left_at) AS left_stage,
-  count(left_at) - count(left_at - entered_at) AS left_censored,
-  CAST(coalesce(sum(left_at - entered_at), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_in_stage,
-  count(age_at_win) AS timed_wins,
-  CAST(coalesce(sum(age_at_win), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_to_win
-FROM visits
-GROUP BY pc_opportunity_id, key_scope, lifecycle_stage, current_solution, current_close_date
+  count(*) FILTER (WHERE is_visit AND is_current) AS opportunities,
+  count(*) FILTER (WHERE is_visit AND status = 'open') AS open_opportunities,
+  count(*) FILTER (WHERE is_visit AND status = 'won') AS won,
+  count(*) FILTER (WHERE is_visit AND status = 'lost') AS lost,
+  max(expected_revenue_usd) FILTER (WHERE is_visit) AS value_usd,
+  max(CASE WHEN is_visit AND next_step > step THEN 1 ELSE 0 END) AS moved_on,
+  count(left_at) FILTER (WHERE is_visit) AS left_stage,
+  count(left_at) FILTER (WHERE is_visit AND entered_at IS NULL) AS left_censored,
+  CAST(coalesce(sum(left_at - entered_at) FILTER (WHERE is_visit), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_in_stage,
+  count(age_at_win) FILTER (WHERE is_visit) AS timed_wins,
+  CAST(coalesce(sum(age_at_win) FILTER (WHERE is_visit), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_to_win,
+  max(CASE WHEN is_visit THEN 1 ELSE 0 END) AS entered,
+  count(furthest) FILTER (WHERE NOT is_visit) AS reached,
+  count(*) FILTER (WHERE NOT is_visit AND furthest > implied) AS passed,
+  count(*) FILTER (WHERE NOT is_visit AND furthest IS NULL) AS lost_unseen,
+  current_origin AS aws_origin, current_industry AS industry, current_owner AS owner
+FROM stages
+GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner

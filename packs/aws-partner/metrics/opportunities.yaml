@@ -5,27 +5,70 @@ models:
     table: partner_central_opportunity
     where: catalog IS DISTINCT FROM 'Sandbox'
     time: close_date
-    dimensions: [tenant_id, partner_solution_id, lifecycle_stage, outcome]
-    words: {lifecycle_stage: {closed: is_closed}}
+    dimensions:
+      - {name: tenant_id, label: Tenant}
+      - {name: partner_solution_id, label: Solution ID}
+      - name: lifecycle_stage
+        label: Stage
+        order: [prospect, qualified, technical_validation, business_validation, committed, launched, closed_lost]
+      - {name: outcome, label: Outcome, order: [won, lost]}
+      - name: deal_status
+        label: Status
+        expression: CASE WHEN outcome = 'won' THEN 'won' WHEN review_status = 'Rejected' THEN 'rejected' ELSE coalesce(outcome, 'open') END
+        order: [open, won, lost, rejected]
+      - name: review_status
+        label: Review status
+        order: [Pending Submission, Submitted, In review, Action Required, Approved, Rejected]
+      - {name: aws_origin, label: Origin}
+      - {name: industry, label: Industry}
+      - {name: owner, label: Owner, expression: owner_email}
+      - name: value_source
+        label: Source of value
+        expression: >-
+          CASE WHEN total_contract_value IS NOT NULL THEN 'contract_value' WHEN software_value_amount IS NOT NULL THEN 'software_revenue'
+          WHEN aws_monthly_revenue IS NOT NULL THEN 'aws_estimate' END
+        order: [contract_value, software_revenue, aws_estimate]
+    words:
+      lifecycle_stage:
+        # Null for a rejected opportunity, which is neither closed nor open.
+        closed: CASE WHEN outcome = 'won' OR review_status IS DISTINCT FROM 'Rejected' THEN is_closed END
     joins:
       - table: partner_central_solution
         on: {solution_id: partner_solution_id, catalog: catalog}
         take: {solution: title}
 
 metrics:
+  - extends: total_pipeline_value
+    model: opportunities
+    label: Pipeline value
+    format: usd
+    dimensions: [quarter, aws_origin, industry, owner, review_status, value_source]
+  - extends: win_rate
+    model: opportunities
+    label: Win rate
+    format: percent
+    dimensions: [aws_origin, industry, owner, value_source]
   - name: opportunity_count
+    label: Opportunities
+    format: integer
     description: Number of opportunities
     model: opportunities
     expression: COUNT(*)
   - name: open_opportunities
-    description: Number of opportunities that are neither won nor lost
+    label: Open opportunities
+    format: integer
+    description: Number of opportunities that are not won, lost or rejected
     model: opportunities
     expression: COUNT(*) WHERE lifecycle_stage != 'closed'
   - name: won_opportunities
+    label: Won opportunities
+    format: integer
     description: Number of launched opportunities
     model: opportunities
     expression: COUNT(*) WHERE outcome = 'won'
   - name: won_value
+    label: Won value
+    format: usd
     description: Expected revenue of launched opportunities, in USD
     model: opportunities
     expression: SUM(expected_revenue_usd) WHERE outcome = 'won'

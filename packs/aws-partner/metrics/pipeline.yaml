@@ -3,23 +3,39 @@ models:
     description: The stages that current opportunities have visited, by target close date
     table: stage_visits
     time: close_date
-    dimensions: [partner_solution_id, lifecycle_stage]
+    dimensions:
+      - {name: partner_solution_id, label: Solution ID}
+      - name: lifecycle_stage
+        label: Stage
+        order: [prospect, qualified, technical_validation, business_validation, committed, launched, closed_lost]
+      - {name: aws_origin, label: Origin}
+      - {name: industry, label: Industry}
+      - {name: owner, label: Owner}
 
 metrics:
   - name: stages_entered
+    label: Stages entered
+    format: integer
     description: Number of opportunities ever observed in a stage, added up over stages
     model: pipeline
-    expression: COUNT(*)
+    expression: COUNT(*) WHERE entered = 1
   - name: stage_conversion
-    description: Share of the stages entered that were left for a later stage
+    label: Stage conversion
+    format: percent
+    description: Share of the opportunities that reached an open stage that also reached a later one
     model: pipeline
-    expression: SUM(moved_on) / COUNT(*)
+    expression: SUM(passed) / SUM(reached)
+    missing: lost_unseen
   - name: avg_days_in_stage
+    label: Time in stage
+    format: "#,##0.0 days"
     description: Stage velocity, in days per completed visit with a known start
     model: pipeline
     expression: SUM(seconds_in_stage) / SUM((left_stage - left_censored) * 86400)
     missing: left_censored
   - name: avg_days_to_win
+    label: Time to win
+    format: "#,##0.0 days"
     description: Average days from creation to an observed launch
     model: pipeline
     expression: SUM(seconds_to_win) / SUM(timed_wins * 86400)

@@ -2,17 +2,18 @@
 WITH lead_states AS (
   SELECT
     'crm_lead' AS source_table, _key_scope AS key_scope, _source_key AS source_key, created_at,
-    coalesce(source, '') AS channel, is_mql, is_converted AS is_sql
+    coalesce(source, '') AS channel, is_mql, is_converted AS is_sql, NULL AS stage
   FROM silver.crm_lead
   UNION ALL
-  SELECT 'crm_lead', _key_scope, _source_key, NULL, NULL, is_mql, is_converted FROM silver.crm_lead__versions
+  SELECT 'crm_lead', _key_scope, _source_key, NULL, NULL, is_mql, is_converted, NULL FROM silver.crm_lead__versions
   UNION ALL
   -- A Salesforce contact is not a lead, and often results from converting one.
-  SELECT 'crm_contact', _key_scope, _source_key, created_at, coalesce(source, ''), mql_at IS NOT NULL, sql_at IS NOT NULL
+  SELECT 'crm_contact', _key_scope, _source_key, created_at, coalesce(source, ''), mql_at IS NOT NULL, sql_at IS NOT NULL, lifecycle_stage
   FROM silver.crm_contact
   WHERE hubspot_id IS NOT NULL
   UNION ALL
-  SELECT 'crm_contact', _key_scope, _source_key, NULL, NULL, mql_at IS NOT NULL, sql_at IS NOT NULL FROM silver.crm_contact__versions
+  SELECT 'crm_contact', _key_scope, _source_key, NULL, NULL, mql_at IS NOT NULL, sql_at IS NOT NULL, lifecycle_stage
+  FROM silver.crm_contact__versions
 ),
 -- An engagement is readable only after its invitation is accepted. A lead has no catalog of its own.
 aws_states AS (
@@ -31,7 +32,10 @@ aws_states AS (
   SELECT engagement_id, NULL, NULL, NULL, false, false, true FROM silver.partner_central_engagement WHERE arn LIKE '%:catalog/Sandbox/%'
 ),
 leads AS (
-  SELECT source_table, key_scope, source_key, min(created_at) AS created_at, min(channel) AS channel, bool_or(is_mql) AS is_mql, bool_or(is_sql) AS is_sql
+  -- HubSpot sets no date for a stage that a contact skips.
+  SELECT
+    source_table, key_scope, source_key, min(created_at) AS created_at, min(channel) AS channel,
+    bool_or(is_mql OR stage = 'marketingqualifiedlead') AS is_mql, bool_or(is_sql OR stage IN (${sql_stages})) AS is_sql
   FROM lead_states
   GROUP BY source_table, key_scope, source_key
   HAVING min(channel) IS NOT NULL
@@ -43,17 +47,18 @@ leads AS (
 ),
 wins AS (
   SELECT
-    _key_scope, _source_key, closes_at, source, amount, currency,
+    _key_scope, _source_key, closes_at, source, amount, currency, coalesce(account_id, '') <> '' AS has_account,
     row_number() OVER (PARTITION BY _key_scope, account_id ORDER BY closes_at NULLS LAST, deal_id) AS nth
   FROM silver.crm_deal
-  WHERE is_won AND account_id <> ''
+  WHERE is_won
 ),
 amounts AS (
   SELECT
-    'customer' AS event, 'crm_deal' AS source_table, _key_scope AS key_scope, _source_key AS source_key,
+    CASE WHEN has_account THEN 'customer' ELSE 'unassigned' END AS event,
+    'crm_deal' AS source_table, _key_scope AS key_scope, _source_key AS source_key,
     CAST(closes_at AS DATE) AS day, source AS channel, amount, upper(currency) AS currency
   FROM wins
-  WHERE nth = 1
+  WHERE nth = 1 OR NOT has_account
   UNION ALL
   SELECT 'spend', 'marketing_spend', _key_scope, _source_key, day, channel, amount, upper(currency) FROM silver.marketing_spend
 ),
@@ -66,9 +71,15 @@ events AS (
   UNION ALL
   SELECT 'lead', source_table, key_scope, source_key, CAST(created_at AS DATE), channel, (is_mql OR is_sql) IS TRUE, is_sql IS TRUE, NULL
   FROM leads
+),
+named AS (
+  SELECT *, coalesce(nullif(lower(trim(channel)), ''), 'unknown') AS spelling FROM events
 )
 SELECT
   source_table, key_scope, source_key, event, day,
-  coalesce(nullif(lower(channel), ''), 'unknown') AS channel,
+  -- Spellings that differ only in spaces and punctuation take that of the CRM.
+  first_value(spelling) OVER (
+    PARTITION BY regexp_replace(spelling, '[^[:alnum:]]', '', 'g') ORDER BY event = 'spend', spelling ROWS UNBOUNDED PRECEDING
+  ) AS channel,
   is_mql, is_sql, amount_usd
-FROM events
+FROM named

@@ -1,49 +1,71 @@
+# Salesforce's CloseDate has no time of day.
+dates: [crm_deal.closes_at]
+
 models:
   - name: marketing
     description: Leads, new customers and spend by month and channel
     table: marketing_mart
     time: month
     step: month
-    dimensions: [channel]
+    dimensions: [{name: channel, label: Channel}]
 
 metrics:
   - name: leads
+    label: Leads
+    format: integer
     description: Number of leads created
     model: marketing
     expression: SUM(leads)
   - name: mqls
+    label: MQLs
+    format: integer
     description: Number of those leads that became marketing qualified
     model: marketing
     expression: SUM(mqls)
   - name: sqls
+    label: SQLs
+    format: integer
     description: Number of those leads that became sales qualified
     model: marketing
     expression: SUM(sqls)
   - name: new_customers
+    label: New customers
+    format: integer
     description: Number of accounts with their first won deal
     model: marketing
     expression: SUM(new_customers)
+    missing: unassigned_deals
   - name: new_customer_value
+    label: New customer value
+    format: usd
     description: Amount of first won deals, in USD
     model: marketing
     expression: SUM(won_usd)
-    missing: unpriced - unpriced_spend
+    missing: unpriced - unpriced_spend + unassigned_deals
   - name: spend
+    label: Spend
+    format: usd
     description: Marketing spend in USD
     model: marketing
-    expression: SUM(spend_usd)
+    expression: SUM(CASE WHEN spend_rows > unpriced_spend THEN spend_usd END)
     missing: unpriced_spend
   - name: mql_to_sql
+    label: MQL to SQL
+    format: percent
     description: Share of marketing qualified leads that became sales qualified
     model: marketing
     expression: SUM(sqls) / SUM(mqls)
   - name: cac
+    label: CAC
+    format: usd
     description: Customer acquisition cost, in USD of spend per new customer
     model: marketing
-    expression: SUM(spend_usd) / SUM(new_customers)
-    missing: unpriced_spend
+    expression: SUM(CASE WHEN spend_rows > unpriced_spend THEN spend_usd END) / SUM(new_customers)
+    missing: unpriced_spend + customers_without_spend + unassigned_deals
   - name: roi
+    label: ROI
+    format: percent
     description: Return on spend, where 0 is break-even
     model: marketing
     expression: (SUM(won_usd) - SUM(spend_usd)) / SUM(spend_usd)
-    missing: unpriced
+    missing: unpriced + customers_without_spend + unassigned_deals + unmatched_spend

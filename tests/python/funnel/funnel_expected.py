@@ -72,10 +72,19 @@ def stage_figures(history: History) -> dict[str | None, Any]:
     row["opportunities"] = 1
     if stage == "Launched":
         row.update(won=1, won_value_usd=value)
+    elif history[-1]["LifeCycle"]["ReviewStatus"] == "Rejected":
+        return stages
     elif stage == "Closed Lost":
         row.update(lost=1)
     else:
         row.update(open_opportunities=1, pipeline_value_usd=value, without_value=int(not amount))
+    furthest = max((FUNNEL.index(seen) for seen in stages if seen in FUNNEL), default=-1)
+    for n, earlier in enumerate(FUNNEL[:-1]):
+        stages.setdefault(earlier, Counter()).update(
+            reached=int(n <= furthest),
+            passed=int(n < furthest),
+            lost_unseen=row["lost"] * (furthest < 0),
+        )
     return stages
 
 
@@ -90,11 +99,15 @@ def pipeline(streams: Streams) -> Rows:
             cohorts[solution, quarter].update(figures)
     for key, row in rows.items():
         cohort = cohorts[key[1:]]
-        row["stage_conversion"] = ratio(row["moved_on"], row["entered"])
+        row["stage_conversion"] = ratio(row["passed"], row["reached"])
         row["avg_days_in_stage"] = ratio(row["stayed"], row["stays"] * DAY)
         row["avg_days_to_win"] = ratio(row["to_win"], row["wins"] * DAY)
         row["win_rate"] = ratio(cohort["won"], cohort["won"] + cohort["lost"])
     return rows
+
+
+def observed_stages(streams: Streams) -> Rows:
+    return {key: row for key, row in pipeline(streams).items() if row["entered"]}
 
 
 def usd(amount: str | None, currency: str | None, day: str | None) -> Decimal | None:
@@ -109,7 +122,7 @@ def marketing(streams: Streams) -> Rows:
     rows: Rows = defaultdict(Counter)
 
     def add(at: str | None, source: str | None, **figures: Any) -> None:
-        rows[period(at, 1), (source or "unknown").lower()].update(figures)
+        rows[period(at, 1), (source or "unknown").lower().replace(" ", "_")].update(figures)
 
     def lead(at: str | None, source: str | None, is_mql: bool, is_sql: bool) -> None:
         add(at, source, leads=1, mqls=int(is_mql or is_sql), sqls=int(is_sql))
@@ -121,6 +134,8 @@ def marketing(streams: Streams) -> Rows:
     for history in live(streams["hubspot_contacts"]):
         states = [record["properties"] for record in history]
         is_mql, is_sql = (any(state[name] for state in states) for name in (MQL_AT, SQL_AT))
+        is_mql |= any(state["lifecyclestage"] == "marketingqualifiedlead" for state in states)
+        is_sql |= any(state["lifecyclestage"] == "customer" for state in states)
         lead(history[-1]["createdAt"], states[-1]["hs_analytics_source"], is_mql, is_sql)
     engagements = {history[0]["Id"]: history for history in streams["engagement"]}
     for history in engagements.values():
@@ -135,7 +150,9 @@ def marketing(streams: Streams) -> Rows:
     customers = set()
     deals = [history[-1] for history in live(streams["salesforce_opportunity"])]
     for deal in sorted(deals, key=lambda deal: (deal["CloseDate"] or "9999", deal["Id"])):
-        if deal["IsWon"] and deal["AccountId"] and deal["AccountId"] not in customers:
+        if deal["IsWon"] and not deal["AccountId"]:
+            add(deal["CloseDate"], deal["LeadSource"], unassigned_deals=1)
+        elif deal["IsWon"] and deal["AccountId"] not in customers:
             customers.add(deal["AccountId"])
             value = usd(deal["Amount"], deal["CurrencyIsoCode"], deal["CloseDate"])
             figures = {"unpriced": 1} if value is None else {"won_usd": value}
@@ -143,7 +160,16 @@ def marketing(streams: Streams) -> Rows:
     for *_, last in live(streams["marketing_spend"]):
         value = usd(last["amount"], last["currency"], last["day"])
         figures = {"unpriced": 1, "unpriced_spend": 1} if value is None else {"spend_usd": value}
-        add(last["day"], last["channel"], **figures)
+        add(last["day"], last["channel"], spend_rows=1, **figures)
+    funded = {month for (month, _), row in rows.items() if row["spend_rows"]}
+    in_crm = {
+        channel
+        for (_, channel), row in rows.items()
+        if row["leads"] + row["new_customers"] + row["unassigned_deals"]
+    }
+    for (month, channel), row in rows.items():
+        row["customers_without_spend"] = row["new_customers"] * (month not in funded)
+        row["unmatched_spend"] = row["spend_rows"] * (channel not in in_crm)
     return rows
 
 
@@ -153,8 +179,9 @@ def approvals(streams: Streams) -> Rows:
     for history in production(streams["opportunity"]):
         known = [record for record in upserts(history) if record["LifeCycle"]["ReviewStatus"]]
         submitted = None
-        for status, at in changes(known, "ReviewStatus"):
-            key = date.fromisoformat(at[:10]), "review", status
+        for n, (status, at) in enumerate(changes(known, "ReviewStatus")):
+            day = date.fromisoformat(at[:10]) if n or status != "Approved" else None
+            key = day, "review", status
             if status == "Submitted":
                 rows[key]["submitted"] += 1
                 submitted = at

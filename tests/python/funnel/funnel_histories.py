@@ -18,7 +18,7 @@ FUNNEL = [
     "Launched",
 ]
 REVIEWS = ["Submitted", "Approved"] * 3 + ["In review", "Action Required", "Rejected", None]
-SOURCES = ["Web", "WEB", "Event", "AWS", "", None]
+SOURCES = ["Web", "WEB", "Event", "AWS", "PAID_SEARCH", "", None]
 CURRENCIES = [None, "USD", "EUR", "eur", "JPY"]
 CATALOGS = ["AWS"] * 5 + ["Sandbox"]
 MQL_AT = "hs_v2_date_entered_marketingqualifiedlead"
@@ -108,6 +108,9 @@ def hubspot_contact(random: Random, key: str) -> History:
             "archived": random.random() < 0.1,
             "properties": {
                 "hs_analytics_source": random.choice(SOURCES),
+                "lifecyclestage": random.choice(
+                    ["marketingqualifiedlead", "customer", None] + ["lead"] * 5
+                ),
                 MQL_AT: random.choice([at, None, None, ""]),
                 SQL_AT: random.choice([at] + [None] * 5),
             },
@@ -119,7 +122,7 @@ def hubspot_contact(random: Random, key: str) -> History:
 def spend(random: Random, number: int) -> History:
     key = {
         "day": (datetime(2026, 1, 1) + timedelta(days=number // 2)).date().isoformat(),
-        "channel": random.choice(["Web", "Event", "Radio", None]),
+        "channel": random.choice(["Web", "Event", "Radio", "Paid Search", None]),
         "campaign": "launch" if number % 2 else None,
     }
     history = [

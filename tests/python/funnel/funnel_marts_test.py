@@ -80,7 +80,8 @@ def test_pipeline_metrics(tenant: Tenant) -> None:
         tenant,
         "pipeline",
         stages_entered=sums["entered"],
-        stage_conversion=ratio(sums["moved_on"], sums["entered"]),
+        stage_conversion=ratio(sums["passed"], sums["reached"]),
+        stage_conversion__missing=sums["lost_unseen"],
         avg_days_in_stage=ratio(sums["stayed"], sums["stays"] * DAY),
         avg_days_in_stage__missing=sums["left_censored"],
         avg_days_to_win=ratio(sums["to_win"], sums["wins"] * DAY),
@@ -89,6 +90,7 @@ def test_pipeline_metrics(tenant: Tenant) -> None:
 
 def test_marketing_metrics(tenant: Tenant) -> None:
     sums = total(expected.marketing(STREAMS))
+    doubtful = sums["unassigned_deals"] + sums["customers_without_spend"]
     assert_metrics(
         tenant,
         "marketing",
@@ -97,9 +99,10 @@ def test_marketing_metrics(tenant: Tenant) -> None:
         spend=sums["spend_usd"],
         mql_to_sql=ratio(sums["sqls"], sums["mqls"]),
         cac=ratio(sums["spend_usd"], sums["new_customers"]),
-        cac__missing=sums["unpriced_spend"],
+        cac__missing=sums["unpriced_spend"] + doubtful,
+        new_customers__missing=sums["unassigned_deals"],
         roi=ratio(sums["won_usd"] - sums["spend_usd"], sums["spend_usd"]),
-        roi__missing=sums["unpriced"],
+        roi__missing=sums["unpriced"] + doubtful + sums["unmatched_spend"],
     )
 
 
@@ -132,7 +135,8 @@ def test_explain_lists_counted_rows(tenant: Tenant, mart: str, column: str, wher
         tenant.cli("explain", "cell", f"gold.{mart}", column, *grain, "--limit", "200")
     )
     assert int(cell["value"]) == rows[key][column] > 0
-    assert len(cell["contributing"]) == rows[key][column] + rows[key].get("new_customers", 0)
+    deals = sum(rows[key].get(name, 0) for name in ("new_customers", "unassigned_deals"))
+    assert len(cell["contributing"]) == rows[key][column] + deals
 
 
 @pytest.mark.parametrize(
@@ -153,6 +157,53 @@ def test_manual_defines_every_column_and_metric(tenant: Tenant, subject: str, de
         assert tenant.query(example)
 
 
+def test_first_read_of_the_pipeline(node: Node) -> None:
+    tenant = Tenant(node, "first")
+    tenant.pin("aws-partner")
+
+    def deal(key: str, stage: str, *targets: str, review: str = "Approved") -> dict[str, Any]:
+        spend = [{"Amount": "10", "CurrencyCode": "USD", "TargetCompany": t} for t in targets]
+        return OPPORTUNITY | {
+            "Id": key,
+            "Catalog": "AWS",
+            "Customer": {"Account": {"CompanyName": key, "Industry": "Retail"}},
+            "OpportunityTeam": [{"BusinessTitle": "OpportunityOwner", "Email": "kim@example.com"}],
+            "LifeCycle": {"Stage": stage, "ReviewStatus": review, "TargetCloseDate": "2026-05-05"},
+            "Project": {"ExpectedCustomerSpend": spend},
+        }
+
+    software = {"SoftwareRevenue": {"Value": {"Amount": "700", "CurrencyCode": "USD"}}}
+    deals = [
+        deal("O1", "Prospect", "AWS"),
+        deal("O2", "Qualified", "AWS", "Self") | software,
+        deal("O3", "Committed", "AWS") | software,
+        deal("O4", "Qualified", "Self", review="Rejected"),
+        deal("O5", "Closed Lost"),
+    ]
+    origins = [
+        {"RelatedOpportunityId": d["Id"], "Catalog": "AWS", "Origin": "AWS Referral"} for d in deals
+    ]
+    tenant.feed({"aws_opportunity_summary": origins})
+    tenant.feed({"opportunity": deals})
+    assert node.sql(
+        "SELECT value_source, MEASURE(total_pipeline_value) FROM metrics.opportunities "
+        "WHERE quarter = '2026-04-01' AND aws_origin = 'AWS Referral' AND industry = 'Retail' "
+        "AND owner = 'kim@example.com' AND value_source IS NOT NULL GROUP BY 1 ORDER BY 2"
+    ) == [("contract_value", 10), ("aws_estimate", 120), ("software_revenue", 700)]
+    tenant.rebuild("stage_visits")
+    assert node.sql(
+        "SELECT MEASURE(stage_conversion), MEASURE(stage_conversion__missing) "
+        "FROM metrics.pipeline "
+        "WHERE lifecycle_stage = 'qualified' AND owner = 'kim@example.com'"
+    ) == [(0.5, 1)]
+    reviews = "SELECT count(*), count(changed_on) FROM review_changes"
+    tenant.rebuild("review_changes")
+    assert node.sql(reviews) == [(5, 1)]
+    tenant.cli("undo", "partner_central_opportunity", "--yes")
+    tenant.rebuild("review_changes")
+    assert node.sql(reviews) == [(0, 0)]
+
+
 def test_compliance_counts_actions_and_bad_records(node: Node) -> None:
     tenant = Tenant(node, "audited")
     tenant.pin("aws-partner")
@@ -166,12 +217,15 @@ def test_compliance_counts_actions_and_bad_records(node: Node) -> None:
         "Project": {"ExpectedCustomerSpend": [{"Amount": "-1"}]},
     }
     records = [flawed | {"Id": "O1"}, flawed | {"Id": "O2"}, OPPORTUNITY | {"Id": "O3"}]
+    assert node.cli("sql", "DELETE FROM runs", token=analyst, check=False).returncode
     tenant.feed({"opportunity": records})
     tenant.rebuild("compliance_mart")
+    assert_metrics(tenant, "compliance", refused_accesses=1)
 
     tenant.token = analyst
     counts: Counter[tuple[str, str]] = Counter()
-    for (_, _, kind), row in tenant.rows("compliance_mart", "kind NOT LIKE 'create%'").items():
+    chosen = "kind NOT LIKE 'create%' AND area <> 'access'"
+    for (_, _, kind), row in tenant.rows("compliance_mart", chosen).items():
         counts.update({(kind, name): value for name, value in row.items() if value})
     assert counts == {
         ("pin_pack", "actions"): 1,
@@ -206,6 +260,9 @@ def test_marketing_from_connectors_and_csv_without_partner_pack(node: Node) -> N
         tenant.connect("hubspot", "hubspot", url=portal.address, access_token=TOKEN)
         for connector in ("salesforce", "hubspot"):
             tenant.cli("run", "start", connector, "--follow")
+    tenant.rebuild("marketing_mart")
+    unknown = tenant.query("SELECT MEASURE(cac) AS cac, MEASURE(roi) AS roi FROM metrics.marketing")
+    assert unknown == [{"cac": None, "roi": None}]
     (example,) = re.findall(r"```csv\n(.*?)```", page("marketing"), re.S)
     correction = "Day,Channel,Amount\n2026-01-20,Web,400\n"
     for name, text in (("spend.csv", example), ("correction.csv", correction)):
@@ -214,6 +271,18 @@ def test_marketing_from_connectors_and_csv_without_partner_pack(node: Node) -> N
     tenant.rebuild("marketing_mart")
     counts = {"leads": 4, "mqls": 3, "sqls": 1, "new_customers": 2}
     amounts = {"won_usd": 3000, "spend_usd": 1600, "unpriced": 0, "unpriced_spend": 0}
+    counts |= {
+        "spend_rows": 2,
+        "unassigned_deals": 0,
+        "customers_without_spend": 0,
+        "unmatched_spend": 0,
+    }
     assert tenant.rows("marketing_mart") == {(date(2026, 1, 1), "web"): counts | amounts}
     tenant.cli("load", str(node.dir / "correction.csv"), "--name", "marketing_spend", "--replace")
     assert tenant.query("SELECT amount FROM marketing_spend") == [{"amount": 400}]
+    for header, key in (("day,channel", "Web"), ("day,channel,campaign", "Web,")):
+        (file := node.dir / "twice.csv").write_text(
+            f"{header},amount\n2026-02-01,{key},1\n2026-02-01,{key},2\n"
+        )
+        done = node.cli("load", str(file), "--name", "marketing_spend", token=tenant.token)
+        assert f"repeat the key {header} within" in done.stdout + done.stderr

@@ -78,7 +78,7 @@ class Tenant:
 
     def differences(self, mart: str, streams: Streams) -> list[str]:
         compute, where = {
-            "pipeline_mart": (expected.pipeline, "true"),
+            "pipeline_mart": (expected.observed_stages, "true"),
             "marketing_mart": (expected.marketing, "true"),
             "compliance_mart": (expected.approvals, "area IN ('review', 'invitation')"),
         }[mart]

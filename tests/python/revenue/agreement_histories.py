@@ -34,6 +34,8 @@ class Version:
     instalments: tuple[tuple[date, int], ...] = ()
     resource: str = "SaaSProduct"
     offer: str = "offer-1"
+    product: str = "prod-1"
+    accepted: date | None = None
 
 
 def add_months(day: date, count: int) -> date:
@@ -61,12 +63,13 @@ def description(v: Version) -> dict[str, Any]:
         "initialAgreementId": v.chain,
         "acceptor": {"accountId": v.customer},
         "status": v.status,
+        "acceptanceTime": midnight(v.accepted or v.start),
         "startTime": midnight(v.start),
         "lastUpdateTime": midnight(v.updated),
         "estimatedCharges": {"currencyCode": v.currency, "agreementValue": money(v.value)},
         "proposalSummary": {
             "offerId": v.offer,
-            "resources": [{"id": "prod-1", "type": v.resource}],
+            "resources": [{"id": v.product, "type": v.resource}],
         },
     } | ({"endTime": end} if end else {})
 
@@ -101,7 +104,7 @@ def sign(rng: random.Random, v: Version, price: int) -> Version:
     if rng.random() < 0.1:
         return replace(v, fee=rng.choice([0, price]))
     months = rng.choice([1, 3, 6, 12, 12, 12, 24, 36])
-    end = add_months(v.start, months) + timedelta(rng.choice([0, 0, 0, 11]))
+    end = add_months(v.start, months) + timedelta(rng.choice([0, 0, 0, 1, 11]))
     value = price * months * rng.choice([0, 80, 100, 100, 100, 110, 125, 150]) // 100
     days = [add_months(v.start, n) for n in range(0, months, 3)] if rng.random() < 0.3 else []
     instalments = tuple((day, value // len(days)) for day in days)
@@ -113,8 +116,10 @@ def chain(rng: random.Random, customer: str, name: str, today: date) -> Iterator
     """Yields the versions of each agreement in a chain."""
     start, price = today - timedelta(rng.randrange(1095)), rng.randrange(5_000, 500_000)
     [currency] = rng.choices(["USD", "EUR", "JPY"], [80, 18, 2])
+    product = rng.choice(["prod-1", "prod-2"])
     for number in itertools.count():
         v = Version(customer, f"{name}-0", f"{name}-{number}", start, None, 0, start)
+        v = replace(v, product=product, accepted=start - timedelta(rng.choice([0, 0, 40])))
         versions = [v := sign(rng, replace(v, currency=currency), price)]
         end = v.term_end or start + timedelta(720)
         amended, stopped = sorted(rng.sample(range(1, (end - start).days), 2))
@@ -129,8 +134,8 @@ def chain(rng: random.Random, customer: str, name: str, today: date) -> Iterator
         end = end if status in ("RENEWED", "EXPIRED") else start + timedelta(stopped)
         versions.append(replace(v, updated=end, status=status, early_end=rng.choice([end, None])))
         yield [v for v in versions if v.updated <= today]
-        start = end + timedelta(rng.choice([0, 0, 0, 0, 45]))
-        if start > today or rng.random() > (0.97 if status in ("RENEWED", "REPLACED") else 0.2):
+        start = end + timedelta(rng.choice([0, 0, 0, 0, 20, 45]))
+        if start > today or rng.random() > (0.97 if status in ("RENEWED", "REPLACED") else 0.5):
             return
         currency = "USD" if rng.random() < 0.1 else currency
 

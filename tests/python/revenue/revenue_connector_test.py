@@ -54,3 +54,30 @@ def test_invoices_are_optional_resumable_and_shown_beside_mrr(node: Node) -> Non
     expected = [(149, 349), (149, None), (149, 48)]
     assert node.sql("SELECT mrr_usd, billed_usd FROM revenue_mart ORDER BY month") == expected
     assert node.sql("SELECT MEASURE(billed_revenue) FROM metrics.revenue") == [(397,)]
+
+
+def test_terms_correct_the_value_of_an_agreement(node: Node) -> None:
+    seller, start, end = Seller(node), date(2026, 1, 1), date(2027, 1, 1)
+    card = {"selector": {"value": "P12M"}, "rateCard": [{"dimensionKey": "users", "price": "120"}]}
+    bought = {
+        "selectorValue": "P12M",
+        "dimensions": [{"dimensionKey": "users", "dimensionValue": 30}],
+    }
+    users = {"configurableUpfrontPricingTerm": {"rateCards": [card], "configuration": bought}}
+    capped = {"variablePaymentTerm": {"maxTotalChargeAmount": "9000"}}
+    with Marketplace() as market:
+        for v, term in (
+            (Version("capped", "a", "a", start, end, 900_000, start), capped),
+            (Version("no-end", "b", "b", start, None, 360_000, start), users),
+            (Version("upgraded", "c", "c", start, end, 300_000, date(2026, 4, 1)), users),
+        ):
+            market.agreements[v.agreement], market.terms[v.agreement] = description(v), [term]
+        access = {"endpoint_url": market.address, "access_key_id": KEY, "secret_access_key": "s"}
+        seller.connect("shop", "marketplace", **access)
+        seller.run("shop", "--stream", "marketplace_agreement")
+    seller.build()
+    assert node.sql(
+        "SELECT customer_id, max(mrr_usd), sum(unpriced), sum(booked_usd) "
+        "FILTER (WHERE month = '2026-01-01') "
+        "FROM contract_mart GROUP BY 1 ORDER BY 1"
+    ) == [("capped", 0, 0, None), ("no-end", 300, 0, 3600), ("upgraded", 300, 3, 3000)]

@@ -26,7 +26,16 @@ RATES: Rates = {
         date(2026, 6, 21): "2",
     },
 }
-MARTS = ("contract_details", "contract_spans", "contract_mart", "revenue_mart")
+MARTS = (
+    "contract_versions",
+    "contract_details",
+    "contract_spans",
+    "contract_renewals",
+    "booking_ledger",
+    "contract_mart",
+    "product_revenue_mart",
+    "revenue_mart",
+)
 
 
 def serve(directory: Path) -> Iterator[Node]:
@@ -63,6 +72,10 @@ class Seller:
         done = self.run(connector)
         assert (done["status"], done["rejected"]) == ("succeeded", 0), done
 
+    def load(self, table: str, *lines: str) -> None:
+        (file := self.node.dir / f"{table}.csv").write_text("\n".join([*lines, ""]))
+        self.node.cli("load", str(file), "--name", table)
+
     def sign(self, versions: Iterable[Version], connector: str = "") -> None:
         self.ingest("marketplace_agreement", map(record, versions), connector)
 
@@ -77,8 +90,11 @@ class Seller:
         wait_until("the revenue marts are refreshed", is_fresh, 240)
 
     def bridge(self) -> Bridge:
+        copies = "known_mrr_usd, known_arr_usd, known_usage_usd"
         with self.node.connect() as connection, connection.cursor() as cursor:
-            cursor.execute("SELECT * EXCEPT (as_of_date) FROM revenue_mart")
+            cursor.execute(
+                f"SELECT * EXCEPT (as_of_date, customer_name, {copies}) FROM revenue_mart"
+            )
             rows = cursor.fetch_arrow_table().to_pylist()
         keyed = {(row.pop("customer_id"), row.pop("month")): row for row in rows}
         return {

@@ -1,5 +1,6 @@
 """The revenue marts and metrics. The expected figures of the named histories are model-labelled."""
 
+import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
@@ -8,9 +9,10 @@ from decimal import Decimal
 from typing import Any
 
 import pytest
+import yaml
 from agreement_histories import Version, generate, midnight, record
-from lake import Node
-from mrr_model import bridge
+from lake import ROOT, Node
+from mrr_model import bridge, commitments
 from revenue_seller import RATES, TODAY, Seller, serve
 
 JAN, FEB, MAR, APR, MAY, JUN, JUL = (date(2026, month, 1) for month in range(1, 8))
@@ -25,6 +27,7 @@ YEAR, QUARTER = signed("a", JAN, NEXT_YEAR, 2400), signed("a", JAN, APR, 600)
 REPLACED = replace(YEAR, status="REPLACED", updated=APR, early_end=APR)
 RENEWED = replace(QUARTER, status="RENEWED", updated=APR)
 AMENDED = replace(YEAR, updated=MAR, value=300_000)
+MONTH = signed("a", date(2025, 12, 31), date(2026, 1, 31), 70)
 HALVES = ((JAN, 120_000), (JUL, 120_000))
 
 # The versions in order of arrival, and the MRR from January to June.
@@ -42,7 +45,15 @@ HISTORIES = {
     "cancellation": ([replace(YEAR, status="CANCELLED", updated=MAR)], [200] * 2 + [0] * 4),
     "return": ([QUARTER, signed("b", JUN, None, 0, fee=4900)], [200] * 3 + [0, 0, 49]),
     "to-usage": ([RENEWED, signed("b", APR, None, 0)], [200] * 3 + [0] * 3),
-    "no-term": ([signed("a", JAN, None, 600, status="EXPIRED", early_end=APR)], [0] * 6),
+    "in-grace": ([MONTH, signed("b", date(2026, 3, 2), None, 0, fee=4900)], [70] * 2 + [49] * 4),
+    "past-grace": ([MONTH, signed("b", date(2026, 3, 3), None, 0, fee=4900)], [0] * 2 + [49] * 4),
+    "anniversary": ([signed("a", date(2026, 3, 15), date(2027, 3, 16), 2400)], [0] * 2 + [200] * 4),
+    "thirds": ([signed("a", JAN, NEXT_YEAR, 100_000)], [Decimal("8333.33")] * 6),
+    "signed-early": ([signed("a", APR, JUL, 600, accepted=FEB, updated=FEB)], [0] * 3 + [200] * 3),
+    "withdrawn": (
+        [signed("a", MAY, JUL, 600, accepted=JAN, updated=APR, status="CANCELLED", currency="EUR")],
+        [0] * 6,
+    ),
     "month-end": ([signed("a", date(2026, 1, 31), date(2026, 3, 15), 300)], [200] * 2 + [0] * 4),
     "ends-today": ([signed("a", date(2026, 5, 20), TODAY, 70)], [0] * 4 + [70, 0]),
     "starts-tomorrow": ([signed("a", date(2026, 6, 21), JUL, 70, updated=MAY)], [0] * 6),
@@ -62,7 +73,8 @@ def of(customer: str, *versions: Version) -> list[Version]:
 
 
 MODELLED = [v for name, (versions, _) in HISTORIES.items() for v in of(name, *versions)]
-MODELLED += generate(400, TODAY)
+GENERATED = generate(400, TODAY)
+MODELLED += GENERATED
 # Customers that depend on more than agreements have names that start with x.
 OTHERS = [
     *of("x-private", RENEWED, signed("b", APR, JUL, 600, offer="offer-private")),
@@ -70,6 +82,13 @@ OTHERS = [
     *of("x-stranger", replace(YEAR, offer="offer-public")),
     *of("x-override", signed("a", JAN, JUN, 1000, currency="EUR")),
     *of("x-usage", signed("a", JAN, FEB, 0), signed("b", FEB, None, 0)),
+    *of("x-no-term", signed("a", JAN, None, 600, status="EXPIRED", early_end=APR)),
+    *of("x-metered", RENEWED, signed("b", APR, None, 0)),
+    *of("x-refund", replace(YEAR, status="CANCELLED", updated=FEB)),
+    *of("x-products", replace(QUARTER, product="search")),
+    replace(
+        signed("x-second", JAN, MAY, 200, product="vault"), customer="x-products", chain="x-second"
+    ),
 ]
 
 
@@ -81,7 +100,9 @@ def opportunity(n: int, offer: str, stage: str = "Launched", **more: Any) -> dic
         "CreatedDate": midnight(date(2025, n, 1)),
         "LastModifiedDate": midnight(TODAY),
         "LifeCycle": {"Stage": stage},
-        "Customer": {"Account": {"CompanyName": "Example", "AwsAccountId": "x-public"}},
+        "Customer": {
+            "Account": {"CompanyName": "Example", "AwsAccountId": offer.replace("offer", "x")}
+        },
         "RelatedEntityIdentifiers": {"AwsMarketplaceOffers": [arn], "Solutions": [f"S-{n}"]},
     } | more
 
@@ -116,10 +137,9 @@ def seller(node: Node) -> Seller:
         opportunity(5, "offer-public"),
     ]
     seller.ingest("opportunity", opportunities)
-    overrides = [f"x-override-a,{m},{mrr}" for m, mrr in [(FEB, 50), (APR, ""), (MAY, 10)]]
-    file = node.dir / "mrr_override.csv"
-    file.write_text("\n".join(["agreement_id,from_month,mrr", *overrides, ""]))
-    node.cli("load", str(file), "--name", "mrr_override")
+    overrides = [f"x-override-a,{m},{mrr}," for m, mrr in [(FEB, 50), (APR, ""), (MAY, 10)]]
+    overrides += [f"unlisted,{FEB},30,x-not-listed", f"unlisted,{MAY},,"]
+    seller.load("mrr_override", "agreement_id,from_month,mrr,account_id", *overrides)
     [unknown] = map(record, of("x-no-value", QUARTER))
     del unknown["estimatedCharges"]
     seller.ingest("marketplace_agreement", [*map(record, MODELLED + OTHERS), unknown])
@@ -130,9 +150,13 @@ def seller(node: Node) -> Seller:
         usage("x-usage-b", MAR, "10", pricing_currency="EUR"),
         usage("x-usage-b", APR, "10", delete_date=midnight(MAY)),
         usage("x-usage-b", MAY, "10", pricing_currency="JPY"),
+        usage("x-metered-b", APR, "1"),
         usage("unknown", MAY, "7"),
     ]
     seller.ingest("marketplace_daily_usage", used)
+    memo = {"agreementId": "x-refund-a", "invoiceId": "c1", "invoiceType": "CREDIT_MEMO"}
+    memo |= {"issuedTime": midnight(MAR), "pricingCurrencyAmount": {"amount": "2500"}}
+    seller.ingest("marketplace_invoice", [memo])
     seller.build()
     return seller
 
@@ -150,7 +174,7 @@ def test_mrr_of_a_named_history(node: Node, name: str) -> None:
 
 def test_bridge_equals_the_model(seller: Seller) -> None:
     expected = bridge(MODELLED, RATES, TODAY)
-    assert len({column for row in expected.values() for column in row}) == 13
+    assert len({column for row in expected.values() for column in row}) == 14
     found = {key: row for key, row in seller.bridge().items() if (key[0] or "x")[0] != "x"}
     assert found == expected
 
@@ -161,9 +185,77 @@ def test_every_row_adds_up(node: Node) -> None:
     assert node.sql(query) == [(0,)]
 
 
-def test_new_money_is_booked_when_it_takes_effect(node: Node) -> None:
-    assert monthly(node, "booked_usd", "amendment", "contract_mart") == [2400, 0, 600, 0, 0, 0]
-    assert monthly(node, "booked_usd", "yen", "contract_mart") == [None, 0, 0, 0, 0, 0]
+@pytest.mark.parametrize(
+    ("customer", "column", "expected"),
+    [
+        ("amendment", "booked_usd", [2400, 0, 600, 0, 0, 0]),
+        ("yen", "booked_usd", [None, 0, 0, 0, 0, 0]),
+        ("instalments", "booked_usd", [2400, 0, 0, -900, 0, 0]),
+        ("services", "booked_usd", [2400, 0, 0, 0, 0, 0]),
+        ("superseded", "booked_usd", [2400, 0, 0, 0, -2400, 0]),
+        ("x-refund", "booked_usd", [2400, 0, -2400, 0, 0, 0]),
+        ("withdrawn", "booked_usd", [660, 0, 0, -660, 0, 0]),
+        ("withdrawn", "backlog_usd", [660, 660, 720, 0, 0, 0]),
+        ("signed-early", "booked_usd", [0, 600, 0, 0, 0, 0]),
+        ("signed-early", "backlog_usd", [0, 600, 600, 400, 200, Decimal("66.67")]),
+        ("signed-early", "pending_arr_usd", [0, 2400, 2400, 0, 0, 0]),
+        ("thirds", "contract_arr_usd", [100_000] * 6),
+        ("x-no-term", "mrr_usd", [None] * 3 + [0] * 3),
+        ("x-not-listed", "mrr_usd", [0, 30, 30, 30, 0, 0]),
+    ],
+)
+def test_contract_figures(node: Node, customer: str, column: str, expected: list[Any]) -> None:
+    assert monthly(node, column, customer, "contract_mart") == expected
+
+
+def test_ledger_adds_up_to_what_buyers_owe(node: Node) -> None:
+    found = node.sql(
+        "SELECT agreement_id, sum(amount_local) * 100 FROM booking_ledger "
+        "WHERE agreement_id LIKE 'agmt-%' GROUP BY 1 HAVING sum(amount_local) <> 0"
+    )
+    assert dict(found) == commitments(GENERATED)
+
+
+def test_customer_is_active_while_it_pays(node: Node) -> None:
+    assert monthly(node, "is_active::int", "x-usage") == [0, 1, 1, 0, 1, 1]
+    assert monthly(node, "churn_usd", "to-usage") == [0, 0, 0, -200, 0, 0]
+    assert monthly(node, "contraction_usd", "x-metered") == [0, 0, 0, -200, 0, 0]
+    assert monthly(node, "is_active::int", "x-metered") == [1, 1, 1, 1, 0, 0]
+
+
+def test_unknown_figures_are_null(node: Node) -> None:
+    where = f"WHERE customer_id = 'x-no-term' AND month = '{JAN}'"
+    measures = "MEASURE(mrr), MEASURE(mrr__missing), MEASURE(usage_revenue)"
+    assert node.sql(f"SELECT {measures} FROM metrics.revenue {where}") == [(None, 1, None)]
+    query = f"SELECT MEASURE(bookings_without_term) FROM metrics.booking_entries {where}"
+    assert node.sql(query) == [(600,)]
+
+
+def test_churn_by_product(node: Node) -> None:
+    assert node.sql(
+        "SELECT product, MEASURE(contraction_mrr), MEASURE(churned_mrr), "
+        "MEASURE(product_churned_mrr), "
+        "MEASURE(mrr) FROM metrics.revenue WHERE customer_id = 'x-products' GROUP BY 1 ORDER BY 1"
+    ) == [("search", -200, 0, -200, 0), ("vault", 0, -50, -50, 0)]
+
+
+def test_upcoming_renewals(node: Node) -> None:
+    assert node.sql(
+        "SELECT day, agreement_id, MEASURE(renewing_arr) FROM metrics.renewals "
+        "WHERE customer_id IN ('renewal', 'top-up', 'cancellation', 'services', 'return') "
+        "GROUP BY 1, 2 ORDER BY 1"
+    ) == [(JUL, "renewal-b", 1800), (NEXT_YEAR, "top-up-b", 3600)]
+
+
+def test_manual_defines_every_column_and_metric(node: Node) -> None:
+    text = "".join((ROOT / f"docs/marts/{page}.md").read_text() for page in ("revenue", "bookings"))
+    metrics = yaml.safe_load((ROOT / "packs/aws-partner/metrics/revenue.yaml").read_text())
+    names = {metric["name"] for metric in metrics["metrics"] if "name" in metric}
+    for mart in ("revenue_mart", "contract_mart", "booking_ledger"):
+        names |= {name for name, *_ in node.sql(f"DESCRIBE {mart}") if name[0] != "_"}
+    assert names - set(re.findall(r"`(\w+)`", text)) <= {"as_of_date"}
+    for example in re.findall(r"```sql\n(.*?)```", text, re.S):
+        assert node.sql(example)
 
 
 def test_override_applies_while_the_agreement_is_in_force(node: Node) -> None:
@@ -205,7 +297,7 @@ def test_metrics_of_a_quarter(node: Node, seller: Seller) -> None:
     expected = {f"{move}_mrr": usd(quarter, move) for move in moves} | {
         "mrr": usd(march, "mrr"),
         "mrr__missing": sum(row["unpriced"] for row in march),
-        "arr": 12 * usd(march, "mrr"),
+        "arr": usd(march, "arr"),
         "opening_mrr": opening,
         "churned_mrr": usd(quarter, "churn"),
         "net_new_mrr": usd(march, "mrr") - opening - usd(quarter, "fx"),
@@ -222,7 +314,7 @@ def test_metrics_of_a_quarter(node: Node, seller: Seller) -> None:
     assert node.sql(
         "SELECT product, MEASURE(contract_mrr), MEASURE(bookings) FROM metrics.contracts "
         "WHERE partner_solution_id = 'S-3' GROUP BY 1"
-    ) == [(None, 200, 1200)]
+    ) == [("prod-1", 200, 1200)]
 
 
 @pytest.mark.parametrize(

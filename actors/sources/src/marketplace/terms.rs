@@ -1,5 +1,7 @@
-//! Derives an agreement's end, fee and payment schedule from its accepted terms. Does no I/O.
+//! Derives an agreement's end, prices and payment schedule from its accepted terms. Does no I/O.
 
+use arrow::compute::kernels::cast_utils::parse_decimal;
+use arrow_array::types::{Decimal128Type, DecimalType as _};
 use chrono::{DateTime, Days, FixedOffset, Months, SecondsFormat, TimeDelta};
 use serde_json::{json, Value};
 
@@ -11,6 +13,9 @@ const DURATIONS: [&str; 4] = [
     "/freeTrialPricingTerm/duration",
 ];
 
+/// The number of decimal places in a rate card.
+const PRICE_SCALE: i8 = 8;
+
 /// Adds `acceptedTerms` and `termSummary` to an agreement.
 pub fn attach(agreement: &mut Value, terms: Vec<Value>) {
     let find = |at: &str| terms.iter().find_map(|term| term.pointer(at).filter(|v| !v.is_null()));
@@ -18,15 +23,17 @@ pub fn attach(agreement: &mut Value, terms: Vec<Value>) {
     let from_duration = || {
         // An agreement that is billed after its trial does not end with the trial.
         let places = &DURATIONS[..DURATIONS.len() - usize::from(is_metered)];
-        let start = DateTime::parse_from_rfc3339(agreement["startTime"].as_str()?).ok()?;
+        let start = instant(&agreement["startTime"])?;
         let end = places.iter().find_map(|at| add(start, find(at)?.as_str()?))?;
         Some(json!(end.to_rfc3339_opts(SecondsFormat::AutoSi, true)))
     };
     // Once an agreement has stopped, `endTime` may be the time at which it stopped.
-    let end = match agreement["status"].as_str() {
-        Some("ACTIVE") => agreement.get("endTime").cloned(),
-        _ => find("/validityTerm/agreementEndDate").cloned().or_else(from_duration),
-    };
+    let end =
+        agreement.get("endTime").filter(|at| agreement["status"] == "ACTIVE" && !at.is_null());
+    let end = end.or(find("/validityTerm/agreementEndDate")).cloned().or_else(from_duration);
+    let price = find("/configurableUpfrontPricingTerm").and_then(|term| {
+        term_price(term, instant(&agreement["startTime"])?, instant(end.as_ref()?)?)
+    });
     let fee = find("/recurringPaymentTerm").filter(|term| term["billingPeriod"] == "Monthly");
     let schedule = find("/paymentScheduleTerm/schedule").and_then(Value::as_array);
     let instalment = |item: &Value| {
@@ -35,9 +42,41 @@ pub fn attach(agreement: &mut Value, terms: Vec<Value>) {
     };
     let instalments: Option<Vec<Value>> = schedule.map(|all| all.iter().map(instalment).collect());
     let fee = fee.map(|term| &term["price"]);
-    agreement["termSummary"] =
-        json!({"agreedEnd": end, "monthlyFee": fee, "instalments": instalments});
+    agreement["termSummary"] = json!({
+        "agreedEnd": end,
+        "monthlyFee": fee,
+        "instalments": instalments,
+        "termPrice": price,
+        "variableCap": find("/variablePaymentTerm/maxTotalChargeAmount"),
+    });
     agreement["acceptedTerms"] = terms.into();
+}
+
+fn instant(value: &Value) -> Option<DateTime<FixedOffset>> {
+    DateTime::parse_from_rfc3339(value.as_str()?).ok()
+}
+
+/// Returns the price of the current quantities, if their rate card covers the whole agreement.
+fn term_price(
+    term: &Value,
+    start: DateTime<FixedOffset>,
+    end: DateTime<FixedOffset>,
+) -> Option<String> {
+    let duration = term["configuration"]["selectorValue"].as_str()?;
+    if (add(start, duration)? - end).abs() > TimeDelta::days(1) {
+        return None;
+    }
+    let card =
+        term["rateCards"].as_array()?.iter().find(|card| card["selector"]["value"] == duration)?;
+    let (rates, mut total) = (card["rateCard"].as_array()?, 0_i128);
+    for bought in term["configuration"]["dimensions"].as_array()? {
+        let rate = rates.iter().find(|rate| rate["dimensionKey"] == bought["dimensionKey"])?;
+        let price =
+            parse_decimal::<Decimal128Type>(rate["price"].as_str()?, 38, PRICE_SCALE).ok()?;
+        let quantity = i128::from(bought["dimensionValue"].as_i64()?);
+        total = total.checked_add(price.checked_mul(quantity)?)?;
+    }
+    Some(Decimal128Type::format_decimal(total, 38, PRICE_SCALE))
 }
 
 /// Returns the UTC date one second later, as the revenue mart does for every instant.
@@ -63,7 +102,7 @@ fn add(start: DateTime<FixedOffset>, duration: &str) -> Option<DateTime<FixedOff
 
 #[cfg(test)]
 mod tests {
-    //! Tests of the agreed end.
+    //! Tests of the agreed end and the term price.
 
     use super::*;
 
@@ -71,6 +110,28 @@ mod tests {
     fn last_second_of_a_day_belongs_to_the_next() {
         assert_eq!(day_of("2026-03-31T23:59:59.999Z").as_deref(), Some("2026-04-01"));
         assert_eq!(day_of("2026-03-31T23:59:58Z").as_deref(), Some("2026-03-31"));
+    }
+
+    #[test]
+    fn rate_card_prices_only_a_term_of_its_duration() {
+        let card = |duration: &str, price: &str| {
+            let rates = json!([{"dimensionKey": "users", "price": price}]);
+            json!({"selector": {"value": duration}, "rateCard": rates})
+        };
+        let bought = json!([{"dimensionKey": "users", "dimensionValue": 3}]);
+        let term = json!({"configurableUpfrontPricingTerm": {
+            "rateCards": [card("P1M", "1"), card("P12M", "10.125")],
+            "configuration": {"selectorValue": "P12M", "dimensions": bought},
+        }});
+        let (start, july) = ("2026-01-01T00:00:00Z", "2026-07-01T00:00:00Z");
+        for (end, agreed, price) in
+            [(None, "2027-01-01T00:00:00Z", Some("30.37500000")), (Some(july), july, None)]
+        {
+            let mut agreement = json!({"status": "ACTIVE", "startTime": start, "endTime": end});
+            attach(&mut agreement, vec![term.clone()]);
+            assert_eq!(agreement["termSummary"]["agreedEnd"], agreed);
+            assert_eq!(agreement["termSummary"]["termPrice"].as_str(), price);
+        }
     }
 
     #[test]

@@ -59,6 +59,7 @@ fn maps_a_sparse_opportunity() {
     national_security = false
     created_at = 2024-11-14T19:32:03Z
     last_modified_at = 2024-11-14T19:32:03Z
+    owner_email = testEmail@test.com
     "#);
     assert_eq!(cell(&output.entities[0].rows, "payload_json", 0), SPARSE);
 }
@@ -81,7 +82,7 @@ fn maps_a_full_opportunity() {
     pc_opportunity_id = O5555555
     lifecycle_stage = technical_validation
     customer_company_name = Acme Corp
-    expected_revenue_usd = 300000.00
+    expected_revenue_usd = 10000.00
     close_date = 2029-10-05
     partner_solution_id = S-0059717
     catalog = Sandbox
@@ -127,6 +128,7 @@ fn maps_a_full_opportunity() {
     national_security = false
     created_at = 2025-01-24T20:48:50Z
     last_modified_at = 2025-01-24T21:00:03Z
+    owner_email = mgztest234@test.com
     "#);
 }
 

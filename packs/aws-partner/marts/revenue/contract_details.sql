@@ -12,19 +12,16 @@ WITH won_offers AS (
   FROM silver.marketplace_public_offer p
   RIGHT JOIN won_offers w ON p.offer_id = split_part(w.offer_arn, '/', -1)
 ), agreements AS (
-  SELECT agreement_id, subscriber_account_id AS customer_id, coalesce(initial_agreement_id, agreement_id) AS chain_id,
-         product_id, offer_id, coalesce(currency, 'USD') AS currency, agreed_end, _version AS version, _commit_seq AS arrival
-  FROM silver.subscription
+  SELECT * FROM gold.contract_versions WHERE is_first
 ), accepted AS (
-  SELECT chain_id, unnest(ARRAY[offer_id, offer_id || '/' || customer_id]) AS offer FROM agreements
+  SELECT chain_id, unnest(ARRAY[offer_id, offer_id || '/' || account_id]) AS offer FROM agreements
 ), attributed AS (
   SELECT chain_id, pc_opportunity_id, partner_solution_id, aws_origin
   FROM won w JOIN accepted a ON a.offer = w.offer
   QUALIFY row_number() OVER (PARTITION BY chain_id ORDER BY created_at, pc_opportunity_id) = 1
 )
-SELECT agreement_id, customer_id, a.chain_id, product_id, offer_id, currency, agreed_end,
-       pc_opportunity_id, partner_solution_id, aws_origin
+SELECT agreement_id, customer_id, a.chain_id, product_id, offer_id, currency, current_end AS agreed_end,
+       pc_opportunity_id, partner_solution_id, aws_origin,
+       account_id, customer_name, product, reseller, source, status, is_service, accepted_on, stop_day
 FROM attributed t
 RIGHT JOIN agreements a ON a.chain_id = t.chain_id
--- Two connectors may have read the same agreement.
-QUALIFY row_number() OVER (PARTITION BY a.chain_id, agreement_id ORDER BY version DESC, arrival DESC) = 1

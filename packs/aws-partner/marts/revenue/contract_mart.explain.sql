@@ -16,3 +16,8 @@ UNION ALL
 SELECT 'marketplace_invoice', _key_scope, _source_key, agreement_id, invoice_type, issued_at::date, amount, currency
 FROM silver.marketplace_invoice
 WHERE agreement_id = $2 AND date_trunc('month', issued_at)::date = $1
+UNION ALL
+SELECT 'billing_event', e._key_scope, e._source_key, f.agreement_id, f.line, f.day, f.amount, f.currency
+FROM gold.feed_entries f
+JOIN silver.billing_event e ON e.billing_event_id = f.billing_event_id AND coalesce(e.recipient_account_id, f.seller) = f.seller
+WHERE f.agreement_id = $2 AND f.line IN ('invoiced', 'refunded', 'forgiven') AND (f.is_resold OR date_trunc('month', f.day)::date = $1)

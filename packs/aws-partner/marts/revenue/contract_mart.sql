@@ -16,51 +16,77 @@ WITH rate_months AS (
   SELECT agreement_id, mrr::decimal(18, 2) AS mrr, datediff(month, DATE '1900-01-01', from_month) AS first_n,
          datediff(month, DATE '1900-01-01', lead(from_month) OVER (PARTITION BY agreement_id ORDER BY from_month, _commit_seq)) AS end_n
   FROM silver.mrr_override
-), spans AS (
-  SELECT agreement_id, currency, agreed_end, mrr_local, booked_local,
-         datediff(month, DATE '1900-01-01', from_day) AS first_n,
-         CASE WHEN until_day <= current_date THEN datediff(month, DATE '1900-01-01', until_day)
-              ELSE datediff(month, DATE '1900-01-01', current_date) + 1 END AS end_n
-  FROM gold.contract_spans
-  WHERE from_day <= current_date
+), bridged AS (
+  SELECT s.*, r.renewed_on, s.until_day IS NULL OR s.until_day > s.from_day AS takes_effect,
+         coalesce(CASE WHEN s.until_day = r.stop_day AND s.until_day > s.from_day THEN r.bridged_until END, s.until_day) AS held_until
+  FROM gold.contract_renewals r
+  RIGHT JOIN gold.contract_spans s ON s.agreement_id = r.agreement_id
 ), span_months AS (
-  -- A span that covers no reporting day still books its money.
-  SELECT *, unnest(range(first_n, greatest(end_n, first_n + 1))) AS n FROM spans
-), amounts AS (
-  SELECT s.agreement_id, s.n, s.currency, s.n < s.end_n AS in_force,
-         CASE WHEN s.n < s.end_n THEN s.agreed_end END AS agreed_end,
-         CASE WHEN s.n < s.end_n THEN coalesce(o.mrr, s.mrr_local) END AS mrr,
-         'booked' AS kind, (CASE WHEN s.n = s.first_n THEN s.booked_local ELSE 0 END)::decimal(22, 6) AS amount
+  -- A span has rows from its booking, and one even if it covers no reporting day.
+  SELECT *, unnest(range(datediff(month, DATE '1900-01-01', least(booked_on, from_day)), greatest(
+    datediff(month, DATE '1900-01-01', least(booked_on, from_day)) + 1,
+    CASE WHEN held_until <= current_date THEN datediff(month, DATE '1900-01-01', held_until)
+         ELSE datediff(month, DATE '1900-01-01', current_date) + 1 END))) AS n
+  FROM bridged
+  WHERE least(booked_on, from_day) <= current_date
+), span_days AS (
+  -- The day after the reporting day.
+  SELECT *, least(make_date((1900 + (n + 1) / 12)::int, ((n + 1) % 12 + 1)::int, 1), current_date + 1) AS next_day FROM span_months
+), states AS (
+  SELECT s.*, o.mrr AS override, from_day < next_day AND coalesce(held_until >= next_day, true) AS in_force,
+         coalesce(until_day >= next_day, true) AS is_open, (agreed_end + INTERVAL '1 second')::date AS term_end,
+         greatest(30 * datediff(month, next_day, priced_end) + least(date_part('day', priced_end)::int, 30)
+                  - least(date_part('day', next_day)::int, 30), 0)::decimal(7, 0) AS thirtieths_left
   FROM overrides o
-  RIGHT JOIN span_months s ON s.agreement_id = o.agreement_id AND s.n >= o.first_n AND (o.end_n IS NULL OR s.n < o.end_n)
-  UNION ALL
-  SELECT agreement_id, datediff(month, DATE '1900-01-01', usage_time::date) AS n, coalesce(currency, 'USD') AS currency,
-         false AS in_force, NULL AS agreed_end, NULL AS mrr, 'usage' AS kind, estimated_revenue::decimal(22, 6) AS amount
-  FROM silver.daily_usage
-  WHERE deleted_at IS NULL AND usage_time::date <= current_date
-  UNION ALL
-  SELECT agreement_id, datediff(month, DATE '1900-01-01', issued_at::date) AS n, coalesce(currency, 'USD') AS currency,
-         false AS in_force, NULL AS agreed_end, NULL AS mrr, 'billed' AS kind,
-         (CASE WHEN invoice_type = 'credit_memo' THEN -abs(amount) ELSE amount END)::decimal(22, 6) AS amount
-  FROM silver.marketplace_invoice
-  WHERE issued_at::date <= current_date
-  QUALIFY row_number() OVER (PARTITION BY agreement_id, invoice_id ORDER BY _commit_seq DESC) = 1
-), months AS (
-  -- At most one span of an agreement is in force in a month.
-  SELECT a.agreement_id, a.n, bool_or(in_force) AS in_force, max(agreed_end) AS agreed_end, sum(mrr) AS mrr_local,
-         sum(mrr * rate) AS mrr_usd, sum(mrr * next_rate) AS revalued_usd,
-         sum(amount * rate) FILTER (WHERE kind = 'booked') AS booked_usd,
-         sum(amount * rate) FILTER (WHERE kind = 'usage') AS usage_usd,
-         sum(amount * rate) FILTER (WHERE kind = 'billed') AS billed_usd,
-         bool_or(kind = 'booked' AND (amount IS NULL OR amount <> 0 AND rate IS NULL)) AS lacks_booking,
-         bool_or(in_force AND (mrr IS NULL OR mrr <> 0 AND rate IS NULL)
-                 OR kind <> 'booked' AND (amount IS NULL OR amount <> 0 AND rate IS NULL)) AS is_unpriced
+  RIGHT JOIN span_days s ON s.agreement_id = o.agreement_id AND s.n >= o.first_n AND (o.end_n IS NULL OR s.n < o.end_n)
+), amounts AS (
+  SELECT agreement_id, n, currency, 'backlog' AS kind,
+         (CASE WHEN NOT is_open THEN 0 WHEN in_force THEN yearly_local * thirtieths_left / 360 ELSE net_local END)::decimal(22, 6) AS amount,
+         in_force, CASE WHEN in_force THEN agreed_end END AS agreed_end,
+         CASE WHEN in_force THEN coalesce(override, mrr_local) END AS mrr,
+         (CASE WHEN in_force THEN coalesce(override * 12, arr_local) END)::decimal(18, 2) AS arr,
+         (CASE WHEN is_open AND takes_effect AND NOT in_force THEN arr_local ELSE 0 END)::decimal(18, 2) AS pending_arr,
+         in_force AND override IS NULL AND estimated_until >= next_day AS is_estimated,
+         CASE WHEN is_open AND takes_effect AND term_end >= next_day AND coalesce(renewed_on >= next_day, true)
+                   AND (coalesce(override, mrr_local) IS DISTINCT FROM 0) THEN term_end END AS renewal_date
+  FROM states
+  UNION ALL BY NAME
+  SELECT agreement_id, datediff(month, DATE '1900-01-01', day) AS n, currency, kind, amount::decimal(22, 6) AS amount, false AS in_force
+  FROM (SELECT agreement_id, usage_time::date AS day, coalesce(currency, 'USD') AS currency, 'usage' AS kind, estimated_revenue AS amount
+        FROM silver.daily_usage WHERE deleted_at IS NULL
+        UNION ALL
+        SELECT agreement_id, day, currency, 'billed', amount FROM gold.contract_invoices
+        UNION ALL
+        SELECT agreement_id, booked_on, 'USD', 'booked', amount_usd FROM gold.booking_ledger) flows
+  WHERE day <= current_date
+), converted AS (
+  SELECT a.*, rate, next_rate, CASE WHEN amount = 0 THEN 0 ELSE amount * rate END AS usd
   FROM monthly_rates r
   RIGHT JOIN amounts a ON a.currency = r.currency AND a.n = r.n
-  GROUP BY a.agreement_id, a.n
+), months AS (
+  -- At most one span of an agreement is in force in a month.
+  SELECT agreement_id, n, bool_or(in_force) AS in_force, max(agreed_end) AS agreed_end, sum(mrr) AS mrr_local,
+         sum(mrr * rate) AS mrr_usd, sum(mrr * next_rate) AS revalued_usd, sum(arr * rate) AS arr_usd,
+         sum(pending_arr * rate) AS pending_arr_usd, max(renewal_date) AS renewal_date,
+         sum(usd) FILTER (WHERE kind = 'booked') AS booked_usd,
+         sum(usd) FILTER (WHERE kind = 'usage') AS usage_usd,
+         sum(usd) FILTER (WHERE kind = 'billed') AS billed_usd,
+         sum(usd) FILTER (WHERE kind = 'backlog') AS backlog_usd,
+         bool_or(kind = 'booked' AND usd IS NULL) AS lacks_booking,
+         bool_or(kind = 'backlog' AND usd IS NULL) AS lacks_backlog,
+         bool_or(kind = 'backlog' AND (pending_arr IS NULL OR pending_arr <> 0 AND rate IS NULL)) AS lacks_pending,
+         bool_or(kind IN ('usage', 'billed') AND coalesce(amount > 0, true)) AS is_charged,
+         bool_or(in_force AND (mrr IS NULL OR mrr <> 0 AND rate IS NULL OR is_estimated IS TRUE)
+                 OR kind IN ('usage', 'billed') AND usd IS NULL) AS is_unpriced
+  FROM converted
+  GROUP BY agreement_id, n
+), recent AS (
+  SELECT *, make_date((1900 + n / 12)::int, (n % 12 + 1)::int, 1) AS month,
+         n = datediff(month, DATE '1900-01-01', current_date) AS is_current,
+         coalesce(lag(is_charged) OVER (PARTITION BY agreement_id ORDER BY n), false) AS was_charged
+  FROM months
 )
-SELECT make_date((1900 + n / 12)::int, (n % 12 + 1)::int, 1) AS month, m.agreement_id,
-       customer_id, chain_id, product_id, offer_id, currency,
+SELECT month, m.agreement_id, customer_id, chain_id, product_id, offer_id, currency,
        (CASE WHEN in_force THEN mrr_local ELSE 0 END)::decimal(18, 2) AS mrr_local,
        (CASE WHEN NOT in_force OR mrr_local = 0 THEN 0 ELSE mrr_usd END)::decimal(18, 2) AS mrr_usd,
        (CASE WHEN NOT lacks_booking THEN coalesce(booked_usd, 0) END)::decimal(18, 2) AS booked_usd,
@@ -68,6 +94,13 @@ SELECT make_date((1900 + n / 12)::int, (n % 12 + 1)::int, 1) AS month, m.agreeme
        CASE WHEN in_force THEN m.agreed_end ELSE a.agreed_end END AS agreed_end,
        pc_opportunity_id, partner_solution_id, aws_origin,
        billed_usd::decimal(18, 2) AS billed_usd, revalued_usd::decimal(18, 2) AS revalued_usd,
-       in_force, is_unpriced::bigint AS unpriced
+       in_force, is_unpriced::bigint AS unpriced, account_id, customer_name, product AS product_name, reseller,
+       (CASE WHEN NOT in_force OR mrr_local = 0 THEN 0 ELSE arr_usd END)::decimal(18, 2) AS contract_arr_usd,
+       (CASE WHEN NOT lacks_pending THEN coalesce(pending_arr_usd, 0) END)::decimal(18, 2) AS pending_arr_usd,
+       (CASE WHEN NOT lacks_backlog THEN coalesce(backlog_usd, 0) END)::decimal(18, 2) AS backlog_usd,
+       renewal_date, is_current,
+       -- The current month's charges may not have arrived yet.
+       in_force AND ((mrr_local IS DISTINCT FROM 0) OR is_charged OR is_current AND was_charged) AS is_paying,
+       (CASE WHEN month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END)::decimal(18, 6) AS known_usage_usd
 FROM gold.contract_details a
-RIGHT JOIN months m ON m.agreement_id = a.agreement_id
+RIGHT JOIN recent m ON m.agreement_id = a.agreement_id

@@ -14,10 +14,15 @@ WITH inputs AS (
   SELECT 'marketplace_invoice', _key_scope, _source_key, agreement_id, invoice_type, issued_at::date, amount, currency
   FROM silver.marketplace_invoice
   WHERE issued_at::date >= $1
+  UNION ALL
+  SELECT 'billing_event', e._key_scope, e._source_key, f.agreement_id, f.line, f.day, f.amount, f.currency
+  FROM gold.feed_entries f
+  JOIN silver.billing_event e ON e.billing_event_id = f.billing_event_id AND coalesce(e.recipient_account_id, f.seller) = f.seller
+  WHERE f.line IN ('invoiced', 'refunded', 'forgiven') AND (f.is_resold OR f.day >= $1)
 )
 SELECT i._table, i._key_scope, i._source_key, i.agreement_id, i.kind, i.day, i.amount, i.currency
 FROM inputs i
-LEFT JOIN silver.subscription s ON s.agreement_id = i.agreement_id
-WHERE (s.subscriber_account_id IS NOT DISTINCT FROM $2)
+LEFT JOIN gold.contract_details s ON s.agreement_id = i.agreement_id
+WHERE (s.customer_id IS NOT DISTINCT FROM $2)
   -- A later agreement can determine when an earlier one stops.
-  AND (i._table = 'subscription' OR date_trunc('month', i.day)::date <= $1)
+  AND (i._table = 'subscription' OR s.source = 'resale' AND i._table = 'billing_event' OR date_trunc('month', i.day)::date <= $1)

@@ -1,0 +1,70 @@
+-- The edges of the graph that customer_links divides into customers. See docs/marts/customers.md.
+WITH overrides AS (
+  -- Spreadsheets drop the leading zeros of an account.
+  SELECT source || ':' || CASE WHEN source = 'aws_account' AND trim(source_id) ~ '^[0-9]{1,12}$'
+                               THEN lpad(trim(source_id), 12, '0') ELSE trim(source_id) END AS record,
+         CASE WHEN trim(customer_id) ~ '^[0-9]{1,12}$' THEN 'aws_account:' || lpad(trim(customer_id), 12, '0')
+              ELSE nullif(trim(customer_id), '') END AS target,
+         nullif(trim(customer_name), '') AS name, detach
+  FROM silver.customer_override
+), opportunities AS (
+  SELECT 'opportunity:' || pc_opportunity_id AS record, customer_company_name AS name, created_at, website_url,
+         customer_aws_account_id AS account, duns, partner_opportunity_identifier AS deal_id, aws_marketplace_offers
+  FROM silver.partner_central_opportunity
+  WHERE catalog IS DISTINCT FROM 'Sandbox'
+), buyers AS (
+  -- An offer with several buyers may be public, or shared by unrelated companies.
+  SELECT offer_id, min(account) AS account
+  FROM (SELECT offer_id, subscriber_account_id AS account FROM silver.subscription
+        UNION ALL
+        SELECT offer_id, buyer_account_id FROM gold.resold_agreements WHERE buyer_account_id IS DISTINCT FROM reseller_account_id) s
+  WHERE NOT EXISTS (SELECT 1 FROM silver.marketplace_public_offer p WHERE p.offer_id = s.offer_id)
+  GROUP BY offer_id
+  HAVING min(account) = max(account)
+), records AS (
+  -- The first 15 characters of a Salesforce ID identify the record.
+  SELECT o.record, o.name, 4 AS name_rank, o.created_at, o.website_url AS website, o.account, o.duns, d.account_id AS crm_account
+  FROM silver.crm_deal d
+  RIGHT JOIN opportunities o ON regexp_replace(d.deal_id, '^(006.{12}).{3}$', '\1') = regexp_replace(o.deal_id, '^(006.{12}).{3}$', '\1')
+  UNION ALL
+  SELECT o.record, o.name, 4, o.created_at, NULL, b.account, NULL, NULL
+  FROM buyers b
+  JOIN (SELECT record, name, created_at, unnest(aws_marketplace_offers) AS arn FROM opportunities) o ON b.offer_id = split_part(o.arn, '/', -1)
+  UNION ALL
+  SELECT 'crm_account:' || account_id, name, 2, created_at, website, NULL, NULL, NULL FROM silver.crm_account
+  UNION ALL
+  SELECT 'aws_account:' || aws_account_id, company_name, 3, NULL, NULL, NULL, NULL, NULL
+  FROM gold.feed_accounts
+  WHERE aws_account_id IS NOT NULL
+), cleaned AS (
+  SELECT record, nullif(trim(name), '') AS name, name_rank, created_at, trim(account) AS account, replace(trim(duns), '-', '') AS duns,
+         crm_account, regexp_replace(lower(trim(website)), '^([a-z]+://)?(www\.)?([^/:?#]*).*$', '\3') AS host
+  FROM records
+), listed AS (
+  SELECT record, name, name_rank, created_at, unnest(ARRAY[
+    record,
+    CASE WHEN ltrim(account, '0') <> '' THEN 'aws_account:' || account END,
+    CASE WHEN ltrim(duns, '0') <> '' THEN 'duns:' || duns END,
+    CASE WHEN crm_account <> '' THEN 'crm_account:' || crm_account END,
+    CASE WHEN host LIKE '%_.__%' THEN 'domain:' || host END]) AS identifier
+  FROM cleaned
+), counted AS (
+  SELECT *, dense_rank() OVER (PARTITION BY identifier ORDER BY lower(name)) AS nth_name
+  FROM listed
+  WHERE identifier = record OR split_part(identifier, ':', 2) NOT IN (${ignored_identifiers})
+), trusted AS (
+  -- A value that many companies share is a placeholder or belongs to a reseller.
+  SELECT * FROM counted
+  QUALIFY max(nth_name) OVER (PARTITION BY identifier) <= ${max_names_per_identifier} OR identifier = record
+), edges AS (
+  SELECT record, identifier, name, name_rank, created_at
+  FROM trusted t
+  WHERE NOT EXISTS (SELECT 1 FROM overrides o WHERE o.detach AND o.record = nullif(t.record, t.identifier))
+    AND NOT EXISTS (SELECT 1 FROM overrides o WHERE o.detach AND o.record = nullif(t.identifier, t.record))
+  UNION ALL
+  SELECT record, unnest(ARRAY[record, target, 'name:' || lower(name)]), name, 1, NULL FROM overrides
+)
+SELECT record, identifier, name, name_rank::bigint AS name_rank, created_at
+FROM edges
+WHERE identifier IS NOT NULL
+QUALIFY row_number() OVER (PARTITION BY record, identifier ORDER BY name IS NULL, name_rank, created_at, name) = 1

@@ -1,0 +1,85 @@
+-- The versions of each agreement, from the best source that has it. See docs/marts/revenue.md.
+-- A second is added to each instant, so that an end at 23:59:59.999 is the following midnight.
+WITH mentions AS (
+  SELECT agreement_id, 1 AS preference, 'api' AS source, subscriber_account_id AS account_id, initial_agreement_id AS chain_id,
+         product_entity_id, NULL AS title, offer_id, NULL AS reseller, status, currency, accepted_at,
+         coalesce(start_date, accepted_at, last_updated_at) AS start_at, coalesce(end_date, agreed_end) AS end_at, agreed_end,
+         contract_value, last_updated_at, _commit_seq AS arrival,
+         resource_type, monthly_fee, variable_cap, instalment_days, instalment_amounts
+  FROM silver.subscription
+  UNION ALL BY NAME
+  -- The status is omitted, because the value and the end already reflect it.
+  SELECT agreement_id, 2 AS preference, 'resale' AS source, buyer_account_id AS account_id, chain_id, product_entity_id,
+         product_title AS title, offer_id, coalesce(reseller_name, reseller_account_id) AS reseller, currency, accepted_at,
+         coalesce(start_date, accepted_at) AS start_at, end_date AS end_at,
+         agreed_end, contract_value, last_updated_at
+  FROM gold.resold_agreements
+  UNION ALL BY NAME
+  -- Old feed files name no agreement, so their invoices may belong to one that the API lists.
+  SELECT agreement_id, 3 AS preference, 'invoice' AS source, min(buyer_account_id) AS account_id,
+         min(product_entity_id) AS product_entity_id, min(currency) AS currency, min(day)::timestamptz AS start_at,
+         CASE WHEN agreement_id LIKE 'invoice:%' THEN min(day)::timestamptz ELSE min(end_time) END AS end_at,
+         (CASE WHEN agreement_id LIKE 'invoice:%' THEN 0 END)::decimal(38, 2) AS contract_value, max(day)::timestamptz AS last_updated_at
+  FROM gold.feed_invoices
+  LEFT JOIN (SELECT agreement_id AS id, end_time FROM gold.feed_agreements) f ON f.id = agreement_id
+  GROUP BY agreement_id
+  UNION ALL BY NAME
+  SELECT agreement_id, 4 AS preference, 'override' AS source, lpad(min(nullif(account_id, '')), 12, '0') AS account_id,
+         upper(min(nullif(currency, ''))) AS currency, min(from_month)::timestamptz AS start_at,
+         0::decimal(38, 2) AS contract_value, min(from_month)::timestamptz AS last_updated_at
+  FROM silver.mrr_override
+  GROUP BY agreement_id
+), agreements AS (
+  -- Two connectors may have read the same agreement.
+  SELECT *, CASE WHEN source IN ('resale', 'invoice')
+                 THEN max(last_updated_at) OVER (PARTITION BY agreement_id) + INTERVAL '12 months' END AS assumed_end
+  FROM mentions
+  QUALIFY row_number() OVER (PARTITION BY agreement_id ORDER BY preference, last_updated_at DESC, arrival DESC) = 1
+), in_order AS (
+  SELECT agreement_id, status, last_updated_at, contract_value, term_price,
+         -- Versions that were stored before the connector read terms have no agreed_end.
+         coalesce(agreed_end, CASE WHEN status = 'active' THEN end_date END) AS agreed_end,
+         _commit_seq, _address_offset, _change_commit
+  FROM silver.subscription__all_changes
+  WHERE _change IN ('insert', 'update_after', 'version')
+  -- A version that arrives after a newer one is ignored.
+  QUALIFY last_updated_at = max(last_updated_at) OVER (
+    PARTITION BY agreement_id ORDER BY _commit_seq, _address_offset, _change_commit ROWS UNBOUNDED PRECEDING)
+), last_delivered AS (
+  SELECT * FROM in_order
+  QUALIFY last_updated_at IS DISTINCT FROM lead(last_updated_at) OVER (
+    PARTITION BY agreement_id ORDER BY _commit_seq, _address_offset, _change_commit)
+), versions AS (
+  SELECT a.*, coalesce(v.last_updated_at, a.last_updated_at) AS updated_at, v.status = 'active' AS is_active, v.term_price,
+         CASE WHEN v.agreement_id IS NULL THEN a.agreed_end ELSE v.agreed_end END AS version_end,
+         coalesce(v.contract_value, a.contract_value) AS version_value,
+         CASE WHEN v.status = a.status AND a.status IN ('cancelled', 'terminated', 'archived', 'replaced', 'rolled_back', 'superseded')
+              THEN v.last_updated_at END AS closed_at
+  FROM agreements a
+  LEFT JOIN last_delivered v
+    ON v.agreement_id = a.agreement_id AND a.source = 'api' AND (v.contract_value IS NOT NULL OR a.contract_value IS NULL)
+), numbered AS (
+  SELECT *, row_number() OVER agreement = 1 AS is_first, least(coalesce(end_at, assumed_end), min(closed_at) OVER agreement) AS stop_at,
+         min(updated_at) OVER agreement AS first_seen_at
+  FROM versions
+  WINDOW agreement AS (PARTITION BY agreement_id ORDER BY updated_at ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
+), products AS (
+  SELECT entity_id, id, title FROM silver.marketplace_product
+  QUALIFY row_number() OVER (PARTITION BY entity_id ORDER BY _version DESC, _commit_seq DESC) = 1
+)
+SELECT agreement_id, updated_at AS last_updated_at, is_first, v.source, account_id,
+       coalesce(c.customer_id, account_id) AS customer_id, coalesce(c.customer_name, account_id) AS customer_name,
+       coalesce(chain_id, agreement_id) AS chain_id, p.id AS product_id, coalesce(p.title, v.title, product_entity_id) AS product,
+       offer_id, reseller, status, coalesce(currency, 'USD') AS currency,
+       resource_type IS NOT DISTINCT FROM 'ProfessionalServicesProduct' AS is_service,
+       coalesce(accepted_at, least(start_at, first_seen_at))::date AS accepted_on, start_at,
+       (stop_at + INTERVAL '1 second')::date AS stop_day, version_end AS agreed_end, agreed_end AS current_end,
+       -- The cap of a variable payment term is not a charge.
+       (version_value - CASE WHEN version_value >= variable_cap THEN variable_cap ELSE 0 END)::decimal(18, 2) AS committed,
+       (contract_value - CASE WHEN contract_value >= variable_cap THEN variable_cap ELSE 0 END)::decimal(18, 2) AS current_committed,
+       variable_cap IS NOT NULL AS is_variable, term_price::decimal(18, 2) AS term_price,
+       coalesce(monthly_fee, 0)::decimal(18, 2) AS monthly_fee, instalment_days, instalment_amounts
+FROM numbered v
+LEFT JOIN gold.customer_links c ON c.source = 'aws_account' AND c.source_id = v.account_id
+LEFT JOIN products p ON p.entity_id = v.product_entity_id
+WHERE is_first OR is_active

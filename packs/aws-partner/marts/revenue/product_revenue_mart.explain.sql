@@ -1,0 +1,28 @@
+-- Lists a customer's agreements and overrides for a product, with the month's usage and invoices.
+WITH inputs AS (
+  SELECT 'subscription' AS _table, _key_scope, _source_key, agreement_id, status AS kind,
+         start_date::date AS day, contract_value AS amount, currency
+  FROM silver.subscription
+  UNION ALL
+  SELECT 'mrr_override', _key_scope, _source_key, agreement_id, 'override', from_month, mrr, NULL
+  FROM silver.mrr_override
+  UNION ALL
+  SELECT 'daily_usage', _key_scope, _source_key, agreement_id, 'usage', usage_time::date, estimated_revenue, currency
+  FROM silver.daily_usage
+  WHERE deleted_at IS NULL AND usage_time::date >= $1
+  UNION ALL
+  SELECT 'marketplace_invoice', _key_scope, _source_key, agreement_id, invoice_type, issued_at::date, amount, currency
+  FROM silver.marketplace_invoice
+  WHERE issued_at::date >= $1
+  UNION ALL
+  SELECT 'billing_event', e._key_scope, e._source_key, f.agreement_id, f.line, f.day, f.amount, f.currency
+  FROM gold.feed_entries f
+  JOIN silver.billing_event e ON e.billing_event_id = f.billing_event_id AND coalesce(e.recipient_account_id, f.seller) = f.seller
+  WHERE f.line IN ('invoiced', 'refunded', 'forgiven') AND (f.is_resold OR f.day >= $1)
+)
+SELECT i._table, i._key_scope, i._source_key, i.agreement_id, i.kind, i.day, i.amount, i.currency
+FROM inputs i
+LEFT JOIN gold.contract_details s ON s.agreement_id = i.agreement_id
+WHERE (s.customer_id IS NOT DISTINCT FROM $2) AND (s.product IS NOT DISTINCT FROM $3)
+  -- A later agreement can determine when an earlier one stops.
+  AND (i._table = 'subscription' OR s.source = 'resale' AND i._table = 'billing_event' OR date_trunc('month', i.day)::date <= $1)

@@ -1,0 +1,66 @@
+-- The MRR bridge by customer, product and month. See docs/marts/revenue.md.
+-- Months are numbered from January 1900.
+WITH contracts AS (
+  SELECT customer_id, customer_name, product_name AS product, datediff(month, DATE '1900-01-01', month) AS n,
+         is_paying, mrr_usd, contract_arr_usd,
+         CASE WHEN mrr_usd > 0 THEN revalued_usd END AS revalued_usd, usage_usd, billed_usd, unpriced
+  FROM gold.contract_mart
+), products AS (
+  -- Windows share one sort, whereas GROUP BY would need memory for a group per customer and month.
+  SELECT customer_id, customer_name, product, n, sum(mrr_usd) OVER same_month AS mrr_usd,
+         sum(contract_arr_usd) OVER same_month AS arr_usd, sum(revalued_usd) OVER same_month AS revalued_usd,
+         sum(usage_usd) OVER same_month AS usage_usd, sum(billed_usd) OVER same_month AS billed_usd,
+         sum(unpriced) OVER same_month AS unpriced,
+         lead(n) OVER so_far AS next_n, max(CASE WHEN is_paying THEN n END) OVER so_far AS last_active_n
+  FROM contracts
+  WINDOW same_month AS (PARTITION BY customer_id, product ORDER BY n RANGE CURRENT ROW),
+         so_far AS (PARTITION BY customer_id, product ORDER BY n ROWS UNBOUNDED PRECEDING)
+), repeated AS (
+  -- Twelve consecutive rows follow each active month, so lag() never carries MRR across a gap.
+  SELECT *, unnest(range(n, least(next_n, greatest(n + 1, last_active_n + 13),
+                                  greatest(n, datediff(month, DATE '1900-01-01', current_date)) + 1))) AS month_n
+  FROM products
+  WHERE next_n IS DISTINCT FROM n
+), months AS (
+  SELECT customer_id, customer_name, product, month_n, coalesce(last_active_n = month_n, false) AS is_active,
+         make_date((1900 + month_n / 12)::int, (month_n % 12 + 1)::int, 1) AS month,
+         coalesce(CASE WHEN month_n = n THEN mrr_usd END, 0)::decimal(18, 2) AS mrr_usd,
+         coalesce(CASE WHEN month_n = n THEN arr_usd END, 0)::decimal(18, 2) AS arr_usd,
+         CASE WHEN month_n = n THEN revalued_usd END AS revalued_usd,
+         CASE WHEN month_n = n THEN usage_usd END AS usage_usd,
+         CASE WHEN month_n = n THEN billed_usd END AS billed_usd,
+         CASE WHEN month_n = n THEN unpriced ELSE 0 END AS unpriced
+  FROM repeated
+), compared AS (
+  SELECT *, coalesce(lag(mrr_usd) OVER w, 0) AS opening_usd,
+         (mrr_usd - coalesce(lag(revalued_usd) OVER w, 0))::decimal(18, 2) AS change,
+         coalesce(lag(mrr_usd, 12) OVER w, 0) AS mrr_year_ago_usd, coalesce(lag(is_active) OVER w, false) AS was_active
+  FROM months
+  WINDOW w AS (PARTITION BY customer_id, product ORDER BY month_n)
+), classified AS (
+  -- The customer as a whole decides the kind of movement, so the products add up to it.
+  SELECT *, count(*) OVER same_month AS products,
+         CASE WHEN count(nullif(opening_usd, 0)) OVER so_far = 0 THEN 'new'
+              WHEN count(nullif(was_active, false)) OVER same_month = 0 THEN 'reactivation'
+              WHEN count(nullif(is_active, false)) OVER same_month = 0 THEN 'churn'
+              WHEN sum(change) OVER same_month < 0 THEN 'contraction' ELSE 'expansion' END AS movement
+  FROM compared
+  WINDOW same_month AS (PARTITION BY customer_id ORDER BY month_n RANGE CURRENT ROW),
+         so_far AS (PARTITION BY customer_id ORDER BY month_n)
+)
+SELECT month, customer_id, opening_usd::decimal(18, 2) AS opening_usd,
+       (CASE WHEN movement = 'new' THEN change ELSE 0 END)::decimal(18, 2) AS new_usd,
+       (CASE WHEN movement = 'expansion' THEN change ELSE 0 END)::decimal(18, 2) AS expansion_usd,
+       (CASE WHEN movement = 'reactivation' THEN change ELSE 0 END)::decimal(18, 2) AS reactivation_usd,
+       (CASE WHEN movement = 'contraction' THEN change ELSE 0 END)::decimal(18, 2) AS contraction_usd,
+       (CASE WHEN movement = 'churn' THEN change ELSE 0 END)::decimal(18, 2) AS churn_usd,
+       (mrr_usd - change - opening_usd)::decimal(18, 2) AS fx_usd,
+       mrr_usd, arr_usd, coalesce(usage_usd, 0)::decimal(18, 2) AS usage_usd,
+       mrr_year_ago_usd::decimal(18, 2) AS mrr_year_ago_usd,
+       was_active, is_active, unpriced, billed_usd::decimal(18, 2) AS billed_usd, customer_name,
+       (CASE WHEN was_active AND NOT is_active THEN change ELSE 0 END)::decimal(18, 2) AS product_churn_usd,
+       CASE WHEN mrr_usd <> 0 OR unpriced = 0 THEN mrr_usd END AS known_mrr_usd,
+       CASE WHEN mrr_usd <> 0 OR unpriced = 0 THEN arr_usd END AS known_arr_usd,
+       (CASE WHEN month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END)::decimal(18, 2) AS known_usage_usd,
+       product, products
+FROM classified
