@@ -1,5 +1,6 @@
 //! RPCs to list, inspect, replay and dismiss dead letters.
 
+mod cells;
 mod counts;
 mod dismiss;
 mod redelivered;
@@ -130,7 +131,7 @@ impl AdminService {
                     rejected_at: Some(time(c.time("rejected_at", row)?)),
                     payload: if with_payload { c.bytes("payload", row)? } else { Vec::new() },
                     open: true,
-                    closed_as: String::new(),
+                    ..Default::default()
                 });
             }
         }
@@ -247,7 +248,14 @@ impl AdminService {
         // A record's dead letters share its ingestion time, so prefer the open one, which is
         // newest.
         found.sort_by_key(|letter| (!letter.open, letter.closed_as == REPLAYED));
-        found.into_iter().next().ok_or_else(|| not_found(format_args!("dead letter {a}")))
+        let mut letter =
+            found.into_iter().next().ok_or_else(|| not_found(format_args!("dead letter {a}")))?;
+        // A dead letter stays readable when its Bronze file is not.
+        if let Ok(record) = Box::pin(self.source_record(caller.tenant.id, a)).await {
+            (letter.csv_names, letter.csv_values) =
+                cells::split(&record.payload_format, &letter.payload).unwrap_or_default();
+        }
+        Ok(letter)
     }
 
     pub(crate) async fn replay_dead_letters(

@@ -3,6 +3,7 @@
 use askama::Template;
 use lakewright_api::admin as pb;
 
+use super::correction::Correction;
 use super::view;
 use crate::web::{self, fmt, url, Context, Error, Markup, Response, Result, PAGE_SIZE};
 
@@ -184,15 +185,22 @@ struct Show<'a> {
     pieces: Vec<Piece>,
     shown_bytes: u64,
     group_query: String,
+    correction: Option<Correction>,
 }
 
-pub(super) async fn show(cx: Context) -> Result<Response> {
+/// Returns the dead letter that the URL names.
+pub(super) async fn selected(cx: &Context) -> Result<pb::DeadLetter> {
     let request = pb::GetDeadLetterRequest {
         tenant: cx.tenant(),
         address: cx.param("address").to_owned(),
         entity: cx.param("entity").to_owned(),
     };
-    let mut letter = cx.admin().get_dead_letter(request).await?.into_inner();
+    Ok(cx.admin().get_dead_letter(request).await?.into_inner())
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let mut letter = selected(&cx).await?;
+    let correction = Correction::of(&cx, &letter).await?;
     letter.payload.truncate(MAX_PAYLOAD_SHOWN);
     let pieces = pieces(&letter.payload, &letter.detail);
     let [entity, reason, rule] = [&letter.entity, &letter.reason, &letter.rule].map(String::clone);
@@ -200,7 +208,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let page = view::page("dead-letters", &format!("Record {}", letter.address))
         .parent("Dead letters", "/dead-letters");
     let shown_bytes = letter.payload.len() as u64;
-    cx.render(page, &Show { cx: &cx, letter, pieces, shown_bytes, group_query })
+    cx.render(page, &Show { cx: &cx, letter, pieces, shown_bytes, group_query, correction })
 }
 
 pub(super) async fn replay(cx: Context) -> Result<Response> {

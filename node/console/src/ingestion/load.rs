@@ -9,10 +9,11 @@ use axum::http::HeaderMap;
 use axum::Extension;
 use lakewright_api::admin as pb;
 
+use super::correction::Correction;
 use super::loader::LoadOptions;
 use super::multipart::Multipart;
 use super::uploads::{State, Step, Upload, Uploads, MAX_UPLOAD_BYTES};
-use super::view;
+use super::{dead_letters, view};
 use crate::web::{self, fmt, Context, Error, Form, Response, Result};
 
 /// Work that takes longer is followed on a progress page.
@@ -97,6 +98,32 @@ async fn store(
     let upload = uploads.create(cx, &cx.session.backend.staging, length)?;
     upload.receive(form).await?;
     Ok(upload)
+}
+
+/// Previews the load of a corrected dead letter.
+pub(super) async fn correct(
+    cx: Context,
+    uploads: Extension<Uploads>,
+    form: Form,
+) -> Result<Response> {
+    authorize(&cx).await?;
+    let letter = dead_letters::selected(&cx).await?;
+    let correction = Correction::of(&cx, &letter).await?.ok_or_else(|| {
+        Error::invalid("only an open dead letter of an uploaded file can be corrected")
+    })?;
+    let (extension, text) = correction.file(&form.all("value"))?;
+    let name = format!("correction-{}.{extension}", letter.address.replace('/', "-"));
+    let upload = uploads.create(&cx, &cx.session.backend.staging, text.len() as u64)?;
+    upload.write_correction(name, &text, letter.address).await?;
+    let options = LoadOptions {
+        name: correction.table,
+        // Two corrections can have the same contents.
+        mode: "reload".to_owned(),
+        header: if extension == "csv" { "1" } else { "" }.to_owned(),
+        rejects_invalid: true,
+        ..LoadOptions::default()
+    };
+    proceed(&cx, &upload, Step::Previewing, options).await
 }
 
 async fn proceed(

@@ -5,7 +5,7 @@ import zipfile
 
 import pytest
 from console_site import Client, Site
-from ingestion_pages import directory, links, rows, submit, upload, words
+from ingestion_pages import directory, links, rows, settled, submit, upload, words
 from lake import wait_until
 
 
@@ -68,7 +68,38 @@ def test_the_preview_offers_a_table_and_to_reject_stray_values(client: Client) -
     outcome = "Inserted 0 Updated 1 Unchanged 0 Rejected 1 fares june.csv, line 3"
     assert outcome in words(submit(client, page, "reject", name="fares_may"))
     loaded = words(submit(client, page, "load", name="fares_may", invalid="reject"))
-    assert outcome in loaded and "lakewright undo fares_may" in loaded
+    assert outcome in loaded and "Undo this load" in loaded
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "shown", "values"),
+    [
+        ("tips.csv", "who;n\n" + "a;1\n" * 9 + "b;2;3\n", 'value="2;3"', ["b, c", "23"]),
+        (
+            "taps.ndjson",
+            '{"who":"a","n":1}\n' * 9 + '{"who":b\n',
+            "Record<",
+            ['{"who":"b, c","n":23}'],
+        ),
+    ],
+    ids=["csv", "json"],
+)
+def test_malformed_record_without_a_key_is_corrected_once(
+    site: Site, token: str, client: Client, name: str, text: str, shown: str, values: list[str]
+) -> None:
+    table = name.split(".")[0]
+    submit(client, upload(client, {name: text}), "load")
+    (link,) = links(client.get(f"/dead-letters/records?connector={table}"), "/dead-letters/record?")
+    assert shown in client.get(link).text
+    analyst = site.http(site.user("uploads", "analyst"))
+    assert analyst.post(link, {"value": values}).status == 403
+    assert analyst.post(f"/tables/silver.{table}/changes", {"do": "undo"}).status == 403
+    page = settled(client, client.post(link, {"value": values}))
+    header = "1" if name.endswith("csv") else ""
+    submit(client, page, "load", name=table, mode="reload", header=header, invalid="reject")
+    totals = f"SELECT who, sum(n) FROM {table} GROUP BY 1 ORDER BY 1"
+    assert rows(site, token, totals) == [("a", 9), ("b, c", 23)]
+    assert client.post(link, {"value": values}).status == 400
 
 
 def test_archives_encodings_and_unreadable_files_are_previewed(client: Client) -> None:
