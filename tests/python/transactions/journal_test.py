@@ -22,8 +22,10 @@ def segments(node: Server) -> list[Path]:
 
 def test_a_restore_needs_no_scheduled_backup(tmp_path: Path) -> None:
     def state() -> list[object]:
-        lists = [node.json(kind, "list") for kind in ("hold", "token", "user", "pack", "schedule")]
-        return [*lists, node.json("sql", "SELECT * FROM large")]
+        lists = [node.json(kind, "list") for kind in ("hold", "user", "pack", "schedule")]
+        # Listing tokens is itself a use.
+        tokens = [{**token, "last_used_at": None} for token in node.json("token", "list")]
+        return [*lists, tokens, node.json("sql", "SELECT * FROM large")]
 
     with Server(tmp_path, "catalog.backup_every=0s") as node:
         token = node.new_token()
