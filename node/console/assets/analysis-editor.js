@@ -24,6 +24,7 @@
   const form = document.getElementById("query");
   const input = form.elements.q;
   const cancel = document.getElementById("cancel");
+  const runAll = document.getElementById("run-all");
   const progress = document.getElementById("progress");
   const mirror = element("pre", { ariaHidden: "true" });
   const menu = element("ul", { id: "completions", role: "listbox", ariaLabel: "Completions", hidden: true });
@@ -151,9 +152,18 @@
     // A final line break needs a character after it to take up a line.
     highlight(mirror, `${input.value} `);
     mirror.scrollTop = input.scrollTop;
+    runAll.hidden = !/;\s*\S/.test(input.value);
   }
 
-  async function run() {
+  // Returns the selection, or else the cursor, at which the node finds the statement.
+  function chosen() {
+    const { value, selectionStart: start, selectionEnd: end } = input;
+    if (start < end) return { q: value.slice(start, end) };
+    const lines = value.slice(0, start).split("\n");
+    return { q: value, line: lines.length, column: [...lines.at(-1)].length + 1 };
+  }
+
+  async function run(fields) {
     running?.abort();
     const request = (running = new AbortController());
     const result = document.getElementById("result");
@@ -162,7 +172,7 @@
     result.ariaBusy = "true";
     cancel.hidden = false;
     progress.textContent = "Running";
-    const body = new URLSearchParams(new FormData(form));
+    const body = new URLSearchParams({ ...fields, chart: form.elements.chart.value });
     const content = await load("/sql", "#result", { body, signal: request.signal }).then(
       (found) => [...found.children],
       (error) => [failure(request.signal.aborted ? "The query was cancelled." : error.message)],
@@ -231,13 +241,12 @@
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     event.stopPropagation();
-    run();
+    run(event.submitter === runAll ? { q: input.value } : chosen());
   });
   form.elements.chart.addEventListener("change", () => {
     // Only a query that has already run is repeated without a request to run it.
     const shown = document.querySelector("#result .actions [name=q]")?.value;
-    const bare = (sql) => sql.replace(/[\s;]/g, "");
-    if (shown && bare(shown) === bare(input.value)) run();
+    if (shown) run({ q: shown });
   });
   cancel.addEventListener("click", () => running.abort());
 

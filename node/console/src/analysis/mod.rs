@@ -2,11 +2,17 @@
 
 pub(crate) mod catalog;
 mod chart;
+mod close;
+mod compare;
+mod download;
 mod explain;
+mod explore;
 mod home;
 mod lineage;
+pub(crate) mod look;
 mod metrics;
 mod result;
+mod saved;
 mod search;
 mod sql;
 mod table;
@@ -17,11 +23,13 @@ use axum::Router;
 
 pub(crate) use self::home::home_charts;
 pub use self::result::csv::{as_text, to_csv};
+pub(crate) use self::saved::pinned;
 use crate::web::{Asset, Page};
 
 pub(crate) const ASSETS: &[Asset] = &[
     Asset { name: "analysis.css", bytes: include_bytes!("../../assets/analysis.css") },
     Asset { name: "analysis.js", bytes: include_bytes!("../../assets/analysis.js") },
+    Asset { name: "analysis-grid.js", bytes: include_bytes!("../../assets/analysis-grid.js") },
     Asset { name: "analysis-editor.js", bytes: include_bytes!("../../assets/analysis-editor.js") },
 ];
 
@@ -31,16 +39,22 @@ pub(crate) fn routes() -> Router {
         .route("/tables/{name}", get(table::show))
         .route("/tables/{name}/rebuild", post(table::rebuild))
         .route("/sql", get(sql::editor).post(sql::run))
-        .route("/sql/csv", post(sql::download))
+        .route("/sql/csv", post(download::download))
         .route("/sql/schema", get(sql::schema))
         .route("/metrics", get(metrics::show))
+        .route("/compare", get(compare::show))
         .route("/explain", get(explain::stored).post(explain::queried))
         .route("/lineage", get(lineage::show))
+        .route("/saved", get(saved::list).post(saved::save))
+        .route("/saved/{id}", get(saved::show))
+        .route("/saved/{id}/result", get(saved::result))
+        .route("/saved/{id}/delete", post(saved::delete))
         .route("/search", get(search::show))
+        .merge(close::routes())
 }
 
 fn page(menu: &'static str, title: &str) -> Page {
-    Page::new(menu, title).asset("analysis.css").asset("analysis.js")
+    Page::new(menu, title).asset("analysis.css").asset("analysis.js").asset("analysis-grid.js")
 }
 
 /// An option of a `<select>`.

@@ -3,19 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use arrow::array::RecordBatch;
 use askama::Template;
-use axum::body::Body;
-use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse as _;
-use futures::{stream, StreamExt as _, TryStreamExt as _};
 
-use super::chart::plot::{plot, Plot};
-use super::result::csv::to_csv;
+use super::chart::plot::{is_likely, plot, Plot};
 use super::result::grid::Grid;
 use super::result::passport::Passport;
 use super::result::script::Script;
-use super::result::{in_place, Query, MAX_ROWS};
+use super::result::{in_place, MAX_ROWS};
 use super::{choices, page, Choice};
 use crate::web::{fmt, Context, Form, Params, Response, Result};
 
@@ -51,13 +47,23 @@ pub(super) async fn editor(cx: Context) -> Result<Response> {
 
 pub(super) async fn run(cx: Context, form: Form) -> Result<Response> {
     cx.flight()?;
-    let (output, error) = in_place(execute(&cx, &form).await)?;
+    let (output, error) = in_place(execute(&cx, &form, false).await)?;
     render(&cx, &form, output, error)
 }
 
-/// Returns the submitted SQL. Browsers send each line break as CRLF, which would change literals.
+pub(super) async fn run_saved(cx: &Context, params: &Params) -> Result<Response> {
+    let (output, error) = in_place(execute(cx, params, true).await)?;
+    render(cx, params, output, error)
+}
+
+/// Returns the submitted SQL, or only the statement at the cursor if the form gives its position.
 pub(super) fn text(params: &Params) -> String {
-    params.get("q").replace("\r\n", "\n")
+    // Browsers send each line break as CRLF, which would change literals.
+    let sql = params.get("q").replace("\r\n", "\n");
+    match (params.get("line").parse(), params.get("column").parse()) {
+        (Ok(line), Ok(column)) => Script::text_at(&sql, line, column),
+        _ => sql,
+    }
 }
 
 fn render(
@@ -76,9 +82,15 @@ fn render(
     cx.render(page("sql", "SQL").asset("analysis-editor.js"), &editor)
 }
 
-async fn execute(cx: &Context, params: &Params) -> Result<Output> {
+async fn execute(cx: &Context, params: &Params, is_saved: bool) -> Result<Output> {
     let (script, started) = (Script::parse(&text(params))?, Instant::now());
-    let result = script.start(cx).await?.fetch(MAX_ROWS).await?;
+    let guarded = is_saved.then(|| script.read_only()).transpose()?;
+    let query = guarded.as_ref().unwrap_or(&script).start(cx).await?;
+    // A chart ranks all rows that fit in memory, not only those in the table.
+    let limit = if is_likely(&query.schema, params.get("chart")) { usize::MAX } else { MAX_ROWS };
+    let mut result = query.fetch(limit).await?;
+    let plot = plot(&result, params.get("chart"), 1)?;
+    result.shorten();
     let has_columns = !result.schema.fields().is_empty();
     let rows = fmt::plural(result.rows.len() as u64, "row");
     let rows = match (has_columns, result.is_truncated) {
@@ -102,27 +114,10 @@ async fn execute(cx: &Context, params: &Params) -> Result<Output> {
         summary: format!("{rows} in {} ms", fmt::count(started.elapsed().as_millis() as u64)),
         note,
         grid: has_columns.then(|| Grid::new(&result, 0, script.traceable(), &|_, _| None)),
-        plot: plot(&result, params.get("chart"), 1)?,
+        plot,
         passport: result.passport,
         repeatable: script.repeatable(),
     })
-}
-
-/// Streams all rows. A later error aborts the response, so a partial file never looks complete.
-pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
-    let Query { schema, mut batches, .. } = Script::parse(&text(&form))?.export(&cx).await?;
-    let is_safe = form.get("format") != "exact";
-    let first = batches.try_next().await?.unwrap_or_else(|| RecordBatch::new_empty(schema));
-    let first = to_csv(&first, true, is_safe)?;
-    let rest =
-        batches.map(move |batch| -> Result<Vec<u8>> { Ok(to_csv(&batch?, false, is_safe)?) });
-    let chunks =
-        stream::iter([Ok(first)]).chain(rest).map_err(|e| std::io::Error::other(e.message));
-    let headers = [
-        (CONTENT_TYPE, "text/csv; charset=utf-8"),
-        (CONTENT_DISPOSITION, "attachment; filename=\"result.csv\""),
-    ];
-    Ok((headers, Body::from_stream(chunks)).into_response())
 }
 
 /// Returns the names and types of each table's columns as JSON, for completion.

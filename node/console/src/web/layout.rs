@@ -45,6 +45,8 @@ const MENU: [(&str, &[Screen]); 4] = [
             screen("tables", "Tables", "table", &["ListTables"]),
             screen("sql", "SQL", "code", &["RunQueries"]),
             screen("metrics", "Metrics", "chart", &["RunQueries"]),
+            screen("saved", "Saved", "bookmark", &["RunQueries"]),
+            screen("close", "Month end", "check", &["QueryData"]),
             screen("lineage", "Lineage", "graph", &["ReadLineage"]),
             screen("search", "Search", "search", &["RunQueries"]),
         ],

@@ -1,0 +1,116 @@
+//! Saved charts and queries. Their names and filters can contain data, so only the owner lists them.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Bookmarks;
+use lakewright_catalog::records::{Bookmark, BookmarkKey};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_server::auth::Action;
+use tonic::Request;
+
+use crate::access::{not_found, Caller};
+use crate::service::AdminService;
+
+const MAX_NAME_CHARACTERS: usize = 100;
+const MAX_ADDRESS_BYTES: usize = 32 << 10;
+
+impl AdminService {
+    pub(crate) async fn save_bookmark(
+        &self,
+        request: Request<pb::SaveBookmarkRequest>,
+    ) -> Result<pb::Bookmark, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let r = request.into_inner();
+        let new =
+            Bookmark { name: r.name.trim().to_owned(), address: r.address, is_pinned: r.pinned };
+        if !(1..=MAX_NAME_CHARACTERS).contains(&new.name.chars().count()) {
+            return Err(invalid(format!("a name must have 1 to {MAX_NAME_CHARACTERS} characters")));
+        }
+        let is_page = matches!(new.address.split_once('?'), Some(("/sql" | "/metrics", _)));
+        if !is_page || !new.address.bytes().all(|b| b.is_ascii_graphic()) {
+            return Err(invalid(
+                "the address must be URL-encoded and start with /sql? or /metrics?",
+            ));
+        }
+        if new.address.len() > MAX_ADDRESS_BYTES {
+            return Err(invalid("the query is too long to save; create a view instead"));
+        }
+        let old = self.own_bookmarks(&caller)?.into_iter().find(|(_, old)| old.name == new.name);
+        let key = match old {
+            Some((key, _)) if r.replace => key,
+            _ => (
+                caller.tenant.id,
+                caller.principal.user_id,
+                hex::encode(rand::random::<[u8; 12]>()),
+            ),
+        };
+        self.propose(&caller.principal, "", Command::SetBookmark(key.clone(), Some(new.clone())))
+            .await?;
+        Ok(describe(&key, new, &caller.principal.email))
+    }
+
+    pub(crate) async fn get_bookmark(
+        &self,
+        request: Request<pb::BookmarkRequest>,
+    ) -> Result<pb::Bookmark, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let (key, found) = self.bookmark(caller.tenant.id, &request.get_ref().id)?;
+        Ok(describe(&key, found, &self.user(key.0, &key.1.to_string())?.email))
+    }
+
+    pub(crate) async fn list_bookmarks(
+        &self,
+        request: Request<pb::ListBookmarksRequest>,
+    ) -> Result<pb::ListBookmarksResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let mut all = self.own_bookmarks(&caller)?;
+        all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
+        let all =
+            all.into_iter().map(|(key, found)| describe(&key, found, &caller.principal.email));
+        Ok(pb::ListBookmarksResponse { bookmarks: all.collect() })
+    }
+
+    pub(crate) async fn delete_bookmark(
+        &self,
+        request: Request<pb::BookmarkRequest>,
+    ) -> Result<pb::Bookmark, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let (key, found) = self.bookmark(caller.tenant.id, &request.get_ref().id)?;
+        if key.1 != caller.principal.user_id {
+            return Err(Error::new(
+                ErrorCode::PermissionDenied,
+                "only its owner can delete a saved item",
+            ));
+        }
+        self.propose(&caller.principal, "", Command::SetBookmark(key.clone(), None)).await?;
+        Ok(describe(&key, found, &caller.principal.email))
+    }
+
+    fn own_bookmarks(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {
+        Ok(self
+            .services()
+            .catalog
+            .view()
+            .scan::<Bookmarks>(&(caller.tenant.id, caller.principal.user_id))?)
+    }
+
+    fn bookmark(&self, tenant: TenantId, id: &str) -> Result<(BookmarkKey, Bookmark), Error> {
+        let missing = || not_found("the saved item");
+        let (owner, random) = id.rsplit_once('-').ok_or_else(missing)?;
+        let key: BookmarkKey = (tenant, owner.parse().map_err(|_| missing())?, random.to_owned());
+        let found = self.services().catalog.view().get::<Bookmarks>(&key)?.ok_or_else(missing)?;
+        Ok((key, found))
+    }
+}
+
+fn describe(key: &BookmarkKey, bookmark: Bookmark, owner: &str) -> pb::Bookmark {
+    let Bookmark { name, address, is_pinned: pinned } = bookmark;
+    pb::Bookmark {
+        id: format!("{}-{}", key.1, key.2),
+        name,
+        address,
+        pinned,
+        owner: owner.to_owned(),
+    }
+}

@@ -1,0 +1,112 @@
+//! Saved charts and queries: their list, their shared page and their cards on the home page.
+//!
+//! The browser loads each result separately, so a slow or failed one affects only its own card.
+
+use askama::Template;
+use lakewright_api::admin as pb;
+
+use super::result::script::Script;
+use super::{page, sql};
+use crate::web::{icon, url, Context, Error, Form, Params, Response, Result};
+
+#[derive(Template)]
+#[template(path = "analysis/saved/list.html")]
+struct List {
+    items: Vec<pb::Bookmark>,
+}
+
+#[derive(Template)]
+#[template(path = "analysis/saved/pinned.html")]
+struct Pinned {
+    items: Vec<pb::Bookmark>,
+}
+
+#[derive(Template)]
+#[template(path = "analysis/saved/item.html")]
+struct Item<'a> {
+    cx: &'a Context,
+    item: pb::Bookmark,
+}
+
+#[derive(Template)]
+#[template(path = "analysis/saved/form.html")]
+struct Naming<'a> {
+    name: &'a str,
+    address: &'a str,
+    error: String,
+}
+
+async fn own(cx: &Context) -> Result<Vec<pb::Bookmark>> {
+    let request = pb::ListBookmarksRequest { tenant: cx.tenant() };
+    Ok(cx.admin().list_bookmarks(request).await?.into_inner().bookmarks)
+}
+
+fn named(cx: &Context) -> pb::BookmarkRequest {
+    pb::BookmarkRequest { tenant: cx.tenant(), id: cx.path("id").to_owned() }
+}
+
+pub(super) async fn list(cx: Context) -> Result<Response> {
+    let items = own(&cx).await?;
+    cx.render(page("saved", "Saved"), &List { items })
+}
+
+/// Renders the cards of the home page.
+pub(crate) async fn pinned(cx: &Context) -> Result<String> {
+    if !cx.can("RunQueries") {
+        return Ok(String::new());
+    }
+    let items = own(cx).await?.into_iter().filter(|item| item.pinned).collect();
+    Ok(Pinned { items }.render()?)
+}
+
+/// Saves the page at `address`, or else the query `q`. Without `title`, it asks for one.
+pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
+    cx.flight()?;
+    let mut address = form.get("address").to_owned();
+    if address.is_empty() {
+        let text = sql::text(&form);
+        Script::parse(&text)?.read_only()?;
+        address = url("/sql", &[("q", text.as_str()), ("chart", form.get("chart"))]);
+    }
+    let mut body = Naming { name: form.get("name"), address: &address, error: String::new() };
+    let mut frame = page("saved", "Save").parent("Saved", "/saved");
+    if !form.get("title").is_empty() {
+        body.name = form.get("title");
+        let request = pb::SaveBookmarkRequest {
+            tenant: cx.tenant(),
+            name: body.name.to_owned(),
+            address: address.clone(),
+            pinned: !form.get("pinned").is_empty(),
+            replace: !form.get("replace").is_empty(),
+        };
+        let error = match cx.admin().save_bookmark(request).await {
+            Ok(saved) => {
+                return Ok(cx.redirect(&format!("/saved/{}", saved.into_inner().id), "Saved."))
+            }
+            Err(status) => Error::from(status),
+        };
+        frame = frame.status(error.http_status());
+        body.error = error.message;
+    }
+    cx.render(frame, &body)
+}
+
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let item = cx.admin().get_bookmark(named(&cx)).await?.into_inner();
+    let frame = page("saved", &item.name).parent("Saved", "/saved");
+    cx.render(frame, &Item { cx: &cx, item })
+}
+
+/// Runs an item with the reader's rights, on the page where it was made.
+pub(super) async fn result(cx: Context) -> Result<Response> {
+    let item = cx.admin().get_bookmark(named(&cx)).await?.into_inner();
+    match item.address.strip_prefix("/sql?") {
+        Some(query) => Box::pin(sql::run_saved(&cx, &Params::parse(query.as_bytes()))).await,
+        None => Ok(cx.redirect(&item.address, "")),
+    }
+}
+
+pub(super) async fn delete(cx: Context) -> Result<Response> {
+    let item = cx.admin().delete_bookmark(named(&cx)).await?.into_inner();
+    Ok(cx.redirect("/saved", &format!("Deleted {}.", item.name)))
+}
