@@ -175,11 +175,13 @@ def lifecycle(node, tokens, admin):
 
 
 def logins(node, admin):
-    """Stores a password, a provider with its secret, and a linked account."""
+    """Stores a password, a provider with its secret, a linked account and a bookmark."""
     link = node.json("user", "invite", "user@globex.example", "--tenant", "globex", token=admin)["url"]
     origin, query = link.split("/login?")
     form = f"{query}&new_password=stored-password&repeated=stored-password".encode()
-    urllib.request.urlopen(urllib.request.Request(origin + "/login", form, {"Origin": origin})).close()
+    browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
+    for path, body in ("/login", form), ("/saved", b"title=One&q=SELECT+1&pinned=on"):
+        browser.open(urllib.request.Request(origin + path, body, {"Origin": origin})).close()
     (secret := node.dir / "client.secret").write_text("stored-secret")
     with mock_provider() as provider:
         node.cli("sso", "set", *provider.flags, "--default-role", "analyst", "--secret-file", str(secret), "--tenant", "initech", token=admin)

@@ -30,9 +30,9 @@ def client(service, address):
 
 
 @contextlib.contextmanager
-def served(command, port, **how):
+def served(command, port, host="127.0.0.1", **how):
     """A server's address, once it answers anything by HTTP."""
-    address = f"http://127.0.0.1:{port}"
+    address = f"http://{host}:{port}"
     with tempfile.TemporaryFile() as log:
         process = subprocess.Popen([str(a) for a in command], stdout=log, stderr=log, **how)
 

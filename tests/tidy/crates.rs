@@ -7,7 +7,7 @@ use std::process::Command;
 use super::{assert_none, root};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 30] = [
+const LAYERS: [&str; 32] = [
     "packaging/workspace-hack",
     "proto",
     "proto/api",
@@ -33,8 +33,10 @@ const LAYERS: [&str; 30] = [
     "node/load",
     "node/raft",
     "node/server",
+    "node/oidc",
     "node/admin",
     "node/cli",
+    "node/mcp",
     "node",
     "tests",
     "tests/paused_time",

@@ -11,9 +11,11 @@ pub mod data;
 mod delete;
 mod follow;
 mod idempotency;
+mod identity;
 mod ingest;
 pub mod ingestion;
 mod lake;
+mod logins;
 mod new_tokens;
 mod pages;
 mod push;
@@ -23,5 +25,6 @@ mod sql;
 pub mod tenancy;
 
 pub use ingest::BulkIngestEndpoint;
+pub use logins::Logins;
 pub use push::PushEndpoint;
 pub use service::{AdminService, NodeInfo};

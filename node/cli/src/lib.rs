@@ -78,7 +78,7 @@ fn run(cli: Cli, serve_mcp: commands::mcp::Serve) -> Result<(), Error> {
     // These commands manage the node of the working directory.
     if !matches!(
         cli.command,
-        Command::Load(_) | Command::Demo | Command::Console(_) | Command::Start | Command::Stop
+        Command::Load(_) | Command::Demo(_) | Command::Console(_) | Command::Start | Command::Stop
     ) {
         local::adopt_enclosing(&mut globals);
     }
@@ -107,7 +107,7 @@ async fn dispatch(
         Command::Node(_) | Command::CheckConfig(_) | Command::Completions(_) => Ok(()),
         Command::Load(args) => commands::load::run(ctx, args).await,
         Command::Undo(args) => Box::pin(commands::undo::run(ctx, args)).await,
-        Command::Demo => Box::pin(commands::demo::run(ctx)).await,
+        Command::Demo(args) => Box::pin(commands::demo::run(ctx, args)).await,
         Command::Console(args) => Box::pin(commands::console::run(ctx, args)).await,
         Command::Monitoring(c) => commands::monitoring::run(ctx, c),
         Command::Start => local::start_and_report(ctx).await,

@@ -109,6 +109,8 @@ spaces! {
     IdentityProviders = 0xeb "identity_providers": TenantId => IdentityProvider;
     /// The accounts of users at those providers.
     ExternalAccounts = 0xec "external_accounts": (TenantId, UserId) => ExternalAccount;
+    /// Saved charts and queries.
+    Bookmarks = 0xed "bookmarks": BookmarkKey => Bookmark;
     /// Connectors of a tenant.
     Connectors = 0x16 "connectors": (TenantId, ConnectorId) => Connector;
     /// Name to connector.
@@ -133,6 +135,9 @@ spaces! {
     PackPins = 0x21 "pack_pins": (TenantId, String) => String;
     /// The retained versions of a tenant's pack of views, oldest first.
     ViewVersions = 0x22 "view_versions": TenantId => Vec<String>;
+    /// The exchange rates that a pin replaced, by pack name and catalog time. Each has its currency,
+    /// its first day and its value times 10^8, which is `None` if the pin added the rate.
+    PastRates = 0x2d "past_rates": (TenantId, String, u64) => Vec<(String, i32, Option<String>)>;
     /// Connector shards.
     Shards = 0x30 "shards": ShardId => Shard;
     /// Source shard to shard.

@@ -20,6 +20,7 @@ mod ended;
 mod folding;
 mod gold;
 mod grants;
+mod identity;
 mod index;
 mod keys;
 mod levels;

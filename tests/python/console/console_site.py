@@ -116,7 +116,7 @@ def chromium() -> Iterator[Browser]:
         "--disable-component-update",
         "--disable-sync",
         "--no-proxy-server",
-        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE 127.0.0.2",
     ]
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=program, args=flags)
@@ -126,7 +126,12 @@ def chromium() -> Iterator[Browser]:
 
 @contextlib.contextmanager
 def open_page(
-    browser: Browser, site: Site, token: str | None, javascript: bool = True, **options: Any
+    browser: Browser,
+    site: Site,
+    token: str | None,
+    javascript: bool = True,
+    provider: str | None = None,
+    **options: Any,
 ) -> Iterator[Page]:
     """Opens a blank, signed-in tab. Fails on errors, alerts and requests to other hosts."""
     context = browser.new_context(base_url=site.url, java_script_enabled=javascript, **options)
@@ -157,7 +162,8 @@ def open_page(
     context.on("request", lambda request: requested.append(request.url))
     with contextlib.closing(context):
         yield context.new_page()
-    faults += [url for url in requested if not url.startswith(site.url + "/")]
+    allowed = (f"{site.url}/", f"{provider or site.url}/")
+    faults += [url for url in requested if not url.startswith(allowed)]
     assert not faults, faults
 
 

@@ -5,6 +5,7 @@ import datetime
 import json
 
 import pytest
+from console_logins import is_signed_in
 from console_site import Client, Site
 
 
@@ -39,6 +40,35 @@ def test_a_session_expires_with_the_token_that_opened_it(site: Site, token: str)
     newest = json.loads(site.cli(token, "token", "list"))[-3:]
     assert [t["name"] for t in newest] == ["brief", "console", "console"]
     assert len({t["expires_at"] for t in newest}) == 1
+
+
+@pytest.mark.parametrize("how", [["revoke"], ["delete", "--yes"]], ids=["revoke", "delete"])
+def test_rotating_a_token_ends_only_its_sessions(site: Site, token: str, how: list[str]) -> None:
+    old = site.node.json("token", "create", token=token)
+    new = site.node.json("token", "create", token=old["secret"])
+    assert (new["parent_id"], new["last_used_at"]) == (old["id"], None)
+    typed, linked, unused = (
+        site.http(old["secret"]),
+        Client(site.url),
+        new_link(site, old["secret"]),
+    )
+    assert linked.get(new_link(site, old["secret"])).path == "/"
+    clients = [typed, linked, site.http(typed.session().value), site.http(new["secret"])]
+    site.cli(new["secret"], "token", *how, old["id"])
+    assert list(map(is_signed_in, clients)) == [False, False, False, True]
+    assert Client(site.url).get(unused).status == 401
+    (listed,) = (t for t in site.node.json("token", "list", token=token) if t["id"] == new["id"])
+    assert listed["last_used_at"] >= new["created_at"]
+
+
+def test_a_cascade_reaches_other_tenants_and_invitations(site: Site, token: str) -> None:
+    root = site.node.json("token", "create", token=site.admin)
+    flags = ["--tenant=sessions", "--user=user@sessions.example"]
+    child = site.node.json("token", "create", *flags, token=root["secret"])
+    invitation = site.node.json("user", "invite", "user@sessions.example", token=child["secret"])
+    site.cli(site.admin, "token", "revoke", "--cascade", root["id"])
+    states = {t["id"]: t["state"] for t in site.node.json("token", "list", token=token)}
+    assert states[child["id"]] == states[invitation["id"]] == "revoked"
 
 
 @pytest.mark.parametrize("wrong", ["", "lw_" + "0" * 64, "ü\nx"])

@@ -1,5 +1,6 @@
 //! Tenants, users and webhooks.
 
+mod bookmarks;
 pub(crate) mod delete_tenant;
 mod grants;
 mod plans;

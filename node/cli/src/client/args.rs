@@ -22,7 +22,8 @@ pub(crate) struct Globals {
     /// Flight SQL address. Defaults to the address reported by the node at --server.
     #[arg(long, global = true, help_heading = SHARED, hide_short_help = true, env = "LAKEWRIGHT_FLIGHT", value_name = "URL")]
     pub flight: Option<String>,
-    /// API token. Defaults to admin.token in --data-dir, or to ~/.config/lakewright/token.
+    /// API token. Defaults to admin.token in --data-dir, the session of `login`, or
+    /// ~/.config/lakewright/token.
     #[arg(long, global = true, help_heading = SHARED, hide_short_help = true, env = "LAKEWRIGHT_TOKEN", hide_env_values = true)]
     pub token: Option<String>,
     /// Data directory of a local node. Client commands authenticate with its admin.token file.

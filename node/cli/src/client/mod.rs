@@ -2,6 +2,7 @@
 
 pub(crate) mod args;
 pub(crate) mod confirm;
+pub(crate) mod session;
 pub(crate) mod suggestions;
 
 use std::error::Error as _;
@@ -11,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use lakewright_api::admin::admin_client::AdminClient;
+use lakewright_api::admin::login_client::LoginClient;
 use lakewright_api::admin::{GetNodeRequest, Node};
 use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_server::config::admin_token_file;
@@ -55,6 +57,13 @@ impl Context {
             connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER").await?;
         Ok(AdminClient::with_interceptor(channel, Bearer(value))
             .max_decoding_message_size(64 << 20))
+    }
+
+    /// Connects to the service that needs no token.
+    pub(crate) async fn login(&self) -> Result<LoginClient<Channel>, Error> {
+        connect(&self.globals, &self.globals.server, "--server or LAKEWRIGHT_SERVER")
+            .await
+            .map(LoginClient::new)
     }
 
     /// Connects to Flight SQL and returns the channel and token.
@@ -190,12 +199,14 @@ pub(super) fn find_token(globals: &Globals) -> Result<Zeroizing<String>, Error> 
     if let Some(token) = &globals.token {
         return Ok(Zeroizing::new(token.clone()));
     }
+    let mut saved = session::file(&globals.server).into_iter().chain(home_token_file());
     let file = match &globals.data_dir {
         Some(dir) => admin_token_file(dir),
-        None => home_token_file().filter(|f| f.exists()).ok_or_else(|| {
+        None => saved.find(|f| f.exists()).ok_or_else(|| {
             Error::new(
                 ErrorCode::Unauthenticated,
-                "no token found; run `lakewright start` for a local node, set --token or \
+                "no token found; run `lakewright start` for a local node or `lakewright login`, \
+                 set --token or \
                  LAKEWRIGHT_TOKEN, save a token in ~/.config/lakewright/token, or set --data-dir \
                  to a node's data directory",
             )

@@ -17,10 +17,7 @@ pub(crate) struct ConsoleArgs {
 
 pub(crate) async fn run(ctx: &Context, args: ConsoleArgs) -> Result<(), Error> {
     let (ctx, _) = Box::pin(local::ready(ctx)).await?;
-    let link = match args.url {
-        Some(base) => link_at(&ctx, base.trim_end_matches('/')).await?,
-        None => link(&ctx).await?,
-    };
+    let link = link_at(&ctx, &address(&ctx, args.url).await?).await?;
     let minutes = LINK_LIFETIME.as_secs() / 60;
     ctx.out.remark(&format!("open this link within {minutes} minutes; it works once"));
     ctx.out.summary(&link, &serde_json::json!({ "url": link }))
@@ -28,6 +25,14 @@ pub(crate) async fn run(ctx: &Context, args: ConsoleArgs) -> Result<(), Error> {
 
 /// Creates a one-time link to the console of the connected node.
 pub(crate) async fn link(ctx: &Context) -> Result<String, Error> {
+    link_at(ctx, &address(ctx, None).await?).await
+}
+
+/// Returns the given address of the console, or else that of the connected node's.
+pub(super) async fn address(ctx: &Context, given: Option<String>) -> Result<String, Error> {
+    if let Some(url) = given {
+        return Ok(url.trim_end_matches('/').to_owned());
+    }
     let node = ctx.admin().await?.get_node(GetNodeRequest {}).await;
     let node = node.map_err(|s| explain(&s))?.into_inner();
     if node.console_address.is_empty() {
@@ -37,7 +42,7 @@ pub(crate) async fn link(ctx: &Context) -> Result<String, Error> {
              node if it runs an older version",
         ));
     }
-    link_at(ctx, &listener_url(&ctx.globals.server, &node, &node.console_address)).await
+    Ok(listener_url(&ctx.globals.server, &node, &node.console_address))
 }
 
 async fn link_at(ctx: &Context, base: &str) -> Result<String, Error> {

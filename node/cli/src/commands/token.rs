@@ -39,10 +39,13 @@ pub(crate) enum Cmd {
         #[command(flatten)]
         limit: LimitArgs,
     },
-    /// Revoke a token.
+    /// Revoke a token and end its console sessions.
     Revoke {
         /// Token ID, as shown by `token list`.
         id: String,
+        /// Also revoke the tokens and invitations that were created with it, directly or not.
+        #[arg(long)]
+        cascade: bool,
     },
     /// Revoke a token and remove it from the list.
     Delete {
@@ -117,6 +120,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                         ("USER", "user"),
                         ("CREATED", "created_at"),
                         ("EXPIRES", "expires_at"),
+                        ("LAST USED", "last_used_at"),
+                        ("PARENT", "parent_id"),
                     ];
                     ctx.out.list(&rows, &columns, "no tokens")
                 }
@@ -125,9 +130,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 }
             }
         }
-        Cmd::Revoke { id } => {
+        Cmd::Revoke { id, cascade } => {
             let revoked = admin
-                .revoke_token(RevokeTokenRequest { tenant, id, ..Default::default() })
+                .revoke_token(RevokeTokenRequest { tenant, id, cascade, ..Default::default() })
                 .await
                 .map_err(|s| explain(&s))?
                 .into_inner();

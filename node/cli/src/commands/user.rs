@@ -34,7 +34,7 @@ pub(crate) enum Cmd {
         /// Create the user first, with these roles.
         #[arg(long = "role", value_enum, value_delimiter = ',')]
         roles: Vec<Role>,
-        /// Also remove the current password and end the user's sessions.
+        /// Also remove the current password and revoke all of the user's tokens.
         #[arg(long)]
         reset: bool,
         /// Address of the console, if it is reached through a proxy or a forwarded port.

@@ -20,6 +20,7 @@ struct Home<'a> {
     total: usize,
     runs: Vec<(pb::IngestionRun, pb::RunCounts, Markup)>,
     last_load: Option<Markup>,
+    pinned: String,
     charts: String,
     chart_error: String,
 }
@@ -54,8 +55,10 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         true => Box::pin(crate::analysis::home_charts(&cx)).await,
         false => Ok(String::new()),
     };
+    let pinned = Box::pin(crate::analysis::pinned(&cx)).await?;
     let home = Home {
         cx: &cx,
+        pinned,
         problems,
         total,
         runs: latest.into_iter().map(row).collect(),

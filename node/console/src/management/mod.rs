@@ -7,9 +7,11 @@ mod find;
 mod grants;
 mod help;
 mod home;
+mod invitations;
 mod lists;
 mod logs;
 mod retry;
+mod sample;
 mod tenants;
 mod tokens;
 mod users;
@@ -29,12 +31,14 @@ pub(crate) fn routes() -> Router {
         .route("/cluster", get(cluster::show))
         .route("/cluster/nodes/{id}", post(cluster::set_state))
         .route("/cluster/backups", get(cluster::backups).post(cluster::back_up))
+        .route("/sample-data/remove", post(sample::remove))
         .route("/tenants", get(tenants::list).post(tenants::create))
         .route("/tenants/{slug}", post(tenants::set_status))
         .route("/select-tenant", post(tenants::select))
         .route("/users", get(users::list).post(users::create))
         .route("/users/{id}", get(users::show).post(users::update))
-        .route("/users/{id}/invite", post(users::invite))
+        .route("/users/{id}/invite", post(invitations::existing_user))
+        .route("/invite", get(invitations::form).post(invitations::new_user))
         .route("/users/{id}/access", get(grants::show).post(grants::update))
         .route("/users/{id}/delete", post(users::delete))
         .route("/tokens", get(tokens::list).post(tokens::create))

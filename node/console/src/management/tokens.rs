@@ -90,15 +90,17 @@ async fn confirmed(cx: &Context, secret: &str) -> Result<Admin> {
     };
     if user.is_none_or(|user| user.id != cx.user_id()) {
         return Err(Error::invalid(
-            "to create a token that outlasts this session, enter a valid API token of your own",
+            "to create a token that outlasts this session, enter a valid API token of your own, \
+             or run `lakewright login --ttl`",
         ));
     }
     Ok(admin)
 }
 
-pub(super) async fn revoke(cx: Context) -> Result<Response> {
+pub(super) async fn revoke(cx: Context, form: Form) -> Result<Response> {
     let (tenant, id) = (cx.tenant(), cx.path("id").to_owned());
-    let request = pb::RevokeTokenRequest { tenant, id, ..Default::default() };
+    let cascade = !form.get("cascade").is_empty();
+    let request = pb::RevokeTokenRequest { tenant, id, cascade, ..Default::default() };
     let token = cx.admin().revoke_token(request).await?.into_inner();
     Ok(cx.redirect(&cx.in_tenant("/tokens"), &format!("Revoked token {}.", token.name)))
 }

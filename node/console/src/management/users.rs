@@ -1,10 +1,8 @@
 //! A tenant's users and their roles.
 
 use askama::Template;
-use axum::http::HeaderMap;
 use lakewright_api::admin as pb;
 
-use crate::web::cookies::header;
 use crate::web::{fmt, icon, Context, Error, Form, Markup, Page, Response, Result, PAGE_SIZE};
 
 const ROLES: [(pb::Role, &str, &str); 5] = [
@@ -15,13 +13,13 @@ const ROLES: [(pb::Role, &str, &str); 5] = [
     (pb::Role::Viewer, "viewer", "Queries granted tables, with PII masked"),
 ];
 
-struct RoleChoice {
-    name: &'static str,
-    description: &'static str,
-    granted: bool,
+pub(super) struct RoleChoice {
+    pub name: &'static str,
+    pub description: &'static str,
+    pub granted: bool,
 }
 
-fn choices(granted: &[i32]) -> [RoleChoice; ROLES.len()] {
+pub(super) fn choices(granted: &[i32]) -> [RoleChoice; ROLES.len()] {
     ROLES.map(|(role, name, description)| RoleChoice {
         name,
         description,
@@ -29,7 +27,7 @@ fn choices(granted: &[i32]) -> [RoleChoice; ROLES.len()] {
     })
 }
 
-fn chosen(form: &Form) -> Result<Vec<i32>> {
+pub(super) fn chosen(form: &Form) -> Result<Vec<i32>> {
     let names = form.all("role");
     let roles = ROLES.iter().filter(|(_, name, _)| names.contains(name));
     let roles: Vec<i32> = roles.map(|(role, ..)| *role as i32).collect();
@@ -93,25 +91,6 @@ pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
     let user = cx.admin().create_user(request).await?.into_inner();
     let notice = format!("Added {}. Open the user to create an invitation or a token.", user.email);
     Ok(cx.redirect(&cx.in_tenant("/users"), &notice))
-}
-
-#[derive(Template)]
-#[template(path = "management/invitation.html")]
-struct Invitation {
-    email: String,
-    token: pb::Token,
-    link: String,
-}
-
-pub(super) async fn invite(cx: Context, headers: HeaderMap) -> Result<Response> {
-    let (tenant, user) = (cx.tenant(), cx.path("id").to_owned());
-    let request =
-        pb::InviteUserRequest { tenant: tenant.clone(), user: user.clone(), reset: false };
-    let created = cx.admin().invite_user(request).await?.into_inner();
-    let user = cx.admin().get_user(pb::GetUserRequest { tenant, user }).await?.into_inner();
-    let link = format!("{}/login?invitation={}", header(&headers, "origin"), created.secret);
-    let body = Invitation { email: user.email, token: created.token.unwrap_or_default(), link };
-    cx.render(Page::new("users", "Invitation").parent("Users", "/users"), &body)
 }
 
 pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {

@@ -10,31 +10,136 @@ use axum::extract::State;
 use axum::http::{HeaderMap, Method, Uri};
 use axum::response::{IntoResponse as _, Redirect};
 use lakewright_api::admin as pb;
+use lakewright_api::admin::sign_in_request::Credentials;
 use lakewright_proto::error_code::reason_of;
 use lakewright_proto::reasons;
 use tonic::Code;
 
 use super::guard::local_path;
-use crate::lifetimes::{LINK_TOKEN_NAME, SESSION_LIFETIME};
+use crate::lifetimes::{SESSION_LIFETIME, SESSION_TOKEN_NAME};
 use crate::web::backend::Backend;
-use crate::web::cookies::{header, Cookies, SESSION, TENANT, THEME};
-use crate::web::{fragment, Admin, Context, Error, Form, Params, Response, Result};
+use crate::web::cookies::{header, Cookies, SESSION, TENANT, THEME, YEAR_SECONDS};
+use crate::web::{fragment, url, Context, Error, Form, Params, Response, Result};
 
-const SESSION_TOKEN_NAME: &str = "console";
-/// Tokens of past sessions that one sign-in deletes.
-const MAX_CLEANED: usize = 8;
+/// The cookie with the method and tenant of the last sign-in.
+const LAST: &str = "login";
 
-#[derive(Default, Template)]
+#[derive(Template)]
 #[template(path = "frame/login.html")]
-struct Login<'a> {
-    theme: &'a str,
-    next: &'a str,
-    tenant: &'a str,
-    /// A link's token that awaits confirmation.
-    code: &'a str,
-    message: &'a str,
+pub(super) struct Login<'a> {
+    /// The form: `token`, `password`, `change`, `sso`, `link` or `invitation`.
+    pub method: &'a str,
+    pub next: &'a str,
+    pub tenant: &'a str,
+    cookies: &'a Cookies,
+    params: &'a Params,
+    message: String,
     /// Whether to offer a link to `next`. Browsers omit the cookie when coming from another site.
     retry: bool,
+}
+
+impl<'a> Login<'a> {
+    pub fn new(cookies: &'a Cookies, params: &'a Params) -> Self {
+        let method = match params.get("method") {
+            _ if !params.get("code").is_empty() => "link",
+            _ if !params.get("invitation").is_empty() => "invitation",
+            method @ ("password" | "change" | "sso") => method,
+            _ => "token",
+        };
+        let (next, tenant) = (local_path(params.get("next")), params.get("tenant").trim());
+        Self { method, next, tenant, cookies, params, message: String::new(), retry: false }
+    }
+
+    fn theme(&self) -> &str {
+        self.cookies.get(THEME)
+    }
+
+    fn link(&self, method: &str) -> String {
+        url("/login", &[("method", method), ("tenant", self.tenant), ("next", self.next)])
+    }
+
+    fn credentials(&self) -> Result<Credentials> {
+        let field = |name: &str| self.params.get(name).to_owned();
+        let new_password = field("new_password");
+        if new_password != field("repeated") {
+            return Err(Error::invalid("The two new passwords differ."));
+        }
+        Ok(match self.method {
+            "link" => Credentials::Link(field("code")),
+            "invitation" => Credentials::Invitation(pb::InvitationCredentials {
+                code: field("invitation"),
+                new_password,
+            }),
+            "password" | "change" => Credentials::Password(pb::PasswordCredentials {
+                email: field("email"),
+                password: field("password"),
+                new_password: (self.method == "change").then_some(new_password),
+            }),
+            _ => Credentials::Token(field("token")),
+        })
+    }
+
+    async fn submit(self, backend: &Backend) -> Result<Response> {
+        let onward = Redirect::to(self.next).into_response();
+        match self.credentials() {
+            Ok(credentials) => self.sign_in(backend, credentials, onward).await,
+            Err(e) => self.fail(e),
+        }
+    }
+
+    /// Returns `response` with the cookies of a new session, or the form with an error.
+    pub async fn sign_in(
+        self,
+        backend: &Backend,
+        credentials: Credentials,
+        mut response: Response,
+    ) -> Result<Response> {
+        let request = pb::SignInRequest {
+            tenant: self.tenant.to_owned(),
+            credentials: Some(credentials),
+            name: SESSION_TOKEN_NAME.to_owned(),
+            ttl_seconds: None,
+        };
+        let session = match backend.login().sign_in(request).await {
+            Ok(session) => session.into_inner(),
+            Err(status) => {
+                let message = match status.code() {
+                    Code::Unauthenticated | Code::NotFound if self.method == "link" => {
+                        "This link was already used or has expired. Create a new one."
+                    }
+                    // The API's remedy for an unknown token is meant for programs.
+                    _ if reason_of(&status) == Some(reasons::UNKNOWN_TOKEN) => {
+                        "This token is not valid. Check that it was copied completely."
+                    }
+                    _ => status.message(),
+                };
+                return self.fail(Error { code: status.code(), message: message.to_owned() });
+            }
+        };
+        let (cookies, seconds) = (self.cookies, SESSION_LIFETIME.as_secs());
+        cookies.set(&mut response, SESSION, &session.secret, seconds);
+        match self.method {
+            "token" | "link" if self.tenant.is_empty() => cookies.remove(&mut response, TENANT),
+            "token" | "link" => cookies.set(&mut response, TENANT, self.tenant, seconds),
+            method => {
+                cookies.set(&mut response, TENANT, "", 0);
+                let method = if method == "sso" { method } else { "password" };
+                cookies.set_lax(
+                    &mut response,
+                    LAST,
+                    &format!("{method}.{}", session.tenant),
+                    YEAR_SECONDS,
+                );
+            }
+        }
+        Ok(response)
+    }
+
+    pub fn fail(self, error: Error) -> Result<Response> {
+        let status = error.http_status();
+        let method = if self.method == "link" { "token" } else { self.method };
+        Ok((status, fragment(&Self { method, message: error.message, ..self })?).into_response())
+    }
 }
 
 pub(super) async fn show(
@@ -44,20 +149,22 @@ pub(super) async fn show(
     headers: HeaderMap,
 ) -> Result<Response> {
     let (query, cookies) = (Params::of_query(&uri), Cookies::new(&headers, backend.tls));
-    let code = query.get("code");
+    let mut page = Login::new(&cookies, &query);
     // Another site must not sign the user in to an account of its choice.
     let is_foreign = header(&headers, "sec-fetch-site").ends_with("-site");
-    if !code.is_empty() && !is_foreign && method == Method::GET {
-        return sign_in(&backend, &cookies, &query).await;
+    if page.method == "link" && !is_foreign && method == Method::GET {
+        return page.submit(&backend).await;
     }
-    fragment(&Login {
-        theme: cookies.get(THEME),
-        next: local_path(query.get("next")),
-        tenant: query.get("tenant"),
-        code,
-        message: if query.get("ended").is_empty() { "" } else { "Your session has ended." },
-        retry: is_foreign && code.is_empty(),
-    })
+    if page.method == "token" && query.get("method").is_empty() {
+        page.retry = is_foreign;
+        if let Some(last) = cookies.get(LAST).split_once('.').filter(|_| page.tenant.is_empty()) {
+            (page.method, page.tenant) = last;
+        }
+    }
+    if !query.get("ended").is_empty() {
+        page.message = "Your session has ended.".to_owned();
+    }
+    fragment(&page)
 }
 
 pub(super) async fn submit(
@@ -65,90 +172,8 @@ pub(super) async fn submit(
     headers: HeaderMap,
     form: Form,
 ) -> Result<Response> {
-    sign_in(&backend, &Cookies::new(&headers, backend.tls), &form).await
-}
-
-async fn sign_in(backend: &Backend, cookies: &Cookies, params: &Params) -> Result<Response> {
-    let (next, tenant) = (local_path(params.get("next")), params.get("tenant"));
-    let is_link = !params.get("code").is_empty();
-    let token = params.get(if is_link { "code" } else { "token" }).trim();
-    let error = match exchange(backend, token, is_link).await {
-        Ok(secret) => {
-            let mut response = Redirect::to(next).into_response();
-            cookies.set(&mut response, SESSION, &secret, SESSION_LIFETIME.as_secs());
-            match tenant {
-                "" => cookies.remove(&mut response, TENANT),
-                _ => cookies.set(&mut response, TENANT, tenant, SESSION_LIFETIME.as_secs()),
-            }
-            return Ok(response);
-        }
-        Err(e) => e,
-    };
-    let message = match error.code {
-        Code::Unauthenticated | Code::NotFound if is_link => {
-            "This link was already used or has expired. Create a new one."
-        }
-        _ => error.message.as_str(),
-    };
-    let page = fragment(&Login { theme: cookies.get(THEME), next, message, ..Login::default() })?;
-    Ok((error.http_status(), page).into_response())
-}
-
-/// Exchanges a token for the secret of a new session.
-async fn exchange(backend: &Backend, secret: &str, in_link: bool) -> Result<String> {
-    let mut admin = backend.admin.with_token(secret).admin();
-    let caller = match admin.get_caller(pb::GetCallerRequest::default()).await {
-        // The API's remedy for an unknown token is meant for programs.
-        Err(status) if reason_of(&status) == Some(reasons::UNKNOWN_TOKEN) => {
-            let message = "This token is not valid. Check that it was copied completely.";
-            return Err(Error { code: status.code(), message: message.to_owned() });
-        }
-        caller => caller?.into_inner(),
-    };
-    let token = caller.token.unwrap_or_default();
-    let is_single_use = token.name == LINK_TOKEN_NAME;
-    if in_link && !is_single_use {
-        return Err(Error::invalid("An API token cannot be used in a link. Enter it below."));
-    }
-    let request = pb::CreateTokenRequest {
-        name: SESSION_TOKEN_NAME.to_owned(),
-        ttl_seconds: SESSION_LIFETIME.as_secs(),
-        ..Default::default()
-    };
-    let session = admin.create_token(request).await?.into_inner();
-    let mut admin = backend.admin.with_token(&session.secret).admin();
-    if is_single_use {
-        // Only one deletion succeeds, even if several nodes receive the link at once.
-        if let Err(e) = delete_token(&mut admin, token.id).await {
-            delete_token(&mut admin, session.token.unwrap_or_default().id).await?;
-            return Err(e);
-        }
-    }
-    if let Err(e) = delete_expired(&mut admin, token.user_id).await {
-        tracing::debug!(error = %e, "cannot delete the tokens of past console sessions");
-    }
-    Ok(session.secret)
-}
-
-async fn delete_token(admin: &mut Admin, id: String) -> Result<()> {
-    let what = Some(pb::delete_request::What::Token(id));
-    admin.delete(pb::DeleteRequest { what, ..Default::default() }).await?;
-    Ok(())
-}
-
-/// Keeps past sessions from filling the tenant's quota of tokens.
-async fn delete_expired(admin: &mut Admin, user: String) -> Result<()> {
-    let request = pb::ListTokensRequest { user, page_size: 1000, ..Default::default() };
-    let mut tokens = admin.list_tokens(request).await?.into_inner().tokens;
-    let now = chrono::Utc::now().timestamp();
-    tokens.retain(|token| {
-        [SESSION_TOKEN_NAME, LINK_TOKEN_NAME].contains(&token.name.as_str())
-            && token.expires_at.is_some_and(|at| at.seconds < now)
-    });
-    for token in tokens.into_iter().take(MAX_CLEANED) {
-        delete_token(admin, token.id).await?;
-    }
-    Ok(())
+    let cookies = Cookies::new(&headers, backend.tls);
+    Login::new(&cookies, &form).submit(&backend).await
 }
 
 pub(super) async fn sign_out(cx: Context) -> Result<Response> {

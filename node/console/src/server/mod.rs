@@ -4,6 +4,7 @@ mod assets;
 mod guard;
 mod login;
 mod session;
+mod single_sign_on;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
@@ -15,10 +16,12 @@ use futures::{FutureExt as _, Stream, StreamExt as _};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
+use tonic::transport::server::{Connected as _, TcpConnectInfo};
 
-use crate::web::backend::Backend;
+use crate::web::backend::{Backend, BROWSER};
 use crate::web::Error;
 
 /// Further connections wait in the listener's backlog.
@@ -29,6 +32,7 @@ const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// Serves HTTP/1.1 connections until `stop` is cancelled.
 pub async fn serve<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
     connections: impl Stream<Item = std::io::Result<S>> + Send,
+    socket: fn(&S) -> &TcpStream,
     backend: Backend,
     stop: CancellationToken,
 ) {
@@ -39,7 +43,8 @@ pub async fn serve<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
         let Ok(stream) = accepted else { continue };
         let Ok(slot) = Arc::clone(&slots).acquire_owned().await else { return };
         let (router, stop) = (Router::clone(&router), stop.clone());
-        spawn_connection(Box::new(stream), router, slot, stop);
+        let browser = socket(&stream).connect_info();
+        spawn_connection(Box::new(stream), browser, router, slot, stop);
     }
 }
 
@@ -48,6 +53,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> Io for S {}
 
 fn spawn_connection(
     stream: Box<dyn Io>,
+    browser: TcpConnectInfo,
     router: Router,
     slot: tokio::sync::OwnedSemaphorePermit,
     stop: CancellationToken,
@@ -58,7 +64,7 @@ fn spawn_connection(
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router))
         .boxed();
     tokio::spawn(async move {
-        if let Some(Err(e)) = stop.run_until_cancelled(connection).await {
+        if let Some(Err(e)) = stop.run_until_cancelled(BROWSER.scope(browser, connection)).await {
             tracing::debug!(error = %e, "a console connection ended");
         }
         drop(slot);
@@ -75,6 +81,8 @@ fn router(backend: Arc<Backend>) -> Router {
         .layer(from_fn_with_state(Arc::clone(&backend), session::require));
     Router::new()
         .route("/login", get(login::show).post(login::submit))
+        .route("/login/sso", post(single_sign_on::begin))
+        .route("/login/sso/{tenant}", get(single_sign_on::finish))
         .route("/assets/{name}", get(assets::serve))
         .with_state(Arc::clone(&backend))
         .merge(screens)

@@ -13,10 +13,8 @@ use tonic::Code;
 
 use super::guard::local_path;
 use crate::web::backend::Backend;
-use crate::web::cookies::{header, Cookies, SESSION, TENANT, THEME};
+use crate::web::cookies::{header, Cookies, SESSION, TENANT, THEME, YEAR_SECONDS};
 use crate::web::{icon, url, Admin, Context, Error, Form, Page, Params, Response, Result, Session};
-
-const YEAR_SECONDS: u64 = 365 * 86_400;
 
 #[derive(Template)]
 #[template(path = "frame/error.html")]
@@ -41,7 +39,8 @@ pub(super) async fn require(
     };
     let cx = match opened {
         Ok(cx) => cx,
-        Err(e) if e.code == Code::Unauthenticated => {
+        // Only a user who has lost every role is denied.
+        Err(e) if matches!(e.code, Code::Unauthenticated | Code::PermissionDenied) => {
             return signed_out(&parts, &cookies, wants_text)
         }
         Err(e) => return e.into_response(),
@@ -84,6 +83,7 @@ async fn open(
         user: caller.user.unwrap_or_default(),
         tenant: caller.tenant.unwrap_or_default(),
         permissions: caller.permissions,
+        has_sample_data: caller.has_sample_data,
         is_update: is_from_script(parts),
         uri: parts.uri.clone(),
         query: Params::of_query(&parts.uri),

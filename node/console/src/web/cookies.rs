@@ -13,6 +13,7 @@ pub(crate) const TENANT: &str = "tenant";
 /// A message for the page that follows a redirect.
 pub(crate) const NOTICE: &str = "notice";
 pub(crate) const THEME: &str = "theme";
+pub(crate) const YEAR_SECONDS: u64 = 365 * 86_400;
 
 /// Returns a header's value, or an empty string.
 pub(crate) fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
@@ -52,8 +53,17 @@ impl Cookies {
     }
 
     pub fn set(&self, response: &mut Response, name: &str, value: &str, seconds: u64) {
+        self.write(response, name, value, seconds, "Strict");
+    }
+
+    /// Sets a cookie that the browser also sends when it returns from another site.
+    pub fn set_lax(&self, response: &mut Response, name: &str, value: &str, seconds: u64) {
+        self.write(response, name, value, seconds, "Lax");
+    }
+
+    fn write(&self, response: &mut Response, name: &str, value: &str, seconds: u64, site: &str) {
         let cookie = format!(
-            "lakewright_{name}{}={}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{}",
+            "lakewright_{name}{}={}; Path=/; Max-Age={seconds}; HttpOnly; SameSite={site}{}",
             self.port,
             segment(value),
             if self.secure { "; Secure" } else { "" }

@@ -10,6 +10,7 @@ use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
 use super::token::TokenSecret;
+use super::token_uses::TokenUses;
 
 /// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,6 +68,7 @@ pub trait Directory: Send + Sync + 'static {
 pub struct Authenticator {
     directory: Arc<dyn Directory>,
     guard: Arc<dyn Fn() -> Result<(), Error> + Send + Sync>,
+    uses: TokenUses,
 }
 
 impl std::fmt::Debug for Authenticator {
@@ -78,13 +80,18 @@ impl std::fmt::Debug for Authenticator {
 impl Authenticator {
     /// Creates an authenticator backed by `directory`.
     pub fn new(directory: Arc<dyn Directory>) -> Self {
-        Self { directory, guard: Arc::new(|| Ok(())) }
+        Self { directory, guard: Arc::new(|| Ok(())), uses: TokenUses::default() }
     }
 
     /// Returns a copy that rejects all credentials while `guard` fails.
     #[must_use]
     pub fn guarded(&self, guard: impl Fn() -> Result<(), Error> + Send + Sync + 'static) -> Self {
-        Self { directory: Arc::clone(&self.directory), guard: Arc::new(guard) }
+        Self { guard: Arc::new(guard), ..self.clone() }
+    }
+
+    /// Returns the recent uses of tokens.
+    pub fn uses(&self) -> &TokenUses {
+        &self.uses
     }
 
     /// Authenticates an `authorization` header: `Bearer TOKEN`, or `Basic` with an e-mail and a
@@ -126,7 +133,25 @@ impl Authenticator {
         self.principal(&record)
     }
 
-    fn find(&self, token: &str) -> Result<TokenRecord, Error> {
+    /// Rejects a suspended user or tenant.
+    pub fn check_active(user: &User, tenant: &Tenant) -> Result<(), Error> {
+        if user.status == Status::Suspended {
+            return Err(unauthenticated(format!(
+                "user {} is suspended; contact an administrator of tenant {}",
+                user.email, tenant.slug
+            )));
+        }
+        if tenant.status == Status::Suspended {
+            return Err(unauthenticated(format!(
+                "tenant {} is suspended; contact a system administrator",
+                tenant.slug
+            )));
+        }
+        Ok(())
+    }
+
+    /// Returns a token and its owner, even if the token is no longer valid.
+    pub fn find(&self, token: &str) -> Result<TokenRecord, Error> {
         (self.guard)()?;
         let hash = TokenSecret::parse(token).map(|secret| secret.hash());
         let hash =
@@ -152,22 +177,13 @@ impl Authenticator {
             .then(|| r.token.created_at + LINK_LIFETIME.as_micros() as i64);
         if r.token.expires_at.into_iter().chain(link_ends).any(|at| at <= self.directory.now()) {
             return Err(unauthenticated(format!(
-                "token {:?} has expired; create a new one with `lakewright token create`",
+                "token {:?} has expired; run `lakewright login`, or create a new one with \
+                 `lakewright token create`",
                 r.token.name
             )));
         }
-        if r.user.status == Status::Suspended {
-            return Err(unauthenticated(format!(
-                "user {} is suspended; contact an administrator of tenant {}",
-                r.user.email, r.tenant.slug
-            )));
-        }
-        if r.tenant.status == Status::Suspended {
-            return Err(unauthenticated(format!(
-                "tenant {} is suspended; contact a system administrator",
-                r.tenant.slug
-            )));
-        }
+        Self::check_active(&r.user, &r.tenant)?;
+        self.uses.note((r.tenant.id, r.token.id), self.directory.now());
         Ok(Principal {
             tenant_id: r.tenant.id,
             tenant_slug: r.tenant.slug.clone(),

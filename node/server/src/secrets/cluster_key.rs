@@ -222,8 +222,8 @@ fn create_key_file(path: &Path) -> Result<ClusterKey, Error> {
     Ok(key)
 }
 
-/// Writes a new file that only its owner can read; see [`write_new`].
-pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> std::io::Result<()> {
+/// Writes a new file that only its owner can read. An existing file is an error.
+pub fn write_private(path: &Path, bytes: &[u8]) -> std::io::Result<()> {
     write_new(path, bytes, 0o600)
 }
 

@@ -4,8 +4,8 @@ mod cluster_key;
 mod seal;
 mod ticket_keys;
 
-pub use cluster_key::{load_key_ring, new_key_file, ClusterKey, KeyRing};
-pub(crate) use cluster_key::{write_new, write_private};
+pub(crate) use cluster_key::write_new;
+pub use cluster_key::{load_key_ring, new_key_file, write_private, ClusterKey, KeyRing};
 pub use seal::{Purpose, SecretBytes};
 pub use ticket_keys::TicketKey;
 

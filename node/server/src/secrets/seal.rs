@@ -70,6 +70,8 @@ pub enum Purpose<'a> {
         /// The secret's version.
         version: u32,
     },
+    /// The state of a single sign-on, which the client keeps.
+    SignIn,
     /// A ticket signing key.
     TicketKey {
         /// Its id.
@@ -99,6 +101,7 @@ impl Purpose<'_> {
                 part(name.as_bytes());
                 part(&version.to_be_bytes());
             }
+            Self::SignIn => part(b"lakewright.sign-in"),
             Self::TicketKey { id } => {
                 part(b"lakewright.ticket-key");
                 part(&id.to_be_bytes());

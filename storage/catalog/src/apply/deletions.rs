@@ -53,6 +53,7 @@ fn user(tx: &mut Tx<'_>, key: (TenantId, UserId)) -> Result<(), ApplyError> {
             token(tx, id)?;
         }
     }
+    super::bookmarks::forget_user(tx, key)?;
     super::identity::forget_user(tx, &user);
     tx.remove::<UserEmails>(&(user.email, key.0));
     tx.remove::<Users>(&key);

@@ -11,6 +11,7 @@ mod anomalies;
 mod appended;
 mod archive;
 pub(super) mod audit;
+mod bookmarks;
 mod changes;
 mod clock;
 mod closings;
@@ -198,6 +199,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::RevokeToken { tenant, token } => {
             identity::revoke_with_sessions(tx, (*tenant, *token))
         }
+        Command::SetBookmark(key, new) => bookmarks::set(tx, key, new.as_ref()),
         Command::Identity(c) => identity::apply(tx, c),
         Command::CreateConnector { connector, secrets } => {
             control::create_connector(tx, connector, secrets)

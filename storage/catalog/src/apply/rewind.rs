@@ -144,6 +144,7 @@ fn control(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
     })?;
     t.each::<TokenDetails>(tx, |r, _, v| r.past(&mut v.last_used_at))?;
     t.each::<Packs>(tx, |r, _, v| r.past([&mut v.created_at]))?;
+    t.each::<PastRates>(tx, |r, key, _| r.key(&mut key.2))?;
     t.each::<Closings>(tx, |r, _, v| r.past([&mut v.known_at]))?;
     t.each::<Sinks>(tx, |r, _, v| {
         r.past(v.synced.iter_mut().map(|synced| &mut synced.0).chain([&mut v.created_at]));

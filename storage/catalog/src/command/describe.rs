@@ -27,6 +27,9 @@ impl fmt::Display for Command {
             Self::CreateToken { token, .. } => {
                 write!(f, "create token {} of user {}", token.id, token.user_id)
             }
+            // Its name may contain data, and its key opens it.
+            Self::SetBookmark(_, Some(_)) => write!(f, "save bookmark"),
+            Self::SetBookmark(_, None) => write!(f, "delete bookmark"),
             Self::Identity(c) => write!(f, "{c}"),
             Self::RevokeToken { token, .. } => write!(f, "revoke token {token}"),
             Self::CreateConnector { connector, .. } => {
@@ -265,6 +268,7 @@ impl Command {
             Self::Operation(c) => Some(c.tenant),
             Self::PinViews(c) => Some(c.tenant),
             Self::AlterTable(c) => Some(c.tenant),
+            Self::SetBookmark(key, _) => Some(key.0),
             Self::Identity(c) => c.tenant(),
             Self::Lifecycle(c) => c.tenant(),
             Self::Publish(c) => c.tenant(),

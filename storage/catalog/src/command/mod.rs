@@ -495,4 +495,6 @@ pub enum Command {
     Grants(TenantId, GrantCommand),
     /// Changes how users sign in.
     Identity(IdentityCommand),
+    /// Stores or deletes a bookmark.
+    SetBookmark(BookmarkKey, Option<Bookmark>),
 }

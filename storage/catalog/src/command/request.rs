@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
-use super::Command;
+use super::{Command, IdentityCommand};
 use crate::records::archive::Recalled;
 
 /// The first level that deduplicates commands by request fingerprint.
@@ -87,7 +87,8 @@ impl Command {
         match self {
             Self::CreateTenant { tenant, .. } => tenant.id.to_string(),
             Self::CreateUser(user) => user.id.to_string(),
-            Self::CreateToken { token, .. } => token.id.to_string(),
+            Self::CreateToken { token, .. }
+            | Self::Identity(IdentityCommand::Issue { token, .. }) => token.id.to_string(),
             Self::CreateConnector { connector, .. } => connector.id.to_string(),
             Self::StartRun { run, .. } => run.to_string(),
             Self::CreateWebhook(webhook) => webhook.name.clone(),

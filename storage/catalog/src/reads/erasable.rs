@@ -67,6 +67,7 @@ pub(crate) fn remaining_keys(
         Holds,
         Closings,
         PackPins,
+        PastRates,
         OpenRuns,
         QuietRuns,
         PastRuns,
@@ -84,7 +85,7 @@ pub(crate) fn remaining_keys(
     );
     all!(AccessDays, AccessPeriods, AccessTallies);
     all!(Dismissals, ViewVersions, AuditDays, AuditTallies, OpenOperations, OperationRuns);
-    all!(IdentityProviders, ExternalAccounts);
+    all!(IdentityProviders, ExternalAccounts, Bookmarks);
     all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);
     Ok(found.keys)
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod archive;
 mod audit_days;
+mod bookmark;
 mod clock;
 mod cluster;
 mod control;
@@ -29,6 +30,7 @@ mod usage;
 mod webhook;
 
 pub use audit_days::{AuditDay, AuditTally};
+pub use bookmark::{Bookmark, BookmarkKey};
 pub use clock::{ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 pub(crate) use cluster::serde_bytes_vec as bytes;
 pub use cluster::{

@@ -53,6 +53,12 @@ rejections! {
         "the build of {} is dated in the future; check this node's clock";
     MartChanged: Conflict,
         "gold.{} changed during its build";
+    BookmarkExists: AlreadyExists,
+        "you have already saved an item with this name; choose another, or replace it";
+    TooManyBookmarks: Unmet,
+        "you can save at most {} items; delete one";
+    TooManyPinned: Unmet,
+        "you can pin at most {} items; unpin one";
     CredentialWithdrawn: Unauthenticated,
         "the token, invitation or password is no longer valid";
     LinkedToAnotherAccount: PermissionDenied,

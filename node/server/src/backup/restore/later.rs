@@ -1,15 +1,17 @@
 //! Reads what a restore keeps although it returns to an earlier backup: table transactions,
-//! revocations and legal holds.
+//! revocations, passwords, identity providers and legal holds.
 
 use std::path::Path;
 use std::sync::Arc;
 
 use lakewright_actors::transaction::restore::Transactions;
-use lakewright_catalog::command::{Command, LifecycleCommand, SubjectCommand};
-use lakewright_catalog::keyspace::{Holds, OpenOperations, Secrets, Tenants, Tokens};
-use lakewright_catalog::records::SubjectErasure;
+use lakewright_catalog::command::{Command, IdentityCommand, LifecycleCommand, SubjectCommand};
+use lakewright_catalog::keyspace::{
+    Holds, IdentityProviders, OpenOperations, Passwords, Secrets, Tenants, Tokens, Users,
+};
+use lakewright_catalog::records::{IdentityProvider, Password, SubjectErasure};
 use lakewright_catalog::{CatalogStore, Read as _, View, CACHE_BYTES};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::object::Store;
 use parking_lot::Mutex;
 
@@ -20,7 +22,7 @@ use crate::backup::{archive, segment, Backup};
 #[derive(Default)]
 pub(super) struct Later {
     pub transactions: Transactions,
-    /// The commands that revoke tokens and place holds.
+    /// The commands that withdraw credentials and place holds.
     pub restrictions: Vec<Command>,
     /// Later backups that cannot be read, with reasons.
     pub passed_over: Vec<String>,
@@ -81,6 +83,38 @@ pub(super) async fn read(
     Ok(later)
 }
 
+/// A password or provider may have been replaced because it was compromised.
+fn credentials(
+    restored: &View<'_>,
+    latest: &View<'_>,
+    tenant: TenantId,
+) -> Result<Vec<IdentityCommand>, Error> {
+    let mut commands = Vec::new();
+    for (_, user) in restored.scan::<Users>(&tenant)? {
+        let key = Password::key(&user);
+        let password = latest.get::<Passwords>(&key)?;
+        if password != restored.get::<Passwords>(&key)? {
+            commands.push(IdentityCommand::SetPassword {
+                tenant,
+                user: user.id,
+                password,
+                by: None,
+            });
+        }
+    }
+    let key = IdentityProvider::secret_key(tenant);
+    let new = (latest.get::<IdentityProviders>(&tenant)?, latest.get::<Secrets>(&key)?);
+    if new != (restored.get::<IdentityProviders>(&tenant)?, restored.get::<Secrets>(&key)?) {
+        commands.push(match new {
+            (Some(provider), secret) => {
+                IdentityCommand::SetProvider(tenant, Box::new(provider), secret)
+            }
+            (None, _) => IdentityCommand::DeleteProvider(tenant),
+        });
+    }
+    Ok(commands)
+}
+
 fn restrictions(restored: &View<'_>, latest: &View<'_>) -> Result<Vec<Command>, Error> {
     let mut commands = Vec::new();
     for (hash, token) in restored.all::<Tokens>()? {
@@ -94,6 +128,10 @@ fn restrictions(restored: &View<'_>, latest: &View<'_>) -> Result<Vec<Command>, 
         }
     }
     for (tenant, _) in restored.all::<Tenants>()? {
+        if latest.get::<Tenants>(&tenant)?.is_some() {
+            commands
+                .extend(credentials(restored, latest, tenant)?.into_iter().map(Command::Identity));
+        }
         // A hold on a subject is hashed with this key.
         let at = SubjectErasure::secret_key(tenant);
         if let (None, Some(key)) = (restored.get::<Secrets>(&at)?, latest.get::<Secrets>(&at)?) {

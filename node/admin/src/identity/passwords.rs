@@ -1,0 +1,170 @@
+//! Invitations and passwords, for tenants without an identity provider.
+//!
+//! An invitation is stored as a token, so it is listed, revoked and restored like one. Its code has
+//! another prefix, which the authenticator does not accept.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, Credential, IdentityCommand};
+use lakewright_catalog::keyspace::{IdentityProviders, Passwords, Tokens, Users};
+use lakewright_catalog::records::{Password, TokenKind, User, IDENTITY_LEVEL};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_query::activity::Actor;
+use lakewright_server::auth::{password, Action};
+use lakewright_storage::clock::now_us;
+use sha2::{Digest as _, Sha256};
+use tonic::Request;
+
+use super::sign_in::Proof;
+use super::tokens::requested_expiry;
+use super::unauthenticated;
+use crate::logins::failures::{client, Counter};
+use crate::logins::permit;
+use crate::service::AdminService;
+
+const INVITATION_PREFIX: &str = "lwi_";
+const INVITATION_SECONDS: u64 = 7 * 86_400;
+
+impl AdminService {
+    pub(crate) async fn invite_user(
+        &self,
+        request: Request<pb::InviteUserRequest>,
+    ) -> Result<pb::CreateTokenResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let (r, tenant, principal) = (request.into_inner(), caller.tenant.id, caller.principal);
+        self.services().catalog.require_level(IDENTITY_LEVEL)?;
+        self.check_passwords_allowed(tenant)?;
+        let user = self.user(tenant, &r.user)?;
+        let by = Some(Credential::Token((principal.tenant_id, principal.token_id)));
+        if r.reset {
+            if user.id == principal.user_id {
+                return Err(invalid(
+                    "a reset would revoke your own token; invite yourself without it",
+                ));
+            }
+            let remove = IdentityCommand::SetPassword { tenant, user: user.id, password: None, by };
+            self.propose(&principal, "", Command::Identity(remove)).await?;
+        }
+        let ends = requested_expiry(INVITATION_SECONDS, now_us());
+        let (token, _) = self.new_token(&user, "invitation".to_owned(), ends)?;
+        let secret = format!("{INVITATION_PREFIX}{}", hex::encode(rand::random::<[u8; 32]>()));
+        let issue =
+            self.issue(&token, Sha256::digest(&secret).into(), TokenKind::Invitation, by)?;
+        self.propose(&principal, "", issue).await?;
+        Ok(pb::CreateTokenResponse { token: Some(self.describe_token(&token)?), secret })
+    }
+
+    pub(super) async fn accept_invitation(
+        &self,
+        given: &pb::InvitationCredentials,
+        actor: &mut Actor,
+    ) -> Result<Proof, Error> {
+        let ended = || {
+            unauthenticated("this invitation was already used or has expired; ask for a new one")
+        };
+        let hash: [u8; 32] = Sha256::digest(&given.code).into();
+        let token = self.services().catalog.view().get::<Tokens>(&hash)?;
+        let token =
+            token.filter(|_| given.code.starts_with(INVITATION_PREFIX)).ok_or_else(ended)?;
+        let user = self.user(token.tenant_id, &token.user_id.to_string())?;
+        (actor.tenant, actor.user) = (user.tenant_id, user.email.clone());
+        if token.revoked_at.is_some() || token.expires_at.is_some_and(|at| at <= now_us()) {
+            return Err(ended());
+        }
+        self.check_passwords_allowed(user.tenant_id)?;
+        self.set_password(user, &given.new_password, Credential::Token((token.tenant_id, token.id)))
+            .await
+    }
+
+    pub(super) async fn prove_password(
+        &self,
+        tenant: &str,
+        given: &pb::PasswordCredentials,
+        actor: &mut Actor,
+    ) -> Result<Proof, Error> {
+        let email = given.email.trim().to_ascii_lowercase();
+        let found = self.find_password(tenant, &email, actor)?;
+        let (logins, from) = (Arc::clone(self.logins()), client(actor.client.address));
+        logins.failures.check(&counters(&email, from), Instant::now())?;
+        let text = given.password.clone();
+        // Checking again while holding the only permit makes the limit exact for parallel attempts.
+        let verify = move || {
+            logins.failures.check(&counters(&email, from), Instant::now())?;
+            let is_right = password::verify(found.as_ref().map(|(_, stored)| stored), &text);
+            found.filter(|_| is_right).ok_or_else(|| {
+                logins.failures.count(&counters(&email, from), Instant::now());
+                unauthenticated(
+                    "wrong email address or password; a user of several tenants must also name one",
+                )
+            })
+        };
+        let (user, stored) = self.while_hashing(verify).await?;
+        self.check_passwords_allowed(user.tenant_id)?;
+        let by = Credential::Password(stored.salt);
+        match &given.new_password {
+            Some(new) => self.set_password(user, new, by).await,
+            None => Ok(Proof { user, by: Some(by), ends: None, link: None }),
+        }
+    }
+
+    /// Returns the only matching account. If several were tried, a correct password in one tenant
+    /// would allow uncounted guesses in the others.
+    fn find_password(
+        &self,
+        slug: &str,
+        email: &str,
+        actor: &mut Actor,
+    ) -> Result<Option<(User, Password)>, Error> {
+        let view = self.services().catalog.view();
+        let tenant = view.tenant_by_slug(slug)?.map(|tenant| tenant.id);
+        actor.tenant = tenant.unwrap_or(actor.tenant);
+        let mut all = view.scan::<Passwords>(&email.to_owned())?;
+        all.retain(|(key, _)| key.0 == email && (slug.is_empty() || Some(key.1) == tenant));
+        let [((_, tenant, user), stored)] = all.as_slice() else { return Ok(None) };
+        let Some(user) = view.get::<Users>(&(*tenant, *user))? else { return Ok(None) };
+        (actor.tenant, actor.user) = (user.tenant_id, user.email.clone());
+        Ok(Some((user, stored.clone())))
+    }
+
+    async fn set_password(&self, user: User, text: &str, by: Credential) -> Result<Proof, Error> {
+        let (tenant, text) = (self.active_tenant_of(&user)?.id, text.to_owned());
+        let new = self.while_hashing(move || password::hash(&text)).await?;
+        let proof = Credential::Password(new.salt);
+        let set = IdentityCommand::SetPassword {
+            tenant,
+            user: user.id,
+            password: Some(new),
+            by: Some(by),
+        };
+        self.services().catalog.propose(&user.email, Command::Identity(set)).await?;
+        Ok(Proof { user, by: Some(proof), ends: None, link: None })
+    }
+
+    /// A password would bypass the provider's second factor and its removal of leavers.
+    fn check_passwords_allowed(&self, tenant: TenantId) -> Result<(), Error> {
+        match self.services().catalog.view().get::<IdentityProviders>(&tenant)? {
+            Some(_) => Err(invalid("this tenant uses single sign-on instead of passwords")),
+            None => Ok(()),
+        }
+    }
+
+    async fn while_hashing<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let permit = permit(Arc::clone(&self.logins().hashing)).await?;
+        let task = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            work()
+        });
+        task.await
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot hash a password: {e}")))?
+    }
+}
+
+fn counters(email: &str, from: Option<std::net::IpAddr>) -> [Counter<'_>; 3] {
+    [Counter::AccountAndClient(email, from), Counter::Account(email), Counter::Client(from)]
+}

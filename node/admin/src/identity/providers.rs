@@ -1,0 +1,148 @@
+//! Configures a tenant's identity provider.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::{Command, IdentityCommand};
+use lakewright_catalog::keyspace::{IdentityProviders, Secrets};
+use lakewright_catalog::records::{IdentityProvider, Role};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_server::auth::oidc::Registration;
+use lakewright_server::auth::{Action, SESSION_LIFETIME};
+use prost::Message as _;
+use tonic::Request;
+
+use crate::convert;
+use crate::service::AdminService;
+use crate::tenancy::users::roles;
+
+const MAX_SETTINGS_BYTES: usize = 16 << 10;
+
+impl AdminService {
+    pub(crate) async fn set_identity_provider(
+        &self,
+        request: Request<pb::SetIdentityProviderRequest>,
+    ) -> Result<pb::IdentityProvider, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        if r.encoded_len() > MAX_SETTINGS_BYTES {
+            return Err(invalid("the provider's settings exceed 16 KiB"));
+        }
+        let provider = parse(r.provider.unwrap_or_default())?;
+        let secret = match r.client_secret {
+            Some(secret) => Some(secret).filter(|secret| !secret.is_empty()),
+            // A stored secret must never be sent to another provider.
+            None => self
+                .registration(tenant)?
+                .filter(|old| {
+                    old.provider.issuer == provider.issuer
+                        && old.provider.client_id == provider.client_id
+                })
+                .and_then(|old| old.secret),
+        };
+        let (_, id, field) = IdentityProvider::secret_key(tenant);
+        let sealed = secret.as_ref().map(|s| self.seal(tenant, id, &field, 1, s)).transpose()?;
+        let client = Registration { provider, secret, reach: self.services().reach_of(tenant)? };
+        self.logins().oidc.check(&client).await?;
+        let shown = describe(client.provider.clone());
+        let set = IdentityCommand::SetProvider(tenant, Box::new(client.provider), sealed);
+        self.make(&by, Command::Identity(set)).await?;
+        Ok(shown)
+    }
+
+    pub(crate) async fn get_identity_provider(
+        &self,
+        request: Request<pb::GetIdentityProviderRequest>,
+    ) -> Result<pb::IdentityProvider, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadUsers)?;
+        let provider =
+            self.services().catalog.view().get::<IdentityProviders>(&caller.tenant.id)?;
+        provider.map(describe).ok_or_else(no_provider)
+    }
+
+    pub(crate) async fn delete_identity_provider(
+        &self,
+        request: Request<pb::DeleteIdentityProviderRequest>,
+    ) -> Result<pb::DeleteIdentityProviderResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let delete = Command::Identity(IdentityCommand::DeleteProvider(caller.tenant.id));
+        self.propose(&caller.principal, &request.get_ref().request_id, delete).await?;
+        Ok(pb::DeleteIdentityProviderResponse {})
+    }
+
+    pub(super) fn registration(&self, tenant: TenantId) -> Result<Option<Registration>, Error> {
+        let (services, key) = (self.services(), IdentityProvider::secret_key(tenant));
+        let (provider, sealed) = {
+            let view = services.catalog.view();
+            (view.get::<IdentityProviders>(&tenant)?, view.get::<Secrets>(&key)?)
+        };
+        let Some(provider) = provider else { return Ok(None) };
+        let secret =
+            sealed.map(|s| services.secrets.open(tenant, key.1, &key.2, &s)).transpose()?;
+        Ok(Some(Registration { provider, secret, reach: services.reach_of(tenant)? }))
+    }
+}
+
+pub(super) fn no_provider() -> Error {
+    Error::new(ErrorCode::NotFound, "single sign-on is not configured for this tenant")
+}
+
+fn parse(given: pb::IdentityProvider) -> Result<IdentityProvider, Error> {
+    let is_plain = |url: reqwest::Url| {
+        url.has_host() && !url.authority().contains('@') && url.query().or(url.fragment()).is_none()
+    };
+    if !given.issuer.parse().is_ok_and(is_plain) {
+        return Err(invalid("the issuer must be a URL without credentials, query or fragment"));
+    }
+    if given.client_id.is_empty() {
+        return Err(invalid("the client ID is required"));
+    }
+    let mut mapped = BTreeMap::<String, Vec<Role>>::new();
+    for mapping in given.mappings {
+        if mapping.provider_group.is_empty() || mapping.roles.is_empty() {
+            return Err(invalid("a mapping needs a group and a role"));
+        }
+        mapped.entry(mapping.provider_group).or_default().extend(roles(&mapping.roles)?);
+    }
+    let scopes = given.scopes.iter().flat_map(|scope| scope.split_whitespace());
+    let scopes: BTreeSet<&str> = scopes.chain(["openid", "email", "profile"]).collect();
+    Ok(IdentityProvider {
+        issuer: given.issuer,
+        client_id: given.client_id,
+        scopes: scopes.into_iter().map(str::to_owned).collect(),
+        groups_claim: if given.groups_claim.is_empty() {
+            "groups".to_owned()
+        } else {
+            given.groups_claim
+        },
+        default_roles: roles(&given.default_roles)?,
+        roles: mapped,
+        trust_email: given.trust_email,
+        max_ttl_seconds: match given.max_ttl_seconds {
+            0 => SESSION_LIFETIME.as_secs(),
+            seconds => seconds,
+        },
+    })
+}
+
+fn describe(provider: IdentityProvider) -> pb::IdentityProvider {
+    let codes = |roles: Vec<Role>| -> Vec<i32> {
+        roles.into_iter().map(|role| convert::role(role) as i32).collect()
+    };
+    let mappings = provider
+        .roles
+        .into_iter()
+        .map(|(provider_group, roles)| pb::GroupMapping { provider_group, roles: codes(roles) });
+    pb::IdentityProvider {
+        issuer: provider.issuer,
+        client_id: provider.client_id,
+        scopes: provider.scopes,
+        groups_claim: provider.groups_claim,
+        default_roles: codes(provider.default_roles),
+        mappings: mappings.collect(),
+        trust_email: provider.trust_email,
+        max_ttl_seconds: provider.max_ttl_seconds,
+    }
+}

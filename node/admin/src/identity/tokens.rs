@@ -1,0 +1,268 @@
+//! Creates, lists and revokes tokens.
+
+use std::time::Instant;
+
+use lakewright_api::{admin as pb, time};
+use lakewright_catalog::command::{Command, Credential, IdentityCommand};
+use lakewright_catalog::keyspace::{TokenIds, Tokens, Users};
+use lakewright_catalog::reads::tokens;
+use lakewright_catalog::records::{ScramKeys, Token, TokenKind, User, IDENTITY_LEVEL};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{Error, ErrorCode, TenantId, TokenId};
+use lakewright_server::auth::{Action, TokenSecret, LINK_TOKEN_NAME};
+use lakewright_storage::clock::now_us;
+use tonic::Request;
+
+use crate::access::{not_found, token_owner_filter};
+use crate::pages::page;
+use crate::service::AdminService;
+
+impl AdminService {
+    pub(crate) fn stored_token(&self, tenant: TenantId, id: TokenId) -> Result<Token, Error> {
+        tokens::by_id(&self.services().catalog.view(), (tenant, id))?
+            .ok_or_else(|| not_found("the token"))
+    }
+
+    pub(crate) fn describe_token(&self, token: &Token) -> Result<pb::Token, Error> {
+        self.describe_token_in(&self.services().catalog.view(), token)
+    }
+
+    fn describe_token_in(&self, view: &View<'_>, t: &Token) -> Result<pb::Token, Error> {
+        let used_here = self.logins().authenticator.uses().pending((t.tenant_id, t.id));
+        let detail = tokens::detail(view, (t.tenant_id, t.id))?;
+        let kind = match detail.kind {
+            TokenKind::Api => "api",
+            TokenKind::Session => "session",
+            TokenKind::Invitation => "invitation",
+        };
+        Ok(pb::Token {
+            id: t.id.to_string(),
+            tenant_id: t.tenant_id.to_string(),
+            user_id: t.user_id.to_string(),
+            name: t.name.clone(),
+            created_at: Some(time(t.created_at)),
+            expires_at: t.expires_at.map(time),
+            revoked_at: t.revoked_at.map(time),
+            user: String::new(),
+            parent_id: detail.parent.map(|(_, id)| id.to_string()).unwrap_or_default(),
+            last_used_at: detail.last_used_at.max(used_here).map(time),
+            kind: kind.to_owned(),
+        })
+    }
+
+    /// Generates a token without storing it.
+    pub(super) fn new_token(
+        &self,
+        user: &User,
+        name: String,
+        expires_at: Option<i64>,
+    ) -> Result<(Token, TokenSecret), Error> {
+        let secret = TokenSecret::generate();
+        let has_scram = self.services().catalog.supports_level(ScramKeys::LEVEL)?;
+        let token = Token {
+            id: TokenId::generate(),
+            tenant_id: user.tenant_id,
+            user_id: user.id,
+            name,
+            created_at: now_us(),
+            expires_at,
+            revoked_at: None,
+            scram: has_scram.then(|| Box::new(secret.scram_keys())),
+        };
+        Ok((token, secret))
+    }
+
+    /// Returns the command that stores a token, without its origin during a rolling upgrade.
+    pub(super) fn issue(
+        &self,
+        token: &Token,
+        hash: [u8; 32],
+        kind: TokenKind,
+        by: Option<Credential>,
+    ) -> Result<Command, Error> {
+        let token = token.clone();
+        Ok(match self.services().catalog.supports_level(IDENTITY_LEVEL)? {
+            true => Command::Identity(IdentityCommand::Issue { token, hash, kind, by }),
+            false => Command::CreateToken { token, hash },
+        })
+    }
+
+    pub(crate) async fn create_token(
+        &self,
+        request: Request<pb::CreateTokenRequest>,
+    ) -> Result<pb::CreateTokenResponse, Error> {
+        let own = request.get_ref().user.is_empty();
+        let action = if own { Action::ManageOwnTokens } else { Action::ManageTokens };
+        let caller = self.caller(&request, &request.get_ref().tenant, action)?;
+        let r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        let user = if own {
+            self.user(caller.tenant.id, &caller.principal.email)?
+        } else {
+            self.user(caller.tenant.id, &r.user)?
+        };
+        let expires_at = caller.principal.cap_expiry(requested_expiry(r.ttl_seconds, now_us()));
+        let kind = if r.name == LINK_TOKEN_NAME { TokenKind::Session } else { TokenKind::Api };
+        let (token, secret) = self.new_token(&user, r.name, expires_at)?;
+        if by.request.is_some() && self.services().catalog.previous_result(&by)?.is_none() {
+            // Cache the secret first, because the caller may disconnect during the command.
+            self.new_tokens().keep(token.clone(), secret.clone(), Instant::now());
+        }
+        let parent = Credential::Token((caller.principal.tenant_id, caller.principal.token_id));
+        let create = self.issue(&token, secret.hash(), kind, Some(parent))?;
+        let created = self.make(&by, create).await?.id;
+        let issued = match created == token.id.to_string() {
+            true => Some((token, secret)),
+            // A retry may use a different token and must not obtain one that outlives it.
+            false => self.new_tokens().find(&created, Instant::now()).filter(|(first, _)| {
+                caller.principal.cap_expiry(first.expires_at) == first.expires_at
+            }),
+        };
+        let Some((token, secret)) = issued else {
+            let text = format!(
+                "this request already created token {created}, whose secret cannot be shown \
+                 again; if you lost it, run `lakewright token revoke {created}` and retry with a \
+                 new request_id"
+            );
+            return Err(Error::new(ErrorCode::AlreadyExists, text));
+        };
+        let (token, secret) = (Some(self.describe_token(&token)?), secret.expose().to_owned());
+        Ok(pb::CreateTokenResponse { token, secret })
+    }
+
+    pub(crate) async fn list_tokens(
+        &self,
+        request: Request<pb::ListTokensRequest>,
+    ) -> Result<pb::ListTokensResponse, Error> {
+        let caller = self
+            .caller(&request, &request.get_ref().tenant, Action::ManageOwnTokens)
+            .or_else(|_| self.caller(&request, &request.get_ref().tenant, Action::ManageTokens))?;
+        let r = request.into_inner();
+        let requested =
+            if r.user.is_empty() { None } else { Some(self.user(caller.tenant.id, &r.user)?.id) };
+        let only = token_owner_filter(&caller.principal, caller.tenant.id, requested)?;
+        let view = self.services().catalog.view();
+        let mut all = Vec::new();
+        for (_, hash) in view.scan::<TokenIds>(&caller.tenant.id).map_err(Error::from)? {
+            all.extend(
+                view.get::<Tokens>(&hash)
+                    .map_err(Error::from)?
+                    .filter(|t| only.is_none_or(|u| t.user_id == u)),
+            );
+        }
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let mut tokens = Vec::with_capacity(rows.len());
+        for token in &rows {
+            let user =
+                view.get::<Users>(&(caller.tenant.id, token.user_id)).map_err(Error::from)?;
+            tokens.push(pb::Token {
+                user: user.map(|u| u.email).unwrap_or_default(),
+                ..self.describe_token_in(&view, token)?
+            });
+        }
+        Ok(pb::ListTokensResponse { tokens, next_page_token })
+    }
+
+    pub(crate) async fn revoke_token(
+        &self,
+        request: Request<pb::RevokeTokenRequest>,
+    ) -> Result<pb::Token, Error> {
+        let caller = self
+            .caller(&request, &request.get_ref().tenant, Action::ManageOwnTokens)
+            .or_else(|_| self.caller(&request, &request.get_ref().tenant, Action::ManageTokens))?;
+        let r = request.into_inner();
+        let token: TokenId = r.id.parse()?;
+        let owner = self.stored_token(caller.tenant.id, token)?.user_id;
+        token_owner_filter(&caller.principal, caller.tenant.id, Some(owner))?;
+        let tenant = caller.tenant.id;
+        let mut command = Command::RevokeToken { tenant, token };
+        if r.cascade {
+            // The caller may have lost the right to manage the tokens that it once created.
+            let view = self.services().catalog.view();
+            for key in tokens::descendants(&view, (tenant, token), None)? {
+                let owner = tokens::by_id(&view, key)?.map(|child| child.user_id);
+                token_owner_filter(&caller.principal, key.0, owner)?;
+            }
+            command = Command::Identity(IdentityCommand::RevokeTree(tenant, token));
+        }
+        self.propose(&caller.principal, &r.request_id, command).await?;
+        self.describe_token(&self.stored_token(tenant, token)?)
+    }
+}
+
+/// Returns the expiry time for a TTL, or `None` if the TTL is 0.
+pub(super) fn requested_expiry(ttl_seconds: u64, now: i64) -> Option<i64> {
+    let lives = i64::try_from(ttl_seconds).unwrap_or(i64::MAX).saturating_mul(1_000_000);
+    (lives > 0).then(|| now.saturating_add(lives))
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests for token access and lifetime.
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use lakewright_catalog::records::Role;
+    use lakewright_proto::UserId;
+    use lakewright_server::auth::Principal;
+
+    use super::*;
+
+    fn principal(tenant: TenantId, role: Role) -> Principal {
+        Principal {
+            tenant_id: tenant,
+            tenant_slug: "acme".into(),
+            user_id: UserId::generate(),
+            email: "ann@acme.com".into(),
+            token_id: TokenId::generate(),
+            token_ends: None,
+            roles: vec![role],
+            is_system_admin: false,
+        }
+    }
+
+    #[test]
+    fn only_admins_manage_tokens_of_other_users() {
+        let (tenant, other) = (TenantId::generate(), UserId::generate());
+        let ann = principal(tenant, Role::Analyst);
+        assert_eq!(
+            token_owner_filter(&ann, tenant, None).unwrap(),
+            Some(ann.user_id),
+            "an analyst sees only their own tokens"
+        );
+        assert_eq!(token_owner_filter(&ann, tenant, Some(ann.user_id)).unwrap(), Some(ann.user_id));
+        assert_eq!(
+            token_owner_filter(&ann, tenant, Some(other)).unwrap_err().code,
+            ErrorCode::PermissionDenied
+        );
+        assert!(
+            token_owner_filter(&ann, TenantId::generate(), None).is_err(),
+            "other tenants are inaccessible"
+        );
+        let admin = principal(tenant, Role::Admin);
+        assert_eq!(token_owner_filter(&admin, tenant, None).unwrap(), None);
+        assert_eq!(token_owner_filter(&admin, tenant, Some(other)).unwrap(), Some(other));
+    }
+
+    #[test]
+    fn token_cannot_outlive_the_token_that_created_it() {
+        let (now, day) = (5_000_000, 24 * 3_600 * 1_000_000);
+        let requested = |ttl_seconds| requested_expiry(ttl_seconds, now);
+        assert_eq!(
+            (requested(0), requested(2), requested(u64::MAX)),
+            (None, Some(now + 2_000_000), Some(i64::MAX))
+        );
+        let one_that_ends = Principal {
+            token_ends: Some(now + day),
+            ..principal(TenantId::generate(), Role::Admin)
+        };
+        let one_that_does_not = Principal { token_ends: None, ..one_that_ends.clone() };
+        for (requested, end) in [
+            (None, Some(now + day)),
+            (Some(now + 2 * day), Some(now + day)),
+            (Some(now + 1), Some(now + 1)),
+        ] {
+            assert_eq!(one_that_ends.cap_expiry(requested), end);
+            assert_eq!(one_that_does_not.cap_expiry(requested), requested);
+        }
+    }
+}
