@@ -33,6 +33,7 @@ async fn schedules(cx: &Context) -> Result<HashMap<String, pb::Schedule>> {
 struct List<'a> {
     cx: &'a Context,
     connectors: Vec<pb::Connector>,
+    sources: Vec<pb::SourceForm>,
     schedules: HashMap<String, pb::Schedule>,
     pager: Markup,
 }
@@ -56,10 +57,11 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         recent_runs: RECENT_RUNS,
     };
     let found = cx.admin().list_connectors(request).await?.into_inner();
+    let sources = new_connector::describe(&cx, None).await?.sources;
     let (schedules, pager) = (schedules(&cx).await?, cx.pager(&found.next_page_token));
     cx.render(
         view::page("connectors", "Connectors"),
-        &List { cx: &cx, connectors: found.connectors, schedules, pager },
+        &List { cx: &cx, connectors: found.connectors, sources, schedules, pager },
     )
 }
 
@@ -125,7 +127,7 @@ async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
     let shard_count = connector.shards.len();
     connector.shards.truncate(MAX_SHARDS_SHOWN);
     let exists = connector.status() != pb::ConnectorStatus::Deleted;
-    let title = new_connector::title(cx, &connector).await?;
+    let title = new_connector::title(&new_connector::describe(cx, None).await?.sources, &connector);
     let body = Show {
         cx,
         title,

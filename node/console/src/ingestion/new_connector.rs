@@ -26,10 +26,10 @@ pub(super) async fn describe(
 }
 
 /// Returns the name of a connector's kind.
-pub(super) async fn title(cx: &Context, connector: &pb::Connector) -> Result<String> {
+pub(super) fn title(sources: &[pb::SourceForm], connector: &pb::Connector) -> String {
     let kind = connector.kind().as_str_name().trim_start_matches("CONNECTOR_KIND_").to_lowercase();
-    let source = describe(cx, None).await?.sources.into_iter().find(|source| source.name == kind);
-    Ok(source.map_or(kind, |source| source.title))
+    let source = sources.iter().find(|source| source.name == kind);
+    source.map_or(kind, |source| source.title.clone())
 }
 
 #[derive(Template)]
