@@ -27,7 +27,7 @@ def test_users_and_connectors(company: Company) -> None:
     assert "limit of 2 users" in company.refusal(*hire)
     for row in "1,a", "2,b":
         company.json("load", company.file(f"id,name\n{row}\n"))
-    assert "limit of 1 connector" in company.refusal("load", company.file(), "--table", "other")
+    assert "limit of 1 connector" in company.refusal("load", company.file(), "--name", "other")
     company.node.cli("plan", "delete", company.slug, token=company.root)
     company.json(*hire)
 

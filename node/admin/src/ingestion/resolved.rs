@@ -4,7 +4,7 @@ use lakewright_actors::runs::mapped_streams;
 use lakewright_catalog::keyspace::{Connectors, Publications, Schedules};
 use lakewright_catalog::records::{Alert, ConnectorStatus};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_proto::{ConnectorId, Error, Layer, TenantId};
 use lakewright_query::marts::last_build;
 
 use crate::service::AdminService;
@@ -29,7 +29,13 @@ impl AdminService {
             }
         }
         Ok(match alert.kind.as_str() {
-            "stream_unknown" => mapped_streams(self.services(), tenant)?.contains(subject),
+            "stream_unknown" => match subject.split_once('/') {
+                // A subject with the connector's ID is that of a tap's undeclared stream.
+                Some((connector, stream)) if connector.parse::<ConnectorId>().is_err() => {
+                    mapped_streams(self.services(), tenant)?.contains(stream)
+                }
+                _ => false,
+            },
             "mart_failed" => self.is_built_or_gone(tenant, alert)?,
             "rebuild_failed" => {
                 let table = catalog.view().table_by_name(tenant, Layer::Silver, subject)?;
