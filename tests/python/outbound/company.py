@@ -173,7 +173,7 @@ class Proxy(ThreadingHTTPServer):
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), ProxyHandler)
-        self.url = f"http://user:pass%40word@localhost:{self.server_port}"
+        self.url = f"http://user:pass%40word@127.0.0.1:{self.server_port}"
         self.targets: list[str] = []
 
 

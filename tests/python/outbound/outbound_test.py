@@ -332,6 +332,8 @@ def test_every_client_uses_the_proxy_and_the_ca(
     )
     assert account.callers("", "/tap") and account.callers("sqs") == {role["role_arn"]}
     assert [c.path for c in account.calls if not c.is_proxied] == []
+    hosts = {call.headers["host"] for call in account.calls if call.service == "sqs"}
+    assert hosts == {named.removeprefix("https://")}
     assert "pass%40word" not in node.logged()
 
 

@@ -12,7 +12,7 @@ use std::time::Duration;
 use aws_config::retry::RetryConfig;
 use aws_config::sts::AssumeRoleProvider;
 use aws_config::timeout::TimeoutConfig;
-use aws_config::{BehaviorVersion, Region, SdkConfig};
+use aws_config::{BehaviorVersion, ConfigLoader, Region, SdkConfig};
 use aws_sdk_sts::config::interceptors::AfterDeserializationInterceptorContextRef;
 use aws_sdk_sts::config::{
     ConfigBag, Credentials, Intercept, RuntimeComponents, SharedCredentialsProvider,
@@ -180,9 +180,8 @@ impl Access {
         out
     }
 
-    /// Builds an SDK configuration with credentials and without retries.
-    pub async fn sdk_config(&self, network: NetworkPolicy) -> SdkConfig {
-        let mut loader = aws_config::defaults(BehaviorVersion::latest())
+    fn loader(&self) -> ConfigLoader {
+        aws_config::defaults(BehaviorVersion::latest())
             .region(Region::new(self.region.clone()))
             // AWS's own endpoints can have private addresses in a VPC.
             .http_client(NetworkPolicy::Private.aws_client())
@@ -192,7 +191,12 @@ impl Access {
                     .connect_timeout(CONNECT_TIMEOUT)
                     .operation_attempt_timeout(REQUEST_TIMEOUT)
                     .build(),
-            );
+            )
+    }
+
+    /// Builds an SDK configuration with credentials and without retries.
+    pub async fn sdk_config(&self, network: NetworkPolicy) -> SdkConfig {
+        let mut loader = self.loader();
         if let Some((id, secret, token)) = &self.keys {
             loader = loader.credentials_provider(Credentials::new(
                 id,
@@ -202,11 +206,10 @@ impl Access {
                 "connector configuration",
             ));
         }
-        let base = loader.load().await;
+        let base = Box::pin(loader.load()).await;
         let Some((role, external_id)) = &self.role else { return base };
-        let mut provider = AssumeRoleProvider::builder(role)
-            .session_name(SESSION)
-            .configure(&self.sts(&base, network));
+        let sts = self.at(self.sts_endpoint_url.as_deref(), &base, network).await;
+        let mut provider = AssumeRoleProvider::builder(role).session_name(SESSION).configure(&sts);
         if let Some(id) = external_id {
             provider = provider.external_id(id);
         }
@@ -216,12 +219,9 @@ impl Access {
 
     /// Builds the SDK configuration for service clients, with standard retries.
     pub async fn service_config(&self, network: NetworkPolicy) -> SdkConfig {
-        let mut config = self.sdk_config(network).await.into_builder();
-        config.set_retry_config(Some(RetryConfig::standard()));
-        if let Some(url) = &self.endpoint_url {
-            config = config.endpoint_url(url).http_client(network.aws_client());
-        }
-        config.build()
+        let sdk = self.sdk_config(network).await;
+        let config = self.at(self.endpoint_url.as_deref(), &sdk, network).await;
+        config.into_builder().retry_config(RetryConfig::standard()).build()
     }
 
     /// Looks up the account of the credentials with STS.
@@ -230,8 +230,8 @@ impl Access {
         sdk: &SdkConfig,
         network: NetworkPolicy,
     ) -> Result<String, SourceError> {
-        let response =
-            aws_sdk_sts::Client::new(&self.sts(sdk, network)).get_caller_identity().send().await;
+        let sts = self.at(self.sts_endpoint_url.as_deref(), sdk, network).await;
+        let response = aws_sdk_sts::Client::new(&sts).get_caller_identity().send().await;
         let identity = response.map_err(|e| {
             let why = describe_error(&e);
             let why = if clock::is_skew_error(&why) { clock::explain(&why) } else { why };
@@ -248,16 +248,15 @@ impl Access {
             .ok_or_else(|| SourceError::Fatal("sts:GetCallerIdentity returned no account".into()))
     }
 
-    fn sts(&self, sdk: &SdkConfig, network: NetworkPolicy) -> SdkConfig {
-        match &self.sts_endpoint_url {
-            Some(url) => sdk
-                .clone()
-                .into_builder()
-                .endpoint_url(url)
-                .http_client(network.aws_client())
-                .build(),
-            None => sdk.clone(),
-        }
+    /// Returns a configuration with the credentials of `sdk` and a tenant's endpoint. Only an
+    /// endpoint that is given to the loader takes precedence over the node's `AWS_ENDPOINT_URL`.
+    async fn at(&self, url: Option<&str>, sdk: &SdkConfig, network: NetworkPolicy) -> SdkConfig {
+        let Some(url) = url else { return sdk.clone() };
+        let loading = Box::pin(self.loader().no_credentials().endpoint_url(url).load());
+        let mut config = loading.await.into_builder().http_client(network.aws_client());
+        config.set_credentials_provider(sdk.credentials_provider());
+        config.set_identity_cache(sdk.identity_cache());
+        config.build()
     }
 }
 

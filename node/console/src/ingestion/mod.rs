@@ -1,6 +1,7 @@
 //! The ingestion screens: connectors, runs, dead letters, packs and file uploads.
 
 mod connectors;
+mod correction;
 mod dead_letters;
 mod load;
 pub(crate) mod loader;
@@ -8,6 +9,7 @@ mod multipart;
 mod new_connector;
 mod packs;
 mod runs;
+mod table_changes;
 mod uploads;
 mod view;
 
@@ -27,18 +29,20 @@ pub(crate) fn routes() -> Router {
         .route("/connectors", get(connectors::list))
         .route("/connectors/{name}", get(connectors::show).post(connectors::act))
         .route("/new-connector", get(new_connector::show).post(new_connector::create))
+        .route("/new-connector/progress", get(new_connector::progress))
         .route("/runs", get(runs::list))
         .route("/runs/{id}", get(runs::show))
         .route("/runs/{id}/cancel", post(runs::cancel))
         .route("/dead-letters", get(dead_letters::groups))
         .route("/dead-letters/records", get(dead_letters::list))
-        .route("/dead-letters/record", get(dead_letters::show))
+        .route("/dead-letters/record", get(dead_letters::show).post(load::correct))
         .route("/dead-letters/replay", post(dead_letters::replay))
         .route("/dead-letters/dismiss", post(dead_letters::dismiss))
-        .route("/packs", get(packs::list))
+        .route("/packs", get(packs::list).post(packs::add_builtin))
         .route("/packs/{hash}", get(packs::show).post(packs::diff))
         .route("/packs/{hash}/pin", post(packs::pin))
         .route("/drift", get(packs::drift))
+        .route("/tables/{name}/changes", get(table_changes::show).post(table_changes::act))
         .route("/load", get(load::choose).post(load::receive))
         .route("/load/{id}", get(load::show).post(load::act))
         .layer(Extension(uploads::Uploads::default()))

@@ -1,7 +1,6 @@
 """A source is connected from an empty tenant, in the browser or with one command."""
 
 import json
-import os
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -9,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import servers
+from console_review import review
 from console_site import Site, Visit, axe
 from ingestion_pages import words
 from lake import ROOT, Node, free_ports
@@ -77,15 +77,6 @@ def site(
         yield Site(node)
 
 
-def check_layout(page: Page, name: str) -> None:
-    for theme, width in (("dark", 390), ("light", 1280)):
-        page.emulate_media(color_scheme=theme)
-        page.set_viewport_size({"width": width, "height": 800})
-        if folder := os.environ.get("CONSOLE_SCREENSHOTS"):
-            page.screenshot(path=f"{folder}/connect-{name}-{theme}.png", full_page=True)
-        assert page.evaluate("document.documentElement.scrollWidth") <= width
-
-
 def press(page: Page, name: str) -> None:
     page.get_by_role("button", name=name).click(timeout=180_000)
 
@@ -117,7 +108,7 @@ def test_a_seller_connects_aws(
     press(page, "Show the policies")
     policy = json.loads(page.get_by_label("Permissions").input_value())
     assert policy == role["Policies"][0]["PolicyDocument"]
-    check_layout(page, "form")
+    review(page, "form")
     assert axe(page) == []
 
     # The seller creates the role, and at first something denies four of its permissions.
@@ -136,7 +127,7 @@ def test_a_seller_connects_aws(
         "s3:GetObject",
     ]
     expect(page.locator(".notice.bad")).to_contain_text(missing)
-    check_layout(page, "denied")
+    review(page, "denied")
     assert site.node.json("run", "list", token=token) == []
 
     partner.control("DELETE", "faults")
@@ -144,7 +135,7 @@ def test_a_seller_connects_aws(
     bucket.denied_paths.clear()
     press(page, "Test and connect")
     expect(page.get_by_role("heading", name="Your data is ready")).to_be_visible(timeout=240_000)
-    check_layout(page, "progress")
+    review(page, "progress")
     tables = ("partner_central_opportunity", "subscription", "feed_product")
     counts = [site.node.sql(f"SELECT count(*) FROM {table}", token)[0][0] for table in tables]
     assert counts == [len(partner.truth("opportunity")), 2, 1]
@@ -156,7 +147,7 @@ def test_a_seller_connects_aws(
     assert allowed == called | {"s3:ListBucket", "s3:GetObject", "kms:Decrypt"}
     page.get_by_role("link", name="See your numbers").click()
     expect(page.locator("figure").first).to_be_visible(timeout=240_000)
-    check_layout(page, "home")
+    review(page, "home")
 
 
 def test_postgresql_tables_are_picked(site: Site, visit: Visit, database: servers.Database) -> None:
@@ -174,7 +165,7 @@ def test_postgresql_tables_are_picked(site: Site, visit: Visit, database: server
         page.keyboard.press("Enter")
         expect(page.get_by_text(outcome)).to_be_visible()
     page.get_by_label("salaries").uncheck()
-    check_layout(page, "tables")
+    review(page, "tables")
     assert "sesame" not in page.content()
     press(page, "Read these tables")
     expect(page.get_by_role("heading", name="Your data is ready")).to_be_visible()
