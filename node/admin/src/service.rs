@@ -14,7 +14,7 @@ use lakewright_publish::vectors::LancePublisher;
 use lakewright_query::activity::Client;
 use lakewright_query::QueryEngine;
 use lakewright_raft::RaftStatus;
-use lakewright_server::auth::{client_of, DenialLog, Principal};
+use lakewright_server::auth::{DenialLog, Principal};
 use lakewright_server::backup::Backups;
 use lakewright_server::cluster::links::Links;
 use lakewright_server::secrets::{KeyRing, Purpose};
@@ -225,15 +225,15 @@ impl AdminService {
 
     fn respond<T>(
         &self,
-        by: Option<&(Principal, Client)>,
+        by: Option<&Origin>,
         call: &str,
         mut result: Result<T, Error>,
     ) -> Result<Response<T>, Status> {
-        if let Some((by, client)) = by {
+        if let Some((by, client, table)) = by {
             let is_export = matches!(call, "export_backup" | "create_sink");
             if is_export || DATA_CALLS.contains(&call) {
                 let actor = by.actor(Client { is_export, ..*client });
-                self.engine.activity().call(&actor, call, None, result.as_ref().err());
+                self.engine.activity().call(&actor, call, table.clone(), result.as_ref().err());
             }
             result = self.denials.audit(by, call, result);
         }
@@ -246,11 +246,18 @@ impl AdminService {
     }
 }
 
-/// Returns who sent a request. Only the console's calls do not come through a listener.
-fn origin<T>(request: &Request<T>) -> Option<(Principal, Client)> {
+/// Who sent a request, and the table whose row it explains.
+type Origin = (Principal, Client, Option<String>);
+
+fn origin<T: 'static>(request: &Request<T>) -> Option<Origin> {
     let known = request.extensions();
-    let client = known.get::<Client>().copied().unwrap_or_else(|| client_of("console", known));
-    Some((known.get::<Principal>()?.clone(), client))
+    let explained = (request.get_ref() as &dyn std::any::Any).downcast_ref::<pb::ExplainRequest>();
+    let table = explained.map(|r| format!("{:.200}", r.table));
+    Some((
+        known.get::<Principal>()?.clone(),
+        known.get::<Client>().copied().unwrap_or_default(),
+        table,
+    ))
 }
 
 /// Forwards each RPC to the inherent method of the same name.

@@ -8,7 +8,7 @@ use lakewright_api::admin::login_server::LoginServer;
 use lakewright_console::{Backend, Grpc};
 use lakewright_flight::SqlService;
 use lakewright_proto::Error;
-use lakewright_server::auth::{AuthInterceptor, Authenticator};
+use lakewright_server::auth::{client_of, AuthInterceptor, Authenticator, LoginLog};
 use lakewright_server::cluster::fresh::Fresh;
 use lakewright_server::startup::RunningNode;
 use lakewright_server::tls::{handshakes, ClientTls};
@@ -26,8 +26,16 @@ pub(super) fn start(
     listener: TcpListener,
     tasks: &Tasks,
 ) -> Result<(), Error> {
-    let login = Grpc::new(Fresh::new(LoginServer::new(service.clone()), &parts.links));
-    let admin = AdminServer::with_interceptor(service, AuthInterceptor::new(authenticator));
+    let mark = |mut request: tonic::Request<()>| {
+        let client = client_of("console", request.extensions());
+        request.extensions_mut().insert(client);
+        Ok::<_, tonic::Status>(request)
+    };
+    let login =
+        Grpc::new(Fresh::new(LoginServer::with_interceptor(service.clone(), mark), &parts.links));
+    let authenticate =
+        LoginLog::new(service.engine()).intercept("console", AuthInterceptor::new(authenticator));
+    let admin = AdminServer::with_interceptor(service, authenticate);
     let admin = Grpc::new(Fresh::new(admin, &parts.links));
     let flight = move || Grpc::new(sql.in_process());
     let staging = parts.config.node.data_dir.join("console-uploads");

@@ -292,7 +292,7 @@ async fn admin_server(
         .map_err(|e| startup_error("building server reflection", e))?;
     let login = LoginServer::new(service.clone()).max_decoding_message_size(MAX_LOGIN_BYTES);
     let authenticate =
-        LoginLog::new(service.engine()).intercept(AuthInterceptor::new(authenticator));
+        LoginLog::new(service.engine()).intercept("admin", AuthInterceptor::new(authenticator));
     // Catch up before authenticating so that tokens just created on other nodes work.
     let admin = Fresh::new(AdminServer::with_interceptor(service, authenticate), &parts.links);
     let routes = Routes::new(push)

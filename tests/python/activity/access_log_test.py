@@ -44,6 +44,7 @@ def test_each_read_is_recorded_once_without_values(company: Company) -> None:
         ("flight_sql", "query", 1),
         ("console", "export", 1),
         ("iceberg", "export", None),
+        ("admin", "query", None),
     ]
     entries = company.log("statement, token_id")
     assert entries[0] == ("SELECT id FROM people WHERE name = ?", company.token_id)

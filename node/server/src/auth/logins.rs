@@ -79,17 +79,21 @@ impl LoginLog {
     /// Wraps the admin API's authentication, and attaches the [`Client`] to each request.
     pub fn intercept(
         self,
+        protocol: &'static str,
         mut inner: AuthInterceptor,
     ) -> impl Interceptor + Clone + Send + Sync + 'static {
         move |mut request: Request<()>| -> Result<Request<()>, Status> {
-            let client = client_of("admin", request.extensions());
+            let client = client_of(protocol, request.extensions());
             request.extensions_mut().insert(client);
             let header = request.metadata().get("authorization").cloned();
             let header = header.as_ref().and_then(|value| value.to_str().ok()).unwrap_or_default();
             let request = inner.call(request).inspect_err(|status| {
                 self.note_header(client, header, Err(&invalid(status.message())))
             })?;
-            if let Some(principal) = request.extensions().get::<Principal>() {
+            // The console's sessions are recorded when they begin.
+            if let Some(principal) =
+                request.extensions().get::<Principal>().filter(|_| protocol != "console")
+            {
                 self.note_header(client, header, Ok(principal));
             }
             Ok(request)

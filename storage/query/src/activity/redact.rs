@@ -14,9 +14,11 @@ pub(super) fn head(text: &str, bytes: usize) -> &str {
 /// Replaces each literal with `?`. If `error` suggests that a value was quoted wrongly, names are
 /// replaced too.
 pub(super) fn redact(sql: &str, error: Option<&Error>) -> String {
+    // The tokenizer would read such a comment as SQL.
+    let sql = sql.replace("/*!", "/* ");
     let mut tokens = Vec::new();
     let is_whole =
-        Tokenizer::new(&GenericDialect, sql).tokenize_with_location_into_buf(&mut tokens).is_ok();
+        Tokenizer::new(&GenericDialect, &sql).tokenize_with_location_into_buf(&mut tokens).is_ok();
     let hides_names = error
         .is_some_and(|e| !is_whole || e.is(reasons::SYNTAX) || e.is(reasons::UNDEFINED_COLUMN));
     let hides_quoted = error.is_some_and(|e| e.code != ErrorCode::Cancelled);

@@ -19,6 +19,7 @@ fn no_literal_or_comment_remains() {
         "x'77'",
         "B'77'",
         "0x77",
+        "/*! zq */",
         "7_777",
         "7.7e-7",
         "/* zq /* zq */ zq */",
