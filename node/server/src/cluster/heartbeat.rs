@@ -177,7 +177,14 @@ impl HeartbeatTracker {
 
     /// Checks whether a process is the only one using its node ID.
     pub fn identity(&self, node: u64, process: &str, address: &str) -> NodeIdentity {
-        self.twins.lock().hear(node, process, address, Instant::now())
+        let identity = self.twins.lock().hear(node, process, address, Instant::now());
+        if identity == NodeIdentity::Known {
+            // The previous process's last heartbeat must not move the node back to its old address.
+            if let Some(beat) = self.heard.lock().beats.get_mut(&node) {
+                address.clone_into(&mut beat.address);
+            }
+        }
+        identity
     }
 
     /// Clears all state when this node is not the leader.
