@@ -1,5 +1,5 @@
 # Every snake_case string in a file that raises alerts counts as a kind, except these.
-not_kinds: [source_recovery, access_key_id, access_token, address_offset, checked_at, data_quality_results,
+not_kinds: [access_log, source_recovery, access_key_id, access_token, address_offset, checked_at, data_quality_results,
   dead_letters, endpoint_url, failed_rules, json_nulls, keep_rewritten, key_scope, kinesis_stream,
   no_value, on_error, poll_ms, queue_url, read_copies, rejected_at, role_arn, row_keys,
   serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch, account_id, account_ids, api_key,
@@ -91,6 +91,7 @@ sections:
     rebuild_failed: A rebuild fails. It is retried every minute.
     index_merge_failed: The background merge of a table's key index fails three times in a row. It is retried at least every five minutes.
     mart_differs: The [daily verification](../guides/incremental-marts.md#daily-verification) finds that a mart differs from a full build.
+    mart_check_failed: A [check](../guides/marts.md#checks) has found more violations than before.
     mart_failed: A mart, a search index or its vectors cannot be built.
     embedding_refused: The [embedding service](../guides/search.md#embedding-models) refuses some texts.
     index_late: A [search index](../guides/search.md#freshness-and-recall) falls behind its table.

@@ -25,7 +25,7 @@ SCALARS = {
     "u64": "integer",
     "usize": "integer",
 }
-DECLARATION = r"#\[derive\([^)]*Deserialize(.*?)\b(?:struct|enum) (\w+) \{\n(.*?)^\}"
+DECLARATION = r"^#\[derive\([^)]*Deserialize(.*?)\b(?:struct|enum) (\w+) \{\n(.*?)^\}"
 FIELD = r"^((?: +#\[.*\]\n)*) +(?:pub\S* )?(?:r#)?(\w+): (.+),"
 
 
