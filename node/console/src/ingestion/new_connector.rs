@@ -14,6 +14,8 @@ const SCHEDULES: [(&str, &str); 4] = [
     ("0 6 * * *", "Daily at 06:00 UTC"),
     ("none", "On demand"),
 ];
+/// The marts that the home page charts.
+const HOME_MARTS: [&str; 2] = ["pipeline_mart", "revenue_mart"];
 const MAX_CONNECTORS: usize = 8;
 const MAX_RUNS: u32 = 1_000;
 
@@ -96,7 +98,31 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     respond(&cx, cx.param("kind"), &Params::default(), "policy").await
 }
 
+/// Builds the home page's marts now, because background builds are paced.
+async fn finish(cx: &Context) -> Result<Response> {
+    let marts = cx
+        .admin()
+        .list_marts(pb::ListMartsRequest { tenant: cx.tenant() })
+        .await?
+        .into_inner()
+        .marts;
+    let (mut to, mut problems) = (if cx.can("RunQueries") { "/tables" } else { "/" }, Vec::new());
+    for mart in marts.into_iter().filter(|mart| HOME_MARTS.contains(&mart.name.as_str())) {
+        to = "/";
+        if mart.stale || mart.built_at.is_none() {
+            let request = pb::RebuildMartRequest { tenant: cx.tenant(), mart: mart.name };
+            problems.extend(
+                cx.admin().rebuild_mart(request).await.err().map(|s| s.message().to_owned()),
+            );
+        }
+    }
+    Ok(cx.redirect(to, &problems.join("; ")))
+}
+
 pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
+    if form.get("do") == "finish" {
+        return finish(&cx).await;
+    }
     respond(&cx, form.get("kind"), &form, form.get("do")).await
 }
 

@@ -196,6 +196,10 @@ where
             ErrorCode::InvalidArgument,
             format!("bucket {bucket} is not in region {}; set region to the bucket's region", config.region),
         ),
+        (Some(401 | 403), _) if config.identity.is_some() => refuse(
+            ErrorCode::PermissionDenied,
+            format!("access to bucket {bucket} is denied; allow s3:ListBucket and s3:GetObject"),
+        ),
         (Some(401 | 403), _) => refuse(
             ErrorCode::PermissionDenied,
             format!("access to bucket {bucket} at {whereabouts} is denied; check access_key_id, secret_access_key and the bucket's policy (s3:ListBucket, s3:GetObject, s3:PutObject, s3:DeleteObject)"),

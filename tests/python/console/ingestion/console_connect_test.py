@@ -96,7 +96,7 @@ def test_a_seller_connects_aws(
     page.goto(site.url + "/connectors")
     page.get_by_role("link", name="New connector").first.click()
     page.get_by_role("link", name="AWS seller account").click()
-    page.get_by_label("Data feed bucket").fill("s3://lake/seller")
+    page.get_by_label("Data feed bucket").fill("lake/seller")
     with page.expect_download() as download:
         press(page, "Download CloudFormation template")
     template = json.loads(download.value.path().read_text())
@@ -145,8 +145,8 @@ def test_a_seller_connects_aws(
     called |= {f"partnercentral:{operation}" for operation in partner.stats()["calls_by_operation"]}
     called -= {"partnercentral:AssumeRole", "partnercentral:GetCallerIdentity"}
     assert allowed == called | {"s3:ListBucket", "s3:GetObject", "kms:Decrypt"}
-    page.get_by_role("link", name="See your numbers").click()
-    expect(page.locator("figure").first).to_be_visible(timeout=240_000)
+    press(page, "See your numbers")
+    expect(page.get_by_text("open pipeline").first).to_be_visible()
     review(page, "home")
 
 
@@ -159,7 +159,7 @@ def test_postgresql_tables_are_picked(site: Site, visit: Visit, database: server
     token = site.tenant("picker")
     page = visit(token)
     page.goto(site.url + "/new-connector?kind=postgres")
-    page.get_by_label("URL").fill(url.replace("postgres@", "guarded@"))
+    page.get_by_label("URL", exact=True).fill(url.replace("postgres@", "guarded@"))
     for password, outcome in (("wrong", "failed the test"), ("sesame-open", "passed the test")):
         page.get_by_label("Password").fill(password)
         page.keyboard.press("Enter")

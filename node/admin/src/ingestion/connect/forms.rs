@@ -297,6 +297,10 @@ fn seller_parts(mut shared: Map<String, Value>, name: &str) -> Result<Vec<Part>,
         });
     }
     if url.is_some() {
+        let name = url.as_ref().and_then(Value::as_str).filter(|url| !url.starts_with('/'));
+        let name =
+            name.filter(|url| !url.contains("://")).map(|n| n.trim_start_matches("arn:aws:s3:::"));
+        let url = name.map(|name| json!(format!("s3://{name}"))).or(url);
         let by = Some(json!("directory"));
         let feeds =
             part("feeds", "files", &[("url", &url), ("region", &region), ("stream_by", &by)]);
