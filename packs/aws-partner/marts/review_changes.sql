@@ -1,7 +1,7 @@
 -- All windows share one sort. Deleted opportunities remain, because their reviews took place.
 WITH withdrawn AS (
   -- A rebuild deletes an opportunity whose records were undone.
-  SELECT pc_opportunity_id, _key_scope, _change_commit
+  SELECT pc_opportunity_id, _key_scope, _changed_at
   FROM silver.partner_central_opportunity__all_changes
   WHERE _change = 'delete' AND _change_cause = 'rebuild'
 ),
@@ -13,7 +13,7 @@ delivered AS (
   WHERE _change IN ('insert', 'update_after', 'version') AND (catalog IS DISTINCT FROM 'Sandbox')
     AND NOT EXISTS (
       SELECT 1 FROM withdrawn u
-      WHERE u.pc_opportunity_id = c.pc_opportunity_id AND u._key_scope = c._key_scope AND u._change_commit > c._change_commit
+      WHERE u.pc_opportunity_id = c.pc_opportunity_id AND u._key_scope = c._key_scope AND u._changed_at > c._changed_at
     )
   WINDOW w AS (
     PARTITION BY pc_opportunity_id, _key_scope

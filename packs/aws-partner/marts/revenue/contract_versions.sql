@@ -39,16 +39,16 @@ WITH mentions AS (
   SELECT agreement_id, status, last_updated_at, contract_value, term_price,
          -- Versions that were stored before the connector read terms have no agreed_end.
          coalesce(agreed_end, CASE WHEN status = 'active' THEN end_date END) AS agreed_end,
-         _commit_seq, _address_offset, _change_commit
+         _commit_seq, _address_offset, _change_commit, _changed_at
   FROM silver.subscription__all_changes
   WHERE _change IN ('insert', 'update_after', 'version')
   -- A version that arrives after a newer one is ignored.
   QUALIFY last_updated_at = max(last_updated_at) OVER (
-    PARTITION BY agreement_id ORDER BY _commit_seq, _address_offset, _change_commit ROWS UNBOUNDED PRECEDING)
+    PARTITION BY agreement_id ORDER BY _commit_seq, _address_offset, _change_commit, _changed_at ROWS UNBOUNDED PRECEDING)
 ), last_delivered AS (
   SELECT * FROM in_order
   QUALIFY last_updated_at IS DISTINCT FROM lead(last_updated_at) OVER (
-    PARTITION BY agreement_id ORDER BY _commit_seq, _address_offset, _change_commit)
+    PARTITION BY agreement_id ORDER BY _commit_seq, _address_offset, _change_commit, _changed_at)
 ), versions AS (
   SELECT a.*, coalesce(v.last_updated_at, a.last_updated_at) AS updated_at, v.status = 'active' AS is_active, v.term_price,
          CASE WHEN v.agreement_id IS NULL THEN a.agreed_end ELSE v.agreed_end END AS version_end,
@@ -58,6 +58,8 @@ WITH mentions AS (
   FROM agreements a
   LEFT JOIN last_delivered v
     ON v.agreement_id = a.agreement_id AND a.source = 'api' AND (v.contract_value IS NOT NULL OR a.contract_value IS NULL)
+       -- History keeps the versions of an undone run.
+       AND v.last_updated_at <= a.last_updated_at
 ), numbered AS (
   SELECT *, row_number() OVER agreement = 1 AS is_first, least(coalesce(end_at, assumed_end), min(closed_at) OVER agreement) AS stop_at,
          min(updated_at) OVER agreement AS first_seen_at
