@@ -39,7 +39,12 @@ impl Correction {
             let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
             config["url"].as_str().is_some_and(|url| url.starts_with("upload:"))
         });
-        Ok(connector.map(|connector| Self::new(connector.name, letter)))
+        let Some(connector) = connector else { return Ok(None) };
+        // Only the connector of a load has the name of its table.
+        let table = format!("silver.{}", connector.name);
+        let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
+        let found = optional(cx.admin().describe_table(request).await)?;
+        Ok(found.map(|_| Self::new(connector.name, letter)))
     }
 
     fn new(table: String, letter: &pb::DeadLetter) -> Self {

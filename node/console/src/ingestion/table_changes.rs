@@ -155,6 +155,11 @@ async fn retype(cx: &Context, form: &Params, plan: bool) -> Result<Effect> {
     if !done.dependents.is_empty() {
         done.notes.push(format!("These keep working: {}.", done.dependents.join(", ")));
     }
+    done.notes.push(
+        "Rejected records that fit the new type are loaded too, even if they were dismissed. In a \
+         table without a key, undo their corrections to avoid duplicates."
+            .to_owned(),
+    );
     let counts = vec![
         ("Rows", fmt::count(done.rows)),
         ("Values that become null", fmt::count(done.invalid_values)),

@@ -64,7 +64,9 @@ def test_upload_regret_and_undo(site: Site, visit: Visit) -> None:
     review(page, "undo changes")
     main.locator("[name=column]").select_option("amount")
     main.get_by_label("New type").select_option(label="Text")
-    select("Preview change", "Change type", "Undo or change", "Delete table")
-    assert amounts() == ["100", "250", "75", "40"]
+    select("Preview change")
+    expect(main).to_contain_text("even if they were dismissed")
+    select("Change type", "Undo or change", "Delete table")
+    assert amounts() == ["100", "250", "75", "40", "ask"]
     select("Delete permanently")
     assert site.http(token).get("/tables/silver.orders").status == 404
