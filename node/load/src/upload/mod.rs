@@ -130,6 +130,12 @@ async fn copy(
 ) -> Result<(), Error> {
     let total = std::fs::metadata(path).map_err(store_error)?.len();
     let key = object_store::path::Path::from(name);
+    if total <= PART_BYTES as u64 && !stop.is_cancelled() {
+        let whole = read_part(path.to_owned(), 0, total as usize).await?;
+        place.inner().put(&key, whole.into()).await.map_err(store_error)?;
+        copied.fetch_add(total, Ordering::Relaxed);
+        return Ok(());
+    }
     let upload = place.inner().put_multipart(&key).await.map_err(store_error)?;
     let mut write = WriteMultipart::new_with_chunk_size(upload, PART_BYTES);
     for at in (0..total).step_by(PART_BYTES) {
