@@ -112,7 +112,7 @@ marts:
     debounce_seconds: 1
     columns:
       record: "the record, as SOURCE:ID"
-      identifier: "the record itself, another record, or a domain, DUNS number or overriding name"
+      identifier: "the record itself, another record, a domain or a DUNS number"
       name: "the record's company name"
       name_rank: "1 for an override, 2 for a CRM, 3 for the seller feeds and 4 for an opportunity"
       created_at: "creation time of the record"

@@ -62,7 +62,9 @@ WITH overrides AS (
   WHERE NOT EXISTS (SELECT 1 FROM overrides o WHERE o.detach AND o.record = nullif(t.record, t.identifier))
     AND NOT EXISTS (SELECT 1 FROM overrides o WHERE o.detach AND o.record = nullif(t.identifier, t.record))
   UNION ALL
-  SELECT record, unnest(ARRAY[record, target, 'name:' || lower(name)]), name, 1, NULL FROM overrides
+  -- Equal names are linked through a record, because IDs that derive from a name would inherit its mask.
+  SELECT record, unnest(ARRAY[record, target, namesake]), name, 1, NULL
+  FROM (SELECT *, min(record) OVER (PARTITION BY coalesce(lower(name), record)) AS namesake FROM overrides) o
 )
 SELECT record, identifier, name, name_rank::bigint AS name_rank, created_at
 FROM edges
