@@ -4,6 +4,7 @@ import base64
 import contextlib
 import http.server
 import json
+import ssl
 import threading
 import time
 import urllib.parse
@@ -23,8 +24,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         response = self.server.responses[self.path.rsplit("/", 1)[1]]
         self.send_response(400 if "error" in response else 200)
+        body = json.dumps(response).encode()
+        self.send_header("content-length", str(len(body)))
         self.end_headers()
-        self.wfile.write(json.dumps(response).encode())
+        self.wfile.write(body)
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"])).decode()
@@ -36,9 +39,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 class MockProvider(http.server.ThreadingHTTPServer):
-    def __init__(self, host: str) -> None:
+    def __init__(self, host: str, tls: ssl.SSLContext | None) -> None:
         super().__init__((host, 0), Handler)
-        self.url = f"http://{host}:{self.server_port}"
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        self.url = f"{'https' if tls else 'http'}://{host}:{self.server_port}"
         self.flags = ["--issuer", self.url, "--client-id", "lake"]
         self.forms: list[dict[str, str]] = []
         endpoints = ("authorization", "device_authorization", "token", "userinfo")
@@ -73,8 +78,10 @@ class MockProvider(http.server.ThreadingHTTPServer):
 
 
 @contextlib.contextmanager
-def mock_provider(host: str = "127.0.0.1") -> Iterator[MockProvider]:
-    with MockProvider(host) as provider:
+def mock_provider(
+    host: str = "127.0.0.1", tls: ssl.SSLContext | None = None
+) -> Iterator[MockProvider]:
+    with MockProvider(host, tls) as provider:
         threading.Thread(target=provider.serve_forever, args=[0.02], daemon=True).start()
         try:
             yield provider

@@ -38,8 +38,8 @@ def test_changes_to_a_user_apply_to_their_open_session(site: Site) -> None:
     user, path = site.http(site.user("staff", "analyst")), "/users/analyst@staff.example"
     assert user.get("/audit").status == 403
     assert admin.post(path, {"name": "No role"}).status == 400
-    assert "Saved" in admin.post(path, {"role": ["admin", "analyst"]}).text
-    assert "Saved" not in admin.get("/users").text
+    assert "Saved analyst@" in admin.post(path, {"role": ["admin", "analyst"]}).text
+    assert "Saved analyst@" not in admin.get("/users").text
     assert user.get("/audit").status == 200
     admin.post(path, {"role": "analyst", "suspended": "on"})
     assert user.get("/").path == "/login"

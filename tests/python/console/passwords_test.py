@@ -59,9 +59,10 @@ def test_only_the_newest_invitation_works_and_only_once(site: Site, admin: str) 
 def test_failed_sign_ins_are_limited_and_logged(site: Site, admin: str) -> None:
     email, client = "lou@team.example", Client(site.url)
     accept(client, invite(site, admin, email, "--role=analyst"))
-    with ThreadPoolExecutor(8) as pool:
-        replies = pool.map(lambda n: with_password(Client(site.url), email, f"typo {n}"), range(8))
-    assert sorted(reply.status for reply in replies) == [401] * 5 + [429] * 3
+    assert [with_password(client, email, "typo").status for _ in range(4)] == [401] * 4
+    with ThreadPoolExecutor(4) as pool:
+        replies = pool.map(lambda n: with_password(Client(site.url), email, f"typo {n}"), range(4))
+    assert sorted(reply.status for reply in replies) == [401, 429, 429, 429]
     assert with_password(Client(site.url), email.upper(), tenant="team").status == 429
     assert is_signed_in(client)
 

@@ -112,7 +112,14 @@ def test_opening_a_saved_item_changes_nothing(site: Site, token: str) -> None:
     client = site.http(token)
     assert client.post("/saved", {"title": "drop", "q": "DROP VIEW kept"}).status == 400
     assert client.post("/saved", {"title": "page", "address": "/login?code=1"}).status == 400
-    for sql in ("DROP VIEW kept", "DROP VIEW kept; SELECT 1", "/*! DROP VIEW kept, */ SELECT"):
+    for sql in (
+        "DROP VIEW kept",
+        "DROP VIEW kept; SELECT 1",
+        "/*! DROP VIEW kept, */ SELECT",
+        "SELECT 1 AS n INTO copied",
+        "WITH one AS (SELECT 1) DELETE FROM sale",
+        "SELECT pg_cancel_backend(0)",
+    ):
         saved = client.post(
             "/saved", {"title": sql, "address": "/sql?q=" + urllib.parse.quote(sql)}
         )

@@ -4,8 +4,9 @@ from pathlib import Path
 
 from console_logins import PASSWORD, accept, begin, invite, is_signed_in, with_password
 from console_site import Client, Site
-from lake import Node, clock
+from lake import Node, clock, free_ports
 from mock_provider import mock_provider
+from outbound.company import Proxy, issue_certificates, running, server_tls
 from transactions.server import Server
 
 EMAIL, NEW = "pat@both.example", PASSWORD + "2"
@@ -80,9 +81,27 @@ def test_tokens_sign_in_during_an_upgrade(tmp_path: Path) -> None:
         assert "upgrade" in refused.stderr
 
 
+def test_a_sign_in_uses_the_proxy_and_ca_and_survives_a_restart(tmp_path: Path) -> None:
+    certs = issue_certificates(tmp_path / "certs")
+    with running(Proxy()) as proxy, mock_provider(tls=server_tls(certs)) as provider:
+        settings = [f"network.proxy={proxy.url}", f"network.ca={certs / 'ca.pem'}"]
+        node = Node(tmp_path, [*settings, f"console.listen=127.0.0.1:{free_ports(1)[0]}"])
+        node.env = {"NO_PROXY": "", "no_proxy": ""}
+        with node:
+            node.cli("sso", "set", *provider.flags, "--default-role=viewer")
+            client = Client(Site(node).url)
+            back = begin(client, "system", provider)
+            node.kill()
+            node.start()
+            proxy.targets.clear()
+            client.get(back)
+            assert is_signed_in(client)
+            assert set(proxy.targets) == {provider.url.removeprefix("https://")}
+
+
 def test_calls_to_a_provider_obey_the_address_rules(tmp_path: Path) -> None:
     with mock_provider() as provider:
-        allowed = 'network.private_addresses={near = ["127.0.0.1"]}'
+        allowed = "network.private_addresses=near=127.0.0.1"
         with Node(tmp_path, ["sources.private_endpoints=false", allowed]) as node:
             site = Site(node)
             command = ["sso", "set", *provider.flags, "--default-role=viewer"]

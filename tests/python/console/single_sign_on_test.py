@@ -12,7 +12,7 @@ import pytest
 from console_logins import Laptop, begin, is_signed_in
 from console_review import review
 from console_site import Client, Site, Visit
-from lake import ROOT, free_ports
+from lake import ROOT, Node, free_ports
 from mock_provider import MockProvider, mock_provider
 from playwright.sync_api import Page, expect
 from servers import served
@@ -33,6 +33,13 @@ class Company:
         page.locator("[name=password]").fill("any")
         page.get_by_role("button", name="Sign-in").click()
         page.get_by_role("button", name="Continue").click()
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+    """A separate node, because these tests use much of a client's limit on failures."""
+    with Node(tmp_path_factory.mktemp("sso"), ["ingest.silver_commit_interval=200ms"]) as node:
+        yield Site(node)
 
 
 @pytest.fixture(scope="module")
@@ -92,6 +99,7 @@ def test_the_cli_uses_the_device_flow(
     (tmp_path / "quota.csv").write_text("id,amount\n1,4711\n")
     site.cli(company.admin, "load", tmp_path / "quota.csv")
     site.cli(company.admin, "sql", "CREATE GROUP sales")
+    site.cli(company.admin, "sql", "GRANT USAGE ON SCHEMA silver TO sales")
     site.cli(company.admin, "sql", "GRANT SELECT ON silver.quota TO sales")
     laptop, page = Laptop(site, tmp_path), visit(None, provider=company.issuer)
     login = laptop.start("login", "--tenant=corp")

@@ -50,10 +50,12 @@ impl pb::login_server::Login for AdminService {
         request: Request<pb::SignInRequest>,
     ) -> Result<Response<pb::SignInResponse>, Status> {
         let address = request.remote_addr();
+        let protocol =
+            request.extensions().get::<Client>().map_or("admin", |client| client.protocol);
         let mut actor = Actor {
             tenant: self.services().cluster.system_tenant,
             user: String::new(),
-            client: Client { protocol: "admin", address, ..Client::default() },
+            client: Client { protocol, address, ..Client::default() },
         };
         let r = request.into_inner();
         let credentials =

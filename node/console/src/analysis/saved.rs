@@ -33,6 +33,7 @@ struct Item<'a> {
 struct Naming<'a> {
     name: &'a str,
     address: &'a str,
+    pins: bool,
     error: String,
 }
 
@@ -68,15 +69,18 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
         Script::parse(&text)?.read_only()?;
         address = url("/sql", &[("q", text.as_str()), ("chart", form.get("chart"))]);
     }
-    let mut body = Naming { name: form.get("name"), address: &address, error: String::new() };
+    let pins = form.get("pinned") == "on";
+    let mut body = Naming { pins, name: form.get("name"), address: &address, error: String::new() };
     let mut frame = page("saved", "Save").parent("Saved", "/saved");
     if !form.get("title").is_empty() {
         body.name = form.get("title");
+        let was_pinned =
+            own(&cx).await?.iter().any(|old| old.pinned && old.name == body.name.trim());
         let request = pb::SaveBookmarkRequest {
             tenant: cx.tenant(),
             name: body.name.to_owned(),
             address: address.clone(),
-            pinned: !form.get("pinned").is_empty(),
+            pinned: pins || (was_pinned && form.get("pinned") != "off"),
             replace: !form.get("replace").is_empty(),
         };
         let error = match cx.admin().save_bookmark(request).await {

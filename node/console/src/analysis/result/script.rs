@@ -61,6 +61,10 @@ impl Script {
         if !is_query || !self.before.iter().all(Statement::is_setting) {
             return Err(Error::invalid("only a query, with any settings before it, can be saved"));
         }
+        let text = self.last.text.to_lowercase();
+        if ["pg_cancel_backend", "pg_terminate_backend"].iter().any(|name| text.contains(name)) {
+            return Err(Error::invalid("a saved query cannot cancel other queries"));
+        }
         // Dialects disagree about comments, so none may precede the word that was checked.
         let bare = |s: &Statement| Statement {
             text: s.text[s.blank_bytes..].to_owned(),
