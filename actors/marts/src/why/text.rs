@@ -14,7 +14,7 @@ use lakewright_query::{Planned, QuerySession};
 pub(crate) type Row = Vec<Option<String>>;
 
 /// Streams the rows of a query.
-pub(super) async fn query(
+pub(crate) async fn query(
     session: &QuerySession,
     sql: &str,
 ) -> Result<BoxStream<'static, Result<Row, Error>>, Error> {
@@ -22,7 +22,7 @@ pub(super) async fn query(
 }
 
 /// Streams the rows of a planned query.
-pub(super) async fn run(
+pub(crate) async fn run(
     session: &QuerySession,
     planned: Planned,
 ) -> Result<BoxStream<'static, Result<Row, Error>>, Error> {
@@ -50,7 +50,7 @@ pub(super) fn failed(e: ArrowError) -> Error {
     Error::new(ErrorCode::Internal, format!("cannot convert a value: {e}"))
 }
 
-pub(super) fn number(text: &str) -> Result<BigDecimal, Error> {
+pub(crate) fn number(text: &str) -> Result<BigDecimal, Error> {
     text.parse().map_err(|_| {
         let message = format!("the value {text:?} is not a number, so its change has no amount");
         Error::new(ErrorCode::InvalidArgument, message)

@@ -1,5 +1,6 @@
 //! Metric RPCs.
 
 mod close;
+mod compare;
 mod definitions;
 mod why;

@@ -1,6 +1,7 @@
 //! `lakewright metric`.
 
 mod close;
+pub(super) mod compare;
 mod definitions;
 mod query;
 mod why;
@@ -25,6 +26,8 @@ pub(crate) enum Cmd {
     },
     /// Compute metrics, optionally by dimensions.
     Query(query::Args),
+    /// Explain the change of a metric between two periods by its largest contributors.
+    Compare(compare::Args),
     /// List the rows that changed a metric since an instant.
     Why(why::Args),
     /// Store a month's figures, and raise an alert if they change.
@@ -40,6 +43,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::List { model } => definitions::list(ctx, model.unwrap_or_default()).await,
         Cmd::Show { metric } => definitions::show(ctx, &metric).await,
         Cmd::Query(args) => query::run(ctx, args).await,
+        Cmd::Compare(args) => compare::run(ctx, args).await,
         Cmd::Why(args) => why::run(ctx, args).await,
         Cmd::Close(args) => close::run(ctx, args).await,
         Cmd::Closed(args) => close::list(ctx, args).await,

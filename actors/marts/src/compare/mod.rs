@@ -1,0 +1,301 @@
+//! Explains the change of a metric between two [`period`]s by the groups that contribute most.
+//!
+//! The totals give the [`weights`] of the metric's parts. A group contributes the weighted change
+//! of its own parts, so contributions add up wherever the parts do.
+
+mod period;
+mod weights;
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use bigdecimal::{BigDecimal, RoundingMode, Zero as _};
+use futures::TryStreamExt as _;
+use lakewright_metrics::{Definitions, Formula, Grain, Metric, Model, Part, KNOWN_AT};
+use lakewright_proto::{invalid, quote, Error};
+use lakewright_query::QuerySession;
+use period::Period;
+
+use crate::why::parse_instant;
+use crate::why::text::{self, sum, Row};
+
+/// The significant digits to which a floating-point metric is explained.
+const FLOAT_DIGITS: i64 = 12;
+
+/// What to compare.
+#[derive(Clone, Debug)]
+pub struct Question {
+    /// `METRIC` or `MODEL.METRIC`.
+    pub metric: String,
+    /// The base period, or empty for the one before `to`.
+    pub from: String,
+    /// The other period.
+    pub to: String,
+    /// The dimensions of a group, or none for the metric's first.
+    pub by: Vec<String>,
+    /// SQL conditions.
+    pub filters: Vec<String>,
+    /// Maximum contributors.
+    pub limit: usize,
+}
+
+/// A group that contributes to the change.
+#[derive(Clone, Debug, Default)]
+pub struct Contributor {
+    /// The value of each dimension.
+    pub key: Vec<Option<String>>,
+    /// The group's own value of the metric in both periods.
+    pub values: [Option<String>; 2],
+    /// Its share of the change.
+    pub amount: BigDecimal,
+}
+
+/// The change of a metric, to which `contributors`, `other` and `unattributed` add up.
+#[derive(Clone, Debug, Default)]
+pub struct Comparison {
+    /// `MODEL.METRIC`.
+    pub metric: String,
+    /// The conditions that select both periods.
+    pub periods: [String; 2],
+    /// The dimensions of a group.
+    pub by: Vec<String>,
+    /// The metric in both periods.
+    pub values: [Option<String>; 2],
+    /// Their difference.
+    pub change: BigDecimal,
+    /// The largest contributors, in descending order.
+    pub contributors: Vec<Contributor>,
+    /// The number of contributors beyond the limit.
+    pub other_groups: u64,
+    /// Their total.
+    pub other: BigDecimal,
+    /// What belongs to no group.
+    pub unattributed: BigDecimal,
+    /// Warnings about the periods and the marts.
+    pub notices: Vec<String>,
+}
+
+/// Compares a metric between two periods. Memory grows with the limit, not with the groups.
+pub async fn compare(session: &QuerySession, ask: &Question) -> Result<Comparison, Error> {
+    let definitions = session.definitions()?;
+    let (model, metric) = definitions.metric(&ask.metric)?;
+    let mut out = describe(&definitions, ask, session.present()?)?;
+    let formula = weights::over_sums(&metric.formula).map_err(|aggregate| {
+        invalid(format!(
+            "metric {} uses {}, whose change cannot be divided among groups; compare the groups \
+             with `lakewright metric query`",
+            metric.name,
+            aggregate.name().to_uppercase()
+        ))
+    })?;
+    let parts = formula.parts();
+    let (extended, measures) = with_parts(&definitions, model, metric, &parts);
+    let session = session.with_definitions(extended)?;
+    let [totals, groups] = [&[][..], &out.by[..]]
+        .map(|by| statement(model, &measures, by, &out.periods, &ask.filters));
+    let (totals, groups) = (session.plan(&totals).await?, session.plan(&groups).await?);
+    out.notices.extend(session.passport(&groups).await?.notices);
+    let is_float = session.schema(&totals).await?.field(1).data_type().is_floating();
+    let rows: Vec<Row> = text::run(&session, totals).await?.try_collect().await?;
+    let mut totals = [0, 1].map(|_| vec![BigDecimal::zero(); parts.len()]);
+    for row in &rows {
+        out.values[side(row)].clone_from(&row[1]);
+        totals[side(row)] = numbers(&row[2..])?;
+    }
+    // A sum of no rows counts as zero, but any other null is unknown.
+    let is_known = formula.is_sum() || out.values.iter().all(Option::is_some);
+    let Some(weighted) = weights::weigh(&formula, &parts, &totals).filter(|_| is_known) else {
+        let [before, after] = out.values.map(|value| value.unwrap_or_else(|| "null".to_owned()));
+        return Err(invalid(format!(
+            "metric {} is {before} for {} and {after} for {}; it lacks a value or a denominator in \
+             one of them, so it has no change to explain",
+            metric.name, out.periods[0], out.periods[1]
+        )));
+    };
+    for (period, _) in out.periods.iter().zip(&out.values).filter(|(_, value)| value.is_none()) {
+        out.notices
+            .push(format!("{} has no value for {period}, which counts as zero", metric.name));
+    }
+    let values = numbers(&out.values)?;
+    let places = decimal_places(&values, is_float);
+    out.change = round(&(&values[1] - &values[0]), places);
+    let mut ranking = Ranking { limit: ask.limit, places, ..Ranking::default() };
+    let (mut rows, mut group) = (text::run(&session, groups).await?, Contributor::default());
+    while let Some(mut row) = rows.try_next().await? {
+        let key = row.split_off(1 + measures.len());
+        if key != group.key {
+            ranking
+                .add(std::mem::replace(&mut group, Contributor { key, ..Contributor::default() }));
+        }
+        let amount: BigDecimal =
+            numbers(&row[2..])?.iter().zip(&weighted.weights).map(|(n, w)| n * w).sum();
+        group.amount += if side(&row) == 0 { -amount } else { amount };
+        group.values[side(&row)].clone_from(&row[1]);
+    }
+    ranking.add(group);
+    ranking.finish(&(&values[1] - &values[0]), is_float, &mut out);
+    Ok(out)
+}
+
+/// Validates a question, and returns its comparison without figures.
+fn describe(definitions: &Definitions, ask: &Question, now: i64) -> Result<Comparison, Error> {
+    let ((model, metric), calendar) = (definitions.metric(&ask.metric)?, &definitions.calendar);
+    let to = Period::parse(&ask.to, calendar)?;
+    let from =
+        if ask.from.is_empty() { to.previous() } else { Period::parse(&ask.from, calendar)? };
+    let is_group = |name: &String| {
+        Grain::by_name(name).is_none() && name != KNOWN_AT && model.time.as_ref() != Some(name)
+    };
+    let mut by = ask.by.clone();
+    if by.is_empty() {
+        by.extend(
+            metric.dimensions.iter().find(|name| is_group(name) && *name != "tenant_id").cloned(),
+        );
+    }
+    let available = metric.dimensions.join(", ");
+    if by.is_empty() || !by.iter().all(is_group) {
+        return Err(invalid(format!(
+            "contributors need a dimension other than time; metric {} has: {available}",
+            metric.name
+        )));
+    }
+    for name in by.iter().map(String::as_str).chain([from.grain.name(), to.grain.name()]) {
+        if !metric.allows(name) {
+            return Err(invalid(format!(
+                "{name} is not a dimension of metric {}; available: {available}",
+                metric.name
+            )));
+        }
+    }
+    let is_open =
+        |p: &Period| parse_instant(&p.end().to_string(), calendar).is_ok_and(|end| end > now);
+    let open = [from, to].into_iter().filter(is_open);
+    Ok(Comparison {
+        metric: format!("{}.{}", model.name, metric.name),
+        periods: [from, to].map(Period::condition),
+        notices: open.map(|p| format!("the period {} has not ended", p.condition())).collect(),
+        by,
+        ..Comparison::default()
+    })
+}
+
+/// Returns definitions in which each part is a metric, and the names of the metric and its parts.
+fn with_parts(
+    definitions: &Definitions,
+    model: &Model,
+    metric: &Metric,
+    parts: &[&Part],
+) -> (Arc<Definitions>, Vec<String>) {
+    let (mut extended, mut names) = (definitions.clone(), vec![metric.name.clone()]);
+    for own in extended.models.iter_mut().filter(|own| own.name == model.name) {
+        for (at, part) in parts.iter().enumerate() {
+            let (name, formula) = (format!("part__{at}"), Formula::Part(Part::clone(part)));
+            names.push(name.clone());
+            Arc::make_mut(own).metrics.push(Metric {
+                name,
+                formula,
+                timing: part.timing,
+                ..metric.clone()
+            });
+        }
+    }
+    (Arc::new(extended), names)
+}
+
+/// Returns the query for the period's number, the measures and the key of each group, by key.
+fn statement(
+    model: &Model,
+    measures: &[String],
+    by: &[String],
+    periods: &[String; 2],
+    filters: &[String],
+) -> String {
+    let keys: Vec<String> = by.iter().map(|name| quote::identifier(name)).collect();
+    let measures =
+        measures.iter().map(|name| format!("MEASURE({0}) AS {0}", quote::identifier(name)));
+    let columns = measures.chain(keys.clone()).collect::<Vec<_>>().join(", ");
+    let filters = filters.iter().map(|sql| format!(" AND ({sql}\n)")).collect::<Vec<_>>().concat();
+    let clause = |name: &str| {
+        if by.is_empty() {
+            String::new()
+        } else {
+            format!("{name} {}", keys.join(", "))
+        }
+    };
+    let (model, group) = (quote::identifier(&model.name), clause("GROUP BY"));
+    let [from, to] = [0, 1].map(|side: usize| {
+        let period = &periods[side];
+        format!("SELECT {side} AS period__, {columns} FROM metrics.{model} WHERE {period}{filters} {group}")
+    });
+    format!("{from} UNION ALL {to} {}", clause("ORDER BY"))
+}
+
+fn side(row: &Row) -> usize {
+    usize::from(row[0].as_deref() == Some("1"))
+}
+
+fn numbers(cells: &[Option<String>]) -> Result<Vec<BigDecimal>, Error> {
+    cells.iter().map(|cell| text::number(cell.as_deref().unwrap_or("0"))).collect()
+}
+
+fn decimal_places(values: &[BigDecimal], is_float: bool) -> i64 {
+    if !is_float {
+        return values.iter().map(BigDecimal::fractional_digit_count).max().unwrap_or_default();
+    }
+    let whole = values
+        .iter()
+        .filter(|v| !v.is_zero())
+        .map(|v| v.digits() as i64 - v.fractional_digit_count());
+    (FLOAT_DIGITS - whole.max().unwrap_or_default()).max(0)
+}
+
+fn round(number: &BigDecimal, places: i64) -> BigDecimal {
+    number.with_scale_round(places, RoundingMode::HalfEven)
+}
+
+/// The largest contributors so far.
+#[derive(Default)]
+struct Ranking {
+    limit: usize,
+    places: i64,
+    largest: BTreeMap<(Reverse<BigDecimal>, Row), Contributor>,
+    others: u64,
+    /// The unrounded sum of all contributions.
+    total: BigDecimal,
+}
+
+impl Ranking {
+    fn add(&mut self, mut group: Contributor) {
+        self.total += &group.amount;
+        // A repeating weight leaves a tiny amount where the exact one is zero.
+        if round(&group.amount, self.places + FLOAT_DIGITS).is_zero() {
+            return;
+        }
+        group.amount = round(&group.amount, self.places);
+        self.largest.insert((Reverse(group.amount.abs()), group.key.clone()), group);
+        if self.largest.len() > self.limit {
+            self.largest.pop_last();
+            self.others += 1;
+        }
+    }
+
+    /// Stores the amounts. Rounding differences go to `other`, or else to the largest contributor.
+    fn finish(self, change: &BigDecimal, is_float: bool, out: &mut Comparison) {
+        out.contributors = self.largest.into_values().collect();
+        out.other_groups = self.others;
+        out.unattributed = round(&(change - &self.total), self.places);
+        let listed: BigDecimal = out.contributors.iter().map(|group| &group.amount).sum();
+        let rest = round(&(&out.change - &out.unattributed - listed), self.places);
+        match out.contributors.first_mut().filter(|_| self.others == 0) {
+            Some(largest) => largest.amount = sum(&largest.amount, &rest),
+            None => out.other = rest,
+        }
+        if is_float {
+            let listed = out.contributors.iter_mut().map(|group| &mut group.amount);
+            for amount in listed.chain([&mut out.change, &mut out.other, &mut out.unattributed]) {
+                *amount = amount.normalized();
+            }
+        }
+    }
+}

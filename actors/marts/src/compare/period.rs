@@ -1,0 +1,108 @@
+//! Business periods, such as `2026-Q1`, and the conditions that select them.
+
+use chrono::{Datelike as _, Days, Months, NaiveDate, Weekday};
+use lakewright_metrics::{Calendar, Grain, Span};
+use lakewright_proto::{invalid, Error};
+
+/// Consecutive periods of one grain, by their first days.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Period {
+    pub(super) grain: Grain,
+    first: NaiveDate,
+    last: NaiveDate,
+}
+
+impl Period {
+    pub(super) fn parse(text: &str, calendar: &Calendar) -> Result<Self, Error> {
+        let (first, last) = text.split_once("..").unwrap_or((text, text));
+        match (single(first, calendar), single(last, calendar)) {
+            (Some((grain, first)), Some((other, last))) if grain == other && first <= last => {
+                Ok(Self { grain, first, last })
+            }
+            _ => Err(invalid(format!(
+                "invalid period {text:?}; use a form such as 2026, 2026-Q1, 2026-03, 2026-W10, \
+                 2026-03-02, 2026-01..2026-06 or fiscal_quarter=FIRST_DAY"
+            ))),
+        }
+    }
+
+    /// Returns the period of the same length that ends before this one.
+    pub(super) fn previous(self) -> Self {
+        let months = |day: NaiveDate| day.year().unsigned_abs() * 12 + day.month();
+        let back = |day: NaiveDate| match self.grain.span() {
+            Span::Days(n) => day - (self.last - self.first) - Days::new(n.into()),
+            Span::Months(n) => day - Months::new(months(self.last) - months(self.first) + n),
+        };
+        Self { first: back(self.first), last: back(self.last), ..self }
+    }
+
+    /// Returns the first day after the period.
+    pub(super) fn end(self) -> NaiveDate {
+        match self.grain.span() {
+            Span::Days(n) => self.last + Days::new(n.into()),
+            Span::Months(n) => self.last + Months::new(n),
+        }
+    }
+
+    pub(super) fn condition(self) -> String {
+        let (grain, first, last) = (self.grain.name(), self.first, self.last);
+        match first == last {
+            true => format!("{grain} = '{first}'"),
+            false => format!("{grain} BETWEEN '{first}' AND '{last}'"),
+        }
+    }
+}
+
+fn single(text: &str, calendar: &Calendar) -> Option<(Grain, NaiveDate)> {
+    if let Some((grain, day)) = text.split_once('=') {
+        let (grain, (_, day)) = (Grain::by_name(grain)?, single(day, calendar)?);
+        let (Grain::FiscalQuarter | Grain::FiscalYear, Span::Months(length)) =
+            (grain, grain.span())
+        else {
+            return None;
+        };
+        let offset = day.month() + 12 - calendar.fiscal_year_starts;
+        return (day.day() == 1 && offset.is_multiple_of(length)).then_some((grain, day));
+    }
+    let (year, rest) = text.split_at_checked(4)?;
+    let year = i32::from(year.parse::<u16>().ok()?);
+    let month = |month: u32| NaiveDate::from_ymd_opt(year, month, 1);
+    let number = |from: usize| rest.get(from..)?.parse::<u8>().ok().map(u32::from);
+    Some(match rest.as_bytes() {
+        [] => (Grain::Year, month(1)?),
+        [b'-', b'Q' | b'q', _] => (Grain::Quarter, month((number(2)? * 3).checked_sub(2)?)?),
+        [b'-', b'W' | b'w', ..] => {
+            (Grain::Week, NaiveDate::from_isoywd_opt(year, number(2)?, Weekday::Mon)?)
+        }
+        [b'-', _, _] => (Grain::Month, month(number(1)?)?),
+        [b'-', ..] => (Grain::Day, text.parse().ok()?),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Calendar, Period};
+
+    #[test]
+    fn the_previous_period_has_the_same_length() {
+        let calendar = Calendar { fiscal_year_starts: 2, ..Calendar::default() };
+        let previous =
+            |text: &str| Period::parse(text, &calendar).ok().map(|p| p.previous().condition());
+        for (text, expected) in [
+            ("2026", "year = '2025-01-01'"),
+            ("2026-Q1", "quarter = '2025-10-01'"),
+            ("2026-W01", "week = '2025-12-22'"),
+            ("2026-02..2026-04", "month BETWEEN '2025-11-01' AND '2026-01-01'"),
+            ("2024-03-01..2024-03-02", "day BETWEEN '2024-02-28' AND '2024-02-29'"),
+            ("fiscal_quarter=2026-02-01", "fiscal_quarter = '2025-11-01'"),
+        ] {
+            assert_eq!(previous(text).as_deref(), Some(expected));
+        }
+        for text in
+            ["", "2026-Q0", "2026-13", "2026..2025", "2026..2026-03", "fiscal_year=2026-05-01"]
+        {
+            assert_eq!(previous(text), None, "{text}");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! The RPC that compares a metric between two periods.
+
+use lakewright_api::admin as pb;
+use lakewright_marts::compare::{compare, Contributor, Question};
+use lakewright_proto::{invalid, Error};
+use lakewright_server::auth::Action;
+use serde_json::Value;
+use tonic::Request;
+
+use crate::service::AdminService;
+
+const DEFAULT_CONTRIBUTORS: u32 = 10;
+const MAX_CONTRIBUTORS: u32 = 1_000;
+
+impl AdminService {
+    pub(crate) async fn compare_metric(
+        &self,
+        request: Request<pb::CompareMetricRequest>,
+    ) -> Result<pb::MetricComparison, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::QueryData)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        if r.limit > MAX_CONTRIBUTORS {
+            return Err(invalid(format!("the limit is at most {MAX_CONTRIBUTORS}")));
+        }
+        let limit = if r.limit == 0 { DEFAULT_CONTRIBUTORS } else { r.limit } as usize;
+        let ask = Question {
+            metric: r.metric,
+            from: r.from_period,
+            to: r.to_period,
+            by: r.by,
+            filters: r.filters,
+            limit,
+        };
+        let session = self.engine().session(tenant, None)?;
+        let work = Box::pin(async move { Box::pin(compare(&session, &ask)).await });
+        let found = self.services().work.clone().of_tenant(tenant, work).await?;
+        let [from_condition, to_condition] = found.periods;
+        let [before, after] = found.values.map(Option::unwrap_or_default);
+        Ok(pb::MetricComparison {
+            metric: found.metric,
+            from_condition,
+            to_condition,
+            before,
+            after,
+            change: found.change.to_plain_string(),
+            contributors: found
+                .contributors
+                .into_iter()
+                .map(|c| contributor(&found.by, c))
+                .collect(),
+            by: found.by,
+            other_groups: found.other_groups,
+            other: found.other.to_plain_string(),
+            unattributed: found.unattributed.to_plain_string(),
+            notices: found.notices,
+        })
+    }
+}
+
+fn contributor(by: &[String], group: Contributor) -> pb::MetricContributor {
+    let [before, after] = group.values.map(Option::unwrap_or_default);
+    let key_json = by.iter().cloned().zip(group.key).collect::<Value>().to_string();
+    pb::MetricContributor { key_json, before, after, contribution: group.amount.to_plain_string() }
+}

@@ -1,0 +1,99 @@
+//! `lakewright metric compare`.
+
+use std::io::Write as _;
+
+use lakewright_api::admin as pb;
+use lakewright_proto::Error;
+use lakewright_server::platform::terminal::printable;
+use serde_json::{json, Value};
+
+use super::why::or_null;
+use crate::client::explain;
+use crate::output::Format;
+use crate::Context;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// Metric name, optionally qualified by its model.
+    metric: String,
+    /// The base period. Defaults to the period before --to.
+    #[arg(long, value_name = "PERIOD")]
+    from: Option<String>,
+    /// The period to explain, such as 2026-03, 2026-Q1, 2026 or 2026-01..2026-06.
+    #[arg(long, value_name = "PERIOD")]
+    to: String,
+    /// Dimensions that identify a contributor, separated by commas. Defaults to the metric's first.
+    #[arg(long, value_delimiter = ',', value_name = "DIMENSION")]
+    by: Vec<String>,
+    /// SQL condition on the metric's dimensions. Can be repeated.
+    #[arg(long = "where", value_name = "CONDITION")]
+    filters: Vec<String>,
+    /// Maximum contributors. The others are added up in one line.
+    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
+    limit: u32,
+}
+
+pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
+    let Args { metric, from, to: to_period, by, filters, limit } = args;
+    let (tenant, from_period) = (ctx.tenant(), from.unwrap_or_default());
+    let by = by.iter().map(|name| name.trim().to_owned()).collect();
+    let request =
+        pb::CompareMetricRequest { tenant, metric, from_period, to_period, by, filters, limit };
+    let response = ctx.admin().await?.compare_metric(request).await;
+    let found = response.map_err(|status| explain(&status))?.into_inner();
+    for notice in &found.notices {
+        // Ignore a closed standard error.
+        let _ = writeln!(std::io::stderr(), "notice: {}", printable(notice));
+    }
+    if ctx.out.format() == Format::Json {
+        return ctx.out.json(&view(&found));
+    }
+    let mut rows: Vec<Value> = found.contributors.iter().map(contributor).collect();
+    for row in &mut rows {
+        let values = found.by.iter().map(|name| row["key"][name].as_str().unwrap_or("(null)"));
+        let key = values.collect::<Vec<_>>().join(", ");
+        row["key"] = key.into();
+    }
+    if found.other_groups > 0 {
+        rows.push(json!({ "key": format!("({} other)", found.other_groups), "contribution": found.other }));
+    }
+    if found.unattributed.parse() != Ok(0.0_f64) {
+        rows.push(json!({ "key": "(unattributed)", "contribution": found.unattributed }));
+    }
+    if ctx.out.format() == Format::Table {
+        ctx.out.line(&format!(
+            "{} from {} to {}",
+            found.metric, found.from_condition, found.to_condition
+        ))?;
+        rows.push(json!({
+            "key": "(total)", "before": found.before, "after": found.after,
+            "contribution": found.change,
+        }));
+    }
+    let group = found.by.join(", ").to_uppercase();
+    let columns = [
+        (group.as_str(), "key"),
+        ("BEFORE", "before"),
+        ("AFTER", "after"),
+        ("CONTRIBUTION", "contribution"),
+    ];
+    ctx.out.list(&rows, &columns, "")
+}
+
+pub(crate) fn view(found: &pb::MetricComparison) -> Value {
+    let rows: Vec<Value> = found.contributors.iter().map(contributor).collect();
+    json!({
+        "metric": found.metric, "from": found.from_condition, "to": found.to_condition,
+        "by": found.by, "before": or_null(&found.before), "after": or_null(&found.after),
+        "change": found.change, "contributors": rows, "other_groups": found.other_groups,
+        "other": found.other, "unattributed": found.unattributed, "notices": found.notices,
+    })
+}
+
+fn contributor(group: &pb::MetricContributor) -> Value {
+    json!({
+        "key": serde_json::from_str::<Value>(&group.key_json).unwrap_or_default(),
+        "before": or_null(&group.before), "after": or_null(&group.after),
+        "contribution": group.contribution,
+    })
+}
