@@ -65,6 +65,12 @@ pub(crate) fn explanation(e: &api::ExplainResponse) -> Value {
         fields
             .insert("contributing".into(), e.contributing_json.iter().map(|r| parsed(r)).collect());
     }
+    if e.other_rows > 0 {
+        fields.insert(
+            "other".into(),
+            json!({ "rows": e.other_rows, "amount": text(&e.other_amount) }),
+        );
+    }
     if e.contributing_now {
         fields.insert("contributing_now".into(), true.into());
     }

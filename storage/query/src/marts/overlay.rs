@@ -88,6 +88,9 @@ impl Overlay {
     pub(crate) fn version_of(&self, table: &Table, session: u64) -> u64 {
         let is_mart = matches!(table.layer, Layer::Gold | Layer::Platinum);
         let input = self.inputs.iter().find(|input| is_mart && input.table == table.id);
+        // A mart further upstream was built before the last direct input. Only Silver has watermarks.
+        let direct = self.inputs.iter().filter(|i| is_mart && i.is_table() && i.watermark.0 == 0);
+        let input = input.or_else(|| direct.max_by_key(|input| input.looked_up));
         input.map_or(session, |input| input.looked_up.max(session))
     }
 }

@@ -4,7 +4,6 @@ use std::any::Any;
 use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::sync::Arc;
 
-use arrow::compute::concat_batches;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, RecordBatch, RecordBatchOptions};
@@ -18,8 +17,9 @@ use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{quote, Error, ErrorCode, Layer, RecordAddress, ShardId};
 
+use super::columns::origins_of;
 use super::trace_step::{split, steps, Rows, Search, Step};
-use super::{days, stored_table, table_of, Computed};
+use super::{days, stored_table, table_of, Computed, Largest, Role};
 use crate::failure::query_error;
 use crate::known_at::unknown_column;
 use crate::search::table::SearchTable;
@@ -67,11 +67,15 @@ struct Query {
     through: Vec<String>,
     /// The names of the columns that it uses.
     used: HashSet<String>,
+    /// If it names its Silver rows, the tables that supply their keys. Other marts only select them.
+    suppliers: Option<Vec<(Layer, String)>>,
 }
 
 #[derive(Default)]
 struct Trace {
     limit: usize,
+    /// The names of the columns from which the traced value is computed, which rank the rows.
+    amounts: HashSet<String>,
     /// Whether one row is being traced and no node so far can have combined rows.
     checks_ambiguity: bool,
     pending: VecDeque<(Arc<Query>, Step)>,
@@ -95,8 +99,20 @@ impl QuerySession {
         rows: &'a RecordBatch,
         limit: usize,
     ) -> BoxFuture<'a, Result<TracedRows, Error>> {
+        self.trace_column(planned, rows, "", limit)
+    }
+
+    /// Like [`Self::trace`], but prefers the rows with the largest inputs of one column.
+    pub fn trace_column<'a>(
+        &'a self,
+        planned: &'a Planned,
+        rows: &'a RecordBatch,
+        column: &'a str,
+        limit: usize,
+    ) -> BoxFuture<'a, Result<TracedRows, Error>> {
         Box::pin(async move {
-            let mut trace = Trace { limit, ..Trace::default() };
+            let mut trace =
+                Trace { limit, amounts: [column.to_owned()].into(), ..Trace::default() };
             trace.begin(self.clone(), planned, rows, Vec::new())?;
             trace.finish().await
         })
@@ -107,10 +123,14 @@ impl QuerySession {
         &'a self,
         planned: &'a Planned,
         row: &'a RecordBatch,
+        column: usize,
         limit: usize,
     ) -> BoxFuture<'a, Result<TracedRows, Error>> {
         Box::pin(async move {
             let mut trace = Trace { limit, checks_ambiguity: true, ..Trace::default() };
+            trace
+                .amounts
+                .extend(planned.plan().schema().fields().get(column).map(|f| f.name().clone()));
             trace.begin(self.clone(), planned, row, Vec::new())?;
             if let Some((_, Step::Known(_, rows))) = trace.pending.front_mut() {
                 *rows = row.columns().iter().cloned().enumerate().collect();
@@ -155,7 +175,10 @@ impl Trace {
             };
             let Some(rows) = rows.filter(|rows| !is_empty(rows)) else { continue };
             self.check_ambiguity(node.plan(), &rows);
-            if let Some((layer, name)) = self.descend(&query, &node, &rows)? {
+            let is_wanted = |mart: &(Layer, String)| {
+                query.suppliers.as_ref().is_none_or(|all| all.contains(mart))
+            };
+            if let Some((layer, name)) = self.descend(&query, &node, &rows)?.filter(is_wanted) {
                 self.enter_mart(&query, (layer, &name), &node, &rows).await?;
             }
         }
@@ -216,11 +239,21 @@ impl Trace {
         });
         walk.map_err(|e| query_error(&e))?;
         used.retain(|name| !unknown.contains(name));
+        let (origins, _) = origins_of(planned.plan()).map_err(|e| query_error(&e))?;
+        let place = |name| planned.plan().schema().index_of_column_by_name(None, name);
+        let keys = place("_table").and(place("_source_key")).and_then(|at| origins.get(at));
+        let suppliers = keys.map(|all| all.iter().map(|origin| origin.table.clone()).collect());
+        for (field, origins) in planned.plan().schema().fields().iter().zip(origins) {
+            if self.amounts.contains(field.name()) {
+                let inputs = origins.into_iter().filter(|origin| origin.role <= Role::Aggregation);
+                self.amounts.extend(inputs.map(|origin| origin.column));
+            }
+        }
         let fields = planned.plan().schema().fields().iter().enumerate();
         let rows = fields
             .filter_map(|(at, field)| Some((at, Arc::clone(rows.column_by_name(field.name())?))));
         let step = Step::Known(planned.clone(), rows.collect());
-        self.pending.push_back((Arc::new(Query { session, through, used }), step));
+        self.pending.push_back((Arc::new(Query { session, through, used, suppliers }), step));
         Ok(())
     }
 
@@ -232,21 +265,27 @@ impl Trace {
     ) -> Result<Option<Rows>, Error> {
         let most = self.limit.max(STEP_ROWS);
         let mut stream = session.run(search.query.clone()).await?;
-        let (mut batches, mut count) = (Vec::new(), 0);
+        let is_amount = |at: &usize| {
+            let field = search.input.plan().schema().field(search.columns[*at]);
+            // The plan of a metric has its own names for its arguments.
+            field.data_type().is_numeric()
+                && (self.amounts.contains(field.name()) || field.name().starts_with("__value"))
+        };
+        let by: Vec<usize> = (0..search.columns.len()).filter(is_amount).collect();
+        let mut largest = Largest::new(most);
         while let Some(batch) = stream.try_next().await? {
-            let batch = search.matches(&batch).map_err(failed)?;
-            let taken = batch.num_rows().min(most - count);
-            batches.extend((taken > 0).then(|| batch.slice(0, taken)));
-            count += taken;
-            if taken < batch.num_rows() {
-                self.notices.insert(format!(
-                    "only the first {most} rows of an intermediate result were followed"
-                ));
+            largest.add(&search.matches(&batch).map_err(failed)?, &by).map_err(failed)?;
+            if by.is_empty() && largest.others > 0 {
                 break;
             }
         }
-        let Some(first) = batches.first() else { return Ok(None) };
-        let all = concat_batches(&first.schema(), &batches).map_err(failed)?;
+        if largest.others > 0 {
+            let which = if by.is_empty() { "first" } else { "largest" };
+            self.notices.insert(format!(
+                "only the {which} {most} rows of an intermediate result were followed"
+            ));
+        }
+        let Some(all) = largest.rows else { return Ok(None) };
         Ok(Some(search.columns.iter().copied().zip(all.columns().iter().cloned()).collect()))
     }
 
