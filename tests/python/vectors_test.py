@@ -51,6 +51,23 @@ def test_a_search_takes_parameters_vectors_and_a_mode(node, tmp_path):
     assert "We lease each car." in json.dumps(explained)
 
 
+def test_one_command_gives_built_in_packs_a_model(node: Node) -> None:
+    node.token = node.tenant("acme")
+    assert "pin one first" in node.cli("model", "enable", "meanings", check=False).stderr
+    node.cli("pack", "load", "documents", "--pin")
+    assert node.json("model", "enable", "meanings")["packs"] == ["documents"]
+    # Loading the pack again must keep the model.
+    node.cli("pack", "load", "documents", "--pin")
+    for name, text in TEXTS.items():
+        (node.source / f"{name}.md").write_text(f"# {name}\n\n{text}")
+    config = json.dumps({"url": str(node.source), "format": "document", "stream": "documents"})
+    node.cli("connector", "create", "--name", "texts", "--kind", "files", "--config", config)
+    node.settled(node.run("acme", "texts"))
+    embedded = "SELECT 1 FROM system.indexes WHERE vectors = 3"
+    wait_until("the texts are embedded", lambda: node.sql(embedded), 60)
+    assert node.sql("SELECT title FROM search('document_text', 'cash', 1)") == [("b",)]
+
+
 def test_a_new_model_is_built_beside_the_one_that_answers(node, tmp_path, service):
     pack = installed(node, tmp_path / "pack", by_model())
     feed(node, "1.ndjson", *NOTES)

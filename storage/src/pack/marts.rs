@@ -53,7 +53,9 @@ pub struct Mart {
     pub days: Days,
     /// The mart is not built until one of these tables has had rows.
     pub requires: Vec<String>,
-    /// Whether the definition uses `by`, `days` or `requires`, which older nodes reject.
+    /// The Gold marts of the same pack whose violations this mart lists. It should be empty.
+    pub checks: Vec<String>,
+    /// Whether the definition uses `by`, `days`, `requires` or `checks`, which older nodes reject.
     pub has_level_10_keys: bool,
     /// Whether it is in a pack of views with [`Self::PROJECT_FILE`], which allows more names.
     pub is_in_project: bool,
@@ -78,6 +80,7 @@ impl Mart {
             by: Vec::new(),
             days: Days::All,
             requires: Vec::new(),
+            checks: Vec::new(),
             has_level_10_keys: false,
             is_in_project: false,
         }
@@ -86,6 +89,7 @@ impl Mart {
     /// Returns the feature level that every node needs to read the definition.
     pub fn level(&self) -> u32 {
         match self.has_level_10_keys {
+            _ if !self.checks.is_empty() => 16,
             _ if self.is_in_project => 15,
             true => 10,
             false => 0,
@@ -135,6 +139,7 @@ pub(super) struct RawMart {
     by: Option<Names>,
     days: Option<Days>,
     requires: Option<Names>,
+    checks: Option<Names>,
 }
 
 fn five() -> f64 {
@@ -172,6 +177,7 @@ pub(super) fn validate(
     let mut errors = Vec::new();
     let mut marts: Vec<Mart> = Vec::new();
     let is_in_project = is_project(files);
+    let defined: Vec<String> = raw.iter().map(|m| m.name.clone()).collect();
     for m in raw {
         let line = text
             .lines()
@@ -200,7 +206,15 @@ pub(super) fn validate(
         if layer != Layer::Gold && (m.by.is_some() || m.days.is_some()) {
             error(format!("table {}: `by` and `days` apply only to the marts in {MARTS}", m.name));
         }
-        let has_level_10_keys = m.by.is_some() || m.days.is_some() || m.requires.is_some();
+        let checks = names(m.checks);
+        if checks
+            .iter()
+            .any(|name| layer != Layer::Gold || *name == m.name || !defined.contains(name))
+        {
+            error(format!("mart {}: `checks` must name other marts in {MARTS}", m.name));
+        }
+        let has_level_10_keys =
+            !checks.is_empty() || m.by.is_some() || m.days.is_some() || m.requires.is_some();
         let days = m.days.unwrap_or(match has_level_10_keys && layer == Layer::Gold {
             true => Days::Latest,
             false => Days::All,
@@ -227,6 +241,7 @@ pub(super) fn validate(
             by: names(m.by),
             days,
             requires: names(m.requires),
+            checks,
             has_level_10_keys,
             is_in_project,
         });

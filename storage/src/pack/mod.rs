@@ -15,6 +15,7 @@ mod path;
 mod platinum;
 mod rates;
 mod rules;
+mod settings;
 mod types;
 
 pub use change::EntityChange;
@@ -31,6 +32,7 @@ pub use marts::{Days, Mart, MARTS};
 pub use path::{step, Path, Segment};
 pub use platinum::{Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM};
 pub use rates::RATES;
+pub use settings::{Settings, EMBEDDING_MODEL, SETTINGS};
 pub use types::{field_type, Element};
 
 #[cfg(test)]

@@ -10,7 +10,9 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{Closing, ClosingCheck, Restatement};
 use lakewright_metrics::{Definitions, Formula};
 use lakewright_proto::Error;
+use lakewright_query::marts::VIEWS;
 use lakewright_query::QueryEngine;
+use lakewright_storage::pack::Pack;
 
 use super::figures::{self, Figure};
 use crate::why::{difference, text, BigDecimal, Cause, PartChange, Period};
@@ -133,6 +135,13 @@ async fn explain(
     let filters = [figures::condition(&closing.month)];
     let change = match period.explain(definitions, name, &filters, LINES).await {
         Ok(change) => change,
+        // New definitions can need columns that did not exist at the closing.
+        Err(e) if has_other_packs(period, closing) => {
+            return format!(
+                "changed definitions or rates; the rows cannot be compared: {}",
+                e.message
+            )
+        }
         Err(e) => return e.message,
     };
     let (mut causes, closed) = (Vec::new(), closed_value(closing, name));
@@ -147,6 +156,14 @@ async fn explain(
         causes.push(format!("{}{}", by_cause(part), of.unwrap_or_default()));
     }
     causes.join(", ")
+}
+
+fn has_other_packs(period: &Period, closing: &Closing) -> bool {
+    let is_other = |pack: &Pack| {
+        pack.name() != VIEWS
+            && closing.packs.get(pack.name()).is_some_and(|hash| hash != pack.hash())
+    };
+    period.after.packs().is_ok_and(|all| all.iter().any(|loaded| is_other(&loaded.pack)))
 }
 
 fn by_cause(part: &PartChange) -> String {

@@ -13,14 +13,14 @@ const TOLERANCE: f64 = 1e-12;
 
 /// The value of a metric.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Figure {
-    pub(super) value: Option<String>,
-    pub(super) is_float: bool,
+pub(crate) struct Figure {
+    pub(crate) value: Option<String>,
+    pub(crate) is_float: bool,
 }
 
 impl Figure {
     /// Compares numbers by value, because a wider column changes their text.
-    pub(super) fn equals(&self, other: Option<&str>) -> bool {
+    pub(crate) fn equals(&self, other: Option<&str>) -> bool {
         let (Some(a), Some(b)) = (self.value.as_deref(), other) else {
             return self.value.as_deref() == other;
         };
@@ -33,12 +33,12 @@ impl Figure {
 }
 
 /// Returns the condition that selects a month.
-pub(super) fn condition(month: &str) -> String {
+pub(crate) fn condition(month: &str) -> String {
     format!("month = DATE '{month}-01'")
 }
 
 /// Groups `MODEL.METRIC` names by model.
-pub(super) fn by_model<'a>(
+pub(crate) fn by_model<'a>(
     names: impl IntoIterator<Item = &'a String>,
 ) -> BTreeMap<String, Vec<String>> {
     let mut models: BTreeMap<String, Vec<String>> = BTreeMap::new();
@@ -48,8 +48,8 @@ pub(super) fn by_model<'a>(
     models
 }
 
-/// Computes metrics of one model, by `MODEL.METRIC`.
-pub(super) async fn compute(
+/// Computes metrics of one model, by `MODEL.METRIC`. An empty month selects all time.
+pub(crate) async fn compute(
     plans: &Plans,
     session: &QuerySession,
     model: &str,
@@ -58,9 +58,10 @@ pub(super) async fn compute(
 ) -> Result<BTreeMap<String, Figure>, Error> {
     let columns: Vec<String> =
         metrics.iter().map(|m| format!("MEASURE({})", quote::identifier(m))).collect();
-    let (columns, condition) = (columns.join(", "), condition(month));
-    let sql =
-        format!("SELECT {columns} FROM metrics.{} WHERE {condition}", quote::identifier(model));
+    let columns = columns.join(", ");
+    let filter =
+        if month.is_empty() { String::new() } else { format!("WHERE {}", condition(month)) };
+    let sql = format!("SELECT {columns} FROM metrics.{} {filter}", quote::identifier(model));
     let mut figures = vec![Figure::default(); metrics.len()];
     let mut batches = session.run(plans.plan(session, &sql).await?).await?;
     while let Some(batch) = batches.try_next().await? {

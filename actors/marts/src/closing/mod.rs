@@ -1,7 +1,7 @@
 //! Closed months: computes the figures to store, and reports when they are restated.
 
 mod check;
-mod figures;
+pub(crate) mod figures;
 mod watch;
 
 use std::collections::{BTreeMap, BTreeSet};

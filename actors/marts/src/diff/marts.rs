@@ -17,7 +17,7 @@ use lakewright_storage::deletion_vector::StoredDeletes;
 use lakewright_storage::pack::{Mart, Pack};
 
 use super::tables::Tables;
-use super::{Job, Progress};
+use super::{Job, MetricDiff, Progress};
 
 /// Summary statistics for a mart column.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -64,7 +64,7 @@ impl Job<'_> {
         &self,
         options: &QueryOptions,
         moved: &BTreeSet<&str>,
-    ) -> Result<Vec<MartDiff>, WorkError> {
+    ) -> Result<(Vec<MartDiff>, Vec<MetricDiff>), WorkError> {
         let by_name = |marts: &[Mart]| -> BTreeMap<String, Mart> {
             // Clustering depends on the previous build, which a trial run does not have.
             marts
@@ -104,7 +104,7 @@ impl Job<'_> {
         };
         // Upstream marts are computed, because their tables have the rows of the pinned version.
         let pinned = self.old.as_ref().map(|old| engine.pack(old.hash())).transpose()?.flatten();
-        let candidate = LoadedPack::new(Pack::clone(&self.ask.pack), Vec::new());
+        let candidate = LoadedPack::new(Pack::clone(&self.ask.pack), self.ask.files.clone());
         let before = session(&self.before)?.with_inline_marts()?;
         let after = session(&self.after)?.with_pinned(&candidate)?.with_inline_marts()?;
         let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
@@ -138,7 +138,7 @@ impl Job<'_> {
             };
             out.push(compare_versions(name, was, is));
         }
-        Ok(out)
+        Ok((out, Box::pin(self.metrics(&before, &after, !changed.is_empty())).await?))
     }
 }
 

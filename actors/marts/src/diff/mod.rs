@@ -6,10 +6,11 @@
 //!
 //! - [`window`] selects the Bronze records, and [`tables`] holds the tables of both sides.
 //! - [`entity`] compares the rows and rule outcomes of one entity.
-//! - [`marts`] compares mart results.
+//! - [`marts`] compares mart results, and [`metrics`] the figures of metrics.
 
 mod entity;
 mod marts;
+mod metrics;
 mod rule_outcomes;
 mod tables;
 pub mod window;
@@ -26,6 +27,7 @@ use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::silver::rebuild::Scratch;
 use tokio::sync::watch;
 
+pub use self::metrics::MetricDiff;
 pub use entity::EntityDiff;
 pub use marts::{ColumnDiff, MartDiff, Numbers};
 pub use rule_outcomes::{RuleChange, RuleOutcomes, Verdict};
@@ -44,6 +46,8 @@ pub struct DiffRequest {
     pub tenant: TenantId,
     /// The pack version; it need not be stored.
     pub pack: Arc<Pack>,
+    /// The paths and contents of its files.
+    pub files: Vec<(String, Vec<u8>)>,
     /// The maximum number of recent records to check per entity.
     pub records: u64,
 }
@@ -68,6 +72,8 @@ pub struct Report {
     pub entities: Vec<EntityDiff>,
     /// Marts whose query or inputs change.
     pub marts: Vec<MartDiff>,
+    /// Figures of metrics that change.
+    pub metrics: Vec<MetricDiff>,
 }
 
 /// The state of a running diff.
@@ -136,8 +142,13 @@ async fn compare(
         }
     }
     found.sort_by_key(|(place, _)| *place);
-    let marts = Box::pin(job.marts(options, &moved)).await?;
-    Ok(Report { pinned: hash, entities: found.into_iter().map(|(_, diff)| diff).collect(), marts })
+    let (marts, metrics) = Box::pin(job.marts(options, &moved)).await?;
+    Ok(Report {
+        pinned: hash,
+        entities: found.into_iter().map(|(_, diff)| diff).collect(),
+        marts,
+        metrics,
+    })
 }
 
 /// Returns the length of an entity's longest lookup chain. Lookups are acyclic.

@@ -49,7 +49,8 @@ async fn compare_versions(w: &World, files: &[(&str, &str)], records: u64) -> Re
             .unwrap()
     };
     let before = (w.services.catalog.view().version().unwrap(), keys().await);
-    let ask = DiffRequest { tenant: w.tenant, pack: Arc::new(parsed(files)), records };
+    let ask =
+        DiffRequest { tenant: w.tenant, pack: Arc::new(parsed(files)), files: Vec::new(), records };
     let (progress_tx, progress_rx) = watch::channel(Progress::default());
     let report = diff(
         &w.services,
@@ -289,6 +290,7 @@ async fn cancelled_diff_leaves_no_files() {
     let ask = DiffRequest {
         tenant: w.tenant,
         pack: Arc::new(parsed(&[("entities.yaml", &noted())])),
+        files: Vec::new(),
         records: 1_000,
     };
     let ended = diff(&w.services, &QueryOptions::default(), &ask, &progress_tx).await;

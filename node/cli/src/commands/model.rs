@@ -32,6 +32,12 @@ pub(crate) enum Cmd {
         #[arg(long)]
         name: Option<String>,
     },
+    /// Turn on semantic search and similarity for the pinned built-in packs.
+    Enable {
+        /// Name of a model in the lake or the embedding service, or a directory or OWNER/NAME to add.
+        #[arg(default_value = "sentence-transformers/all-MiniLM-L6-v2")]
+        model: String,
+    },
     /// List the models that the tenant may use.
     List(LimitArgs),
     /// Delete a model. Indexes that use it fall back to keyword search.
@@ -235,6 +241,7 @@ async fn add(ctx: &Context, model: &str, name: Option<String>) -> Result<(), Err
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     match cmd {
         Cmd::Add { model, name } => add(ctx, &model, name).await,
+        Cmd::Enable { model } => super::pack::settings::enable_model(ctx, &model).await,
         Cmd::List(limit) => {
             let found = list(ctx, limit.limit).await?;
             let row = |m: &lakewright_api::admin::Model| -> Value {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use indicatif::HumanCount;
 use lakewright_api::admin::{
-    ColumnNumbers, DiffPackReport, DiffPackRequest, EntityDiff, MartDiff, RowDiff,
+    ColumnNumbers, DiffPackReport, DiffPackRequest, EntityDiff, MartDiff, MetricDiff, RowDiff,
 };
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{json, Value};
@@ -25,7 +25,7 @@ pub(crate) async fn diff(
     named: &str,
     records: u64,
 ) -> Result<Result<(), Error>, Status> {
-    let (name, files) = match pack::resolve_argument(named) {
+    let (name, files) = match pack::resolve_argument(ctx, admin, named).await {
         Ok(named) => named,
         Err(e) => return Ok(Err(e)),
     };
@@ -71,6 +71,7 @@ fn show(ctx: &Context, report: &DiffPackReport) -> Result<(), Error> {
     let value = json!({
         "pinned": views::text(&report.pinned), "pack": report.pack,
         "entities": report.entities.iter().map(entity).collect::<Vec<_>>(), "marts": report.marts.iter().map(mart).collect::<Vec<_>>(),
+        "metrics": report.metrics.iter().map(metric).collect::<Vec<_>>(),
     });
     match ctx.out.format() {
         Format::Json => ctx.out.json(&value),
@@ -107,10 +108,30 @@ pub(crate) fn text(report: &DiffPackReport) -> String {
             &[("MART", "mart"), ("COLUMN", "column"), ("BEFORE", "before"), ("AFTER", "after")],
         ));
     }
+    if !report.metrics.is_empty() {
+        let rows: Vec<Value> = report.metrics.iter().map(metric).collect();
+        let mut columns = vec![
+            ("METRIC", "metric"),
+            ("CLOSED MONTH", "month"),
+            ("BEFORE", "before"),
+            ("AFTER", "after"),
+        ];
+        columns.extend(
+            report.metrics.iter().any(|m| !m.failed.is_empty()).then_some(("ERROR", "failed")),
+        );
+        parts.push(table(&rows, &columns));
+    }
     if parts.is_empty() {
         return "no changes: both versions produce the same rows and quality results".to_owned();
     }
     parts.join("\n\n")
+}
+
+fn metric(m: &MetricDiff) -> Value {
+    json!({
+        "metric": m.metric, "month": views::text(&m.month), "before": views::text(&m.before),
+        "after": views::text(&m.after), "failed": views::text(&m.failed),
+    })
 }
 
 fn entity_text(e: &EntityDiff) -> String {

@@ -8,11 +8,12 @@ use arrow_schema::Schema;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
-use lakewright_storage::pack::{Days, Entity, Mart, Pack, RATES};
+use lakewright_storage::pack::{Days, Entity, Mart, Pack, RATES, SETTINGS};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
 use parking_lot::Mutex;
 
+use super::borrowed::TEMPLATE_TENANT;
 use super::days;
 use crate::table::resolve::Scope;
 use crate::QuerySession;
@@ -67,9 +68,9 @@ impl LoadedPack {
         builtin.iter().any(|(name, _)| *name == self.pack.name())
     }
 
-    /// Returns whether the pack equals a built-in one, apart from the user's exchange rates.
+    /// Returns whether the pack equals a built-in one, apart from the user's rates and settings.
     pub fn is_builtin(&self, builtin: BuiltinPacks) -> bool {
-        let own = || self.files.iter().filter(|(path, _)| path != RATES);
+        let own = || self.files.iter().filter(|(path, _)| path != RATES && path != SETTINGS);
         builtin.iter().any(|(_, files)| {
             own().count() == files.len()
                 && own().all(|(path, content)| {
@@ -162,11 +163,11 @@ impl Scope {
         }
         let is_own =
             own.mart(Layer::Gold, name).is_some() && !self.overlay.is_in(Layer::Gold, name);
-        Ok(is_own.then_some(Layer::Gold))
+        Ok((is_own || self.borrowed(Layer::Gold, name)?.is_some()).then_some(Layer::Gold))
     }
 
     /// Returns the built-in packs that the session's own pack reads.
-    fn lenders(&self) -> impl Iterator<Item = Arc<LoadedPack>> + '_ {
+    pub(super) fn lenders(&self) -> impl Iterator<Item = Arc<LoadedPack>> + '_ {
         self.overlay.pack.iter().flat_map(|own| own.pack.reads()).filter_map(|wanted| {
             let (name, files) =
                 self.options.builtin.iter().find(|(name, _)| *name == wanted.as_str())?;
@@ -177,12 +178,13 @@ impl Scope {
     /// Returns the empty Silver table that `reads:` lends, unless the tenant has the real one.
     pub(crate) fn lent(&self, name: &str) -> StorageResult<Option<Table>> {
         let base = name.strip_suffix("__changes").unwrap_or(name);
+        let Some(own) = &self.overlay.pack else { return Ok(None) };
         if self.overrides.contains_key(base)
-            || self.overlay.pack.as_ref().is_none_or(|own| own.entity(base).is_some())
+            || own.entity(base).is_some() && self.tenant != TEMPLATE_TENANT
         {
             return Ok(None);
         }
-        for lender in self.lenders() {
+        for lender in std::iter::once(Arc::clone(own)).chain(self.lenders()) {
             let Some(entity) = lender.entity(base) else { continue };
             let stored = self.catalog.view().table_by_name(self.tenant, Layer::Silver, base)?;
             if let Some(stored) = stored {
@@ -213,7 +215,9 @@ impl Scope {
         layer: Layer,
         name: &str,
     ) -> StorageResult<Option<Vec<String>>> {
-        let Some((pack, mart)) = self.definition(layer, days::base(layer, name))? else {
+        let base = days::base(layer, name);
+        let borrowed = self.borrowed(layer, base)?.map(|(definition, _)| definition);
+        let Some((pack, mart)) = borrowed.or(self.definition(layer, base)?) else {
             return Ok(None);
         };
         let mut hidden: Vec<String> = gold_columns().iter().map(|f| f.name().clone()).collect();

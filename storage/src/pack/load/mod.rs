@@ -16,6 +16,7 @@ use super::marts::{self, Mart};
 use super::path::Path;
 use super::platinum::{self, SearchIndex};
 use super::rates;
+use super::settings::{Settings, EMBEDDING_MODEL, SETTINGS};
 use crate::cache::Cache;
 use crate::paths::is_name_letter;
 use lines::{Lines, HEAD};
@@ -57,6 +58,7 @@ pub struct Pack {
     entities: Vec<Entity>,
     reads: Vec<String>,
     rates: Arc<CurrencyRates>,
+    settings: Settings,
     marts: Vec<Mart>,
     search: Vec<SearchIndex>,
 }
@@ -105,10 +107,24 @@ impl Pack {
             check.errors.sort_by_key(|f| f.line);
             return Err(PackFaults(check.errors));
         }
+        let settings = Settings::read(raw.settings, files).map_err(|e| {
+            PackFaults(vec![PackFault { file: SETTINGS.to_owned(), line: 0, message: e.message }])
+        })?;
+        let files = &settings.expand(files);
+        let model = settings.value(EMBEDDING_MODEL).map(ToString::to_string).unwrap_or_default();
         let mut marts = marts::parse(files).map_err(PackFaults)?;
-        let (search, tables) = platinum::parse(files, &entities).map_err(PackFaults)?;
+        let (search, tables) = platinum::parse(files, &entities, &model).map_err(PackFaults)?;
         marts.extend(tables);
-        Ok(Self { hash, name: raw.pack, entities, reads: raw.reads, rates, marts, search })
+        Ok(Self {
+            hash,
+            name: raw.pack,
+            entities,
+            reads: raw.reads,
+            rates,
+            settings,
+            marts,
+            search,
+        })
     }
 
     /// Returns the SHA-256 content hash that identifies the version.
@@ -136,8 +152,21 @@ impl Pack {
         &self.rates
     }
 
+    /// Returns the settings.
+    pub fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
+        if self.settings.is_used
+            || self
+                .marts
+                .iter()
+                .any(|mart| mart.level() >= 16 || mart.sql.contains("system.access_days"))
+        {
+            return 16;
+        }
         let has_database_type = |field: &FieldDef| {
             use FieldType::{Interval, List, LocalTimestamp, Time};
             matches!(field.kind, LocalTimestamp | Time | Interval | List(_))

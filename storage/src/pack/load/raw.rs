@@ -7,6 +7,7 @@ use serde::{Deserialize, Deserializer};
 use serde_yaml_ng::Value;
 
 use crate::pack::rates::RawRates;
+use crate::pack::settings::Setting;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -19,6 +20,8 @@ pub(crate) struct RawPack {
     pub entities: Vec<Value>,
     #[serde(default)]
     pub reads: Vec<String>,
+    #[serde(default)]
+    pub settings: BTreeMap<String, Setting>,
 }
 
 /// The versions of a key that history keeps.

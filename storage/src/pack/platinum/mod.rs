@@ -175,6 +175,7 @@ impl SearchIndex {
 pub(super) fn parse(
     files: &[(String, Vec<u8>)],
     entities: &[Entity],
+    default_model: &str,
 ) -> Result<(Vec<SearchIndex>, Vec<Mart>), Vec<PackFault>> {
     let Some((_, content)) = files.iter().find(|(path, _)| path == PLATINUM) else {
         return Ok((Vec::new(), Vec::new()));
@@ -190,7 +191,10 @@ pub(super) fn parse(
         let line = text.lines().position(|l| l.contains("name:") && l.contains(name));
         error(line.map_or(0, |n| n as u32 + 1), format!("{what} {name}: {why}"))
     };
-    for index in raw.search {
+    for mut index in raw.search {
+        if index.model.is_none() && !default_model.is_empty() {
+            index.model = Some(RawModel::Name(default_model.to_owned()).into());
+        }
         let name = index.name.clone();
         match validate(index, &raw.chunking, entities) {
             Ok(index) => indexes.push(index),

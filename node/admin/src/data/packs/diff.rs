@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use lakewright_api::admin as pb;
 use lakewright_marts::diff::{
-    diff, ColumnDiff, DiffRequest, EntityDiff, MartDiff, Numbers, Progress, Report, RuleChange,
-    Verdict,
+    diff, ColumnDiff, DiffRequest, EntityDiff, MartDiff, MetricDiff, Numbers, Progress, Report,
+    RuleChange, Verdict,
 };
 use lakewright_marts::drift::{drift, Drift};
 use lakewright_proto::Error;
@@ -32,9 +32,10 @@ impl AdminService {
     ) -> Result<ReceiverStream<StreamItem<pb::DiffPackProgress>>, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
-        let pack = Arc::new(self.pack_or_files(caller.tenant.id, &r.pack, r.files)?.pack.clone());
+        let loaded = self.pack_or_files(caller.tenant.id, &r.pack, r.files)?;
+        let (pack, files) = (Arc::new(loaded.pack.clone()), loaded.files.clone());
         let records = if r.records == 0 { RECORDS } else { r.records };
-        let ask = DiffRequest { tenant: caller.tenant.id, pack, records };
+        let ask = DiffRequest { tenant: caller.tenant.id, pack, files, records };
         let turn = self.acquire_verify_permit(caller.tenant.id).await?;
         let (sender, updates) = mpsc::channel(4);
         let (services, options) = (Arc::clone(self.services()), self.engine().options().clone());
@@ -78,7 +79,13 @@ fn message(pack: String, report: Report) -> pb::DiffPackReport {
         pack,
         entities: report.entities.into_iter().map(entity).collect(),
         marts: report.marts.into_iter().map(mart).collect(),
+        metrics: report.metrics.into_iter().map(metric).collect(),
     }
+}
+
+fn metric(MetricDiff { metric, month, before, after, failed }: MetricDiff) -> pb::MetricDiff {
+    let (before, after) = (before.unwrap_or_default(), after.unwrap_or_default());
+    pb::MetricDiff { metric, month, before, after, failed }
 }
 
 fn entity(d: EntityDiff) -> pb::EntityDiff {

@@ -1,0 +1,207 @@
+//! Settings: values that a pack declares and a tenant overrides. Its SQL refers to them as `${name}`.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::mem::discriminant;
+
+use lakewright_proto::{invalid, quote, Error};
+use serde::{Deserialize, Serialize};
+
+use crate::nearest::suggestion;
+
+/// The file of a tenant's values.
+pub const SETTINGS: &str = "pack.settings.yaml";
+/// The setting that gives a model to the search indexes that name none.
+pub const EMBEDDING_MODEL: &str = "embedding_model";
+
+/// The value of a setting, which always has the type of its default.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged, expecting = "expected a whole number, a boolean, a string or a list of strings")]
+pub(crate) enum Setting {
+    Flag(bool),
+    Number(u32),
+    Text(String),
+    List(Vec<String>),
+}
+
+impl Setting {
+    fn kind(&self) -> &'static str {
+        match self {
+            Self::Flag(_) => "true or false",
+            Self::Number(_) => "a whole number that is not negative",
+            Self::Text(_) => "a string",
+            Self::List(_) => "a list of strings",
+        }
+    }
+
+    /// Parses another value of the same type.
+    fn parse(&self, text: &str) -> Option<Self> {
+        Some(match self {
+            Self::Flag(_) => Self::Flag(text.parse().ok()?),
+            Self::Number(_) => Self::Number(text.parse().ok()?),
+            Self::Text(_) => Self::Text(text.to_owned()),
+            Self::List(_) if text.starts_with('[') => {
+                Self::List(serde_yaml_ng::from_str(text).ok()?)
+            }
+            Self::List(_) => {
+                Self::List(text.split(',').map(|item| item.trim().to_owned()).collect())
+            }
+        })
+    }
+
+    fn sql(&self) -> String {
+        match self {
+            Self::Text(text) => quote::literal(text),
+            Self::List(items) => {
+                items.iter().map(|item| quote::literal(item)).collect::<Vec<_>>().join(", ")
+            }
+            _ => self.to_string(),
+        }
+    }
+}
+
+impl fmt::Display for Setting {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Flag(flag) => write!(f, "{flag}"),
+            Self::Number(number) => write!(f, "{number}"),
+            Self::Text(text) => f.write_str(text),
+            Self::List(items) => f.write_str(&items.join(",")),
+        }
+    }
+}
+
+/// The settings of a pack version.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    defaults: BTreeMap<String, Setting>,
+    chosen: BTreeMap<String, Setting>,
+    /// Whether the pack declares or overrides any, which older nodes do not understand.
+    pub(super) is_used: bool,
+}
+
+impl Settings {
+    /// Combines the declared defaults with the tenant's file.
+    pub(super) fn read(
+        mut defaults: BTreeMap<String, Setting>,
+        files: &[(String, Vec<u8>)],
+    ) -> Result<Self, Error> {
+        let file = |name: &str| files.iter().find(|(path, _)| path == name);
+        let chosen: BTreeMap<String, Setting> = match file(SETTINGS) {
+            Some((_, text)) => {
+                serde_yaml_ng::from_slice(text).map_err(|e| invalid(e.to_string()))?
+            }
+            None => BTreeMap::new(),
+        };
+        let is_used = !defaults.is_empty() || !chosen.is_empty();
+        if file(super::PLATINUM).is_some() {
+            defaults.entry(EMBEDDING_MODEL.to_owned()).or_insert(Setting::Text(String::new()));
+        }
+        let settings = Self { defaults, chosen, is_used };
+        for (name, value) in &settings.chosen {
+            let default = settings.default_of(name)?;
+            if discriminant(default) != discriminant(value) {
+                return Err(invalid(format!("setting {name} must be {}", default.kind())));
+            }
+        }
+        Ok(settings)
+    }
+
+    fn default_of(&self, name: &str) -> Result<&Setting, Error> {
+        self.defaults.get(name).ok_or_else(|| {
+            let known: Vec<&str> = self.defaults.keys().map(String::as_str).collect();
+            invalid(format!("the pack has no setting {name}{}", suggestion(name, &known)))
+        })
+    }
+
+    pub(super) fn value(&self, name: &str) -> Option<&Setting> {
+        self.chosen.get(name).or_else(|| self.defaults.get(name))
+    }
+
+    /// Returns the name, value and default of each setting.
+    pub fn list(&self) -> impl Iterator<Item = [String; 3]> + '_ {
+        self.defaults.iter().map(|(name, default)| {
+            [name.clone(), self.value(name).unwrap_or(default).to_string(), default.to_string()]
+        })
+    }
+
+    /// Overrides a setting. Empty text restores its default.
+    pub fn set(&mut self, name: &str, text: &str) -> Result<(), Error> {
+        let default = self.default_of(name)?;
+        if text.is_empty() {
+            self.chosen.remove(name);
+            return Ok(());
+        }
+        let wrong = || invalid(format!("setting {name} must be {}, not {text:?}", default.kind()));
+        let value = default.parse(text).ok_or_else(wrong)?;
+        self.chosen.insert(name.to_owned(), value);
+        Ok(())
+    }
+
+    /// Returns the contents of [`SETTINGS`].
+    pub fn file(&self) -> Vec<u8> {
+        serde_yaml_ng::to_string(&self.chosen).unwrap_or_default().into_bytes()
+    }
+
+    /// Returns the part of another version's file that applies to this version, if there is any.
+    pub fn inherit(&self, file: &[u8]) -> Option<Vec<u8>> {
+        let mut chosen: BTreeMap<String, Setting> = serde_yaml_ng::from_slice(file).ok()?;
+        chosen.retain(|name, _| self.defaults.contains_key(name));
+        (!chosen.is_empty()).then(|| Self { chosen, ..self.clone() }.file())
+    }
+
+    /// Returns the files with each `${name}` in SQL replaced by a literal.
+    pub(super) fn expand(&self, files: &[(String, Vec<u8>)]) -> Vec<(String, Vec<u8>)> {
+        let expand = |(path, content): &(String, Vec<u8>)| match std::str::from_utf8(content) {
+            Ok(sql) if self.is_used && path.ends_with(".sql") => {
+                (path.clone(), self.expand_sql(sql).into_bytes())
+            }
+            _ => (path.clone(), content.clone()),
+        };
+        files.iter().map(expand).collect()
+    }
+
+    fn expand_sql(&self, sql: &str) -> String {
+        let mut pieces = sql.split("${");
+        let mut out = pieces.next().unwrap_or_default().to_owned();
+        for piece in pieces {
+            match piece.split_once('}').and_then(|(name, rest)| Some((self.value(name)?, rest))) {
+                Some((value, rest)) => out.extend([value.sql().as_str(), rest]),
+                None => out.extend(["${", piece]),
+            }
+        }
+        out
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests of the expansion and validation of settings.
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use crate::pack::{Pack, PackFaults, SETTINGS};
+
+    fn pack(chosen: &str) -> Result<Pack, PackFaults> {
+        let files = [
+            ("entities.yaml", "pack: p\nsettings: {days: 3, kinds: [a]}"),
+            ("marts.yaml", "marts: [{name: m, description: d, sql: m.sql}]"),
+            ("m.sql", "SELECT ${days}, '${other}' IN (${kinds})"),
+            (SETTINGS, chosen),
+        ];
+        Pack::parse(&files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec())))
+    }
+
+    #[test]
+    fn values_are_quoted_and_expanded_once() {
+        let pack = pack(r#"kinds: ["it's", "${days}"]"#).unwrap();
+        assert_eq!(pack.marts()[0].sql, "SELECT 3, '${other}' IN ('it''s', '${days}')");
+        assert_eq!(pack.level(), 16);
+    }
+
+    #[test]
+    fn unknown_names_and_other_types_are_rejected() {
+        for (chosen, why) in [("day: 1", "no setting day"), ("days: x", "whole number")] {
+            assert!(pack(chosen).unwrap_err().to_string().contains(why), "{chosen}");
+        }
+    }
+}
