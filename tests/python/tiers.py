@@ -56,6 +56,9 @@ LONG = [
     # Larger or slower scenarios for features that the short tier also covers.
     "analytics/joins::many_narrow_rows",
     "analytics/tpc::*tpcds",
+    "outbound/outbound::a_session_is_reused",
+    "outbound/outbound::another_tenant*unlisted",
+    "outbound/outbound::variables_apply",
     "backup::a_cluster_comes_back",
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
