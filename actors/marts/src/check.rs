@@ -11,7 +11,7 @@ use lakewright_storage::pack::{Entity, Mart};
 use lakewright_storage::table::stored_schema::encode_schema;
 
 use super::diff::planned;
-use crate::refresh;
+use crate::{refresh, retyped};
 
 /// The result of a check.
 #[derive(Debug, Default)]
@@ -33,9 +33,18 @@ pub async fn check(
     let mut checked = Checked::default();
     check_names(engine, &pinned, pack, &mut checked)?;
     // Tests prove the built-in packs, which saves planning them for each tenant.
-    let is_builtin = pack.is_builtin(builtin);
+    // That does not hold beside another version of a pack that they read.
+    let is_foreign_to = |reader: &LoadedPack, lender: &LoadedPack| {
+        reads(reader, lender) && !lender.is_builtin(builtin)
+    };
     let mut others = pinned.packs()?.to_vec();
-    others.retain(|other| other.pack.name() != pack.pack.name() && !other.is_builtin(builtin));
+    others.retain(|other| {
+        other.pack.name() != pack.pack.name()
+            && (!other.is_builtin(builtin) || is_foreign_to(other, pack))
+    });
+    let lenders = others.iter().filter(|other| is_foreign_to(pack, other));
+    let lenders: Vec<&str> = lenders.map(|lender| lender.pack.name()).collect();
+    let is_builtin = pack.is_builtin(builtin) && lenders.is_empty();
     if is_builtin && others.is_empty() {
         return Ok(checked);
     }
@@ -46,12 +55,17 @@ pub async fn check(
             Ok(notices) => {
                 checked.notices.extend(notices.iter().map(|text| format!("{subject}: {text}")))
             }
+            Err(e) if pack.is_builtin(builtin) => {
+                let hint =
+                    format!("load this release's version of {} first", lenders.join(" and "));
+                checked.refused.push((subject, invalid(format!("{}; {hint}", e.message))));
+            }
             Err(e) => checked.refused.push((subject, e)),
         }
     }
     for other in &others {
         for mart in other.pack.marts() {
-            if other.pack.name() != VIEWS && reads_marts(&pinned, other, mart).await {
+            if other.pack.name() != VIEWS && may_break(&pinned, other, mart, pack).await {
                 if let Err(e) = check_mart(&trial, other, mart).await {
                     checked
                         .refused
@@ -69,15 +83,27 @@ pub async fn check(
             faults.into_iter().map(|f| (format!("{}:{}", f.file, f.line), invalid(f.message))),
         );
     }
+    if checked.refused.is_empty() {
+        checked.refused = Box::pin(retyped::conflicts(&pinned, &pack.pack, builtin)).await?;
+    }
     Ok(checked)
 }
 
-/// Returns whether a mart is valid and reads a mart or a metric.
-async fn reads_marts(session: &QuerySession, pack: &Arc<LoadedPack>, mart: &Mart) -> bool {
+fn reads(reader: &LoadedPack, lender: &LoadedPack) -> bool {
+    reader.pack.reads().iter().any(|name| name == lender.pack.name())
+}
+
+/// Returns whether a mart is valid and can read a mart, a metric or the tables that `changed` lends.
+async fn may_break(
+    session: &QuerySession,
+    pack: &Arc<LoadedPack>,
+    mart: &Mart,
+    changed: &LoadedPack,
+) -> bool {
     session
         .mart_shape(pack, mart)
         .await
-        .is_ok_and(|shape| shape.depth > 1 || shape.uses_definitions)
+        .is_ok_and(|shape| shape.depth > 1 || shape.uses_definitions || reads(pack, changed))
 }
 
 /// Checks the names in `reads`, and that no mart takes over the table of another pack's mart.

@@ -9,6 +9,7 @@
 //!   keys, `CommitGold` replaces that day's rows. The catalog rejects a build of an older snapshot.
 //! - [`search`] indexes changed text and [`vectors`] embeds it. [`probe`] monitors recall and
 //!   freshness, and [`clusters`] groups members by their text.
+//! - [`why`] and [`compare`] explain the change of a metric between instants and between periods.
 //! - [`check`], [`diff`] and [`drift`] evaluate packs against a tenant's tables and records.
 
 mod build;
@@ -16,6 +17,7 @@ mod chain;
 pub mod check;
 pub mod closing;
 mod clusters;
+pub mod compare;
 pub mod diff;
 pub mod drift;
 pub mod erase;
@@ -23,6 +25,7 @@ mod grain;
 mod plan;
 mod probe;
 mod refresh;
+mod retyped;
 mod search;
 mod task;
 mod vectors;

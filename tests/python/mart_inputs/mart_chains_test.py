@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal
 
+import psycopg
 import pytest
 from lake import Node, clock, until_noon, wait_until
 from shop import BY_REGION, ENTITIES, NEVER, Shop, mart, sales
@@ -234,3 +235,91 @@ def test_a_materialized_view_is_traced(chain: Shop, sql: str, key: str, keys: st
     chain.cli("sql", f"CREATE OR REPLACE MATERIALIZED VIEW traced AS {sql}")
     found = chain.json("explain", "cell", "gold.traced", "v", key)
     assert "".join(sorted(source["key"] for source in found["sources"])) == keys
+
+
+def notices(shop: Shop, query: str) -> str:
+    """Returns a query's notices, which must be the same on every interface."""
+    expected, received = shop.passport(query).get("notices", []), []
+    with psycopg.connect(**shop.node.postgres(shop.token), autocommit=True) as connection:
+        connection.add_notice_handler(lambda notice: received.append(notice.message_primary))
+        connection.execute(query)
+        [(column,)] = connection.execute("SELECT DISTINCT notices FROM system.passport")
+    printed = shop.cli("sql", query).stderr.replace("notice: ", "")
+    assert expected == received == printed.splitlines() == (column or "").splitlines()
+    return " ".join(expected)
+
+
+def test_readers_of_a_stale_or_failed_mart_get_a_notice(node: Node) -> None:
+    shop = Shop(
+        node,
+        regions=mart("SELECT region, n FROM sale", grain=["region"]),
+        total=mart(TOTAL),
+        slow=mart(BY_REGION, debounce_seconds=NEVER),
+    )
+    shop.pin("pack: above", {}, METRICS)
+    shop.read(sales(a=("secret", 1)))
+    shop.cli("mart", "rebuild", "slow")
+    shop.settle()
+    shop.cli("sql", "CREATE VIEW totals AS SELECT n FROM total")
+    readers = ["SELECT * FROM totals", "SELECT MEASURE(units) FROM metrics.areas"]
+    shop.read(sales(b=("secret", 2)))
+    wait_until("the build fails", lambda: shop.marts()["regions"]["error"], 60)
+    assert "gold.slow is out of date, because its inputs" in notices(shop, "SELECT * FROM slow")
+    for query in readers:
+        text = notices(shop, query)
+        assert "the last build of gold.regions failed" in text and "secret" not in text
+    shop.read(sales(b=("y", 2)))
+    shop.cli("mart", "rebuild", "total")
+    assert [notices(shop, query) for query in readers] == ["", ""]
+
+
+def test_a_check_warns_readers_while_it_has_rows(node: Node) -> None:
+    negative = mart("SELECT region FROM regions WHERE n < 0", checks=["regions"])
+    shop = Shop(node, regions=mart(BY_REGION), total=mart(TOTAL), negative=negative)
+    for n in (-1, -2, 3):
+        shop.read(sales(a=("x", n)))
+        shop.settle()
+        assert ("gold.negative lists" in notices(shop, "SELECT * FROM total")) == (n < 0)
+    alerts = "SELECT subject FROM system.alerts WHERE kind = 'mart_check_failed'"
+    assert shop.sql(alerts) == [("negative",)]
+    assert "must name other marts" in shop.refusal(ENTITIES, {"negative": negative})
+
+
+def test_settings_survive_new_versions_and_a_printed_pack(node: Node) -> None:
+    shop, pack = Shop(node), "pack: tuned\nsettings: {factor: 1, regions: [x]}"
+    query = "SELECT sum(n) * ${factor} AS n FROM sale WHERE region IN (${regions})"
+
+    def total() -> int:
+        shop.cli("mart", "rebuild", "total")
+        return shop.sql("SELECT n FROM total")[0][0]
+
+    shop.pin(pack, {"total": mart(query)})
+    shop.read(sales(a=("x", 1), b=("o'y", 2), c=("z", 4)))
+    assert total() == 1
+    shop.cli("pack", "set", "tuned", "factor=10", "regions=x,o'y")
+    assert "whole number" in shop.error("pack", "set", "tuned", "regions=z", "factor=1.5")
+    assert "did you mean factor" in shop.error("pack", "set", "tuned", "facter=2")
+    shop.pin(pack, {"total": mart(query + " AND n > 1")})
+    assert total() == 20
+
+    text = shop.cli("pack", "show", "tuned", as_json=False).stdout
+    (directory := node.dir / shop.slug).mkdir()
+    for path, least, expected in ((directory, 0, 30), (directory / "entities.yaml", 1, 20)):
+        (directory / "entities.yaml").write_text(text.replace("n > 1", f"n > {least}"))
+        shop.cli("pack", "load", str(path), "--pin")
+        assert total() == expected
+    listed = shop.json("pack", "set", "tuned", "factor=")
+    assert ([setting["value"] for setting in listed], total()) == (["1", "x,o'y"], 2)
+
+
+def test_a_trace_ranks_its_rows_before_it_truncates(node: Node) -> None:
+    shop = Shop(node, regions=mart(BY_REGION, grain=["region"]), total=mart(TOTAL))
+    shop.pin("pack: above", {}, METRICS)
+    amounts = dict.fromkeys(range(3000), 1) | {2998: 50, 1700: -70}
+    shop.read([{"id": f"s{at}", "region": f"r{at}", "n": n} for at, n in amounts.items()])
+    shop.settle()
+    for cell in (["gold.total", "n"], ["metrics.areas", "units"]):
+        found = shop.json("explain", "cell", *cell, "--limit", "2")
+        assert [row["n"] for row in found["contributing"]] == [-70, 50]
+        assert [source["key"] for source in found["sources"]] == ["s1700", "s2998"]
+    assert found["other"] == {"rows": 2998, "amount": "2998"}

@@ -3,29 +3,62 @@
 from collections.abc import Iterator
 
 import pytest
-from lake import Node, clock
+from lake import Node, clock, until_noon
 from shop import BY_REGION, Shop, mart, sales
+
+# The sale is 1 on the first day. On the second, there are sales of 2 and 4.
+READERS = {
+    "copied": ("WITH p AS (SELECT * FROM plain) SELECT n FROM p", [2, 4]),
+    "summed": ("SELECT sum(n) AS n FROM every", [6]),
+    "least_now": ("SELECT min(n) AS n FROM plain", [2]),
+    "least_ever": ("SELECT min(n) AS n FROM every", [1]),
+    "vanished": ("SELECT n FROM sale WHERE id IN (SELECT id FROM plain_ones)", []),
+    "by_day": ("SELECT sum(n) AS n FROM plain GROUP BY as_of_date", [1, 6]),
+    "all_days": ("SELECT n FROM plain__days", [1, 2, 4]),
+    "mixed": ("SELECT p.n FROM plain p, every e WHERE e.as_of_date < current_date", [2, 4]),
+}
 
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
-    with Node(tmp_path_factory.mktemp("days")) as node:
+    node, noon = Node(tmp_path_factory.mktemp("days")), until_noon()
+    node.env = clock(noon)
+    with node:
         shop = Shop(
             node,
             newest=mart(BY_REGION, grain=["region"]),
             every=mart(BY_REGION, grain=["region"], days="all"),
             ones=mart("SELECT id FROM sale WHERE n = 1"),
             refunds=mart("SELECT id FROM refund"),
+            plain=mart("SELECT id, n FROM sale", days=None),
+            plain_ones=mart("SELECT id FROM sale WHERE n = 1", days=None),
+            **{name: mart(sql) for name, (sql, _) in READERS.items()},
+            keyed=mart("SELECT region, n FROM every", grain=["region"], by="region"),
         )
         shop.read(sales(a=("x", 1)))
         shop.read([{"id": "a"}], "refunds")
         shop.settle()
         node.stop(60)
-        node.env = clock(86_400)
+        node.env = clock(noon + 86_400)
         node.start()
         shop.read(sales(a=("x", 2), b=("y", 4)))
         shop.settle()
         yield shop
+
+
+@pytest.mark.parametrize("name", READERS)
+def test_a_mart_reads_one_day_unless_it_asks_for_more(shop: Shop, name: str) -> None:
+    assert [n for (n,) in shop.sql(f"SELECT n FROM {name} ORDER BY n")] == READERS[name][1]
+
+
+def test_keyed_marts_views_and_known_at_also_read_one_day(shop: Shop) -> None:
+    shop.cli("sql", "CREATE VIEW amounts AS SELECT n FROM plain")
+    shop.cli("sql", "CREATE MATERIALIZED VIEW stored AS SELECT n FROM amounts")
+    metrics = "models: [{name: m, table: copied}]\nmetrics: [{name: units, expression: SUM(n)}]"
+    shop.pin("pack: measured", {}, metrics)
+    [(now,)] = shop.sql("SELECT now()")
+    assert shop.sql(f"SELECT MEASURE(units) FROM metrics.m WHERE known_at = '{now}'") == [(6,)]
+    assert shop.sql("SELECT sum(n) FROM stored") == shop.sql("SELECT sum(n) FROM keyed") == [(6,)]
 
 
 def test_a_latest_mart_shows_one_day_even_if_it_is_empty(shop: Shop) -> None:
@@ -58,7 +91,7 @@ def test_a_sum_over_days_has_a_notice(shop: Shop, query: str, adds_days: bool) -
 
 
 def test_the_cli_prints_the_notice_for_a_query_and_a_pack(shop: Shop) -> None:
-    query = "SELECT sum(n) AS n FROM every"
+    query = "SELECT sum(n) AS n FROM every__days"
     assert "adds the days together" in shop.cli("sql", query, as_json=False).stderr
     assert "adds the days together" in shop.pin("pack: other", {"total": mart(query)})
 

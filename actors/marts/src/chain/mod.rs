@@ -12,7 +12,9 @@ use std::time::Instant;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::LineageQueues;
-use lakewright_catalog::records::{BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable};
+use lakewright_catalog::records::{
+    Alert, BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable,
+};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
@@ -281,14 +283,53 @@ impl Round {
             inputs: self.inputs(at),
             mode,
         };
+        let known = node.last.as_ref().map_or(0, |last| last.rows);
         let built = Box::pin(crate::build::run(services, engine, &task)).await?;
+        if let Some(built) =
+            built.as_ref().filter(|b| !task.mart.checks.is_empty() && b.rows > known)
+        {
+            report_violations(services, &task, built.rows).await;
+        }
         self.nodes[at].read_output(&services.catalog.view(), self.tenant)?;
         Ok(built.map_or(Outcome::NeedsFull, Outcome::Built))
     }
 }
 
-/// Builds a mart in full for the day of `now`, after its stale upstream marts.
+async fn report_violations(services: &Services, task: &Task, rows: u64) {
+    let (name, checked) = (&task.mart.name, task.mart.checks.join(", "));
+    let message = format!("a check of {checked} failed; violations in gold.{name}: {rows}");
+    let alert = Alert::new(task.tenant, "mart_check_failed", name, message);
+    if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {
+        tracing::warn!(error = %Error::from(e), "an alert could not be raised");
+    }
+}
+
+/// Builds a mart in full for the day of `now`, after its stale upstream marts and before its checks.
 pub async fn build(
+    services: &Services,
+    engine: &QueryEngine,
+    tenant: TenantId,
+    layer: Layer,
+    name: &str,
+    now: i64,
+) -> Result<Built, Error> {
+    let built = Box::pin(build_chain(services, engine, tenant, layer, name, now)).await?;
+    let marts = engine.session(tenant, None)?.marts()?;
+    for (_, check) in marts {
+        if check.layer == layer && check.checks.iter().any(|checked| checked == name) {
+            let checked =
+                Box::pin(build_chain(services, engine, tenant, layer, &check.name, now)).await;
+            checked.map_err(|e| {
+                let message =
+                    format!("{name} was built, but its check {} was not: {e}", check.name);
+                Error::new(e.code, message)
+            })?;
+        }
+    }
+    Ok(built)
+}
+
+async fn build_chain(
     services: &Services,
     engine: &QueryEngine,
     tenant: TenantId,

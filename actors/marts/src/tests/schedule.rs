@@ -31,6 +31,7 @@ fn round(marts: &[(u64, &[usize])]) -> Round {
     let mut round = Round { tenant: TenantId::generate(), snapshot: 1, now: T, nodes: Vec::new() };
     for (at, (seconds, upstream)) in marts.iter().enumerate() {
         let shape = MartShape {
+            same_day: Vec::new(),
             frozen: Vec::new(),
             schema: Arc::new(Schema::empty()),
             reads: vec![(Layer::Silver, "t".to_owned())],

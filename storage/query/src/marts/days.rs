@@ -16,6 +16,8 @@ use super::table_of;
 
 /// The column that has a row's day.
 pub(super) const COLUMN: &str = "as_of_date";
+/// The columns that distinguish the builds of a mart.
+pub(super) const BUILD_COLUMNS: [&str; 3] = [COLUMN, "_built_at", "_snapshot"];
 
 /// Returns the mart behind `MART__days`, and any other name unchanged.
 pub(crate) fn base(layer: Layer, name: &str) -> &str {
@@ -102,9 +104,7 @@ fn equated(condition: &Expr) -> Vec<&str> {
 /// Collects the Gold tables below `plan` whose day is not among the `fixed` columns.
 fn find_unfixed<'a>(plan: &'a LogicalPlan, mut fixed: Vec<&'a str>, found: &mut BTreeSet<String>) {
     match plan {
-        LogicalPlan::TableScan(scan)
-            if !fixed.iter().any(|name| [COLUMN, "_built_at", "_snapshot"].contains(name)) =>
-        {
+        LogicalPlan::TableScan(scan) if !fixed.iter().any(|name| BUILD_COLUMNS.contains(name)) => {
             found.extend(
                 table_of(scan).filter(|(layer, _)| *layer == Layer::Gold).map(|(_, name)| name),
             );

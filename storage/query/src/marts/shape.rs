@@ -24,7 +24,7 @@ use crate::{Planned, QuerySession};
 const MAX_CHAIN: usize = 32;
 /// The approximate size of a cached column or table name.
 const NAME_BYTES: usize = 160;
-const DAY_US: i64 = 86_400 * 1_000_000;
+pub(super) const DAY_US: i64 = 86_400 * 1_000_000;
 
 /// Shapes by tenant and a digest of the mart and the pinned packs.
 pub(crate) type Shapes = Cache<(TenantId, u64), Arc<MartShape>>;
@@ -40,6 +40,8 @@ pub struct MartShape {
     pub lent: Vec<String>,
     /// The Gold tables among them that only SQL statements change.
     pub frozen: Vec<String>,
+    /// The marts with `days: all` among them of which it reads only the day of its own build.
+    pub same_day: Vec<String>,
     /// Likely mistakes in its query.
     pub notices: Vec<String>,
     /// Whether its rows depend on the metrics or rates of other packs.
@@ -100,7 +102,16 @@ impl Scope {
     async fn plan_shape(&self, mart: &Mart) -> Result<MartShape, Error> {
         let session = self.session()?;
         let planned = session.plan(&mart.sql).await?;
-        let reads = session.tables_of(&planned)?;
+        let mut reads = Vec::new();
+        for (layer, name) in session.tables_of(&planned)? {
+            if self
+                .borrowed(layer, days::base(layer, &name))?
+                .is_none_or(|(_, is_pinned)| is_pinned)
+            {
+                reads.push((layer, name));
+            }
+        }
+        let mut same_day = Vec::new();
         let summed = days::summed_over_days(planned.plan());
         let (mut lent, mut notices, mut depth) = (Vec::new(), Vec::new(), 1);
         let (views, mut frozen) = (self.saved_views()?, Vec::new());
@@ -122,7 +133,12 @@ impl Scope {
                 )));
             };
             depth = depth.max(self.shape(&pack, &upstream).await?.depth + 1);
-            if summed.contains(name) && (upstream.days == Days::All || upstream.name != *name) {
+            let is_daily = upstream.is(Layer::Gold, name) && upstream.days == Days::All;
+            if is_daily && Box::pin(session.ignores_days(&planned, &upstream)).await? {
+                same_day.push(name.clone());
+            } else if summed.contains(name)
+                && (upstream.days == Days::All || upstream.name != *name)
+            {
                 notices.push(days::notice(name));
             }
         }
@@ -137,7 +153,7 @@ impl Scope {
             None => session.schema(&planned).await?,
         };
         let uses_definitions = self.overlay.uses_definitions.load(Ordering::Relaxed);
-        Ok(MartShape { schema, reads, lent, frozen, notices, uses_definitions, depth })
+        Ok(MartShape { schema, reads, lent, frozen, same_day, notices, uses_definitions, depth })
     }
 
     /// Returns the rows of a mart that the session does not read from its table.
@@ -147,9 +163,15 @@ impl Scope {
         name: &str,
     ) -> Result<Option<Relation>, Error> {
         let base = days::base(layer, name);
+        let borrowed = self.borrowed(layer, base)?;
+        if let Some(((pack, mart), false)) = &borrowed {
+            let template = Box::new(self.template());
+            return template.empty_mart(pack, mart, name).await.map(Some);
+        }
         let Some((pack, mart)) = self.definition(layer, base)? else { return Ok(None) };
         let own = self.overlay.pack.as_ref().filter(|own| own.pack.name() != pack.pack.name());
         let own = own.and_then(|own| Some((own, own.mart(layer, base)?)));
+        let own = own.or(borrowed.as_ref().map(|((pack, mart), _)| (pack, mart)));
         if let Some((own, superseded)) = own.filter(|(_, superseded)| superseded.sql != mart.sql) {
             self.note_definitions();
             return self.computed(own, superseded, name).await.map(Some);
@@ -160,7 +182,12 @@ impl Scope {
             MartRows::Stored if is_redefined => {
                 return self.computed(&pack, &mart, base).await.map(Some);
             }
-            MartRows::Stored if is_built => return Ok(None),
+            MartRows::Stored if is_built => {
+                return match self.reads_same_day(&mart, name).await? {
+                    true => Ok(Box::pin(self.stored_day(name)).await?),
+                    false => Ok(None),
+                };
+            }
             MartRows::Stored if !self.overlay.is_in_mart() => {
                 let why = self.why_unbuilt(&pack, &mart).await?;
                 return Err(invalid(format!("mart {layer}.{base} has never been built: {why}")));
@@ -170,13 +197,22 @@ impl Scope {
             }
             _ => {}
         }
-        let mut fields = gold_columns();
+        self.empty_mart(&pack, &mart, name).await.map(Some)
+    }
+
+    async fn empty_mart(
+        &self,
+        pack: &Arc<LoadedPack>,
+        mart: &Mart,
+        name: &str,
+    ) -> Result<Relation, Error> {
+        let (layer, mut fields) = (mart.layer, gold_columns());
         if layer == Layer::Gold {
             fields.push(Field::new(days::COLUMN, DataType::Date32, true));
         }
-        let shape = self.shape(&pack, &mart).await?;
+        let shape = self.shape(pack, mart).await?;
         fields.extend(shape.schema.fields().iter().map(|field| field.as_ref().clone()));
-        Ok(Some(Relation::empty(layer, name, query_schema(&Schema::new(fields)))))
+        Ok(Relation::empty(layer, name, query_schema(&Schema::new(fields))))
     }
 
     async fn computed(
@@ -188,14 +224,18 @@ impl Scope {
         if mart.name != name || mart.clustering.is_some() {
             return Err(invalid(format!("{}.{name} depends on earlier builds, so it cannot be computed from other rows than those stored", mart.layer)));
         }
-        let key = format!("{} {}.{name}", pack.pack.hash(), mart.layer);
+        let is_one_day = self.overlay.known_at.is_none() || self.reads_same_day(mart, name).await?;
+        let key = format!("{} {}.{name} {is_one_day}", pack.pack.hash(), mart.layer);
         let spool = Arc::clone(self.overlay.spools.lock().entry(key).or_default());
         if let Some(relation) = spool.planned() {
             return Ok(relation);
         }
         let session = self.enter(pack, mart)?.session()?;
         let planned = self.with_build_columns(mart.layer, &session.plan(&mart.sql).await?)?;
-        let planned = crate::known_at::with_earlier_days(self, mart, planned).await?;
+        let planned = match is_one_day {
+            true => planned,
+            false => crate::known_at::with_earlier_days(self, mart, planned).await?,
+        };
         let relation = Relation::spooled(session, planned, Arc::clone(&spool)).await?;
         spool.share(&relation);
         Ok(relation)
