@@ -1,8 +1,8 @@
 """A failure appears on Home once, is retried from there, and then disappears."""
 
 import json
-import os
 
+from console_review import review
 from console_site import Site, Visit, axe
 from lake import INGEST_PACK, wait_until
 from partner import Standin
@@ -39,12 +39,7 @@ def test_a_denied_source_is_one_problem_until_a_retry_succeeds(site: Site, visit
         expect(problems).to_have_count(1)
         expect(problems).to_contain_text("not authorized")
         assert not axe(page)
-        for theme, width in ("light", 1280), ("dark", 390):
-            page.emulate_media(color_scheme=theme)
-            page.set_viewport_size({"width": width, "height": 800})
-            assert page.evaluate("document.documentElement.scrollWidth") <= width
-            if folder := os.environ.get("CONSOLE_SCREENSHOTS"):
-                page.screenshot(path=f"{folder}/failure-{theme}.png")
+        review(page, "failure")
 
         source.control("POST", "faults", {"seed": 1, "rules": []})
         page.get_by_role("button", name="Retry").click()
