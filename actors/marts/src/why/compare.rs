@@ -89,7 +89,8 @@ impl Side {
     }
 }
 
-/// Returns the `limit` largest changes of a term, in key order. Only the cause `time` is set.
+/// Returns the `limit` largest changes of a term, in key order. Only causes outside the data are
+/// set.
 pub(super) async fn compare(
     period: &Period,
     subject: &Subject<'_>,
@@ -102,11 +103,22 @@ pub(super) async fn compare(
     let mut part = PartChange { expression: term.expression(), additive, ..PartChange::default() };
     let mut totals = [BigDecimal::zero(), BigDecimal::zero()];
     let mut largest = BTreeMap::new();
+    let is_by_key = matches!(subject.base, Base::Silver) && !matches!(term.unit, Unit::Value(_));
+    let moves = subject.moves.get(&subject.model.table).filter(|_| is_by_key);
+    // A moved row contributes the same at both instants, unless a join or the date changed it.
+    let mut of_moved = BigDecimal::zero();
     loop {
         let line = before.line().into_iter().chain(after.line()).min().map(str::to_owned);
         let Some(line) = line else { break };
-        let (old, new) = (before.take(&line, term).await?, after.take(&line, term).await?);
+        let (mut old, mut new) = (before.take(&line, term).await?, after.take(&line, term).await?);
         totals = [sum(&totals[0], &old.or_zero()), sum(&totals[1], &new.or_zero())];
+        let [has_left, has_arrived] = moves.map(|m| m.at(&text::tuple(&line))).unwrap_or_default();
+        if has_left {
+            of_moved -= std::mem::take(&mut old).or_zero();
+        }
+        if has_arrived {
+            of_moved += std::mem::take(&mut new).or_zero();
+        }
         let amount = new.minus(&old);
         if amount.is_zero() && (additive || old.number == new.number) {
             continue;
@@ -119,6 +131,10 @@ pub(super) async fn compare(
         }
     }
     drop((before, after));
+    if !of_moved.is_zero() {
+        part.remaining += 1;
+        part.remainder = sum(&part.remainder, &of_moved);
+    }
     let mut totals = totals.map(|total| Some(total.to_plain_string()));
     if !additive {
         for (total, session) in totals.iter_mut().zip([&period.before, &period.after]) {
@@ -139,17 +155,20 @@ async fn lines(
     changed: BTreeMap<String, (Value, Value)>,
 ) -> Result<Vec<Line>, Error> {
     // A Silver row needs no third evaluation, because all of its changes are recorded.
-    let mut aged = match changed.is_empty() || matches!(subject.base, Base::Silver) {
-        true => None,
-        false => Some(Side::open(&period.aged, subject, term).await?),
-    };
+    let mut trials = Vec::new();
+    if !changed.is_empty() && !matches!(subject.base, Base::Silver) {
+        for (cause, session) in &period.trials {
+            trials.push((*cause, Side::open(session, subject, term).await?));
+        }
+    }
     let mut lines = Vec::new();
     for (line, (old, new)) in changed {
         let mut cause = Cause::Unknown;
-        if let Some(aged) = &mut aged {
-            let aged = aged.take(&line, term).await?;
-            if aged.or_zero() == new.or_zero() && aged.number != old.number {
-                cause = Cause::Time;
+        for (tried, side) in &mut trials {
+            let value = side.take(&line, term).await?;
+            if value.or_zero() == new.or_zero() && value.number != old.number {
+                cause = *tried;
+                break;
             }
         }
         lines.push(Line {

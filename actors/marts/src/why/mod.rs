@@ -4,6 +4,7 @@
 //! row at both instants, and [`trace`] follows the largest differences to their source [`records`].
 
 mod compare;
+mod moves;
 mod plans;
 mod records;
 mod subject;
@@ -20,6 +21,7 @@ use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::QuerySession;
 pub(crate) use plans::Plans;
 use subject::Subject;
+use terms::Term;
 pub use text::difference;
 
 /// Why a row's contribution changed.
@@ -29,6 +31,8 @@ pub enum Cause {
     Source,
     /// A record is dated before the first instant, but arrived after it.
     LateRecord,
+    /// A record is dated before the first instant, at which its table was still empty.
+    FirstSync,
     /// The source deleted a record.
     Deletion,
     /// A looked-up or joined row changed.
@@ -37,20 +41,28 @@ pub enum Cause {
     Rebuild,
     /// The change would have happened without new data for the row.
     Time,
+    /// An exchange rate was added or corrected.
+    Rates,
     /// The Silver rows that changed cannot be identified.
     Unknown,
 }
 
 impl Cause {
-    const ALL: [Self; 7] = [
+    const ALL: [Self; 9] = [
         Self::Source,
         Self::LateRecord,
         Self::Deletion,
         Self::Lookup,
         Self::Rebuild,
         Self::Time,
+        Self::Rates,
+        Self::FirstSync,
         Self::Unknown,
     ];
+
+    fn is_in_data(self) -> bool {
+        !matches!(self, Self::Time | Self::Rates)
+    }
 
     /// Returns the name shown to users.
     pub fn name(self) -> &'static str {
@@ -61,6 +73,8 @@ impl Cause {
             Self::Lookup => "lookup",
             Self::Rebuild => "rebuild",
             Self::Time => "time",
+            Self::Rates => "exchange rate",
+            Self::FirstSync => "first sync",
             Self::Unknown => "unknown",
         }
     }
@@ -143,8 +157,8 @@ pub struct Period {
     until: i64,
     before: QuerySession,
     pub(crate) after: QuerySession,
-    /// The data of `before` with the clock of `after`.
-    aged: QuerySession,
+    /// The data of `before` with the clock of `after`, and then also with its rates.
+    trials: Vec<(Cause, QuerySession)>,
     changes: QuerySession,
     pub(crate) plans: Plans,
 }
@@ -158,13 +172,17 @@ impl Period {
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
         let aged = session.known_at_with_clock(since, until)?;
+        let mut trials = vec![(Cause::Time, aged.clone())];
+        if session.rates_differ(since, until)? {
+            trials.push((Cause::Rates, aged.with_rates_at(until)?));
+        }
         Ok(Self {
             session: session.clone(),
             since,
             until,
             before,
             after,
-            aged,
+            trials,
             changes: session.changes_between(since, until)?,
             plans: Plans::default(),
         })
@@ -179,25 +197,48 @@ impl Period {
         limit: usize,
     ) -> BoxFuture<'a, Result<Change, Error>> {
         async move {
-            let subject = Subject::new(self, definitions, metric, filters).await?;
+            let subject = Subject::new(self, definitions, metric, None, filters).await?;
             let total = subject.total_sql(&subject.metric.name);
             let before = self.value(&self.before, &total).await?;
             let after = self.value(&self.after, &total).await?;
             let mut parts = Vec::new();
             let terms = terms::terms(&subject.metric.formula);
-            for term in &terms {
-                parts.push(Box::pin(compare::compare(self, &subject, term, limit)).await?);
-            }
-            let lines: Vec<_> = parts.iter_mut().flat_map(|part| &mut part.lines).collect();
-            Box::pin(trace::trace(self, &subject, lines)).await?;
-            for (part, term) in parts.iter_mut().zip(&terms) {
-                Box::pin(compare::drop_bystanders(self, &subject, term, &mut part.lines)).await?;
-                part.lines.sort_by_cached_key(|line| std::cmp::Reverse(line.amount.abs()));
+            let by_model: Vec<&[Term]> = terms.chunk_by(|a, b| a.model() == b.model()).collect();
+            for terms in by_model {
+                let other = match terms[0].model() {
+                    None => None,
+                    model => Some(
+                        Box::pin(Subject::new(self, definitions, metric, model, filters)).await?,
+                    ),
+                };
+                parts.extend(
+                    Box::pin(self.parts(other.as_ref().unwrap_or(&subject), terms, limit)).await?,
+                );
             }
             let metric = format!("{}.{}", subject.model.name, subject.metric.name);
             Ok(Change { metric, before, after, parts })
         }
         .boxed()
+    }
+
+    /// Explains terms of one model.
+    async fn parts(
+        &self,
+        subject: &Subject<'_>,
+        terms: &[Term],
+        limit: usize,
+    ) -> Result<Vec<PartChange>, Error> {
+        let mut parts = Vec::new();
+        for term in terms {
+            parts.push(Box::pin(compare::compare(self, subject, term, limit)).await?);
+        }
+        let lines: Vec<_> = parts.iter_mut().flat_map(|part| &mut part.lines).collect();
+        Box::pin(trace::trace(self, subject, lines)).await?;
+        for (part, term) in parts.iter_mut().zip(terms) {
+            Box::pin(compare::drop_bystanders(self, subject, term, &mut part.lines)).await?;
+            part.lines.sort_by_cached_key(|line| std::cmp::Reverse(line.amount.abs()));
+        }
+        Ok(parts)
     }
 
     /// Returns the first value of a query.

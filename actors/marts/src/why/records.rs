@@ -34,11 +34,26 @@ pub(super) async fn add_changed(
     selected: &Selected,
     lines: &mut [&mut Line],
 ) -> Result<(), Error> {
+    // The records of a first sync are old, but they are not late.
+    let any_row = format!("SELECT 1 FROM silver.{} LIMIT 1", quote::identifier(&selector.table));
+    let is_first = period.value(&period.before, &any_row).await.is_ok_and(|row| row.is_none());
     let mut rows = text::query(&period.changes, &changes_sql(period, subject, selector)?).await?;
-    while let Some(row) = rows.try_next().await? {
+    while let Some(mut row) = rows.try_next().await? {
+        let moved = subject.moves.get(&selector.table).map(|moves| moves.at(&row[..2]));
+        let [has_left, has_arrived] = moved.unwrap_or_default();
+        if has_left {
+            row[3] = None;
+        }
+        if has_arrived {
+            // Another row took the position, so only the end of the old one is a change.
+            row.swap(2, 8);
+            (row[4], row[5]) = (None, Some(Cause::Deletion.name().to_owned()));
+        }
         let cause = Cause::ALL.into_iter().find(|cause| row[5].as_deref() == Some(cause.name()));
+        let cause =
+            cause.map(|c| if is_first && c == Cause::LateRecord { Cause::FirstSync } else { c });
         let cause = if selector.is_joined { Some(Cause::Lookup) } else { cause };
-        let is_read = row[6].as_deref() == Some("true");
+        let is_read = has_left || has_arrived || row[6].as_deref() == Some("true");
         // A mart can read columns through `*`, so any change may matter.
         if !is_read && (selector.is_joined || matches!(subject.base, Base::Silver)) {
             continue;
@@ -47,7 +62,7 @@ pub(super) async fn add_changed(
         let rank = (is_read, !selector.is_joined, version);
         for image in row[3..5].iter().flatten() {
             for line in selected.get(&text::tuple(image)).into_iter().flatten() {
-                if lines[*line].cause != Cause::Time {
+                if lines[*line].cause.is_in_data() {
                     add(lines[*line], Record { cause, rank, ..record(selector, &row) });
                 }
             }
@@ -111,7 +126,7 @@ fn add(line: &mut Line, record: Record) {
 }
 
 /// Returns a query with one row per change: scope, key, address, the selector before and after,
-/// cause, whether a column that the metric reads changed, and catalog version.
+/// cause, whether a column that the metric reads changed, catalog version and the former address.
 fn changes_sql(
     period: &Period,
     subject: &Subject<'_>,
@@ -142,7 +157,8 @@ fn changes_sql(
             max(selector) FILTER (WHERE NOT is_old) AS new_selector,
             max(cause) FILTER (WHERE _change <> 'update_before') AS why,
             min(content) <> max(content) OR max(_change) <> 'update_before' AS is_read,
-            _added_version * 2 + is_current AS place
+            _added_version * 2 + is_current AS place,
+            max(address) FILTER (WHERE is_old) AS old_record
         FROM (
             SELECT _key_scope, _source_key, _added_version, _change, {ADDRESS} AS address,
                 {} AS selector, {} AS content,

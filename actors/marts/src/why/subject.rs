@@ -1,14 +1,16 @@
 //! The metric to explain: how its rows are identified, and the queries that evaluate it.
 
-use std::collections::BTreeSet;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use lakewright_metrics::{Definitions, Formula, Metric, Model, KNOWN_AT};
+use lakewright_metrics::{Definitions, Formula, Metric, Model, Part, KNOWN_AT};
 use lakewright_proto::{quote, Error, ErrorCode, Layer};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::Mart;
 
+use super::moves::{self, Moves};
 use super::terms::{Term, Unit};
 use super::text::{columns_sql, tuple_sql};
 use super::Period;
@@ -27,7 +29,7 @@ pub(super) enum Base {
 
 pub(super) struct Subject<'a> {
     definitions: &'a Definitions,
-    pub(super) model: &'a Model,
+    pub(super) model: Cow<'a, Model>,
     pub(super) metric: &'a Metric,
     /// The user's `WHERE` clause, if any.
     filter: String,
@@ -38,6 +40,8 @@ pub(super) struct Subject<'a> {
     pub(super) schema: SchemaRef,
     /// The Silver tables behind the model's table.
     pub(super) inputs: BTreeSet<String>,
+    /// The moved rows of those that have no key.
+    pub(super) moves: BTreeMap<String, Moves>,
     /// Whether `system` tables other than the rates are behind it.
     pub(super) reads_system: bool,
     /// The columns that identify a row.
@@ -55,10 +59,12 @@ fn words(sql: &str) -> impl Iterator<Item = String> + '_ {
 }
 
 impl<'a> Subject<'a> {
+    /// Describes the rows that a metric reads from its own model, or from `other`.
     pub(super) async fn new(
         period: &Period,
         definitions: &'a Definitions,
         name: &str,
+        other: Option<&str>,
         filters: &[String],
     ) -> Result<Subject<'a>, Error> {
         let (model, metric) = definitions.metric(name)?;
@@ -68,6 +74,9 @@ impl<'a> Subject<'a> {
             let message = "a filter cannot use known_at; use --since and --until";
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
+        let filtered = filter.split('\'').step_by(2).flat_map(words).collect();
+        let model =
+            other.and_then(|name| definitions.model(name)).unwrap_or(model).reading(&filtered);
         let session = &period.after;
         let packs = session.packs()?;
         let session = match packs.iter().find(|p| p.pack.name() == model.origin.pack) {
@@ -93,12 +102,18 @@ impl<'a> Subject<'a> {
             None if inputs.contains(&model.table) => (Base::Silver, silver_key()),
             None => (Base::Other, Vec::new()),
         };
-        let described = model.time.iter().chain(&model.dimensions).cloned().collect();
+        let described = model
+            .time
+            .iter()
+            .chain(&model.dimensions)
+            .filter(|name| model.expression(name).is_none() && !model.is_detail(name))
+            .cloned()
+            .collect();
         let key = [key, model.key.clone(), described].into_iter().find(|key| !key.is_empty());
         let key = key.unwrap_or_default();
         let joined = model.joins.iter().flat_map(|join| &join.on).map(|(_, own)| own);
         let columns = key.iter().chain(joined).cloned().collect();
-        let words = dependencies(model, metric, &filter, &packs);
+        let words = dependencies(&model, metric, &filter, &packs);
         let filter = if filter.is_empty() { filter } else { format!("WHERE {filter}") };
         Ok(Subject {
             definitions,
@@ -108,6 +123,7 @@ impl<'a> Subject<'a> {
             base,
             table_sql: sql,
             schema,
+            moves: Box::pin(moves::find(period, &inputs)).await?,
             inputs,
             reads_system,
             key,
@@ -140,15 +156,16 @@ impl<'a> Subject<'a> {
             _ => columns_sql(&self.line_key(term)),
         };
         let names = ["why_line", "why_row"].map(str::to_owned);
-        let mut model = self.model.clone();
-        model.computed = names.iter().cloned().zip([line, columns_sql(&self.columns)]).collect();
+        let mut model = self.model.clone().into_owned();
+        model.computed.extend(names.iter().cloned().zip([line, columns_sql(&self.columns)]));
         model.dimensions.extend(names.clone());
         let mut metric = self.metric.clone();
         metric.dimensions.extend(names);
         metric.columns.extend(self.columns.iter().cloned());
         let parts = term.parts.iter().enumerate().map(|(i, (_, part))| Metric {
             name: format!("why_{i}"),
-            formula: Formula::Part(part.clone()),
+            formula: Formula::Part(Part { model: None, ..part.clone() }),
+            missing: Formula::Number("0".to_owned()),
             timing: part.timing,
             ..metric.clone()
         });
@@ -182,6 +199,14 @@ fn dependencies(
         if found.contains(column) {
             found.extend(conditions.values().flat_map(|sql| words(sql)));
         }
+    }
+    for (name, sql) in &model.computed {
+        if found.contains(name) {
+            found.extend(words(sql));
+        }
+    }
+    for part in metric.formula.parts().into_iter().filter(|part| part.model.is_some()) {
+        found.extend(part.argument.iter().chain(&part.filter).flat_map(|sql| words(sql)));
     }
     let own = metric.columns.iter().chain(&model.filter).chain([&model.table]);
     found.extend(own.flat_map(|sql| words(sql)));

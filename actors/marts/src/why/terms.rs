@@ -12,7 +12,7 @@ pub(super) enum Unit {
     Balance,
     /// A distinct value of this expression.
     Value(String),
-    /// A row of a minimum, maximum or median, which has no share of the change.
+    /// A row of a minimum, maximum or percentile, which has no share of the change.
     Sample,
 }
 
@@ -26,12 +26,19 @@ pub(super) struct Term {
 impl Term {
     fn of(part: Part) -> Self {
         let unit = match (part.aggregate, &part.argument) {
-            (Aggregate::Min | Aggregate::Max | Aggregate::Median, _) => Unit::Sample,
+            (Aggregate::Min | Aggregate::Max | Aggregate::Median | Aggregate::Percentile(_), _) => {
+                Unit::Sample
+            }
             (_, Some(argument)) if part.distinct => Unit::Value(argument.clone()),
             _ if part.timing.at.is_some() => Unit::Balance,
             _ => Unit::Row,
         };
         Self { unit, parts: vec![(BigDecimal::one(), part)] }
+    }
+
+    /// Returns the model whose rows the term reads, unless that is the metric's own.
+    pub(super) fn model(&self) -> Option<&str> {
+        self.parts.first()?.1.model.as_deref()
     }
 
     fn times(mut self, factor: &BigDecimal) -> Self {
@@ -58,16 +65,19 @@ impl Term {
 pub(super) fn terms(formula: &Formula) -> Vec<Term> {
     match (linear(formula), formula) {
         (Some(term), _) => vec![term],
-        (None, Formula::Number(_)) => Vec::new(),
         (None, Formula::Part(part)) if part.aggregate == Aggregate::Avg => {
             let of = |aggregate| Term::of(Part { aggregate, ..part.clone() });
             vec![of(Aggregate::Sum), of(Aggregate::Count)]
         }
         (None, Formula::Part(part)) => vec![Term::of(part.clone())],
-        (None, Formula::Binary(left, _, right)) => {
-            let (left, mut right) = (terms(left), terms(right));
-            right.retain(|term| !left.contains(term));
-            [left, right].concat()
+        (None, _) => {
+            let mut all = Vec::new();
+            for term in formula.operands().into_iter().flat_map(terms) {
+                if !all.contains(&term) {
+                    all.push(term);
+                }
+            }
+            all
         }
     }
 }
@@ -84,6 +94,7 @@ fn linear(formula: &Formula) -> Option<Term> {
             return Some(Term::of(part.clone()));
         }
         Formula::Binary(left, operator, right) => (left, *operator, right),
+        Formula::Call(_, operands) if formula.is_sum() => return linear(operands.first()?),
         _ => return None,
     };
     let sign = BigDecimal::from(if operator == Operator::Subtract { -1 } else { 1 });
@@ -99,8 +110,9 @@ fn linear(formula: &Formula) -> Option<Term> {
         (.., Some(_)) => linear(left),
         _ => {
             let (mut left, right) = (linear(left)?, linear(right)?.times(&sign));
+            let is_alike = left.unit == right.unit && left.model() == right.model();
             left.parts.extend(right.parts);
-            (left.unit == right.unit).then_some(left)
+            is_alike.then_some(left)
         }
     }
 }

@@ -64,7 +64,7 @@ pub(super) async fn trace<'a>(
         tracer.select_by(&join.table, &join.on, true);
     }
     tracer.flush().await?;
-    for line in tracer.lines.into_iter().filter(|line| line.cause != Cause::Time) {
+    for line in tracer.lines.into_iter().filter(|line| line.cause.is_in_data()) {
         line.cause = match line.records.first().and_then(|record| record.cause) {
             Some(cause) => cause,
             None if matches!(subject.base, Base::Silver) => Cause::Time,
@@ -155,7 +155,7 @@ impl Tracer<'_> {
         let mut open: Vec<usize> = (0..self.lines.len()).collect();
         open.retain(|i| {
             let line = &self.lines[*i];
-            !line.records.iter().any(|record| record.cause.is_some() || line.cause == Cause::Time)
+            !line.records.iter().any(|record| record.cause.is_some() || !line.cause.is_in_data())
         });
         open.sort_by_cached_key(|i| Reverse(self.lines[*i].amount.abs()));
         open.truncate(MAX_FOLLOWED_LINES);

@@ -43,8 +43,35 @@ pub(super) fn pin_pack(
     for spec in tables.iter().filter(|s| s.changes.is_some()) {
         silver.push(ensure_table(tx, tenant, spec, Some(hash))?);
     }
+    keep_replaced_rates(tx, tenant, &pack)?;
     tx.put::<PackPins>(&(tenant, pack.name), &hash.to_owned())?;
     Ok(Reply::Tables(silver))
+}
+
+/// Lets `known_at` read earlier rates, even after their pack version is deleted.
+fn keep_replaced_rates(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Result<(), ApplyError> {
+    let pinned = tx.get::<PackPins>(&(tenant, new.name.clone()))?;
+    let Some(hash) = pinned.filter(|hash| *hash != new.hash) else { return Ok(()) };
+    if !all_support_level(tx, 16)? {
+        return Ok(());
+    }
+    let Some(old) = tx.get::<Packs>(&hash)? else { return Ok(()) };
+    let [old_rates, new_rates] = [&old, new].map(|pack| {
+        let files = pack.files.iter().map(|file| (file.path.clone(), file.content.clone()));
+        lakewright_storage::pack::Pack::rates_in(&files.collect::<Vec<_>>())
+    });
+    let added = new_rates.keys().filter(|key| !old_rates.contains_key(*key));
+    let replaced: Vec<_> = old_rates
+        .keys()
+        .chain(added)
+        .filter(|key| old_rates.get(*key) != new_rates.get(*key))
+        .map(|key| (key.0.clone(), key.1, old_rates.get(key).map(i128::to_string)))
+        .collect();
+    if !replaced.is_empty() {
+        let key = (tenant, old.name, tx.now as u64);
+        tx.put::<PastRates>(&key, &replaced)?;
+    }
+    Ok(())
 }
 
 /// Creates a table or updates it to a newer pack version.

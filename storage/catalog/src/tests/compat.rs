@@ -36,6 +36,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v011", 13),
     ("v012", 14),
     ("v013", 15),
+    ("v014", 16),
 ];
 
 fn dir(version: &str) -> PathBuf {
