@@ -1,6 +1,7 @@
 //! Types that every crate shares: validated ids, layers, source positions and error codes.
 
 pub mod error_code;
+pub mod format;
 pub mod ids;
 pub mod interval;
 pub mod layer;

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use chrono::{DateTime, Utc};
+
 /// The time zone and fiscal year of a tenant's metrics.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Calendar {
@@ -14,6 +16,14 @@ pub struct Calendar {
 impl Default for Calendar {
     fn default() -> Self {
         Self { zone: "UTC".to_owned(), fiscal_year_starts: 1 }
+    }
+}
+
+impl Calendar {
+    /// Returns the local date of an instant, in days since 1970.
+    pub fn day_of(&self, instant: DateTime<Utc>) -> i32 {
+        let local = instant.with_timezone(&self.zone.parse().unwrap_or(chrono_tz::UTC));
+        local.naive_local().and_utc().timestamp().div_euclid(86_400) as i32
     }
 }
 

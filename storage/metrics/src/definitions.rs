@@ -1,5 +1,6 @@
 //! A tenant's models and metrics after merging.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use lakewright_storage::pack::PackFault;
 
 use crate::calendar::{Calendar, Grain};
 use crate::formula::{Formula, Timing};
+use crate::style::{Order, Style};
 
 /// The SQL schema that contains the models.
 pub const SCHEMA: &str = "metrics";
@@ -17,6 +19,8 @@ pub const SCHEMA: &str = "metrics";
 pub const KNOWN_AT: &str = "known_at";
 /// The suffix of the column that counts the rows that a metric omits.
 pub const MISSING: &str = "__missing";
+/// The suffix of the column that has the position of a value in its dimension's `order`.
+pub const ORDER: &str = "__order";
 
 /// The definitions in all of a tenant's packs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -129,18 +133,27 @@ pub struct Model {
     pub key: Vec<String>,
     /// The date or timestamp column from which the grains are derived.
     pub time: Option<String>,
+    /// The SQL that yields the time, unless it is the plain column.
+    pub time_sql: Option<String>,
     /// The interval between values of `time`. It is never a fiscal grain.
     pub step: Option<Grain>,
     /// Whether the table covers every step up to today, including those without rows.
     pub until_today: bool,
     /// The time dimensions: none without `time`, and none that is finer than `step`.
     pub grains: Vec<Grain>,
-    /// The other dimensions: columns of the table, then all joined columns.
+    /// The other dimensions: columns of the table and computed ones, then joined columns, then
+    /// those of `detail`.
     pub dimensions: Vec<String>,
-    /// Dimensions that are computed from a row, as name and SQL. Only `metric why` adds them.
+    /// Dimensions that are computed from a row, as name and SQL.
     pub computed: Vec<(String, String)>,
+    /// The presentation of dimensions and grains, where the definition gives one.
+    pub styles: BTreeMap<String, Style>,
+    /// The descriptions of dimensions and grains.
+    pub descriptions: BTreeMap<String, String>,
     /// The SQL condition for each column and word.
     pub words: BTreeMap<String, BTreeMap<String, String>>,
+    /// The finer table that supplies further dimensions.
+    pub detail: Option<Detail>,
     /// Left joins, in order.
     pub joins: Vec<Join>,
     /// The metrics. One may have the name of a table column, but not of a dimension.
@@ -149,7 +162,62 @@ pub struct Model {
     pub origin: Origin,
 }
 
+/// A table that has the columns of a model's table, and divides its rows by further dimensions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Detail {
+    /// The schema of `table`, if the definition gives one.
+    pub schema: Option<String>,
+    /// The unquoted name of the table.
+    pub table: String,
+    /// The dimensions that only this table has.
+    pub dimensions: Vec<String>,
+}
+
 impl Model {
+    /// Iterates over the schema and name of each table that the model can read.
+    pub fn tables(&self) -> impl Iterator<Item = (&Option<String>, &String)> {
+        let joined = self.joins.iter().map(|join| (&join.schema, &join.table));
+        let detail = self.detail.iter().map(|detail| (&detail.schema, &detail.table));
+        joined.chain(detail).chain([(&self.schema, &self.table)])
+    }
+
+    /// Returns the SQL of a computed dimension.
+    pub fn expression(&self, dimension: &str) -> Option<&String> {
+        self.computed.iter().find(|(name, _)| name == dimension).map(|(_, sql)| sql)
+    }
+
+    /// Returns whether only the detail table has a dimension.
+    pub fn is_detail(&self, dimension: &str) -> bool {
+        self.detail
+            .iter()
+            .flat_map(|detail| &detail.dimensions)
+            .any(|name| name == dimension.trim_end_matches(ORDER))
+    }
+
+    /// Returns the model over the table that a query of these columns reads.
+    pub fn reading(&self, columns: &BTreeSet<String>) -> Cow<'_, Self> {
+        let detail = self.detail.as_ref().filter(|_| columns.iter().any(|c| self.is_detail(c)));
+        let Some(Detail { schema, table, dimensions }) = detail.cloned() else {
+            return Cow::Borrowed(self);
+        };
+        let key = [self.key.clone(), dimensions].concat();
+        Cow::Owned(Self { schema, table, key, detail: None, ..self.clone() })
+    }
+
+    /// Iterates over the names of the dimensions and the grains.
+    pub fn all_dimensions(&self) -> impl Iterator<Item = &str> {
+        let grains = self.grains.iter().map(|grain| -> &str { grain.name() });
+        self.dimensions.iter().map(String::as_str).chain(grains)
+    }
+
+    /// Iterates over the dimensions that have an [`ORDER`] column, with their listed values.
+    pub fn ordered(&self) -> impl Iterator<Item = (&String, &Vec<String>)> {
+        self.styles.iter().filter_map(|(name, style)| match &style.order {
+            Some(Order::Listed(values)) => Some((name, values)),
+            _ => None,
+        })
+    }
+
     /// Returns a metric by name.
     pub fn metric(&self, name: &str) -> Option<&Metric> {
         self.metrics.iter().find(|metric| metric.name == name)
@@ -176,6 +244,8 @@ pub struct Metric {
     pub name: String,
     /// The description shown to users.
     pub description: String,
+    /// The label, format and sort order.
+    pub style: Style,
     /// The expression as written.
     pub expression: String,
     /// The metric's own `at`, `window` or `ago`. It has already been applied to each part.
@@ -186,7 +256,7 @@ pub struct Metric {
     pub missing: Formula,
     /// The dimensions and grains by which the metric may be grouped and filtered.
     pub dimensions: Vec<String>,
-    /// The table columns and joined columns that `formula` and `missing` read.
+    /// The table columns and joined columns of its own model that `formula` and `missing` read.
     pub columns: BTreeSet<String>,
     /// The location of the expression.
     pub origin: Origin,
@@ -195,6 +265,8 @@ pub struct Metric {
 impl Metric {
     /// Returns whether the metric may be grouped and filtered by a column of its model.
     pub fn allows(&self, dimension: &str) -> bool {
-        dimension == KNOWN_AT || self.dimensions.iter().any(|name| name == dimension)
+        let names = [Some(dimension), dimension.strip_suffix(ORDER)];
+        dimension == KNOWN_AT
+            || self.dimensions.iter().any(|name| names.contains(&Some(name.as_str())))
     }
 }

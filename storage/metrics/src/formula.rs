@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::calendar::Span;
+use crate::calendar::{Grain, Span};
 
 /// An expression in which references to other metrics have been expanded.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -13,23 +13,112 @@ pub enum Formula {
     Part(Part),
     /// An arithmetic operation.
     Binary(Box<Formula>, Operator, Box<Formula>),
+    /// A scalar function of its operands.
+    Call(Function, Vec<Formula>),
 }
 
 impl Formula {
     /// Returns the distinct aggregates, from left to right.
     pub fn parts(&self) -> Vec<&Part> {
-        match self {
-            Self::Number(_) => Vec::new(),
-            Self::Part(part) => vec![part],
-            Self::Binary(left, _, right) => {
-                let mut parts = left.parts();
-                for part in right.parts() {
-                    if !parts.contains(&part) {
-                        parts.push(part);
-                    }
-                }
-                parts
+        if let Self::Part(part) = self {
+            return vec![part];
+        }
+        let mut parts = Vec::new();
+        for part in self.operands().into_iter().flat_map(Self::parts) {
+            if !parts.contains(&part) {
+                parts.push(part);
             }
+        }
+        parts
+    }
+
+    /// Returns the operands of the outermost operator or function.
+    pub fn operands(&self) -> Vec<&Self> {
+        match self {
+            Self::Number(_) | Self::Part(_) => Vec::new(),
+            Self::Binary(left, _, right) => vec![left.as_ref(), right.as_ref()],
+            Self::Call(_, operands) => operands.iter().collect(),
+        }
+    }
+
+    /// Returns whether this is the number 0.
+    pub fn is_zero(&self) -> bool {
+        matches!(self, Self::Number(text) if text.parse() == Ok(0.0))
+    }
+
+    /// Returns whether the values of the groups within one period add up to its total.
+    pub fn is_sum(&self) -> bool {
+        match self {
+            Self::Number(_) => self.is_zero(),
+            Self::Part(part) => {
+                matches!(part.aggregate, Aggregate::Sum | Aggregate::Count) && !part.distinct
+            }
+            Self::Binary(left, Operator::Add | Operator::Subtract, right) => {
+                left.is_sum() && right.is_sum()
+            }
+            Self::Binary(left, Operator::Multiply, right) if left.parts().is_empty() => {
+                right.is_sum()
+            }
+            Self::Binary(left, _, right) => right.parts().is_empty() && left.is_sum(),
+            Self::Call(function, operands) => {
+                *function == Function::Coalesce
+                    && matches!(&operands[..], [value, other] if value.is_sum() && other.is_zero())
+            }
+        }
+    }
+
+    /// Returns whether the formula divides by an aggregate.
+    pub fn is_quotient(&self) -> bool {
+        match self {
+            Self::Part(part) => part.aggregate == Aggregate::Avg,
+            Self::Binary(_, Operator::Divide, right) if !right.parts().is_empty() => true,
+            _ => self.operands().into_iter().any(Self::is_quotient),
+        }
+    }
+
+    /// Returns the SQL aggregate that a query builder can write in place of `MEASURE`.
+    pub fn builder_aggregate(&self) -> &'static str {
+        match self {
+            _ if self.is_quotient() => "avg",
+            Self::Part(part) if matches!(part.aggregate, Aggregate::Min | Aggregate::Max) => {
+                part.aggregate.name()
+            }
+            Self::Part(Part {
+                aggregate: Aggregate::Median | Aggregate::Percentile(_), ..
+            }) => "avg",
+            Self::Call(_, operands) => operands.first().map_or("sum", Self::builder_aggregate),
+            _ => "sum",
+        }
+    }
+}
+
+/// A scalar function that can be applied to aggregates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Function {
+    /// `COALESCE`.
+    Coalesce,
+    /// `NULLIF`.
+    NullIf,
+    /// `ROUND`. Its second operand, if any, is a whole number, which may be signed.
+    Round,
+    /// `ABS`.
+    Abs,
+    /// `LEAST`.
+    Least,
+    /// `GREATEST`.
+    Greatest,
+}
+
+impl Function {
+    /// Returns the SQL function name, in lower case.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Coalesce => "coalesce",
+            Self::NullIf => "nullif",
+            Self::Round => "round",
+            Self::Abs => "abs",
+            Self::Least => "least",
+            Self::Greatest => "greatest",
         }
     }
 }
@@ -74,6 +163,8 @@ pub enum Aggregate {
     Max,
     /// `MEDIAN`.
     Median,
+    /// `PERCENTILE`, with its fraction in millionths.
+    Percentile(u32),
 }
 
 impl Aggregate {
@@ -86,7 +177,14 @@ impl Aggregate {
             Self::Min => "min",
             Self::Max => "max",
             Self::Median => "median",
+            Self::Percentile(_) => "percentile",
         }
+    }
+
+    /// Returns the fraction of a percentile.
+    pub fn fraction(self) -> Option<f64> {
+        let Self::Percentile(millionths) = self else { return None };
+        Some(f64::from(millionths) / 1e6)
     }
 }
 
@@ -105,13 +203,30 @@ pub struct Part {
     pub filter: Option<String>,
     /// The rows that belong to a period.
     pub timing: Timing,
+    /// The model whose rows it reads, unless that is the metric's own.
+    pub model: Option<String>,
+    /// Set if the argument is a value of a joined row, which must count only once.
+    pub joined: Option<Box<Joined>>,
+}
+
+/// The joined row that an argument comes from.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Joined {
+    /// The joined table.
+    pub table: String,
+    /// The model's columns that identify the row.
+    pub key: Vec<String>,
 }
 
 impl fmt::Display for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let distinct = if self.distinct { "DISTINCT " } else { "" };
         let argument = self.argument.as_deref().unwrap_or("*");
-        write!(f, "{}({distinct}{argument})", self.aggregate.name().to_uppercase())?;
+        let fraction = self.aggregate.fraction().map(|of| format!(", {of}")).unwrap_or_default();
+        write!(f, "{}({distinct}{argument}{fraction})", self.aggregate.name().to_uppercase())?;
+        if let Some(model) = &self.model {
+            write!(f, " FROM {model}")?;
+        }
         if let Some(filter) = &self.filter {
             write!(f, " WHERE {filter}")?;
         }
@@ -148,7 +263,9 @@ impl fmt::Display for Timing {
         });
         let window = self.window.map(|window| match window {
             Window::Rolling(span) => format!("window: {span}"),
-            Window::YearToDate => "window: year_to_date".to_owned(),
+            Window::ToDate(grain) => {
+                format!("window: {}_to_date", grain.name().trim_start_matches("fiscal_"))
+            }
             Window::All => "window: all".to_owned(),
         });
         let ago = self.ago.map(|span| format!("ago: {span}"));
@@ -170,8 +287,8 @@ pub enum At {
 pub enum Window {
     /// A fixed length.
     Rolling(Span),
-    /// From the start of the year.
-    YearToDate,
+    /// From the start of the week, month, fiscal quarter or fiscal year.
+    ToDate(Grain),
     /// From the first row.
     All,
 }

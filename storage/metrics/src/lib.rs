@@ -8,12 +8,16 @@ mod formula;
 mod load;
 mod merge;
 mod parse;
+mod style;
 
 pub use calendar::{Calendar, Grain, Span};
-pub use definitions::{Definitions, Fault, Join, Metric, Model, Origin, KNOWN_AT, MISSING, SCHEMA};
-pub use formula::{Aggregate, At, Formula, Operator, Part, Timing, Window};
+pub use definitions::{
+    Definitions, Detail, Fault, Join, Metric, Model, Origin, KNOWN_AT, MISSING, ORDER, SCHEMA,
+};
+pub use formula::{Aggregate, At, Formula, Function, Joined, Operator, Part, Timing, Window};
 pub use load::{check, for_tenant, with_pack};
 pub use parse::is_metrics_file;
+pub use style::{Format, Order, Style};
 
 #[cfg(test)]
 mod tests;

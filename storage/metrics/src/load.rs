@@ -6,6 +6,7 @@
 use std::sync::{Arc, LazyLock};
 
 use lakewright_catalog::keyspace::{PackPins, Packs};
+use lakewright_catalog::levels::check_command;
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::cache::Cache;
@@ -54,7 +55,13 @@ pub fn with_pack(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Ar
 /// Returns the errors in a pack's definitions or, if there are none, the errors that pinning it
 /// would cause in the tenant's other packs. Types and functions are checked by the planner.
 pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<PackFault>> {
-    let Some((name, merged)) = propose(view, tenant, files)? else { return Ok(Vec::new()) };
+    let Some((source, merged)) = propose(view, tenant, files)? else { return Ok(Vec::new()) };
+    let name = source.name.as_str();
+    let spans_models =
+        merged.metrics().any(|(_, m)| m.formula.parts().iter().any(|part| part.model.is_some()));
+    if source.parsed.needs_level_16() || spans_models {
+        check_command(16, &view.members()?)?;
+    }
     let (own, others): (Vec<Fault>, Vec<Fault>) =
         merged.faults.into_iter().partition(|fault| fault.origin.pack == name);
     if !own.is_empty() || others.is_empty() {
@@ -70,12 +77,12 @@ pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<Pa
     Ok(others.iter().filter(is_new).map(describe).collect())
 }
 
-/// Returns the pack's name and the merged definitions, unless no pack has any.
+/// Returns the parsed pack and the merged definitions, unless no pack has any.
 fn propose(
     view: &View<'_>,
     tenant: TenantId,
     files: &[File],
-) -> Result<Option<(String, Definitions)>> {
+) -> Result<Option<(Arc<Source>, Definitions)>> {
     if !has_metrics(files) && *for_tenant(view, tenant)? == Definitions::default() {
         return Ok(None);
     }
@@ -85,8 +92,9 @@ fn propose(
     let others: Vec<String> =
         pins.filter(|((_, name), _)| name != pack.name()).map(|(_, h)| h).collect();
     let mut sources = sources(view, &others)?;
-    sources.push(SOURCES.get(&pack.hash().to_owned()).unwrap_or_else(|| parse(&pack, files)));
-    Ok(Some((pack.name().to_owned(), merge(&sources))))
+    let source = SOURCES.get(&pack.hash().to_owned()).unwrap_or_else(|| parse(&pack, files));
+    sources.push(Arc::clone(&source));
+    Ok(Some((source, merge(&sources))))
 }
 
 fn has_metrics(files: &[File]) -> bool {

@@ -6,6 +6,7 @@ use arrow::util::display::{ArrayFormatter, FormatOptions};
 use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;
 use lakewright_console::to_csv;
+use lakewright_metrics::Style;
 use lakewright_proto::{Error, ErrorCode};
 
 use super::sql_table::Rows;
@@ -19,11 +20,25 @@ pub(crate) struct Printer {
     rows: usize,
     table: Option<Rows>,
     started: bool,
+    /// The label and format of each column of table output.
+    styles: Vec<Style>,
 }
 
 impl Printer {
     pub(crate) fn new(out: Output, max_rows: usize) -> Self {
-        Self { out, left: max_rows, truncated: false, rows: 0, table: None, started: false }
+        Self {
+            out,
+            left: max_rows,
+            truncated: false,
+            rows: 0,
+            table: None,
+            started: false,
+            styles: Vec::new(),
+        }
+    }
+
+    pub(crate) fn with_styles(self, styles: Vec<Style>) -> Self {
+        Self { styles, ..self }
     }
 
     /// Writes a batch. Returns false once the row limit is exceeded.
@@ -50,7 +65,13 @@ impl Printer {
         match self.out.format() {
             Format::Table if self.table.is_none() => {
                 let schema = batch.schema();
-                let heads = schema.fields().iter().map(|f| f.name().clone()).collect();
+                let label = |at: usize| self.styles.get(at).and_then(|style| style.label.as_ref());
+                let heads = schema
+                    .fields()
+                    .iter()
+                    .enumerate()
+                    .map(|(at, f)| label(at).unwrap_or(f.name()).clone())
+                    .collect();
                 let is_number =
                     schema.fields().iter().map(|f| f.data_type().is_numeric()).collect();
                 self.table = Some(Rows { heads, is_number, rows: Vec::new() });
@@ -97,11 +118,16 @@ impl Printer {
             .map_err(format_error)?;
         let Some(table) = &mut self.table else { return Ok(()) };
         for row in 0..batch.num_rows() {
-            let cells: Vec<String> = columns
+            let mut cells: Vec<String> = columns
                 .iter()
                 .map(|c| c.value(row).try_to_string())
                 .collect::<Result<_, _>>()
                 .map_err(format_error)?;
+            for (cell, style) in cells.iter_mut().zip(&self.styles) {
+                if let Some(format) = &style.format {
+                    *cell = format.apply(cell);
+                }
+            }
             table.rows.push(cells);
         }
         Ok(())

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_storage::nearest::suggestion;
+use lakewright_storage::paths::is_identifier;
 
-use super::missing::{self, Gap};
+use super::missing::{self, Gap, Rows};
 use super::model::Draft;
-use super::place::{cycle_message, unknown_metric, MAX_DEPTH};
-use crate::calendar::Span;
-use crate::definitions::{Metric, KNOWN_AT};
-use crate::formula::{Formula, Part, Timing, Window};
+use super::place::{cycle_message, find, MAX_DEPTH};
+use super::source::is_builtin;
+use crate::calendar::{Grain, Span};
+use crate::definitions::{Metric, Model, KNOWN_AT};
+use crate::formula::{Aggregate, Formula, Part, Timing, Window};
 use crate::parse::expression::{Term, MAX_OPERANDS};
 use crate::parse::sql::Sql;
 use crate::parse::yaml::LineError;
@@ -18,12 +19,18 @@ use crate::parse::RawMetric;
 /// The maximum size of a metric's SQL, including that of the metrics that it uses.
 const MAX_METRIC_BYTES: usize = 32 << 10;
 
-pub(super) fn resolve(draft: &Draft<'_>, raw: &RawMetric) -> Result<Metric, LineError> {
+pub(super) fn resolve(
+    drafts: &[Draft<'_>],
+    draft: &Draft<'_>,
+    raw: &RawMetric,
+) -> Result<Metric, LineError> {
     if draft.model.dimensions.contains(&raw.name) {
         let message = format!("model {} has a dimension with the same name", draft.model.name);
         return Err(raw.origin.error(message));
     }
     let mut expansion = Expansion {
+        drafts,
+        home: &draft.model.name,
         draft,
         path: Vec::new(),
         operands: 0,
@@ -40,10 +47,18 @@ pub(super) fn resolve(draft: &Draft<'_>, raw: &RawMetric) -> Result<Metric, Line
             name.value
         )));
     }
+    let mut style = raw.style.clone();
+    for extension in draft.extensions.iter().filter(|extension| extension.metric == raw.name) {
+        let added = extension.style.clone();
+        style.label = added.label.or(style.label);
+        style.format = added.format.or(style.format);
+        style.order = added.order.or(style.order);
+    }
     Ok(Metric {
         name: raw.name.clone(),
         description: raw.description.clone(),
         expression: raw.expression.value.text.clone(),
+        style,
         timing: raw.timing.value,
         missing: missing::formula(&expansion.gaps, &formula),
         formula,
@@ -55,22 +70,27 @@ pub(super) fn resolve(draft: &Draft<'_>, raw: &RawMetric) -> Result<Metric, Line
 
 /// The state of a walk over a metric and the metrics that it uses.
 struct Expansion<'a> {
+    drafts: &'a [Draft<'a>],
+    /// The model of the outermost metric.
+    home: &'a str,
+    /// The model of the metric that is being visited.
     draft: &'a Draft<'a>,
-    path: Vec<&'a str>,
+    path: Vec<&'a RawMetric>,
     operands: usize,
     bytes: usize,
     columns: BTreeSet<String>,
     /// The dimensions that all visited metrics allow.
     dimensions: Vec<String>,
-    gaps: Vec<(Timing, Gap)>,
+    gaps: Vec<(Rows, Gap)>,
 }
 
 impl<'a> Expansion<'a> {
     fn metric(&mut self, raw: &'a RawMetric, outer: Timing) -> Result<Formula, LineError> {
-        let is_cycle = self.path.contains(&raw.name.as_str());
-        self.path.push(&raw.name);
+        let is_cycle = self.path.iter().any(|visited| std::ptr::eq(*visited, raw));
+        self.path.push(raw);
         if is_cycle {
-            return Err(raw.expression.error(cycle_message(&self.path)));
+            let names: Vec<&str> = self.path.iter().map(|metric| metric.name.as_str()).collect();
+            return Err(raw.expression.error(cycle_message(&names)));
         }
         if self.path.len() > MAX_DEPTH {
             let message = format!("metrics are nested more than {MAX_DEPTH} levels deep");
@@ -84,8 +104,9 @@ impl<'a> Expansion<'a> {
         if let Some(count) = &raw.missing {
             let count = self.sql(&count.value).map_err(|why| count.error(why))?;
             self.gaps.truncate(first_gap);
-            self.gaps
-                .extend(formula.parts().iter().map(|p| (p.timing, Gap::Count(count.text.clone()))));
+            for part in formula.parts() {
+                self.gaps.push(((self.other_model(), part.timing), Gap::Count(count.text.clone())));
+            }
         }
         self.restrict_dimensions(raw)?;
         self.path.pop();
@@ -103,14 +124,11 @@ impl<'a> Expansion<'a> {
                 let left = Box::new(self.term(left, timing)?);
                 Formula::Binary(left, *op, Box::new(self.term(right, timing)?))
             }
-            Term::Reference(name) => {
-                let draft = self.draft;
-                let used = draft.metrics.iter().find(|metric| metric.name == *name);
-                let used = used.ok_or_else(|| unknown_metric(name, &[draft]))?;
-                let context =
-                    if self.path.len() == 1 { format!("in {name}: ") } else { String::new() };
-                self.metric(used, timing).map_err(|e| context + &e.message)?
+            Term::Call(function, operands) => {
+                let operands = operands.iter().map(|operand| self.term(operand, timing));
+                Formula::Call(*function, operands.collect::<Result<_, _>>()?)
             }
+            Term::Reference(model, name) => self.reference(model.as_deref(), name, timing)?,
             Term::Part { aggregate, distinct, argument, filter } => {
                 let argument = argument.as_ref().map(|sql| self.sql(sql)).transpose()?;
                 let filter = filter.as_ref().map(|sql| self.sql(sql)).transpose()?.map(|s| s.text);
@@ -118,10 +136,60 @@ impl<'a> Expansion<'a> {
                     self.add_gaps(argument, filter.as_deref(), timing);
                 }
                 let (aggregate, distinct) = (*aggregate, *distinct);
-                let argument = argument.map(|sql| sql.text);
-                Formula::Part(Part { aggregate, distinct, argument, filter, timing })
+                // Repeated values do not affect these, and a count is one of the model's rows.
+                let is_safe = distinct
+                    || matches!(aggregate, Aggregate::Min | Aggregate::Max | Aggregate::Count);
+                let joined = match &argument {
+                    Some(argument) if !is_safe => self.draft.joined(argument)?,
+                    _ => None,
+                };
+                let (argument, model) = (argument.map(|sql| sql.text), self.other_model());
+                let part = Part { aggregate, distinct, argument, filter, timing, model, joined };
+                if !survives_division(&part)
+                    && self.path.last().is_some_and(|m| m.dimensions.is_none())
+                {
+                    self.dimensions.retain(|name| !self.draft.model.is_detail(name));
+                }
+                Formula::Part(part)
             }
         })
+    }
+
+    /// Expands another metric. A name without a model is first looked up in the current one.
+    fn reference(
+        &mut self,
+        model: Option<&str>,
+        name: &str,
+        timing: Timing,
+    ) -> Result<Formula, String> {
+        let (drafts, own) = (self.drafts, self.draft);
+        let is_local = own.has_metric(name)
+            || own.shape.columns.contains(name)
+            || self.path.last().is_some_and(|user| is_builtin(&user.origin.pack));
+        let (at, used) = find(drafts, model.or(is_local.then_some(own.model.name.as_str())), name)?;
+        let other = &drafts[at];
+        check_timing(timing, &other.model)?;
+        let shared = other.dimensions();
+        let is_time = |of: &Draft<'_>, name: &String| of.model.time.as_ref() == Some(name);
+        self.dimensions.retain(|name| {
+            shared.contains(name)
+                && (Grain::by_name(name).is_some() || is_time(own, name) == is_time(other, name))
+        });
+        let context = if self.path.len() == 1 { format!("in {name}: ") } else { String::new() };
+        self.draft = other;
+        let formula = self.metric(used, timing).map_err(|e| context + &e.message);
+        self.draft = own;
+        formula
+    }
+
+    fn other_model(&self) -> Option<String> {
+        (self.draft.model.name != self.home).then(|| self.draft.model.name.clone())
+    }
+
+    fn add_columns(&mut self, sql: &Sql) {
+        if self.draft.model.name == self.home {
+            self.columns.extend(sql.columns.iter().cloned());
+        }
     }
 
     fn sql(&mut self, sql: &Sql) -> Result<Sql, String> {
@@ -130,42 +198,34 @@ impl<'a> Expansion<'a> {
         if self.bytes > MAX_METRIC_BYTES {
             return Err(format!("it expands to more than {MAX_METRIC_BYTES} bytes of SQL"));
         }
-        self.columns.extend(sql.columns.iter().cloned());
+        self.add_columns(&sql);
         Ok(sql)
     }
 
     fn add_gaps(&mut self, argument: &Sql, filter: Option<&str>, timing: Timing) {
-        let counts: Vec<_> =
-            argument.columns.iter().filter_map(|c| self.draft.missing.get(c)).collect();
+        let (draft, rows) = (self.draft, (self.other_model(), timing));
+        let counts: Vec<_> = argument.columns.iter().filter_map(|c| draft.missing.get(c)).collect();
         if counts.is_empty() {
             let selected = filter.map(|filter| format!("({filter}) AND ")).unwrap_or_default();
-            self.gaps
-                .push((timing, Gap::Condition(format!("{selected}({}) IS NULL", argument.text))));
+            self.gaps.push((
+                rows.clone(),
+                Gap::Condition(format!("{selected}({}) IS NULL", argument.text)),
+            ));
         }
         for count in counts {
-            self.columns.extend(count.columns.iter().cloned());
+            self.add_columns(count);
             let sql = match filter {
                 Some(filter) => format!("CASE WHEN {filter} THEN {} ELSE 0 END", count.text),
                 None => count.text.clone(),
             };
-            self.gaps.push((timing, Gap::Count(sql)));
+            self.gaps.push((rows.clone(), Gap::Count(sql)));
         }
     }
 
     /// Combines a metric's timing with that of the metrics that use it.
     fn timing(&self, raw: &RawMetric, outer: Timing) -> Result<Timing, String> {
-        let (own, model) = (raw.timing.value, &self.draft.model);
-        if !own.is_plain() && model.time.is_none() {
-            return Err(format!("`{own}` requires model {} to have `time`", model.name));
-        }
-        let span = if let Some(Window::Rolling(span)) = own.window { Some(span) } else { own.ago };
-        if let Some(step) = model.step.filter(|step| span.is_some_and(|s| !s.is_multiple_of(*step)))
-        {
-            return Err(format!(
-                "`{own}` must be a multiple of the model's step, a {}",
-                step.name()
-            ));
-        }
+        let own = raw.timing.value;
+        check_timing(own, &self.draft.model)?;
         let conflict = || format!("`{outer}` cannot be applied to {}, which has `{own}`", raw.name);
         let selects_rows = |timing: Timing| timing.at.is_some() || timing.window.is_some();
         let repeats_at = own.at.is_some() && own.at == outer.at;
@@ -185,17 +245,10 @@ impl<'a> Expansion<'a> {
     fn restrict_dimensions(&mut self, raw: &RawMetric) -> Result<(), LineError> {
         let Some(listed) = &raw.dimensions else { return Ok(()) };
         let (model, known) = (&self.draft.model, self.draft.dimensions());
-        if let Some(name) = listed.iter().find(|d| !known.contains(&d.value) && d.value != KNOWN_AT)
-        {
-            let hint = match self.draft.shape.columns.contains(&name.value) {
-                true => "; add it to the model's `dimensions`".to_owned(),
-                false => suggestion(&name.value, &known),
-            };
-            let message =
-                format!("{} is not a dimension of model {}{hint}", name.value, model.name);
-            return Err(name.error(message));
-        }
-        let mut allowed: BTreeSet<&str> = listed.iter().map(|name| name.value.as_str()).collect();
+        self.draft.require_dimensions(listed)?;
+        let extensions = self.draft.extensions.iter().filter(|e| e.metric == raw.name);
+        let listed = listed.iter().chain(extensions.flat_map(|e| &e.dimensions));
+        let mut allowed: BTreeSet<&str> = listed.map(|name| name.value.as_str()).collect();
         let grains = || model.grains.iter().map(|grain| grain.name());
         let lists_time = model.time.as_deref().is_some_and(|time| allowed.contains(time));
         if lists_time || grains().any(|grain| allowed.contains(grain)) {
@@ -214,4 +267,30 @@ impl<'a> Expansion<'a> {
         self.dimensions.retain(|name| allowed.contains(name.as_str()));
         Ok(())
     }
+}
+
+fn check_timing(timing: Timing, model: &Model) -> Result<(), String> {
+    if !timing.is_plain() && model.time.is_none() {
+        return Err(format!("`{timing}` requires model {} to have `time`", model.name));
+    }
+    let Some(step) = model.step else { return Ok(()) };
+    let fits = match timing.window {
+        Some(Window::Rolling(span)) => span.is_multiple_of(step),
+        Some(Window::ToDate(grain)) => grain >= step,
+        _ => true,
+    };
+    match fits && timing.ago.is_none_or(|span| span.is_multiple_of(step)) {
+        true => Ok(()),
+        false => {
+            Err(format!("`{timing}` must be a multiple of the model's step, a {}", step.name()))
+        }
+    }
+}
+
+/// Returns whether a part keeps its total when a detail table divides the rows.
+fn survives_division(part: &Part) -> bool {
+    let is_column = |sql: &str| is_identifier(sql.trim());
+    let adds_columns =
+        part.argument.as_ref().is_some_and(|sql| sql.split(['+', '-']).all(is_column));
+    part.aggregate == Aggregate::Sum && adds_columns && !part.distinct && part.filter.is_none()
 }

@@ -11,27 +11,30 @@ pub(super) enum Gap {
     Count(String),
 }
 
+/// The model and the timing of a part.
+pub(super) type Rows = (Option<String>, Timing);
+
 /// Counts each row once per timing, however many parts omit it.
-pub(super) fn formula(gaps: &[(Timing, Gap)], metric: &Formula) -> Formula {
-    let mut groups: Vec<(Timing, Vec<&Gap>)> = Vec::new();
-    for (timing, gap) in gaps {
-        match groups.iter_mut().find(|(other, _)| other == timing) {
+pub(super) fn formula(gaps: &[(Rows, Gap)], metric: &Formula) -> Formula {
+    let mut groups: Vec<(&Rows, Vec<&Gap>)> = Vec::new();
+    for (rows, gap) in gaps {
+        match groups.iter_mut().find(|(other, _)| *other == rows) {
             Some((_, group)) if group.contains(&gap) => {}
             Some((_, group)) => group.push(gap),
-            None => groups.push((*timing, vec![gap])),
+            None => groups.push((rows, vec![gap])),
         }
     }
     groups
-        .iter()
-        .map(|(timing, gaps)| part(*timing, gaps))
+        .into_iter()
+        .map(|(rows, gaps)| part(rows.clone(), &gaps))
         .reduce(|sum, next| Formula::Binary(Box::new(sum), Operator::Add, Box::new(next)))
         .unwrap_or_else(|| {
-            let timing = metric.parts().first().map(|part| part.timing).unwrap_or_default();
-            part(timing, &[&Gap::Condition("false".to_owned())])
+            let rows = metric.parts().first().map(|part| (part.model.clone(), part.timing));
+            part(rows.unwrap_or_default(), &[&Gap::Condition("false".to_owned())])
         })
 }
 
-fn part(timing: Timing, gaps: &[&Gap]) -> Formula {
+fn part((model, timing): Rows, gaps: &[&Gap]) -> Formula {
     let (mut conditions, mut counts) = (Vec::new(), Vec::new());
     for gap in gaps {
         match gap {
@@ -49,5 +52,13 @@ fn part(timing: Timing, gaps: &[&Gap]) -> Formula {
         let greatest = || Some(format!("greatest({})", counts.join(", ")));
         (Aggregate::Sum, if counts.len() == 1 { counts.first().cloned() } else { greatest() }, None)
     };
-    Formula::Part(Part { aggregate, distinct: false, argument, filter, timing })
+    Formula::Part(Part {
+        aggregate,
+        distinct: false,
+        argument,
+        filter,
+        timing,
+        model,
+        joined: None,
+    })
 }

@@ -49,13 +49,14 @@ pub(crate) fn merge(sources: &[Arc<Source>]) -> Definitions {
 fn merge_once(active: &[&Source], all: &[Arc<Source>]) -> Definitions {
     let mut faults: Vec<Fault> = active.iter().flat_map(|s| s.parsed.faults.clone()).collect();
     let calendar = calendar(active, &mut faults);
+    let dates = source::dates(active, all, &mut faults);
     // Metrics that lose their model to an error or a replacement are not reported separately.
     let mut incomplete: BTreeSet<&str> =
         active.iter().filter(|s| s.parsed.lacks_models).map(|s| s.name.as_str()).collect();
     let mut drafts = Vec::new();
     for (raw, replaces) in models(active, &mut faults) {
         incomplete.extend(replaces.map(|old| old.origin.pack.as_str()));
-        match Draft::new(raw, all, &calendar) {
+        match Draft::new(raw, all, &calendar, &dates) {
             Ok(mut draft) => {
                 draft.replaces = replaces;
                 drafts.push(draft);
@@ -85,11 +86,17 @@ fn merge_once(active: &[&Source], all: &[Arc<Source>]) -> Definitions {
             report(raw, error);
         }
     }
+    let mut unattached = Vec::new();
+    for raw in active.iter().flat_map(|source| &source.parsed.extensions) {
+        let error = place::extend(&mut drafts, raw).err();
+        let error = error.filter(|_| !incomplete.contains(raw.origin.pack.as_str()));
+        unattached.extend(error.map(|e| raw.origin.report("extension of", &raw.metric, &e)));
+    }
     let mut models = Vec::new();
     for draft in &drafts {
         let mut model = draft.model.clone();
         for raw in &draft.metrics {
-            match metric::resolve(draft, raw) {
+            match metric::resolve(&drafts, draft, raw) {
                 Ok(metric) => model.metrics.push(metric),
                 Err(_) if draft.replaces.is_some() && is_builtin(&raw.origin.pack) => {}
                 Err(error) => report(raw, error),
@@ -98,6 +105,7 @@ fn merge_once(active: &[&Source], all: &[Arc<Source>]) -> Definitions {
         model.metrics.sort_by_key(|m| (!is_builtin(&m.origin.pack), m.origin.clone()));
         models.push(Arc::new(model));
     }
+    faults.append(&mut unattached);
     Definitions { calendar, models, faults }
 }
 

@@ -3,25 +3,33 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::source::{Shape, Source, AS_OF_DATE};
+use lakewright_proto::quote;
+use lakewright_storage::nearest::suggestion;
+
+use super::source::{Dates, Shape, Source, AS_OF_DATE};
 use super::words::{Vocabulary, Words};
 use crate::calendar::{Calendar, Grain, Span};
-use crate::definitions::{Join, Model, KNOWN_AT, MISSING};
+use crate::definitions::{Detail, Join, Model, KNOWN_AT, MISSING, ORDER};
+use crate::formula::Joined;
 use crate::parse::sql::Sql;
 use crate::parse::yaml::{LineError, Located};
-use crate::parse::{RawJoin, RawMetric, RawModel};
+use crate::parse::{values, RawExtension, RawJoin, RawMetric, RawModel};
+use crate::style::Order;
 
 /// A valid model whose metrics are not yet resolved.
 pub(super) struct Draft<'a> {
     pub(super) model: Model,
-    /// The table's columns and the joined columns.
+    /// The table's columns, the joined columns and the computed dimensions.
     pub(super) shape: Shape,
     words: Words,
+    /// The SQL that replaces each computed dimension and each column in `dates`.
+    inlined: BTreeMap<String, Sql>,
     /// Counts of omitted rows, by the column from which they are omitted.
     pub(super) missing: BTreeMap<String, Sql>,
     /// The built-in model that this one replaces.
     pub(super) replaces: Option<&'a RawModel>,
     pub(super) metrics: Vec<&'a RawMetric>,
+    pub(super) extensions: Vec<&'a RawExtension>,
 }
 
 impl Draft<'_> {
@@ -29,6 +37,7 @@ impl Draft<'_> {
         raw: &RawModel,
         sources: &[Arc<Source>],
         calendar: &Calendar,
+        dates: &Dates<'_>,
     ) -> Result<Self, LineError> {
         let shape = Shape::find(sources, &raw.origin.pack, &raw.table.value);
         let model = Model {
@@ -43,19 +52,33 @@ impl Draft<'_> {
             ..Model::default()
         };
         let (words, missing) = (Words::new(), BTreeMap::new());
-        let mut draft = Self { model, shape, words, missing, replaces: None, metrics: Vec::new() };
+        let mut draft = Self {
+            model,
+            shape,
+            words,
+            missing,
+            replaces: None,
+            metrics: Vec::new(),
+            inlined: BTreeMap::new(),
+            extensions: Vec::new(),
+        };
         if let Some(key) = &raw.key {
             draft.model.key = key.iter().map(|c| draft.column(c)).collect::<Result<_, _>>()?;
         }
         for join in &raw.joins {
             draft.add_join(join, &Shape::find(sources, &raw.origin.pack, &join.table))?;
         }
+        draft.add_words(raw)?;
+        draft.add_dates(dates, &calendar.zone).map_err(|why| raw.table.error(why))?;
+        draft.add_computed(raw)?;
         if let Some(time) = &raw.time {
+            draft.model.time_sql = draft.inlined.get(&time.value).map(|sql| sql.text.clone());
             draft.model.time = Some(draft.column(time)?);
             draft.model.grains = grains(raw.step.unwrap_or(Grain::Day), calendar);
         }
+        draft.add_detail(raw, sources)?;
         draft.add_dimensions(raw)?;
-        draft.add_words(raw)?;
+        draft.add_styles(raw)?;
         let filter = raw.filter.as_ref().map(|sql| draft.located_sql(sql)).transpose()?;
         let selects_days = draft.model.time.as_deref() == Some(AS_OF_DATE)
             || filter.as_ref().is_some_and(|sql| sql.columns.contains(AS_OF_DATE));
@@ -83,10 +106,12 @@ impl Draft<'_> {
         Ok(name.value.clone())
     }
 
-    /// Checks an expression's columns and replaces its words.
+    /// Checks an expression's columns and replaces its words and computed dimensions.
     pub(super) fn sql(&self, sql: &Sql) -> Result<Sql, String> {
         sql.columns.iter().try_for_each(|column| self.shape.require(&self.model.table, column))?;
-        Vocabulary { words: &self.words, values: &self.shape.values }.apply(sql)
+        Vocabulary { words: &self.words, values: &self.shape.values }
+            .apply(sql)?
+            .inline(&self.inlined)
     }
 
     pub(super) fn located_sql(&self, sql: &Located<Sql>) -> Result<Sql, LineError> {
@@ -95,8 +120,34 @@ impl Draft<'_> {
 
     /// Returns all dimensions, including the grains.
     pub(super) fn dimensions(&self) -> Vec<String> {
-        let grains = self.model.grains.iter().map(|grain| grain.name().to_owned());
-        self.model.dimensions.iter().cloned().chain(grains).collect()
+        self.model.all_dimensions().map(str::to_owned).collect()
+    }
+
+    /// Returns the joined row that supplies an argument, unless the model's own row contributes.
+    pub(super) fn joined(&self, argument: &Sql) -> Result<Option<Box<Joined>>, String> {
+        if self.model.joins.is_empty() {
+            return Ok(None);
+        }
+        let mut found: Option<Box<Joined>> = None;
+        for column in argument.value_columns()? {
+            let supplies = |join: &&Join| join.take.iter().any(|(name, _)| *name == column);
+            let Some(join) = self.model.joins.iter().find(supplies) else { return Ok(None) };
+            let new = || Box::new(Joined { table: join.table.clone(), key: Vec::new() });
+            found.get_or_insert_with(new).key.extend(join.on.iter().map(|(_, ours)| ours.clone()));
+        }
+        Ok(found)
+    }
+
+    pub(super) fn require_dimensions(&self, listed: &[Located<String>]) -> Result<(), LineError> {
+        let known = self.dimensions();
+        let unknown = listed.iter().find(|d| !known.contains(&d.value) && d.value != KNOWN_AT);
+        let Some(name) = unknown else { return Ok(()) };
+        let hint = match self.shape.columns.contains(&name.value) {
+            true => "; add it to the model's `dimensions`".to_owned(),
+            false => suggestion(&name.value, &known),
+        };
+        Err(name
+            .error(format!("{} is not a dimension of model {}{hint}", name.value, self.model.name)))
     }
 
     pub(super) fn has_metric(&self, name: &str) -> bool {
@@ -128,10 +179,89 @@ impl Draft<'_> {
         Ok(())
     }
 
+    /// Moves midnight UTC to the calendar's midnight, so that the date stays the same.
+    fn add_dates(&mut self, dates: &Dates<'_>, zone: &str) -> Result<(), String> {
+        for (table, column) in dates.iter().filter(|_| zone != "UTC") {
+            let joins = self.model.joins.iter().filter(|join| join.table == *table);
+            let taken = joins.flat_map(|join| &join.take).filter(|(_, theirs)| theirs == column);
+            let own = (self.model.table == *table).then_some(*column);
+            for name in taken.map(|(name, _)| name.as_str()).chain(own) {
+                let (value, zone) = (quote::identifier(name), quote::literal(zone));
+                let utc = format!("({value} AT TIME ZONE 'UTC')");
+                let sql = format!(
+                    "CASE WHEN {utc} = date_trunc('day', {utc}) THEN {utc} AT TIME ZONE {zone} \
+                     ELSE {value} END"
+                );
+                self.inlined.insert(name.to_owned(), Sql::parse(&sql)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// A computed dimension can use those before it.
+    fn add_computed(&mut self, raw: &RawModel) -> Result<(), LineError> {
+        for dimension in &raw.dimensions {
+            let Some(expression) = &dimension.expression else { continue };
+            let (name, sql) = (&dimension.name.value, self.located_sql(expression)?);
+            if !self.shape.columns.insert(name.clone()) {
+                let message = format!("the model already has a column {name}; use another name");
+                return Err(dimension.name.error(message));
+            }
+            self.model.computed.push((name.clone(), sql.text.clone()));
+            self.inlined.insert(name.clone(), sql);
+        }
+        Ok(())
+    }
+
+    fn add_detail(&mut self, raw: &RawModel, sources: &[Arc<Source>]) -> Result<(), LineError> {
+        let Some((table, names)) = &raw.detail else { return Ok(()) };
+        let shape = Shape::find(sources, &raw.origin.pack, &table.value);
+        if shape.is_daily != self.shape.is_daily {
+            return Err(table.error("`detail` must have the same `days` as the model's table"));
+        }
+        for name in names {
+            let column = values::name(&name.value).map_err(|why| name.error(why))?;
+            shape.require(&table.value.name, &column).map_err(|why| name.error(why))?;
+            if self.shape.columns.contains(&column) {
+                return Err(
+                    name.error(format!("`detail`: the model already has a column {column}"))
+                );
+            }
+        }
+        self.model.detail = Some(Detail {
+            schema: table.value.schema.clone(),
+            table: table.value.name.clone(),
+            dimensions: names.iter().map(|name| name.value.clone()).collect(),
+        });
+        Ok(())
+    }
+
+    fn add_styles(&mut self, raw: &RawModel) -> Result<(), LineError> {
+        for dimension in &raw.dimensions {
+            let (name, Some(style)) = (&dimension.name.value, &dimension.style) else { continue };
+            let has = |name: &String| self.model.dimensions.contains(name);
+            if matches!(style.order, Some(Order::Listed(_)))
+                && (!has(name) || has(&format!("{name}{ORDER}")))
+            {
+                return Err(dimension
+                    .name
+                    .error(format!("the `order` of {name} must be asc or desc")));
+            }
+            self.model.styles.insert(name.clone(), style.clone());
+            self.model
+                .descriptions
+                .extend(dimension.description.clone().map(|d| (name.clone(), d)));
+        }
+        Ok(())
+    }
+
     fn add_dimensions(&mut self, raw: &RawModel) -> Result<(), LineError> {
-        let joined: Vec<String> =
+        let mut joined: Vec<String> =
             raw.joins.iter().flat_map(|join| &join.take).map(|(name, _)| name.clone()).collect();
-        for dimension in raw.dimensions.iter().filter(|d| !joined.contains(&d.value)) {
+        joined.extend(self.model.detail.iter().flat_map(|detail| detail.dimensions.clone()));
+        for dimension in
+            raw.dimensions.iter().map(|d| &d.name).filter(|d| !joined.contains(&d.value))
+        {
             let name = &dimension.value;
             let grain = Grain::by_name(name).filter(|_| self.model.time.is_some());
             let is_other_column =
@@ -152,7 +282,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Words are added last, so that a word's condition is read literally.
+    /// Words are added together, so that a word's condition is read literally.
     fn add_words(&mut self, raw: &RawModel) -> Result<(), LineError> {
         let mut words = Words::new();
         for (column, word, condition) in &raw.words {

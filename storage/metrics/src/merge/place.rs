@@ -7,7 +7,11 @@ use lakewright_storage::nearest::suggestion;
 use super::model::Draft;
 use super::source::is_builtin;
 use crate::parse::yaml::LineError;
-use crate::parse::RawMetric;
+use crate::parse::{RawExtension, RawMetric};
+
+/// The built-in models that inference prefers. The first is also preferred to the others.
+const CORE_MODELS: [&str; 6] =
+    ["opportunities", "revenue", "contracts", "pipeline", "marketing", "compliance"];
 
 /// Adds the metrics to their models and returns those that fit none.
 pub(super) fn place<'a>(
@@ -81,27 +85,30 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
     };
     if let Some(model) = &metric.model {
         let name = &model.value;
-        return found.iter().find(|(_, d)| d.model.name == *name).map(|(at, _)| *at).ok_or_else(
-            || {
-                model.error(format!(
-                    "model {name} does not exist{}",
-                    suggestion(name, &names(&found))
-                ))
-            },
-        );
+        let at = found.iter().find(|(_, d)| d.model.name == *name).map(|(at, _)| *at);
+        let visible: Vec<_> = found.iter().map(|(_, draft)| *draft).collect();
+        return at.ok_or_else(|| model.error(unknown_model(name, &visible)));
     }
     let expression = &metric.expression.value;
     let is_same_pack = |draft: &Draft<'_>| draft.model.origin.pack == metric.origin.pack;
     let has_columns = |draft: &Draft<'_>| expression.columns.is_subset(&draft.shape.columns);
+    let has_rows =
+        |draft: &Draft<'_>| has_columns(draft) || !draft.shape.is_complete && is_same_pack(draft);
+    // A metric over several models belongs to that of its aggregates, or else of its first metric.
     let fits = |draft: &Draft<'_>| {
-        (has_columns(draft) || !draft.shape.is_complete && is_same_pack(draft))
-            && expression.references.iter().all(|name| draft.has_metric(name))
+        has_rows(draft)
+            && expression.references.iter().all(|name| drafts.iter().any(|d| d.has_metric(name)))
+            && expression.leader.as_ref().is_none_or(|(model, name)| match model {
+                Some(model) => draft.model.name == *model,
+                None => draft.has_metric(name),
+            })
     };
     if !found.iter().any(|(_, draft)| fits(draft)) {
         return Err(metric.expression.error(no_model(&found, metric)));
     }
-    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 7] = [
+    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 11] = [
         &fits,
+        &|draft| expression.references.iter().all(|name| draft.has_metric(name)),
         &|draft| {
             let known = draft.dimensions();
             metric.dimensions.iter().flatten().all(|name| known.contains(&name.value))
@@ -111,6 +118,16 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
         &has_columns,
         &|draft| !is_same_pack(draft) && draft.has_metric(&metric.name),
         &|draft| is_builtin(&draft.model.origin.pack),
+        // Additions to the built-in packs must not make a tenant's metric ambiguous.
+        &|draft| {
+            is_builtin(&draft.model.origin.pack) && CORE_MODELS.contains(&draft.model.name.as_str())
+        },
+        &|draft| !metric.dimensions.iter().flatten().any(|name| draft.model.is_detail(&name.value)),
+        &|draft| {
+            is_builtin(&draft.model.origin.pack)
+                && draft.model.name == CORE_MODELS[0]
+                && (metric.dimensions.is_some() || !expression.columns.is_empty())
+        },
     ];
     for prefers in preferences {
         if found.iter().any(|(_, draft)| prefers(draft)) {
@@ -138,6 +155,9 @@ fn no_model(drafts: &[(usize, &Draft<'_>)], metric: &RawMetric) -> String {
     if let Some(name) = expression.references.iter().find(|n| !drafts().any(|d| d.has_metric(n))) {
         return unknown_metric(name, &drafts().collect::<Vec<_>>());
     }
+    if let Some((Some(name), _)) = &expression.leader {
+        return unknown_model(name, &drafts().collect::<Vec<_>>());
+    }
     let mut known: Vec<&String> = drafts().flat_map(|draft| &draft.shape.columns).collect();
     known.sort();
     known.dedup();
@@ -149,10 +169,55 @@ fn no_model(drafts: &[(usize, &Draft<'_>)], metric: &RawMetric) -> String {
         return format!("column {name} was not found in any model{hint}");
     }
     let used: Vec<&str> = expression.columns.union(&expression.references).map(|n| &**n).collect();
-    format!("no model has all of {}; a metric cannot span models", used.join(", "))
+    format!(
+        "no model has all of {}; aggregates cannot span models, so define a metric in each model \
+         and combine them as MODEL.METRIC",
+        used.join(", ")
+    )
 }
 
-pub(super) fn unknown_metric(name: &str, drafts: &[&Draft<'_>]) -> String {
+fn unknown_model(name: &str, drafts: &[&Draft<'_>]) -> String {
+    let known: Vec<_> = drafts.iter().map(|draft| &draft.model.name).collect();
+    format!("model {name} does not exist{}", suggestion(name, &known))
+}
+
+/// Returns a metric and the position of its model. Without `model`, the name must be unique.
+pub(super) fn find<'a>(
+    drafts: &[Draft<'a>],
+    model: Option<&str>,
+    name: &str,
+) -> Result<(usize, &'a RawMetric), String> {
+    let (mut searched, mut found) = (Vec::new(), Vec::new());
+    for (at, draft) in drafts.iter().enumerate() {
+        if model.is_none_or(|model| draft.model.name == model) {
+            searched.push(draft);
+            found.extend(draft.metrics.iter().find(|m| m.name == name).map(|m| (at, *m)));
+        }
+    }
+    match (&found[..], model) {
+        ([only], _) => Ok(*only),
+        ([], Some(model)) if searched.is_empty() => {
+            Err(unknown_model(model, &drafts.iter().collect::<Vec<_>>()))
+        }
+        ([], _) => Err(unknown_metric(name, &searched)),
+        _ => {
+            let models: Vec<&str> = found.iter().map(|(at, _)| &*drafts[*at].model.name).collect();
+            Err(format!("metric {name} is ambiguous; give its model, {}", models.join(" or ")))
+        }
+    }
+}
+
+/// Attaches an extension to its metric's model. A built-in one does not apply to a replacement.
+pub(super) fn extend<'a>(drafts: &mut [Draft<'a>], raw: &'a RawExtension) -> Result<(), LineError> {
+    let (at, metric) =
+        find(drafts, raw.model.as_deref(), &raw.metric).map_err(|why| raw.origin.error(why))?;
+    if !is_builtin(&raw.origin.pack) || is_builtin(&metric.origin.pack) {
+        drafts[at].extensions.push(raw);
+    }
+    drafts[at].require_dimensions(&raw.dimensions)
+}
+
+fn unknown_metric(name: &str, drafts: &[&Draft<'_>]) -> String {
     if drafts.iter().any(|draft| draft.shape.columns.contains(name)) {
         return format!("{name} is a column, not a metric; aggregate it, as in SUM({name})");
     }

@@ -10,12 +10,13 @@ use sqlparser::ast::{Expr, SelectItem, SetExpr, Statement};
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
 
+use crate::definitions::Fault;
 use crate::parse::sql::name_of;
 use crate::parse::values::TableName;
 use crate::parse::Parsed;
 
 /// The built-in packs whose definitions other packs may replace.
-const BUILTIN: [&str; 3] = ["aws-partner", "aws-usage", "crm"];
+const BUILTIN: [&str; 4] = ["aws-feeds", "aws-partner", "aws-usage", "crm"];
 
 /// The column that distinguishes the daily builds of a mart.
 pub(super) const AS_OF_DATE: &str = "as_of_date";
@@ -28,7 +29,7 @@ pub(super) fn is_builtin(pack: &str) -> bool {
 #[derive(Debug)]
 pub(crate) struct Source {
     pub(crate) name: String,
-    pub(super) parsed: Parsed,
+    pub(crate) parsed: Parsed,
     /// In search path order.
     tables: Vec<(Layer, String, Shape)>,
 }
@@ -44,6 +45,32 @@ impl Source {
         tables.sort_by_key(|(layer, ..)| *layer != Layer::Gold);
         Self { name: pack.name().to_owned(), parsed: Parsed::new(pack.name(), files), tables }
     }
+}
+
+/// The timestamp columns that hold dates, each with its table.
+pub(super) type Dates<'a> = BTreeSet<(&'a str, &'a str)>;
+
+/// Collects and checks the `dates` of all packs.
+pub(super) fn dates<'a>(
+    active: &[&'a Source],
+    all: &[Arc<Source>],
+    faults: &mut Vec<Fault>,
+) -> Dates<'a> {
+    let mut dates = Dates::new();
+    for (origin, written) in active.iter().flat_map(|source| &source.parsed.dates) {
+        let (table, column) = written.split_once('.').unwrap_or_default();
+        let shape =
+            Shape::find(all, &origin.pack, &TableName { schema: None, name: table.to_owned() });
+        let outcome = match shape.columns.is_empty() {
+            true => Err(format!("expected TABLE.COLUMN of an existing table, found {written:?}")),
+            false => shape.require(table, column),
+        };
+        match outcome {
+            Ok(()) => dates.extend([(table, column)]),
+            Err(why) => faults.push(origin.report("dates", "", &origin.error(why))),
+        }
+    }
+    dates
 }
 
 /// What is known about a table without planning a query.

@@ -7,9 +7,6 @@ use sqlparser::ast::{visit_expressions_mut, BinaryOperator, Expr, Ident};
 
 use crate::parse::sql::{collect, columns, name_of, Sql};
 
-/// The maximum length of a condition after its words are replaced, in bytes.
-const MAX_REPLACED_BYTES: usize = 16 << 10;
-
 /// The condition for each column and word.
 pub(super) type Words = BTreeMap<String, BTreeMap<String, Sql>>;
 
@@ -37,14 +34,7 @@ impl Vocabulary<'_> {
         if let ControlFlow::Break(why) = outcome {
             return Err(why);
         }
-        let mut replaced = Sql { text: expr.to_string(), ..sql.clone() };
-        if replaced.text.len() > MAX_REPLACED_BYTES {
-            return Err(format!(
-                "the SQL exceeds {MAX_REPLACED_BYTES} bytes after words are replaced"
-            ));
-        }
-        replaced.columns = columns(&replaced.to_expr()?);
-        Ok(replaced)
+        Sql::replaced(&expr)
     }
 
     fn replacement(&self, expr: &Expr) -> Result<Option<String>, String> {

@@ -2,8 +2,11 @@
 //!
 //! ```text
 //! expression = operand { ("+" | "-" | "*" | "/") operand }
-//! operand    = number | metric | "(" expression ")" | "-" operand | part
-//! part       = (SUM|COUNT|AVG|MIN|MAX|MEDIAN) "(" ("*" | [DISTINCT] sql) ")" [WHERE condition]
+//! operand    = number | [model "."] metric | "(" expression ")" | "-" operand | call | part
+//! call       = (COALESCE|NULLIF|ROUND|ABS|LEAST|GREATEST) "(" expression { "," expression } ")"
+//! part       = aggregate [WHERE condition]
+//! aggregate  = (SUM|COUNT|AVG|MIN|MAX|MEDIAN) "(" ("*" | [DISTINCT] sql) ")"
+//!            | PERCENTILE "(" sql "," fraction ")"
 //! ```
 
 use std::collections::BTreeSet;
@@ -12,7 +15,7 @@ use sqlparser::keywords::Keyword;
 use sqlparser::tokenizer::Token;
 
 use super::sql::{tokenize_limited, Sql};
-use crate::formula::{Aggregate, Operator};
+use crate::formula::{Aggregate, Function, Operator};
 
 /// The maximum number of operands in a metric, including those of the metrics that it uses.
 pub(crate) const MAX_OPERANDS: usize = 64;
@@ -25,8 +28,15 @@ const PRECEDENCE: [[Operator; 2]; 2] =
 #[derive(Debug)]
 pub(crate) enum Term {
     Number(String),
-    Reference(String),
-    Part { aggregate: Aggregate, distinct: bool, argument: Option<Sql>, filter: Option<Sql> },
+    /// A metric, after its model if that is given.
+    Reference(Option<String>, String),
+    Call(Function, Vec<Term>),
+    Part {
+        aggregate: Aggregate,
+        distinct: bool,
+        argument: Option<Sql>,
+        filter: Option<Sql>,
+    },
     Binary(Box<Term>, Operator, Box<Term>),
 }
 
@@ -36,7 +46,11 @@ pub(crate) struct Expression {
     pub(crate) text: String,
     pub(crate) term: Term,
     pub(crate) columns: BTreeSet<String>,
+    /// The metrics that are written without a model.
     pub(crate) references: BTreeSet<String>,
+    /// The first metric, if the expression has no aggregate of its own.
+    pub(crate) leader: Option<(Option<String>, String)>,
+    pub(crate) needs_level_16: bool,
 }
 
 impl Expression {
@@ -47,11 +61,12 @@ impl Expression {
         if !parser.rest.is_empty() {
             return Err(parser.expected("an operator (+, -, * or /)"));
         }
-        if !parser.has_part && parser.references.is_empty() {
+        if !parser.has_part && parser.first.is_none() {
             return Err("it must contain an aggregate, such as COUNT(*), or a metric".to_owned());
         }
-        let Parser { columns, references, .. } = parser;
-        Ok(Self { text: text.to_owned(), term, columns, references })
+        let Parser { columns, references, first, has_part, needs_level_16, .. } = parser;
+        let leader = first.filter(|_| !has_part);
+        Ok(Self { text: text.to_owned(), term, columns, references, leader, needs_level_16 })
     }
 }
 
@@ -60,6 +75,8 @@ struct Parser<'a> {
     rest: &'a [Token],
     operands: usize,
     has_part: bool,
+    needs_level_16: bool,
+    first: Option<(Option<String>, String)>,
     columns: BTreeSet<String>,
     references: BTreeSet<String>,
 }
@@ -85,6 +102,10 @@ impl Parser<'_> {
             self.rest = &self.rest[2..];
             return self.part(aggregate);
         }
+        if let Some(function) = function(self.rest) {
+            self.rest = &self.rest[2..];
+            return self.call(function);
+        }
         match self.rest {
             [Token::Number(number, false), rest @ ..] => {
                 self.rest = rest;
@@ -105,21 +126,86 @@ impl Parser<'_> {
                 Ok(inner)
             }
             [Token::Word(word), Token::LParen, ..] => Err(format!(
-                "{word} is not a supported aggregate; use SUM, COUNT, AVG, MIN, MAX or MEDIAN, and \
-                 put other functions inside it"
+                "{word} is not a supported aggregate; use SUM, COUNT, AVG, MIN, MAX, MEDIAN or \
+                 PERCENTILE(x, 0.9). Only COALESCE, NULLIF, ROUND, ABS, LEAST and GREATEST can \
+                 enclose an aggregate"
             )),
+            [Token::Word(model), Token::Period, Token::Word(metric), rest @ ..] => {
+                self.rest = rest;
+                self.needs_level_16 = true;
+                Ok(self.reference(Some(model.value.to_ascii_lowercase()), &metric.value))
+            }
             [Token::Word(word), rest @ ..] => {
                 self.rest = rest;
-                let name = word.value.to_ascii_lowercase();
-                self.references.insert(name.clone());
-                Ok(Term::Reference(name))
+                self.references.insert(word.value.to_ascii_lowercase());
+                Ok(self.reference(None, &word.value))
             }
             _ => Err(self.expected("an aggregate, a metric or a number")),
         }
     }
 
+    fn reference(&mut self, model: Option<String>, metric: &str) -> Term {
+        let metric = metric.to_ascii_lowercase();
+        self.first.get_or_insert_with(|| (model.clone(), metric.clone()));
+        Term::Reference(model, metric)
+    }
+
+    /// Parses a call after its opening parenthesis.
+    fn call(&mut self, function: Function) -> Result<Term, String> {
+        self.needs_level_16 = true;
+        let mut operands = vec![self.binary(0)?];
+        while self.token(&Token::Comma) {
+            operands.push(match function {
+                Function::Round => self.places()?,
+                _ => self.binary(0)?,
+            });
+        }
+        self.close()?;
+        let (fits, expected) = match function {
+            Function::Abs => (operands.len() == 1, "one argument"),
+            Function::Round => (operands.len() <= 2, "one or two arguments"),
+            Function::NullIf => (operands.len() == 2, "two arguments"),
+            _ => (operands.len() >= 2, "at least two arguments"),
+        };
+        match fits {
+            true => Ok(Term::Call(function, operands)),
+            false => Err(format!("{} takes {expected}", function.name().to_uppercase())),
+        }
+    }
+
+    fn places(&mut self) -> Result<Term, String> {
+        let sign = if self.token(&Token::Minus) { "-" } else { "" };
+        let places = self.number().and_then(|text| text.parse::<u8>().ok()).filter(|n| *n <= 18);
+        let places = places.ok_or("ROUND requires a whole number of places from -18 to 18")?;
+        Ok(Term::Number(format!("{sign}{places}")))
+    }
+
+    /// Parses the second argument of `PERCENTILE`, and returns it in millionths.
+    fn fraction(&mut self) -> Result<u32, String> {
+        self.needs_level_16 = true;
+        let text = if self.token(&Token::Comma) { self.number() } else { None };
+        let scaled = text.and_then(|text| text.parse::<f64>().ok()).map(|of| of * 1e6);
+        let scaled = scaled.filter(|n| *n <= 1e6 && (n - n.round()).abs() < 1e-6).ok_or(
+            "PERCENTILE requires a fraction from 0 to 1 with at most six places, as in \
+             PERCENTILE(x, 0.9)",
+        )?;
+        Ok(scaled.round() as u32)
+    }
+
+    fn number(&mut self) -> Option<String> {
+        let [Token::Number(number, false), rest @ ..] = self.rest else { return None };
+        self.rest = rest;
+        Some(number.clone())
+    }
+
+    fn token(&mut self, token: &Token) -> bool {
+        let found = self.rest.first() == Some(token);
+        self.rest = &self.rest[usize::from(found)..];
+        found
+    }
+
     /// Parses a part after its opening parenthesis.
-    fn part(&mut self, aggregate: Aggregate) -> Result<Term, String> {
+    fn part(&mut self, mut aggregate: Aggregate) -> Result<Term, String> {
         self.has_part = true;
         let distinct = self.keyword(Keyword::DISTINCT);
         let argument = match self.rest {
@@ -130,6 +216,17 @@ impl Parser<'_> {
             [Token::Mul, ..] => return Err("`*` is allowed only in COUNT(*)".to_owned()),
             _ => Some(self.sql("an argument", false)?),
         };
+        if let Aggregate::Percentile(fraction) = &mut aggregate {
+            if distinct {
+                return Err("PERCENTILE does not allow DISTINCT".to_owned());
+            }
+            *fraction = self.fraction()?;
+        } else if self.token(&Token::Comma) {
+            return Err(format!(
+                "unexpected `,`; {} takes one argument",
+                aggregate.name().to_uppercase()
+            ));
+        }
         self.close()?;
         let filter = self.keyword(Keyword::WHERE).then(|| self.condition()).transpose()?;
         Ok(Term::Part { aggregate, distinct, argument, filter })
@@ -138,8 +235,12 @@ impl Parser<'_> {
     fn condition(&mut self) -> Result<Sql, String> {
         let condition = self.sql("a condition after WHERE", true)?;
         let Some(op) = self.rest.first().and_then(operator) else { return Ok(condition) };
-        let opened = self.rest[1..].iter().take_while(|token| **token == Token::LParen).count();
-        if self.rest.len() == 1 || aggregate(&self.rest[1 + opened..]).is_some() {
+        let mut next = &self.rest[1..];
+        while next.first() == Some(&Token::LParen) || function(next).is_some() {
+            next = &next[1..];
+        }
+        let is_qualified = matches!(next, [Token::Word(_), Token::Period, ..]);
+        if self.rest.len() == 1 || aggregate(next).is_some() || is_qualified {
             return Ok(condition);
         }
         let (text, op) = (condition.text, op.symbol());
@@ -149,13 +250,13 @@ impl Parser<'_> {
         ))
     }
 
-    /// Reads SQL up to an unmatched bracket or, optionally, an operator outside brackets.
+    /// Reads SQL up to a comma, an unmatched bracket or, optionally, an operator outside brackets.
     fn sql(&mut self, what: &str, stop_at_operator: bool) -> Result<Sql, String> {
         let (mut depth, mut end) = (0_usize, 0_usize);
         for token in self.rest {
             match token {
                 Token::LParen | Token::LBracket => depth += 1,
-                Token::RParen | Token::RBracket if depth == 0 => break,
+                Token::RParen | Token::RBracket | Token::Comma if depth == 0 => break,
                 Token::RParen | Token::RBracket => depth -= 1,
                 Token::Plus | Token::Minus if self.rest[..end].last().is_none_or(precedes_sign) => {
                 }
@@ -198,11 +299,20 @@ impl Parser<'_> {
 
 /// Returns the aggregate if the tokens start with a call to one.
 fn aggregate(tokens: &[Token]) -> Option<Aggregate> {
-    use Aggregate::{Avg, Count, Max, Median, Min, Sum};
+    use Aggregate::{Avg, Count, Max, Median, Min, Percentile, Sum};
     let [Token::Word(word), Token::LParen, ..] = tokens else { return None };
-    [Sum, Count, Avg, Min, Max, Median]
+    [Sum, Count, Avg, Min, Max, Median, Percentile(0)]
         .into_iter()
         .find(|a| word.value.eq_ignore_ascii_case(a.name()))
+}
+
+/// Returns the scalar function if the tokens start with a call to one.
+fn function(tokens: &[Token]) -> Option<Function> {
+    use Function::{Abs, Coalesce, Greatest, Least, NullIf, Round};
+    let [Token::Word(word), Token::LParen, ..] = tokens else { return None };
+    [Coalesce, NullIf, Round, Abs, Least, Greatest]
+        .into_iter()
+        .find(|f| word.value.eq_ignore_ascii_case(f.name()))
 }
 
 fn operator(token: &Token) -> Option<Operator> {

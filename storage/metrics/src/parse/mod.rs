@@ -8,12 +8,13 @@ pub(crate) mod yaml;
 
 use crate::calendar::{Calendar, Grain};
 use crate::definitions::{Fault, Origin};
-use crate::formula::Timing;
+use crate::formula::{Timing, Window};
+use crate::style::{Format, Order, Style};
 use expression::Expression;
 use fields::text;
 use sql::Sql;
 use values::TableName;
-use yaml::{LineError, Located, Node};
+use yaml::{LineError, Located, Node, Value};
 
 /// The maximum number of models in a pack.
 const MAX_MODELS: usize = 100;
@@ -21,8 +22,10 @@ const MAX_MODELS: usize = 100;
 const MAX_METRICS: usize = 1000;
 /// The maximum number of joins in a model.
 const MAX_JOINS: usize = 16;
+/// The maximum number of values in a dimension's `order`.
+const MAX_ORDERED_VALUES: usize = 200;
 
-const FILE_KEYS: &[&str] = &["calendar", "models", "metrics"];
+const FILE_KEYS: &[&str] = &["calendar", "dates", "models", "metrics"];
 const CALENDAR_KEYS: &[&str] = &["zone", "fiscal_year_starts"];
 const MODEL_KEYS: &[&str] = &[
     "name",
@@ -36,11 +39,27 @@ const MODEL_KEYS: &[&str] = &[
     "dimensions",
     "words",
     "joins",
+    "detail",
     "missing",
 ];
+const DIMENSION_KEYS: &[&str] = &["name", "description", "expression", "label", "format", "order"];
+const DETAIL_KEYS: &[&str] = &["table", "dimensions"];
 const JOIN_KEYS: &[&str] = &["table", "on", "take"];
-const METRIC_KEYS: &[&str] =
-    &["name", "description", "model", "expression", "dimensions", "at", "window", "ago", "missing"];
+const METRIC_KEYS: &[&str] = &[
+    "name",
+    "description",
+    "model",
+    "expression",
+    "dimensions",
+    "at",
+    "window",
+    "ago",
+    "missing",
+    "label",
+    "format",
+    "order",
+];
+const EXTENSION_KEYS: &[&str] = &["extends", "model", "dimensions", "label", "format", "order"];
 
 /// Returns whether a path within a pack contains metric definitions.
 pub fn is_metrics_file(path: &str) -> bool {
@@ -62,12 +81,34 @@ pub(crate) struct RawModel {
     pub(crate) time: Option<Located<String>>,
     pub(crate) step: Option<Grain>,
     pub(crate) until_today: bool,
-    pub(crate) dimensions: Names,
+    pub(crate) dimensions: Vec<RawDimension>,
     /// The column, the word and its condition.
     pub(crate) words: Vec<(String, String, Located<Sql>)>,
     pub(crate) joins: Vec<RawJoin>,
+    /// A finer table and its further dimensions.
+    pub(crate) detail: Option<(Located<TableName>, Names)>,
     /// A count of omitted rows, and the columns from which they are omitted.
     pub(crate) missing: Vec<(Located<Sql>, Names)>,
+}
+
+/// A dimension as written.
+#[derive(Debug)]
+pub(crate) struct RawDimension {
+    pub(crate) name: Located<String>,
+    pub(crate) description: Option<String>,
+    pub(crate) expression: Option<Located<Sql>>,
+    /// `None` if only the name is written.
+    pub(crate) style: Option<Style>,
+}
+
+/// Additions to a metric that is defined elsewhere.
+#[derive(Debug)]
+pub(crate) struct RawExtension {
+    pub(crate) origin: Origin,
+    pub(crate) metric: String,
+    pub(crate) model: Option<String>,
+    pub(crate) dimensions: Names,
+    pub(crate) style: Style,
 }
 
 /// A join as written.
@@ -87,6 +128,7 @@ pub(crate) struct RawMetric {
     pub(crate) model: Option<Located<String>>,
     pub(crate) expression: Located<Expression>,
     pub(crate) dimensions: Option<Names>,
+    pub(crate) style: Style,
     pub(crate) timing: Located<Timing>,
     pub(crate) missing: Option<Located<Sql>>,
 }
@@ -97,6 +139,9 @@ pub(crate) struct Parsed {
     pub(crate) calendars: Vec<(Origin, Calendar)>,
     pub(crate) models: Vec<RawModel>,
     pub(crate) metrics: Vec<RawMetric>,
+    pub(crate) extensions: Vec<RawExtension>,
+    /// The timestamp columns that hold dates, each as `TABLE.COLUMN`.
+    pub(crate) dates: Vec<(Origin, String)>,
     pub(crate) faults: Vec<Fault>,
     /// Whether a model or a whole file could not be read.
     pub(crate) lacks_models: bool,
@@ -140,6 +185,24 @@ impl Parsed {
         parsed
     }
 
+    /// Returns whether the files use syntax that catalog level 16 introduced.
+    pub(crate) fn needs_level_16(&self) -> bool {
+        let in_model = |model: &RawModel| {
+            model.until_today && model.step.is_none()
+                || model.detail.is_some()
+                || model.dimensions.iter().any(|dimension| dimension.style.is_some())
+        };
+        let in_metric = |metric: &RawMetric| {
+            metric.expression.value.needs_level_16
+                || metric.style != Style::default()
+                || matches!(metric.timing.value.window, Some(Window::ToDate(of)) if of != Grain::FiscalYear)
+        };
+        !self.dates.is_empty()
+            || !self.extensions.is_empty()
+            || self.models.iter().any(in_model)
+            || self.metrics.iter().any(in_metric)
+    }
+
     fn read(&mut self, file: &Origin, content: &[u8]) -> Result<(), LineError> {
         let root = yaml::read(content)?;
         root.expect_keys("the file", FILE_KEYS)?;
@@ -149,11 +212,13 @@ impl Parsed {
                 Err(e) => self.faults.push(file.report("calendar", "", &e)),
             }
         }
+        let dates = root.names_at("dates")?.into_iter().flatten();
+        self.dates.extend(dates.map(|column| (file.at(column.line), column.value)));
         let (models, metrics) = (root.list_at("models")?, root.list_at("metrics")?);
         if let Some(node) = models.get(MAX_MODELS - self.models.len()) {
             return Err(node.error(format!("a pack can define at most {MAX_MODELS} models")));
         }
-        if let Some(node) = metrics.get(MAX_METRICS - self.metrics.len()) {
+        if let Some(node) = metrics.get(MAX_METRICS - self.metrics.len() - self.extensions.len()) {
             return Err(node.error(format!("a pack can define at most {MAX_METRICS} metrics")));
         }
         let name = |node: &Node| node.required("name", text).map(|n| n.value).unwrap_or_default();
@@ -167,6 +232,13 @@ impl Parsed {
             }
         }
         for node in metrics {
+            if node.get("extends").is_some() {
+                match extension(file, node) {
+                    Ok(extension) => self.extensions.push(extension),
+                    Err(e) => self.faults.push(file.report("extension", "", &e)),
+                }
+                continue;
+            }
             match metric(file, node) {
                 Ok(metric) => self.metrics.push(metric),
                 Err(e) => {
@@ -201,8 +273,8 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         return Err(step.error("`step` requires `time`"));
     }
     let until = node.optional("until", values::today)?;
-    if let (None, Some(until)) = (&step, &until) {
-        return Err(until.error("`until` requires `step`"));
+    if let (None, Some(until)) = (&time, &until) {
+        return Err(until.error("`until` requires `time`"));
     }
     let mut words = Vec::new();
     for (column, of_column) in node.entries_at("words")? {
@@ -229,11 +301,68 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         time,
         step: value(step),
         until_today: until.is_some(),
-        dimensions: node.names_at("dimensions")?.unwrap_or_default(),
+        dimensions: dimensions(node)?,
         words,
+        detail: node.get("detail").map(detail).transpose()?,
         joins: joins.iter().map(join).collect::<Result<_, _>>()?,
         missing,
     })
+}
+
+fn dimensions(model: &Node) -> Result<Vec<RawDimension>, LineError> {
+    let mut all: Vec<RawDimension> = Vec::new();
+    for node in model.list_at("dimensions")? {
+        let expression = node.optional("expression", Sql::parse)?;
+        let (name, style) = if matches!(node.value, Value::Map(_)) {
+            node.expect_keys("each dimension", DIMENSION_KEYS)?;
+            let name = if expression.is_some() { values::name } else { text };
+            (node.required("name", name)?, Some(style(node, true)?))
+        } else {
+            (node.scalar("dimensions", text)?, None)
+        };
+        if all.iter().any(|other| other.name.value == name.value) {
+            return Err(name.error(format!("`dimensions` lists {} twice", name.value)));
+        }
+        let description = value(node.optional("description", text)?);
+        all.push(RawDimension { name, description, expression, style });
+    }
+    Ok(all)
+}
+
+fn style(node: &Node, is_dimension: bool) -> Result<Style, LineError> {
+    let order = match node.get("order") {
+        Some(list) if is_dimension && matches!(list.value, Value::List(_)) => {
+            let listed = list.names("order")?;
+            if !(1..=MAX_ORDERED_VALUES).contains(&listed.len()) {
+                return Err(
+                    list.error(format!("`order` must list 1 to {MAX_ORDERED_VALUES} values"))
+                );
+            }
+            Some(Order::Listed(listed.into_iter().map(|item| item.value).collect()))
+        }
+        _ => value(node.optional("order", values::direction)?),
+    };
+    let label = value(node.optional("label", text)?);
+    Ok(Style { label, format: value(node.optional("format", Format::parse)?), order })
+}
+
+fn extension(file: &Origin, node: &Node) -> Result<RawExtension, LineError> {
+    node.expect_keys("each entry", EXTENSION_KEYS)?;
+    let metric = node.required("extends", text)?;
+    Ok(RawExtension {
+        origin: file.at(metric.line),
+        metric: metric.value,
+        model: value(node.optional("model", text)?),
+        dimensions: node.names_at("dimensions")?.unwrap_or_default(),
+        style: style(node, false)?,
+    })
+}
+
+fn detail(node: &Node) -> Result<(Located<TableName>, Names), LineError> {
+    node.expect_keys("`detail`", DETAIL_KEYS)?;
+    let names =
+        node.names_at("dimensions")?.ok_or_else(|| node.error("`dimensions` is required"))?;
+    Ok((node.required("table", values::table)?, names))
 }
 
 fn join(node: &Node) -> Result<RawJoin, LineError> {
@@ -277,6 +406,7 @@ fn metric(file: &Origin, node: &Node) -> Result<RawMetric, LineError> {
         model: node.optional("model", text)?,
         expression: node.required("expression", Expression::parse)?,
         dimensions: node.names_at("dimensions")?,
+        style: style(node, false)?,
         timing,
         missing: node.optional("missing", Sql::parse)?,
     })

@@ -1,6 +1,6 @@
 //! Parses the scalar SQL in definitions.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use sqlparser::ast::{
@@ -13,6 +13,8 @@ use sqlparser::tokenizer::{Token, Tokenizer};
 
 /// The maximum length of an expression or condition, in bytes.
 const MAX_EXPRESSION_BYTES: usize = 4096;
+/// Its maximum length after words and computed dimensions are replaced.
+const MAX_REPLACED_BYTES: usize = 16 << 10;
 
 /// A validated scalar expression.
 #[derive(Clone, Debug)]
@@ -36,6 +38,63 @@ impl Sql {
             ControlFlow::<()>::Continue(())
         });
         Ok(Self { text: expr.to_string(), columns: columns(&expr) })
+    }
+
+    /// Replaces columns with the expressions that compute them.
+    pub(crate) fn inline(self, computed: &BTreeMap<String, Self>) -> Result<Self, String> {
+        if !self.columns.iter().any(|column| computed.contains_key(column)) {
+            return Ok(self);
+        }
+        let mut expr = self.to_expr()?;
+        let _ = visit_expressions_mut(&mut expr, |expr| {
+            if let Expr::Identifier(ident) = expr {
+                if let Some(sql) = computed.get(&name_of(ident)) {
+                    // An unquoted identifier is printed verbatim.
+                    *ident = Ident::new(format!("({})", sql.text));
+                }
+            }
+            ControlFlow::<()>::Continue(())
+        });
+        Self::replaced(&expr)
+    }
+
+    /// Returns an expression in which words or columns have been replaced.
+    pub(crate) fn replaced(expr: &Expr) -> Result<Self, String> {
+        let text = expr.to_string();
+        if text.len() > MAX_REPLACED_BYTES {
+            return Err(format!(
+                "the SQL exceeds {MAX_REPLACED_BYTES} bytes after words and computed dimensions \
+                 are replaced"
+            ));
+        }
+        Ok(Self { columns: columns(&parse(&tokenize(&text)?)?), text })
+    }
+
+    /// Returns the columns that supply the value, as opposed to those in conditions. The result is
+    /// empty if the expression uses `plain`.
+    pub(crate) fn value_columns(&self) -> Result<BTreeSet<String>, String> {
+        use BinaryOperator::{And, Eq, Gt, GtEq, Lt, LtEq, NotEq, Or};
+        let mut expr = self.to_expr()?;
+        let outcome = visit_expressions_mut(&mut expr, |expr| {
+            match expr {
+                Expr::Function(call) if call.name.to_string().eq_ignore_ascii_case("plain") => {
+                    return ControlFlow::Break(());
+                }
+                Expr::Case { operand, conditions, .. } => {
+                    *operand = None;
+                    for when in conditions {
+                        when.condition = Expr::value(Value::Null);
+                    }
+                }
+                Expr::BinaryOp { op: And | Eq | Gt | GtEq | Lt | LtEq | NotEq | Or, .. }
+                | Expr::InList { .. }
+                | Expr::IsNull(_)
+                | Expr::IsNotNull(_) => *expr = Expr::value(Value::Null),
+                _ => {}
+            }
+            ControlFlow::Continue(())
+        });
+        Ok(if outcome.is_break() { BTreeSet::new() } else { columns(&expr) })
     }
 
     pub(crate) fn to_expr(&self) -> Result<Expr, String> {
@@ -150,7 +209,7 @@ impl Visitor for ScalarOnly {
                 "window functions are not allowed; use `window` or a mart".to_owned()
             }
             Expr::Function(call) => match call.name.to_string().to_ascii_lowercase().as_str() {
-                "sum" | "count" | "avg" | "min" | "max" | "median" | "measure" => {
+                "sum" | "count" | "avg" | "min" | "max" | "median" | "percentile" | "measure" => {
                     format!("aggregate {expr} cannot be nested in an aggregate or a condition")
                 }
                 "random" | "uuid" => format!("{expr} is not allowed because it is not repeatable"),

@@ -5,6 +5,7 @@ use lakewright_storage::paths::is_identifier;
 use crate::calendar::{Grain, Span};
 use crate::definitions::{KNOWN_AT, SCHEMA};
 use crate::formula::{At, Window};
+use crate::style::Order;
 
 /// The maximum length of `window` and `ago`.
 const MAX_SPAN_YEARS: u32 = 100;
@@ -16,7 +17,7 @@ pub(crate) struct TableName {
     pub(crate) name: String,
 }
 
-pub(super) fn name(text: &str) -> Result<String, String> {
+pub(crate) fn name(text: &str) -> Result<String, String> {
     if !is_identifier(text) || text.contains("__") {
         return Err(format!(
             "{text:?} is invalid; use at most 63 bytes of lower-case letters, digits and single \
@@ -63,9 +64,14 @@ pub(super) fn at(text: &str) -> Result<At, String> {
 
 pub(super) fn window(text: &str) -> Result<Window, String> {
     match text {
-        "year_to_date" => Ok(Window::YearToDate),
+        "week_to_date" => Ok(Window::ToDate(Grain::Week)),
+        "month_to_date" => Ok(Window::ToDate(Grain::Month)),
+        "quarter_to_date" => Ok(Window::ToDate(Grain::FiscalQuarter)),
+        "year_to_date" => Ok(Window::ToDate(Grain::FiscalYear)),
         "all" => Ok(Window::All),
-        _ => span(text).map(Window::Rolling).map_err(|e| format!("{e}, or year_to_date or all")),
+        _ => span(text).map(Window::Rolling).map_err(|e| {
+            format!("{e}, or week_to_date, month_to_date, quarter_to_date, year_to_date or all")
+        }),
     }
 }
 
@@ -99,4 +105,12 @@ pub(super) fn month(text: &str) -> Result<u32, String> {
     let by_name = || text.parse::<chrono::Month>().ok().map(|month| month.number_from_month());
     let number = text.parse().ok().filter(|n| (1..=12).contains(n)).or_else(by_name);
     number.ok_or_else(|| format!("expected a month name or a number from 1 to 12, found {text:?}"))
+}
+
+pub(super) fn direction(text: &str) -> Result<Order, String> {
+    match text {
+        "asc" => Ok(Order::Ascending),
+        "desc" => Ok(Order::Descending),
+        _ => Err(format!("expected asc or desc, found {text:?}")),
+    }
 }

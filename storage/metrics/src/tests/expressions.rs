@@ -1,6 +1,7 @@
 //! The meaning of valid definitions.
 
 use super::{file_with, formula, load, show};
+use crate::Format;
 
 fn assert_formulas(cases: &[(&str, &str)]) {
     let found = cases.iter().map(|(text, wanted)| (formula(&load(&file_with(text)), "m"), *wanted));
@@ -12,6 +13,9 @@ fn assert_formulas(cases: &[(&str, &str)]) {
 fn operators_have_the_usual_precedence_and_end_conditions() {
     assert_formulas(&[
         ("0 - sum(x) / Sum(y) * 1.5", "{0 - {{SUM(x) / SUM(y)} * 1.5}}"),
+        ("coalesce(SUM(x) WHERE done, 0)", "coalesce(SUM(x) WHERE done, 0)"),
+        ("ROUND(PERCENTILE(x, .95), -2)", "round(PERCENTILE(x, 0.95), -2)"),
+        ("SUM(x) WHERE done - ABS(SUM(y))", "{SUM(x) WHERE done - abs(SUM(y))}"),
         ("SUM(x)-SUM(y)-1", "{{SUM(x) - SUM(y)} - 1}"),
         ("-SUM(- -x) * 2", "{{0 - SUM(-(-x))} * 2}"),
         ("COUNT(DISTINCT x * y)", "COUNT(DISTINCT x * y)"),
@@ -87,4 +91,36 @@ fn accepts_empty_files_and_month_names() {
     }
     let calendar = load("calendar: {zone: Asia/Tokyo, fiscal_year_starts: April}").calendar;
     assert_eq!((calendar.zone.as_str(), calendar.fiscal_year_starts), ("Asia/Tokyo", 4));
+}
+
+#[test]
+fn a_metric_over_two_models_has_their_shared_dimensions() {
+    let loaded = load(
+        "models: [{name: staff, table: owner, dimensions: [{name: owner_id, expression: code}]}]
+metrics:
+  - {name: each, expression: total / heads}
+  - {name: inverse, expression: staff.heads / deals.total}
+  - {name: total, expression: SUM(x)}
+  - {name: heads, model: staff, expression: COUNT(owner_id)}",
+    );
+    assert_eq!(formula(&loaded, "deals.each"), "{SUM(x) / COUNT((code)) FROM staff}");
+    assert_eq!(formula(&loaded, "staff.inverse"), "{COUNT((code)) / SUM(x) FROM deals}");
+    assert_eq!(loaded.metric("each").unwrap().1.dimensions, ["owner_id"]);
+}
+
+#[test]
+fn formats_round_exactly() {
+    for (pattern, value, wanted) in [
+        ("usd", "-1234567.005", "-$1,234,567.01"),
+        ("usd", "-0.004", "$0.00"),
+        ("integer", "999999999999999999999.5", "1,000,000,000,000,000,000,000"),
+        ("percent", "0.12345", "12.3%"),
+        ("0.000%", "1e-5", "0.001%"),
+        ("0.0 days", "1200", "1200.0 days"),
+        ("number", "NaN", "NaN"),
+        ("dd mmm yyyy", "2026-09-01", "01 Sep 2026"),
+        ("yyyy Qq", "2026-04-01", "2026 Q2"),
+    ] {
+        assert_eq!(Format::parse(pattern).unwrap().apply(value), wanted);
+    }
 }

@@ -71,6 +71,11 @@ fn file_with(expression: &str) -> String {
 fn show(formula: &Formula) -> String {
     match formula {
         Formula::Number(number) => number.clone(),
+        Formula::Call(function, operands) => format!(
+            "{}({})",
+            function.name(),
+            operands.iter().map(show).collect::<Vec<_>>().join(", ")
+        ),
         Formula::Part(part) => part.to_string(),
         Formula::Binary(left, op, right) => {
             format!("{{{} {} {}}}", show(left), op.symbol(), show(right))

@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use super::{formula, merge, source, source_of, Definitions, Source};
 
-const WIN_RATE: &str = "{COUNT(*) WHERE outcome = 'won' / COUNT(*) WHERE (is_closed)}";
+const WIN_RATE: &str =
+    "{COUNT(*) WHERE outcome = 'won' / COUNT(*) WHERE (CASE WHEN outcome = 'won' \
+    OR (review_status IS DISTINCT FROM 'Rejected') THEN is_closed END)}";
 
 fn builtin(name: &str) -> Arc<Source> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../packs").join(name);
@@ -31,7 +33,7 @@ fn extended(files: &[&str]) -> Definitions {
 
 #[test]
 fn builtin_definitions_are_valid_alone_and_together() {
-    let packs = ["aws-partner", "aws-usage", "crm"].map(builtin);
+    let packs = ["aws-feeds", "aws-partner", "aws-usage", "crm"].map(builtin);
     packs.chunks(1).for_each(|pack| assert_eq!(merge(pack).faults, []));
     let all = merge(&packs);
     assert_eq!(all.faults, []);
@@ -42,7 +44,8 @@ fn builtin_definitions_are_valid_alone_and_together() {
     assert_eq!(formula(&all, "win_rate"), WIN_RATE);
     assert_eq!(
         formula(&all, "total_pipeline_value"),
-        "SUM(expected_revenue_usd) WHERE (NOT (is_closed))"
+        "SUM(expected_revenue_usd) WHERE (NOT (CASE WHEN outcome = 'won' \
+         OR (review_status IS DISTINCT FROM 'Rejected') THEN is_closed END))"
     );
 }
 

@@ -1,12 +1,15 @@
 //! Plans an aggregate over a model.
 
+use datafusion::common::tree_node::Transformed;
 use datafusion::common::{internal_err, plan_datafusion_err, plan_err, ScalarValue};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::expr::AggregateFunction;
 use datafusion::logical_expr::utils::{enumerate_grouping_sets, grouping_set_to_exprlist};
 use datafusion::logical_expr::{ident, lit, Aggregate, Expr, GroupingSet, LogicalPlan};
-use lakewright_metrics::{Timing, KNOWN_AT};
+use lakewright_metrics::KNOWN_AT;
+use lakewright_sql::walk::Rewrite as _;
 
+use super::across;
 use super::formula::{self, Calls, Measure};
 use super::guard::refusal::Suggestion;
 use super::plans::{self, intern, unaliased, Branch};
@@ -20,8 +23,8 @@ const MAX_TIMED_SETS: usize = 64;
 
 /// A result of the aggregate.
 enum Output<'a> {
-    /// A metric and its `FILTER` clause.
-    Measure(Measure<'a>, Option<Expr>),
+    /// A metric and the call that names it.
+    Measure(Measure<'a>, AggregateFunction),
     /// `GROUPING` of the keys at these positions.
     Grouping(AggregateFunction, Vec<usize>),
     /// An ordinary aggregate of dimensions.
@@ -85,7 +88,7 @@ impl<'a> Grouping<'a> {
             };
             calls.push(resolved);
             outputs.push(match call.params.args.first().and_then(|e| selection.measure(e)) {
-                Some(measure) => Output::Measure(measure, call.params.filter.map(|e| *e)),
+                Some(measure) => Output::Measure(measure, call),
                 None if call.func.name() == "grouping" => {
                     Output::Grouping(call, positions(&written.params.args)?)
                 }
@@ -101,7 +104,7 @@ impl<'a> Grouping<'a> {
 
     fn measures(&self) -> impl Iterator<Item = (Measure<'a>, Option<&Expr>)> {
         self.outputs.iter().filter_map(|output| match output {
-            Output::Measure(measure, filter) => Some((*measure, filter.as_ref())),
+            Output::Measure(measure, call) => Some((*measure, call.params.filter.as_deref())),
             _ => None,
         })
     }
@@ -159,29 +162,35 @@ impl<'a> Grouping<'a> {
     /// Returns the columns that the aggregate reads.
     pub(super) fn needs(&self) -> Needs {
         let exprs = self.keys.iter().chain(&self.selection.conditions).chain(&self.calls);
-        let mut needs = Needs { columns: self.selection.reads(exprs), values: Vec::new() };
+        let mut needs = Needs { columns: self.selection.reads(exprs), ..Needs::default() };
         self.measures().for_each(|(measure, _)| needs.add(measure.formula()));
         needs
     }
 
     /// Returns the branches whose concatenation is the aggregate's result.
     pub(super) fn plan(&self, session: &QuerySession, rows: &Rows) -> DfResult<Vec<Branch>> {
-        if !self.measures().any(|(measure, _)| time::is_timed(measure)) {
+        let mut parts = self.measures().flat_map(|(measure, _)| measure.formula().parts());
+        if parts.all(|part| part.timing.is_plain() && part.model.is_none()) {
             return Ok(vec![self.plan_all_sets(session, rows)?]);
         }
         if self.sets.len() > MAX_TIMED_SETS {
             return plan_err!(
-                "a metric with at, window or ago allows {MAX_TIMED_SETS} grouping sets, but the \
-                 query has {}",
+                "a metric with at, window, ago or several models allows {MAX_TIMED_SETS} grouping \
+                 sets, but the query has {}",
                 self.sets.len()
             );
         }
-        let timeline = Timeline { session, selection: self.selection, rows };
         let branch = |set: &Vec<usize>| {
             let mut calls = Calls::new(session, rows);
             let results = self.results(&mut calls, Some(set))?;
             let keys: Vec<_> = set.iter().map(|at| (*at, &self.keys[*at])).collect();
-            let (plan, values) = timeline.aggregate(&keys, calls.list)?;
+            let names: Vec<Expr> = set.iter().map(|at| ident(key_name(*at))).collect();
+            let (plan, values) =
+                across::aggregate(session, rows, &names, &calls.list, |own, calls| {
+                    across::require_same_types(rows, own)?;
+                    Timeline { session, selection: self.selection, rows: own }
+                        .aggregate(&keys, calls)
+                })?;
             Ok((plan, formula::resolve(&results, &values)?))
         };
         self.sets.iter().map(branch).collect()
@@ -215,16 +224,26 @@ impl<'a> Grouping<'a> {
         }
         for output in &self.outputs {
             results.push(match output {
-                Output::Measure(measure, filter) => calls.measure(*measure, filter.as_ref())?,
+                Output::Measure(measure, call) => {
+                    let value = calls.measure(*measure, call.params.filter.as_deref())?;
+                    // A conversion of the argument applies to the result.
+                    let converted = call.params.args[0].clone().rewrite_up(|e| {
+                        Ok(match e {
+                            Expr::Column(_) => Transformed::yes(value.clone()),
+                            other => Transformed::no(other),
+                        })
+                    });
+                    converted?.data
+                }
                 Output::Grouping(_, keys) if set.is_some() => {
                     lit(keys.iter().fold(0_i64, |bits, at| (bits << 1) | i64::from(is_absent(*at))))
                 }
                 Output::Grouping(call, keys) => {
                     let mut call = call.clone();
                     call.params.args = keys.iter().copied().map(key).collect();
-                    calls.add(call, Timing::default())
+                    calls.add(call, None)
                 }
-                Output::Other(call) => calls.add(call.clone(), Timing::default()),
+                Output::Other(call) => calls.add(call.clone(), None),
             });
         }
         Ok(results)

@@ -1,9 +1,11 @@
 //! Finds the rows from which one value of a metric is computed.
 
-use datafusion::common::internal_err;
+use arrow_schema::DataType;
+use datafusion::common::{internal_err, plan_err};
 use datafusion::error::Result as DfResult;
+use datafusion::functions::expr_fn::{abs, greatest};
 use datafusion::logical_expr::utils::{conjunction, disjunction};
-use datafusion::logical_expr::{lit, LogicalPlan};
+use datafusion::logical_expr::{cast, lit, ExprSchemable as _, LogicalPlan};
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_metrics::SCHEMA;
@@ -26,7 +28,8 @@ use crate::session::QuerySession;
 pub struct MetricCell {
     /// Returns one row, whose only column has the metric's name.
     pub value: Planned,
-    /// Returns the key and the inputs of each row that counts in a part of the metric.
+    /// Returns the key and the inputs of each row that counts in a part of the metric. If a
+    /// part has a numeric argument, the last column, `_amount`, ranks the rows.
     pub rows: Planned,
     /// The metric's expression.
     pub definition: String,
@@ -89,7 +92,16 @@ async fn contributing(
     let mut instants = Instants::new(session);
     let instant = instants.take(&mut selection)?.pop().flatten();
     let session = instants.session(instant)?;
-    let model = &selection.table.model;
+    if let Some(other) = measure.formula().parts().iter().find_map(|part| part.model.as_ref()) {
+        return plan_err!(
+            "metric {} also reads the rows of model {other}; explain each metric in its \
+             expression, {}",
+            measure.metric.name,
+            measure.metric.expression
+        );
+    }
+    let columns = selection.reads(&selection.conditions);
+    let model = &selection.table.model.reading(&columns);
 
     let mut names = model.key.clone();
     for name in &measure.metric.columns {
@@ -103,7 +115,7 @@ async fn contributing(
         }
     }
     let values = names.iter().map(|name| quote::identifier(name)).collect();
-    let mut needs = Needs { columns: selection.reads(&selection.conditions), values };
+    let mut needs = Needs { columns, values, ..Needs::default() };
     needs.add(measure.formula());
     let rows = rows::plan(session, &selection, &needs, instant).await?;
 
@@ -121,5 +133,14 @@ async fn contributing(
         false => filter(rows.plan.clone(), selection.conditions.clone())?,
     };
     let columns = names.iter().map(|name| Ok(rows.value(&quote::identifier(name))?.alias(name)));
-    project(filter(plan, Vec::from_iter(disjunction(parts)))?, columns.collect::<DfResult<_>>()?)
+    let mut columns: Vec<_> = columns.collect::<DfResult<_>>()?;
+    let mut amounts = Vec::new();
+    for sql in measure.formula().parts().into_iter().filter_map(rows::argument) {
+        let value = rows.value(&sql)?;
+        amounts.extend(value.get_type(plan.schema().as_ref())?.is_numeric().then_some(value));
+    }
+    let size = |value| abs(cast(value, DataType::Float64));
+    let amount = amounts.into_iter().reduce(|a, b| greatest(vec![size(a), size(b)]));
+    columns.extend(amount.map(|amount| amount.alias("_amount")));
+    project(filter(plan, Vec::from_iter(disjunction(parts)))?, columns)
 }

@@ -43,8 +43,7 @@ async fn check(session: &QuerySession, candidate: &LoadedPack) -> Result<Vec<Pac
     let mut faults = Vec::new();
     let views = session.views()?;
     for model in &models {
-        let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
-        let view = joined.chain([(&model.schema, &model.table)]).find(|(schema, table)| {
+        let view = model.tables().find(|(schema, table)| {
             schema.as_deref().is_none_or(|schema| schema == "gold")
                 && views.all.get(table.trim_end_matches("__days")).is_some_and(|v| !v.is_model())
         });
@@ -79,7 +78,7 @@ fn is_affected(model: &Model, pack: &Pack) -> bool {
     };
     model.origin.pack == pack.name()
         || model.metrics.iter().any(|metric| metric.origin.pack == pack.name())
-        || model.joins.iter().map(|join| &join.table).chain([&model.table]).any(defines)
+        || model.tables().any(|(_, table)| defines(table))
 }
 
 /// Returns why a plan is invalid. Types are checked only when it is optimized.

@@ -13,8 +13,11 @@ use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
     self, cast, ident, lit, when, Expr, ExprSchemable as _, LogicalPlan,
 };
-use lakewright_metrics::{Aggregate, Formula, Metric, Model, Operator, Part, Timing, MISSING};
+use lakewright_metrics::{
+    Aggregate, Formula, Function, Metric, Model, Operator, Part, Timing, MISSING,
+};
 
+use super::functions::single_match;
 use super::plans::{intern, outputs};
 use super::rows::{self, Rows};
 use crate::session::QuerySession;
@@ -47,9 +50,16 @@ impl<'a> Measure<'a> {
         }
     }
 
-    /// Returns whether the metric divides by an aggregate.
-    pub(super) fn is_quotient(self) -> bool {
-        is_quotient(self.formula())
+    /// Returns whether an SQL aggregate of the metric stands for `MEASURE`. A ratio excludes `SUM`,
+    /// because clients add up such results themselves.
+    pub(super) fn accepts(self, function: &str) -> bool {
+        function == self.formula().builder_aggregate()
+            || function == "sum" && !self.formula().is_quotient()
+    }
+
+    /// Returns whether its values for the groups within one period add up.
+    pub(super) fn adds_up(self) -> bool {
+        self.formula().is_sum() && self.formula().parts().iter().all(|part| part.joined.is_none())
     }
 
     /// Describes the metric if its values for separate groups do not add up to its total.
@@ -61,36 +71,32 @@ impl<'a> Measure<'a> {
             Aggregate::Sum | Aggregate::Count if !part.distinct => None,
             _ => Some("not additive"),
         };
-        if self.is_quotient() {
+        if self.formula().is_quotient() {
             return Some("a ratio");
         }
         let formula = self.formula();
         let of_parts = formula.parts().into_iter().find_map(of_part);
-        of_parts.or((!is_linear(formula)).then_some("not additive"))
+        of_parts.or((!self.adds_up()).then_some("not additive"))
     }
 }
 
-fn is_quotient(formula: &Formula) -> bool {
-    match formula {
-        Formula::Number(_) => false,
-        Formula::Part(part) => part.aggregate == Aggregate::Avg,
-        Formula::Binary(_, Operator::Divide, right) if !right.parts().is_empty() => true,
-        Formula::Binary(left, _, right) => is_quotient(left) || is_quotient(right),
-    }
+/// Returns the operands of an addition or subtraction of aggregates.
+fn summands(formula: &Formula) -> Option<[&Formula; 2]> {
+    let Formula::Binary(left, Operator::Add | Operator::Subtract, right) = formula else {
+        return None;
+    };
+    (!left.parts().is_empty() && !right.parts().is_empty())
+        .then_some([left.as_ref(), right.as_ref()])
 }
 
-/// Returns whether a formula is a sum of multiples of its parts.
-fn is_linear(formula: &Formula) -> bool {
+/// Returns whether a formula is an amount, for which no rows means zero rather than unknown.
+fn is_amount(formula: &Formula) -> bool {
     match formula {
-        Formula::Number(text) => text.parse() == Ok(0.0),
-        Formula::Part(_) => true,
-        Formula::Binary(left, Operator::Add | Operator::Subtract, right) => {
-            is_linear(left) && is_linear(right)
+        Formula::Call(Function::Round | Function::Abs, operands) => {
+            operands.first().is_some_and(is_amount)
         }
-        Formula::Binary(left, Operator::Multiply, right) if left.parts().is_empty() => {
-            is_linear(right)
-        }
-        Formula::Binary(left, _, right) => right.parts().is_empty() && is_linear(left),
+        _ => summands(formula)
+            .map_or_else(|| formula.is_sum(), |both| both.into_iter().all(is_amount)),
     }
 }
 
@@ -99,6 +105,8 @@ fn is_linear(formula: &Formula) -> bool {
 pub(super) struct Call {
     pub(super) function: AggregateFunction,
     pub(super) timing: Timing,
+    /// The model whose rows it reads, unless that is the queried one.
+    pub(super) model: Option<String>,
 }
 
 /// Collects the distinct aggregate calls of a query.
@@ -117,8 +125,10 @@ impl<'a> Calls<'a> {
     }
 
     /// Adds a call and returns a reference to its result.
-    pub(super) fn add(&mut self, function: AggregateFunction, timing: Timing) -> Expr {
-        ident(format!("{RESULT}{}", intern(&mut self.list, Call { function, timing })))
+    pub(super) fn add(&mut self, function: AggregateFunction, part: Option<&Part>) -> Expr {
+        let (timing, model) =
+            part.map(|part| (part.timing, part.model.clone())).unwrap_or_default();
+        ident(format!("{RESULT}{}", intern(&mut self.list, Call { function, timing, model })))
     }
 
     /// Adds a metric's calls and returns its value. `filter` further limits the rows.
@@ -130,6 +140,7 @@ impl<'a> Calls<'a> {
         Ok(self.formula(measure.formula(), measure.is_missing, filter)?.0)
     }
 
+    /// With `or_zero`, an empty sum is zero.
     fn formula(
         &mut self,
         formula: &Formula,
@@ -138,17 +149,20 @@ impl<'a> Calls<'a> {
     ) -> DfResult<Operand> {
         let (left, operator, right) = match formula {
             Formula::Number(text) => return number(text),
-            Formula::Part(part) => {
-                let (value, is_float) = self.part(part, filter)?;
-                return Ok((
-                    if or_zero { coalesce(vec![value, lit(0_i64)]) } else { value },
-                    is_float,
-                ));
+            Formula::Part(part) => return self.part(part, or_zero, filter),
+            Formula::Call(function, operands) => {
+                return self.call(*function, operands, or_zero, filter)
             }
             Formula::Binary(left, operator, right) => (left, operator, right),
         };
-        let left = self.formula(left, or_zero, filter)?;
-        let right = self.formula(right, or_zero, filter)?;
+        // A group without refunds still has a net total. Only a group without any amount has none.
+        let is_summed = summands(formula).is_some();
+        if is_summed && !or_zero && is_amount(formula) {
+            let (value, is_float) = self.formula(formula, true, filter)?;
+            return Ok((when(self.has_summand(formula, filter)?, value).end()?, is_float));
+        }
+        let left = self.formula(left, or_zero || is_summed && is_amount(left), filter)?;
+        let right = self.formula(right, or_zero || is_summed && is_amount(right), filter)?;
         let is_float = left.1 || right.1;
         let [left, right] = [left.0, right.0].map(|e| if is_float { float(e) } else { e });
         Ok(match operator {
@@ -159,33 +173,85 @@ impl<'a> Calls<'a> {
         })
     }
 
-    fn part(&mut self, part: &Part, filter: Option<&Expr>) -> DfResult<Operand> {
-        let value = rows::argument(part).map_or(Ok(lit(1_i64)), |sql| self.rows.value(&sql))?;
-        let condition = rows::condition(part).map(|sql| self.rows.value(&sql)).transpose()?;
+    fn has_summand(&mut self, formula: &Formula, filter: Option<&Expr>) -> DfResult<Expr> {
+        Ok(match summands(formula) {
+            Some([left, right]) => {
+                self.has_summand(left, filter)?.or(self.has_summand(right, filter)?)
+            }
+            None => self.formula(formula, false, filter)?.0.is_not_null(),
+        })
+    }
+
+    fn call(
+        &mut self,
+        function: Function,
+        operands: &[Formula],
+        or_zero: bool,
+        filter: Option<&Expr>,
+    ) -> DfResult<Operand> {
+        let (mut arguments, mut is_float) = (Vec::new(), false);
+        for operand in operands {
+            let operand = self.formula(operand, or_zero, filter)?;
+            arguments.push(operand.0);
+            is_float |= operand.1;
+        }
+        if function == Function::Round {
+            // Without places, floats would round half to even.
+            arguments.resize(2, lit(0_i64));
+        } else if is_float {
+            arguments = arguments.into_iter().map(float).collect();
+        }
+        Ok((self.session.state.udf(function.name())?.call(arguments), is_float))
+    }
+
+    fn part(&mut self, part: &Part, or_zero: bool, filter: Option<&Expr>) -> DfResult<Operand> {
+        let rows = self.rows.of(part.model.as_deref())?;
+        let value = rows::argument(part).map_or(Ok(lit(1_i64)), |sql| rows.value(&sql))?;
+        let condition = rows::condition(part).map(|sql| rows.value(&sql)).transpose()?;
         let filter = conjunction(condition.into_iter().chain(filter.cloned().map(Expr::is_true)));
-        let of = value.get_type(self.rows.plan.schema().as_ref())?;
-        let mut call = |name: &str, value: Expr| -> DfResult<Expr> {
-            let mut function = function(self.session, name, value)?;
-            function.params.distinct = part.distinct;
-            function.params.filter = filter.clone().map(Box::new);
-            Ok(self.add(function, part.timing))
+        let of = value.get_type(rows.plan.schema().as_ref())?;
+        let mut add = |name: &str, arguments: Vec<Expr>, distinct: bool| -> DfResult<Expr> {
+            let (function, filter) = (self.session.state.udaf(name)?, filter.clone().map(Box::new));
+            let call =
+                AggregateFunction::new_udf(function, arguments, distinct, filter, Vec::new(), None);
+            Ok(self.add(call, Some(part)))
         };
+        let mut call = |name: &str, value: Expr| add(name, vec![value], part.distinct);
         // DataFusion truncates the average of decimals and the median of integers.
-        Ok(match part.aggregate {
+        let (mut result, is_float) = match part.aggregate {
             Aggregate::Avg if of.is_numeric() => {
                 (divide(call("sum", value.clone())?, call("count", value)?)?, true)
             }
             Aggregate::Median if of.is_numeric() => (call("median", float(value))?, true),
             Aggregate::Count => (call("count", value)?, false),
-            Aggregate::Sum | Aggregate::Avg | Aggregate::Median
+            Aggregate::Sum | Aggregate::Avg | Aggregate::Median | Aggregate::Percentile(_)
                 if !of.is_numeric() && !matches!(of, DataType::Duration(_)) =>
             {
                 return Err(plan_datafusion_err!(
                     "{part} requires a number, but its argument is {of}"
                 ))
             }
+            Aggregate::Percentile(_) => {
+                let fraction = lit(ScalarValue::Float64(part.aggregate.fraction()));
+                (add("percentile_cont", vec![value, fraction], false)?, of.is_numeric())
+            }
             other => (call(other.name(), value)?, of.is_floating()),
-        })
+        };
+        if let Some((joined, sql)) = part.joined.as_ref().zip(rows::joined_row(part)) {
+            let row = rows.value(&sql)?;
+            let repeats = add("count", vec![row.clone()], false)? - add("count", vec![row], true)?;
+            let message = format!(
+                "{part} would count a row of the joined table {0} more than once. Define it in a \
+                 model of {0} and use it as MODEL.METRIC, or enclose the argument in plain(...) \
+                 to count it for every row",
+                joined.table
+            );
+            result = single_match(result, cast(repeats + lit(1_i64), DataType::Int64), message);
+        }
+        if or_zero && part.aggregate == Aggregate::Sum {
+            result = coalesce(vec![result, lit(ScalarValue::new_zero(&of)?)]);
+        }
+        Ok((result, is_float))
     }
 }
 

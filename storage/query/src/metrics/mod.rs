@@ -10,6 +10,7 @@
 //! After:  SELECT region, sum(profit) / sum(amount) FROM silver.sale GROUP BY region
 //! ```
 
+mod across;
 mod aggregate;
 mod cell;
 mod check;
@@ -22,6 +23,7 @@ mod provider;
 mod rows;
 mod selection;
 mod time;
+mod top;
 
 use std::sync::Arc;
 
@@ -72,9 +74,12 @@ async fn expand(session: &QuerySession, written: LogicalPlan) -> DfResult<Planne
     if find(&written, is_model)?.is_none() {
         return Ok(Planned::new(written));
     }
-    guard::check(&written)?;
-    let mut instants = Instants::new(session);
     let mut plan = written.clone();
+    if guard::check(&plan).is_err() {
+        plan = top::joins_to_filters(plan)?;
+        guard::check(&plan)?;
+    }
+    let mut instants = Instants::new(session);
     // A replacement keeps the subqueries of its conditions, so a later round finds their models.
     for number in 0_usize.. {
         let Some(read) = find(&plan, selection::is_read)? else { break };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
-use datafusion::common::{Column, DFSchema};
+use datafusion::common::{Column, DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
@@ -44,6 +44,23 @@ pub(super) fn intern<T: PartialEq>(items: &mut Vec<T>, item: T) -> usize {
 pub(super) fn unaliased(expr: &Expr) -> &Expr {
     match expr {
         Expr::Alias(alias) => unaliased(&alias.expr),
+        other => other,
+    }
+}
+
+/// Removes the numeric casts and the `coalesce(x, 0)` that query builders put around a column.
+pub(super) fn unconverted(expr: &Expr) -> &Expr {
+    let is_zero = |e: &Expr| {
+        unconverted(e)
+            .as_literal()
+            .is_some_and(|n| ScalarValue::new_zero(&n.data_type()).is_ok_and(|zero| zero == *n))
+    };
+    match unaliased(expr) {
+        Expr::Cast(cast) if cast.field.data_type().is_numeric() => unconverted(&cast.expr),
+        other @ Expr::ScalarFunction(call) if call.name() == "coalesce" => match &call.args[..] {
+            [value, rest @ ..] if rest.iter().all(is_zero) => unconverted(value),
+            _ => other,
+        },
         other => other,
     }
 }

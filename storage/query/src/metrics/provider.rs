@@ -1,6 +1,7 @@
 //! Presents each model as a table whose columns are its dimensions and metrics.
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use arrow_schema::{DataType, Field, Schema, SchemaRef, TimeUnit};
@@ -11,7 +12,7 @@ use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, TableScan, TableType};
 use datafusion::physical_plan::ExecutionPlan;
-use lakewright_metrics::{Calendar, Definitions, Metric, Model, KNOWN_AT, MISSING, SCHEMA};
+use lakewright_metrics::{Calendar, Definitions, Metric, Model, KNOWN_AT, MISSING, ORDER, SCHEMA};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::nearest::suggestion;
@@ -47,7 +48,7 @@ pub(crate) fn untyped_models(scope: &Scope) -> Vec<(String, SchemaRef)> {
 
 /// Such a model is not listed, because clients expect every listed table to be readable.
 fn reads_unbuilt_mart(scope: &Scope, model: &Model) -> bool {
-    model.joins.iter().map(|join| &join.table).chain([&model.table]).any(|table| {
+    model.tables().any(|(_, table)| {
         matches!(scope.definition(Layer::Gold, table), Ok(Some(_)))
             && matches!(scope.find(Layer::Gold, table), Ok(None))
     })
@@ -59,13 +60,19 @@ fn fields(model: &Model) -> Vec<Field> {
     let described = |name: &str, text: String| {
         field(name).with_metadata([("description".to_owned(), text)].into())
     };
-    let mut fields: Vec<Field> = model.dimensions.iter().map(|name| field(name)).collect();
-    fields.extend(model.grains.iter().map(|grain| field(grain.name())));
+    let dimension = |name: &str| match model.descriptions.get(name) {
+        Some(text) => described(name, text.clone()),
+        None => field(name),
+    };
+    let mut fields: Vec<Field> = model.all_dimensions().map(dimension).collect();
     fields.push(field(KNOWN_AT));
     fields.extend(model.metrics.iter().map(|m| described(&m.name, m.description.clone())));
     for Metric { name, .. } in &model.metrics {
         let text = format!("The number of rows that {name} omits for lack of a value or a rate");
         fields.push(described(&format!("{name}{MISSING}"), text));
+    }
+    for (name, _) in model.ordered() {
+        fields.push(described(&format!("{name}{ORDER}"), format!("The sort position of {name}")));
     }
     fields
 }
@@ -93,11 +100,13 @@ impl SchemaProvider for Models {
         let definitions = definitions(&self.0).map_err(external)?;
         let model =
             definitions.model(name).ok_or_else(|| external(no_model(&definitions, name)))?;
-        let key = fingerprint(&self.0, model, &definitions.calendar).map_err(external)?;
+        self.0.access.require(SCHEMA, name).map_err(external)?;
+        let key = fingerprint(&self.0, model, &definitions).map_err(external)?;
         if let Some(known) = TABLES.get(&key) {
             return Ok(Some(known));
         }
-        let session = self.0.session().and_then(|s| s.with_empty_marts()).map_err(external)?;
+        let session =
+            self.0.unrestricted().session().and_then(|s| s.with_empty_marts()).map_err(external)?;
         let (schema, is_complete) = columns(&session, model).await.map_err(|e| {
             let Error { code, message, .. } = query_error(&e);
             external(Error::new(code, format!("model {name} ({}): {message}", model.origin)))
@@ -130,14 +139,17 @@ pub(super) fn no_model(definitions: &Definitions, name: &str) -> Error {
 }
 
 /// Hashes everything on which a model's column types depend.
-fn fingerprint(scope: &Scope, model: &Arc<Model>, calendar: &Calendar) -> Result<u128, Error> {
-    let mut hash = Xxh3::new();
+fn fingerprint(scope: &Scope, model: &Arc<Model>, all: &Definitions) -> Result<u128, Error> {
+    let (mut hash, calendar) = (Xxh3::new(), &all.calendar);
     // The cached table keeps the model alive, so its address is not reused.
     hash.update(format!("{} {:p} {calendar:?}", scope.tenant, Arc::as_ptr(model)).as_bytes());
     for loaded in scope.packs()?.iter() {
         hash.update(loaded.pack.hash().as_bytes());
     }
-    for name in model.joins.iter().map(|join| &join.table).chain([&model.table]) {
+    let parts = model.metrics.iter().flat_map(|metric| metric.formula.parts());
+    let others: BTreeSet<&String> = parts.filter_map(|part| part.model.as_ref()).collect();
+    let read = others.into_iter().filter_map(|name| all.model(name)).chain([model]);
+    for (_, name) in read.flat_map(|model| model.tables()) {
         for layer in SEARCH {
             if let Some(table) = scope.find(layer, name)? {
                 hash.update(&table.schema_ipc);
@@ -148,7 +160,7 @@ fn fingerprint(scope: &Scope, model: &Arc<Model>, calendar: &Calendar) -> Result
 }
 
 /// Returns a model's columns, and whether all of its metrics could be planned.
-async fn columns(session: &QuerySession, model: &Model) -> DfResult<(SchemaRef, bool)> {
+async fn columns(session: &QuerySession, model: &Arc<Model>) -> DfResult<(SchemaRef, bool)> {
     let rows = rows::select(session, model, &Needs::dimensions(model), None).await?;
     let mut types = Vec::new();
     for name in &model.dimensions {
@@ -174,6 +186,7 @@ async fn columns(session: &QuerySession, model: &Model) -> DfResult<(SchemaRef, 
         missing.push(count);
     }
     types.extend(missing);
+    types.extend(model.ordered().map(|_| DataType::Int64));
     let fields: Vec<Field> =
         fields(model).into_iter().zip(types).map(|(field, of)| field.with_data_type(of)).collect();
     Ok((Arc::new(Schema::new(fields)), all.is_some() || model.metrics.is_empty()))
@@ -183,22 +196,24 @@ async fn columns(session: &QuerySession, model: &Model) -> DfResult<(SchemaRef, 
 /// but ignores `at`, `window` and `ago`.
 pub(super) async fn totals(
     session: &QuerySession,
-    model: &Model,
+    model: &Arc<Model>,
     metrics: &[Metric],
 ) -> DfResult<LogicalPlan> {
     let both = |metric| [false, true].map(|is_missing| Measure { metric, is_missing });
     let measures: Vec<Measure<'_>> = metrics.iter().flat_map(both).collect();
     let mut needs = Needs::default();
     measures.iter().for_each(|measure| needs.add(measure.formula()));
-    let plan = rows::select(session, model, &needs, None).await?;
-    let rows = rows::Rows { plan, values: needs.values };
+    let rows = Box::pin(rows::Rows::new(session, model, &needs, None)).await?;
     let mut calls = Calls::new(session, &rows);
     let mut results = Vec::new();
     for (at, measure) in measures.into_iter().enumerate() {
         results.push(calls.measure(measure, None)?.alias(format!("result{at}")));
     }
-    let functions = calls.list.into_iter().map(|call| call.function).collect();
-    let (plan, values) = super::formula::aggregate(rows.plan.clone(), Vec::new(), functions)?;
+    let (plan, values) =
+        super::across::aggregate(session, &rows, &[], &calls.list, |own, calls| {
+            let functions = calls.into_iter().map(|call| call.function).collect();
+            super::formula::aggregate(own.plan.clone(), Vec::new(), functions)
+        })?;
     project(plan, super::formula::resolve(&results, &values)?)
 }
 

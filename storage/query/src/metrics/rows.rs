@@ -1,6 +1,6 @@
 //! Plans the rows of a model, with only the columns and joins that a query needs.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arrow_schema::DataType;
@@ -12,11 +12,12 @@ use datafusion::logical_expr::utils::merge_schema;
 use datafusion::logical_expr::{
     ident, lit, Expr, ExprSchemable as _, LogicalPlan, LogicalPlanBuilder, Volatility,
 };
-use lakewright_metrics::{Formula, Grain, Join, Model, Part, KNOWN_AT};
+use lakewright_metrics::{Formula, Grain, Join, Model, Part, KNOWN_AT, ORDER};
 use lakewright_proto::{quote, Error, Layer};
 
 use super::functions::single_match;
 use super::plans::{external, intern, outputs, project, unaliased};
+use super::provider::no_model;
 use super::selection::Selection;
 use super::time::calendar::Period;
 use crate::marts::Relation;
@@ -38,23 +39,32 @@ pub(super) struct Needs {
     pub(super) columns: BTreeSet<String>,
     /// SQL expressions.
     pub(super) values: Vec<String>,
+    /// What parts read from other models, by name.
+    pub(super) others: BTreeMap<String, Needs>,
 }
 
 impl Needs {
     /// Asks for all dimensions and the time.
     pub(super) fn dimensions(model: &Model) -> Self {
         let columns = model.dimensions.iter().cloned().chain([STEP.to_owned()]).collect();
-        Self { columns, values: Vec::new() }
+        Self { columns, ..Self::default() }
     }
 
     /// Adds the inputs of a formula.
     pub(super) fn add(&mut self, formula: &Formula) {
         for part in formula.parts() {
-            for sql in argument(part).into_iter().chain(condition(part)) {
-                intern(&mut self.values, sql);
+            let needs = match &part.model {
+                Some(name) => self
+                    .others
+                    .entry(name.clone())
+                    .or_insert_with(|| Self { columns: self.columns.clone(), ..Self::default() }),
+                None => &mut *self,
+            };
+            for sql in [argument(part), condition(part), joined_row(part)].into_iter().flatten() {
+                intern(&mut needs.values, sql);
             }
             if !part.timing.is_plain() {
-                self.columns.insert(STEP.to_owned());
+                needs.columns.insert(STEP.to_owned());
             }
         }
     }
@@ -86,14 +96,53 @@ pub(super) fn condition(part: &Part) -> Option<String> {
     part.filter.as_ref().map(|filter| format!("({filter}) IS TRUE"))
 }
 
+/// Returns the SQL that identifies the joined row from which a part's value comes.
+pub(super) fn joined_row(part: &Part) -> Option<String> {
+    let text = |column: &String| format!("CAST({} AS TEXT)", quote::identifier(column));
+    let key: Vec<String> = part.joined.as_ref()?.key.iter().map(text).collect();
+    Some(format!(
+        "CASE WHEN ({}) IS NOT NULL THEN {} END",
+        argument(part)?,
+        key.join(" || chr(31) || ")
+    ))
+}
+
 /// A model's rows.
 pub(super) struct Rows {
     pub(super) plan: LogicalPlan,
     /// The SQL of the plan's first columns.
-    pub(super) values: Vec<String>,
+    values: Vec<String>,
+    pub(super) model: Arc<Model>,
+    /// The rows of the other models that parts read.
+    others: Vec<Rows>,
 }
 
 impl Rows {
+    /// Plans the rows of a model, and of the other models that are needed.
+    pub(super) async fn new(
+        session: &QuerySession,
+        model: &Arc<Model>,
+        needs: &Needs,
+        instant: Option<i64>,
+    ) -> DfResult<Self> {
+        let mut others = Vec::new();
+        for (name, needs) in &needs.others {
+            let all = session.definitions().map_err(external)?;
+            let model = Arc::clone(all.model(name).ok_or_else(|| external(no_model(&all, name)))?);
+            let plan = select(session, &model, needs, instant).await?;
+            others.push(Self { plan, values: needs.values.clone(), model, others: Vec::new() });
+        }
+        let plan = select(session, model, needs, instant).await?;
+        Ok(Self { plan, values: needs.values.clone(), model: Arc::clone(model), others })
+    }
+
+    /// Returns the rows of another model, or these for `None`.
+    pub(super) fn of(&self, model: Option<&str>) -> DfResult<&Self> {
+        let Some(name) = model else { return Ok(self) };
+        let found = self.others.iter().find(|rows| rows.model.name == name);
+        found.ok_or_else(|| internal_datafusion_err!("model {name} was not selected"))
+    }
+
     /// Returns the column that has the value of an SQL expression.
     pub(super) fn value(&self, sql: &str) -> DfResult<Expr> {
         let at = self.values.iter().position(|known| known == sql);
@@ -109,8 +158,24 @@ pub(super) async fn plan(
     needs: &Needs,
     instant: Option<i64>,
 ) -> DfResult<Rows> {
-    let (model, calendar) = (&selection.table.model, &selection.table.calendar);
-    let mut plan = select(session, model, needs, instant).await?;
+    let mut rows = Box::pin(Rows::new(session, &selection.table.model, needs, instant)).await?;
+    for (other, needs) in rows.others.iter_mut().zip(needs.others.values()) {
+        other.plan = with_time(session, selection, other, needs, instant)?;
+    }
+    rows.plan = with_time(session, selection, &rows, needs, instant)?;
+    Ok(rows)
+}
+
+/// Adds the grains, `known_at` and the selection's alias.
+fn with_time(
+    session: &QuerySession,
+    selection: &Selection,
+    rows: &Rows,
+    needs: &Needs,
+    instant: Option<i64>,
+) -> DfResult<LogicalPlan> {
+    let (model, calendar) = (&rows.model, &selection.table.calendar);
+    let mut plan = rows.plan.clone();
     let mut columns = outputs(&plan);
     if let Some(time) = needs.time(model) {
         let mut step = ident(TIME);
@@ -118,6 +183,7 @@ pub(super) async fn plan(
         if step.get_type(plan.schema().as_ref())? != DataType::Date32 {
             // A mart's periods start at midnight UTC, which is the previous day further west.
             let is_period = (model.step.is_some() || model.key.contains(time))
+                && model.time_sql.is_none()
                 && session.mart(Layer::Gold, &model.table).map_err(external)?.is_some();
             step = period.of(step, if is_period { "UTC" } else { &calendar.zone });
         } else if period.grain != Grain::Day {
@@ -137,8 +203,7 @@ pub(super) async fn plan(
     if columns.len() > plan.schema().fields().len() {
         plan = project(plan, columns)?;
     }
-    let plan = LogicalPlanBuilder::from(plan).alias(selection.alias.clone())?.build()?;
-    Ok(Rows { plan, values: needs.values.clone() })
+    LogicalPlanBuilder::from(plan).alias(selection.alias.clone())?.build()
 }
 
 /// Plans the values, the dimensions and the time of each row, for use in a plan of `reader`.
@@ -149,7 +214,14 @@ pub(super) async fn select(
     instant: Option<i64>,
 ) -> DfResult<LogicalPlan> {
     let session = model_session(reader, model).map_err(external)?;
-    let plan = session.logical_plan(&statement(model, needs)).await.map_err(external)?;
+    if session.rights().is_some() {
+        let mut inputs = Needs { values: needs.values.clone(), ..Needs::default() };
+        inputs.columns.extend(needs.time(model).map(|_| STEP.to_owned()));
+        let sql = statement(&model.reading(&needs.columns), &inputs);
+        Box::pin(session.require_unmasked(&model.name, &sql)).await.map_err(external)?;
+    }
+    let sql = statement(&model.reading(&needs.columns), needs);
+    let plan = session.logical_plan(&sql).await.map_err(external)?;
     if let Some(time) = needs.time(model) {
         let of = plan.schema().field_with_unqualified_name(TIME)?.data_type();
         if !matches!(of, DataType::Date32 | DataType::Timestamp(..)) {
@@ -193,6 +265,7 @@ fn model_session(reader: &QuerySession, model: &Model) -> Result<QuerySession, E
     let mut scope = reader.scope.clone();
     let zone = &others.calendar.zone;
     Arc::make_mut(&mut scope.session_settings).zone = (zone != "UTC").then(|| zone.as_str().into());
+    scope.access.enter(lakewright_metrics::SCHEMA, &model.name)?;
     scope.search = search(None);
     scope.definitions = Some(Arc::new(others));
     let packs = scope.packs()?;
@@ -212,12 +285,24 @@ fn statement(model: &Model, needs: &Needs) -> String {
     let values = needs.values.iter().enumerate();
     let mut items: Vec<String> =
         values.map(|(at, sql)| format!("({sql}) AS __value{at}")).collect();
+    let value =
+        |name: &str| model.expression(name).cloned().unwrap_or_else(|| quote::identifier(name));
     for name in model.dimensions.iter().filter(|name| needs.columns.contains(*name)) {
-        let computed = model.computed.iter().find(|(computed, _)| computed == name);
-        let sql = computed.map_or_else(|| quote::identifier(name), |(_, sql)| sql.clone());
-        items.push(format!("{sql} AS {}", quote::identifier(name)));
+        items.push(format!("{} AS {}", value(name), quote::identifier(name)));
     }
-    items.extend(needs.time(model).map(|time| format!("{} AS {TIME}", quote::identifier(time))));
+    for (name, listed) in model.ordered() {
+        let column = format!("{name}{ORDER}");
+        if needs.columns.contains(&column) {
+            items.push(format!(
+                "{} AS {}",
+                position(&value(name), listed),
+                quote::identifier(&column)
+            ));
+        }
+    }
+    if let Some(time) = needs.time(model) {
+        items.push(format!("{} AS {TIME}", model.time_sql.clone().unwrap_or_else(|| value(time))));
+    }
     let items = if items.is_empty() { "1 AS __row".to_owned() } else { items.join(", ") };
     let mut rest = model.filter.as_ref().map(|sql| format!(" WHERE ({sql})")).unwrap_or_default();
     // Last to first, because a join may need a column of an earlier one.
@@ -227,6 +312,18 @@ fn statement(model: &Model, needs: &Needs) -> String {
         }
     }
     format!("SELECT {items} FROM {}{rest}", table_name(model.schema.as_ref(), &model.table))
+}
+
+/// Returns the SQL for a value's 1-based position in a list. All other values follow it.
+fn position(value: &str, listed: &[String]) -> String {
+    let case =
+        |(at, text): (usize, &String)| format!("WHEN {} THEN {}", quote::literal(text), at + 1);
+    let cases: Vec<String> = listed.iter().enumerate().map(case).collect();
+    format!(
+        "CAST(CASE CAST({value} AS TEXT) {} ELSE {} END AS BIGINT)",
+        cases.join(" "),
+        listed.len() + 1
+    )
 }
 
 /// Returns whether SQL may refer to a column.

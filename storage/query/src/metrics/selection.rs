@@ -12,7 +12,7 @@ use datafusion::logical_expr::utils::split_conjunction_owned;
 use datafusion::logical_expr::{lit, Expr, LogicalPlan};
 
 use super::formula::Measure;
-use super::plans::columns_of;
+use super::plans::{columns_of, unconverted};
 use super::provider::ModelTable;
 use super::rows::Needs;
 
@@ -95,9 +95,9 @@ impl Selection {
         columns.filter(|c| c.relation.as_ref() == Some(&self.alias)).map(|c| c.name).collect()
     }
 
-    /// Returns the metric that a resolved expression names.
+    /// Returns the metric that a resolved expression names or converts.
     pub(super) fn measure(&self, expr: &Expr) -> Option<Measure<'_>> {
-        Measure::named(&self.table.model, &expr.try_as_col()?.name)
+        Measure::named(&self.table.model, &unconverted(expr).try_as_col()?.name)
     }
 
     /// Rewrites an expression of the selected columns as one of the model's columns.
@@ -155,6 +155,6 @@ impl Selection {
             }
         }
         let reads = self.reads(columns.iter().chain(&self.conditions));
-        Ok((Needs { columns: reads, values: Vec::new() }, columns))
+        Ok((Needs { columns: reads, ..Needs::default() }, columns))
     }
 }

@@ -4,8 +4,9 @@ FILE_KEYS:
   note: Files in `metrics/` have the same keys. See [Define metrics](../guides/metric-definitions.md).
   keys:
     calendar: ["[Calendar](#calendar)", The calendar of all of the tenant's models.]
+    dates: [list of string, "Timestamp columns in which midnight UTC stands for a date, each as `TABLE.COLUMN`."]
     models: ["list of [Metric model](#metric-model)", Tables in the schema `metrics`.]
-    metrics: ["list of [Metric](#metric)", Metrics of any of the tenant's models.]
+    metrics: ["list of [Metric](#metric) or [Metric extension](#metric-extension)", Metrics of any of the tenant's models.]
 CALENDAR_KEYS:
   title: Calendar
   keys:
@@ -22,11 +23,28 @@ MODEL_KEYS:
     key: [list of string, Identifies a row in `metric why`. Defaults to the entity's key or the mart's grain.]
     time: [string, The date or timestamp column from which the time dimensions are derived.]
     step: [string, "The interval between values of `time`: `day`, `week`, `month`, `quarter` or `year`."]
-    until: [string, "`today` continues the steps beyond the newest row, to the current UTC date. Requires `step`."]
-    dimensions: [list of string, Columns for grouping and filtering.]
+    until: [string, "`today` continues time beyond the newest row, to the current date. Requires `time`."]
+    dimensions: ["list of string or [Dimension](#dimension)", Columns for grouping and filtering.]
+    detail: ["[Detail table](#detail-table)", A finer table that adds dimensions.]
     words: [map of map of string, The SQL condition for each column and word.]
     joins: ["list of [Join](#join)", Left joins that add dimensions.]
     missing: [map of list of string, Maps a SQL count of omitted rows to the columns that it covers.]
+DIMENSION_KEYS:
+  title: Dimension
+  required: [name]
+  keys:
+    name: [string, "A column, a time dimension, or a new name for `expression`."]
+    description: [string, Column description.]
+    expression: [string, SQL that computes the value from one row.]
+    label: [string, The heading in reports.]
+    format: [string, "`integer`, `number`, `percent`, `usd` or a pattern such as `0.00%`."]
+    order: [string or list of string, "`asc`, `desc`, or the values that come first."]
+DETAIL_KEYS:
+  title: Detail table
+  required: [table, dimensions]
+  keys:
+    table: [string, A table with the columns and totals of the model's table.]
+    dimensions: [list of string, Its further columns. A query that uses one reads this table.]
 JOIN_KEYS:
   title: Join
   required: [table, "on", take]
@@ -44,6 +62,19 @@ METRIC_KEYS:
     expression: [string, Arithmetic over aggregates and other metrics.]
     dimensions: [list of string, Restricts grouping and filtering. Defaults to all of the model's dimensions.]
     at: [string, Reads a balance at the `first` or `last` step of each period.]
-    window: [string, "A length such as `12 months`, or `year_to_date` or `all`."]
+    window: [string, "A length such as `12 months`, or `week_to_date`, `month_to_date`, `quarter_to_date`, `year_to_date` or `all`."]
     ago: [string, An offset such as `1 year`.]
     missing: [string, The SQL count per row that `NAME__missing` sums.]
+    label: [string, The heading in reports.]
+    format: [string, "`integer`, `number`, `percent`, `usd` or a pattern such as `0.00%`."]
+    order: [string, "`asc` or `desc` ranks the groups of `metric query`."]
+EXTENSION_KEYS:
+  title: Metric extension
+  required: [extends]
+  keys:
+    extends: [string, The metric to amend.]
+    model: [string, Required if several models have the metric.]
+    dimensions: [list of string, Added to the metric's own list.]
+    label: [string, The heading in reports.]
+    format: [string, "`integer`, `number`, `percent`, `usd` or a pattern such as `0.00%`."]
+    order: [string, "`asc` or `desc` ranks the groups of `metric query`."]

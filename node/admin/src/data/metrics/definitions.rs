@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lakewright_api::admin as pb;
-use lakewright_metrics::{Calendar, Definitions, Formula, Metric, Model};
+use lakewright_metrics::{Calendar, Definitions, Formula, Metric, Model, Order, Style};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::nearest::suggestion;
@@ -16,7 +16,7 @@ impl AdminService {
         &self,
         request: Request<pb::ListMetricsRequest>,
     ) -> Result<pb::ListMetricsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let definitions = self.metric_definitions(caller.tenant.id).await?;
         let wanted = &request.get_ref().model;
         if !wanted.is_empty() && definitions.model(wanted).is_none() {
@@ -25,7 +25,11 @@ impl AdminService {
             return Err(Error::new(ErrorCode::NotFound, message));
         }
         let (mut metrics, mut models) = (Vec::new(), Vec::new());
+        let session = self.listing(&caller)?;
         for model in definitions.models.iter().filter(|m| wanted.is_empty() || m.name == *wanted) {
+            if session.as_ref().is_some_and(|own| own.require_model(&model.name).is_err()) {
+                continue;
+            }
             metrics.extend(model.metrics.iter().map(|metric| metric_message(model, metric)));
             models.push(model_message(model, &definitions.calendar));
         }
@@ -38,9 +42,10 @@ impl AdminService {
         &self,
         request: Request<pb::GetMetricRequest>,
     ) -> Result<pb::GetMetricResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let definitions = self.metric_definitions(caller.tenant.id).await?;
         let (model, metric) = definitions.metric(&request.get_ref().metric)?;
+        self.listing(&caller)?.map_or(Ok(()), |own| own.require_model(&model.name))?;
         Ok(pb::GetMetricResponse {
             metric: Some(metric_message(model, metric)),
             model: Some(model_message(model, &definitions.calendar)),
@@ -74,10 +79,18 @@ fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
         pack: metric.origin.pack.clone(),
         file: metric.origin.file.clone(),
         line: metric.origin.line,
+        style: Some(style_message(&metric.style)),
+        aggregate: metric.formula.builder_aggregate().to_owned(),
     }
 }
 
 fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
+    let dimension = |name: &str| pb::MetricDimension {
+        name: name.to_owned(),
+        description: model.descriptions.get(name).cloned().unwrap_or_default(),
+        expression: model.expression(name).cloned().unwrap_or_default(),
+        style: model.styles.get(name).map(style_message),
+    };
     pb::MetricModel {
         name: model.name.clone(),
         description: model.description.clone(),
@@ -90,5 +103,15 @@ fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
         step: model.step.map(|step| step.name().to_owned()).unwrap_or_default(),
         zone: calendar.zone.clone(),
         fiscal_year_starts: calendar.fiscal_year_starts,
+        dimensions: model.all_dimensions().map(dimension).collect(),
+    }
+}
+
+fn style_message(style: &Style) -> pb::ColumnStyle {
+    pb::ColumnStyle {
+        label: style.label.clone().unwrap_or_default(),
+        format: style.format.as_ref().map(ToString::to_string).unwrap_or_default(),
+        order: style.order.as_ref().map(Order::name).unwrap_or_default().to_owned(),
+        values: style.order.as_ref().map(Order::values).unwrap_or_default(),
     }
 }

@@ -1,6 +1,8 @@
 //! `lakewright metric list` and `lakewright metric show`.
 
-use lakewright_api::admin::{GetMetricRequest, GetMetricResponse, ListMetricsRequest, Metric};
+use lakewright_api::admin::{
+    GetMetricRequest, GetMetricResponse, ListMetricsRequest, Metric, MetricDimension,
+};
 use lakewright_metrics::SCHEMA;
 use lakewright_proto::{quote, Error};
 use serde_json::{json, Value};
@@ -29,6 +31,10 @@ pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
         quote::identifier(&metric.name),
         quote::identifier(&model.name)
     );
+    let styled = model
+        .dimensions
+        .iter()
+        .filter(|d| d.style.is_some() && metric.dimensions.contains(&d.name));
     let mut shown = view(&metric);
     for (field, value) in [
         ("parts", json!(found.parts)),
@@ -39,6 +45,7 @@ pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
         ("step", json!(model.step)),
         ("zone", json!(model.zone)),
         ("fiscal_year_starts", json!(model.fiscal_year_starts)),
+        ("dimension_styles", styled.map(dimension_view).collect()),
         ("sql", json!(sql)),
     ] {
         shown[field] = value;
@@ -56,6 +63,7 @@ pub(super) async fn get(
 }
 
 fn view(metric: &Metric) -> Value {
+    let style = metric.style.clone().unwrap_or_default();
     json!({
         "name": metric.name,
         "model": metric.model,
@@ -63,8 +71,23 @@ fn view(metric: &Metric) -> Value {
         "expression": metric.expression,
         "timing": metric.timing,
         "dimensions": metric.dimensions,
+        "label": style.label,
+        "format": style.format,
+        "order": style.order,
+        "aggregate": metric.aggregate,
         "pack": metric.pack,
         "file": metric.file,
         "line": metric.line,
+    })
+}
+
+fn dimension_view(dimension: &MetricDimension) -> Value {
+    let style = dimension.style.clone().unwrap_or_default();
+    json!({
+        "name": dimension.name,
+        "label": style.label,
+        "format": style.format,
+        "order": style.order,
+        "values": style.values,
     })
 }

@@ -1,7 +1,7 @@
 //! `lakewright metric query`: builds a `MEASURE` query and runs it over Flight SQL.
 
-use lakewright_api::admin::Metric;
-use lakewright_metrics::{KNOWN_AT, MISSING, SCHEMA};
+use lakewright_api::admin::{ColumnStyle, Metric, MetricModel};
+use lakewright_metrics::{Format, Grain, Style, KNOWN_AT, MISSING, ORDER, SCHEMA};
 use lakewright_proto::{quote, Error, ErrorCode};
 use serde_json::json;
 
@@ -26,6 +26,9 @@ pub(crate) struct Args {
     /// Also count the rows that each metric omits.
     #[arg(long)]
     missing: bool,
+    /// Do not apply labels and formats to table output. JSON and CSV output never has them.
+    #[arg(long)]
+    raw: bool,
     /// Print the query instead of running it.
     #[arg(long)]
     sql: bool,
@@ -36,42 +39,84 @@ pub(crate) struct Args {
 
 pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
-    let mut groups = Vec::new();
-    if args.known_at.len() > 1 {
-        groups.push(quote::identifier(KNOWN_AT));
-    }
-    args.by.iter().for_each(|dimension| add(&mut groups, quote::identifier(dimension.trim())));
-    let mut columns = groups.clone();
-    let mut first: Option<Metric> = None;
+    let mut measures: Vec<Column> = Vec::new();
+    let mut first: Option<(Metric, MetricModel)> = None;
     for name in args.metrics.iter().map(|name| name.trim()) {
         let counted = name.strip_suffix(MISSING);
         let found = definitions::get(ctx, &mut admin, counted.unwrap_or(name)).await?;
         let metric = found.metric.unwrap_or_default();
-        check(&metric, first.get_or_insert_with(|| metric.clone()), &args.by)?;
+        let (leader, _) =
+            first.get_or_insert_with(|| (metric.clone(), found.model.unwrap_or_default()));
+        check(&metric, leader, &args.by)?;
         if counted.is_none() {
-            add(&mut columns, measure(&metric.name));
+            add(&mut measures, &metric.name, metric.style.as_ref());
         }
         if counted.is_some() || args.missing {
-            add(&mut columns, measure(&format!("{}{MISSING}", metric.name)));
+            add(&mut measures, &format!("{}{MISSING}", metric.name), None);
         }
     }
-    let query = statement(&args, &first.unwrap_or_default().model, &columns, &groups);
+    let (_, model) = first.unwrap_or_default();
+    let mut groups = Vec::new();
+    if args.known_at.len() > 1 {
+        add(&mut groups, KNOWN_AT, None);
+    }
+    for name in args.by.iter().map(|name| name.trim()) {
+        let dimension = model.dimensions.iter().find(|dimension| dimension.name == name);
+        add(&mut groups, name, dimension.and_then(|dimension| dimension.style.as_ref()));
+    }
+    let query = statement(&args, &model.name, &groups, &measures);
     if args.sql {
         return ctx.out.summary(&query, &json!({ "sql": query }));
     }
     let mut client = sql::connect_to_tenant(ctx).await?;
     let info = sql::begin(&mut client, query).await?;
-    sql::show(&mut client, info, ctx.out, args.max_rows).await
+    let styled = groups.into_iter().chain(measures).filter(|_| !args.raw);
+    let styles: Vec<Style> = styled
+        .map(|(_, style)| Style {
+            label: Some(style.label).filter(|label| !label.is_empty()),
+            format: Format::parse(&style.format).ok(),
+            order: None,
+        })
+        .collect();
+    sql::show_styled(&mut client, info, ctx.out, args.max_rows, styles).await
 }
 
-fn add(list: &mut Vec<String>, item: String) {
-    if !list.contains(&item) {
-        list.push(item);
+/// The name and the presentation of a result column.
+type Column = (String, ColumnStyle);
+
+fn add(list: &mut Vec<Column>, name: &str, style: Option<&ColumnStyle>) {
+    if list.iter().all(|(known, _)| known != name) {
+        list.push((name.to_owned(), style.cloned().unwrap_or_default()));
     }
 }
 
 fn measure(name: &str) -> String {
     format!("MEASURE({0}) AS {0}", quote::identifier(name))
+}
+
+/// Returns the keys of `GROUP BY` and `ORDER BY`. The first metric's order ranks the values of the
+/// last dimension, unless that is a time or has its own order.
+fn keys(groups: &[Column], measures: &[Column]) -> [Vec<String>; 2] {
+    let (mut grouped, mut sorted) = (Vec::new(), Vec::new());
+    let ranking = measures.first().filter(|(_, style)| !style.order.is_empty());
+    for (at, (name, style)) in groups.iter().enumerate() {
+        let is_time = name == KNOWN_AT || Grain::by_name(name).is_some();
+        if style.order == "listed" {
+            let position = quote::identifier(&format!("{name}{ORDER}"));
+            grouped.push(position.clone());
+            sorted.push(position);
+        } else if style.order.is_empty() && !is_time && at + 1 == groups.len() {
+            sorted
+                .extend(ranking.map(|(_, style)| directed(&(groups.len() + 1).to_string(), style)));
+        }
+        grouped.push(quote::identifier(name));
+        sorted.push(directed(&quote::identifier(name), style));
+    }
+    [grouped, sorted]
+}
+
+fn directed(key: &str, style: &ColumnStyle) -> String {
+    format!("{key}{}", if style.order == "desc" { " DESC NULLS LAST" } else { "" })
 }
 
 fn check(metric: &Metric, first: &Metric, by: &[String]) -> Result<(), Error> {
@@ -90,7 +135,9 @@ fn check(metric: &Metric, first: &Metric, by: &[String]) -> Result<(), Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
-fn statement(args: &Args, model: &str, columns: &[String], groups: &[String]) -> String {
+fn statement(args: &Args, model: &str, groups: &[Column], measures: &[Column]) -> String {
+    let mut columns: Vec<String> = groups.iter().map(|(name, _)| quote::identifier(name)).collect();
+    columns.extend(measures.iter().map(|(name, _)| measure(name)));
     let mut conditions: Vec<String> = args.conditions.iter().map(|c| format!("({c})")).collect();
     let instants: Vec<String> = args.known_at.iter().map(|at| quote::literal(at)).collect();
     match instants.as_slice() {
@@ -106,7 +153,8 @@ fn statement(args: &Args, model: &str, columns: &[String], groups: &[String]) ->
         clauses.push(format!("WHERE {}", conditions.join(" AND ")));
     }
     if !groups.is_empty() {
-        clauses.push(format!("GROUP BY {0}\nORDER BY {0}", groups.join(", ")));
+        let [grouped, sorted] = keys(groups, measures).map(|keys| keys.join(", "));
+        clauses.push(format!("GROUP BY {grouped}\nORDER BY {sorted}"));
     }
     clauses.join("\n")
 }

@@ -15,13 +15,15 @@ use datafusion::logical_expr::utils::{grouping_set_to_exprlist, merge_schema, sp
 use datafusion::logical_expr::{
     ident, Aggregate, BinaryExpr, Distinct, Expr, LogicalPlan, Operator,
 };
+use lakewright_metrics::KNOWN_AT;
 use lakewright_sql::walk::columns::{sources, Source};
 
 use super::formula::Measure;
 use super::functions::{MEASURE, NOT_A_METRIC};
-use super::plans::unaliased;
+use super::plans::{columns_of, unaliased};
 use super::provider::ModelTable;
 use super::selection::{base, is_read};
+use super::time;
 use origins::{known_at_scans, Computed, Inputs, MetricColumn, Origin, Traced};
 use refusal::{bare, Suggestion};
 
@@ -271,7 +273,7 @@ impl Guard {
     ) -> DfResult<Option<Computed>> {
         self.forbid_metrics(call, inputs, keys)?;
         let computed = inputs.computed(call);
-        let Some(Computed { metric, kind, keys: needed }) = &computed else {
+        let Some(Computed { metric, kind, keys: needed, .. }) = &computed else {
             return if function == MEASURE { plan_err!("{NOT_A_METRIC}") } else { Ok(None) };
         };
         let is_kept =
@@ -335,16 +337,31 @@ impl Guard {
                     return Err(self.refuse(metric, &keys, &reason));
                 }
                 Some(metric) => {
-                    let is_simple =
-                        !call.params.distinct && matches!(call.params.args[..], [Expr::Column(_)]);
+                    let is_simple = !call.params.distinct
+                        && matches!(&call.params.args[..], [only] if inputs.same(only).is_some());
                     self.measure(function, is_simple, metric, &keys)?
                 }
                 None => self.merge(function, expr, &keys, inputs)?,
             };
-            let computed = computed.map(|computed| Computed { keys: ids.clone(), ..computed });
+            let computed = computed.map(|computed| {
+                let adds_up = computed.adds_up && matches!(function, "sum" | MEASURE);
+                let is_timeless = |id: &usize| {
+                    keys.iter().any(|k| k.id == *id && self.is_timeless(k, computed.metric.scan))
+                };
+                let keys = ids.iter().copied().filter(|id| !(adds_up && is_timeless(id))).collect();
+                Computed { keys, adds_up, ..computed }
+            });
             columns.push(self.column(computed.map_or(Origin::Other, Origin::Computed)));
         }
         Ok(columns)
+    }
+
+    /// Returns whether a key divides the rows of a scan without choosing a period or an instant.
+    fn is_timeless(&self, key: &Traced, scan: usize) -> bool {
+        let is_time =
+            |name: &str| name == KNOWN_AT || time::grain(&self.scans[scan].table, name).is_some();
+        let Origin::Dimension(of, value) = &key.origin else { return false };
+        *of == scan && !columns_of(value).iter().any(|column| is_time(&column.name))
     }
 
     /// Checks an aggregate of a metric column.
@@ -358,15 +375,15 @@ impl Guard {
         let name = &metric.name;
         let measure = Measure::named(&self.scans[metric.scan].table.model, name);
         let kind = measure.and_then(Measure::non_additive);
-        let applies = match function {
-            "sum" => kind.is_none(),
-            "avg" => measure.is_some_and(Measure::is_quotient),
-            other => other == MEASURE,
-        };
+        let applies = function == MEASURE || measure.is_some_and(|m| m.accepts(function));
         let function = function.to_uppercase();
         let reason = if !applies {
             let kind = kind.unwrap_or("a sum or count");
-            format!("{function} cannot be applied to metric {name}, which is {kind}")
+            let other = measure.map_or(MEASURE, |m| m.formula().builder_aggregate()).to_uppercase();
+            format!(
+                "{function} cannot be applied to metric {name}, which is {kind}; in a query \
+                 builder, choose {other}"
+            )
         } else if !is_simple {
             format!("the argument of {function} must be the metric {name} alone; apply other operations to the result")
         } else {
@@ -374,6 +391,7 @@ impl Guard {
                 metric: metric.clone(),
                 kind,
                 keys: Vec::new(),
+                adds_up: measure.is_some_and(Measure::adds_up),
             }));
         };
         Err(self.refuse(metric, keys, &reason))

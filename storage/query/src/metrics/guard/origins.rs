@@ -9,7 +9,7 @@ use datafusion::logical_expr::{Expr, ExprSchemable as _};
 use lakewright_metrics::{Grain, KNOWN_AT};
 
 use crate::metrics::functions::PLAIN;
-use crate::metrics::plans::{columns_of, unaliased};
+use crate::metrics::plans::{columns_of, unaliased, unconverted};
 
 /// A metric column of one of the scans.
 #[derive(Clone)]
@@ -25,6 +25,8 @@ pub(super) struct Computed {
     pub(super) kind: &'static str,
     /// The IDs of the columns that identify a value's group.
     pub(super) keys: Vec<usize>,
+    /// Whether values of the same period can be added, so that `keys` need only identify the period.
+    pub(super) adds_up: bool,
 }
 
 #[derive(Clone)]
@@ -63,8 +65,13 @@ impl Inputs {
     }
 
     /// Returns the column whose values an expression passes on. That includes a truncation without
-    /// effect, such as `date_trunc('month', month)`, which query builders add.
+    /// effect, such as `date_trunc('month', month)`, and the conversion of a metric, which query
+    /// builders add.
     pub(super) fn same(&self, expr: &Expr) -> Option<&Traced> {
+        let converted = unconverted(expr).try_as_col().and_then(|column| self.get(column));
+        if converted.is_some_and(|traced| traced.metric().is_some()) {
+            return converted;
+        }
         let call = match unaliased(expr) {
             Expr::ScalarFunction(call) if call.name() == "date_trunc" => call,
             other => return self.get(other.try_as_col()?),
@@ -116,6 +123,7 @@ impl Inputs {
         }
         let merged = found.into_iter().reduce(|mut all, one| {
             all.keys.extend(one.keys);
+            all.adds_up &= one.adds_up;
             all
         });
         merged.filter(|_| !matches!(expr.get_type(&self.schema), Ok(DataType::Boolean)))

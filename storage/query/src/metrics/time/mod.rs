@@ -9,15 +9,16 @@ mod steps;
 use arrow_schema::DataType;
 use datafusion::common::{plan_err, Column};
 use datafusion::error::Result as DfResult;
-use datafusion::functions::expr_fn::{coalesce, greatest};
+use datafusion::functions::expr_fn::greatest;
 use datafusion::logical_expr::expr::AggregateFunction;
 use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
     cast, ident, lit, BinaryExpr, Expr, JoinType, LogicalPlan, LogicalPlanBuilder, Operator,
     ScalarUDF, Signature, Volatility, WindowUDF,
 };
-use lakewright_metrics::{Grain, Timing, Window};
+use lakewright_metrics::{Calendar, Grain, Timing, Window};
 
+use super::across::count_none_as_zero;
 use super::aggregate::{key_name, with_keys};
 use super::formula::{aggregate, function, Call, Measure};
 use super::plans::{filter, intern, outputs, project};
@@ -84,8 +85,7 @@ pub(super) struct Timeline<'a> {
 
 impl Timeline<'_> {
     fn step(&self) -> Period {
-        let table = &self.selection.table;
-        Period::new(table.model.step.unwrap_or(Grain::Day), &table.calendar)
+        Period::new(self.rows.model.step.unwrap_or(Grain::Day), &self.selection.table.calendar)
     }
 
     fn is_on_time(&self, expr: &Expr) -> bool {
@@ -179,11 +179,7 @@ impl Timeline<'_> {
         let functions = functions.into_iter().zip(bits).map(|(f, bit)| restrict(f, belongs(bit)));
         let joined = self.join(rows, &time_keys, timings)?;
         let (plan, mut values) = aggregate(joined, names(keys), functions.collect())?;
-        for (value, call) in values.iter_mut().zip(&calls) {
-            if call.function.func.name() == "count" {
-                *value = coalesce(vec![value.clone(), lit(0_i64)]);
-            }
-        }
+        count_none_as_zero(&mut values, &calls);
         Ok((plan, values))
     }
 
@@ -210,13 +206,17 @@ impl Timeline<'_> {
     fn periods(&self, keys: &[Key<'_>], timings: Vec<Timing>) -> DfResult<LogicalPlanBuilder> {
         let (selection, table) = (self.selection, &self.selection.table);
         let now = self.session.state.execution_props().query_execution_start_time;
+        let model = &self.rows.model;
+        // The steps of a table that is always current advance in UTC, as marts do.
+        let is_current = model.until_today && model.step.is_some();
+        let calendar = if is_current { Calendar::default() } else { table.calendar.clone() };
         let steps = Steps {
             signature: Signature::variadic_any(Volatility::Immutable),
             step: self.step(),
-            is_regular: table.model.step.is_some(),
-            until_today: table.model.until_today,
+            is_regular: model.step.is_some(),
+            until_today: model.until_today,
             timings,
-            today: now.map_or(0, |now| now.timestamp().div_euclid(86_400) as i32),
+            today: now.map_or(0, |now| calendar.day_of(now)),
         };
         // The steps come from all rows, so that they are the same for every group and filter.
         let step = selection.column(STEP);

@@ -42,7 +42,7 @@ pub(super) struct Steps {
     pub(super) step: Period,
     /// Whether the model declares its step. Otherwise only the days that have rows are steps.
     pub(super) is_regular: bool,
-    /// Whether today's step is treated as if it had rows.
+    /// Whether time continues to today after the newest row.
     pub(super) until_today: bool,
     pub(super) timings: Vec<Timing>,
     pub(super) today: i32,
@@ -54,7 +54,7 @@ impl Steps {
             return Ok(steps);
         };
         let current = self.step.start(self.today)?;
-        if self.until_today && current > last {
+        if self.until_today && self.is_regular && current > last {
             steps.push(current);
         }
         // The margins complete the first and last periods, and reveal an unbounded condition.
@@ -67,7 +67,7 @@ impl Steps {
             };
             end = end.max(window.into_iter().chain(timing.ago).try_fold(margin, after)?);
         }
-        let mut step = self.step.start(before(first, Span::Months(12))?)?;
+        let mut step = self.step.start(before(first.min(current), Span::Months(12))?)?;
         while step <= end {
             if steps.len() > MAX_STEPS {
                 return exec_err!(
@@ -121,8 +121,8 @@ impl Steps {
         if let Some(window) = timing.window {
             let start = match window {
                 Window::Rolling(span) => self.shift(end, span)?.end,
-                Window::YearToDate => {
-                    self.step.with(Grain::FiscalYear).start(self.step.start(end.end - 1)?)?
+                Window::ToDate(grain) => {
+                    self.step.with(grain).start(self.step.start(end.end - 1)?)?
                 }
                 Window::All => i32::MIN,
             };
@@ -213,6 +213,7 @@ impl PartitionEvaluator for Steps {
         let first = rows.iter().map(|at| steps[*at]).filter(|step| *step != NO_STEP).min();
         let end = known.last().filter(|_| is_unbounded).map(|&newest| match first {
             Some(first) if first > newest => first.max(self.today),
+            _ if self.until_today => newest.max(self.today),
             _ => newest,
         });
         rows.sort_unstable_by_key(|at| (keys.row(*at), steps[*at]));
@@ -226,16 +227,28 @@ impl PartitionEvaluator for Steps {
             if let Some(period) = periods.next_if(|period| period[0] == row) {
                 let mut ranges =
                     self.ranges(period.iter().map(|at| steps[*at]).filter(|s| *s != NO_STEP))?;
+                let mut elapsed = None;
                 if let Some(last) = end {
                     ranges.retain(|range| range.start <= last);
                     if let Some(range) = ranges.last_mut().filter(|range| range.end > horizon) {
                         range.end = self.step.next(last)?;
+                        if (range.start..last).contains(&self.today) {
+                            elapsed = Some(range.start..self.step.next(self.today)?);
+                        }
                     }
+                }
+                let mut to_today = ranges.clone();
+                if let Some((range, elapsed)) = to_today.last_mut().zip(elapsed) {
+                    *range = elapsed;
                 }
                 let mut sources = BTreeMap::<i32, i64>::new();
                 for (bit, timing) in self.timings.iter().enumerate() {
                     let undated = (timing.is_plain() && steps[row] == NO_STEP).then_some(NO_STEP);
-                    for step in self.sources(*timing, &ranges, &known)?.into_iter().chain(undated) {
+                    // A row that is dated in the future must not move the current value there.
+                    let is_current = timing.at == Some(At::Last)
+                        || timing.window.is_some_and(|window| window != Window::All);
+                    let ranges = if is_current { &to_today } else { &ranges };
+                    for step in self.sources(*timing, ranges, &known)?.into_iter().chain(undated) {
                         *sources.entry(step).or_default() |= 1 << bit;
                     }
                 }
