@@ -32,6 +32,7 @@ window.analysis = (() => {
     // A grid is one tab stop.
     for (const grid of root.querySelectorAll(".cells")) {
       grid.querySelectorAll(CELLS).forEach((cell, at) => (cell.tabIndex = at ? -1 : 0));
+      grid.dispatchEvent(new CustomEvent("analysis:grid", { bubbles: true }));
     }
     for (const box of root.querySelectorAll(".source-bytes, .lineage")) {
       const target = box.querySelector("mark, [aria-current]");
@@ -90,6 +91,28 @@ window.analysis = (() => {
     event.preventDefault();
     if (target.form) trace("/explain", new URLSearchParams({ q: target.form.elements.q.value, cell: target.value }));
     else trace(target.getAttribute("href"));
+  });
+
+  // In the explorer, a named range and explicit dates exclude each other.
+  document.querySelector("form.explore")?.addEventListener("change", ({ target }) => {
+    const { range, from, to, find } = target.form.elements;
+    if (target === range) from.value = to.value = "";
+    if (target === from || target === to) range.value = "";
+    if (target.name !== "pick") return;
+    if (find) find.value = "";
+    target.form.requestSubmit();
+  });
+
+  // Shows saved results one at a time, so that a page uses one of the tenant's query slots.
+  document.addEventListener("DOMContentLoaded", async () => {
+    for (const input of document.querySelectorAll("[data-absolute]")) input.value = new URL(input.value, location.href);
+    const boxes = document.querySelectorAll("[data-embed]");
+    for (const box of boxes) box.replaceChildren(element("p", { className: "no-rows", role: "status" }, "Loading…"));
+    for (const box of boxes) {
+      const found = await load(box.dataset.embed, "#values, #result, main .failure", {}).catch((e) => failure(e.message));
+      box.replaceChildren(...(found.matches(".failure") ? [found] : found.children));
+      prepare(box);
+    }
   });
 
   document.addEventListener("toggle", (event) => prepare(event.target), true);

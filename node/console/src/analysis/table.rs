@@ -87,6 +87,10 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     }
     let silver = body.stored.as_ref().filter(|table| table.layer() == pb::Layer::Silver);
     let entity = silver.map(|table| table.subject.clone()).unwrap_or_default();
+    if !entity.is_empty() && !body.name.ends_with("__changes") && cx.can("ManagePacks") {
+        let href = format!("{}/changes", body.href);
+        body.actions.push(Link { text: "Undo or change".to_owned(), href });
+    }
     body.dead_letters_href = url("/dead-letters", &[("entity", entity.as_str())]);
     body.has_scores = !entity.is_empty() && cx.can("ReadQuality");
     if cx.param("tab") == "quality" && !entity.is_empty() {
@@ -178,6 +182,7 @@ fn preview(body: &Table, sql: &str, result: ResultSet) -> Preview {
             silver_link(&result, row, name, if name.starts_with("silver.") { column } else { "" })
         }
     });
+    grid.sample_of(sql.rsplit_once(" LIMIT ").map_or(sql, |(whole, _)| whole));
     // The built-in packs start each table with two generated UUIDs.
     if result.schema.index_of("tenant_id").is_ok() {
         grid.move_last("id");

@@ -28,6 +28,12 @@ def rows(page: str) -> list[list[str]]:
     return [find("<td.*?</td>", row) for row in markup_rows(page)]
 
 
+def exact(page: str, row: int, column: int) -> str:
+    """Returns a cell's value without its format."""
+    cell = markup_rows(page)[row].split("<td")[column + 1]
+    return [*find('title="(.*?)"', cell), rows(page)[row][column]][0]
+
+
 def run(client: Client, sql: str, chart: str = "auto") -> str:
     return ok(client.post("/sql", {"q": sql, "chart": chart}))
 

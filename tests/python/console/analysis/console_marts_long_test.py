@@ -5,7 +5,7 @@ from decimal import Decimal
 from urllib.parse import urlencode
 
 import pytest
-from analysis_pages import click, find, marks, ok, plotted, records, rows, run, traced_value
+from analysis_pages import click, exact, find, marks, ok, plotted, records, rows, run, traced_value
 from console_site import Client, Site, Visit, axe
 from playwright.sync_api import expect
 
@@ -58,9 +58,9 @@ def test_every_metric_has_values(client: Client) -> None:
 )
 def test_a_metric_value_leads_to_records(client: Client, choice: dict[str, str]) -> None:
     page = ok(client.get(f"/metrics?{urlencode(choice)}"))
-    column = find('<th scope="col".*?</th>', page).index(choice["metric"])
+    column = find('<th scope="col".*?title="(.*?)"', page).index(choice["metric"])
     trace = ok(click(client, page, -1, column))
-    assert Decimal(traced_value(trace)) == Decimal(rows(page)[-1][column])
+    assert Decimal(traced_value(trace)) == Decimal(exact(page, -1, column))
     assert records(trace)
 
 

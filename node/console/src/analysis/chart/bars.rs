@@ -3,7 +3,7 @@
 use askama::Template;
 
 use super::axis::Axis;
-use super::{percent, ticks, Tick};
+use super::{add_unit, percent, ticks, Look, Tick};
 use crate::analysis::clip;
 
 /// A bar between two values.
@@ -51,6 +51,11 @@ pub(crate) struct Bars {
 }
 
 impl Bars {
+    pub fn with_unit(mut self, look: Option<&Look>) -> Self {
+        add_unit(&mut self.ticks, look);
+        self
+    }
+
     pub fn new(title: String, style: Style, legend: Vec<String>, bars: Vec<Bar>) -> Self {
         let axis = Axis::numbers(bars.iter().flat_map(|bar| [bar.from, bar.to]).chain([0.0]));
         let widest = bars.iter().map(|bar| bar.to).fold(1.0, f64::max);

@@ -3,7 +3,7 @@
 use askama::Template;
 
 use super::axis::Axis;
-use super::{percent, ticks, Tick};
+use super::{add_unit, percent, ticks, Look, Tick};
 
 /// A line with more points than this shows a point only under the pointer.
 const MARKED_POINTS: usize = 40;
@@ -38,6 +38,11 @@ pub(super) struct Lines {
 }
 
 impl Lines {
+    pub fn with_unit(mut self, look: Option<&Look>) -> Self {
+        add_unit(&mut self.up, look);
+        self
+    }
+
     pub fn new(title: String, legend: Vec<String>, series: Vec<Vec<Point>>, is_time: bool) -> Self {
         let xs = series.iter().flatten().map(|point| point.x);
         let across = if is_time { Axis::times(xs) } else { Axis::numbers(xs) };

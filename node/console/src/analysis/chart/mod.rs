@@ -5,10 +5,14 @@ mod axis;
 pub(super) mod bars;
 mod lines;
 pub(super) mod plot;
+pub(super) mod rank;
+
+use super::look::Look;
 
 /// A grid line and its label.
 struct Tick {
     at: String,
+    value: f64,
     label: String,
     is_zero: bool,
 }
@@ -22,6 +26,7 @@ fn ticks(axis: &axis::Axis, is_vertical: bool) -> Vec<Tick> {
         let at = axis.percent(*value);
         Tick {
             at: percent(if is_vertical { 100.0 - at } else { at }),
+            value: *value,
             label: label.clone(),
             is_zero: label == "0",
         }
@@ -39,4 +44,20 @@ pub(super) fn compact(value: f64) -> String {
     let (unit, suffix) =
         units.into_iter().find(|(unit, _)| rounded.abs() >= *unit).unwrap_or((1.0, ""));
     format!("{}{suffix}", rounded / unit)
+}
+
+/// Gives an abbreviated number the currency symbol or percent sign of a format.
+fn in_unit(look: Option<&Look>, value: f64, text: &str) -> String {
+    let zero = look.map(|look| look.show("0")).unwrap_or_default();
+    if zero.contains('%') {
+        return format!("{}%", compact(value * 100.0));
+    }
+    let (sign, digits) = text.split_at(usize::from(text.starts_with('-')));
+    format!("{sign}{}{digits}", zero.split('0').next().unwrap_or_default())
+}
+
+fn add_unit(ticks: &mut [Tick], look: Option<&Look>) {
+    for tick in ticks {
+        tick.label = in_unit(look, tick.value, &tick.label);
+    }
 }

@@ -1,20 +1,23 @@
 //! Chooses a chart for a result. The first column is the axis, and each further numeric column is a
 //! series. With two dimensions and one number, the second dimension names the series.
 
-use arrow::datatypes::DataType;
+use arrow::datatypes::{DataType, Schema};
 use askama::Template as _;
 use chrono::{NaiveDate, NaiveDateTime};
 
 use super::bars::{Bar, Bars, Style};
-use super::compact;
 use super::lines::{Lines, Point};
+use super::rank::{fold, magnitude, rankings, MAX_BARS, MAX_SERIES};
+use super::{compact, in_unit};
 use crate::analysis::clip;
-use crate::analysis::result::ResultSet;
+use crate::analysis::look::Look;
+use crate::analysis::result::{ResultSet, Row};
 use crate::web::Result;
 
-/// The number of chart colours.
-const MAX_SERIES: usize = 6;
-const MAX_BARS: usize = 36;
+/// Maximum points of a line chart.
+const MAX_POINTS: usize = 6_000;
+/// A formatted value with more characters than this is abbreviated beside its bar.
+const VALUE_CHARS: usize = 8;
 
 #[derive(Default)]
 pub(crate) struct Plot {
@@ -24,15 +27,37 @@ pub(crate) struct Plot {
     pub note: String,
 }
 
+/// The labels, formats and links of a metric's chart.
+#[derive(Default)]
+pub(crate) struct Dressing {
+    /// One for each column, or none.
+    pub looks: Vec<Look>,
+    /// The URL of each label's bars.
+    pub links: Vec<(Option<String>, String)>,
+}
+
+impl Dressing {
+    fn show(&self, column: usize, value: Option<&str>) -> String {
+        let formatted = self.looks.get(column).zip(value).map(|(look, value)| look.show(value));
+        name(formatted.as_deref().or(value))
+    }
+
+    fn label(&self, schema: &Schema, column: usize) -> String {
+        clip(self.looks.get(column).map_or(schema.field(column).name(), |look| &look.label), 80)
+    }
+}
+
 struct Value<'a> {
     x: Option<&'a str>,
+    label: String,
     series: usize,
-    text: Option<&'a str>,
+    amount: Option<f64>,
+    text: String,
 }
 
 impl Value<'_> {
     fn title(&self, legend: &[String]) -> String {
-        format!("{}, {}: {}", name(self.x), legend[self.series], name(self.text))
+        format!("{}, {}: {}", self.label, legend[self.series], self.text)
     }
 }
 
@@ -45,7 +70,7 @@ fn name(value: Option<&str>) -> String {
 }
 
 /// Rejects NaN and numbers whose differences could overflow.
-fn number(text: &str) -> Option<f64> {
+pub(super) fn number(text: &str) -> Option<f64> {
     text.parse().ok().filter(|value: &f64| value.abs() < 1e300)
 }
 
@@ -58,11 +83,32 @@ fn time(text: &str) -> Option<f64> {
     Some(at.and_utc().timestamp_micros() as f64 / 1e6)
 }
 
+pub(crate) fn has_time_axis(schema: &Schema) -> bool {
+    let first = schema.fields().first().map(|field| field.data_type());
+    matches!(first, Some(DataType::Date32 | DataType::Date64 | DataType::Timestamp(..)))
+}
+
+/// Returns whether a long result with these columns may be drawn.
+pub(crate) fn is_likely(schema: &Schema, kind: &str) -> bool {
+    matches!(kind, "bar" | "line")
+        || kind != "none" && has_time_axis(schema) && schema.fields().len() <= 3
+}
+
 /// Draws a `bar` or `line` chart, or `none`. Any other kind draws a chart if the result looks like
 /// a summary. The first `dimensions` columns are not plotted even if they are numbers.
 pub(crate) fn plot(result: &ResultSet, kind: &str, dimensions: usize) -> Result<Plot> {
+    dressed(result, kind, dimensions, &Dressing::default())
+}
+
+/// Like [`plot`], with labels, formats and links.
+pub(crate) fn dressed(
+    result: &ResultSet,
+    kind: &str,
+    dimensions: usize,
+    dressing: &Dressing,
+) -> Result<Plot> {
     let fields = result.schema.fields();
-    let numbers: Vec<usize> =
+    let mut numbers: Vec<usize> =
         (dimensions..fields.len()).filter(|at| fields[*at].data_type().is_numeric()).collect();
     let is_chosen = matches!(kind, "bar" | "line");
     let refuse = |why: &str| -> Result<Plot> {
@@ -74,10 +120,7 @@ pub(crate) fn plot(result: &ResultSet, kind: &str, dimensions: usize) -> Result<
         );
     }
     let is_split = fields.len() == 3 && numbers == [2];
-    let is_time = matches!(
-        fields[0].data_type(),
-        DataType::Date32 | DataType::Date64 | DataType::Timestamp(..)
-    );
+    let is_time = has_time_axis(&result.schema);
     let is_summary = (is_split || numbers.len() + 1 == fields.len())
         && result.rows.len() > 1
         && result.rows.iter().any(|row| row[0].is_some())
@@ -86,57 +129,63 @@ pub(crate) fn plot(result: &ResultSet, kind: &str, dimensions: usize) -> Result<
         return Ok(Plot::default());
     }
 
-    let (mut legend, mut values) = series(result, &numbers, is_split);
-    let total = values.len();
     let mut notes = Vec::new();
-    if legend.len() > MAX_SERIES {
-        notes.push(format!("The chart has the first {MAX_SERIES} of {} series.", legend.len()));
-        legend.truncate(MAX_SERIES);
-        values.retain(|value| value.series < MAX_SERIES);
+    if numbers.len() > MAX_SERIES {
+        notes.push(format!("The chart has the largest {MAX_SERIES} of {} columns.", numbers.len()));
+        let size = |at: usize| result.rows.iter().map(|row| magnitude(&row[at])).sum::<f64>();
+        numbers.sort_by(|a, b| size(*b).total_cmp(&size(*a)));
+        numbers.truncate(MAX_SERIES);
     }
-    let title = format!("Chart of {} by {}", legend.join(", "), fields[0].name());
-    let html = if kind == "line" || kind != "bar" && is_time {
+    let has_lines = kind == "line" || kind != "bar" && is_time;
+    let ranked = rankings(&result.rows, &numbers, is_split, !has_lines);
+    let folded = ranked.iter().any(Option::is_some).then(|| {
+        notes.push("The chart names the largest totals. Other is the sum of the rest.".to_owned());
+        fold(&result.rows, &ranked[..=usize::from(is_split)], &numbers)
+    });
+    let rows = folded.as_ref().unwrap_or(&result.rows);
+    let (mut legend, mut values) = series(rows, &numbers, is_split, dressing);
+    if !is_split {
+        legend.extend(numbers.iter().map(|at| dressing.label(&result.schema, *at)));
+    }
+    let total = values.len();
+    let title = format!("Chart of {} by {}", legend.join(", "), dressing.label(&result.schema, 0));
+    let html = if has_lines {
+        values.truncate(MAX_POINTS);
         let mut lines: Vec<Vec<Point>> = legend.iter().map(|_| Vec::new()).collect();
         values.retain(|value| {
             let Some(x) = value.x.and_then(|x| if is_time { time(x) } else { number(x) }) else {
                 return false;
             };
-            lines[value.series].push(Point {
-                x,
-                y: value.text.and_then(number),
-                title: value.title(&legend),
-            });
+            lines[value.series].push(Point { x, y: value.amount, title: value.title(&legend) });
             true
         });
         if values.is_empty() {
             return refuse("A line chart needs dates, timestamps or numbers in the first column.");
         }
-        Lines::new(title, legend, lines, is_time).render()?
+        Lines::new(title, legend, lines, is_time).with_unit(dressing.looks.last()).render()?
     } else {
-        values.truncate(MAX_BARS);
-        let bars = bars(&values, &legend);
-        Bars::new(title, Style::Plain, legend, bars).render()?
+        let bars = bars(&values, &legend, dressing);
+        Bars::new(title, Style::Plain, legend, bars).with_unit(dressing.looks.last()).render()?
     };
     if values.len() < total {
-        notes.push(format!("{} of the {total} values in the table are drawn.", values.len()));
+        notes.push(format!("{} of the {total} values are drawn.", values.len()));
     }
     if result.is_truncated {
-        notes.push("The result has further rows, which are not drawn.".to_owned());
+        notes.push("The result has further rows, which are neither ranked nor drawn.".to_owned());
     }
     Ok(Plot { html, note: notes.join(" ") })
 }
 
+/// Returns the names in the second column if it splits the values, and the values.
 fn series<'a>(
-    result: &'a ResultSet,
+    rows: &'a [Row],
     numbers: &[usize],
     is_split: bool,
+    dressing: &Dressing,
 ) -> (Vec<String>, Vec<Value<'a>>) {
     let mut names: Vec<Option<&str>> = Vec::new();
-    if !is_split {
-        names.extend(numbers.iter().map(|at| Some(result.schema.field(*at).name().as_str())));
-    }
     let mut values = Vec::new();
-    for row in &result.rows {
+    for row in rows {
         for (mut series, at) in numbers.iter().enumerate() {
             if is_split {
                 series =
@@ -145,21 +194,33 @@ fn series<'a>(
                     names.push(row[1].as_deref());
                 }
             }
-            values.push(Value { x: row[0].as_deref(), series, text: row[*at].as_deref() });
+            let (x, text) = (row[0].as_deref(), row[*at].as_deref());
+            values.push(Value {
+                x,
+                label: dressing.show(0, x),
+                series,
+                amount: text.and_then(number),
+                text: dressing.show(*at, text),
+            });
         }
     }
-    (names.into_iter().map(name).collect(), values)
+    (names.into_iter().map(|value| dressing.show(1, value)).collect(), values)
 }
 
-fn bars(values: &[Value<'_>], legend: &[String]) -> Vec<Bar> {
+fn bars(values: &[Value<'_>], legend: &[String], dressing: &Dressing) -> Vec<Bar> {
     let mut bars = Vec::new();
     for (at, value) in values.iter().enumerate() {
         let is_grouped = at > 0 && values[at - 1].x == value.x && legend.len() > 1;
-        let amount = value.text.and_then(number);
+        let look = dressing.looks.last();
+        let abbreviated =
+            value.amount.filter(|_| look.is_none() || value.text.chars().count() > VALUE_CHARS);
+        let link = dressing.links.iter().find(|(label, _)| label.as_deref() == value.x);
         bars.push(Bar {
-            label: if is_grouped { String::new() } else { name(value.x) },
-            to: amount.unwrap_or_default(),
-            value: amount.map_or_else(|| name(value.text), compact),
+            label: if is_grouped { String::new() } else { value.label.clone() },
+            to: value.amount.unwrap_or_default(),
+            value: abbreviated
+                .map_or_else(|| value.text.clone(), |n| in_unit(look, n, &compact(n))),
+            href: link.map(|(_, href)| href.clone()).unwrap_or_default(),
             title: value.title(legend),
             class: format!("series-{}", value.series + 1),
             ..Bar::default()

@@ -4,6 +4,7 @@ use askama::Template;
 
 use super::{fingerprint, ResultSet, Row};
 use crate::analysis::clip;
+use crate::analysis::look::Look;
 use crate::web::{segment, url};
 
 /// The characters of a cell that are shown.
@@ -16,6 +17,8 @@ const FEW_CELLS: usize = 8;
 pub(crate) struct Grid {
     /// The query that is run again to trace a cell that has no link.
     sql: String,
+    /// If rows or text are omitted, the query for all of them. It is empty if it cannot be repeated.
+    whole: Option<String>,
     heads: Vec<Cell>,
     rows: Vec<Vec<Cell>>,
 }
@@ -23,6 +26,8 @@ pub(crate) struct Grid {
 #[derive(Default)]
 struct Cell {
     text: String,
+    /// The column name or the value, if `text` differs from it.
+    exact: Option<String>,
     class: &'static str,
     href: String,
     /// The column and the row's fingerprint.
@@ -38,6 +43,10 @@ impl Grid {
         sql: Option<&str>,
         link: &dyn Fn(&Row, &str) -> Option<String>,
     ) -> Self {
+        let is_clipped = |value: &String| value.len() > CELL_CHARS;
+        let is_partial = result.is_truncated
+            || sql.is_some() && result.rows.iter().flatten().flatten().any(is_clipped);
+        let whole = is_partial.then(|| sql.unwrap_or_default().to_owned());
         let sql = sql.filter(|_| result.passport.has_sources());
         let fields = result.schema.fields();
         let mut heads = Vec::new();
@@ -58,11 +67,39 @@ impl Grid {
                 };
                 let position =
                     sql.map(|_| format!("{at:x}-{exact:x}-{rounded:x}")).unwrap_or_default();
-                Cell { text, class, href: link(row, &head.text).unwrap_or_default(), position }
+                Cell {
+                    text,
+                    exact: None,
+                    class,
+                    href: link(row, &head.text)
+                        .filter(|href| {
+                            !result.passport.is_restricted || !href.starts_with("/explain")
+                        })
+                        .unwrap_or_default(),
+                    position,
+                }
             });
             rows.push(cells.collect());
         }
-        Self { sql: sql.unwrap_or_default().to_owned(), heads, rows }
+        Self { sql: sql.unwrap_or_default().to_owned(), whole, heads, rows }
+    }
+
+    /// Gives the first columns their labels and formats.
+    pub fn apply(&mut self, looks: &[Look]) {
+        for (head, look) in self.heads.iter_mut().zip(looks) {
+            head.exact = Some(std::mem::replace(&mut head.text, look.label.clone()));
+        }
+        for (cell, look) in self.rows.iter_mut().flat_map(|cells| cells.iter_mut().zip(looks)) {
+            let shown = look.show(&cell.text);
+            if shown != cell.text {
+                cell.exact = Some(std::mem::replace(&mut cell.text, shown));
+            }
+        }
+    }
+
+    /// Makes sorting, filtering and profiles use all rows of a query, of which this is a sample.
+    pub fn sample_of(&mut self, sql: &str) {
+        self.whole = Some(sql.to_owned());
     }
 
     /// Moves a column, if it is present, to the right edge.
