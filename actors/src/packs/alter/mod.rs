@@ -9,7 +9,7 @@ mod types;
 pub use columns::Column;
 use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::edit::{edit, Value};
-use lakewright_storage::pack::{Pack, KEY_REPAIRS, PLATINUM, RATES};
+use lakewright_storage::pack::{Pack, KEY_REPAIRS, PLATINUM, RATES, SETTINGS};
 use references::Rename;
 pub use types::NewType;
 
@@ -84,9 +84,9 @@ pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
     let files = rewrite(files, PLATINUM, |all| remove_items(all, "search", is_own))?;
     let is_empty = old.entities().len() == 1
         && old.marts().is_empty()
-        && files
-            .iter()
-            .all(|(path, _)| [ENTITIES, KEY_REPAIRS, PLATINUM, RATES].contains(&path.as_str()));
+        && files.iter().all(|(path, _)| {
+            [ENTITIES, KEY_REPAIRS, PLATINUM, RATES, SETTINGS].contains(&path.as_str())
+        });
     Ok((!is_empty).then_some(files))
 }
 

@@ -117,6 +117,9 @@ fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
     }
     if e.origin.is_none() {
         contributing(ctx, e, "no contributing rows")?;
+        if e.other_rows > 0 {
+            out.remark(format!("({} other) {}", e.other_rows, e.other_amount).trim_end());
+        }
         sources(ctx, e)?;
     }
     if e.truncated {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lakewright_catalog::keyspace::{Alerts, GoldBuilds, PackPins, ViewVersions};
+use lakewright_catalog::keyspace::{AccessTallies, Alerts, GoldBuilds, PackPins, ViewVersions};
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, TableId, TenantId};
@@ -13,7 +13,10 @@ use super::{days, LoadedPack, MartShape};
 use crate::table::resolve::Scope;
 use crate::QuerySession;
 
-pub(super) const AUDIT_DAYS: &str = "audit_days";
+/// Returns the input that represents a computed system table, if marts can read it.
+pub(super) fn counts_input(name: &str) -> Option<TableId> {
+    GoldInput::COUNTS.iter().find(|(_, table)| *table == name).map(|(id, _)| *id)
+}
 
 /// The current state of an input.
 #[derive(Clone, Debug)]
@@ -32,8 +35,8 @@ impl Input {
         layer: Layer,
         name: &str,
     ) -> Result<Option<Self>, Error> {
-        if layer == Layer::System && name == AUDIT_DAYS {
-            let state = pseudo_input(view, tenant, GoldInput::AUDIT)?;
+        if let Some(id) = counts_input(name).filter(|_| layer == Layer::System) {
+            let state = pseudo_input(view, tenant, id)?;
             return Ok((state.looked_up > 0).then_some(Self { state, changed_at: None }));
         }
         let is_mart = matches!(layer, Layer::Gold | Layer::Platinum);
@@ -99,6 +102,10 @@ pub(crate) fn pseudo_input(
     tenant: TenantId,
     id: TableId,
 ) -> StorageResult<GoldInput> {
+    if id == GoldInput::ACCESS {
+        let tally = view.get::<AccessTallies>(&tenant)?.unwrap_or_default();
+        return Ok(GoldInput::at_version(id, tally.version));
+    }
     if id == GoldInput::AUDIT {
         return Ok(GoldInput::at_version(id, view.audit_days_version(tenant)?));
     }

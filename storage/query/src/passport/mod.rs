@@ -1,5 +1,6 @@
 //! Passports, which report a result's snapshot and the freshness and quality of its source tables.
 
+mod mart_notices;
 pub(crate) mod tables_read;
 
 use lakewright_proto::{Error, ErrorCode, Layer};
@@ -63,7 +64,7 @@ pub struct Passport {
     pub snapshot: u64,
     /// The tables it reads, by schema and name.
     pub tables: Vec<TablePassport>,
-    /// Likely mistakes in the query.
+    /// Likely mistakes in the query, and warnings about the marts that it reads.
     pub notices: Vec<String>,
 }
 

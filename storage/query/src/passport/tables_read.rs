@@ -134,6 +134,10 @@ fn passport(scope: &Scope, tables: &[(Layer, String)], summed: &[String]) -> Res
         }
         out.tables.push(TablePassport::read(&view, &table, out.at)?);
     }
+    let inputs = out.tables.iter().flat_map(|table| &table.build).flat_map(|build| &build.made_of);
+    let silver = out.tables.iter().chain(inputs).filter(|table| table.layer == Layer::Silver);
+    let mixed = crate::sample::notice(&view, scope.tenant, silver.map(|t| t.table.as_str()))?;
+    out.notices.extend(mixed);
     Ok(out)
 }
 

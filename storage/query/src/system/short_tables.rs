@@ -186,6 +186,7 @@ pub(crate) fn passport(s: &Scope) -> Vec<Vec<Cell>> {
             maybe_number(t.open_dead_letters.and_then(|n| n.try_into().ok())),
             maybe_number(t.build.as_ref().map(|b| b.built_at)),
             t.build.as_ref().map_or(Cell::Null, |b| Cell::Flag(b.stale)),
+            maybe((!p.notices.is_empty()).then(|| p.notices.join("\n"))),
         ]
     };
     p.tables.iter().map(row).collect()

@@ -72,11 +72,11 @@ impl KeyCache {
         Ok(self.parse(hash, record.files.into_iter().map(|f| (f.path, f.content)).collect()))
     }
 
-    /// Returns a built-in pack with only its entities.
+    /// Returns a built-in pack.
     pub(crate) fn builtin(&self, name: &str, files: &[(&str, &str)]) -> Option<Arc<LoadedPack>> {
         self.0.get(&name.to_owned()).unwrap_or_else(|| {
-            let files = files.iter().filter(|(path, _)| *path == "entities.yaml");
-            let files = files.map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec()));
+            let files =
+                files.iter().map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec()));
             self.parse(name.to_owned(), files.collect())
         })
     }

@@ -2,12 +2,13 @@
 # deserialized in a second step, and so cannot be read from the declaration.
 RawPack:
   title: entities.yaml
-  nested: {entities: Vec<RawEntity>, rates: "BTreeMap<String, Vec<RawRate>>"}
+  nested: {entities: Vec<RawEntity>, rates: "BTreeMap<String, Vec<RawRate>>", settings: "BTreeMap<String, String>"}
   keys:
     pack: Pack name.
     rates: Exchange rates by currency code, for `first_of` columns.
     entities: One entity per Silver table.
     reads: Built-in packs whose tables the marts read. The tables are empty until that pack is pinned.
+    settings: The default of each [setting](../guides/marts.md#settings), which can also be a whole number, a boolean or a list of strings.
 RawEntity:
   title: Entity
   nested: {fields: Vec<RawField>, rules: Vec<RawRule>, lookups: Vec<RawLookup>, missing: String, versions: String}
@@ -118,10 +119,11 @@ RawMarts:
     marts: Gold tables. See [Build marts](../guides/marts.md).
 RawMart:
   title: Mart
-  nested: {by: Vec<String>, days: String, requires: Vec<String>}
+  nested: {by: Vec<String>, days: String, requires: Vec<String>, checks: Vec<String>}
   keys:
     by: The column or columns by which the mart is [refreshed incrementally](../guides/incremental-marts.md).
-    days: "The [days](../guides/marts.md#days) that a query reads, `latest` or `all`. Defaults to `latest` with `by` or `requires`, and otherwise to `all`."
+    days: "The [days](../guides/marts.md#days) that a query reads, `latest` or `all`. Defaults to `latest` with `by`, `requires` or `checks`, and otherwise to `all`."
+    checks: The marts whose violations this mart lists, which makes it a [check](../guides/marts.md#checks).
     requires: The mart is not built until one of these tables has had rows.
     name: Table name.
     description: Table description.

@@ -74,13 +74,12 @@ impl AdminService {
         let key: Vec<usize> =
             key.iter().filter_map(|(column, _)| columns.iter().position(|c| c == column)).collect();
         let key = row.project(&key).map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
-        let limit = r.limit as usize;
-        let found = match self.contributing(table, &build, false, &key, limit).await {
+        let found = match self.contributing(table, &build, false, &key, r).await {
             Ok(found) => found,
             // The snapshot's files may have expired.
             Err(e) => {
                 tracing::info!(mart = mart.name, error = %e, "explaining with the newest snapshot");
-                self.contributing(table, &build, true, &key, limit).await?
+                self.contributing(table, &build, true, &key, r).await?
             }
         };
         let made_by = mart.columns.get(&r.column).cloned().unwrap_or_default();
@@ -127,15 +126,18 @@ impl AdminService {
         build: &GoldBuild,
         is_current: bool,
         key: &RecordBatch,
-        limit: usize,
+        r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
+        let (column, limit) = (r.column.as_str(), r.limit as usize);
         let (session, mart) = self.engine().session_of_build(table, build, is_current)?;
         let found = match &mart.explain {
             Some(sql) => {
                 let planned = session.plan(sql).await?.bind_row(key, &mart.grain)?;
-                self.rows_and_sources(&session, planned, limit).await?
+                self.rows_and_sources(&session, planned, (column, None), limit).await?
             }
-            None => self.sources(&session, &session.plan(&mart.sql).await?, key, limit).await?,
+            None => {
+                self.sources(&session, &session.plan(&mart.sql).await?, key, column, limit).await?
+            }
         };
         Ok(pb::ExplainResponse { contributing_now: is_current, ..found })
     }

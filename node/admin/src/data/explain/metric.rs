@@ -2,9 +2,11 @@
 
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
+use lakewright_metrics::{Aggregate, Formula};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 
 use super::gold::pairs;
+use super::sources::AMOUNT;
 use super::{cell, json, one_batch, text};
 use crate::access::not_found;
 use crate::service::AdminService;
@@ -29,7 +31,13 @@ impl AdminService {
                 r.key.join(" ")
             )));
         }
-        let rows = self.rows_and_sources(&session, found.rows, r.limit as usize).await?;
+        let definitions = session.definitions()?;
+        let is_sum = definitions.metric(&format!("{model}.{}", r.column)).is_ok_and(|(_, metric)| {
+            matches!(&metric.formula, Formula::Part(p) if p.aggregate == Aggregate::Sum && !p.distinct)
+        });
+        let total = cell(&row, &r.column)?.trim_matches('"').parse().ok().filter(|_| is_sum);
+        let rows =
+            self.rows_and_sources(&session, found.rows, (AMOUNT, total), r.limit as usize).await?;
         Ok(pb::ExplainResponse {
             table: r.table.clone(),
             row_json: text(json(&row)?.first())?,

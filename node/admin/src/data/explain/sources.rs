@@ -1,51 +1,89 @@
 //! Lists the rows behind a derived value, with their source records.
 
+use arrow::util::display::array_value_to_string;
 use arrow_array::RecordBatch;
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
+use lakewright_marts::why::BigDecimal;
 use lakewright_proto::Error;
-use lakewright_query::marts::Traced;
+use lakewright_query::marts::{Largest, Traced};
 use lakewright_query::{Planned, QuerySession};
 use serde_json::value::to_raw_value;
 
 use super::{failed, json, one_batch, text};
 use crate::service::AdminService;
 
+/// The column that ranks the rows of a metric.
+pub(super) const AMOUNT: &str = "_amount";
 /// Maximum records read from Bronze per request. Further sources have only their address.
 const MAX_RECORDS: usize = 100;
 /// Maximum payload bytes of each of them.
 const MAX_PAYLOAD: usize = 16 << 10;
 
 impl AdminService {
-    /// Returns the first rows of a query as the contributing rows, and their sources.
+    /// Returns the largest rows of a query as the contributing rows, and their sources. `total` is
+    /// the sum of `column` over all rows, if it is known.
     pub(super) async fn rows_and_sources(
         &self,
         session: &QuerySession,
         planned: Planned,
+        (column, total): (&str, Option<BigDecimal>),
         limit: usize,
     ) -> Result<pb::ExplainResponse, Error> {
-        let mut stream = session.run(planned.clone()).await?;
-        let (mut batches, mut count) = (Vec::new(), 0);
-        while count <= limit {
-            let Some(batch) = stream.try_next().await? else { break };
-            count += batch.num_rows();
-            batches.push(batch);
+        let schema = session.schema(&planned).await?;
+        let kind = |at: &usize| schema.field(*at).data_type();
+        let by: Vec<usize> = match schema.index_of(column).ok().filter(|at| kind(at).is_numeric()) {
+            Some(at) => vec![at],
+            // Integers are often identifiers.
+            None => (0..schema.fields().len())
+                .filter(|at| kind(at).is_numeric() && !kind(at).is_integer())
+                .collect(),
+        };
+        let (mut stream, mut largest) = (session.run(planned.clone()).await?, Largest::new(limit));
+        while let Some(batch) = stream.try_next().await? {
+            // A complete result of a mart's `explain` query keeps its own order.
+            let count = batch.num_rows() + largest.rows.as_ref().map_or(0, RecordBatch::num_rows);
+            let by = if column == AMOUNT || count > limit { by.as_slice() } else { &[] };
+            largest.add(&batch, by).map_err(failed)?;
         }
         drop(stream);
-        let rows = one_batch(batches)?.slice(0, count.min(limit));
-        let mut found = self.sources(session, &planned, &rows, limit).await.unwrap_or_else(|e| {
-            let notices =
-                vec![format!("the rows could not be traced to their sources: {}", e.message)];
-            pb::ExplainResponse { notices, ..pb::ExplainResponse::default() }
-        });
-        found.sources_truncated = found.truncated && count <= limit;
+        let (mut rows, truncated) = (one_batch(Vec::from_iter(largest.rows))?, largest.others > 0);
+        let mut other_amount = String::new();
+        if let (AMOUNT, Ok(at)) = (column, rows.schema().index_of(AMOUNT)) {
+            let amounts = rows.remove_column(at);
+            let amount =
+                |row| array_value_to_string(&amounts, row).ok()?.parse::<BigDecimal>().ok();
+            let listed: BigDecimal = (0..rows.num_rows()).filter_map(amount).sum();
+            other_amount.extend(
+                total.filter(|_| truncated).map(|total| (total - listed).to_plain_string()),
+            );
+        }
+        // The sources of zeros must not displace those of the rows that count.
+        let traced = if truncated && largest.nonzero > 0 {
+            rows.slice(0, largest.nonzero)
+        } else {
+            rows.clone()
+        };
+        let mut found =
+            self.sources(session, &planned, &traced, column, limit).await.unwrap_or_else(|e| {
+                let notices =
+                    vec![format!("the rows could not be traced to their sources: {}", e.message)];
+                pb::ExplainResponse { notices, ..pb::ExplainResponse::default() }
+            });
+        found.sources_truncated = found.truncated && !truncated;
         if found.sources_truncated {
             found
                 .notices
                 .push(format!("only the first {limit} sources are listed; increase --limit"));
         }
         let contributing_json = json(&rows)?.into_iter().map(text).collect::<Result<_, _>>()?;
-        Ok(pb::ExplainResponse { contributing_json, truncated: count > limit, ..found })
+        Ok(pb::ExplainResponse {
+            contributing_json,
+            truncated,
+            other_rows: largest.others as u64,
+            other_amount,
+            ..found
+        })
     }
 
     /// Traces rows of a query. The Silver rows are both the contributing rows and the sources.
@@ -54,9 +92,15 @@ impl AdminService {
         session: &QuerySession,
         planned: &Planned,
         rows: &RecordBatch,
+        column: &str,
         limit: usize,
     ) -> Result<pb::ExplainResponse, Error> {
-        self.with_records(session, session.trace(planned, rows, limit + 1).await?, limit).await
+        self.with_records(
+            session,
+            session.trace_column(planned, rows, column, limit + 1).await?,
+            limit,
+        )
+        .await
     }
 
     /// Lists the first `limit` rows of a trace with their source records.

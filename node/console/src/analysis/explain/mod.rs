@@ -65,6 +65,8 @@ struct Explanation {
     contributing: Vec<Vec<String>>,
     sources: Vec<Record>,
     is_truncated: bool,
+    other_rows: u64,
+    other_amount: String,
     more_href: String,
     row: Vec<Fact>,
 }
@@ -148,6 +150,9 @@ async fn choose_scope(cx: &Context, error: Error) -> Result<Response> {
 
 /// Explains a cell of any query's result.
 pub(super) async fn queried(cx: Context, form: Form) -> Result<Response> {
+    if !cx.can("QueryData") {
+        return Err(Error::denied("tracing a value requires the role engineer or analyst"));
+    }
     let request = locate::request(&cx, sql::text(&form), form.get("cell")).await?;
     let found = cx.admin().explain_query(request).await?.into_inner();
     let mut body = explanation(&found);
@@ -181,6 +186,8 @@ fn explanation(found: &pb::ExplainResponse) -> Explanation {
         mart: found.mart.clone(),
         notices,
         is_truncated: found.truncated || found.sources_truncated,
+        other_rows: found.other_rows,
+        other_amount: found.other_amount.clone(),
         ..Explanation::default()
     };
     if found.contributing_now {
