@@ -5,7 +5,7 @@ pack: aws-usage
 entities:
   - name: DailyUsage
     table: daily_usage
-    streams: [marketplace_daily_usage]
+    streams: [marketplace_daily_usage, dailyusagefeed_v1]
     # A later valid_from starts a new revision. A later update_date corrects a revision, even an old one.
     key: {path: $.usage_feed_id}
     version: {path: "$.valid_from | $.update_date", type: timestamp, then: $.update_date}
@@ -37,7 +37,7 @@ entities:
   # Every revision, with its latest correction.
   - name: DailyUsageRevision
     table: daily_usage_revision
-    streams: [marketplace_daily_usage]
+    streams: [marketplace_daily_usage, dailyusagefeed_v1]
     key: {path: $.usage_feed_id, and: ["$.valid_from | $.update_date"]}
     version: {path: $.update_date, type: timestamp}
     partition: $.usage_date

@@ -1,0 +1,128 @@
+# Amounts are converted to USD, so that every grouping adds up. See docs/marts/settlement.md.
+models:
+  - name: settlement
+    description: Billing events by the day on which they happened
+    table: gold.billing_ledger
+    time: day
+    dimensions:
+      - {name: customer_name, label: Customer}
+      - customer_id
+      - product
+      - reseller
+      - currency
+      - seller
+      - agreement_id
+      - invoice_id
+      - payout_id
+  # It has no time, because every payment would restate a closed month.
+  - name: receivables
+    description: What is outstanding today
+    table: gold.settlement_mart
+    where: outstanding <> 0
+    dimensions:
+      - {name: age, label: Days overdue, order: [not due, 1-30, 31-60, 61-90, over 90]}
+      - {name: customer_name, label: Customer}
+      - customer_id
+      - product
+      - reseller
+      - currency
+      - seller
+      - agreement_id
+      - invoice_id
+  - name: transfers
+    description: Payouts to the bank
+    table: gold.payouts
+    time: day
+    dimensions: [currency, seller, payout_id, bank_trace_id]
+
+metrics:
+  - name: invoiced
+    model: settlement
+    label: Invoiced
+    description: Sales before tax
+    expression: SUM(amount * usd_rate) WHERE line = 'invoiced'
+    format: "$#,##0.00"
+  - name: refunded
+    model: settlement
+    label: Refunded
+    description: Refunds and credits, as a negative amount
+    expression: SUM(amount * usd_rate) WHERE line = 'refunded'
+    format: "$#,##0.00"
+  - name: forgiven
+    model: settlement
+    label: Forgiven
+    description: Sales that were written off, as a negative amount
+    expression: SUM(amount * usd_rate) WHERE line = 'forgiven'
+    format: "$#,##0.00"
+  - name: listing_fees
+    model: settlement
+    label: Listing fees
+    description: AWS's fees less their refunds, as a negative amount
+    expression: SUM(amount * usd_rate) WHERE line = 'listing_fees'
+    format: "$#,##0.00"
+  - name: seller_tax
+    model: settlement
+    label: Seller tax
+    description: Tax that the seller receives and remits
+    expression: SUM(amount * usd_rate) WHERE line = 'seller_tax'
+    format: "$#,##0.00"
+  - name: aws_tax
+    model: settlement
+    label: AWS tax
+    description: Tax that AWS collects and remits
+    expression: SUM(amount * usd_rate) WHERE line = 'aws_tax'
+    format: "$#,##0.00"
+  - name: resale_cost
+    model: settlement
+    label: Resale cost
+    description: What a reseller pays manufacturers, as a negative amount
+    expression: SUM(amount * usd_rate) WHERE line = 'resale_cost'
+    format: "$#,##0.00"
+  - name: collected
+    model: settlement
+    label: Collected
+    description: The seller's share of what buyers paid
+    expression: SUM(amount * usd_rate) WHERE line = 'collected'
+    format: "$#,##0.00"
+  - name: paid_out
+    model: settlement
+    label: Paid out
+    description: Lines of successful payouts, at the rates of their invoices
+    expression: SUM(amount * usd_rate) WHERE line = 'paid_out'
+    format: "$#,##0.00"
+  - name: payable
+    model: settlement
+    label: Payable
+    description: Change in what AWS owes the seller, before payouts
+    expression: SUM(amount * usd_rate) WHERE is_payable
+    format: "$#,##0.00"
+  - name: outstanding
+    model: receivables
+    label: Outstanding
+    description: What is still to be paid out
+    expression: SUM(outstanding * usd_rate)
+    format: "$#,##0.00"
+  - name: awaiting_buyer
+    model: receivables
+    label: Awaiting buyer
+    description: Outstanding and not collected
+    expression: SUM(awaiting_buyer * usd_rate)
+    format: "$#,##0.00"
+  - name: awaiting_payout
+    model: receivables
+    label: Awaiting payout
+    description: Collected and not paid out
+    expression: SUM(awaiting_payout * usd_rate)
+    format: "$#,##0.00"
+  - name: received
+    model: transfers
+    label: Received
+    description: Successful payouts, at the rates of their days
+    expression: SUM(amount * usd_rate) WHERE status = 'paid'
+    format: "$#,##0.00"
+  - name: failed_payouts
+    model: transfers
+    label: Failed payouts
+    description: Payouts that did not reach the bank
+    expression: SUM(amount * usd_rate) WHERE status = 'failed'
+    format: "$#,##0.00"
