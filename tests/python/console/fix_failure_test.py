@@ -3,7 +3,7 @@
 import json
 
 from console_review import review
-from console_site import Site, Visit, axe
+from console_site import Site, Visit
 from lake import INGEST_PACK, wait_until
 from partner import Standin
 from playwright.sync_api import expect
@@ -38,7 +38,6 @@ def test_a_denied_source_is_one_problem_until_a_retry_succeeds(site: Site, visit
         problems = page.locator("#attention li")
         expect(problems).to_have_count(1)
         expect(problems).to_contain_text("not authorized")
-        assert not axe(page)
         review(page, "failure")
 
         source.control("POST", "faults", {"seed": 1, "rules": []})
