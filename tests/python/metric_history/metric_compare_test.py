@@ -51,7 +51,7 @@ class TestComparison:
         node = shared_node
         node.token = node.tenant("compared")
         lines = [f"{i},2025-0{m}-01,{r or ''},{k},{a}" for i, (m, r, k, a) in enumerate(SALES)]
-        assert not load(node, "sale", ["id,sold_on,region,kind,amount", *lines])
+        assert not load(node, "sale", ["id,sold_on,region,kind,amount", *lines, "999,2023-01-01,east,a,"])
         node.cli("pack", "load", define(node, METRICS), "--pin")
         return node
 
@@ -96,6 +96,11 @@ class TestComparison:
         found = self.compare(node, "kinds", "--from", "2024")
         pairs = {(region, kind) for month, region, kind, _ in SALES if month > 3}
         assert (found["change"], int(found["unattributed"])) == ("2", 2 - len(pairs))
+
+    def test_an_unknown_amount_is_reported(self, node: Node) -> None:
+        assert self.compare(node, "total")["notices"] == []
+        notices = self.compare(node, "total", "--from", "2023")["notices"]
+        assert notices[0].endswith("left out for year = '2023-01-01': 1")
 
     def test_filters_and_several_dimensions(self, node: Node) -> None:
         flags = ["--by", "kind,region", "--where", "region = 'new' OR region = 'none'"]

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use bigdecimal::{BigDecimal, RoundingMode, Zero as _};
 use futures::TryStreamExt as _;
-use lakewright_metrics::{Definitions, Formula, Grain, Metric, Model, Part, KNOWN_AT};
+use lakewright_metrics::{Definitions, Formula, Grain, Metric, Model, Part, KNOWN_AT, MISSING};
 use lakewright_proto::{invalid, quote, Error};
 use lakewright_query::QuerySession;
 use period::Period;
@@ -101,7 +101,12 @@ pub async fn compare(session: &QuerySession, ask: &Question) -> Result<Compariso
     let mut totals = [0, 1].map(|_| vec![BigDecimal::zero(); parts.len()]);
     for row in &rows {
         out.values[side(row)].clone_from(&row[1]);
-        totals[side(row)] = numbers(&row[2..])?;
+        if let Some(count) = row[2].as_deref().filter(|count| count.parse() != Ok(0.0_f64)) {
+            let period = &out.periods[side(row)];
+            out.notices
+                .push(format!("rows without a value or a rate are left out for {period}: {count}"));
+        }
+        totals[side(row)] = numbers(&row[3..])?;
     }
     // A sum of no rows counts as zero, but any other null is unknown.
     let is_known = formula.is_sum() || out.values.iter().all(Option::is_some);
@@ -129,7 +134,7 @@ pub async fn compare(session: &QuerySession, ask: &Question) -> Result<Compariso
                 .add(std::mem::replace(&mut group, Contributor { key, ..Contributor::default() }));
         }
         let amount: BigDecimal =
-            numbers(&row[2..])?.iter().zip(&weighted.weights).map(|(n, w)| n * w).sum();
+            numbers(&row[3..])?.iter().zip(&weighted.weights).map(|(n, w)| n * w).sum();
         group.amount += if side(&row) == 0 { -amount } else { amount };
         group.values[side(&row)].clone_from(&row[1]);
     }
@@ -180,14 +185,16 @@ fn describe(definitions: &Definitions, ask: &Question, now: i64) -> Result<Compa
     })
 }
 
-/// Returns definitions in which each part is a metric, and the names of the metric and its parts.
+/// Returns definitions in which each part is a metric, and the names of the metric, its count of
+/// omitted rows and its parts.
 fn with_parts(
     definitions: &Definitions,
     model: &Model,
     metric: &Metric,
     parts: &[&Part],
 ) -> (Arc<Definitions>, Vec<String>) {
-    let (mut extended, mut names) = (definitions.clone(), vec![metric.name.clone()]);
+    let (mut extended, mut names) =
+        (definitions.clone(), vec![metric.name.clone(), format!("{}{MISSING}", metric.name)]);
     for own in extended.models.iter_mut().filter(|own| own.name == model.name) {
         for (at, part) in parts.iter().enumerate() {
             let (name, formula) = (format!("part__{at}"), Formula::Part(Part::clone(part)));

@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::catalog::relation;
 use super::chart::bars::{Bar, Bars, Style};
+use super::chart::compact;
 use super::look::Look;
 use super::page;
 use super::result::passport::Passport;
@@ -23,6 +24,8 @@ const OTHER_GRAINS: [&str; 4] = ["day", "week", "fiscal_quarter", "fiscal_year"]
 /// The periods that are offered, and those whose changes are charted.
 const OFFERED: usize = 120;
 const CHARTED: usize = 12;
+/// The characters that fit beside a bar.
+const BAR_CHARS: usize = 11;
 /// The groups that are listed on request.
 const MORE_GROUPS: u32 = 200;
 
@@ -111,7 +114,9 @@ impl Subject {
     fn bar(&self, label: String, amount: &str, href: String) -> Bar {
         let (to, value) = (amount.parse::<f64>().unwrap_or_default(), self.change(amount));
         let class = if to < 0.0 { "loss" } else { "gain" }.to_owned();
-        Bar { title: format!("{label}: {value}"), label, to, value, class, href, ..Bar::default() }
+        let title = format!("{label}: {value}");
+        let value = if value.len() > BAR_CHARS { compact(to) } else { value };
+        Bar { title, label, to, value, class, href, ..Bar::default() }
     }
 
     /// Links to the rows behind a group's value. A trace cannot apply conditions.
@@ -173,9 +178,12 @@ async fn periods(cx: &Context, subject: &Subject, body: &mut Comparison) -> Resu
     let result = select(cx, &sql, OFFERED).await?;
     body.passport = result.passport;
     let values = result.rows.iter().filter_map(|row| {
-        Some((row[0].as_deref()?.parse().ok()?, row[1].as_deref()?.parse().ok()?))
+        Some((
+            row[0].as_deref()?.parse().ok()?,
+            row[1].as_deref().and_then(|text| text.parse().ok()),
+        ))
     });
-    let values: BTreeMap<NaiveDate, f64> = values.collect();
+    let values: BTreeMap<NaiveDate, Option<f64>> = values.collect();
     // A period without rows is absent from the result.
     let empty = (subject.metric.aggregate.eq_ignore_ascii_case("sum")).then_some(0.0);
     let step = Months::new(match grain {
@@ -185,7 +193,9 @@ async fn periods(cx: &Context, subject: &Subject, body: &mut Comparison) -> Resu
     });
     let days = successors(values.keys().next_back().copied(), |day| day.checked_sub_months(step));
     let days = days.take_while(|day| Some(day) >= values.keys().next()).take(OFFERED);
-    Ok(days.map(|day| Period::new(grain, day, values.get(&day).copied().or(empty))).collect())
+    Ok(days
+        .map(|day| Period::new(grain, day, values.get(&day).copied().unwrap_or(empty)))
+        .collect())
 }
 
 async fn fill(cx: &Context, subject: &Subject, body: &mut Comparison) -> Result<()> {

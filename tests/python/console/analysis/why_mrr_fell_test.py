@@ -29,6 +29,7 @@ def agreement(number: int) -> dict[str, Any]:
             ["acceptanceTime", "startTime", "lastUpdateTime"], f"{month(start)}T00:00:00Z"
         ),
         "endTime": f"{month(start + 12)}T00:00:00Z",
+        "termSummary": {"agreedEnd": f"{month(start + 12)}T00:00:00Z"},
         "estimatedCharges": {"currencyCode": "USD", "agreementValue": str(1200 * number)},
         "proposalSummary": {"offerId": "o", "resources": [{"id": "p", "type": "SaaSProduct"}]},
     }
