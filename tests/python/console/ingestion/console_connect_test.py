@@ -167,6 +167,7 @@ def test_postgresql_tables_are_picked(site: Site, visit: Visit, database: server
     page.get_by_label("salaries").uncheck()
     review(page, "tables")
     assert "sesame" not in page.content()
+    page.get_by_label("Keep up to date").select_option("none")
     press(page, "Read these tables")
     expect(page.get_by_role("heading", name="Your data is ready")).to_be_visible()
     assert site.node.sql("SELECT id FROM orders", token) == [(7,)]
