@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use clap::Subcommand;
-use lakewright_api::admin::{ChangeAccessRequest, GetUserAccessRequest, ListAccessRulesRequest};
+use lakewright_api::admin::{
+    ChangeAccessRequest, GetUserAccessRequest, ListAccessRulesRequest, TableAccess,
+};
 use lakewright_proto::Error;
 use serde_json::json;
 
@@ -34,40 +36,35 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     };
     let request = GetUserAccessRequest { tenant, user: user.unwrap_or_default(), all: false };
     let found = admin.get_user_access(request).await.map_err(|s| explain(&s))?.into_inner();
-    let (user, is_json) =
-        (views::user(&found.user.unwrap_or_default()), ctx.out.format() == Format::Json);
-    let rows = Vec::from_iter(found.tables.into_iter().map(|t| {
-        let masked = BTreeMap::from_iter(t.masked);
-        let masked = match is_json {
-            true => json!(masked),
-            false => {
-                json!(Vec::from_iter(masked.iter().map(|(name, why)| format!("{name} ({why})"))))
-            }
-        };
-        json!({
-            "table": t.table, "readable": t.readable, "reason": t.reason,
-            "masked": masked, "policies": t.policies,
-        })
-    }));
+    let user = views::user(&found.user.unwrap_or_default());
     let mut head = json!({
         "email": user["email"], "status": user["status"], "roles": user["roles"],
         "groups": found.groups, "privileges": found.privileges,
     });
-    if is_json {
+    if ctx.out.format() == Format::Table {
+        ctx.out.one(&head)?;
+        ctx.out.line(if found.tables.is_empty() { "The user cannot query." } else { "" })?;
+        return found.tables.iter().flat_map(lines).try_for_each(|line| ctx.out.line(&line));
+    }
+    let rows = Vec::from_iter(found.tables.into_iter().map(|t| {
+        json!({
+            "table": t.table, "readable": t.readable, "reason": t.reason,
+            "masked": BTreeMap::from_iter(t.masked), "policies": t.policies,
+        })
+    }));
+    if ctx.out.format() == Format::Json {
         head["tables"] = json!(rows);
         return ctx.out.json(&head);
-    } else if ctx.out.format() == Format::Table {
-        ctx.out.one(&head)?;
-        ctx.out.line("")?;
     }
-    let columns = [
-        ("TABLE", "table"),
-        ("READABLE", "readable"),
-        ("REASON", "reason"),
-        ("POLICIES", "policies"),
-        ("MASKED", "masked"),
-    ];
-    ctx.out.list(&rows, &columns, "the user cannot query")
+    ctx.out.list(&rows, &["table", "readable", "reason", "policies", "masked"].map(|c| (c, c)), "")
+}
+
+fn lines(t: &TableAccess) -> Vec<String> {
+    let mut all = vec![format!("{:40} {}", t.table, t.reason)];
+    all.extend(t.policies.iter().map(|policy| format!("    policy  {policy}")));
+    let masked = BTreeMap::from_iter(&t.masked).into_iter();
+    all.extend(masked.map(|(column, why)| format!("    masked  {column}: {why}")));
+    all
 }
 
 /// Sends statements to the admin API, which also serves administrators who cannot query.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::{Arc, LazyLock};
 
 use futures::future::BoxFuture;
-use lakewright_catalog::keyspace::{GoldBuilds, TableIds};
+use lakewright_catalog::keyspace::{GoldBuilds, Packs, TableIds};
 use lakewright_catalog::records::GoldBuild;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId};
@@ -14,7 +14,7 @@ use lakewright_storage::pack::{Clustering, Mart};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::marts::{days, last_build, Role, Trace};
+use crate::marts::{days, last_build, Role, Trace, VIEWS};
 use crate::table::resolve::Scope;
 use crate::views::Views;
 use crate::{LoadedPack, QuerySession};
@@ -75,20 +75,21 @@ impl Deriver {
         Ok(Self { session: scope.engine.session(scope.tenant, None)?, known: BTreeMap::new() })
     }
 
-    /// Returns the builds whose rows a name reads, one for each pack version.
-    fn builds(&self, layer: Layer, name: &str) -> Result<Vec<GoldBuild>, Error> {
+    /// Returns the builds whose rows a name reads, the oldest for each pack version and inputs.
+    pub(super) fn builds(&self, layer: Layer, name: &str) -> Result<Vec<GoldBuild>, Error> {
         let (scope, base) = (&self.session.scope, days::base(layer, name));
         let Some(table) = scope.find(layer, base)? else { return Ok(Vec::new()) };
         let view = scope.catalog.view();
         if base == name && view.is_latest_only(&table)? {
             return Ok(Vec::from_iter(last_build(&view, table.id)?));
         }
-        let (all, mut packs) = (view.scan::<GoldBuilds>(&table.id)?, HashSet::new());
+        let (all, mut seen) = (view.scan::<GoldBuilds>(&table.id)?, HashSet::new());
+        let kind =
+            |b: &GoldBuild| (b.pack.clone(), Vec::from_iter(b.inputs.iter().map(|i| i.table)));
         Ok(all
             .into_iter()
-            .rev()
             .map(|(_, build)| build)
-            .filter(|build| packs.insert(build.pack.clone()))
+            .filter(|build| seen.insert(kind(build)))
             .collect())
     }
 
@@ -98,11 +99,12 @@ impl Deriver {
         &'a mut self,
         layer: Layer,
         name: &'a str,
+        builds: Vec<GoldBuild>,
         reader: Option<&'a Arc<LoadedPack>>,
     ) -> BoxFuture<'a, Result<Derivation, Error>> {
         Box::pin(async move {
             let (base, mut all) = (days::base(layer, name), Derivation::default());
-            for build in self.builds(layer, name)? {
+            for build in builds {
                 all.add(self.of_build(layer, base, &build).await?);
             }
             let pinned = self.session.mart(layer, base)?.map(|(pack, _)| pack);
@@ -133,21 +135,32 @@ impl Deriver {
         }
         let mut found = self.of_mart(&pack, layer, name).await?;
         // The query's names must still mean the tables that it read.
-        let view = self.session.scope.catalog.view();
         for input in build.inputs.iter().filter(|input| input.is_table()) {
-            found.is_incomplete |= match view.get::<TableIds>(&input.table)? {
+            let table = self.session.scope.catalog.view().get::<TableIds>(&input.table)?;
+            found.is_incomplete |= match table {
                 None => true,
                 Some(table) if table.layer == Layer::Silver => {
                     !found.tables.contains(&Source::Silver(input.table))
                 }
-                Some(_) => {
-                    build.is_frozen()
-                        && last_build(&view, input.table)?
-                            .is_some_and(|last| last.is_frozen() && last.built_at > build.built_at)
+                Some(table) => {
+                    pack.mart(table.layer, &table.name).is_none()
+                        && self.is_redefined(input.table, build.built_at)?
                 }
             };
         }
         Ok(found)
+    }
+
+    /// Returns whether a table's rows come from a definition that is newer than an instant.
+    fn is_redefined(&self, table: TableId, since: i64) -> Result<bool, Error> {
+        let view = self.session.scope.catalog.view();
+        Ok(match last_build(&view, table)?.filter(|last| last.built_at > since) {
+            Some(last) => {
+                last.is_frozen()
+                    || view.get::<Packs>(&last.pack)?.is_none_or(|pack| pack.created_at > since)
+            }
+            None => false,
+        })
     }
 
     async fn of_mart(
@@ -182,7 +195,8 @@ impl Deriver {
                 };
                 source = Source::Silver(stored.id);
             } else if matches!(layer, Layer::Gold | Layer::Platinum) {
-                upstream = self.of_table(layer, name, Some(pack)).await?;
+                let builds = self.builds(layer, name)?;
+                upstream = self.of_table(layer, name, builds, Some(pack)).await?;
             }
             found.tables.insert(source.clone());
             inputs.insert(table, (source, std::mem::take(&mut upstream.columns)));
@@ -210,7 +224,11 @@ impl Deriver {
     }
 
     async fn trace(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Arc<Trace>, Error> {
-        let pinned: String = self.session.packs()?.iter().map(|own| own.pack.hash()).collect();
+        // Views change often, and built-in marts do not read them.
+        let (all, is_builtin) =
+            (self.session.packs()?, pack.is_builtin(self.session.scope.options.builtin));
+        let pinned = all.iter().filter(|own| !is_builtin || own.pack.name() != VIEWS);
+        let pinned: String = pinned.map(|own| own.pack.hash()).collect();
         let (tenant, hash) = (self.session.tenant(), pack.pack.hash());
         let key =
             xxh3_128(format!("{tenant} {hash} {}.{} {pinned}", mart.layer, mart.name).as_bytes());

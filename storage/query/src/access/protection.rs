@@ -7,7 +7,7 @@ use arrow_schema::Schema;
 use datafusion::catalog::TableProvider;
 use datafusion::datasource::ViewTable;
 use futures::future::BoxFuture;
-use lakewright_catalog::keyspace::{Packs, TableIds};
+use lakewright_catalog::keyspace::{Packs, TableIds, ViewVersions};
 use lakewright_catalog::records::{Privilege, RowPolicy};
 use lakewright_catalog::{written_at, Read as _};
 use lakewright_proto::{quote, Error, ErrorCode, Layer};
@@ -18,8 +18,11 @@ use super::masks::{Masks, KEYS};
 use super::{denied, Address, Guarded, Rights};
 use crate::marts::{days, last_build};
 use crate::table::resolve::Scope;
-use crate::views::QUERY_SEED;
+use crate::views::{Views, QUERY_SEED};
 use crate::QuerySession;
+
+/// The newest versions of the views, which the catalog keeps without gaps.
+const CONSECUTIVE_VERSIONS: usize = 10;
 
 /// How a table is limited for one user.
 #[derive(Debug)]
@@ -68,8 +71,10 @@ impl Scope {
             let mut derivation = None;
             if is_mart {
                 let pack = self.overlay.pack.as_ref();
-                derivation = Some(Deriver::new(self)?.of_table(layer, name, pack).await?);
+                let mut deriver = Deriver::new(self)?;
+                let builds = deriver.builds(layer, name)?;
                 self.require_same_definition(layer, name)?;
+                derivation = Some(deriver.of_table(layer, name, builds, pack).await?);
             }
             let protection = self.protect(rights, layer, address, &rows.schema(), derivation)?;
             let table = Guarded::new(free, Arc::clone(rights), (layer, stored), rows, protection);
@@ -146,8 +151,11 @@ impl Scope {
         let Some(build) = last_build(&view, table.id)? else { return Ok(()) };
         let defined = view.get::<Packs>(&build.pack)?.map_or(i64::MAX, |pack| pack.created_at);
         let files = view.table_snapshot(&table, Some(self.version))?.files;
-        match files.iter().filter_map(|f| written_at(&f.file.path)).max() {
-            Some(written) if written < defined => {
+        let current = view.table_snapshot(&table, None)?.files;
+        drop(view);
+        let replaced = files.iter().filter(|old| current.iter().all(|f| f.file.id != old.file.id));
+        match replaced.filter_map(|f| written_at(&f.file.path)).max() {
+            Some(written) if written < defined && !self.is_same_view(&table.name, written)? => {
                 let message = format!(
                     "{layer}.{name} was rebuilt after this transaction's snapshot; try again"
                 );
@@ -155,6 +163,32 @@ impl Scope {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Returns whether a materialized view and the views that it reads are unchanged since an
+    /// instant. A change to any other view also gives it a new pack version.
+    fn is_same_view(&self, name: &str, since: i64) -> Result<bool, Error> {
+        let now = Views::of(&self.engine.packs(self.tenant)?);
+        let sources = now.sources(name);
+        let keys =
+            Vec::from_iter(sources.iter().filter_map(|s| s.strip_prefix("gold.")).chain([name]));
+        let versions = self.catalog.view().get::<ViewVersions>(&self.tenant)?.unwrap_or_default();
+        for hash in
+            versions.iter().rev().take(CONSECUTIVE_VERSIONS).filter(|_| now.all.contains_key(name))
+        {
+            let Some(pack) = self.engine.pack(hash)? else { break };
+            let then = Views::of(&[pack]);
+            if !then.all.contains_key(name) {
+                // The first rows are written before the definition commits.
+                return Ok(true);
+            } else if keys.iter().any(|key| then.all.get(*key) != now.all.get(*key)) {
+                break;
+            } else if self.catalog.view().get::<Packs>(hash)?.is_some_and(|p| p.created_at <= since)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 }
 

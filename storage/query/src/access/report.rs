@@ -9,7 +9,7 @@ use lakewright_catalog::Read as _;
 use lakewright_proto::{quote, Error, ErrorCode};
 
 use super::statement::PRIVILEGES;
-use super::{is_open, is_raw, Rights};
+use super::{denied, is_open, is_raw, Rights};
 use crate::{Planned, QuerySession};
 
 /// What a user can read of one relation.
@@ -170,7 +170,13 @@ impl QuerySession {
                         quote::identifier(&schema),
                         quote::identifier(&table)
                     );
-                    match self.plan(&sql).await {
+                    let mut planned = self.plan(&sql).await;
+                    if let Some(e) = planned.as_ref().err().filter(|_| schema == "metrics") {
+                        // The model's other metrics may be readable.
+                        found.masked.insert("some metrics".to_owned(), e.message.clone());
+                        planned = self.plan(&sql.replacen('*', "known_at", 1)).await;
+                    }
+                    match planned {
                         Ok(planned) => self.add_protections(&planned, &mut found)?,
                         Err(e)
                             if matches!(
@@ -214,14 +220,30 @@ impl QuerySession {
         })
     }
 
+    fn masked_in(&self, planned: &Planned) -> Result<String, Error> {
+        let mut found = TableAccess::default();
+        self.add_protections(planned, &mut found)?;
+        Ok(Vec::from_iter(found.masked.into_keys()).join(", "))
+    }
+
+    /// Fails if the inputs of a model's metrics are masked, which would make the figures wrong.
+    pub(crate) async fn require_unmasked(&self, model: &str, inputs: &str) -> Result<(), Error> {
+        let planned = self.expand_metrics(self.logical_plan(inputs).await?).await?;
+        match self.masked_in(&planned)?.as_str() {
+            "" => Ok(()),
+            masked => Err(denied(
+                &format!("table metrics.{model}"),
+                &format!("the metric is computed from masked columns ({masked})"),
+            )),
+        }
+    }
+
     /// Returns the notice for a query that reads masked columns, which also affects its figures.
     pub(crate) fn mask_notice(&self, planned: &Planned) -> Result<Option<String>, Error> {
         if self.rights().is_none() {
             return Ok(None);
         }
-        let mut found = TableAccess::default();
-        self.add_protections(planned, &mut found)?;
-        let columns = Vec::from_iter(found.masked.into_keys()).join(", ");
+        let columns = self.masked_in(planned)?;
         Ok((!columns.is_empty())
             .then(|| format!("these columns are masked, and read as null: {columns}")))
     }

@@ -31,7 +31,7 @@ class Company:
 
     def load(self, table: str, text: str) -> None:
         (file := self.directory / f"{table}.csv").write_text(text)
-        self.cli("load", file, "--key", "id")
+        self.cli("load", file, "--key", "id", "--name", table)
 
     def pin(self) -> None:
         self.cli("pack", "load", Path(__file__).with_name("pack"), "--pin")

@@ -49,7 +49,8 @@ QUERIES = [
     "SELECT id, region, owner FROM silver.{sale} ORDER BY id",
     "SELECT count(*) FROM silver.{sale}",
     "SELECT id FROM silver.{sale} WHERE id IN (1, 2, 5) AND region > 'b' ORDER BY amount LIMIT 1",
-    "SELECT t.id, s.id FROM silver.territory t LEFT JOIN silver.{sale} s USING (region) ORDER BY 1, 2",
+    "SELECT t.id, s.id FROM silver.territory t LEFT JOIN silver.{sale} s USING (region) "
+    "ORDER BY 1, 2",
 ]
 
 
@@ -91,7 +92,7 @@ def test_viewers_read_what_postgresql_lets_them_read(site: Site, database: Datab
             queries = [q.format(sale="sale" if "sale" in tables else "sold") for q in QUERIES]
             for sql in queries + ["SELECT max(id) FROM silver.later"] * ("later" in tables):
                 for name, (ours, reference) in readers.items():
-                    expected = outcome(reference, sql)
+                    expected = outcome(reference, sql, prepare=False)
                     assert outcome(ours, sql, prepare=True) == expected, (step, name, sql)
                     seen.add(str(expected))
         assert len(seen) > 15
@@ -106,7 +107,7 @@ def test_viewers_read_what_postgresql_lets_them_read(site: Site, database: Datab
         ("GRANT INSERT ON sale TO PUBLIC", "not supported"),
         ("GRANT SELECT (id) ON sale TO PUBLIC", "column privileges"),
         ("GRANT SELECT ON SCHEMA silver TO PUBLIC", "USAGE, FILES"),
-        ("GRANT SELECT ON bronze.sale TO PUBLIC", "RAW ON DATABASE"),
+        ("GRANT SELECT ON bronze.files_sale TO PUBLIC", "RAW ON DATABASE"),
         ("REVOKE SELECT ON sale FROM analyst", "only to viewers"),
         ("CREATE POLICY p ON sale USING (absent = 1)", "absent"),
         ("CREATE POLICY p ON sale USING (id = $1)", "parameters"),

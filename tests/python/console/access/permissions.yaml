@@ -48,13 +48,13 @@ requests:
 # A POST sends the parameters as its form too.
 pages:
   public: [GET /login, POST /login, POST /login/sso, "GET /login/sso/{tenant}", "GET /assets/{name}"]
-  user: [GET /, GET /find, GET /help, POST /logout, POST /theme]
+  # An upload exists only for the user who made it.
+  user: [GET /, GET /find, GET /help, POST /logout, POST /theme, "GET /load/{id}", "POST /load/{id}"]
   ListTables: [GET /tables, "GET /tables/{name}", GET /metrics]
   ManageAccess: ["GET /users/{id}/access", "POST /users/{id}/access"]
   ManageBackups: [GET /cluster/backups, POST /cluster/backups]
-  ManageConnectors: [GET /new-connector, "POST /new-connector?kind=files"]
-  ManageConnectors ManagePacks: [GET /load, POST /load, "GET /load/{id}", "POST /load/{id}",
-    POST /dead-letters/record, POST /sample-data/remove]
+  ManageConnectors: [GET /new-connector, "POST /new-connector?kind=files", GET /load, POST /load]
+  ManageConnectors ManagePacks: [POST /dead-letters/record, POST /sample-data/remove]
   ManageNodes: ["POST /cluster/nodes/{id}?state=active"]
   ManageOwnTokens: [GET /tokens, POST /tokens, "POST /tokens/{id}/revoke"]
   ManagePacks: [POST /packs, "POST /packs/{hash}", "POST /packs/{hash}/pin", GET /drift,
@@ -63,8 +63,8 @@ pages:
   ManageUsers: ["POST /users?role=viewer", "POST /users/{id}?role=viewer", "POST /users/{id}/invite",
     "POST /users/{id}/delete", "POST /invite?role=viewer"]
   ManageWebhooks: [POST /alerts/destinations]
-  QueryData: [GET /compare, "GET /explain?table=silver.t&key=1", "POST /explain?q=SELECT+1", GET /close,
-    POST /close, GET /close/restated]
+  QueryData: [GET /compare, "GET /explain?table=silver.t&key=1", POST /explain, GET /close,
+    "POST /close?month=2026-01", "GET /close/restated?month=2026-01"]
   ReadAlerts: [GET /alerts, GET /alerts/destinations]
   ReadAudit: [GET /audit]
   ReadConnectors: [GET /connectors, "GET /connectors/{name}"]

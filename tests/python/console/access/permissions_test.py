@@ -19,7 +19,14 @@ ROLES = permissions()
 
 @pytest.fixture(scope="module")
 def tokens(site: Site) -> dict[str, str]:
-    site.tenant("roles")
+    site.cli(
+        site.tenant("roles"),
+        "connector",
+        "create",
+        "--name=c",
+        "--kind=push",
+        '--config={"stream": "s"}',
+    )
     return {role: site.user("roles", role) for role in ROLES}
 
 
@@ -73,16 +80,18 @@ def test_calls_enforce_their_permissions(site: Site, tokens: dict[str, str]) -> 
 def test_pages_enforce_their_permissions(site: Site, tokens: dict[str, str]) -> None:
     clients, wrong = {role: site.http(token) for role, token in tokens.items()}, {}
     for page, need in PAGES.items():
-        method, link = re.sub(
-            r"\{\w+\}", "1" if "/nodes/" in page else str(uuid.uuid4()), page
-        ).split()
+        link = (
+            page.replace("nodes/{id}", "nodes/1").replace("{slug}", "roles").replace("{name}", "c")
+        )
+        method, link = re.sub(r"\{\w+\}", str(uuid.uuid4()), link).split()
+        headers = {"Content-Type": "multipart/form-data; boundary=x"} if link == "/load" else {}
         for role, client in {"": Client(site.url), **clients}.items():
             if need == "public" or role and method == "POST" and permits(role, need):
                 continue
             reply = (
                 client.get(link)
                 if method == "GET"
-                else client.post(link, link.partition("?")[2].encode())
+                else client.post(link, link.partition("?")[2].encode(), headers)
             )
             if not role:
                 assert reply.path == "/login", page

@@ -17,10 +17,11 @@ SECRET = "zanzibar"
 MODELS = """
 CREATE VIEW shout AS SELECT id, upper(email) AS loud FROM person
 CREATE VIEW deal_notes AS SELECT id, note FROM deal
-CREATE VIEW raw_people AS SELECT payload FROM bronze.person
+CREATE VIEW raw_people AS SELECT payload FROM bronze.files_person
 CREATE MATERIALIZED VIEW lists AS SELECT count(*) AS n, string_agg(loud, ',') AS names FROM shout
 CREATE MATERIALIZED VIEW chained AS SELECT n, (SELECT max(names) FROM lists) AS again FROM lists
-CREATE MATERIALIZED VIEW sums AS SELECT region, sum(amount)::bigint AS s, max(note) AS note FROM deal GROUP BY 1
+CREATE MATERIALIZED VIEW sums AS SELECT region, sum(amount)::bigint AS s, max(note) AS note \
+    FROM deal GROUP BY 1
 CREATE MATERIALIZED VIEW unmapped AS SELECT id, _extra AS rest, _source_key AS login FROM person
 CREATE TABLE first_copy AS SELECT id, email AS x FROM person
 CREATE TABLE second_copy AS SELECT id, x FROM first_copy
@@ -115,7 +116,7 @@ COPIES = {
     "SELECT * FROM appended": "denied",
     "SELECT * FROM sums": "denied",
     "SELECT * FROM raw_people": "denied",
-    "SELECT * FROM bronze.person": "denied",
+    "SELECT * FROM bronze.files_person": "denied",
     "SELECT * FROM system.dead_letters": "denied",
     "SELECT * FROM platinum.notes": "denied",
     "SELECT * FROM search('people', 'sails', 5)": "denied",
@@ -138,7 +139,6 @@ def test_no_copy_shows_the_value(planted: Planted, sql: str) -> None:
         f"SELECT 1 WHERE EXISTS (SELECT FROM deal WHERE note = '7 {SECRET}')",
         f"SELECT rank FROM search('notes', '{SECRET}', 5)",
         "SELECT rank FROM search('notes', '7', 5, filter => '_source_key::int = 1')",
-        "SELECT attname FROM pg_stats WHERE tablename = 'deal'",
     ],
 )
 def test_no_filter_confirms_a_guess(planted: Planted, sql: str) -> None:
@@ -162,6 +162,20 @@ def test_no_table_or_protocol_shows_the_value(planted: Planted) -> None:
     assert "pruned" not in str(planted.reader.execute(analyze).fetchall())
 
 
+def test_statistics_are_hidden(planted: Planted) -> None:
+    planted.load("many", "id,n\n" + "".join(f"{n},{n % 7}\n" for n in range(5_000)))
+    sql = "SELECT attname FROM pg_stats WHERE tablename = 'many'"
+    with planted.granted("SELECT ON many"):
+        assert planted.owner.execute(sql).fetchall() and outcome(planted.reader, sql) == []
+
+
+def test_a_metric_of_masked_values_is_refused(planted: Planted) -> None:
+    sql = "SELECT MEASURE(buyers) FROM metrics.deals"
+    assert outcome(planted.reader, sql) == "denied"
+    with planted.granted("UNMASK ON metrics.deals"):
+        assert outcome(planted.reader, sql) == [(1,)]
+
+
 def test_declared_types_survive_a_policy(planted: Planted) -> None:
     sql = "SELECT code, length(code), code || '!' FROM deal WHERE code = 'eu '"
     assert outcome(planted.reader, sql) == outcome(planted.owner, sql) == [("eu  ", 2, "eu!")]
@@ -181,7 +195,7 @@ def test_a_failing_policy_quotes_no_hidden_row(planted: Planted) -> None:
         ("UNMASK ON person", "SELECT passage FROM search('people', 'sails', 5)"),
         ("UNMASK ON shout", "SELECT loud FROM shout"),
         ("BYPASSRLS ON sums", "SELECT note FROM sums"),
-        ("RAW ON DATABASE planted", "SELECT payload FROM bronze.person"),
+        ("RAW ON DATABASE planted", "SELECT payload FROM bronze.files_person"),
         ("RAW ON DATABASE planted", "SELECT rest FROM unmapped"),
     ],
 )
@@ -207,6 +221,8 @@ def test_an_old_snapshot_does_not_unmask_a_redefined_mart(planted: Planted) -> N
     with planted.granted("SELECT ON cleaned"), planted.connect(planted.restricted) as reader:
         reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT id FROM person")
         planted.node.sql(define.format("bio"), planted.token)
+        planted.owner.execute("REFRESH MATERIALIZED VIEW lists")
+        assert outcome(reader, "SELECT n FROM lists") == [(2,)]
         assert "try again" in outcome(reader, "SELECT x FROM cleaned")
         assert outcome(planted.reader, "SELECT DISTINCT x FROM cleaned") == [("sails",)]
 
@@ -239,11 +255,12 @@ def test_a_grant_of_a_view_opens_only_the_view(planted: Planted) -> None:
 def test_access_show_and_notices_explain_the_limits(planted: Planted) -> None:
     shown = planted.cli("access", "show", "vi@x.example")
     tables = {table["table"]: table for table in shown["tables"]}
-    assert shown["groups"] == ["eu"] and "bronze.person" not in tables
+    assert shown["groups"] == ["eu"] and "bronze.files_person" not in tables
     assert tables["silver.deal"]["reason"] == "GRANT SELECT ON silver.deal TO eu"
     assert tables["silver.deal"]["policies"] == ["europe ON silver.deal USING (region = 'eu')"]
     assert tables["gold.chained"]["masked"] == {"again": "PII in silver.person.email"}
     assert not tables["gold.sums"]["readable"] and "BYPASSRLS" in tables["gold.sums"]["reason"]
+    assert tables["metrics.deals"]["readable"]
     run = {"token": planted.restricted, "check": False}
     assert "not allowed" in planted.node.cli("access", "show", "user@planted.example", **run).stderr
     counted = planted.node.cli("sql", "SELECT count(email) FROM person", **run)
@@ -268,7 +285,11 @@ def test_no_page_or_download_shows_the_value(planted: Planted) -> None:
 def test_files_need_their_own_grant(planted: Planted) -> None:
     catalog = Client(f"http://{planted.node.addresses()['admin']}/iceberg/v1/namespaces")
     bearer = {"Authorization": f"Bearer {planted.restricted}"}
-    paths = ["/silver/tables/person", "/silver/tables/person/credentials", "/bronze/tables/person"]
+    paths = [
+        "/silver/tables/person",
+        "/silver/tables/person/credentials",
+        "/bronze/tables/files_person",
+    ]
     assert [catalog.get(path, bearer).status for path in paths] == [403, 403, 403]
     with planted.granted("FILES ON SCHEMA silver"):
         assert [catalog.get(path, bearer).status for path in paths] == [200, 200, 403]

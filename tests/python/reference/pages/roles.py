@@ -9,7 +9,7 @@ from reference.markdown import code, table
 SOURCE = "node/server/src/auth/permission.rs"
 INTRO = """# Roles and permissions
 
-A user has the permissions of all their [roles](../operations/tenants.md#roles), in their own tenant.
+A user has the permissions of all their [roles](../operations/tenants.md#roles) in their own tenant.
 An `admin` of the `system` tenant has those of the last column in every tenant.
 """
 

@@ -6,7 +6,7 @@ entities:
     key: {path: $.login}
     fields:
       - {name: id, type: int64, from: $.id}
-      - {name: region, type: string, from: $.region}
+      - {name: number, type: string, from: $.id}
       - {name: bio, type: string, from: $.bio}
       - {name: email, type: string, from: $.contact.email, pii: true}
       - {name: contact, type: jsonb, from: $.contact}
@@ -17,10 +17,10 @@ entities:
     key: {path: $.id}
     lookups:
       - name: buyer
-        steps: [{table: person, on: {id: person_id}}]
+        steps: [{table: person, on: {number: person_id}}]
     fields:
       - {name: id, type: int64, from: $.id}
-      - {name: person_id, type: int64, from: $.person}
+      - {name: person_id, type: string, from: $.person}
       - {name: region, type: string, from: $.region}
       - {name: note, type: string, from: $.note}
       - {name: amount, type: int64, from: $.amount}
