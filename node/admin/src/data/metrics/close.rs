@@ -27,7 +27,12 @@ impl AdminService {
             Some(created) => created,
             None => {
                 let closing = self.next_closing(&caller.principal, tenant, r).await?;
-                self.make(&by, Command::CloseMonth(closing)).await?
+                let created = self.make(&by, Command::CloseMonth(closing.clone())).await?;
+                // The time of a command is recorded only for a request with an ID.
+                if by.request.is_none() {
+                    return Ok(message(closing, true));
+                }
+                created
             }
         };
         let own = self.closings(tenant, &month)?.into_iter().rfind(|c| c.known_at < created.at);
