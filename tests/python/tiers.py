@@ -63,6 +63,7 @@ LONG = [
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
     *(f"compat::nothing_that_was_offered*[{release}" for release in INTERIM_BUILDS),
+    "distribution/demo_command::mixed_results",
     "file_formats/file_ledger::an_upgrade",
     "file_formats/file_ledger::new_behavior",
     "inference/followed_files::a_snapshot_of_a_tap",

@@ -164,6 +164,8 @@ show "SELECT year, round(MEASURE(win_rate)::numeric, 3) AS win_rate FROM metrics
 printf '\n  lakewright metric why mrr --since %s\n' "$since"
 "$lakewright" metric why mrr --tenant acme --since "$since"
 
+printf '\nFor named customers, AWS attribution, usage and payouts, run this in an empty directory:\n  %s demo\n' "$lakewright"
+
 cat <<EOF
 
 Connect with any Arrow Flight SQL client (ADBC, JDBC, DBeaver, Superset):

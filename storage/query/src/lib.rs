@@ -22,6 +22,7 @@ mod passport;
 mod pausing;
 mod planned;
 mod result_types;
+pub mod sample;
 mod search;
 mod session;
 mod statistics;

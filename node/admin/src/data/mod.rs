@@ -9,6 +9,7 @@ pub(crate) mod metrics;
 pub(crate) mod models;
 pub mod packs;
 pub(crate) mod rebuild;
+mod sample;
 pub(crate) mod sinks;
 pub(crate) mod tables;
 mod undo;

@@ -56,7 +56,7 @@ fn by_id(what: What, id: &str) -> What {
     match what {
         What::Token(_) => What::Token(id.to_owned()),
         What::User(_) => What::User(id.to_owned()),
-        What::Runs(runs) => What::Runs(runs),
+        What::Runs(_) | What::SampleData(_) => what,
         What::Pack(_) => What::Pack(id.to_owned()),
         What::Table(_) => What::Table(id.to_owned()),
         What::WholeTenant(_) => What::WholeTenant(id.to_owned()),

@@ -32,6 +32,7 @@ pub(crate) struct Session {
     /// The selected tenant, which differs from the user's only for system administrators.
     pub tenant: pb::Tenant,
     pub permissions: Vec<String>,
+    pub has_sample_data: bool,
     pub uri: Uri,
     pub query: Params,
     /// Whether a script asks for the page in order to update a part of it.

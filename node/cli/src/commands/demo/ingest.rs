@@ -13,12 +13,13 @@ use lakewright_storage::pack::Pack;
 use serde_json::json;
 use tonic::{Code, Response, Status};
 
-use super::records::{self, Stream, CONNECTORS, STREAMS};
+use super::records;
+use super::streams::{Stream, CONNECTORS, STREAMS};
 use crate::client::{self, explain, pages, Admin};
 use crate::commands::progress;
 use crate::Context;
 
-const PACKS: [&str; 2] = ["aws-partner", "crm"];
+const PACKS: [&str; 4] = ["aws-feeds", "aws-partner", "aws-usage", "crm"];
 /// Bytes per upload message.
 const CHUNK_BYTES: usize = 1 << 20;
 
@@ -56,7 +57,7 @@ impl Destination<'_> {
             self.pin(files).await?;
         }
         let mut started = Vec::new();
-        for (stream, file) in records::generate(now) {
+        for (stream, file) in records::generate(now).0 {
             match self.earlier_run(stream).await? {
                 Some(run) => started.push(run),
                 None => started.extend(self.start(stream, &file).await?),

@@ -1,28 +1,42 @@
 //! `lakewright demo`: loads sample data and shows what the built-in packs make of it.
 
+mod billing;
 mod ingest;
 mod records;
+mod streams;
 mod vocabulary;
 
 use std::time::{Duration, Instant};
 
+use lakewright_api::admin::delete_request::What;
 use lakewright_api::admin::{
-    GetTenantRequest, IngestionRun, RebuildMartRequest, UpdateTenantRequest,
+    GetTenantRequest, IngestionRun, ListMartsRequest, RebuildMartRequest, UpdateTenantRequest,
 };
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{json, Value};
 
-use super::{console, sql};
+use super::{console, delete, sql};
 use crate::client::{explain, Admin};
 use crate::output::Format;
 use crate::{local, Context};
 use ingest::Destination;
 
-const MARTS: [&str; 4] = ["pipeline_mart", "revenue_mart", "marketing_mart", "compliance_mart"];
+/// Building these also builds the marts that they read.
+const MARTS: [&str; 9] = [
+    "pipeline_mart",
+    "revenue_mart",
+    "marketing_mart",
+    "compliance_mart",
+    "settlement_checks",
+    "reconciliation",
+    "customer_mart",
+    "customer_suggestions",
+    "customer_features",
+];
 const INDEX_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Headings and their queries.
-const TOUR: [(&str, &str); 5] = [
+const TOUR: [(&str, &str); 9] = [
     (
         "Pipeline funnel (gold.pipeline_mart)",
         "SELECT lifecycle_stage AS stage, sum(entered) AS entered, sum(moved_on) AS advanced, \
@@ -40,6 +54,29 @@ const TOUR: [(&str, &str); 5] = [
              sum(mrr_usd) AS mrr \
            FROM gold.revenue_mart GROUP BY 1 ORDER BY 1 DESC LIMIT 12 \
          ) AS recent ORDER BY 1",
+    ),
+    (
+        "Largest customers in USD (metrics.revenue)",
+        "SELECT customer_name AS customer, MEASURE(arr) AS arr, MEASURE(usage_revenue) AS usage, \
+           MEASURE(billed_revenue) AS billed \
+         FROM metrics.revenue GROUP BY 1 ORDER BY 2 DESC NULLS LAST, 1 LIMIT 5",
+    ),
+    (
+        "Revenue by the origin of the opportunity, in USD (metrics.contracts)",
+        "SELECT aws_origin AS origin, MEASURE(bookings) AS bookings, MEASURE(contract_mrr) AS mrr, \
+           round(MEASURE(contract_usage), 2) AS usage \
+         FROM metrics.contracts GROUP BY 1 ORDER BY 1",
+    ),
+    (
+        "From booking to bank in USD (gold.reconciliation)",
+        "SELECT line, sum(difference)::decimal(18, 2) AS difference, \
+           sum(total)::decimal(18, 2) AS total \
+         FROM gold.reconciliation GROUP BY step, line ORDER BY step",
+    ),
+    (
+        "Latest payouts in USD (gold.payouts)",
+        "SELECT day, bank_trace_id, status, invoices, amount::decimal(18, 2) AS amount \
+         FROM gold.payouts ORDER BY day DESC LIMIT 5",
     ),
     (
         "Marketing channels (gold.marketing_mart)",
@@ -64,10 +101,24 @@ const NEXT_STEPS: &str = "
 Try next:
   lakewright sql \"SELECT year, MEASURE(mrr) AS mrr FROM metrics.revenue GROUP BY 1 ORDER BY 1\"
   lakewright explain cell silver.partner_central_opportunity expected_revenue_usd O1000001
-  lakewright deadletter list";
+  lakewright sql \"SELECT age, MEASURE(outstanding) AS usd FROM metrics.receivables GROUP BY 1\"
+  lakewright sql \"SELECT * FROM platinum.customer_features LIMIT 5\"
+  lakewright deadletter list
 
-pub(crate) async fn run(ctx: &Context) -> Result<(), Error> {
+Before you connect your own sources, run `lakewright demo --remove`.";
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct DemoArgs {
+    /// Remove the sample records and their connectors. Your own records are kept.
+    #[arg(long)]
+    remove: bool,
+}
+
+pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
     let (ctx, is_new) = Box::pin(local::ready(ctx)).await?;
+    if args.remove {
+        return Box::pin(delete::run(&ctx, What::SampleData(true), true)).await;
+    }
     let (ctx, admin) = (&ctx, &ctx.admin().await?);
     let tenant = &tenant(ctx, admin).await?;
     let mut client = sql::connect_to_tenant(ctx).await?;
@@ -84,17 +135,21 @@ pub(crate) async fn run(ctx: &Context) -> Result<(), Error> {
 
     enable_compatibility(ctx, admin, tenant).await;
     ctx.out.remark("building the marts and the search index");
-    // The node would build them too, but only after waiting for further changes.
-    for mart in MARTS {
-        let request = RebuildMartRequest { tenant: tenant.clone(), mart: mart.to_owned() };
-        admin.clone().rebuild_mart(request).await.map_err(|s| explain(&s))?;
-    }
+    Box::pin(build_marts(admin, tenant)).await?;
     Box::pin(wait_for_index(ctx)).await?;
     if ctx.out.format() == Format::Table {
         for (heading, query) in TOUR {
             ctx.out.line(&format!("\n{heading}"))?;
-            let planned = sql::begin(&mut client, query.to_owned()).await?;
-            sql::show(&mut client, planned, ctx.out, usize::MAX).await?;
+            match sql::begin(&mut client, query.to_owned()).await {
+                Ok(planned) => {
+                    sql::show(&mut client, planned, ctx.out, usize::MAX).await?;
+                }
+                // A repeated demo keeps the tenant's packs, which may be older or edited.
+                Err(e) if matches!(e.code, ErrorCode::InvalidArgument | ErrorCode::NotFound) => {
+                    ctx.out.line(&format!("Not available with the pinned packs: {}", e.message))?;
+                }
+                Err(e) => return Err(e),
+            }
         }
     }
     ctx.out.remark(NEXT_STEPS);
@@ -112,6 +167,20 @@ pub(crate) async fn run(ctx: &Context) -> Result<(), Error> {
         (Format::Table, Err(e)) => ctx.out.line(&format!("\nThe console is not available: {e}")),
         (Format::Csv | Format::SafeCsv, _) => Ok(()),
     }
+}
+
+/// The node would build the marts too, but only after waiting for further changes. Its builds can
+/// outdate ours, so a mart may need a second one.
+async fn build_marts(admin: &Admin, tenant: &str) -> Result<(), Error> {
+    for name in MARTS.repeat(2) {
+        let listed = admin.clone().list_marts(ListMartsRequest { tenant: tenant.to_owned() }).await;
+        let marts = listed.map_err(|s| explain(&s))?.into_inner().marts;
+        if marts.iter().any(|mart| mart.name == name && mart.stale) {
+            let request = RebuildMartRequest { tenant: tenant.to_owned(), mart: name.to_owned() };
+            admin.clone().rebuild_mart(request).await.map_err(|s| explain(&s))?;
+        }
+    }
+    Ok(())
 }
 
 async fn tenant(ctx: &Context, admin: &Admin) -> Result<String, Error> {

@@ -1,45 +1,29 @@
 //! Simulates three years of a software company's sales, in the formats of the sources' APIs.
 
-use std::collections::BTreeMap;
-
-use chrono::{DateTime, Months, TimeDelta, Utc};
+use chrono::{Months, TimeDelta};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use serde_json::{json, Value};
 
-use super::vocabulary::{
-    BRANDS, CHANNELS, LOSS_REASONS, PLACES, PRODUCTS, PROJECTS, SECTORS, STAGES,
+use super::billing::{Billing, Sale};
+use super::streams::{
+    Files, Time, ACCOUNTS, AGREEMENTS, DEALS, FEED_PRODUCTS, LEADS, LISTINGS, OPPORTUNITIES,
+    SOLUTIONS, SPEND, SUMMARIES,
 };
-
-type Time = DateTime<Utc>;
-
-/// A connector and one of its streams.
-pub(super) type Stream = (&'static str, &'static str);
-
-/// The newline-delimited JSON of each stream.
-pub(super) type Files = BTreeMap<Stream, String>;
-
-const PARTNER_CENTRAL: &str = "demo-partner-central";
-const MARKETPLACE: &str = "demo-marketplace";
-const CRM: &str = "demo-crm";
-pub(super) const CONNECTORS: [&str; 3] = [PARTNER_CENTRAL, MARKETPLACE, CRM];
-
-const OPPORTUNITIES: Stream = (PARTNER_CENTRAL, "opportunity");
-const SOLUTIONS: Stream = (PARTNER_CENTRAL, "solution");
-const LISTINGS: Stream = (MARKETPLACE, "marketplace_product");
-const AGREEMENTS: Stream = (MARKETPLACE, "marketplace_agreement");
-const SPEND: Stream = (CRM, "marketing_spend");
-const ACCOUNTS: Stream = (CRM, "salesforce_account");
-const LEADS: Stream = (CRM, "salesforce_lead");
-const DEALS: Stream = (CRM, "salesforce_opportunity");
-pub(super) const STREAMS: [Stream; 8] =
-    [OPPORTUNITIES, SOLUTIONS, LISTINGS, AGREEMENTS, SPEND, ACCOUNTS, LEADS, DEALS];
+use super::vocabulary::{
+    BRANDS, CHANNELS, LOSS_REASONS, OWNERS, PLACES, PRODUCTS, PROJECTS, SECTORS, STAGES,
+};
 
 const MONTHS: u32 = 36;
 
 /// Returns the records up to `now`. The same instant always yields the same records.
 pub(super) fn generate(now: Time) -> Files {
-    let mut sales = Simulation { now, random: StdRng::seed_from_u64(1), files: Files::new() };
+    let mut sales = Simulation {
+        now,
+        random: StdRng::seed_from_u64(1),
+        files: Files::default(),
+        billing: Billing::new(now),
+    };
     sales.products();
     sales.marketing_spend();
     let companies = BRANDS.split(' ').flat_map(|brand| SECTORS.map(|sector| (brand, sector)));
@@ -47,11 +31,12 @@ pub(super) fn generate(now: Time) -> Files {
         let deal = sales.deal(number, format!("{brand} {sector}"), industry);
         sales.leads(&deal);
         if number % 60 == 0 {
-            sales.write(OPPORTUNITIES, &deal.invalid_opportunity());
+            sales.files.write(OPPORTUNITIES, &deal.invalid_opportunity());
         } else if let Some(won_at) = sales.opportunity(&deal) {
             sales.agreements(&deal, won_at);
         }
     }
+    sales.files.0.extend(sales.billing.finish().0);
     sales.files
 }
 
@@ -108,6 +93,7 @@ impl Deal {
             }],
         });
         let email = format!("purchasing@{}", self.domain());
+        let owner = OWNERS[self.number as usize % OWNERS.len()];
         let offer = format!(
             "arn:aws:aws-marketplace:us-east-1:123456789012:AWSMarketplace/Offer/{}",
             self.offer()
@@ -120,6 +106,7 @@ impl Deal {
             "CreatedDate": self.created,
             "LastModifiedDate": self.created,
             "Customer": { "Account": account, "Contacts": [{ "Email": email }] },
+            "OpportunityTeam": [{ "BusinessTitle": "OpportunityOwner", "Email": owner }],
             "Project": project,
             "LifeCycle": {
                 "Stage": STAGES[0].0,
@@ -158,15 +145,10 @@ struct Simulation {
     now: Time,
     random: StdRng,
     files: Files,
+    billing: Billing,
 }
 
 impl Simulation {
-    fn write(&mut self, stream: Stream, record: &Value) {
-        let file = self.files.entry(stream).or_default();
-        file.push_str(&record.to_string());
-        file.push('\n');
-    }
-
     fn pick<T: Copy>(&mut self, options: &[T]) -> T {
         options[self.random.random_range(0..options.len())]
     }
@@ -190,13 +172,16 @@ impl Simulation {
                 "Category": "Software Product",
                 "CreatedDate": created,
             });
-            self.write(SOLUTIONS, &solution);
+            self.files.write(SOLUTIONS, &solution);
             let listing = json!({
                 "EntityId": product_id(product),
                 "LastModifiedDate": created,
                 "Summary": { "Name": name, "EntityType": "SaaSProduct", "Visibility": "Public" },
             });
-            self.write(LISTINGS, &listing);
+            self.files.write(LISTINGS, &listing);
+            let id = product_id(product);
+            let in_feed = json!({ "product_id": id, "title": name, "valid_from": created });
+            self.files.write(FEED_PRODUCTS, &in_feed);
         }
     }
 
@@ -207,7 +192,7 @@ impl Simulation {
                 let percent: u32 = self.random.random_range(90..130);
                 let amount = typical / 100 * (percent - age);
                 let spend = json!({ "day": day, "channel": channel, "amount": amount });
-                self.write(SPEND, &spend);
+                self.files.write(SPEND, &spend);
             }
         }
     }
@@ -246,7 +231,7 @@ impl Simulation {
             "CreatedDate": deal.created,
             "SystemModstamp": deal.created,
         });
-        self.write(ACCOUNTS, &account);
+        self.files.write(ACCOUNTS, &account);
         let count = self.pick(&[1, 2, 3]);
         for (nth, team) in ["purchasing", "engineering", "finance"].iter().take(count).enumerate() {
             let is_converted = nth == 0;
@@ -266,14 +251,21 @@ impl Simulation {
                 "CreatedDate": created,
                 "SystemModstamp": deal.created,
             });
-            self.write(LEADS, &lead);
+            self.files.write(LEADS, &lead);
         }
     }
 
     /// Writes a version for each stage, and the CRM's deal. Returns when it was won, if it was.
     fn opportunity(&mut self, deal: &Deal) -> Option<Time> {
         let mut record = deal.opportunity();
-        self.write(OPPORTUNITIES, &record);
+        self.files.write(OPPORTUNITIES, &record);
+        let summary = json!({
+            "Catalog": "AWS",
+            "RelatedOpportunityId": record["Id"],
+            "Origin": if deal.number % 17 < 6 { "AWS Referral" } else { "Partner Referral" },
+            "InvolvementType": if deal.number % 17 < 13 { "Co-Sell" } else { "For Visibility Only" },
+        });
+        self.files.write(SUMMARIES, &summary);
         let (mut stage, mut changed) = (0, deal.created);
         let (mut is_won, mut is_lost) = (false, false);
         while !is_won && !is_lost {
@@ -299,7 +291,7 @@ impl Simulation {
                 cycle["TargetCloseDate"] = json!(changed.date_naive());
             }
             record["LastModifiedDate"] = json!(changed);
-            self.write(OPPORTUNITIES, &record);
+            self.files.write(OPPORTUNITIES, &record);
         }
         let in_crm = json!({
             "Id": deal.crm_id("006"),
@@ -314,7 +306,7 @@ impl Simulation {
             "CreatedDate": deal.created,
             "SystemModstamp": changed,
         });
-        self.write(DEALS, &in_crm);
+        self.files.write(DEALS, &in_crm);
         is_won.then_some(changed)
     }
 
@@ -323,6 +315,7 @@ impl Simulation {
         let id = |term: u32| format!("agmt-{:06}{term:02}", deal.number);
         let months: u32 = self.pick(&[6, 6, 12]);
         let (mut monthly, mut term, mut first) = (deal.annual_value / 12, 1, 1);
+        self.billing.account(&deal.aws_account(), &deal.company, start);
         while start <= self.now {
             let end = start + Months::new(months);
             let renews = self.happens(88);
@@ -348,7 +341,22 @@ impl Simulation {
                 },
                 "termSummary": { "agreedEnd": end },
             });
-            self.write(AGREEMENTS, &agreement);
+            let sale = Sale {
+                number: deal.number,
+                agreement: id(term),
+                buyer: deal.aws_account(),
+                product: product_id(deal.product),
+                offer: deal.offer(),
+                start,
+                end,
+                cents: i64::from(monthly * months) * 100,
+                is_resold: deal.number.is_multiple_of(11),
+            };
+            self.billing.sell(&sale, status);
+            // The API does not list the agreements that a channel partner sold.
+            if !sale.is_resold {
+                self.files.write(AGREEMENTS, &agreement);
+            }
             term += 1;
             if renews {
                 let percent: u32 = self.pick(&[70, 85, 100, 100, 115, 125, 140, 160]);

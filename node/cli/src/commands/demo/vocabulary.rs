@@ -78,3 +78,12 @@ pub(super) const LOSS_REASONS: [&str; 4] = [
     "Delay / Cancellation of Project",
     "Technical Limitations",
 ];
+
+/// The owners of opportunities.
+pub(super) const OWNERS: [&str; 5] = [
+    "amara@seller.example",
+    "jonas@seller.example",
+    "mei@seller.example",
+    "priya@seller.example",
+    "tomas@seller.example",
+];

@@ -1,0 +1,77 @@
+//! Removes the sample records of `lakewright demo`.
+
+use lakewright_actors::packs::tables::shards;
+use lakewright_actors::transaction::{OperationKind, Transaction, Undo};
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Tables;
+use lakewright_catalog::records::{Connector, Table};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, RecordAddress, RunId};
+use lakewright_server::auth::{authorize, Action};
+
+use crate::access::{not_found, Caller};
+use crate::service::AdminService;
+
+impl AdminService {
+    /// Undoes the sample runs. The connectors mark the tenant as having samples, so they are deleted
+    /// last, and an interrupted removal can be repeated.
+    pub(crate) async fn remove_samples(
+        &self,
+        caller: &Caller,
+        is_preview: bool,
+    ) -> Result<pb::DeleteResponse, Error> {
+        let (services, tenant, by) = (self.services(), caller.tenant.id, &caller.principal);
+        authorize(by, Action::ManagePacks, tenant)?;
+        authorize(by, Action::ManageConnectors, tenant)?;
+        let connectors = lakewright_query::sample::connectors(&services.catalog.view(), tenant)?;
+        if connectors.is_empty() {
+            return Err(not_found("sample data"));
+        }
+        let note = "Your own records and the packs are kept. Closed months will be restated.";
+        let response = pb::DeleteResponse {
+            what: "the sample data".to_owned(),
+            notes: vec![note.to_owned()],
+            ..Default::default()
+        };
+        if is_preview {
+            return Ok(response);
+        }
+        let tables = services.catalog.view().scan::<Tables>(&tenant)?;
+        for (_, table) in tables {
+            while let Some(run) = self.last_sample_run(&table, &connectors)? {
+                let kind = OperationKind::Undo;
+                let begin = Transaction::begin(
+                    services,
+                    &by.email,
+                    tenant,
+                    &table.name,
+                    kind,
+                    String::new(),
+                );
+                let undo = Box::pin(Undo::plan(Box::pin(begin).await?, Some(run), false)).await?;
+                Box::pin(undo.apply()).await?;
+            }
+        }
+        for connector in connectors {
+            let command = Command::DeleteConnector { tenant, connector: connector.id };
+            self.propose(by, "", command).await?;
+        }
+        Ok(response)
+    }
+
+    /// Returns a run of these connectors whose records are still in effect in a Silver table.
+    fn last_sample_run(&self, table: &Table, of: &[Connector]) -> Result<Option<RunId>, Error> {
+        let view = self.services().catalog.view();
+        for shard in shards(&view, table.tenant_id, &table.streams)? {
+            if table.buckets == 0 || of.iter().all(|sample| sample.id != shard.connector_id) {
+                continue;
+            }
+            let withdrawn = view.withdrawn(shard.id)?;
+            if let Some(offset) = (0..shard.next_offset).rfind(|at| !withdrawn.contains(*at)) {
+                return Ok(Some(view.commit_of(RecordAddress { shard: shard.id, offset })?.run));
+            }
+        }
+        Ok(None)
+    }
+}
