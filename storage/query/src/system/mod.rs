@@ -1,11 +1,13 @@
 //! The `system` tables that are views of the catalog. They show the tenant's current records
 //! regardless of the session's version, and never expose secrets or token hashes.
 
+mod access;
 mod audit_days;
 pub(crate) mod cells;
 pub(crate) mod files;
 mod iceberg;
 pub(crate) mod lineage;
+mod metrics;
 pub(crate) mod pages;
 pub(crate) mod runs_and_audit;
 pub(crate) mod short_tables;
@@ -23,6 +25,7 @@ use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 
 use super::table::resolve::Scope;
+pub(crate) use access::access_days_at;
 pub(crate) use audit_days::audit_days_at;
 use cells::{batch, schema, Kind};
 use pages::{in_catalog, ScanRequest};
@@ -46,13 +49,18 @@ pub(super) enum SystemTable {
     Storage,
     Indexes,
     MartBuilds,
+    Metrics,
+    MetricDimensions,
     IcebergTables,
+    AccessLog,
+    AccessDays,
+    RunningQueries,
 }
 
 use Kind::{Date, Flag, Number, Real, Text, Time};
 
 impl SystemTable {
-    pub(super) const ALL: [Self; 17] = [
+    pub(super) const ALL: [Self; 22] = [
         Self::Tenants,
         Self::Users,
         Self::Connectors,
@@ -69,7 +77,12 @@ impl SystemTable {
         Self::Storage,
         Self::Indexes,
         Self::MartBuilds,
+        Self::Metrics,
+        Self::MetricDimensions,
         Self::IcebergTables,
+        Self::AccessLog,
+        Self::AccessDays,
+        Self::RunningQueries,
     ];
 
     pub(super) fn by_name(name: &str) -> Option<Self> {
@@ -94,7 +107,12 @@ impl SystemTable {
             Self::Storage => "storage",
             Self::Indexes => "indexes",
             Self::MartBuilds => "mart_builds",
+            Self::Metrics => "metrics",
+            Self::MetricDimensions => "metric_dimensions",
             Self::IcebergTables => "iceberg_tables",
+            Self::AccessLog => "access_log",
+            Self::AccessDays => "access_days",
+            Self::RunningQueries => "running_queries",
         }
     }
 
@@ -183,7 +201,12 @@ impl SystemTable {
                 ("changed_keys", Number),
             ],
             Self::IcebergTables => iceberg::COLUMNS,
+            Self::AccessLog => crate::activity::COLUMNS,
+            Self::AccessDays => access::DAY_COLUMNS,
+            Self::RunningQueries => access::RUNNING_COLUMNS,
             Self::Lineage => lineage::COLUMNS,
+            Self::Metrics => metrics::METRIC_COLUMNS,
+            Self::MetricDimensions => metrics::DIMENSION_COLUMNS,
             Self::Alerts => &[
                 ("at", Time),
                 ("kind", Text),
@@ -216,6 +239,7 @@ impl SystemTable {
                 ("open_dead_letters", Number),
                 ("built_at", Time),
                 ("stale", Flag),
+                ("notices", Text),
             ],
         }
     }
@@ -232,13 +256,20 @@ impl SystemTable {
             Self::Shards => short_tables::shards(scope),
             Self::Tables => short_tables::tables(scope),
             // These can be large, so `scan` streams them.
-            Self::Files | Self::Lineage | Self::Runs | Self::Audit | Self::Storage => {
-                Ok(Vec::new())
-            }
+            Self::Files
+            | Self::Lineage
+            | Self::Runs
+            | Self::Audit
+            | Self::Storage
+            | Self::AccessLog => Ok(Vec::new()),
             Self::Alerts => short_tables::alerts(scope),
             Self::AuditDays => audit_days::rows(scope),
             Self::MartBuilds => short_tables::mart_builds(scope),
+            Self::Metrics => metrics::metrics(scope),
+            Self::MetricDimensions => metrics::dimensions(scope),
             Self::IcebergTables => iceberg::rows(scope),
+            Self::AccessDays => access::days(scope, None),
+            Self::RunningQueries => access::running(scope),
             Self::Nodes => short_tables::nodes(scope),
             Self::Passport => Ok(short_tables::passport(scope)),
             Self::Indexes => short_tables::indexes(scope),
@@ -281,9 +312,11 @@ impl TableProvider for SystemProvider {
         filters: &[&Expr],
     ) -> DfResult<Vec<TableProviderFilterPushDown>> {
         let supported = match self.table {
-            SystemTable::Files | SystemTable::Lineage | SystemTable::Runs | SystemTable::Audit => {
-                TableProviderFilterPushDown::Inexact
-            }
+            SystemTable::Files
+            | SystemTable::Lineage
+            | SystemTable::Runs
+            | SystemTable::Audit
+            | SystemTable::AccessLog => TableProviderFilterPushDown::Inexact,
             _ => TableProviderFilterPushDown::Unsupported,
         };
         Ok(vec![supported; filters.len()])
@@ -303,6 +336,7 @@ impl TableProvider for SystemProvider {
             SystemTable::Lineage => return lineage::scan(scope, &request),
             SystemTable::Runs => return runs_and_audit::runs(scope, &request),
             SystemTable::Audit => return runs_and_audit::audit(scope, &request),
+            SystemTable::AccessLog => return access::log(scope, &request),
             SystemTable::Storage => return storage::scan(scope, &request),
             _ => {}
         }
