@@ -51,7 +51,9 @@ class TestComparison:
         node = shared_node
         node.token = node.tenant("compared")
         lines = [f"{i},2025-0{m}-01,{r or ''},{k},{a}" for i, (m, r, k, a) in enumerate(SALES)]
-        assert not load(node, "sale", ["id,sold_on,region,kind,amount", *lines, "999,2023-01-01,east,a,"])
+        assert not load(
+            node, "sale", ["id,sold_on,region,kind,amount", *lines, "999,2023-01-01,east,a,"]
+        )
         node.cli("pack", "load", define(node, METRICS), "--pin")
         return node
 

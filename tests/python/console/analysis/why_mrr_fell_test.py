@@ -1,10 +1,10 @@
 """An analyst follows a fall of MRR from the home page to an agreement's source record."""
 
-import json
 from datetime import UTC, date, datetime
 from typing import Any
 
 from console_review import review
+from console_setup import connect_records, pin_builtin
 from console_site import PAYLOAD, Site, Visit
 from playwright.sync_api import expect
 
@@ -35,25 +35,16 @@ def agreement(number: int) -> dict[str, Any]:
     }
 
 
-def ingest(site: Site, token: str, stream: str, records: list[dict[str, Any]]) -> None:
-    (source := site.node.source / "falling" / stream).mkdir(parents=True)
-    (source / "1.ndjson").write_text("".join(json.dumps(record) + "\n" for record in records))
-    name, config = stream.replace("_", "-"), json.dumps({"url": str(source), "stream": stream})
-    site.cli(token, "connector", "create", "--name", name, "--kind", "files", "--config", config)
-    site.cli(token, "run", "start", name, "--follow")
-
-
 def test_three_clicks_lead_from_home_to_the_lost_agreement(site: Site, visit: Visit) -> None:
-    token = site.tenant("falling")
-    site.cli(token, "pack", "load", "aws-partner", "--pin")
+    setup, source = visit(site.tenant("falling")), site.node.source / "falling"
+    pin_builtin(setup, "aws-partner")
     names = {ACCOUNTS: "Zenith Freight", ACCOUNTS - 1: PAYLOAD}
     overrides = [
         {"source": "aws_account", "source_id": f"{number:012}", "customer_name": name}
         for number, name in names.items()
     ]
-    ingest(site, token, "customer_override", overrides)
-    ingest(site, token, "marketplace_agreement", [agreement(n + 1) for n in range(ACCOUNTS)])
-    site.cli(token, "mart", "rebuild", "revenue_mart")
+    connect_records(setup, source / "customer_override", overrides)
+    connect_records(setup, source / "marketplace_agreement", map(agreement, range(1, ACCOUNTS + 1)))
 
     page = visit(site.user("falling", "analyst"))
     page.goto("/")
