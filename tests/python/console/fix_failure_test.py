@@ -3,6 +3,7 @@
 import json
 
 from console_review import review
+from console_setup import pin_builtin, press
 from console_site import Site, Visit
 from lake import INGEST_PACK, wait_until
 from partner import Standin
@@ -14,20 +15,21 @@ MARTS = """marts:
 
 
 def test_a_denied_source_is_one_problem_until_a_retry_succeeds(site: Site, visit: Visit) -> None:
-    token = site.tenant("denied")
-    site.cli(token, "pack", "load", INGEST_PACK, "--pin")
+    page = visit(site.tenant("denied"))
+    pin_builtin(page, "aws-partner")
     with Standin(generate=3, reads_per_second=0) as source:
-        account = source.told["accounts"][0]
-        config = {key: account[key] for key in ("access_key_id", "secret_access_key")} | {
-            "endpoint_url": source.address,
-            "sts_endpoint_url": source.address,
-            "streams": ["opportunity", "solution"],
-        }
-        flags = ["--name", "aws", "--kind", "partner-central", "--config", json.dumps(config)]
-        site.cli(token, "connector", "create", *flags)
+        page.goto("/new-connector?kind=partner_central")
+        page.get_by_label("Connector name").fill("aws")
+        page.get_by_text("Use access keys", exact=True).click()
+        for key in ("access_key_id", "secret_access_key"):
+            page.fill(f"[name={key}]", source.told["accounts"][0][key])
+        # Only the mock server needs these settings.
+        mock = dict.fromkeys(["endpoint_url", "sts_endpoint_url"], source.address)
+        page.get_by_text("Advanced", exact=True).click()
+        page.fill("[name=config]", json.dumps(mock | {"streams": ["opportunity", "solution"]}))
+        press(page, "Create connector only")
         denial = {"kind": "denied", "operation": "*", "rate": 1}
         source.control("POST", "faults", {"seed": 1, "rules": [denial]})
-        page = visit(token)
         page.goto("/connectors/aws")
         page.get_by_role("button", name="Start run").click()
         page.goto("/")

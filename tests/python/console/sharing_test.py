@@ -1,64 +1,52 @@
 """Saving, pinning and sharing, and the statement that the SQL editor runs."""
 
 import html
-import json
 import re
 import urllib.parse
 
 import pytest
 from console_logins import PASSWORD
 from console_review import review
+from console_setup import connect_records, pin_builtin, press
 from console_site import PAYLOAD, Site, Visit
 from playwright.sync_api import expect
-
-FILES = {
-    "pack/entities.yaml": """pack: shop
-entities:
-  - name: Sale
-    table: sale
-    streams: [sale]
-    key: {path: $.id}
-    fields:
-      - {name: region, type: string, from: $.region}
-      - {name: amount, type: int64, from: $.amount}
-""",
-    "pack/metrics.yaml": """models: [{name: sales, table: sale, dimensions: [region]}]
-metrics: [{name: turnover, expression: SUM(amount)}]
-""",
-    "data/sale.csv": "id,region,amount\n1,north,470\n2,south,120\n",
-}
 
 
 @pytest.fixture(scope="module")
 def token(site: Site) -> str:
-    token, folder = site.tenant("sharing"), site.node.dir / "sharing"
-    for name, text in FILES.items():
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (folder / name).write_text(text)
-    config = json.dumps({"url": str(folder / "data"), "stream": "sale", "settle_ms": 0})
-    site.cli(token, "pack", "load", folder / "pack", "--pin")
-    site.cli(token, "connector", "create", "--name=shop", "--kind=files", "--config", config)
-    site.cli(token, "run", "start", "shop", "--follow")
+    token, file = site.tenant("sharing"), site.node.dir / "sale.csv"
+    file.write_text("id,amount\n1,470\n")
+    site.cli(token, "load", file)
     site.cli(token, "sql", "CREATE VIEW kept AS SELECT 7 AS n")
     return token
 
 
-def test_a_pinned_chart_is_shared_with_an_invited_viewer(
-    site: Site, visit: Visit, token: str
-) -> None:
-    page = visit(token)
-    page.goto("/metrics?metric=turnover&by=region")
+def test_a_pinned_chart_is_shared_with_an_invited_viewer(site: Site, visit: Visit) -> None:
+    page = visit(token := site.tenant("pinning"))
+    pin_builtin(page, "aws-partner")
+    deal = {
+        "Id": "O0000001",
+        "Catalog": "AWS",
+        **dict.fromkeys(["CreatedDate", "LastModifiedDate"], "2026-01-01T00:00:00Z"),
+        "Customer": {"Account": {"CompanyName": "Alder", "Industry": "Mining"}},
+        "LifeCycle": {"Stage": "Launched", "TargetCloseDate": "2026-05-20"},
+    }
+    connect_records(page, site.node.source / "pinning" / "opportunity", [deal])
+    page.goto("/metrics")
+    page.get_by_role("link", name="Win rate", exact=True).click()
+    page.get_by_label("Group by").select_option(label="Industry")
+    press(page, "Apply")
     page.get_by_role("button", name="Save").click()
-    page.get_by_label("Name").fill("Turnover by region")
+    page.get_by_label("Name").fill("Wins by industry")
     page.get_by_label("Pin to Home").check()
     review(page, "share-save")
     page.get_by_role("button", name="Save").click()
     page.get_by_role("link", name="Home", exact=True).click()
-    card = page.get_by_role("region", name="Turnover by region")
-    expect(card.locator(".chart")).to_contain_text("north")
+    card = page.get_by_role("region", name="Wins by industry")
+    expect(card.locator(".chart")).to_contain_text("Mining")
     review(page, "share-home")
     card.get_by_role("link", name="Open").click()
-    expect(page.locator(".cells")).to_contain_text("470")
+    expect(page.locator(".cells")).to_contain_text("100.0%")
     review(page, "share-item")
     page.get_by_role("button", name="Share").click()
     link = page.get_by_label("Link", exact=True).input_value()
@@ -76,18 +64,18 @@ def test_a_pinned_chart_is_shared_with_an_invited_viewer(
     colleague.wait_for_url(link)
     expect(colleague.get_by_role("alert")).to_be_visible()
     review(colleague, "share-denied")
-    assert "north" not in colleague.content()
+    assert "Mining" not in colleague.content()
     page.get_by_role("link", name="Choose what they can read").click()
-    page.get_by_label("metrics.sales", exact=True).check()
+    page.get_by_label("metrics.opportunities", exact=True).check()
     with page.expect_navigation():
         page.get_by_role("button", name="Save").click()
     colleague.reload()
-    expect(colleague.locator(".cells")).to_contain_text("470")
+    expect(colleague.locator(".cells")).to_contain_text("100.0%")
 
     page.goto(link)
     page.get_by_role("button", name="Unpin").click()
     expect(page.get_by_role("button", name="Pin to Home")).to_be_visible()
-    assert "Turnover by region" not in site.http(token).get("/").text
+    assert "Wins by industry" not in site.http(token).get("/").text
     with page.expect_navigation():
         page.get_by_role("button", name="Delete").click()
     assert colleague.goto(link).status == 404

@@ -1,11 +1,11 @@
 """An analyst explores opportunities by choosing from lists and selecting bars."""
 
-import json
 from datetime import UTC, datetime
 
 from console_review import review
+from console_setup import connect_records, pin_builtin, press
 from console_site import PAYLOAD, Site, Visit
-from playwright.sync_api import Page, expect
+from playwright.sync_api import expect
 
 YEAR = datetime.now(UTC).year - 1
 INDUSTRIES = [f"Industry {number:02}" for number in range(39)]
@@ -16,38 +16,21 @@ DEALS = [
 ]
 
 
-def opportunity(number: int, industry: str, stage: str, year: int) -> str:
-    record = {
+def opportunity(number: int, industry: str, stage: str, year: int) -> object:
+    return {
         "Id": f"O{number:07}",
         "Catalog": "AWS",
         **dict.fromkeys(["CreatedDate", "LastModifiedDate"], f"{year}-01-01T00:00:00Z"),
         "Customer": {"Account": {"CompanyName": "Alder", "Industry": industry}},
         "LifeCycle": {"Stage": stage, "TargetCloseDate": f"{year}-05-20"},
     }
-    return json.dumps(record) + "\n"
-
-
-def press(page: Page, name: str) -> None:
-    with page.expect_navigation(timeout=180_000):
-        page.get_by_role("button", name=name, exact=True).click()
-
-
-def connect(site: Site, page: Page) -> None:
-    (folder := site.node.source / "explore").mkdir(parents=True)
-    (folder / "1.ndjson").write_text("".join(opportunity(n, *d) for n, d in enumerate(DEALS)))
-    page.goto("/packs")
-    press(page, "aws-partner")
-    press(page, "Pin this version")
-    page.goto("/new-connector?kind=files")
-    page.fill("[name=url]", str(folder))
-    page.fill("[name=stream]", "opportunity")
-    press(page, "Test and connect")
-    expect(page.locator("main")).to_contain_text("Your data is ready", timeout=120_000)
 
 
 def test_an_analyst_explores_without_sql(site: Site, visit: Visit) -> None:
     page = visit(site.tenant("explore"))
-    connect(site, page)
+    pin_builtin(page, "aws-partner")
+    deals = (opportunity(number, *deal) for number, deal in enumerate(DEALS))
+    connect_records(page, site.node.source / "explore" / "opportunity", deals)
     cells, bars = page.locator(".cells td"), page.locator(".chart title")
     labels = page.locator(".cells td:first-child")
 
