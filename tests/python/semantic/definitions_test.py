@@ -100,7 +100,9 @@ def test_list_and_show(node: Node) -> None:
     assert "mrr" not in listed
     shown = node.json("metric", "show", "opportunities.win_rate")
     assert (shown["file"], shown["line"]) == ("metrics.yaml", 10)
-    assert shown["parts"] == ["COUNT(*) WHERE outcome = 'won'", "COUNT(*) WHERE (is_closed)"]
+    counts = "outcome = 'won' OR (review_status IS DISTINCT FROM 'Rejected')"
+    closed = f"COUNT(*) WHERE (CASE WHEN {counts} THEN is_closed END)"
+    assert shown["parts"] == ["COUNT(*) WHERE outcome = 'won'", closed]
     assert 0 < node.sql(shown["sql"])[0][0] < 1
     assert "did you mean win_rate" in error(node, "metric", "show", "win_rat")
     assert "did you mean revenue" in error(node, "metric", "list", "--model", "revenu")
