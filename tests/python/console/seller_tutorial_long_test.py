@@ -1,0 +1,36 @@
+"""Follows docs/getting-started/seller-tutorial.md. Its pictures come from CONSOLE_SCREENSHOTS."""
+
+from console_review import review
+from console_site import Site, Visit
+from playwright.sync_api import expect
+
+
+def test_the_tutorial(site: Site, visit: Visit) -> None:
+    token = site.tenant("sample")
+    site.cli(token, "demo")
+    for role in ("analyst", "viewer"):
+        client = site.http(site.user("sample", role))
+        assert all("Sample data." in client.get(path).text for path in ("/", "/tables", "/tokens"))
+        assert client.post("/sample-data/remove").status == 403
+
+    page = visit(token)
+    page.set_default_timeout(600_000)
+    page.goto("/")
+    page.get_by_role("link", name="Why did MRR change?").click()
+    review(page, "seller-movers")
+    page.get_by_role("link", name="Month end").click()
+    page.get_by_role("link", name="Reconciled").click()
+    expect(page.get_by_text("The payout equals its invoices.")).to_be_visible()
+    review(page, "seller-payout")
+    page.go_back()
+    page.get_by_role("link", name="From booking to bank").click()
+    expect(page.get_by_role("row", name="Received")).to_be_visible()
+    review(page, "seller-statement")
+    page.go_back()
+    for button in ("Close the month", "Reopen", "Remove sample data"):
+        page.get_by_role("button", name=button).click()
+    expect(page.get_by_text("Removed the sample data.")).to_be_visible()
+    expect(page.locator("#sample-data")).to_have_count(0)
+    for mart in ("reconciliation", "revenue_mart", "review_changes", "stage_visits"):
+        site.cli(token, "mart", "rebuild", mart)
+        assert site.node.sql(f"SELECT count(*) FROM {mart}", token) == [(0,)], mart
