@@ -32,6 +32,7 @@ INTERIM_BUILDS = [
     "a4621c4",
     "b3e468c",
     "bd3261c",
+    "c77c1c2",
     "ef5e456",
 ]
 OLDER_RELEASES = ["46285a4", "c4870f5"]
