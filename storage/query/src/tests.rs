@@ -261,6 +261,8 @@ async fn every_system_table_can_be_read() {
                 "alerts",
                 "indexes",
                 "mart_builds",
+                "metric_dimensions",
+                "metrics",
                 "passport",
             ]
             .contains(&table.name()),
