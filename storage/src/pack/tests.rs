@@ -203,7 +203,7 @@ fn reports_unreadable_and_empty_packs() {
     "#);
     assert_snapshot!(errors("pack: a\nentity: []\nentities: []\n"), @r#"
     1 error
-      entities.yaml:2: unknown field `entity`, expected one of `pack`, `rates`, `entities`, `reads` at line 2 column 1
+      entities.yaml:2: unknown field `entity`, expected one of `pack`, `rates`, `entities`, `reads`, `settings` at line 2 column 1
     "#);
     assert_snapshot!(errors("pack: a\nentities: []\n"), @r#"
     1 error
