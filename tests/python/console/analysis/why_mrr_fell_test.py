@@ -4,7 +4,7 @@ from datetime import UTC, date, datetime
 from typing import Any
 
 from console_review import review
-from console_setup import connect_records, pin_builtin
+from console_setup import connect_records, pin_builtin, press
 from console_site import PAYLOAD, Site, Visit
 from playwright.sync_api import expect
 
@@ -45,6 +45,7 @@ def test_three_clicks_lead_from_home_to_the_lost_agreement(site: Site, visit: Vi
     ]
     connect_records(setup, source / "customer_override", overrides)
     connect_records(setup, source / "marketplace_agreement", map(agreement, range(1, ACCOUNTS + 1)))
+    press(setup, "See your numbers")
 
     page = visit(site.user("falling", "analyst"))
     page.goto("/")
