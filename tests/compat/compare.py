@@ -12,6 +12,9 @@ def gone(before, now, at=""):
         return missing + further + asked
     if isinstance(before, list) and isinstance(now, list):
         return [f"{place}{x} is gone" for x in before if x not in now]
+    # An option that accepts any value still accepts its former choices.
+    if isinstance(before, list) and now == "value" and ": takes: " in at:
+        return []
     return [] if before == now else [f"{at} was {told(before)} and is {told(now)}"]
 
 
