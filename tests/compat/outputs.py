@@ -21,8 +21,10 @@ def outputs(node, tokens):
              "letter": node.json("deadletter", "list", token=tokens["globex"])[0]["address"]}
     # The packs of the first releases have no metrics.
     has_metrics = "open_opportunities" in node.cli("metric", "list", token=tokens["acme"]).stdout
+    # Their user has another address.
+    has_user = "user@acme.example" in node.cli("user", "list", "--tenant", "acme", token=tokens["admin"]).stdout
     return {q: fields(node.json(*q.format(**names).split(), token=tokens[tenant])) for tenant, asked in QUESTIONS.items() if tenant in tokens for q in asked
-            if has_metrics or not q.startswith("metric compare")}
+            if (has_metrics or not q.startswith("metric compare")) and (has_user or not q.startswith("access show"))}
 
 
 def fields(value, within=""):
