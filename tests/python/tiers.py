@@ -64,6 +64,7 @@ LONG = [
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
     *(f"compat::nothing_that_was_offered*[{release}" for release in INTERIM_BUILDS),
+    "console/month_end",
     "distribution/demo_command::mixed_results",
     "file_formats/file_ledger::an_upgrade",
     "file_formats/file_ledger::new_behavior",
@@ -188,6 +189,8 @@ SAMPLED: list[tuple[int, list[str]]] = [
             "vectors::vectors_of_many_commits",
         ],
     ),
+    # Browser jobs that wait for the built-in marts.
+    (1, ["console/analysis/explore::an_analyst", "console/analysis/why_mrr_fell"]),
     # One check repeated over many inputs.
     (1, ["analytics/joins::a_join_that_exceeds"]),
     (1, ["bad_input::a_corrupted_sled"]),
@@ -213,6 +216,7 @@ SERIAL = [
 SLOWEST = [
     "snapshot",
     "demo",
+    "distribution/demo_command",
     "recovery/crash_sample",
     "transactions/model",
     "transactions/undo",
