@@ -49,7 +49,7 @@ struct Built {
 }
 
 impl CurrentSource {
-    /// Does no I/O, so references stand in for their values if the kind accepts that.
+    /// Does no I/O, so references remain unresolved if the connector kind accepts that.
     pub fn new(recipe: Recipe) -> Result<Self, Error> {
         let references = secrets::references(&recipe.config, recipe.kind.secret_keys());
         let can_build = references.is_empty() || recipe.kind.check(&recipe.config).is_empty();

@@ -3,7 +3,7 @@
 use std::io;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 
-/// Tells systemd, if it started this process, that the node serves clients.
+/// Notifies systemd, if it started this process, that the node serves clients.
 pub(super) fn notify_ready() {
     let Ok(socket) = std::env::var("NOTIFY_SOCKET") else { return };
     let send = || UnixDatagram::unbound()?.send_to_addr(b"READY=1", &address(&socket)?);

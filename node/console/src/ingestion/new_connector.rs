@@ -78,7 +78,7 @@ fn settings(source: &pb::SourceForm, form: &Params) -> pb::SourceSettings {
         config_json: form.get("config").to_owned(),
         ..Default::default()
     };
-    // A group of boxes also sends an empty value, which tells "none" from "not shown".
+    // A checkbox group also sends an empty value, which distinguishes "none" from "not shown".
     let mut groups = vec!["streams"];
     for field in &source.fields {
         let value = if field.secret { form.get(&field.key) } else { form.get(&field.key).trim() };
