@@ -6,7 +6,6 @@ mod write;
 use std::sync::Arc;
 
 use arrow_schema::{DataType, SchemaRef};
-use futures::StreamExt as _;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::activity::{Client, Connected, Statement};
 use lakewright_query::{Passport, Planned, QuerySession};
@@ -15,13 +14,13 @@ use uuid::Uuid;
 
 use crate::execution::plan_cache::PlannedQuery;
 use crate::execution::polled::StartedQuery;
-use crate::execution::result_stream::with_metrics;
+use crate::execution::result_stream::{with_metrics, MeteredStream};
 use crate::execution::ticket::Use;
 use crate::session::auth::SqlUser;
 use crate::session::options::Options;
 use crate::session::store::Caller;
 use crate::sql::settings::Setting;
-use crate::state::{FlightState, Rows, SqlService};
+use crate::state::{FlightState, SqlService};
 
 /// A user's session. The token is checked again for every statement.
 pub struct SqlSession {
@@ -148,13 +147,12 @@ impl SqlSession {
         Ok(BoundQuery { schema, statement, passport: Arc::clone(&ready.passport), ready })
     }
 
-    /// Starts a query. It counts towards the tenant's limit until the stream is dropped, which also
-    /// cancels it.
-    pub async fn run(&self, query: BoundQuery) -> Result<Rows, Error> {
+    /// Starts a query when the tenant has a free slot. The caller enforces `statement_timeout`.
+    pub async fn run(&self, query: BoundQuery) -> Result<MeteredStream, Error> {
         let caller = self.current_caller()?;
-        let slot = self.service.running.admit(&caller, Uuid::new_v4(), query.statement)?;
+        let slot = self.service.running.admit(&caller, Uuid::new_v4(), query.statement, None)?;
         let started = Box::pin(StartedQuery::new(query.ready, slot)).await?;
         caller.state.record_passport(&query.passport);
-        Ok(with_metrics(started, &caller.slug).boxed())
+        Ok(with_metrics(started, &caller.slug))
     }
 }

@@ -10,6 +10,7 @@ pub mod sql;
 mod state;
 
 pub use direct::{BoundQuery, SqlSession};
+pub use execution::result_stream::MeteredStream;
 pub use execution::running::FlightLimits;
 pub use execution::ticket::{Key, KeyRing};
 pub use server::serve;

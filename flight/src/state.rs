@@ -139,7 +139,7 @@ impl From<FlightParts> for SqlService {
             current: parts.current,
             auth: parts.auth,
             keys: parts.keys,
-            running: RunningQueries::new(parts.limits.queries_per_tenant),
+            running: RunningQueries::new(parts.limits),
             sessions: Sessions::default(),
             plans: PlanCache::default(),
             bindings: Pending::default(),

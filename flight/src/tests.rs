@@ -319,7 +319,8 @@ async fn eight_sessions_at_once() {
 
 #[tokio::test]
 async fn a_query_is_cancelled_and_too_many_are_refused() {
-    let w = World::new(FlightLimits { queries_per_tenant: 1, ..FlightLimits::default() }).await;
+    let strict = FlightLimits { queued_per_tenant: 0, idle_per_tenant: 0, ..Default::default() };
+    let w = World::new(FlightLimits { queries_per_tenant: 1, ..strict }).await;
     let mut c = w.acme().await;
     let endless = "SELECT a.id FROM opportunity a, opportunity b, opportunity c";
     let info = c.execute(endless.into(), None).await.unwrap();

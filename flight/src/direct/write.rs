@@ -6,7 +6,6 @@ use std::sync::Arc;
 use lakewright_proto::Error;
 use lakewright_query::activity::Statement;
 use lakewright_query::views::{Draft, WriteStatement};
-use uuid::Uuid;
 
 use super::SqlSession;
 use crate::execution::ticket::Use;
@@ -26,7 +25,7 @@ impl SqlSession {
     pub async fn write(&self, statement: &WriteStatement) -> Result<(), Error> {
         self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (&self.service, self.current_caller()?);
-        let _slot = service.running.begin(&caller, Uuid::new_v4())?;
+        let _slot = service.running.admit_write(&caller, self.statement.as_ref(), None).await?;
         // The statement may depend on a model that was just built through another node.
         service.current.catch_up().await?;
         let claims = service.new_claims(&caller, Use::Ticket, String::new(), None, None);
@@ -46,7 +45,8 @@ impl SqlSession {
             return Ok(());
         }
         let caller = self.current_caller()?;
-        let _slot = self.service.running.begin(&caller, Uuid::new_v4())?;
+        let _slot =
+            self.service.running.admit_write(&caller, self.statement.as_ref(), None).await?;
         self.service.current.catch_up().await?;
         self.service.view_store()?.commit(&caller, Arc::unwrap_or_clone(draft), is_final).await
     }

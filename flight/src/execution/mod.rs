@@ -5,4 +5,5 @@ pub(crate) mod plan_cache;
 pub(crate) mod polled;
 pub(crate) mod result_stream;
 pub(crate) mod running;
+mod slots;
 pub(crate) mod ticket;

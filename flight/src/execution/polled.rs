@@ -30,7 +30,10 @@ pub(crate) struct StartedQuery {
 }
 
 impl StartedQuery {
-    pub(crate) async fn new(ready: PlannedQuery, slot: Slot) -> Result<Self, Error> {
+    /// Waits for the query's turn and starts it.
+    pub(crate) async fn new(ready: PlannedQuery, mut slot: Slot) -> Result<Self, Error> {
+        let acquired = slot.permit.acquire(slot.timeout).await;
+        acquired.inspect_err(|e| slot.statement.finish(Some(e)))?;
         slot.statement.reads(&ready.passport);
         let stream = tokio::select! {
             stream = Box::pin(ready.query.run(ready.planned.clone())) => stream,
@@ -48,7 +51,7 @@ struct Entry {
     outcome: Outcome,
 }
 
-/// The polled queries. Each counts towards its tenant's concurrency limit.
+/// The polled queries. Each is idle from its first batch until it is fetched.
 #[derive(Clone, Default)]
 pub(crate) struct PolledQueries(Arc<Mutex<HashMap<Uuid, Entry>>>);
 
@@ -119,5 +122,6 @@ async fn begin(ready: PlannedQuery, slot: Slot) -> Result<StartedQuery, Error> {
     let mut started = StartedQuery::new(ready, slot).await?;
     let first = started.stream.next().await.transpose();
     started.first = first.inspect_err(|e| started.slot.statement.finish(Some(e)))?;
+    started.slot.permit.release();
     Ok(started)
 }

@@ -1,8 +1,9 @@
 //! Encodes results as Flight data, with metrics and cancellation.
 
+use std::future::poll_fn;
 use std::pin::Pin;
 use std::task::{Context, Poll};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use arrow_array::RecordBatch;
 use arrow_flight::encode::FlightDataEncoderBuilder;
@@ -11,8 +12,9 @@ use arrow_flight::FlightData;
 use arrow_schema::SchemaRef;
 use bytes::Bytes;
 use futures::{stream, FutureExt as _, Stream, StreamExt};
-use lakewright_proto::Error;
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::QueryStream;
+use tokio::sync::mpsc;
 use tonic::{Response, Status};
 
 use super::polled::StartedQuery;
@@ -22,6 +24,8 @@ use super::running::{cancelled, until_cancelled, Slot};
 const MESSAGE: usize = 2 << 20;
 /// Number of batches prefetched for the encoder.
 const PREFETCH_BATCHES: usize = 4;
+/// How long a query keeps its slot while its client reads nothing.
+const IDLE_AFTER: Duration = Duration::from_secs(1);
 
 pub(crate) type DataStream = Pin<Box<dyn Stream<Item = Result<FlightData, Status>> + Send>>;
 
@@ -70,23 +74,38 @@ fn prefetch(
 }
 
 fn spawn_prefetch(
-    mut batches: MeteredStream,
+    batches: MeteredStream,
 ) -> impl Stream<Item = Result<RecordBatch, Error>> + Send + 'static {
-    let (send, receive) = tokio::sync::mpsc::channel(PREFETCH_BATCHES);
+    let (send, receive) = mpsc::channel(PREFETCH_BATCHES);
     tokio::spawn(async move {
-        loop {
-            // Stop on disconnect even while the query is producing no rows.
-            let next = tokio::select! {
-                next = batches.next() => next,
-                () = send.closed() => None,
-            };
-            let Some(batch) = next else { break };
-            if send.send(batch).await.is_err() {
-                break;
-            }
+        // The query is dropped first, because the client may never read the error.
+        if let Err(error) = forward(batches, &send).await {
+            let _ = send.send(Err(error)).await;
         }
     });
     tokio_stream::wrappers::ReceiverStream::new(receive)
+}
+
+async fn forward(
+    mut batches: MeteredStream,
+    send: &mpsc::Sender<Result<RecordBatch, Error>>,
+) -> Result<(), Error> {
+    loop {
+        // Stop on disconnect even while the query is producing no rows.
+        let next = tokio::select! {
+            next = batches.next() => next,
+            () = send.closed() => None,
+        };
+        let Some(batch) = next.transpose()? else { return Ok(()) };
+        let sent = tokio::select! {
+            biased;
+            sent = send.send(Ok(batch)) => sent,
+            error = batches.stall() => return Err(error),
+        };
+        if sent.is_err() {
+            return Ok(());
+        }
+    }
 }
 
 fn encode(
@@ -116,7 +135,8 @@ fn encode(
 
 type Stop = Pin<Box<dyn std::future::Future<Output = ()> + Send>>;
 
-pub(crate) struct MeteredStream {
+/// The batches of a query. Dropping it cancels the query.
+pub struct MeteredStream {
     first: Option<RecordBatch>,
     stream: Option<QueryStream>,
     slot: Slot,
@@ -125,18 +145,52 @@ pub(crate) struct MeteredStream {
     began: Instant,
 }
 
+impl MeteredStream {
+    /// Frees the query's slot. The next read waits for one again.
+    pub fn release(&mut self) {
+        self.slot.permit.release();
+    }
+
+    /// Makes the query idle after a delay, then waits until it is cancelled or exceeds a limit.
+    async fn stall(&mut self) -> Error {
+        tokio::time::sleep(IDLE_AFTER).await;
+        self.release();
+        let error = poll_fn(|cx| {
+            if self.stop.as_mut().poll(cx).is_ready() {
+                return Poll::Ready(cancelled());
+            }
+            let exceeded = self.stream.as_mut().and_then(|stream| stream.check_limits(cx).err());
+            exceeded.map_or(Poll::Pending, Poll::Ready)
+        })
+        .await;
+        self.fail(&error);
+        error
+    }
+
+    fn fail(&self, error: &Error) {
+        self.slot.statement.finish(Some(error));
+        if error.code != ErrorCode::Cancelled {
+            metrics::counter!("lakewright_query_failures_total", &self.labels).increment(1);
+        }
+    }
+}
+
 impl Stream for MeteredStream {
     type Item = Result<RecordBatch, Error>;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let Some(mut stream) = self.stream.take() else { return Poll::Ready(None) };
         if self.stop.as_mut().poll(cx).is_ready() {
-            self.slot.statement.finish(Some(&cancelled()));
+            self.fail(&cancelled());
             return Poll::Ready(Some(Err(cancelled())));
         }
-        let next = match self.first.take() {
-            Some(first) => Poll::Ready(Some(Ok(first))),
-            None => stream.poll_next_unpin(cx),
+        let next = if self.slot.permit.poll_acquire(cx).is_pending() {
+            // Only its own timeout ends the wait of a query that has already returned rows.
+            stream.check_limits(cx).err().map_or(Poll::Pending, |e| Poll::Ready(Some(Err(e))))
+        } else if let Some(first) = self.first.take() {
+            Poll::Ready(Some(Ok(first)))
+        } else {
+            stream.poll_next_unpin(cx)
         };
         match next {
             Poll::Pending => {
@@ -153,8 +207,7 @@ impl Stream for MeteredStream {
                 Poll::Ready(Some(Ok(batch)))
             }
             Poll::Ready(Some(Err(e))) => {
-                self.slot.statement.finish(Some(&e));
-                metrics::counter!("lakewright_query_failures_total", &self.labels).increment(1);
+                self.fail(&e);
                 Poll::Ready(Some(Err(e)))
             }
             Poll::Ready(None) => {

@@ -1,16 +1,19 @@
-//! Per-tenant query concurrency limits and cancellation.
+//! Admits, queues and cancels the queries of all listeners.
 
 use std::collections::{HashMap, VecDeque};
+use std::future::poll_fn;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use lakewright_proto::{reasons, Error, ErrorCode, TenantId};
-use lakewright_query::activity::Statement;
+use lakewright_query::activity::{QueryState, Statement};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use uuid::Uuid;
 
+use super::slots::Slots;
 use crate::session::auth::SqlUser;
 
 /// Flight SQL limits on this node.
@@ -18,13 +21,25 @@ use crate::session::auth::SqlUser;
 pub struct FlightLimits {
     /// Maximum number of concurrent queries per tenant.
     pub queries_per_tenant: usize,
+    /// Maximum number of queries per tenant that wait to start.
+    pub queued_per_tenant: usize,
+    /// How long a query waits to start.
+    pub queue_timeout: Duration,
+    /// Number of idle queries per tenant that do not count towards `queries_per_tenant`.
+    pub idle_per_tenant: usize,
     /// Maximum message size in either direction.
     pub message_bytes: usize,
 }
 
 impl Default for FlightLimits {
     fn default() -> Self {
-        Self { queries_per_tenant: 32, message_bytes: 64 << 20 }
+        Self {
+            queries_per_tenant: 32,
+            queued_per_tenant: 256,
+            queue_timeout: Duration::from_secs(60),
+            idle_per_tenant: 64,
+            message_bytes: 64 << 20,
+        }
     }
 }
 
@@ -35,8 +50,7 @@ const PLANNING_GRACE: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 struct State {
-    /// The number of running queries.
-    tenants: HashMap<TenantId, usize>,
+    tenants: HashMap<TenantId, Slots>,
     /// A query can have several concurrent fetches, each with a unique number.
     queries: HashMap<Uuid, Vec<(u64, watch::Sender<bool>)>>,
     last: u64,
@@ -47,19 +61,24 @@ struct State {
 /// The running queries of this node.
 #[derive(Clone)]
 pub(crate) struct RunningQueries {
-    per_tenant: usize,
+    limits: FlightLimits,
     state: Arc<Mutex<State>>,
     /// The queries and responses that shutdown waits for.
     pub(crate) active: TaskTracker,
 }
 
-/// Registers a running query until dropped.
+/// Registers a query until dropped. The query may run only while it has acquired a slot.
 pub(crate) struct QueryPermit {
     tenant: TenantId,
     labels: [(&'static str, String); 1],
     query: Uuid,
     number: u64,
     running: RunningQueries,
+    /// The tenant's limit when the query arrived.
+    limit: usize,
+    has_slot: bool,
+    /// Shows the query's state in the list of running queries.
+    listed: Option<Statement>,
     cancel: watch::Sender<bool>,
     pub(crate) cancelled: watch::Receiver<bool>,
     pub(crate) active: TaskTrackerToken,
@@ -69,6 +88,8 @@ pub(crate) struct QueryPermit {
 pub(crate) struct Slot {
     pub(crate) permit: QueryPermit,
     pub(crate) statement: Statement,
+    /// The statement timeout, unless the listener enforces it.
+    pub(crate) timeout: Option<Duration>,
 }
 
 /// Returns the error for a cancelled query.
@@ -76,16 +97,28 @@ pub(crate) fn cancelled() -> Error {
     Error::new(ErrorCode::Cancelled, "the query was cancelled")
 }
 
+fn shutting_down() -> Error {
+    Error::new(ErrorCode::Unavailable, "the node is shutting down")
+}
+
+fn refused(limit: usize, detail: &str) -> Error {
+    let message = format!(
+        "the tenant has reached its limit of {limit} concurrent queries, and {detail}; retry later"
+    );
+    Error::new(ErrorCode::ResourceExhausted, message).because(reasons::QUERY_LIMIT, &[])
+}
+
 impl RunningQueries {
-    pub(crate) fn new(per_tenant: usize) -> Self {
-        Self { per_tenant, state: Arc::default(), active: TaskTracker::new() }
+    pub(crate) fn new(limits: FlightLimits) -> Self {
+        Self { limits, state: Arc::default(), active: TaskTracker::new() }
     }
 
-    /// Stops admitting queries, and waits for those in progress.
+    /// Stops admitting queries, fails those that have not started, and waits for the others.
     pub(crate) async fn close(&self) {
         self.active.close();
         let _ = tokio::time::timeout(PLANNING_GRACE, self.active.wait()).await;
         self.state.lock().is_closed = true;
+        self.state.lock().tenants.values_mut().for_each(Slots::wake_all);
         self.active.wait().await;
     }
 
@@ -93,33 +126,30 @@ impl RunningQueries {
         self.state.lock().is_closed
     }
 
-    /// Registers a query, failing if it was cancelled or the tenant is at its limit.
-    pub(crate) fn begin(&self, user: &SqlUser, query: Uuid) -> Result<QueryPermit, Error> {
+    /// Registers a query, failing if it was cancelled or the tenant's queue is full.
+    fn begin(&self, user: &SqlUser, query: Uuid) -> Result<QueryPermit, Error> {
         let mut state = self.state.lock();
         if state.is_closed {
-            return Err(Error::new(ErrorCode::Unavailable, "the node is shutting down"));
+            return Err(shutting_down());
         }
         if state.cancelled.contains(&query) {
             return Err(cancelled());
         }
         let (tenant, labels) = (user.tenant_id, [("tenant", user.slug.clone())]);
-        let count = state.tenants.entry(tenant).or_default();
-        let limit = user.plan.max_queries.unwrap_or(u64::MAX).min(self.per_tenant as u64);
-        let is_full = *count as u64 >= limit;
-        metrics::counter!("lakewright_queries_refused_total", &labels).increment(is_full.into());
-        if is_full {
-            let message = format!(
-                "the tenant has reached its limit of {limit} concurrent queries; retry when one \
-                 finishes"
-            );
-            return Err(Error::new(ErrorCode::ResourceExhausted, message)
-                .because(reasons::QUERY_LIMIT, &[]));
-        }
-        *count += 1;
-        metrics::gauge!("lakewright_queries_running", &labels).set(*count as f64);
-        let (cancel, cancelled) = watch::channel(false);
+        let FlightLimits { queries_per_tenant, queued_per_tenant, idle_per_tenant, .. } =
+            self.limits;
+        let limit =
+            user.plan.max_queries.unwrap_or(u64::MAX).min(queries_per_tenant as u64) as usize;
         state.last += 1;
         let number = state.last;
+        let slots =
+            state.tenants.entry(tenant).or_insert_with(|| Slots::new(&user.slug, idle_per_tenant));
+        let is_full = !slots.add(number, limit, queued_per_tenant);
+        metrics::counter!("lakewright_queries_refused_total", &labels).increment(is_full.into());
+        if is_full {
+            return Err(refused(limit, "its queue is full (flight.max_queued_queries)"));
+        }
+        let (cancel, cancelled) = watch::channel(false);
         state.queries.entry(query).or_default().push((number, cancel.clone()));
         let active = self.active.token();
         Ok(QueryPermit {
@@ -128,6 +158,9 @@ impl RunningQueries {
             query,
             number,
             running: self.clone(),
+            limit,
+            has_slot: false,
+            listed: None,
             cancel,
             cancelled,
             active,
@@ -140,11 +173,37 @@ impl RunningQueries {
         user: &SqlUser,
         query: Uuid,
         statement: Statement,
+        timeout: Option<Duration>,
     ) -> Result<Slot, Error> {
         statement.keep();
-        let permit = self.begin(user, query).inspect_err(|e| statement.finish(Some(e)))?;
-        statement.on_cancel(permit.cancel.clone());
-        Ok(Slot { permit, statement })
+        let mut permit = self.begin(user, query).inspect_err(|e| statement.finish(Some(e)))?;
+        statement.on_cancel(Some(permit.cancel.clone()));
+        permit.listed = Some(statement.clone());
+        Ok(Slot { permit, statement, timeout })
+    }
+
+    /// Waits for a slot for a write. The permit cancels only the wait.
+    pub(crate) async fn admit_write(
+        &self,
+        user: &SqlUser,
+        statement: Option<&Statement>,
+        timeout: Option<Duration>,
+    ) -> Result<QueryPermit, Error> {
+        let mut permit = self.begin(user, Uuid::new_v4())?;
+        permit.listed = statement.cloned();
+        if let Some(statement) = statement {
+            statement.on_cancel(Some(permit.cancel.clone()));
+        }
+        let acquired = permit.acquire(timeout).await;
+        if let Some(statement) = statement {
+            statement.on_cancel(None);
+        }
+        acquired?;
+        let is_cancelled = *permit.cancelled.borrow();
+        if is_cancelled {
+            return Err(cancelled());
+        }
+        Ok(permit)
     }
 
     /// Cancels a running or future execution of a query.
@@ -162,12 +221,74 @@ impl RunningQueries {
     }
 }
 
+impl QueryPermit {
+    /// Waits for the query's first slot, for no longer than the queue's or the statement's timeout.
+    pub(crate) async fn acquire(&mut self, timeout: Option<Duration>) -> Result<(), Error> {
+        let queue_timeout = self.running.limits.queue_timeout;
+        let timeout = timeout.filter(|timeout| *timeout < queue_timeout);
+        let stop = until_cancelled(self.cancelled.clone());
+        let turn = poll_fn(|cx| match self.poll_acquire(cx) {
+            Poll::Pending if self.running.is_closed() => Poll::Ready(Err(shutting_down())),
+            other => other.map(Ok),
+        });
+        tokio::select! {
+            biased;
+            () = stop => return Err(cancelled()),
+            acquired = turn => return acquired,
+            () = tokio::time::sleep(timeout.unwrap_or(queue_timeout)) => {}
+        }
+        if timeout.is_some() {
+            let message = "the query exceeded statement_timeout while it was queued";
+            return Err(Error::new(ErrorCode::ResourceExhausted, message)
+                .because(reasons::QUERY_TIMEOUT, &[]));
+        }
+        metrics::counter!("lakewright_queries_refused_total", &self.labels).increment(1);
+        let seconds = queue_timeout.as_secs_f64();
+        Err(refused(
+            self.limit,
+            &format!("the query waited for {seconds} s (flight.queue_timeout)"),
+        ))
+    }
+
+    /// Is ready when the query has a slot. The caller bounds the wait.
+    pub(crate) fn poll_acquire(&mut self, cx: &Context<'_>) -> Poll<()> {
+        if self.has_slot {
+            return Poll::Ready(());
+        }
+        let turn = match self.running.state.lock().tenants.get_mut(&self.tenant) {
+            Some(slots) => slots.poll_acquire(self.number, cx),
+            None => Poll::Ready(()),
+        };
+        self.has_slot = turn.is_ready();
+        self.show(if self.has_slot { QueryState::Running } else { QueryState::Queued });
+        turn
+    }
+
+    /// Frees the slot while the client is not reading.
+    pub(crate) fn release(&mut self) {
+        if std::mem::take(&mut self.has_slot) {
+            if let Some(slots) = self.running.state.lock().tenants.get_mut(&self.tenant) {
+                slots.release(self.number);
+            }
+            self.show(QueryState::Idle);
+        }
+    }
+
+    fn show(&self, state: QueryState) {
+        if let Some(statement) = &self.listed {
+            statement.set_state(state);
+        }
+    }
+}
+
 impl Drop for QueryPermit {
     fn drop(&mut self) {
         let mut state = self.running.state.lock();
-        if let Some(count) = state.tenants.get_mut(&self.tenant) {
-            *count -= 1;
-            metrics::gauge!("lakewright_queries_running", &self.labels).set(*count as f64);
+        if let Some(slots) = state.tenants.get_mut(&self.tenant) {
+            slots.remove(self.number);
+            if slots.is_empty() {
+                state.tenants.remove(&self.tenant);
+            }
         }
         let Some(fetches) = state.queries.get_mut(&self.query) else { return };
         fetches.retain(|(number, _)| *number != self.number);
@@ -205,7 +326,7 @@ mod tests {
             rights: None,
             may_send: false,
         };
-        (RunningQueries::new(4), user, Uuid::from_u128(2))
+        (RunningQueries::new(FlightLimits::default()), user, Uuid::from_u128(2))
     }
 
     #[test]

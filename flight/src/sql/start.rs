@@ -38,13 +38,22 @@ impl FlightState {
         if matches!(setting, Setting::View(_) | Setting::Drop(_)) {
             statement.keep();
         }
+        let _slot = match setting {
+            Setting::View(_) => {
+                let timeout = caller.state.options().statement_timeout();
+                let permit = self.running.admit_write(caller, Some(&statement), timeout).await;
+                Some(permit.inspect_err(|e| statement.finish(Some(e)))?)
+            }
+            _ => None,
+        };
         let done = self.apply_setting(caller, setting).await;
         statement.finish(done.as_ref().err());
         done
     }
 
     fn admit(&self, caller: &Caller, claims: &Claims) -> Result<Slot, Error> {
-        self.running.admit(caller, claims.query, self.statement(caller, &claims.sql))
+        let statement = self.statement(caller, &claims.sql);
+        self.running.admit(caller, claims.query, statement, claims.options.statement_timeout())
     }
 
     /// Admits a ticket's query and returns its plan.

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::views::ViewStatement;
 use lakewright_query::{QuerySession, SessionRequest};
-use uuid::Uuid;
 
 use crate::session::store::Caller;
 use crate::state::{FlightState, ViewStore};
@@ -54,7 +53,6 @@ impl FlightState {
                  COMMIT first",
             ));
         }
-        let _slot = self.running.begin(caller, Uuid::new_v4())?;
         // The statement may depend on a view that was just created through another node.
         self.current.catch_up().await?;
         views.change(&caller.who, options.schema, statement).await

@@ -168,8 +168,12 @@ pub fn service(
 ) -> SqlService {
     let views = ViewEndpoint::new(admin.clone());
     let tables = BulkIngestEndpoint::new(admin.clone(), authenticator.clone());
+    let flight = &parts.config.flight;
     let limits = FlightLimits {
-        queries_per_tenant: parts.config.flight.max_queries as usize,
+        queries_per_tenant: flight.max_queries as usize,
+        queued_per_tenant: flight.max_queued_queries as usize,
+        queue_timeout: flight.queue_timeout,
+        idle_per_tenant: flight.max_idle_cursors as usize,
         ..FlightLimits::default()
     };
     let current = Arc::new(ClusterReadBarrier(parts.links.log.clone()));

@@ -129,8 +129,9 @@ impl QueryStream {
         }
     }
 
-    /// Fails if the query has exceeded its deadline or spill share.
-    fn check_limits(&mut self, cx: &mut Context<'_>) -> Result<(), Error> {
+    /// Fails if the query has exceeded its deadline or spill share. Otherwise, wakes the task
+    /// when it may have.
+    pub fn check_limits(&mut self, cx: &mut Context<'_>) -> Result<(), Error> {
         if self.deadline.as_mut().poll(cx).is_ready() {
             return Err(timeout_error(self.timeout));
         }

@@ -26,7 +26,9 @@ impl Connection<'_> {
         match &mut portal.action {
             Action::Query { cursor, tag } => {
                 let layout = (portal.columns.as_deref().unwrap_or_default(), &portal.formats);
-                match self.send_rows(cursor, layout, limit, DATA_ROW, put_row).await? {
+                let count = self.send_rows(cursor, layout, limit, DATA_ROW, put_row).await?;
+                cursor.suspend();
+                match count {
                     count if count == limit => self.out.send(&PortalSuspended::new()),
                     count if *tag == "SELECT" => self.out.complete(format!("SELECT {count}")),
                     _ => self.out.complete(*tag),
@@ -132,6 +134,7 @@ impl Connection<'_> {
             None => ("MOVE", cursor.skip(&self.session, limit).await?),
         };
         self.apply_effects().await?;
+        cursor.suspend();
         self.portals.insert(name, portal);
         self.out.complete(format!("{verb} {count}"))
     }

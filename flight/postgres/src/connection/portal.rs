@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use arrow::array::RecordBatch;
 use futures::TryStreamExt as _;
-use lakewright_flight::{BoundQuery, Rows, SqlSession};
+use lakewright_flight::{BoundQuery, MeteredStream, SqlSession};
 use lakewright_query::activity::Statement;
 
 use crate::error::{Result, SqlState};
@@ -39,7 +39,7 @@ pub(super) enum Action {
 
 enum Source {
     Planned(Box<BoundQuery>),
-    Running(Rows),
+    Running(Box<MeteredStream>),
     Finished,
     Expired,
 }
@@ -78,7 +78,9 @@ impl Cursor {
                 return Ok(Some(batch.slice(0, count)));
             }
             match std::mem::replace(&mut self.source, Source::Finished) {
-                Source::Planned(query) => self.source = Source::Running(session.run(*query).await?),
+                Source::Planned(query) => {
+                    self.source = Source::Running(Box::new(session.run(*query).await?))
+                }
                 Source::Running(mut rows) => {
                     let Some(batch) = rows.try_next().await? else { return Ok(None) };
                     session.check_access()?;
@@ -117,7 +119,14 @@ impl Cursor {
         }
     }
 
-    /// Releases the query's slot and memory if it is older than `lifetime`.
+    /// Frees the query's slot until it needs another batch.
+    pub(super) fn suspend(&mut self) {
+        if let Source::Running(rows) = &mut self.source {
+            rows.release();
+        }
+    }
+
+    /// Releases the query's memory if it is older than `lifetime`.
     pub(super) fn expire(&mut self, lifetime: Duration) {
         if self.opened.elapsed() > lifetime && !matches!(self.source, Source::Finished) {
             (self.source, self.unread) = (Source::Expired, None);

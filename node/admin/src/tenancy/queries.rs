@@ -32,6 +32,7 @@ impl AdminService {
             started_at: Some(time(q.started_at)),
             statement: q.statement,
             rows: q.rows,
+            state: q.state.name().to_owned(),
         };
         Ok(pb::ListQueriesResponse {
             queries: found.queries.into_iter().map(message).collect(),

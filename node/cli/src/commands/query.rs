@@ -24,6 +24,7 @@ fn view(q: &RunningQuery) -> Value {
     json!({
         "id": q.id, "principal": q.principal, "started_at": time(&q.started_at), "rows": q.rows,
         "node": q.node, "protocol": q.protocol, "address": q.address, "statement": q.statement,
+        "state": q.state,
     })
 }
 
@@ -46,6 +47,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         ("ID", "id"),
         ("WHO", "principal"),
         ("STARTED", "started_at"),
+        ("STATE", "state"),
         ("NODE", "node"),
         ("ROWS", "rows"),
         ("STATEMENT", "statement"),

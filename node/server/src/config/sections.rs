@@ -108,8 +108,16 @@ sections! {
     flight: FlightSection {
         /// Listen address. A non-loopback address requires tls.cert and tls.key, or tls.insecure.
         listen: SocketAddr = "\"127.0.0.1:7402\"",
-        /// Maximum concurrent queries per tenant on this node. Additional queries are rejected.
+        /// Maximum concurrent queries per tenant on this node. Additional queries wait in a queue.
         max_queries: u32 = "64",
+        /// Maximum queries per tenant that wait on this node. Additional queries are rejected. 0
+        /// disables the queue.
+        max_queued_queries: u32 = "256",
+        /// Maximum time for which a query waits to start. It is then rejected.
+        queue_timeout: Duration = "\"1m\"",
+        /// Number of idle cursors and unread results per tenant on this node that do not count
+        /// towards flight.max_queries.
+        max_idle_cursors: u32 = "64",
         /// Query memory limit per tenant on this node. A query that needs more spills to disk or
         /// fails without affecting other queries. 0 means an eighth of the machine's or cgroup's
         /// memory, or a quarter of flight.node_query_memory_bytes if set, and at least 192MiB.

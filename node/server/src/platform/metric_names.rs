@@ -195,11 +195,15 @@ metrics! {
     INCOMPLETE_TENANTS = "lakewright_metrics_incomplete_tenants" Gauge;
     /// Queries running on this node. Labels: tenant.
     QUERIES_RUNNING = "lakewright_queries_running" Gauge;
+    /// Queries that wait because of `flight.max_queries` or the tenant's plan. Labels: tenant.
+    QUERIES_QUEUED = "lakewright_queries_queued" Gauge;
+    /// Idle cursors and unread results on this node. Labels: tenant.
+    QUERIES_IDLE = "lakewright_queries_idle" Gauge;
     /// Maximum concurrent queries per tenant on this node (`flight.max_queries`).
     QUERIES_LIMIT = "lakewright_queries_limit" Gauge;
     /// Entries of the access log that were not stored, because of a limit or a full disk.
     ACCESS_LOG_DROPPED = "lakewright_access_log_dropped_total" Counter;
-    /// Queries refused because of `flight.max_queries` or the tenant's plan. Labels: tenant.
+    /// Queries refused because the tenant's queue was full or they waited too long. Labels: tenant.
     QUERIES_REFUSED = "lakewright_queries_refused_total" Counter;
     /// The value of `catalog.backup_every`, which is 0 if scheduled backups are off.
     CATALOG_BACKUP_INTERVAL = "lakewright_catalog_backup_interval_seconds" Gauge;

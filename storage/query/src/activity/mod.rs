@@ -30,7 +30,7 @@ use parking_lot::Mutex;
 use entry::Entry;
 pub(crate) use entry::COLUMNS;
 pub use peers::{Peers, Reply, Request, Response, Target};
-pub use running::{Connected, ConnectionInfo, QueryInfo, Statement};
+pub use running::{Connected, ConnectionInfo, QueryInfo, QueryState, Statement};
 use spool::Spool;
 
 /// How long the further calls of a client that sends its token with each belong to one login.

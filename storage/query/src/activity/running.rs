@@ -20,6 +20,29 @@ use crate::Passport;
 /// Bounds the text that a statement keeps and that is tokenized.
 const MAX_SQL_BYTES: usize = 64 << 10;
 
+/// What a listed statement is doing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum QueryState {
+    /// It is being planned or executed.
+    #[default]
+    Running,
+    /// It waits because its tenant is at the limit of concurrent queries.
+    Queued,
+    /// It waits for its client to read.
+    Idle,
+}
+
+impl QueryState {
+    /// Returns the name that users see.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Running => "running",
+            Self::Queued => "queued",
+            Self::Idle => "idle",
+        }
+    }
+}
+
 /// A running statement.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct QueryInfo {
@@ -41,6 +64,9 @@ pub struct QueryInfo {
     pub statement: String,
     /// Rows returned so far.
     pub rows: u64,
+    /// What it is doing.
+    #[serde(default)]
+    pub state: QueryState,
 }
 
 /// A PostgreSQL connection.
@@ -76,6 +102,7 @@ struct Progress {
     /// `None` for statements such as `SET`, which are recorded only if they fail.
     tables: Option<Vec<String>>,
     rows: u64,
+    state: QueryState,
     is_export: bool,
     is_complete: bool,
     error: Option<Error>,
@@ -115,9 +142,14 @@ impl Statement {
         self.progress().rows += rows as u64;
     }
 
-    /// Sets the channel on which it is cancelled.
-    pub fn on_cancel(&self, cancel: watch::Sender<bool>) {
-        self.progress().cancel = Some(cancel);
+    /// Notes what it is doing.
+    pub fn set_state(&self, state: QueryState) {
+        self.progress().state = state;
+    }
+
+    /// Sets the channel on which it is cancelled, if it can be.
+    pub fn on_cancel(&self, cancel: Option<watch::Sender<bool>>) {
+        self.progress().cancel = cancel;
     }
 
     /// Notes its outcome, of which the first error prevails. Without one, it counts as cancelled.
@@ -212,7 +244,10 @@ impl Activity {
 
     pub(super) fn list(&self, tenant: TenantId, user: Option<&str>) -> Response {
         let describe = |state: Arc<State>| {
-            let rows = state.progress.lock().rows;
+            let (rows, doing) = {
+                let progress = state.progress.lock();
+                (progress.rows, progress.state)
+            };
             QueryInfo {
                 id: state.id,
                 pid: state.pid,
@@ -223,6 +258,7 @@ impl Activity {
                 started_at: state.started_at,
                 statement: redact(&state.sql, None),
                 rows,
+                state: doing,
             }
         };
         let queries = self.statements(tenant, user).into_iter().map(describe).collect();

@@ -33,6 +33,7 @@ pub(super) const RUNNING_COLUMNS: &[(&str, Kind)] = &[
     ("protocol", Text),
     ("address", Text),
     ("node", Number),
+    ("state", Text),
 ];
 
 impl Scope {
@@ -94,6 +95,7 @@ pub(super) fn running(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
             text(q.protocol),
             maybe(q.address.map(|address| address.ip())),
             number(q.node),
+            text(q.state.name()),
         ]
     };
     Ok(scope.running()?.queries.into_iter().map(row).collect())

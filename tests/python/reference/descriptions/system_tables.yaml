@@ -212,6 +212,7 @@ running_queries:
     statement: The SQL without literals.
     rows: Rows produced so far.
     protocol, address, node: The listener, the client's IP address and its node.
+    state: "`running`, `queued` or `idle`. See [query concurrency](../operations/sizing.md#concurrent-queries)."
 runs:
   about: Ingestion runs and their [ledgers](../concepts/runs.md#the-ledger).
   columns:

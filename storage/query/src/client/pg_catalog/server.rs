@@ -9,6 +9,7 @@ use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
 use lakewright_storage::error::Result;
 
 use super::{type_names, BTREE, DATABASE, HEAP, OWNER, TABLESPACE};
+use crate::activity::QueryState;
 use crate::client::backend::Backend;
 use crate::client::identifiers;
 use crate::client::relations::{schema_oid, schemas};
@@ -198,6 +199,9 @@ fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             .or_insert_with(|| backend(q.pid, &q.user, q.address, q.started_at, &q.protocol));
         row.extend([("state", text("active")), ("query", text(q.statement))]);
         row.extend(["query_start", "state_change"].map(|column| (column, number(q.started_at))));
+        if q.state == QueryState::Queued {
+            row.extend([("wait_event_type", text("Lock")), ("wait_event", text("QuerySlot"))]);
+        }
     }
     Ok(rows.into_values().collect())
 }
