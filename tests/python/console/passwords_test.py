@@ -9,6 +9,7 @@ from console_logins import PASSWORD, Laptop, accept, invite, is_signed_in, with_
 from console_review import review
 from console_site import Client, Site, Visit
 from lake import wait_until
+from mock_provider import mock_provider
 
 
 @pytest.fixture(scope="module")
@@ -54,6 +55,21 @@ def test_only_the_newest_invitation_works_and_only_once(site: Site, admin: str) 
     with ThreadPoolExecutor(2) as pool:
         replies = pool.map(lambda _: accept(Client(site.url), second), range(2))
     assert sorted(reply.status for reply in replies) == [200, 401]
+
+
+def test_an_expiring_token_sets_up_nothing_that_outlasts_it(site: Site, admin: str) -> None:
+    email, colleague = "kim@team.example", Client(site.url)
+    accept(colleague, invite(site, admin, email, "--role=admin"))
+    brief = site.node.json("token", "create", "--ttl=1h", token=admin)["secret"]
+    linked = Client(site.url)
+    linked.get(site.node.json("console", token=brief)["url"])
+    with mock_provider() as provider:
+        for token in (brief, site.http(brief).session().value, linked.session().value):
+            for command in (["user", "invite", email], ["sso", "set", *provider.flags]):
+                assert "outlast" in site.node.cli(*command, token=token, check=False).stderr
+    # Whoever opened these sessions can open others.
+    for client in (site.http(admin), colleague):
+        invite(site, client.session().value, email)
 
 
 def test_failed_sign_ins_are_limited_and_logged(site: Site, admin: str) -> None:

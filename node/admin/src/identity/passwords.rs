@@ -36,6 +36,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         let (r, tenant, principal) = (request.into_inner(), caller.tenant.id, caller.principal);
         self.services().catalog.require_level(IDENTITY_LEVEL)?;
+        self.require_lasting_access(&principal, "create an invitation")?;
         self.check_passwords_allowed(tenant)?;
         let user = self.user(tenant, &r.user)?;
         let by = Some(Credential::Token((principal.tenant_id, principal.token_id)));

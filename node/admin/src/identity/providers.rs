@@ -25,6 +25,7 @@ impl AdminService {
         request: Request<pb::SetIdentityProviderRequest>,
     ) -> Result<pb::IdentityProvider, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        self.require_lasting_access(&caller.principal, "set an identity provider")?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let by = self.requester(&caller, &r.request_id, &r)?;
         if r.encoded_len() > MAX_SETTINGS_BYTES {

@@ -9,7 +9,7 @@ use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{ScramKeys, Token, TokenKind, User, IDENTITY_LEVEL};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, ErrorCode, TenantId, TokenId};
-use lakewright_server::auth::{Action, TokenSecret, LINK_TOKEN_NAME};
+use lakewright_server::auth::{Action, Principal, TokenSecret, LINK_TOKEN_NAME};
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
@@ -48,6 +48,28 @@ impl AdminService {
             last_used_at: detail.last_used_at.max(used_here).map(time),
             kind: kind.to_owned(),
         })
+    }
+
+    /// Fails if the caller's access ends with an API token. A password or provider would let them
+    /// sign in after that.
+    pub(super) fn require_lasting_access(&self, by: &Principal, action: &str) -> Result<(), Error> {
+        let view = self.services().catalog.view();
+        let mut key = (by.tenant_id, by.token_id);
+        let mut detail = tokens::detail(&view, key)?;
+        while detail.kind == TokenKind::Session {
+            // A password or the provider opened this session, and can open another.
+            let Some(parent) = detail.parent else { return Ok(()) };
+            key = parent;
+            detail = tokens::detail(&view, key)?;
+        }
+        if tokens::by_id(&view, key)?.is_some_and(|token| token.expires_at.is_none()) {
+            return Ok(());
+        }
+        let message = format!(
+            "a token that expires cannot {action}, which would outlast it; sign in with a \
+             password, single sign-on or a token that does not expire"
+        );
+        Err(Error::new(ErrorCode::PermissionDenied, message))
     }
 
     /// Generates a token without storing it.
@@ -203,7 +225,6 @@ mod tests {
 
     use lakewright_catalog::records::Role;
     use lakewright_proto::UserId;
-    use lakewright_server::auth::Principal;
 
     use super::*;
 
