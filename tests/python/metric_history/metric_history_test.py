@@ -156,6 +156,9 @@ def test_closed_month_is_restated(node: Node) -> None:
     node.cli("user", "create", "--tenant", sales.slug, "--email", email, "--role", "analyst")
     other = node.json("token", "create", "--tenant", sales.slug, "--user", email)["secret"]
     assert "or an engineer" in sales.error(*close, "--again", token=other)
+    node.cli("user", "update", "--tenant", sales.slug, email, "--role", "operator")
+    assert message in [alert["message"] for alert in node.json("quality", "alerts", token=other)]
+    node.cli("user", "update", "--tenant", sales.slug, email, "--role", "analyst")
     assert "or an engineer" in sales.error("metric", "reopen", "2024-03", token=other)
     sales.json("metric", "reopen", "2024-03")
     assert sales.json("metric", "closed") == []

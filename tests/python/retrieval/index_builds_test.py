@@ -63,6 +63,11 @@ def test_refused_texts_do_not_block_others(stopped: Node, service: Embeddings) -
     assert found(node, "crashes")[0] == "crash"
     reported = alerts("embedding_refused")
     assert sum(int(message.split()[0]) for (message,) in reported) == 3
+    admin, acme = (node.data / "admin.token").read_text().strip(), "--tenant=acme"
+    node.cli("user", "create", acme, "--email=ops@x.example", "--role=operator", token=admin)
+    operator = node.json("token", "create", acme, "--user=ops@x.example", token=admin)["secret"]
+    assert "is in row" in node.cli("quality", "alerts").stdout
+    assert "is in row" not in node.cli("quality", "alerts", token=operator).stdout
 
     service.texts.clear()
     add("later")

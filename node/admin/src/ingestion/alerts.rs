@@ -32,9 +32,9 @@ const RECOVERIES: [(&str, &str); 4] = [
     ("sink_failed", "sink_restored"),
 ];
 
-/// Kinds whose messages can quote rows or figures.
-const QUOTING: [&str; 5] =
-    ["mart_differs", "mart_failed", "metric_check_failed", "metric_restated", "metric_restored"];
+/// Kinds whose messages can quote stored rows. Operators may see the totals of a restatement.
+const QUOTING: [&str; 4] =
+    ["embedding_refused", "mart_differs", "mart_failed", "metric_check_failed"];
 
 fn shown_to(caller: &Caller, mut alerts: Vec<pb::Alert>) -> Vec<pb::Alert> {
     for alert in alerts.iter_mut().filter(|alert| QUOTING.contains(&alert.kind.as_str())) {
