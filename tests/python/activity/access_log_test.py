@@ -134,3 +134,17 @@ def test_reading_leaves_the_catalog_alone_and_survives_a_kill(node: Node) -> Non
     node.start()
     counted = "SELECT sum(accesses) FROM system.access_days WHERE kind = 'query'"
     assert company.rows(counted) == [(6,)]
+
+
+def test_a_filter_on_the_time_lists_no_other_day(company: Company) -> None:
+    recent = "SELECT count(*) > 0 FROM system.access_log WHERE at > now() - INTERVAL '7 days'"
+    assert company.rows(recent) == [(True,)]
+    tenant = company.json("token", "list")[0]["tenant_id"]
+    old = company.node.lake / f"system/tenant_id={tenant}/table=access_log/date=2001-01-01"
+    old.mkdir()
+    # A directory that contains itself cannot be listed.
+    (old / "loop").symlink_to(old)
+    try:
+        assert company.rows(recent) == [(True,)]
+    finally:
+        (old / "loop").unlink()

@@ -3,13 +3,14 @@
 //! The upload of a part that has grown replaces its file. So a retry adds no duplicates, and there
 //! are no small files to compact.
 
+use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use chrono::{DateTime, NaiveDate};
-use futures::{stream, StreamExt as _, TryStreamExt as _};
+use futures::{stream, StreamExt as _, TryFutureExt as _, TryStreamExt as _};
 use lakewright_catalog::command::{Command, UsageCommand};
 use lakewright_catalog::keyspace::{AccessDays, Holds, LifecyclePolicies, Nodes, Tenants};
 use lakewright_catalog::records::{AccessCounts, NodeState, USAGE_LEVEL};
@@ -19,7 +20,7 @@ use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::paths::access_log_root;
 use object_store::path::Path;
-use object_store::{ObjectStore, ObjectStoreExt as _};
+use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _};
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder as Reader;
 use parquet::arrow::ArrowWriter;
 use parquet::basic::{Compression, ZstdLevel};
@@ -69,6 +70,7 @@ impl Activity {
     pub(super) async fn flush(&self, tenant: TenantId, count_after: Duration) -> Result<()> {
         let Some(spool) = self.spools.lock().get(&tenant).cloned() else { return Ok(()) };
         let _turn = spool.turn.lock().await;
+        *spool.file.lock() = None;
         let exists = self.catalog.view().get::<Tenants>(&tenant)?.is_some();
         let can_count = self.catalog.supports_level(USAGE_LEVEL)?;
         let (is_due, periods) = {
@@ -147,10 +149,7 @@ impl Activity {
 
     async fn expire(&self, tenant: TenantId) -> Result<()> {
         let Some(first) = self.first_kept_day(tenant)? else { return Ok(()) };
-        let root = Path::from(access_log_root(tenant));
-        let mut days = self.store.list_with_delimiter(Some(&root)).await?.common_prefixes;
-        days.retain(|path| day_of(path).is_some_and(|day| day < first));
-        for day in days {
+        for day in list_days(self.store.as_ref(), tenant, i64::MIN..first).await? {
             let mut files = self.store.list(Some(&day));
             while let Some(file) = files.try_next().await? {
                 self.store.delete(&file.location).await?;
@@ -166,18 +165,35 @@ pub(crate) fn read(
     tenant: TenantId,
     (low, high): (i64, i64),
 ) -> Pages {
-    let days = low / DAY_US..=high / DAY_US;
-    let files = store.list(Some(&Path::from(access_log_root(tenant)))).map_err(StorageError::from);
-    let files = files.map_ok(move |file| {
-        let (store, is_wanted) =
-            (Arc::clone(&store), day_of(&file.location).is_some_and(|day| days.contains(&day)));
+    let lake = Arc::clone(&store);
+    let files = async move {
+        let days = list_days(lake.as_ref(), tenant, low / DAY_US..high / DAY_US + 1).await?;
+        let list = move |day: Path| lake.list(Some(&day)).try_collect::<Vec<ObjectMeta>>();
+        let lists = stream::iter(days).map(list).buffered(CONCURRENCY).map_err(StorageError::from);
+        let files = lists.map_ok(|files| stream::iter(files).map(Ok::<_, StorageError>));
+        Ok::<_, StorageError>(files.try_flatten().boxed())
+    };
+    let files = files.try_flatten_stream().map_ok(move |file: ObjectMeta| {
+        let store = Arc::clone(&store);
         async move {
-            let reader = if is_wanted { open(store.as_ref(), &file.location).await? } else { None };
+            let reader = open(store.as_ref(), &file.location).await?;
             let batches = reader.map(|reader| reader.build()).transpose()?.into_iter().flatten();
             Ok::<_, StorageError>(stream::iter(batches).map_err(StorageError::from))
         }
     });
     files.try_buffered(CONCURRENCY).try_flatten().boxed()
+}
+
+/// Returns the directories of a range of days, without listing their files.
+async fn list_days(
+    store: &dyn ObjectStore,
+    tenant: TenantId,
+    days: Range<i64>,
+) -> Result<Vec<Path>> {
+    let root = Path::from(access_log_root(tenant));
+    let mut found = store.list_with_delimiter(Some(&root)).await?.common_prefixes;
+    found.retain(|path| day_of(path).is_some_and(|day| days.contains(&day)));
+    Ok(found)
 }
 
 /// Fetches a file in one request, because it can be replaced at any time.

@@ -24,6 +24,8 @@ const MAX_SPOOL_BYTES: u64 = 256 << 20;
 #[derive(Default)]
 pub(super) struct Spool {
     pub(super) periods: Mutex<Vec<Period>>,
+    /// The part that received the last entry. A flush closes it, so idle tenants hold no file.
+    pub(super) file: Mutex<Option<(PathBuf, fs::File)>>,
     /// Orders the uploads of a growing part.
     pub(super) turn: tokio::sync::Mutex<()>,
 }
@@ -81,14 +83,15 @@ impl Spool {
         }
         let period = &mut periods[at];
         let number = period.current.unwrap_or_default();
-        let file = fs::File::options()
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .open(period.file(number))?;
+        let (path, mut held) = (period.file(number), self.file.lock());
+        let file = match held.take() {
+            Some((last, file)) if last == path => file,
+            _ => fs::File::options().write(true).create(true).truncate(false).open(&path)?,
+        };
         let part = period.parts.entry(number).or_default();
         // This overwrites what a failed write has left.
         file.write_all_at(&line, part.bytes)?;
+        *held = Some((path, file));
         part.bytes += line.len() as u64;
         period.current = Some(number + u32::from(part.bytes >= PART_BYTES));
         entry.count(&mut period.counts);

@@ -4,7 +4,7 @@
 use lakewright_proto::{invalid, reasons};
 
 use super::redact::redact;
-use super::spool::{recover, retire, PART_BYTES};
+use super::spool::{read, recover, retire, PART_BYTES};
 use super::*;
 
 #[test]
@@ -60,4 +60,17 @@ fn a_restart_counts_each_entry_once() {
     std::fs::write(period.file(3), "{\"at\":").unwrap();
     let found = recover(dir.path()).unwrap()[&tenant].periods.lock()[0].clone();
     assert_eq!((found.id, found.counts["query"].accesses, found.current), (period.id, 3, None));
+}
+
+#[test]
+fn entries_share_an_open_file() {
+    let (dir, tenant, spool) =
+        (tempfile::tempdir().unwrap(), TenantId::generate(), Spool::default());
+    let actor = Actor { tenant, user: String::new(), client: Client::default() };
+    let entry = Entry::new(NodeId(1), &actor, "query", "x".to_owned());
+    spool.append(dir.path(), tenant, &entry).unwrap();
+    let (file, moved) = (spool.periods.lock()[0].file(0), dir.path().join("moved"));
+    std::fs::rename(file, &moved).unwrap();
+    spool.append(dir.path(), tenant, &entry).unwrap();
+    assert_eq!(read(&moved, PART_BYTES).unwrap().len(), 2);
 }
