@@ -1,6 +1,7 @@
 //! Access rules: concurrent changes, memberships and deleted users.
 
 use lakewright_proto::{ErrorCode, UserId};
+use proptest::prelude::*;
 
 use super::compat_samples::command;
 use super::world::*;
@@ -37,6 +38,23 @@ fn provide() -> Command {
     Command::Grants(tenant(), GrantCommand::Provide { user, email: "a@b".into(), groups })
 }
 
+/// The first is the user in [`rules`].
+fn viewer(n: usize) -> User {
+    User {
+        id: UserId(id(7 + 0x900 * n as u128)),
+        tenant_id: tenant(),
+        email: format!("{n}@b.example"),
+        display_name: "a".into(),
+        roles: vec![Role::Viewer],
+        status: Status::Active,
+        created_at: 0,
+    }
+}
+
+fn stored(w: &World) -> AccessRules {
+    w.store.view().get::<TenantRules>(&tenant()).unwrap().unwrap()
+}
+
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     let slack = Webhook { format: WebhookFormat::Slack, ..a_webhook("slack") };
     vec![
@@ -57,20 +75,11 @@ fn a_change_of_outdated_rules_is_refused() {
 #[test]
 fn a_deleted_user_loses_memberships_grants_and_policies() {
     let (mut w, ann) = (World::new(), UserId(id(7)));
-    let create = Command::CreateUser(User {
-        id: ann,
-        tenant_id: tenant(),
-        email: "a@b.example".into(),
-        display_name: "a".into(),
-        roles: vec![Role::Viewer],
-        status: Status::Active,
-        created_at: 0,
-    });
+    let create = Command::CreateUser(viewer(0));
     assert_eq!(create.level(), AccessRules::LEVEL);
     for command in [create, replace(), provide()] {
         w.done(command);
     }
-    let stored = |w: &World| w.store.view().get::<TenantRules>(&tenant()).unwrap().unwrap();
     let is_staff = |w: &World| {
         stored(w).memberships(&Grantee::User(ann)).contains(&Grantee::Group("staff".into()))
     };
@@ -80,4 +89,67 @@ fn a_deleted_user_loses_memberships_grants_and_policies() {
     assert_eq!(stored(&w).grant(&Grantee::User(ann), &Securable::Database), None);
     let closed = RowSecurity { is_enabled: true, ..RowSecurity::default() };
     assert_eq!(stored(&w).row_security["gold.t"], closed);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(16))]
+
+    /// An administrator edits a copy of the rules while users sign in and are deleted.
+    #[test]
+    fn an_edit_undoes_no_later_change(
+        steps in prop::collection::vec((0u8..8, 0usize..3, any::<bool>()), 20),
+    ) {
+        let mut w = World::new();
+        for n in 0..3 {
+            w.done(Command::CreateUser(viewer(n)));
+        }
+        w.done(replace());
+        // Whether each user has a grant and a group, or `None` once they are deleted.
+        let mut model = [Some((true, false)), Some((false, false)), Some((false, false))];
+        let (mut copy, mut is_current) = (stored(&w), true);
+        for (how, n, is_given) in steps {
+            let user = viewer(n).id;
+            let groups = ["sales".to_owned()].into_iter().filter(|_| is_given).collect();
+            let provide = GrantCommand::Provide { user, email: "a@b".into(), groups };
+            if how < 2 {
+                copy = stored(&w);
+                is_current = true;
+            }
+            match (how, model[n]) {
+                (_, None) => {
+                    let code = w.refused(Command::Grants(tenant(), provide));
+                    prop_assert_eq!(code, ErrorCode::NotFound);
+                    continue;
+                }
+                (0..=3, Some((_, is_member))) => {
+                    let mut rules = copy.clone();
+                    *rules.entry(&Grantee::User(user), &Securable::Database) =
+                        is_given.then_some(Privilege::Raw).into_iter().collect();
+                    let edit = GrantCommand::Replace { rules, action: "a".into() };
+                    let is_done = w.propose(Command::Grants(tenant(), edit)).is_ok();
+                    prop_assert_eq!(is_done, is_current);
+                    if is_done {
+                        model[n] = Some((is_given, is_member));
+                    }
+                }
+                (4..=6, Some((is_granted, _))) => {
+                    w.done(Command::Grants(tenant(), provide));
+                    model[n] = Some((is_granted, is_given));
+                }
+                _ => {
+                    w.done(Command::Delete { tenant: tenant(), what: Deletion::User(user) });
+                    model[n] = None;
+                }
+            }
+            is_current = false;
+            let now = stored(&w);
+            for (n, expected) in model.iter().enumerate() {
+                let to = Grantee::User(viewer(n).id);
+                let grant = now.grant(&to, &Securable::Database);
+                let is_granted = grant.is_some_and(|grant| !grant.privileges.is_empty());
+                let is_member = now.memberships(&to).contains(&Grantee::Group("staff".into()));
+                prop_assert_eq!((is_granted, is_member), expected.unwrap_or_default());
+            }
+        }
+    }
 }
