@@ -208,7 +208,7 @@ impl Editor<'_> {
                 return Err(invalid(format!("grants and policies apply only to viewers, not to the role {name}")));
             } else {
                 let user = self.users.iter().filter(|user| user.email.eq_ignore_ascii_case(name));
-let user = user.max_by_key(|user| user.email == *name);
+                let user = user.max_by_key(|user| user.email == *name);
                 let user = user.ok_or_else(|| missing("group or user", name))?;
                 if user.roles.iter().any(|role| matches!(role, Role::Analyst | Role::Engineer)) {
                     self.notices.insert(format!("{name} is an analyst or engineer, and reads all data regardless of the rules"));
