@@ -322,4 +322,5 @@ def test_a_trace_ranks_its_rows_before_it_truncates(node: Node) -> None:
         found = shop.json("explain", "cell", *cell, "--limit", "2")
         assert [row["n"] for row in found["contributing"]] == [-70, 50]
         assert [source["key"] for source in found["sources"]] == ["s1700", "s2998"]
+        assert cell[0] != "gold.total" or "at least 998" in found["notices"][-1]
     assert found["other"] == {"rows": 2998, "amount": "2998"}

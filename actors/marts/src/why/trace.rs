@@ -173,8 +173,8 @@ impl Tracer<'_> {
                     continue;
                 }
                 let key = self.typed_key(&row)?;
-                let (traced, _) = session.trace(&planned, &key, MAX_FOLLOWED_ROWS).await?;
-                for found in traced {
+                let traced = session.trace(&planned, &key, MAX_FOLLOWED_ROWS).await?;
+                for found in traced.rows {
                     self.select_key(&found.table, vec![Some(found.scope), Some(found.key)], &lines);
                 }
                 self.flush_if_full().await?;

@@ -4,7 +4,8 @@
 //! - [`overlay`] derives sessions that replace tables with a [`relation`] or fix `now()`.
 //! - [`shape`] plans marts without reading them, and [`inputs`] reports the state of their inputs.
 //! - [`days`] and [`rates`] provide `MART__days` and `system.rates`.
-//! - [`trace`] follows result rows to Silver, one plan node at a time ([`trace_step`]).
+//! - [`trace`] follows result rows to Silver, one plan node at a time ([`trace_step`]), and
+//!   [`trace_found`] ranks and counts them.
 
 mod borrowed;
 mod columns;
@@ -18,6 +19,7 @@ mod relation;
 mod same_day;
 mod shape;
 mod trace;
+mod trace_found;
 mod trace_step;
 mod typed_uses;
 
@@ -33,4 +35,4 @@ pub use relation::{table_of, Relation};
 pub(crate) use relation::{Computed, Named};
 pub use shape::MartShape;
 pub(crate) use shape::Shapes;
-pub use trace::Traced;
+pub use trace_found::{Traced, TracedRows};

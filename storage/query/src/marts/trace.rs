@@ -4,8 +4,6 @@ use std::any::Any;
 use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::sync::Arc;
 
-use arrow_array::cast::AsArray as _;
-use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, RecordBatch, RecordBatchOptions};
 use arrow_schema::{ArrowError, Field, Schema};
 use datafusion::catalog::default_table_source::source_as_provider;
@@ -15,9 +13,10 @@ use futures::future::BoxFuture;
 use futures::TryStreamExt as _;
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{quote, Error, ErrorCode, Layer, RecordAddress, ShardId};
+use lakewright_proto::{quote, Error, ErrorCode, Layer};
 
 use super::columns::origins_of;
+use super::trace_found::{is_silver_rows, Found, TracedRows};
 use super::trace_step::{split, steps, Rows, Search, Step};
 use super::{days, stored_table, table_of, Computed, Largest, Role};
 use crate::failure::query_error;
@@ -31,6 +30,8 @@ const STEP_ROWS: usize = 1_000;
 const EXPLAINED_ROWS: usize = 5;
 /// Maximum queries per trace.
 const MAX_QUERIES: usize = 500;
+/// Maximum queries that rank and count the other rows once the limit is exceeded.
+const COUNTING_QUERIES: usize = 16;
 /// The columns that identify a row of a stored table or of a grouping set.
 const IDENTITY: [&str; 9] = [
     "_source_key",
@@ -43,23 +44,6 @@ const IDENTITY: [&str; 9] = [
     days::COLUMN,
     "__grouping_id",
 ];
-
-/// A stored row that contributes to a result.
-#[derive(Clone, Debug)]
-pub struct Traced {
-    /// The qualified name of its table.
-    pub table: String,
-    /// Its source key.
-    pub key: String,
-    /// The scope of the key.
-    pub scope: String,
-    /// The source record.
-    pub address: RecordAddress,
-    /// The marts between the result and the row, starting at the result.
-    pub through: Vec<String>,
-    /// The row, with the columns that the query uses.
-    pub row: RecordBatch,
-}
 
 /// A query whose rows are being traced.
 struct Query {
@@ -78,17 +62,16 @@ struct Trace {
     amounts: HashSet<String>,
     /// Whether one row is being traced and no node so far can have combined rows.
     checks_ambiguity: bool,
+    /// Whether it continues beyond the limit, to rank and count the other rows.
+    counts: bool,
     pending: VecDeque<(Arc<Query>, Step)>,
-    found: Vec<Traced>,
-    seen: HashSet<(String, String, RecordAddress)>,
+    found: Found,
     notices: BTreeSet<String>,
 }
 
 fn failed(e: ArrowError) -> Error {
     query_error(&e.into())
 }
-
-type TracedRows = (Vec<Traced>, Vec<String>);
 
 impl QuerySession {
     /// Returns at most `limit` stored rows behind some rows of a query, and the reasons why others
@@ -99,20 +82,22 @@ impl QuerySession {
         rows: &'a RecordBatch,
         limit: usize,
     ) -> BoxFuture<'a, Result<TracedRows, Error>> {
-        self.trace_column(planned, rows, "", limit)
+        self.trace_column(planned, rows, "", limit, false)
     }
 
-    /// Like [`Self::trace`], but prefers the rows with the largest inputs of one column.
+    /// Like [`Self::trace`], but prefers the rows with the largest inputs of one column. With
+    /// `counts`, it also follows rows beyond the limit, to rank and count them.
     pub fn trace_column<'a>(
         &'a self,
         planned: &'a Planned,
         rows: &'a RecordBatch,
         column: &'a str,
         limit: usize,
+        counts: bool,
     ) -> BoxFuture<'a, Result<TracedRows, Error>> {
         Box::pin(async move {
             let mut trace =
-                Trace { limit, amounts: [column.to_owned()].into(), ..Trace::default() };
+                Trace { limit, counts, amounts: [column.to_owned()].into(), ..Trace::default() };
             trace.begin(self.clone(), planned, rows, Vec::new())?;
             trace.finish().await
         })
@@ -127,7 +112,8 @@ impl QuerySession {
         limit: usize,
     ) -> BoxFuture<'a, Result<TracedRows, Error>> {
         Box::pin(async move {
-            let mut trace = Trace { limit, checks_ambiguity: true, ..Trace::default() };
+            let mut trace =
+                Trace { limit, counts: true, checks_ambiguity: true, ..Trace::default() };
             trace
                 .amounts
                 .extend(planned.plan().schema().fields().get(column).map(|f| f.name().clone()));
@@ -159,17 +145,22 @@ fn named(node: &Planned, rows: &Rows) -> Result<RecordBatch, Error> {
 
 impl Trace {
     async fn finish(mut self) -> Result<TracedRows, Error> {
-        let mut queries = 0;
-        while self.found.len() < self.limit {
-            let Some((query, step)) = self.pending.pop_front() else { break };
+        let (mut queries, mut spare) = (0, COUNTING_QUERIES);
+        while let Some((query, step)) = self.pending.pop_front() {
+            if self.is_full() && (!self.counts || spare == 0) {
+                self.found.has_gaps = true;
+                break;
+            }
             let (node, rows) = match step {
                 Step::Known(node, rows) => (node, Some(rows)),
                 Step::Search(_) if queries == MAX_QUERIES => {
                     self.notices.insert(format!("the trace stopped after {MAX_QUERIES} queries"));
+                    self.found.has_gaps = true;
                     break;
                 }
                 Step::Search(search) => {
                     queries += 1;
+                    spare -= usize::from(self.is_full());
                     (search.input.clone(), self.search(&query.session, &search).await?)
                 }
             };
@@ -179,11 +170,22 @@ impl Trace {
                 query.suppliers.as_ref().is_none_or(|all| all.contains(mart))
             };
             if let Some((layer, name)) = self.descend(&query, &node, &rows)?.filter(is_wanted) {
+                // Planning a mart costs too much for a count.
+                if self.is_full() {
+                    self.found.has_gaps = true;
+                    continue;
+                }
                 self.enter_mart(&query, (layer, &name), &node, &rows).await?;
             }
         }
-        self.found.truncate(self.limit);
-        Ok((self.found, self.notices.into_iter().collect()))
+        if self.counts && self.is_full() {
+            self.found.rank(&self.amounts);
+        }
+        Ok(self.found.finish(self.limit, self.notices))
+    }
+
+    fn is_full(&self) -> bool {
+        self.found.rows.len() > self.limit
     }
 
     fn check_ambiguity(&mut self, node: &LogicalPlan, rows: &Rows) {
@@ -257,33 +259,53 @@ impl Trace {
         Ok(())
     }
 
+    /// Returns the positions of the amounts among the columns that a search returns.
+    fn ranked_by(&self, search: &Search) -> Result<Vec<usize>, Error> {
+        let input = search.input.plan();
+        let field = |at: usize| input.schema().field(search.columns[at]);
+        let mut by: Vec<usize> = (0..search.columns.len()).collect();
+        by.retain(|at| field(*at).data_type().is_numeric());
+        // The plan of a metric has its own names for its arguments.
+        let is_amount = |name: &str| self.amounts.contains(name) || name.starts_with("__value");
+        if !self.counts || by.iter().any(|at| is_amount(field(*at).name())) {
+            by.retain(|at| is_amount(field(*at).name()));
+            return Ok(by);
+        }
+        // A subquery or a view may have renamed them.
+        let (origins, _) = origins_of(input).map_err(|e| query_error(&e))?;
+        by.retain(|at| {
+            let mut own = origins.get(search.columns[*at]).into_iter().flatten();
+            own.any(|origin| origin.role <= Role::Aggregation && is_amount(&origin.column))
+        });
+        Ok(by)
+    }
+
     /// Returns the rows that a search finds, or `None` if there are none.
     async fn search(
         &mut self,
         session: &QuerySession,
         search: &Search,
     ) -> Result<Option<Rows>, Error> {
-        let most = self.limit.max(STEP_ROWS);
+        let most = (self.limit + 1).max(STEP_ROWS);
+        let is_counted = self.counts && is_silver_rows(search.input.plan());
+        let by = self.ranked_by(search)?;
         let mut stream = session.run(search.query.clone()).await?;
-        let is_amount = |at: &usize| {
-            let field = search.input.plan().schema().field(search.columns[*at]);
-            // The plan of a metric has its own names for its arguments.
-            field.data_type().is_numeric()
-                && (self.amounts.contains(field.name()) || field.name().starts_with("__value"))
-        };
-        let by: Vec<usize> = (0..search.columns.len()).filter(is_amount).collect();
         let mut largest = Largest::new(most);
         while let Some(batch) = stream.try_next().await? {
             largest.add(&search.matches(&batch).map_err(failed)?, &by).map_err(failed)?;
-            if by.is_empty() && largest.others > 0 {
+            if by.is_empty() && !is_counted && largest.others > 0 {
                 break;
             }
         }
         if largest.others > 0 {
             let which = if by.is_empty() { "first" } else { "largest" };
-            self.notices.insert(format!(
+            self.found.cuts.insert(format!(
                 "only the {which} {most} rows of an intermediate result were followed"
             ));
+            match is_counted {
+                true => self.found.matched = self.found.matched.max(most + largest.others),
+                false => self.found.has_gaps = true,
+            }
         }
         let Some(all) = largest.rows else { return Ok(None) };
         Ok(Some(search.columns.iter().copied().zip(all.columns().iter().cloned()).collect()))
@@ -320,8 +342,8 @@ impl Trace {
                         return Ok(Some((layer, name)))
                     }
                     Some((layer, name)) => {
-                        self.collect(
-                            query,
+                        self.found.collect(
+                            &query.through,
                             &format!("{layer}.{}", stored_table(layer, &name)),
                             &named(node, rows)?,
                         );
@@ -357,36 +379,6 @@ impl Trace {
         let next = next.map_err(|e| query_error(&e))?;
         self.pending.extend(next.into_iter().map(|step| (Arc::clone(query), step)));
         Ok(None)
-    }
-
-    /// Records the rows that have a source record. System tables name the columns without `_`.
-    fn collect(&mut self, query: &Query, table: &str, rows: &RecordBatch) {
-        let column =
-            |name: &str| rows.column_by_name(name).or_else(|| rows.column_by_name(&name[1..]));
-        for row in 0..rows.num_rows() {
-            let value = |name: &str| column(name).filter(|values| values.is_valid(row));
-            let text =
-                |name: &str| Some(value(name)?.as_string_opt::<i32>()?.value(row).to_owned());
-            let number = |name: &str| {
-                u64::try_from(value(name)?.as_primitive_opt::<Int64Type>()?.value(row)).ok()
-            };
-            let Some((shard, offset)) = number("_address_shard").zip(number("_address_offset"))
-            else {
-                continue;
-            };
-            let address = RecordAddress { shard: ShardId(shard), offset };
-            let key = text("_source_key").unwrap_or_default();
-            if self.seen.insert((table.to_owned(), key.clone(), address)) {
-                self.found.push(Traced {
-                    table: table.to_owned(),
-                    key,
-                    scope: text("_key_scope").unwrap_or_default(),
-                    address,
-                    through: query.through.clone(),
-                    row: rows.slice(row, 1),
-                });
-            }
-        }
     }
 
     /// Continues from search results or chunks to the rows of the indexed table.

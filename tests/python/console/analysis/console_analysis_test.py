@@ -126,6 +126,33 @@ def test_an_ambiguous_trace_says_so(client: Client, sql: str) -> None:
     assert "do not distinguish" in ok(click(client, run(client, sql), 0, 0))
 
 
+def test_a_query_trace_ranks_its_rows_and_counts_the_others(site: Site) -> None:
+    token, file = site.tenant("analysis-ranks"), site.node.dir / "moves.csv"
+    amounts = dict.fromkeys(range(1500), 1) | {1400: -70}
+    file.write_text("id,amount\n" + "".join(f"{at},{n}\n" for at, n in amounts.items()))
+    site.cli(token, "load", file, "--key", "id")
+    client = site.http(token)
+    halves = (
+        "SELECT amount FROM moves WHERE id < 40 UNION ALL SELECT amount FROM moves WHERE id >= 1400"
+    )
+    for sql, others in [
+        ("SELECT sum(amount) FROM moves WHERE id >= 1400", "Other: 75 rows"),
+        ("SELECT sum(amount) FROM moves", "Other: 1,475 rows"),
+        (
+            "SELECT sum(n) FROM (SELECT id, amount AS n FROM moves) AS t WHERE id >= 0",
+            "Other: 1,475 rows",
+        ),
+        ("SELECT count(*) FROM moves", "Other: 1,475 rows"),
+        (f"SELECT sum(amount) FROM ({halves}) AS t", "Other: 115 rows"),
+        ("SELECT sum(b.amount) FROM moves a JOIN moves b USING (id)", "at least 975"),
+    ]:
+        trace = ok(click(client, run(client, sql), 0, 0))
+        assert others in trace and len(records(trace)) == 25, sql
+        assert "count(" in sql or find("<summary>.*?</summary>", trace)[0] == "silver.moves 1400", (
+            sql
+        )
+
+
 def test_cells_that_cannot_be_traced(client: Client) -> None:
     assert (
         "no longer returns this row"

@@ -136,7 +136,9 @@ impl AdminService {
                 self.rows_and_sources(&session, planned, (column, None), limit).await?
             }
             None => {
-                self.sources(&session, &session.plan(&mart.sql).await?, key, column, limit).await?
+                let planned = session.plan(&mart.sql).await?;
+                let traced = session.trace_column(&planned, key, column, limit, true).await?;
+                self.sources(&session, traced).await?
             }
         };
         Ok(pb::ExplainResponse { contributing_now: is_current, ..found })

@@ -40,8 +40,8 @@ impl AdminService {
         }
 
         let limit = row_limit(r.limit) as usize;
-        let traced = session.trace_row(&planned, &row, at, limit + 1).await?;
-        let mut found = Box::pin(self.with_records(&session, traced, limit)).await?;
+        let traced = session.trace_row(&planned, &row, at, limit).await?;
+        let mut found = Box::pin(self.sources(&session, traced)).await?;
         for source in found.sources.iter_mut().filter(|source| source.through.is_empty()) {
             let own = inputs.iter().filter(|(table, _)| *table == source.table);
             source.columns = own.map(|(_, column)| (*column).clone()).collect();

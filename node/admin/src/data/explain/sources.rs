@@ -6,7 +6,7 @@ use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
 use lakewright_marts::why::BigDecimal;
 use lakewright_proto::Error;
-use lakewright_query::marts::{Largest, Traced};
+use lakewright_query::marts::{Largest, TracedRows};
 use lakewright_query::{Planned, QuerySession};
 use serde_json::value::to_raw_value;
 
@@ -64,12 +64,15 @@ impl AdminService {
         } else {
             rows.clone()
         };
-        let mut found =
-            self.sources(session, &planned, &traced, column, limit).await.unwrap_or_else(|e| {
-                let notices =
-                    vec![format!("the rows could not be traced to their sources: {}", e.message)];
-                pb::ExplainResponse { notices, ..pb::ExplainResponse::default() }
-            });
+        let listed = match session.trace_column(&planned, &traced, column, limit, false).await {
+            Ok(sources) => self.with_records(session, sources).await,
+            Err(e) => Err(e),
+        };
+        let mut found = listed.unwrap_or_else(|e| {
+            let notices =
+                vec![format!("the rows could not be traced to their sources: {}", e.message)];
+            pb::ExplainResponse { notices, ..pb::ExplainResponse::default() }
+        });
         found.sources_truncated = found.truncated && !truncated;
         if found.sources_truncated {
             found
@@ -86,36 +89,35 @@ impl AdminService {
         })
     }
 
-    /// Traces rows of a query. The Silver rows are both the contributing rows and the sources.
+    /// Lists the Silver rows of a trace as both the contributing rows and the sources, and counts
+    /// the others.
     pub(super) async fn sources(
         &self,
         session: &QuerySession,
-        planned: &Planned,
-        rows: &RecordBatch,
-        column: &str,
-        limit: usize,
+        traced: TracedRows,
     ) -> Result<pb::ExplainResponse, Error> {
-        self.with_records(
-            session,
-            session.trace_column(planned, rows, column, limit + 1).await?,
-            limit,
-        )
-        .await
+        let (others, is_exact) = (traced.others, traced.is_exact);
+        let mut found = self.with_records(session, traced).await?;
+        if is_exact {
+            found.other_rows = others as u64;
+        } else if others > 0 {
+            found.notices.push(format!("other rows that are not listed: at least {others}"));
+        }
+        Ok(found)
     }
 
-    /// Lists the first `limit` rows of a trace with their source records.
-    pub(super) async fn with_records(
+    /// Lists the rows of a trace with their source records.
+    async fn with_records(
         &self,
         session: &QuerySession,
-        (traced, notices): (Vec<Traced>, Vec<String>),
-        limit: usize,
+        traced: TracedRows,
     ) -> Result<pb::ExplainResponse, Error> {
         let mut found = pb::ExplainResponse {
-            notices,
-            truncated: traced.len() > limit,
+            notices: traced.notices,
+            truncated: traced.others > 0,
             ..pb::ExplainResponse::default()
         };
-        for source in traced.into_iter().take(limit) {
+        for source in traced.rows {
             for mut cells in json(&source.row)? {
                 cells.retain(|column, _| !column.starts_with("_address_"));
                 cells.insert("_table".to_owned(), to_raw_value(&source.table).map_err(failed)?);
