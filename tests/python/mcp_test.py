@@ -17,7 +17,9 @@ SALES = """id,sold_on,buyer,amount,note
 """
 METRICS = """
 models: [{name: sales, table: sale, time: sold_on, dimensions: [buyer]}]
-metrics: [{name: revenue, expression: SUM(amount)}]
+metrics:
+  - {name: revenue, expression: SUM(amount)}
+  - {name: shortfall, expression: SUM(90 - amount * 2)}
 """
 Call = tuple[str, dict[str, Any]]
 
@@ -71,7 +73,10 @@ def test_each_answer_has_its_freshness_and_a_working_link(node: Node, mode: str)
         mode=mode,
     )
     assert not [answer for answer in answers if isinstance(answer, str)]
-    assert [metric["metric"] for metric in listed["metrics"]] == ["sales.revenue"]
+    assert [metric["metric"] for metric in listed["metrics"]] == [
+        "sales.revenue",
+        "sales.shortfall",
+    ]
     assert values["rows"] == [
         ["Bo", "2025-02-01", "45.00", "0"],
         ["Ada", "2025-02-01", "30.00", "0"],
@@ -101,6 +106,7 @@ def test_nothing_can_be_changed(node: Node) -> None:
         "SELECT * INTO copied FROM sale",
         "DELETE FROM sale",
         "CREATE GROUP helpers",
+        "SELECT pg_cancel_backend(0)",
     ]
     answers = ask(node, *(("run_sql", {"sql": sql}) for sql in statements))
     assert [answer for answer in answers if not isinstance(answer, str)] == []
@@ -108,13 +114,15 @@ def test_nothing_can_be_changed(node: Node) -> None:
 
 
 def test_answers_are_bounded_and_arguments_are_checked(node: Node) -> None:
-    many, wide, unknown, large = ask(
+    losses, many, wide, unknown, large = ask(
         node,
+        ("query_metrics", {"metrics": ["shortfall"], "by": ["buyer"], "limit": 1}),
         ("run_sql", {"sql": "SELECT * FROM generate_series(1, 1000000)"}),
         ("run_sql", {"sql": "SELECT repeat('x', 50000) FROM sale a, sale b"}),
         ("query_metrics", {"metrics": ["revenue"], "filter": ["buyer = 'Bo'"]}),
         ("run_sql", {"sql": "SELECT 1", "limit": 1001}),
     )
+    assert (losses["rows"], losses["truncated"]) == ([["Ada", "-80.20", "0"]], True)
     assert [(len(a["rows"]), a["truncated"]) for a in (many, wide)] == [(100, True), (5, True)]
     assert "no argument filter" in unknown and "between 1 and 1000" in large
 

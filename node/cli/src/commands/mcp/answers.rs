@@ -29,6 +29,23 @@ pub(super) struct Assistant<'a> {
     pub(super) console_url: Option<String>,
 }
 
+/// Rejects the only function with which a query affects others.
+fn read_only(query: String) -> Result<String, Error> {
+    if query.to_lowercase().contains("pg_cancel_backend") {
+        return Err(invalid("an assistant cannot cancel other queries"));
+    }
+    Ok(query)
+}
+
+/// Returns the sort key of a metric. A total ranks by size, so that the limit keeps large losses.
+fn largest_first(metric: &pb::Metric) -> String {
+    let value = format!("MEASURE({})", quote::identifier(&metric.name));
+    match metric.aggregate.as_str() {
+        "sum" => format!("greatest({value}, -{value}) DESC NULLS LAST"),
+        _ => format!("{value} DESC NULLS LAST"),
+    }
+}
+
 impl Assistant<'_> {
     pub(super) async fn answer(&self, tool: &str, given: &Value) -> Result<Value, Error> {
         let args = &Arguments::new(tool, given)?;
@@ -39,7 +56,7 @@ impl Assistant<'_> {
             "search" => Box::pin(self.search(args)).await?,
             "trace_figure" => Box::pin(self.trace(args)).await?,
             _ => {
-                let query = args.text("sql");
+                let query = read_only(args.text("sql"))?;
                 (self.rows(&query, args.limit(DEFAULT_ROWS)).await?, "/sql", vec![("q", query)])
             }
         };
@@ -129,13 +146,14 @@ impl Assistant<'_> {
     async fn query_metrics(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
         let by = args.list("by");
         let keys: Vec<String> = by.iter().map(|name| quote::identifier(name)).collect();
-        let (mut columns, mut models) = (keys.clone(), Vec::new());
+        let (mut columns, mut models, mut ranking) = (keys.clone(), Vec::new(), None);
         for name in args.list("metrics") {
             let metric = self.metric(name).await?;
             let names =
                 ["", MISSING].map(|suffix| quote::identifier(&format!("{}{suffix}", metric.name)));
             columns.extend(names.map(|name| format!("MEASURE({name}) AS {name}")));
             models.push(quote::identifier(&metric.model));
+            ranking = ranking.or_else(|| Some(largest_first(&metric)));
         }
         models.dedup();
         let [model] = models.as_slice() else {
@@ -146,13 +164,12 @@ impl Assistant<'_> {
             clauses.push(format!("{} ({condition})", if at == 0 { "WHERE" } else { "AND" }));
         }
         if !keys.is_empty() {
-            let ranked = (0..=by.len())
-                .filter(|at| by.get(*at).is_none_or(|name| Grain::by_name(name).is_some()));
+            let periods = by.iter().zip(&keys).filter(|(name, _)| Grain::by_name(name).is_some());
             let order: Vec<String> =
-                ranked.map(|at| format!("{} DESC NULLS LAST", at + 1)).collect();
+                periods.map(|(_, key)| format!("{key} DESC NULLS LAST")).chain(ranking).collect();
             clauses.push(format!("GROUP BY {} ORDER BY {}", keys.join(", "), order.join(", ")));
         }
-        let query = clauses.join("\n");
+        let query = read_only(clauses.join("\n"))?;
         Ok((self.rows(&query, args.limit(DEFAULT_ROWS)).await?, "/sql", vec![("q", query)]))
     }
 
