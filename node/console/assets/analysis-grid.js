@@ -6,10 +6,19 @@
   const TYPING_PAUSE_MS = 300;
   const MAX_PROFILED = 20;
   const COMPARISON = /^(<=|>=|<|>|=)\s*(-?\d+(?:\.\d+)?)$/;
+  const FORMATTED = /^(<=|>=|<|>|=)\s*(-?)\p{Sc}?((?:\d{1,3}(?:,\d{3})+|\d+)(?:\.\d+)?)\s*(%?)$/u;
   const enhanced = new WeakSet();
 
   const quote = (text, mark) => mark + text.replaceAll(mark, mark + mark) + mark;
   const valueOf = (cell) => (cell.matches(".null") ? null : cell.title || cell.textContent);
+
+  // Comparisons use unformatted values, so "> $1,000" and "> 50%" become "> 1000" and "> 0.5".
+  function unformatted(text) {
+    const [, operator, sign, digits, percent] = text.match(FORMATTED) ?? [];
+    if (!operator) return text;
+    const number = digits.replaceAll(",", "");
+    return `${operator} ${sign}${percent ? Number(`${number}e-2`).toFixed(Math.min(number.length + 2, 20)) : number}`;
+  }
 
   function compare(column, a, b) {
     if (!column.isNumber) return a.localeCompare(b);
@@ -113,7 +122,7 @@
       const { signal } = (request = new AbortController());
       const searched = scope.selectedIndex ? [columns[scope.selectedIndex - 1]] : columns;
       const profiled = searched.slice(0, MAX_PROFILED);
-      const view = { sorted, sign, searched, profiled, text: search.value.trim().toLowerCase() };
+      const view = { sorted, sign, searched, profiled, text: unformatted(search.value.trim().toLowerCase()) };
       status.textContent = "Loading…";
       profiles.replaceChildren();
       try {

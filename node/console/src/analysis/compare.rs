@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use super::catalog::relation;
 use super::chart::bars::{Bar, Bars, Style};
-use super::chart::compact;
+use super::chart::{compact, in_unit};
 use super::look::Look;
 use super::page;
 use super::result::passport::Passport;
@@ -115,8 +115,14 @@ impl Subject {
         let (to, value) = (amount.parse::<f64>().unwrap_or_default(), self.change(amount));
         let class = if to < 0.0 { "loss" } else { "gain" }.to_owned();
         let title = format!("{label}: {value}");
-        let value = if value.len() > BAR_CHARS { compact(to) } else { value };
+        let short = in_unit(Some(&self.look), to, &compact(to));
+        let sign = if to > 0.0 { "+" } else { "" };
+        let value = if value.len() > BAR_CHARS { format!("{sign}{short}") } else { value };
         Bar { title, label, to, value, class, href, ..Bar::default() }
+    }
+
+    fn chart(&self, title: String, bars: Vec<Bar>) -> Bars {
+        Bars::new(title, Style::Plain, Vec::new(), bars).with_unit(Some(&self.look))
     }
 
     /// Links to the rows behind a group's value. A trace cannot apply conditions.
@@ -207,8 +213,7 @@ async fn fill(cx: &Context, subject: &Subject, body: &mut Comparison) -> Result<
     });
     let changes: Vec<Bar> = changes.collect();
     let title = format!("Change by {}", body.grain);
-    body.history =
-        (!changes.is_empty()).then(|| Bars::new(title, Style::Plain, Vec::new(), changes));
+    body.history = (!changes.is_empty()).then(|| subject.chart(title, changes));
 
     let mut choose = |name: &str, default: usize| {
         if name.is_empty() && default < all.len() {
@@ -317,7 +322,7 @@ fn answer(
             ("Change".to_owned(), subject.change(&found.change)),
         ],
         notices: found.notices.iter().map(in_words).collect(),
-        movers: Bars::new("Largest movers".to_owned(), Style::Plain, Vec::new(), bars),
+        movers: subject.chart("Largest movers".to_owned(), bars),
         rows,
     }
 }

@@ -48,7 +48,9 @@ def test_an_analyst_explores_without_sql(site: Site, visit: Visit) -> None:
     expect(labels.last).to_have_text(PAYLOAD)
     page.get_by_role("button", name="Profile").click()
     expect(page.get_by_role("row", name="Win rate 40 0 2 50.0% 66.7%")).to_be_visible()
-    page.get_by_label("Filter rows").fill("> 2")
+    for comparison, count in ("< 60%", 39), ("> 2", 1):
+        page.get_by_label("Filter rows").fill(comparison)
+        expect(labels).to_have_count(count)
     expect(cells).to_have_text([PAYLOAD, "66.7%", "5"])
     review(page, "explore-ranked")
 

@@ -47,7 +47,7 @@ pub(super) fn compact(value: f64) -> String {
 }
 
 /// Gives an abbreviated number the currency symbol or percent sign of a format.
-fn in_unit(look: Option<&Look>, value: f64, text: &str) -> String {
+pub(super) fn in_unit(look: Option<&Look>, value: f64, text: &str) -> String {
     let zero = look.map(|look| look.show("0")).unwrap_or_default();
     if zero.contains('%') {
         return format!("{}%", compact(value * 100.0));

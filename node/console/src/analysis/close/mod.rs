@@ -183,7 +183,8 @@ async fn restatement(cx: Context) -> Result<Response> {
     let closing = closings(&cx, month).await?.pop().unwrap_or_default();
     let figure = closing.figures.iter().find(|figure| figure.metric == metric);
     let figure = figure.ok_or_else(|| Error::not_found(format!("{name} has no such figure")))?;
-    let (figure, look) = describe(&metrics(&cx).await?, figure);
+    let closed = figure.value.parse::<f64>().ok();
+    let (mut figure, look) = describe(&metrics(&cx).await?, figure);
     let request = pb::ExplainMetricChangeRequest {
         tenant: cx.tenant(),
         metric: metric.to_owned(),
@@ -192,6 +193,11 @@ async fn restatement(cx: Context) -> Result<Response> {
         ..Default::default()
     };
     let change = cx.admin().explain_metric_change(request).await?.into_inner();
+    // The rows can be newer than the last check. Only other definitions change the earlier value.
+    if change.before.parse::<f64>().ok() == closed {
+        figure.current = shown(&look, &change.after);
+        figure.change = shown(&look, &change.change);
+    }
     let mut parts = Vec::new();
     for part in &change.parts {
         // The parts of a formula need not have its unit.

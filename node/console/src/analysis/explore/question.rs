@@ -161,9 +161,9 @@ impl Question {
         Ok(from.into_iter().chain(to.map(|day| format!("{grain} <= {day}"))).collect())
     }
 
-    /// Returns the `FROM` and `WHERE` clauses.
-    pub fn source(&self) -> Result<String> {
-        let mut conditions = self.period()?;
+    /// Returns the conditions other than the date range.
+    fn conditions(&self) -> Vec<String> {
+        let mut conditions = Vec::new();
         for (name, values) in &self.filters {
             let any: Vec<String> =
                 values.iter().map(|value| equals(name, value.as_deref())).collect();
@@ -172,6 +172,21 @@ impl Question {
         let given = |name: &str| Some(self.params.get(name).trim()).filter(|text| !text.is_empty());
         conditions.extend(given("where").map(|sql| format!("({sql})")));
         conditions.extend(given("known_at").map(|at| format!("known_at = {}", quote::literal(at))));
+        conditions
+    }
+
+    /// Returns the URL that compares periods of the first metric under the same conditions.
+    pub fn comparison(&self) -> String {
+        let metric = format!("{}.{}", self.model.name, self.metrics[0].name);
+        let conditions = self.conditions();
+        let mut params = vec![("metric", metric.as_str())];
+        params.extend(conditions.iter().map(|sql| ("where", sql.as_str())));
+        url("/compare", &params)
+    }
+
+    /// Returns the `FROM` and `WHERE` clauses.
+    pub fn source(&self) -> Result<String> {
+        let conditions = [self.period()?, self.conditions()].concat();
         let keyword = if conditions.is_empty() { "" } else { "\nWHERE " };
         Ok(format!("FROM {}{keyword}{}", self.table(), conditions.join("\n  AND ")))
     }
