@@ -7,10 +7,10 @@ use arrow_array::types::Int64Type;
 use futures::TryStreamExt as _;
 use lakewright_catalog::keyspace::{Offsets, Shards};
 use lakewright_catalog::records::{
-    BronzeCommit, Operation, OperationState, RecordSet, Revision, Table,
+    BronzeCommit, Operation, OperationKind, OperationState, RecordSet, Revision, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, RecordOperation, ShardId};
+use lakewright_proto::{CommitSeq, RecordAddress, RecordOperation, ShardId};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::silver::MergeBatch;
@@ -32,8 +32,41 @@ pub(crate) struct Selection {
     versions: HashMap<String, (ShardId, u64)>,
 }
 
-fn file_of(key: &str) -> Option<&str> {
+/// Returns the file of a key such as `a.csv#7`.
+pub(crate) fn file_of(key: &str) -> Option<&str> {
     key.rsplit_once('#').map(|(file, _)| file)
+}
+
+/// Visits the values of a text column of Bronze, in the records that are retained.
+pub(crate) async fn texts(
+    services: &Services,
+    records: &RecordSet,
+    column: &str,
+    mut visit: impl FnMut(RecordAddress, &str),
+) -> Result<(), WorkError> {
+    for (id, offsets) in records.shards() {
+        let Some(shard) = services.catalog.view().get::<Shards>(id)? else { continue };
+        let ranges: Vec<_> = offsets.ranges().collect();
+        for range in &ranges {
+            let wanted = [(range.start, range.end - range.start)];
+            for file in bronze_files(services, &shard, &wanted).await? {
+                let reader = FileReader::open(&services.store, &file.path, file.size).await?;
+                let mut batches =
+                    reader.read_range(range.clone(), Some(&["_offset", column])).await?;
+                while let Some(batch) = batches.try_next().await? {
+                    let columns = batch.column_by_name("_offset").zip(batch.column_by_name(column));
+                    let Some((numbers, keys)) = columns else { continue };
+                    let numbers = numbers.as_primitive::<Int64Type>().values();
+                    for (offset, key) in numbers.iter().zip(keys.as_string::<i32>()) {
+                        if let Some(key) = key {
+                            visit(RecordAddress { shard: *id, offset: *offset as u64 }, key);
+                        }
+                    }
+                }
+            }
+        }
+    }
+    Ok(())
 }
 
 impl Selection {
@@ -58,12 +91,19 @@ impl Selection {
         let entity = pack.entities().iter().find(|entity| entity.name() == table.subject);
         if entity.is_some_and(|entity| !entity.is_rekeyed() && !entity.is_per_record()) {
             let last_undo = log.iter().map(|operation| operation.reversed).max().unwrap_or(0);
+            let mut corrected = RecordSet::default();
+            for of in log.iter().filter(|of| of.state == OperationState::Committed) {
+                if of.kind == OperationKind::Load {
+                    corrected = corrected.with(&of.replaced);
+                }
+            }
             log.retain(|of| {
                 of.rewrites_files && of.state == OperationState::Committed && of.number <= last_undo
             });
             log.sort_by_key(|operation| operation.number);
             for load in &log {
-                let records = load.records.without(&selection.withdrawn);
+                // A file is a version even if its only record was corrected.
+                let records = load.records.without(&selection.withdrawn.without(&corrected));
                 Box::pin(selection.add_versions(services, &records)).await?;
             }
         }
@@ -75,31 +115,14 @@ impl Selection {
         services: &Services,
         load: &RecordSet,
     ) -> Result<(), WorkError> {
-        for (id, offsets) in load.shards() {
-            let Some(shard) = services.catalog.view().get::<Shards>(id)? else { continue };
-            let ranges: Vec<_> = offsets.ranges().collect();
-            for range in &ranges {
-                for file in
-                    bronze_files(services, &shard, &[(range.start, range.end - range.start)])
-                        .await?
-                {
-                    let reader = FileReader::open(&services.store, &file.path, file.size).await?;
-                    let mut batches =
-                        reader.read_range(range.clone(), Some(&["_source_key"])).await?;
-                    while let Some(batch) = batches.try_next().await? {
-                        let keys =
-                            batch.column_by_name("_source_key").map(|keys| keys.as_string::<i32>());
-                        let mut files: Vec<&str> =
-                            keys.into_iter().flatten().flatten().filter_map(file_of).collect();
-                        files.dedup();
-                        self.versions.extend(
-                            files.into_iter().map(|file| (file.to_owned(), (*id, ranges[0].start))),
-                        );
-                    }
-                }
-            }
-        }
-        Ok(())
+        let mut last = String::new();
+        let add = |address: RecordAddress, key: &str| {
+            let Some(file) = file_of(key).filter(|file| *file != last) else { return };
+            file.clone_into(&mut last);
+            let first = load.shards().get(&address.shard).and_then(|own| own.ranges().next());
+            self.versions.extend(first.map(|first| (last.clone(), (address.shard, first.start))));
+        };
+        texts(services, load, "_source_key", add).await
     }
 
     /// Returns the last commit before any record in effect, from which a rebuild starts.

@@ -7,6 +7,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, Error, Layer, RecordAddress, RunId, TenantId};
 
+use super::corrections::corrected_by;
 use crate::packs::tables::shards;
 use crate::reprocess::rebuild::is_of;
 use crate::services::Services;
@@ -18,8 +19,13 @@ const PAGE: usize = 256;
 pub fn loads(view: &View<'_>, tenant: TenantId, table: &str) -> Result<Vec<Operation>, Error> {
     let mut loads = Vec::new();
     let Some(table) = view.table_by_name(tenant, Layer::Silver, table)? else { return Ok(loads) };
+    let withdrawn = view.withdrawn_from(&table)?;
     for operation in view.operations(table.id) {
-        let operation = operation?;
+        let mut operation = operation?;
+        // A later version of the corrected file has taken its place.
+        if corrected_by(&operation).is_some() && operation.records.without(&withdrawn).is_empty() {
+            operation.files.clear();
+        }
         if operation.is_boundary() {
             loads.push(operation);
             break;

@@ -5,6 +5,7 @@
 //! or with another pack, which one catalog command swaps in. A load that fails or is abandoned is
 //! rolled back by a revision too.
 
+mod corrections;
 mod history;
 mod losses;
 mod recovery;
@@ -28,6 +29,7 @@ use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
 
+pub use self::corrections::Displaced;
 pub use self::history::{history, is_blank, loads};
 pub use self::losses::{changed_values, losses, records_of_keys, Loss, MAX_SAMPLES};
 use self::recovery::{conclude, is_abandoned, merged, rebuilt, take_over};
@@ -268,18 +270,21 @@ impl Transaction {
 
     /// Commits a load together with a rebuild, which applies a pack version that narrows types, or
     /// `supersedes` all earlier rows of its keyless files. If the rebuild is refused, as under a legal
-    /// hold, this commits the load alone and returns the reason.
+    /// hold, this commits the load alone and returns the reason, unless it must withdraw records.
     pub async fn commit_rebuilt(
         self,
-        files: Vec<LoadedFile>,
+        mut files: Vec<LoadedFile>,
         typed: Option<&str>,
         supersedes: bool,
+        displaced: &Displaced,
     ) -> Result<Result<Effect, Error>, Error> {
         crash::point("load.commit.before");
         let (table, open) = self.state()?;
         // As after a redo, rebuilds then apply only the last version of each file.
         let reversed = if supersedes { open.number } else { 0 };
-        let operation = Operation { files: files.clone(), reversed, ..open.operation };
+        displaced.mark(&mut files);
+        let boundary = displaced.records.clone();
+        let operation = Operation { files: files.clone(), reversed, boundary, ..open.operation };
         let planned = revision::of(&self.services, &table, operation, OperationState::Committed)?;
         // Its records are already in effect.
         let mut revision = Revision { release: Default::default(), ..planned };
@@ -289,6 +294,9 @@ impl Transaction {
             revision::set_pack(&self.services, &table, &mut revision, hash, &[])?;
         }
         match self.step(Step::Revise(Box::new(revision))).await {
+            Err(ProposeError::NotDone(why)) if !displaced.records.is_empty() => {
+                return Box::pin(self.rollback()).await.and(Err(why))
+            }
             Err(ProposeError::NotDone(why)) => {
                 return Box::pin(self.commit(files)).await.map(|_| Err(why))
             }

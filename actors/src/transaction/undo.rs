@@ -14,7 +14,7 @@ use lakewright_storage::pack::{Entity, FieldType, Pack, PLATINUM};
 
 use super::history::{find, history, Commits};
 use super::losses::losses_except;
-use super::{conflict, revision, Transaction, Trial};
+use super::{conflict, corrections, revision, Transaction, Trial};
 use crate::packs::alter::rename_table;
 use crate::packs::tables::{entity_of, renamed_columns};
 use crate::services::Services;
@@ -49,6 +49,7 @@ impl Undo {
             Operation { reversed: open.number, ..operation },
             state,
         )?;
+        Box::pin(corrections::check_versions(services, &table, &revision)).await?;
         let mut undo = Self { tx, table, revision, notes: Vec::new() };
         Box::pin(undo.choose_pack(&pack, since)).await?;
         for other in revision::readers(&undo.tx.services.catalog.view(), &undo.table)? {
@@ -209,9 +210,8 @@ impl Undo {
                 is.name == was.name && !matches!(is.kind, FieldType::Text | FieldType::Json)
             })
         });
-        if let Some(column) =
-            untyped.filter(|_| (kind, self.operation().state) == (Kind::Load, State::Undone))
-        {
+        let is_undone_load = (kind, self.operation().state) == (Kind::Load, State::Undone);
+        if let Some(column) = untyped.filter(|_| is_strict && is_undone_load) {
             return Ok(Some(format!("use the type of {}", column.name)));
         }
         let skipped = services.catalog.view().all_records(table)?.without(records);
@@ -315,6 +315,7 @@ fn check_order(
             )));
         }
     }
+    corrections::check_order(view, table, operation)?;
     if operation.state == State::Committed && own.without(&withdrawn) != *own {
         return Err(conflict(format!(
             "the records of {id} were already withdrawn through another table"

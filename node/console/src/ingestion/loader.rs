@@ -64,13 +64,16 @@ async fn send(
     options: pb::LoadOptions,
     directory: &Path,
     mut names: Vec<String>,
+    corrects: Option<String>,
 ) -> std::io::Result<()> {
     // A browser's order is arbitrary, and the first file names its table.
     names.sort();
     let mut next = pb::LoadFilesRequest { options: Some(options), ..Default::default() };
     for name in names {
         let mut file = tokio::fs::File::open(directory.join(&name)).await?;
-        next.file = Some(pb::LoadFile { path: name.clone(), name, ..Default::default() });
+        let real_path = corrects.as_ref().map(|at| format!("deadletter:{at}")).unwrap_or_default();
+        next.file =
+            Some(pb::LoadFile { path: name.clone(), real_path, name, ..Default::default() });
         loop {
             let read = (&mut file).take(CHUNK_BYTES).read_to_end(&mut next.data).await?;
             if requests.send(std::mem::take(&mut next)).await.is_err() {
@@ -116,16 +119,17 @@ async fn receive(
     Err(tonic::Status::unknown("the load ended without a result; check the table's runs"))
 }
 
-/// Previews or loads these files of a directory.
+/// Previews or loads these files of a directory. `corrects` is the address of a rejected record.
 pub(super) async fn load(
     admin: Admin,
     options: pb::LoadOptions,
     directory: &Path,
     names: Vec<String>,
+    corrects: Option<String>,
 ) -> Result<Report, String> {
     let (sender, requests) = mpsc::channel(1);
     let (sent, report) =
-        tokio::join!(send(sender, options, directory, names), receive(admin, requests));
+        tokio::join!(send(sender, options, directory, names, corrects), receive(admin, requests));
     sent.map_err(|e| format!("cannot read the upload: {e}"))?;
     report.map_err(|status| status.message().to_owned())
 }

@@ -156,8 +156,8 @@ async fn retype(cx: &Context, form: &Params, plan: bool) -> Result<Effect> {
         done.notes.push(format!("These keep working: {}.", done.dependents.join(", ")));
     }
     done.notes.push(
-        "Rejected records that fit the new type are loaded too, even if they were dismissed. In a \
-         table without a key, undo their corrections to avoid duplicates."
+        "Rejected records that fit the new type are loaded too, even if they were dismissed. \
+         Corrected records keep their corrections."
             .to_owned(),
     );
     let counts = vec![

@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use lakewright_api::admin as pb;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -91,24 +90,12 @@ impl Upload {
         made.map(|()| directory).map_err(|e| write_error(&e))
     }
 
-    /// Writes the file whose load closes the dead letter at `address`.
+    /// Writes the file whose load withdraws the record at `address`.
     pub async fn write_correction(&self, name: String, text: &str, address: String) -> Result<()> {
         let path = self.create_directory().await?.join(&name);
         tokio::fs::write(path, text).await.map_err(|e| write_error(&e))?;
         self.state.send_modify(|state| (state.files, state.corrects) = (vec![name], Some(address)));
         Ok(())
-    }
-
-    /// Dismisses the corrected dead letter, which stays open if no key ties it to the new record.
-    async fn close_corrected(&self, mut admin: Admin, report: &mut Report) {
-        let Some(address) = self.state.borrow().corrects.clone() else { return };
-        if report.tables.iter().any(|table| table.error.is_empty() && table.read > table.rejected) {
-            let (tenant, addresses) = (self.tenant.clone(), vec![address]);
-            let request = pb::DismissDeadLettersRequest { tenant, addresses, ..Default::default() };
-            if let Err(e) = admin.dismiss_dead_letters(request).await {
-                report.notices.push(format!("cannot close the dead letter: {}", e.message()));
-            }
-        }
     }
 
     /// Writes the form's files to disk.
@@ -159,14 +146,16 @@ impl Upload {
 
     async fn run(self: Arc<Self>, admin: Admin, options: LoadOptions, is_preview: bool) {
         let (message, directory) = (options.message(&self.tenant, is_preview), self.directory());
-        let names = self.state.borrow().files.clone();
-        let loading = Box::pin(loader::load(admin.clone(), message, &directory, names));
-        let mut result = tokio::time::timeout(LOAD_TIMEOUT, loading).await.unwrap_or_else(|_| {
+        let (names, corrects) = {
+            let state = self.state.borrow();
+            (state.files.clone(), state.corrects.clone())
+        };
+        let loading = Box::pin(loader::load(admin, message, &directory, names, corrects));
+        let result = tokio::time::timeout(LOAD_TIMEOUT, loading).await.unwrap_or_else(|_| {
             Err("the load was cancelled after an hour; check the table's runs".to_owned())
         });
         let step = if result.is_ok() && !is_preview { Step::Loaded } else { Step::Ready };
-        if let (Step::Loaded, Ok(report)) = (step, &mut result) {
-            self.close_corrected(admin, report).await;
+        if step == Step::Loaded {
             // Dropping the upload tries again.
             let _ = tokio::fs::remove_dir_all(&self.root).await;
         }

@@ -79,6 +79,7 @@ impl Job<'_> {
             inputs: vec![input],
             is_ordered: false,
             replaces: self.options.replace && to.table.is_some(),
+            displaced: Default::default(),
             risk: None,
             untyped: None,
             to,

@@ -1,6 +1,7 @@
 //! Reads a group's files in full and plans its table, before anything is changed.
 
 mod copies;
+mod corrections;
 mod describe;
 mod documents;
 mod inference;
@@ -11,6 +12,7 @@ use std::collections::BTreeSet;
 
 use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stored};
+use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::KeyScope;
@@ -55,6 +57,8 @@ pub(crate) struct Plan {
     pub is_ordered: bool,
     /// Whether they replace the rows of an existing table.
     pub replaces: bool,
+    /// The earlier records that they take the place of otherwise.
+    pub displaced: Displaced,
     /// Why rows could be replaced without the user's intent.
     pub risk: Option<&'static str>,
     /// The pack that reads the records, if empty columns get their types when the load commits.
@@ -239,7 +243,8 @@ impl Job<'_> {
         let type_changes =
             strays.changes(to.stored.as_ref().filter(|_| !to.is_blank), &target, &found.table);
         let summary = describe::table(&to, &target, &found);
-        let plan = Plan {
+        let mut plan = Plan {
+            displaced: Displaced::default(),
             summary: LoadedTable { type_changes, read: repeated, unchanged: repeated, ..summary },
             stream: stream(&target.entity, group.sheet()).to_owned(),
             records: found.records.iter().sum::<u64>() - repeated,
@@ -251,6 +256,7 @@ impl Job<'_> {
             replaces,
             untyped,
         };
+        Box::pin(self.displace(&mut plan)).await?;
         self.check(plan).await
     }
 

@@ -98,7 +98,9 @@ impl Job<'_> {
             // Unless something must be taken back, the dead letters stay available for a replay.
             let is_same =
                 plan.to.stored.as_ref().is_some_and(|old| old.identity == plan.target.identity);
-            let replaces = plan.replaces || overwrites_rows(plan);
+            // A rejected correction would be a second dead letter for the same record.
+            let replaces =
+                plan.replaces || overwrites_rows(plan) || !plan.displaced.records.is_empty();
             if is_same && !replaces && !plan.is_pack_changed() && summary.table.deleted == 0 {
                 Box::pin(transaction.commit(Vec::new())).await?;
             } else {
@@ -118,10 +120,13 @@ impl Job<'_> {
             }
         }
         // Deleting the leftovers with markers would also block a replay of the rejected records.
-        let supersedes = summary.leftovers > 0 && self.lake.is_upgraded()?;
+        let is_outdated = summary.leftovers > 0 || summary.has_stale_letters;
+        let supersedes =
+            is_outdated && self.lake.is_upgraded()? || !plan.displaced.records.is_empty();
         if typed.is_some() || supersedes {
-            let rebuilt =
-                Box::pin(transaction.commit_rebuilt(files, typed.as_deref(), supersedes)).await?;
+            let commit =
+                transaction.commit_rebuilt(files, typed.as_deref(), supersedes, &plan.displaced);
+            let rebuilt = Box::pin(commit).await?;
             match rebuilt {
                 Ok(effect) => {
                     hash = typed.unwrap_or(hash);
@@ -203,6 +208,7 @@ impl Job<'_> {
         }
         summary.require_all_records()?;
         Box::pin(summary.count_leftovers(lake)).await?;
+        Box::pin(summary.find_stale_letters(lake)).await?;
         transaction.kept = Box::pin(summary.keep_rejected(self)).await?;
         Ok(hash)
     }

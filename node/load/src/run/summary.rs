@@ -6,12 +6,13 @@ use std::sync::Arc;
 use lakewright_actors::transaction::records_of_keys;
 use lakewright_api::admin::{LoadRejection, LoadedTable};
 use lakewright_catalog::records::{Effect, RecordSet, Run};
+use lakewright_catalog::Read as _;
 use lakewright_proto::quote::literal;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::describe_place;
 use lakewright_storage::table::OutcomeCounts;
 
-use super::overwrites_rows;
+use super::{overwrites_rows, rewrites_files};
 use crate::destination::parse;
 use crate::files::input::Input;
 use crate::host::Lake;
@@ -37,6 +38,8 @@ pub(super) struct Summary<'a> {
     rejected_keys: Vec<String>,
     /// The rows that earlier versions of keyless files have at the positions of rejected records.
     pub leftovers: u64,
+    /// Whether their rejected records have positions that the new versions lack.
+    pub has_stale_letters: bool,
 }
 
 /// Replaces the names of uploaded files in a message with the user's paths.
@@ -66,6 +69,7 @@ impl<'a> Summary<'a> {
             unmapped: 0,
             rejected_keys: Vec::new(),
             leftovers: 0,
+            has_stale_letters: false,
         }
     }
 
@@ -162,7 +166,7 @@ impl<'a> Summary<'a> {
         if self.table.rejected > keys.len() as u64 {
             return Ok(Err("there are too many to look up"));
         }
-        let live = self.live_keys(lake).await?;
+        let live = self.live_keys(lake, keys).await?;
         if live.is_empty() {
             return Ok(Ok(RecordSet::default()));
         }
@@ -178,10 +182,9 @@ impl<'a> Summary<'a> {
         Ok(kept.ok_or("their earlier records have expired or do not fit the new types"))
     }
 
-    /// Returns the keys of rejected records that have a row.
-    async fn live_keys(&self, lake: &Lake) -> Result<HashSet<String>, Error> {
-        let (to, keys) = (&self.plan.to, &self.rejected_keys);
-        let mut live = HashSet::new();
+    /// Returns the keys that have a row.
+    async fn live_keys(&self, lake: &Lake, keys: &[String]) -> Result<HashSet<String>, Error> {
+        let (to, mut live) = (&self.plan.to, HashSet::new());
         for keys in keys.chunks(QUERY_KEYS) {
             let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
             let (name, listed) = (&to.name, listed.join(", "));
@@ -197,8 +200,52 @@ impl<'a> Summary<'a> {
     pub async fn count_leftovers(&mut self, lake: &Lake) -> Result<(), Error> {
         if overwrites_rows(self.plan) && !self.is_failure() {
             let unchecked = self.table.rejected.saturating_sub(self.rejected_keys.len() as u64);
-            self.leftovers = self.live_keys(lake).await?.len() as u64 + unchecked;
+            let live = self.live_keys(lake, &self.rejected_keys).await?;
+            self.leftovers = live.len() as u64 + unchecked;
         }
+        Ok(())
+    }
+
+    /// Looks for rejected records of the files' last versions that no new record overrides. No
+    /// marker deletes them, so a wider column type would admit them.
+    pub async fn find_stale_letters(&mut self, lake: &Lake) -> Result<(), Error> {
+        let plan = self.plan;
+        if !rewrites_files(plan) || self.leftovers > 0 || self.is_failure() {
+            return Ok(());
+        }
+        let uploaded = plan.inputs.iter().filter(|input| input.file.path.is_some());
+        let tags: HashSet<&str> = uploaded.map(|input| tag(&input.name)).collect();
+        let (mut unseen, mut runs) = (tags.clone(), Vec::new());
+        for load in plan.to.loads.iter().rev() {
+            if unseen.is_empty() {
+                break;
+            }
+            // A load whose records were all rejected lists no files.
+            let mut is_last = load.files.is_empty();
+            for file in &load.files {
+                is_last |= unseen.remove(tag(&file.name));
+            }
+            for id in load.runs.iter().filter(|_| is_last) {
+                let run = lake.services.catalog.view().run(lake.tenant, *id)?;
+                if run.is_some_and(|run| run.counts.rejected > 0) {
+                    runs.push(format!("'{id}'"));
+                }
+            }
+        }
+        if runs.is_empty() {
+            return Ok(());
+        }
+        let query = format!(
+            "SELECT DISTINCT source_key FROM system.dead_letters WHERE ingestion_run_id IN ({}) \
+             LIMIT {MAX_KEYS}",
+            runs.join(", ")
+        );
+        let mut keys = lake.host.query(&query).await?.concat();
+        let is_truncated = keys.len() == MAX_KEYS;
+        let rejected: HashSet<&String> = self.rejected_keys.iter().collect();
+        keys.retain(|key| tags.contains(tag(key)) && !rejected.contains(key));
+        let is_stale = is_truncated || self.live_keys(lake, &keys).await?.len() < keys.len();
+        self.has_stale_letters = is_stale;
         Ok(())
     }
 

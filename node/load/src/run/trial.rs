@@ -138,6 +138,10 @@ impl Job<'_> {
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);
+        // Each withdrawn correction has a row, but a rejected record has none.
+        if !plan.displaced.is_original() {
+            summary.table.deleted += plan.displaced.records.count();
+        }
         Ok(summary)
     }
 
