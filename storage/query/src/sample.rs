@@ -2,27 +2,51 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_catalog::keyspace::{Shards, SourceShards};
-use lakewright_catalog::records::{Connector, ConnectorStatus};
+use lakewright_catalog::keyspace::{Connectors, Shards, SourceShards, Tables};
+use lakewright_catalog::records::{Connector, ConnectorStatus, OffsetSet};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Layer, TenantId};
+use lakewright_proto::{Layer, ShardId, TenantId};
 use lakewright_storage::error::Result;
 
 /// The connectors that the demo creates.
 const CONNECTORS: [&str; 3] = ["demo-partner-central", "demo-marketplace", "demo-crm"];
 
-/// Returns a tenant's sample connectors.
+/// Returns a tenant's sample connectors, including deleted ones whose records are still in a table.
 pub fn connectors(view: &View<'_>, tenant: TenantId) -> Result<Vec<Connector>> {
     let mut found = Vec::new();
-    for name in CONNECTORS {
-        found.extend(view.connector_by_name(tenant, name)?.filter(|connector| {
-            let config: serde_json::Value =
-                serde_json::from_str(&connector.config_json).unwrap_or_default();
-            config["url"].as_str().and_then(|url| url.strip_prefix("upload:")) == Some(name)
-                && !matches!(connector.status, ConnectorStatus::Deleted { .. })
-        }));
+    for (_, connector) in view.scan::<Connectors>(&tenant)? {
+        if !CONNECTORS.contains(&connector.name.as_str()) {
+            continue;
+        }
+        let config: serde_json::Value =
+            serde_json::from_str(&connector.config_json).unwrap_or_default();
+        let upload = config["url"].as_str().and_then(|url| url.strip_prefix("upload:"));
+        let is_deleted = matches!(connector.status, ConnectorStatus::Deleted { .. });
+        if upload == Some(connector.name.as_str()) && (!is_deleted || has_rows(view, &connector)?) {
+            found.push(connector);
+        }
     }
     Ok(found)
+}
+
+/// Returns whether a shard has records that are not withdrawn.
+fn has_records(view: &View<'_>, shard: ShardId) -> Result<bool> {
+    let end = view.get::<Shards>(&shard)?.map_or(0, |shard| shard.next_offset);
+    Ok(!OffsetSet::from(0..end).without(&view.withdrawn(shard)?).is_empty())
+}
+
+fn has_rows(view: &View<'_>, connector: &Connector) -> Result<bool> {
+    let (tenant, mut streams) = (connector.tenant_id, BTreeSet::new());
+    for ((_, _, stream, _), shard) in view.scan::<SourceShards>(&(tenant, connector.id))? {
+        if has_records(view, shard)? {
+            streams.insert(stream);
+        }
+    }
+    if streams.is_empty() {
+        return Ok(false);
+    }
+    let tables = view.scan::<Tables>(&(tenant, Layer::Silver))?;
+    Ok(tables.iter().flat_map(|(_, table)| &table.streams).any(|own| streams.contains(own)))
 }
 
 /// Returns a warning if these Silver tables are filled by both sample and other connectors.
@@ -41,9 +65,7 @@ pub(crate) fn notice<'a>(
         streams.extend(table.into_iter().flat_map(|table| table.streams));
     }
     for ((_, connector, stream, _), shard) in view.scan::<SourceShards>(&tenant)? {
-        if streams.contains(&stream)
-            && view.get::<Shards>(&shard)?.is_some_and(|shard| shard.next_offset > 0)
-        {
+        if streams.contains(&stream) && has_records(view, shard)? {
             kinds.insert(samples.iter().any(|sample| sample.id == connector));
         }
     }

@@ -101,6 +101,10 @@ def test_mixed_results_are_marked_until_the_samples_are_removed(node: Node, tmp_
     (file := tmp_path / "spend.csv").write_text("day,channel,amount\n2020-01-01,Radio,70\n")
     node.cli("load", str(file), "--name", "marketing_spend")
     assert is_marked()
+    # Deleting a connector keeps its rows.
+    for name in ("demo-partner-central", "demo-marketplace", "demo-crm"):
+        node.cli("connector", "delete", name, "--yes")
+    assert is_marked()
     node.cli("demo", "--remove", timeout=600)
     assert node.sql(query) == [(70,)] and not is_marked()
     tables = [t for t in node.json("table", "list") if t["layer"] == "silver" and t["rows"]]

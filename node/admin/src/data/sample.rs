@@ -5,7 +5,7 @@ use lakewright_actors::transaction::{OperationKind, Transaction, Undo};
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Tables;
-use lakewright_catalog::records::{Connector, Table};
+use lakewright_catalog::records::{Connector, ConnectorStatus, Table};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, RecordAddress, RunId};
 use lakewright_server::auth::{authorize, Action};
@@ -54,6 +54,9 @@ impl AdminService {
             }
         }
         for connector in connectors {
+            if matches!(connector.status, ConnectorStatus::Deleted { .. }) {
+                continue;
+            }
             let command = Command::DeleteConnector { tenant, connector: connector.id };
             self.propose(by, "", command).await?;
         }
