@@ -155,6 +155,8 @@ entities:
       path: &day "$.day | $.Day"
       and: ["$.channel | $.Channel | $.day | $.Day", "$.campaign | $.Campaign | $.day | $.Day"]
       rekey: true
+      # A second line of a file would replace the first, and lose its amount.
+      unique: true
     operation: {path: $._operation, delete: [delete], absent: [absent]}
     fields:
       - {name: id, type: uuid, from: $id}

@@ -137,6 +137,8 @@ pub struct RawBatch {
     pub operation: Option<Vec<RecordOperation>>,
     /// The source's ID for the request that returned each record.
     pub request_id: Option<StringArray>,
+    /// For a source of files, the locations of those whose first record is in this batch.
+    pub started_files: Option<Vec<String>>,
     /// Records that were too large to keep.
     pub oversize: Vec<OversizeRecord>,
     /// Warnings for the user.
@@ -160,6 +162,7 @@ impl RawBatch {
             event_time: None,
             operation: None,
             request_id: None,
+            started_files: None,
             oversize: Vec::new(),
             notices: Vec::new(),
             position,

@@ -62,8 +62,8 @@ pub struct PipelineOutput {
     pub decoded: Option<RecordBatch>,
     /// Whether the records were decoded without parsing JSON.
     pub is_columnar: bool,
-    /// The indexes of the entities whose keys may not be unique.
-    pub guessed_keys: Vec<usize>,
+    /// The indexes of the entities whose keys must be checked for repeats.
+    pub unchecked_keys: Vec<usize>,
 }
 
 struct Target {
@@ -149,8 +149,8 @@ impl Pipeline {
         self.entities().any(Entity::is_per_record)
     }
 
-    /// Returns whether any key is a guess that the shard must check.
-    pub fn has_guessed_keys(&self) -> bool {
+    /// Returns whether the shard must check any key for repeats.
+    pub fn has_unchecked_keys(&self) -> bool {
         self.targets.iter().any(|target| target.key.is_unchecked)
     }
 
@@ -403,7 +403,7 @@ impl Pipeline {
             counts,
             decoded: pages.map(|_| columns.clone()),
             is_columnar,
-            guessed_keys: (0..self.targets.len())
+            unchecked_keys: (0..self.targets.len())
                 .filter(|at| self.targets[*at].key.is_unchecked)
                 .collect(),
         })

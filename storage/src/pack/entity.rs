@@ -271,6 +271,7 @@ pub struct Entity {
     pub(super) key_details: super::key::KeyDetails,
     pub(super) is_per_record: bool,
     pub(super) is_rekeyed: bool,
+    pub(super) is_unique: bool,
     pub(super) scope: KeyScope,
     pub(super) version: Option<(Path, VersionType)>,
     pub(super) keeps_versions: bool,
@@ -324,6 +325,11 @@ impl Entity {
     /// Returns whether the key replaces any earlier key, including keys supplied by the source.
     pub fn is_rekeyed(&self) -> bool {
         self.is_rekeyed
+    }
+
+    /// Returns whether a key that repeats within a file is an error instead of an update.
+    pub fn is_unique(&self) -> bool {
+        self.is_unique
     }
 
     /// Returns whether history also keeps versions that never became the current row.

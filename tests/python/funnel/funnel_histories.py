@@ -170,7 +170,8 @@ def deliveries(streams: Streams, order: str) -> list[dict[str, list[Record]]]:
         steps = [step for history in histories for step in enumerate(history)]
         # Without a version, the order of arrival is the order of the source.
         is_versioned = stream not in ("engagement_invitation", "marketing_spend")
-        if order == "together":
+        # Only a later file can correct spend.
+        if order == "together" and stream != "marketing_spend":
             steps = [(0, record) for _, record in steps]
         elif order == "reversed" and is_versioned:
             steps = [(7 - step, record) for step, record in steps]

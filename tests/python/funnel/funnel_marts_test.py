@@ -284,5 +284,7 @@ def test_marketing_from_connectors_and_csv_without_partner_pack(node: Node) -> N
         (file := node.dir / "twice.csv").write_text(
             f"{header},amount\n2026-02-01,{key},1\n2026-02-01,{key},2\n"
         )
-        done = node.cli("load", str(file), "--name", "marketing_spend", token=tenant.token)
+        name = ("--name", "marketing_spend")
+        done = node.cli("load", str(file), *name, token=tenant.token, check=False)
+        assert done.returncode
         assert f"repeat the key {header} within" in done.stdout + done.stderr

@@ -135,10 +135,8 @@ def test_a_table_of_another_pack_accepts_files_that_fit_it(loader: Loader) -> No
     assert "pack crm" in loader.refusal(file, lines.format("amount", 5), *name, "--append")
     assert loader.values("marketing_spend", "amount::int") == [2, 3]
     repeated = lines.format("amount", 6) + " / 2026-05-02,ads,a,7 / 2026-05-02,web,a,8"
-    loader.write(file, repeated)
-    done = loader.node.cli("load", str(loader.directory / file), *name, as_json=False)
-    assert "1 records repeat the key day,channel,campaign" in done.stderr
-    assert loader.values("marketing_spend", "amount::int") == [6, 7, 8]
+    assert "1 records repeat the key day,channel,campaign" in loader.refusal(file, repeated, *name)
+    assert loader.values("marketing_spend", "amount::int") == [2, 3]
     refused = "SELECT sum(refused) FROM system.audit_days WHERE kind = 'create_connector'"
     assert loader.node.sql(refused) == [(0,)]
 

@@ -125,8 +125,9 @@ impl Engine {
         }
         let (saved, reported) = (self.state.clone(), self.notices.len());
         let (mut batch, mut columns) = (BatchBuilder::new(), Vec::new());
-        let mut partitions = BatchPartitions::default();
-        let mut read = self.fill(&mut batch, &mut columns, &mut partitions, max_bytes.max(1));
+        let (mut partitions, mut started) = (BatchPartitions::default(), Vec::new());
+        let mut read =
+            self.fill(&mut batch, &mut columns, &mut partitions, &mut started, max_bytes.max(1));
         if let Some(c) = &self.current {
             // The file continues in the next batch, so record the offset.
             match c.entry(0) {
@@ -151,7 +152,8 @@ impl Engine {
         if !batch.is_empty() {
             // Any read error recurs in the next step.
             let (position, notices) = self.take_progress()?;
-            let batch = RawBatch { columns, ..batch.finish(position, notices) };
+            let started_files = Some(started);
+            let batch = RawBatch { columns, started_files, ..batch.finish(position, notices) };
             return Ok(Step::Batch(Box::new(partitions.apply(batch))));
         }
         read?;
@@ -222,6 +224,7 @@ impl Engine {
         batch: &mut BatchBuilder,
         columns: &mut Vec<DeclaredColumn>,
         partitions: &mut BatchPartitions,
+        started: &mut Vec<String>,
         max_bytes: usize,
     ) -> Result<(), SourceError> {
         while batch.bytes + batch.cells.bytes() < max_bytes && batch.rows < BATCH_ROWS {
@@ -242,6 +245,9 @@ impl Engine {
             }
             let is_sampled = self.tracker.as_ref().is_some_and(Tracker::samples_records);
             batch.hashes = is_sampled.then(Vec::new);
+            if c.is_unread {
+                started.push(c.label.strip_suffix('@').unwrap_or(&c.label).to_owned());
+            }
             let before = batch.numbered();
             let pulled = match &mut c.body {
                 Body::Frames(f) => {
@@ -261,6 +267,7 @@ impl Engine {
                 Body::Sheet(s) => s.pull(batch, &c.label)?,
                 Body::Nothing => Pull::End(0),
             };
+            c.is_unread &= batch.numbered() == before;
             if self.counts_records() {
                 c.records += batch.numbered() - before;
             }

@@ -31,7 +31,7 @@ pub struct KeyRule {
     pub(super) scope: Option<String>,
     /// Whether the run may have marked a key as absent although it listed another spelling.
     pub(super) has_stale_markers: bool,
-    /// Whether the key is a guess that nothing has checked against these files.
+    /// Whether the key is `unique`, or a guess that nothing has checked against these files.
     pub(super) is_unchecked: bool,
 }
 
@@ -108,9 +108,10 @@ impl KeyRule {
                 rule.has_stale_markers = is_converted && run.mode == RunMode::Batch;
             }
         }
-        rule.is_unchecked = entity.key_origin() == KeyOrigin::Guessed
-            && connector.kind == "files"
-            && !reads_uploads(connector);
+        rule.is_unchecked = entity.is_unique()
+            || entity.key_origin() == KeyOrigin::Guessed
+                && connector.kind == "files"
+                && !reads_uploads(connector);
         Ok(rule)
     }
 

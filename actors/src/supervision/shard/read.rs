@@ -219,7 +219,7 @@ impl ReadLoop {
     async fn run(&mut self) -> Result<Option<ShardEnd>, WorkError> {
         let mut offset = self.shard.next_offset;
         // The rest of a file is checked for repeated keys against the rows of its earlier part.
-        if self.validator.pipeline.has_guessed_keys() && !self.await_merge(offset).await? {
+        if self.validator.pipeline.has_unchecked_keys() && !self.await_merge(offset).await? {
             return Ok(Some(ShardEnd::Stopped));
         }
         let (mut progressed, mut waited) = (Instant::now(), false);

@@ -1,23 +1,26 @@
 //! Finds different records of one file that share a guessed key. They stop a stream whose pack is
-//! inferred, and raise an alert if the user has edited the pack.
+//! inferred, and raise an alert if the user has edited the pack. Any repeat of a `unique` key stops
+//! a stream of files. Other sources raise an alert, because a queue or log cannot be corrected.
 //!
 //! Keys are compared in memory, and those that do not fit are sorted on disk. The part of a file
 //! that was read earlier is compared through the table's key index.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
+use arrow_array::Array as _;
 use futures::TryStreamExt as _;
 use lakewright_connector::SourceNotice;
 use lakewright_proto::{Layer, RecordOperation};
 use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
+use lakewright_storage::pack::Entity;
 use lakewright_storage::parquet::FileReader;
-use xxhash_rust::xxh3::xxh3_64_with_seed;
+use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::schema::Validator;
 use crate::error::WorkError;
-use crate::packs::infer::keys::KeyCheck;
+use crate::packs::infer::keys::{KeyCheck, COMBINE};
 use crate::pipeline::keys::split_location;
 use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::supervision::merge::from_bronze::{bronze_files, ranges};
@@ -26,24 +29,47 @@ use crate::supervision::merge::from_bronze::{bronze_files, ranges};
 const SLOTS: usize = 1 << 20;
 /// The maximum number of files that one reader reports.
 const MAX_REPORTS: usize = 10;
-/// The records that are looked up if only a header may precede them.
-const FIRST_RECORDS: usize = 1_000;
+/// The kind of the alert.
+pub(super) const KEY_REPEATED: &str = "key_repeated";
+
+/// What the user must change before a stream continues.
+pub(super) enum Needs {
+    /// The pack, in this way.
+    Pack(String),
+    /// A file, for this reason.
+    File(String),
+}
+
+/// Which records must not share a key.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Rule {
+    /// Those of one file that have the same version and different content.
+    #[default]
+    Guessed,
+    /// Any two of one file.
+    File,
+    /// Any two of one message, or of one pass of a tap.
+    Message,
+    /// Those that the source identifies by different keys. The whole stream counts as one file.
+    SourceKey,
+}
 
 /// The keys of the file that is being read.
 #[derive(Default)]
 struct File {
     name: String,
+    rule: Rule,
     /// The positions of the first and the last record that were seen.
     start: u64,
     position: u64,
-    /// Whether more than a header precedes them.
+    /// Whether records may precede them.
     is_resumed: bool,
     is_reported: bool,
     /// Hashes of keys and contents.
     slots: Vec<(u64, u64)>,
     used: usize,
     evicted: Option<KeyCheck>,
-    /// The versions and content hashes to look up in the key index.
+    /// The versions, and hashes of the content or source key, to look up in the key index.
     unchecked: BTreeMap<Key, (i64, u128)>,
 }
 
@@ -51,7 +77,12 @@ async fn on_disk<T: Send + 'static>(
     work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
 ) -> Result<T, WorkError> {
     let done = tokio::task::spawn_blocking(work).await.unwrap_or_else(|e| Err(e.into()));
-    done.map_err(|e| WorkError::Restart(format!("cannot check the guessed key: {e}")))
+    done.map_err(|e| WorkError::Restart(format!("cannot check for repeated keys: {e}")))
+}
+
+fn key_names(entity: &Entity) -> String {
+    let names = entity.key_paths().map(|path| path.primary_text().replace("$.", ""));
+    Vec::from_iter(names).join(",")
 }
 
 impl File {
@@ -103,28 +134,37 @@ impl File {
         let Some(table) = table.filter(|_| !records.is_empty()) else { return Ok(false) };
         let state = services.catalog.view().bucket_state(table.id, 0)?;
         let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
-        let (keys, mut offsets) = (Vec::from_iter(records.keys().copied()), Vec::new());
+        let (keys, mut hashes) = (Vec::from_iter(records.keys().copied()), BTreeMap::new());
+        let is_guessed = self.rule == Rule::Guessed;
         let found = |old: Entry| {
             let Some((version, hash)) = records.get(&old.key) else { return };
             // A record without a version has the number of its scan.
             let is_update = ![old.version, by.run.scan as i64].contains(version);
-            if !is_update && old.hash != *hash && old.address.shard == by.shard.id {
-                offsets.push(old.address.offset);
+            let is_allowed = is_guessed && (is_update || old.hash == *hash);
+            if !is_allowed && old.address.shard == by.shard.id {
+                hashes.insert(old.address.offset, *hash);
             }
         };
         index.lookup(&keys, found).await?;
-        offsets.sort_unstable();
+        let offsets = Vec::from_iter(hashes.keys().copied());
+        let columns = ["_offset", "_location", "_source_key"];
         for file in bronze_files(services, &by.shard, &ranges(&offsets)).await? {
             let reader = FileReader::open(&services.store, &file.path, file.size).await?;
-            let mut batches =
-                reader.read_offsets(&offsets, Some(&["_offset", "_location"])).await?;
+            let mut batches = reader.read_offsets(&offsets, Some(&columns)).await?;
             while let Some(batch) = batches.try_next().await? {
-                let mut places = batch["_location"]
-                    .as_string::<i32>()
-                    .iter()
-                    .flatten()
-                    .filter_map(split_location);
-                if places.any(|(name, position)| name == self.name && position < self.start) {
+                let is_conflict = if self.rule == Rule::SourceKey {
+                    let offsets = batch["_offset"].as_primitive::<Int64Type>().values();
+                    let keys = batch["_source_key"].as_string::<i32>();
+                    offsets.iter().zip(keys).any(|(offset, key)| {
+                        let old = key.map(|key| u128::from(xxh3_64(key.as_bytes())));
+                        old.is_some_and(|old| hashes.get(&(*offset as u64)) != Some(&old))
+                    })
+                } else {
+                    let locations = batch["_location"].as_string::<i32>();
+                    let mut places = locations.iter().flatten().filter_map(split_location);
+                    places.any(|(name, position)| name == self.name && position < self.start)
+                };
+                if is_conflict {
                     return Ok(true);
                 }
             }
@@ -138,20 +178,20 @@ impl File {
 pub(super) struct Repeats {
     by_table: HashMap<String, File>,
     reports: usize,
-    /// The change that the pack needs before the stream continues.
-    pub needs: Option<String>,
+    pub needs: Option<Needs>,
 }
 
 impl Repeats {
-    /// Checks a batch before it is committed.
+    /// Checks a batch before it is committed. `started` has its new files, if the source has files.
     pub async fn check(
         &mut self,
         by: &Validator,
         output: &PipelineOutput,
+        started: Option<&[String]>,
     ) -> Result<(), WorkError> {
-        for at in &output.guessed_keys {
+        for at in &output.unchecked_keys {
             if self.reports < MAX_REPORTS {
-                self.check_table(by, output, &output.entities[*at]).await?;
+                self.check_table(by, output, &output.entities[*at], started).await?;
             }
         }
         Ok(())
@@ -171,35 +211,53 @@ impl Repeats {
         by: &Validator,
         output: &PipelineOutput,
         batch: &EntityBatch,
+        started: Option<&[String]>,
     ) -> Result<(), WorkError> {
-        let [locations, formats] =
-            ["_location", "_payload_format"].map(|name| output.bronze[name].as_string::<i32>());
+        let (is_unique, has_files) = (by.unique_entity(&batch.table).is_some(), started.is_some());
+        let mut started: HashSet<&str> =
+            started.into_iter().flatten().map(String::as_str).collect();
+        let [locations, source_keys] =
+            ["_location", "_source_key"].map(|name| output.bronze[name].as_string::<i32>());
         let all = output.bronze["_offset"].as_primitive::<Int64Type>();
         let own = batch.rows["_address_offset"].as_primitive::<Int64Type>();
         let mut file = self.by_table.remove(&batch.table).unwrap_or_default();
         for (row, offset) in own.values().iter().enumerate() {
             let at = (offset - all.value(0)) as usize;
-            let Some((name, position)) = split_location(locations.value(at)) else { continue };
-            if name != file.name || position <= file.position {
+            let location = locations.value(at);
+            let rule = match (is_unique, has_files) {
+                (false, _) => Rule::Guessed,
+                (true, true) => Rule::File,
+                (true, false) if source_keys.is_valid(at) => Rule::SourceKey,
+                (true, false) => Rule::Message,
+            };
+            let (name, position) = match rule {
+                Rule::SourceKey => ("", *offset as u64 + 1),
+                // The first record of a message may have no number.
+                _ => split_location(location).unwrap_or((location, 1)),
+            };
+            let is_start = !started.is_empty() && started.remove(name);
+            if is_start || rule != file.rule || name != file.name || position <= file.position {
                 self.settle(by, &batch.table, &mut file, true).await?;
-                // The format lists the names of the header.
-                let is_resumed = position > formats.value(at).len() as u64;
-                file =
-                    File { name: name.to_owned(), start: position, is_resumed, ..File::default() };
+                let (name, is_resumed) = (name.to_owned(), !is_start && rule != Rule::Message);
+                file = File { name, rule, start: position, is_resumed, ..File::default() };
             }
             file.position = position;
             if file.is_reported || batch.operations[row] != RecordOperation::Upsert {
                 continue;
             }
-            let (key, version, hash) =
-                (batch.keys.value(row), batch.versions.value(row), batch.content_hash[row]);
-            if file.is_resumed || file.start > 0 && file.used < FIRST_RECORDS {
+            let key = batch.keys.value(row);
+            let (version, hash) = match rule {
+                Rule::Guessed => (batch.versions.value(row), batch.content_hash[row]),
+                Rule::File | Rule::Message => (0, u128::from(xxh3_64(&position.to_le_bytes()))),
+                Rule::SourceKey => (0, u128::from(xxh3_64(source_keys.value(at).as_bytes()))),
+            };
+            if file.is_resumed {
                 file.unchecked.extend(Key::try_from(key).ok().map(|key| (key, (version, hash))));
             }
             // Different versions are updates of one row.
             if file.conflicts(xxh3_64_with_seed(key, version as u64), hash as u64) {
                 file.is_reported = true;
-                self.report(by, &batch.table, locations.value(at)).await?;
+                self.report(by, &batch.table, rule, location).await?;
             }
         }
         self.settle(by, &batch.table, &mut file, false).await?;
@@ -220,30 +278,55 @@ impl Repeats {
                 || file.conflicts_on_disk(is_end).await?)
         {
             file.is_reported = true;
-            self.report(by, table, &file.name).await?;
+            self.report(by, table, file.rule, &file.name).await?;
         }
         Ok(())
     }
 
-    async fn report(&mut self, by: &Validator, table: &str, place: &str) -> Result<(), WorkError> {
-        if by.is_inferred(table) {
-            self.needs.get_or_insert(format!(
-                "the guessed key of {table} repeats within a file at {place}, so the table needs \
-                 `key: {{per_record: true, rekey: true}}`, a unique key with `rekey: true`, or, if \
-                 the records are updates, the line `# The key is declared.` below the key"
-            ));
-            return Ok(());
-        }
+    async fn report(
+        &mut self,
+        by: &Validator,
+        table: &str,
+        rule: Rule,
+        place: &str,
+    ) -> Result<(), WorkError> {
+        let key = by.unique_entity(table).map(key_names).unwrap_or_default();
+        let message = match rule {
+            Rule::Guessed if by.is_inferred(table) => {
+                self.needs.get_or_insert(Needs::Pack(format!(
+                    "the guessed key of {table} repeats within a file at {place}, so the table \
+                     needs `key: {{per_record: true, rekey: true}}`, a unique key with `rekey: \
+                     true`, or, if the records are updates, the line `# The key is declared.` \
+                     below the key"
+                )));
+                return Ok(());
+            }
+            Rule::File => {
+                self.needs.get_or_insert(Needs::File(format!(
+                    "the key {key} repeats within a file at {place}, and {table} has one row per \
+                     key; {COMBINE}"
+                )));
+                return Ok(());
+            }
+            Rule::Message => format!(
+                "the key {key} repeats at {place}, so {table} has only the last of those records; \
+                 {COMBINE}"
+            ),
+            Rule::SourceKey => format!(
+                "different rows of the source have the same {key}, so {table} has only the last \
+                 of them; {COMBINE}"
+            ),
+            Rule::Guessed => format!(
+                "the guessed key of {table} repeats within a file at {place}, so only the last of \
+                 those records is a row; to restore the others, pin the pack with `key: \
+                 {{per_record: true, rekey: true}}` or with a unique key and `rekey: true`"
+            ),
+        };
         self.reports += 1;
         if self.reports > MAX_REPORTS {
             return Ok(());
         }
-        let message = format!(
-            "the guessed key of {table} repeats within a file at {place}, so only the last of \
-             those records is a row; to restore the others, pin the pack with `key: \
-             {{per_record: true, rekey: true}}` or with a unique key and `rekey: true`"
-        );
-        Box::pin(by.alert(&SourceNotice { kind: "key_repeated", message })).await
+        Box::pin(by.alert(&SourceNotice { kind: KEY_REPEATED, message })).await
     }
 }
 

@@ -15,12 +15,12 @@ use lakewright_catalog::Read as _;
 use lakewright_connector::schema::{NativeType, SourceColumn};
 use lakewright_connector::{RawBatch, SourceNotice};
 use lakewright_proto::{Error, ErrorCode, Layer};
-use lakewright_storage::pack::Pack;
+use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::rebuild::samples::shortened;
 use tokio_util::sync::CancellationToken;
 
-use super::repeats::Repeats;
+use super::repeats::{Needs, Repeats, KEY_REPEATED};
 use super::waits::WaitReporter;
 use crate::error::WorkError;
 use crate::packs::infer::follow::{marker, review, Evidence, Presence, Review, FILE};
@@ -128,6 +128,11 @@ impl Validator {
     /// Returns whether a table's entity is inferred and has not been edited.
     pub fn is_inferred(&self, table: &str) -> bool {
         marker::is_inferred(&self.text, table)
+    }
+
+    /// Returns a table's entity if its key is `unique`.
+    pub fn unique_entity(&self, table: &str) -> Option<&Entity> {
+        self.pack.entities().iter().find(|entity| entity.table() == table && entity.is_unique())
     }
 
     /// Returns whether the run should use another pack version.
@@ -259,7 +264,7 @@ impl SchemaGuard {
             }
             if !by.is_replaced()? {
                 let Some(text) = found.text.filter(|_| found.mismatches.is_empty()) else {
-                    return Ok(Err(Mismatch { by, needs: listed(&found.mismatches) }));
+                    return Ok(Err(Mismatch { by, needs: Needs::Pack(listed(&found.mismatches)) }));
                 };
                 let changes = listed(&found.changes);
                 if versions == MAX_VERSIONS {
@@ -280,7 +285,7 @@ impl SchemaGuard {
                     Err(e) if e.code == ErrorCode::Conflict => tokio::time::sleep(POLL).await,
                     Err(e) if e.code == ErrorCode::InvalidArgument => {
                         let why = e.message.replace("\n- ", " ");
-                        let needs = format!("after its update ({changes}), {why}");
+                        let needs = Needs::Pack(format!("after its update ({changes}), {why}"));
                         return Ok(Err(Mismatch { by, needs }));
                     }
                     Err(e) => return Err(e.into()),
@@ -288,7 +293,8 @@ impl SchemaGuard {
             }
             self.validator = Validator::new(&by.services, &by.shard, &by.run)?;
         };
-        Box::pin(repeats.check(&self.validator, &checked.output)).await?;
+        let started = checked.fetched.batch.started_files.as_deref();
+        Box::pin(repeats.check(&self.validator, &checked.output, started)).await?;
         if let Some(needs) = repeats.needs.take() {
             return Ok(Err(Mismatch { by: Arc::clone(&self.validator), needs }));
         }
@@ -323,10 +329,10 @@ impl SchemaGuard {
     }
 }
 
-/// A pack that the user must change before the stream can continue.
+/// A pack or file that the user must change before the stream can continue.
 pub(super) struct Mismatch {
     pub by: Arc<Validator>,
-    pub needs: String,
+    pub needs: Needs,
 }
 
 impl Mismatch {
@@ -339,18 +345,32 @@ impl Mismatch {
         attempts: u32,
     ) -> Result<bool, WorkError> {
         let Validator { services, shard, run, pack, .. } = &*self.by;
-        let why =
-            format!(
-            "pack {} no longer fits stream {}: {}; the stream resumes from its checkpoint after \
-             `lakewright pack load DIR --pin`",
-            pack.name(), shard.stream, self.needs
-        );
-        if self.by.state()?.mismatch.as_ref() != Some(&why) {
-            self.by.alert(&SourceNotice { kind: "schema_mismatch", message: why.clone() }).await?;
-            self.by.note(StreamChange::Mismatch(why.clone())).await?;
-        }
+        let why = match &self.needs {
+            Needs::Pack(change) => {
+                let why = format!(
+                    "pack {} no longer fits stream {}: {change}; the stream resumes from its \
+                     checkpoint after `lakewright pack load DIR --pin`",
+                    pack.name(),
+                    shard.stream
+                );
+                if self.by.state()?.mismatch.as_ref() != Some(&why) {
+                    let notice = SourceNotice { kind: "schema_mismatch", message: why.clone() };
+                    self.by.alert(&notice).await?;
+                    self.by.note(StreamChange::Mismatch(why.clone())).await?;
+                }
+                why
+            }
+            Needs::File(why) => {
+                // A batch run has the alert of its failure.
+                if run.mode != RunMode::Batch && attempts == 0 {
+                    let notice = SourceNotice { kind: KEY_REPEATED, message: why.clone() };
+                    self.by.alert(&notice).await?;
+                }
+                why.clone()
+            }
+        };
         if run.mode == RunMode::Batch {
-            // The connector is not broken, so the next run needs only the new pack.
+            // The connector is not broken, so the next run needs only that change.
             let finish = Command::FinishRun {
                 tenant: run.tenant_id,
                 run: run.id,

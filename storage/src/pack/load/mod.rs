@@ -160,6 +160,7 @@ impl Pack {
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
         if self.settings.is_used
+            || self.entities.iter().any(Entity::is_unique)
             || self
                 .marts
                 .iter()
@@ -443,6 +444,7 @@ impl Validator<'_> {
             key_details: KeyDetails::default(),
             is_per_record: raw.key.per_record,
             is_rekeyed: raw.key.rekey,
+            is_unique: raw.key.unique,
             scope: scope?,
             version,
             keeps_versions: raw.versions.is_some(),

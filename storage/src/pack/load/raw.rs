@@ -101,6 +101,8 @@ pub(crate) struct RawKey {
     pub per_record: bool,
     #[serde(default)]
     pub rekey: bool,
+    #[serde(default)]
+    pub unique: bool,
     /// The remaining paths of a composite key.
     #[serde(default)]
     pub and: Vec<String>,

@@ -61,7 +61,7 @@ sections:
     files_read_again: Files are read again because another part of their export changed, because a file equals an earlier one of its series, or because too many recent objects were deleted to determine which were already read.
     encoding_changed: A file's detected character encoding changes. It is read again from the start.
     line_completed: A last line that was ingested without a newline has grown and is ingested again.
-    key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys).
+    key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys), or records repeat a [unique key](../concepts/keys.md#unique-keys).
     key_duplicated: A table that compares its key as text has rows with [equal keys](../concepts/keys.md#check-and-repair).
     title_passed: Lines above a table are skipped.
     header_guessed: A table has no header, a header of several rows, or values as column names.

@@ -33,6 +33,7 @@ RawKey:
     path: Path of the key. Required unless `per_record` is set.
     per_record: Makes each record a row, unless the source supplies a key. A record that is read again from the same location is not duplicated.
     rekey: Allows the key to change, which rebuilds the table from Bronze. Keys supplied by the source are ignored, so deletes that carry only such a key no longer apply.
+    unique: Makes a key that [repeats within a file](../concepts/keys.md#unique-keys) an error instead of an update.
     and: Further paths of a composite key.
     scope: Path of a value, such as an account ID, within which keys are unique. Defaults to the connector's key scope, or its ID.
 RawVersion:

@@ -48,6 +48,8 @@ pub struct OpenFile {
     pub alias: String,
     /// Whether reading continues after earlier records.
     pub is_resumed: bool,
+    /// Whether the first record of the file or archive member is still to come.
+    pub is_unread: bool,
     /// The alias, any archive member, and `@`.
     pub label: String,
     /// The file's fingerprint for locations (Parquet).
@@ -127,6 +129,7 @@ impl OpenFile {
         notices.extend(reported);
         let Some(found) = found else { return Ok(false) };
         self.take(found);
+        self.is_unread = true;
         Ok(true)
     }
 
@@ -284,11 +287,13 @@ pub fn open(
         open: e.open,
         in_array: e.in_array,
     });
+    let is_resumed = start.at > 0 || start.open > 0;
     let may_grow = file.hash.is_some() && !file.is_remote();
     let mut current = OpenFile {
         label: format!("{alias}@"),
         alias,
-        is_resumed: start.at > 0 || start.open > 0,
+        is_resumed,
+        is_unread: !is_resumed,
         ends: may_grow.then(|| file.fingerprints(file.size)).transpose()?,
         listed: listed.clone(),
         body: Body::Nothing,

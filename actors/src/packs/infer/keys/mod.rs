@@ -22,6 +22,9 @@ pub(super) use sample::Sample;
 use super::stored::{spelling, Stored};
 use super::{Field, Table};
 
+/// The advice for records that repeat a `unique` key.
+pub(crate) const COMBINE: &str = "combine those records into one, or give them different keys";
+
 /// The user's choice of how to identify rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Choice {
@@ -132,13 +135,19 @@ impl Load<'_> {
         evidence: Evidence,
     ) -> Result<(Identity, Option<String>), Error> {
         let name = &table.name;
-        let merged = (evidence.repeated > 0).then(|| {
+        let repeats = (evidence.repeated > 0).then(|| {
             // Several parts can fall back to one column.
             let is_first = |at: &usize| key[..*at].iter().all(|f| f.name != key[*at].name);
             let columns = (0..key.len()).filter(is_first).map(|at| key[at]);
             let (count, key) = (evidence.repeated, list(columns));
-            format!("{count} records repeat the key {key} within a file; the latest is kept")
+            format!("{count} records repeat the key {key} within a file")
         });
+        let is_unique = !matches!(self.choice, Choice::Key(_))
+            && self.stored.is_some_and(|stored| stored.entity.is_unique());
+        if let Some(repeats) = repeats.as_ref().filter(|_| is_unique) {
+            return refuse(format!("{repeats}, and {name} has one row per key; {COMBINE}"));
+        }
+        let merged = repeats.map(|repeats| format!("{repeats}; the latest is kept"));
         let undo = format!("`lakewright load --name {name} --key none`");
         match (self.choice, self.stored.map(|stored| stored.identity)) {
             (Choice::Key(names), _) if !names.is_empty() => Ok((Identity::Declared, merged)),
