@@ -89,6 +89,14 @@ OTHERS = [
     replace(
         signed("x-second", JAN, MAY, 200, product="vault"), customer="x-products", chain="x-second"
     ),
+    *(
+        replace(version, customer="x-two", chain=version.agreement)
+        for version in (
+            signed("x-renewed", JAN, JUL, 600),
+            signed("x-due", date(2026, 1, 11), date(2026, 7, 11), 1200),
+            signed("x-next", JUL, NEXT_YEAR, 600, accepted=JUN, updated=JUN),
+        )
+    ),
 ]
 
 
@@ -245,6 +253,13 @@ def test_upcoming_renewals(node: Node) -> None:
         "WHERE customer_id IN ('renewal', 'top-up', 'cancellation', 'services', 'return') "
         "GROUP BY 1, 2 ORDER BY 1"
     ) == [(JUL, "renewal-b", 1800), (NEXT_YEAR, "top-up-b", 3600)]
+
+
+def test_one_renewal_does_not_hide_another_agreement_that_is_due(node: Node) -> None:
+    assert node.sql(
+        "SELECT agreement_id, MEASURE(renewing_arr) FROM metrics.renewals "
+        "WHERE customer_id = 'x-two' GROUP BY 1 ORDER BY 1"
+    ) == [("x-due", 2400), ("x-next", 1200)]
 
 
 def test_manual_defines_every_column_and_metric(node: Node) -> None:

@@ -10,12 +10,18 @@ WITH paid AS (
          coalesce(lag(stop_day) OVER chain >= start_day, false) AS continues
   FROM paid
   WINDOW chain AS (PARTITION BY customer_id, chain_id ORDER BY start_day, agreement_id)
+), pairs AS (
+  -- An agreement renews only those that end nearest to its start. The others are still due.
+  SELECT a.agreement_id, a.customer_id, a.stop_day, a.continued_on, b.start_day AS next_start,
+         CASE WHEN rank() OVER (PARTITION BY a.customer_id, b.agreement_id ORDER BY abs(b.start_day - a.stop_day)) = 1
+              THEN b.booked_on END AS next_booked
+  FROM chained a
+  LEFT JOIN chained b
+    ON b.customer_id = a.customer_id AND (b.product IS NOT DISTINCT FROM a.product) AND a.continued_on IS NULL AND NOT b.continues
+       AND b.start_day > a.start_day AND (b.stop_day IS NULL OR b.stop_day > a.stop_day)
+       AND abs(b.start_day - a.stop_day) <= ${grace_days}
 )
-SELECT a.agreement_id, a.customer_id, a.stop_day, coalesce(a.continued_on, min(b.booked_on)) AS renewed_on,
-       CASE WHEN min(b.start_day) > a.stop_day THEN min(b.start_day) END AS bridged_until
-FROM chained a
-LEFT JOIN chained b
-  ON b.customer_id = a.customer_id AND (b.product IS NOT DISTINCT FROM a.product) AND a.continued_on IS NULL AND NOT b.continues
-     AND b.start_day > a.start_day AND (b.stop_day IS NULL OR b.stop_day > a.stop_day)
-     AND abs(b.start_day - a.stop_day) <= ${grace_days}
-GROUP BY a.agreement_id, a.customer_id, a.stop_day, a.continued_on
+SELECT agreement_id, customer_id, stop_day, coalesce(continued_on, min(next_booked)) AS renewed_on,
+       CASE WHEN min(next_start) > stop_day THEN min(next_start) END AS bridged_until
+FROM pairs
+GROUP BY agreement_id, customer_id, stop_day, continued_on
