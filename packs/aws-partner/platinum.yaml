@@ -57,5 +57,5 @@ tables:
       mrr_usd: "MRR; null if a part of it is unknown"
       mrr_trend: "relative change in MRR over three months; null without MRR then"
       usage_usd: "usage revenue of the month; null before the usage feed begins"
-      usage_trend: "relative change in usage between the three preceding months and the three before them; null without usage then"
+      usage_trend: "relative change in usage between the three preceding months and the three before them; null without usage then, or if the usage feed began later"
       days_to_renewal: "days until the next end of an agreement whose renewal was not yet accepted"

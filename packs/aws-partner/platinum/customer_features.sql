@@ -4,6 +4,8 @@ WITH renewals AS (
   QUALIFY row_number() OVER (PARTITION BY customer_id, month ORDER BY renewal_date) = 1
 ), months AS (
   SELECT m.*, r.renewal_date, datediff(month, DATE '1900-01-01', m.month) AS n,
+         -- The months before the usage feed would count as 0, and show growth that did not happen.
+         datediff(month, DATE '1900-01-01', (SELECT min(first_month) FROM gold.usage_coverage)) AS first_usage_n,
          least(dateadd(month, 1, m.month)::date - 1, current_date) AS reporting_day
   FROM gold.revenue_mart m
   LEFT JOIN renewals r ON r.customer_id = m.customer_id AND r.month = m.month
@@ -19,7 +21,7 @@ SELECT customer_id, customer_name, month, reporting_day, is_active, tenure_month
        CASE WHEN unpriced = 0 THEN mrr_usd END AS mrr_usd,
        CASE WHEN unpriced = 0 THEN mrr_usd::double / nullif(earlier_mrr, 0)::double - 1 END AS mrr_trend,
        known_usage_usd AS usage_usd,
-       coalesce(recent_usage, 0)::double / nullif(earlier_usage, 0)::double - 1 AS usage_trend,
+       CASE WHEN n - 6 >= first_usage_n THEN coalesce(recent_usage, 0)::double / nullif(earlier_usage, 0)::double - 1 END AS usage_trend,
        (renewal_date - reporting_day)::bigint AS days_to_renewal
 FROM compared
 WHERE tenure_months IS NOT NULL

@@ -66,7 +66,7 @@ def seller(node: Node) -> Seller:
     used = [
         {"usage_feed_id": day, "agreement_id": "a2", "usage_date": day, "update_date": day}
         | {"usage_quantity": "1", "estimated_revenue_in_pricing_currency": amount}
-        for day, amount in (("2026-02-10", "40"), ("2026-03-10", "10"))
+        for day, amount in (("2025-12-10", "20"), ("2026-02-10", "20"), ("2026-03-10", "10"))
     ]
     seller.ingest("marketplace_daily_usage", used)
     company = {"Id": "C1", "Name": "Alder Group", "Website": "alder.example"}
@@ -131,6 +131,9 @@ def test_features(node: Node) -> None:
         "WHERE customer_name = 'Alder Group' AND month IN ('2025-03-01', '2026-06-01') "
         "ORDER BY month"
     ) == [(0, None, None, 364), (15, 0.5, -0.75, 286)]
+    # Earlier months would compare with months before the usage feed.
+    query = "SELECT min(month) FROM platinum.customer_features WHERE usage_trend IS NOT NULL"
+    assert node.sql(query) == [(date(2026, 6, 1),)]
 
 
 def test_manual_examples(node: Node) -> None:
