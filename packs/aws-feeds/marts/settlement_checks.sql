@@ -37,6 +37,12 @@ WITH balances AS (
   FROM gold.feed_entries
   WHERE ${check_tax} AND action = 'INVOICED' AND line LIKE '%tax' AND invoiced_at::date >= DATE '2021-08-05'
   GROUP BY 1, 2, 3, 4
+), rejected AS (
+  -- A full run rejects a record again after its correction, so the first rejection counts.
+  SELECT coalesce(source_key, location) AS subject, address_shard, min(address_offset) AS address_offset, max(rejected_at) AS rejected_at
+  FROM system.dead_letters
+  WHERE entity = 'BillingEvent'
+  GROUP BY 1, 2
 ), violations AS (
   SELECT 'balance' AS rule, seller, seller AS subject, currency, NULL::date AS day, expected, actual
   FROM balances WHERE expected <> actual
@@ -60,9 +66,11 @@ WITH balances AS (
   SELECT CASE WHEN has_other_seller THEN 'seller' ELSE 'failure' END, seller, billing_event_id, currency, day, NULL, amount
   FROM gold.feed_events WHERE has_other_seller OR category = 'payout_failure' AND parent_id IS NULL
   UNION ALL
-  SELECT 'rejected', NULL, coalesce(source_key, location), NULL, max(rejected_at)::date, NULL, NULL
-  FROM system.dead_letters d LEFT JOIN silver.billing_event e ON e._source_key = d.source_key
-  WHERE d.entity = 'BillingEvent' AND e._source_key IS NULL
+  SELECT 'rejected', NULL, subject, NULL, max(rejected_at)::date, NULL, NULL
+  FROM rejected d
+  LEFT JOIN silver.billing_event e
+    ON e._source_key = d.subject AND (e._address_shard <> d.address_shard OR e._address_offset >= d.address_offset)
+  WHERE e._source_key IS NULL
   GROUP BY 3
 )
 SELECT rule, seller, subject, currency, day, expected::decimal(38, 6) AS expected, actual::decimal(38, 6) AS actual

@@ -36,6 +36,8 @@ MANUFACTURER = f"""{COLUMNS} {PARTIES}
 """
 # Unusual, but consistent.
 UNUSUAL = f"""{COLUMNS}
+    u1 INVOICED  SELLER_REV_SHARE   none   cent  .    .
+    u1 INVOICED  SELLER_REV_SHARE   0      cent  .    .
     a1 INVOICED  SELLER_REV_SHARE   100    cent  .    .
     a2 DISBURSED SELLER_REV_SHARE   -99.99 .     a1   p
     b1 DISBURSED SELLER_REV_SHARE   -40    old   gone p
@@ -58,6 +60,7 @@ INCONSISTENT = f"""{COLUMNS} balance_impacting
     c2 ESCROWED  SELLER_REV_SHARE     9    c .  .      1
     d1 INVOICED  SELLER_TAX_SHARE     19   d .  .      1
     x1 INVOICED  SELLER_REV_SHARE     many e .  .      1
+    d1 INVOICED  SELLER_TAX_SHARE     less d .  .      1
     f1 DISBURSED DISBURSEMENT_FAILURE 5    . .  .      1
     short DISBURSED DISBURSEMENT      90   . .  .      1
 """
@@ -153,6 +156,7 @@ def test_violated_identities_are_reported(seller: Seller) -> None:
         ("payable", "b1", 60, 0),
         ("payout", "absent", 100, 0),
         ("payout", "short", 100, 90),
+        ("rejected", "d1", None, None),
         ("rejected", "x1", None, None),
         ("tax", "d", 19, None),
         ("uncollected", "a1", 100, 150),
