@@ -6,13 +6,25 @@ import pytest
 from lake import Node, clock, until_noon
 from shop import BY_REGION, Shop, mart, sales
 
+NEWEST = "FROM plain WHERE as_of_date = (SELECT max(as_of_date) FROM plain)"
 # The sale is 1 on the first day. On the second, there are sales of 2 and 4.
 READERS = {
     "copied": ("WITH p AS (SELECT * FROM plain) SELECT n FROM p", [2, 4]),
     "summed": ("SELECT sum(n) AS n FROM every", [6]),
-    "least_now": ("SELECT min(n) AS n FROM plain", [2]),
-    "least_ever": ("SELECT min(n) AS n FROM every", [1]),
-    "vanished": ("SELECT n FROM sale WHERE id IN (SELECT id FROM plain_ones)", []),
+    "listed": ("SELECT cardinality(array_agg(n))::bigint AS n FROM every", [2]),
+    "windowed": ("SELECT DISTINCT sum(n) OVER () AS n FROM every", [6]),
+    "least_ever": ("SELECT min(n) AS n FROM plain", [1]),
+    "first_ever": ("SELECT n FROM plain ORDER BY n LIMIT 1", [1]),
+    "ever_one": ("SELECT n FROM sale WHERE id IN (SELECT id FROM plain_ones)", [2]),
+    "never_one": (
+        "SELECT n FROM sale s WHERE NOT EXISTS (SELECT FROM plain_ones WHERE id = s.id)",
+        [4],
+    ),
+    "growth": (f"SELECT n - (SELECT min(n) FROM plain) AS n {NEWEST}", [1, 3]),
+    "daily": (
+        "SELECT (SELECT sum(n) * 2 FROM plain) / count(DISTINCT as_of_date) AS n FROM plain",
+        [7],
+    ),
     "by_day": ("SELECT sum(n) AS n FROM plain GROUP BY as_of_date", [1, 6]),
     "all_days": ("SELECT n FROM plain__days", [1, 2, 4]),
     "mixed": ("SELECT p.n FROM plain p, every e WHERE e.as_of_date < current_date", [2, 4]),
@@ -49,6 +61,31 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
 @pytest.mark.parametrize("name", READERS)
 def test_a_mart_reads_one_day_unless_it_asks_for_more(shop: Shop, name: str) -> None:
     assert [n for (n,) in shop.sql(f"SELECT n FROM {name} ORDER BY n")] == READERS[name][1]
+
+
+@pytest.mark.parametrize(
+    "query",
+    [
+        f"SELECT n / (SELECT sum(n) FROM plain) AS n {NEWEST}",
+        f"SELECT n {NEWEST} UNION ALL SELECT n FROM plain",
+        "WITH p AS (SELECT * FROM plain) "
+        "SELECT b.n FROM p a JOIN p b ON a.id = b.id AND a.as_of_date = current_date",
+    ],
+)
+def test_a_second_scan_cannot_ignore_the_days(shop: Shop, query: str) -> None:
+    assert "in one scan of gold.plain" in shop.refusal("pack: halves", {"half": mart(query)})
+
+
+def test_a_scan_beside_a_model_cannot_ignore_the_days(shop: Shop) -> None:
+    metrics = """
+models: [{name: daily_sales, table: plain, time: as_of_date}]
+metrics: [{name: closing, model: daily_sales, expression: SUM(n), at: last}]"""
+    closing = "SELECT MEASURE(closing) AS n FROM metrics.daily_sales"
+    shop.pin("pack: modelled", {"closing": mart(closing)}, metrics)
+    shop.cli("mart", "rebuild", "closing")
+    assert shop.sql("SELECT n FROM closing") == [(6,)]
+    both = mart(f"{closing} UNION ALL SELECT n FROM plain")
+    assert "in one scan of gold.plain" in shop.refusal("pack: halves", {"half": both})
 
 
 def test_keyed_marts_views_and_known_at_also_read_one_day(shop: Shop) -> None:
@@ -94,6 +131,11 @@ def test_the_cli_prints_the_notice_for_a_query_and_a_pack(shop: Shop) -> None:
     query = "SELECT sum(n) AS n FROM every__days"
     assert "adds the days together" in shop.cli("sql", query, as_json=False).stderr
     assert "adds the days together" in shop.pin("pack: other", {"total": mart(query)})
+    peaks = {
+        name: mart(f"SELECT max(n) AS n FROM {name[:5]}") for name in ("plain_max", "every_max")
+    }
+    notices = shop.pin("pack: peaks", peaks)
+    assert "mart plain_max: gold.plain has" in notices and "mart every_max" not in notices
 
 
 @pytest.mark.parametrize("table", ["gold.newest", "gold.every"])

@@ -38,6 +38,23 @@ pub(crate) fn notice(table: &str) -> String {
     )
 }
 
+/// Returns the warning for a mart that takes a maximum, for example, over the days of a table.
+pub(super) fn merged(table: &str) -> String {
+    format!(
+        "gold.{table} has a full set of rows for each day, and the query reads all days; filter by \
+         as_of_date, or set `days` of {table} to `latest` or `all`"
+    )
+}
+
+/// Returns the error for a mart that selects the days of a table in only some of its scans.
+pub(super) fn mixed(mart: &str, table: &str) -> String {
+    format!(
+        "mart {mart} uses as_of_date in one scan of gold.{table} but not in another, which would \
+         have each row once per day; filter that scan by as_of_date, or read gold.{table}{SUFFIX} \
+         there if it needs all days"
+    )
+}
+
 /// Returns the Gold tables that a plan sums or counts without selecting or grouping by a day.
 pub(crate) fn summed_over_days(plan: &LogicalPlan) -> Vec<String> {
     let mut found = BTreeSet::new();

@@ -1,69 +1,181 @@
 //! Limits a mart that ignores the days of an upstream mart to the day of its own build. Otherwise
 //! it would have each upstream row once for every day.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 use std::sync::Arc;
 
-use datafusion::common::tree_node::TreeNodeRecursion;
-use datafusion::logical_expr::LogicalPlan;
+use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
+use datafusion::datasource::provider_as_source;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{Expr, FetchType, JoinType, Limit, LogicalPlan};
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Layer};
+use lakewright_sql::walk::RewritePlan as _;
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::paths::Key;
 
+use super::columns::origins_of;
 use super::overlay::MartRows;
 use super::shape::DAY_US;
-use super::{days, last_build, table_of, Relation, Role};
+use super::{days, last_build, table_of, Origin, Relation, Role};
+use crate::failure::query_error;
 use crate::table::resolve::Scope;
 use crate::table::scan::SnapshotTable;
 use crate::{Planned, QuerySession};
 
+/// How the scans in a mart's query treat the days of an upstream mart.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum DayUse {
+    /// Each uses the day.
+    Chosen,
+    /// Some do not use the day, but repeated rows cannot affect them, as with a maximum.
+    Merged,
+    /// None uses the day, and some would repeat rows.
+    Ignored,
+    /// One uses the day, and another would repeat rows.
+    Mixed,
+}
+
 impl QuerySession {
-    /// Returns whether a mart's query treats an upstream mart as if it had one set of rows.
-    pub(super) async fn ignores_days(
+    /// Returns how a mart, whose plan is given, treats the days of an upstream mart.
+    pub(super) async fn day_use(
         &self,
+        mart: &Mart,
         planned: &Planned,
         upstream: &Mart,
-    ) -> Result<bool, Error> {
-        // A model chooses its days in its definition.
-        let is_model = self.scope.overlay.uses_definitions.load(Ordering::Relaxed)
+    ) -> Result<DayUse, Error> {
+        let has_model = self.scope.overlay.uses_definitions.load(Ordering::Relaxed)
             && self
                 .definitions()?
                 .models
                 .iter()
                 .flat_map(|model| model.tables())
                 .any(|(_, table)| *table == upstream.name);
-        // The peak or average of a mart that explicitly keeps all days is a question about them.
-        let is_history =
-            upstream.has_level_10_keys && !repeats_rows(planned.plan(), &upstream.name);
-        let lineage = self.column_lineage(planned).await?;
-        let mut origins = lineage.columns.iter().flat_map(|(_, all)| all).chain(&lineage.rows);
-        let uses_day = origins.any(|origin| {
-            upstream.is(origin.table.0, &origin.table.1)
-                && days::BUILD_COLUMNS.contains(&origin.column.as_str())
-// Copying the time of a build does not ask for other builds.
-&& (origin.column == days::COLUMN || origin.role != Role::Identity)
-        });
-        Ok(!(is_model || is_history || uses_day))
+        // A model chooses its days in its definition, so only the other scans are examined.
+        let written = has_model.then(|| (self.clone(), mart.sql.clone()));
+        let (expanded, name) = (planned.plan().clone(), upstream.name.clone());
+        let found = self.run_on_query_pool(Box::pin(async move {
+            let plan = match written {
+                Some((session, sql)) => session.logical_plan(&sql).await?,
+                None => expanded,
+            };
+            classify(plan, &name).map_err(|e| query_error(&e))
+        }));
+        Ok(match found.await? {
+            DayUse::Ignored if has_model => DayUse::Mixed,
+            other => other,
+        })
     }
 }
 
-/// Returns whether a second, identical day of a Gold table could change a plan's result.
-fn repeats_rows(plan: &LogicalPlan, name: &str) -> bool {
-    let mut repeats = days::summed_over_days(plan).iter().any(|summed| summed == name);
-    let _ = plan.apply_with_subqueries(|node| {
-        if let LogicalPlan::TableScan(scan) = node {
-            repeats |=
-                table_of(scan).is_some_and(|(layer, read)| layer == Layer::Gold && read == name);
+fn classify(plan: LogicalPlan, name: &str) -> DfResult<DayUse> {
+    // Each scan gets its own name, so that the lineage tells them apart.
+    let mut scans: Vec<String> = Vec::new();
+    let renamed = plan.rewrite_all_up(|node| {
+        let LogicalPlan::TableScan(mut scan) = node else { return Ok(Transformed::no(node)) };
+        if table_of(&scan).is_some_and(|(layer, read)| layer == Layer::Gold && read == name) {
+            let alias = format!("{name} {}", scans.len());
+            let rows = Relation::empty(Layer::Gold, &alias, scan.source.schema());
+            scan.source = provider_as_source(rows.provider());
+            scans.push(alias);
         }
-        Ok(match node {
-            LogicalPlan::Aggregate(_) | LogicalPlan::Distinct(_) => TreeNodeRecursion::Jump,
-            _ => TreeNodeRecursion::Continue,
+        Ok(Transformed::yes(LogicalPlan::TableScan(scan)))
+    });
+    let plan = renamed?.data;
+    let (columns, rows) = origins_of(&plan)?;
+    let uses: Vec<&Origin> = columns
+        .iter()
+        .flatten()
+        .chain(&rows)
+        .filter(|origin| scans.contains(&origin.table.1) && asks_for_days(origin))
+        .collect();
+    scans.retain(|scan| uses.iter().all(|origin| origin.table.1 != *scan));
+    if scans.is_empty() {
+        return Ok(DayUse::Chosen);
+    }
+    let mut repeated = BTreeSet::new();
+    find_repeated(&plan, true, &mut repeated);
+    scans.retain(|scan| repeated.contains(scan));
+    if scans.is_empty() {
+        return Ok(DayUse::Merged);
+    }
+    if uses.is_empty() {
+        return Ok(DayUse::Ignored);
+    }
+    // A total over all days may be divided by their number. It gets the notice of such sums.
+    let summed = days::summed_over_days(&plan);
+    let is_total = uses.iter().all(|origin| origin.role == Role::Aggregation)
+        && scans.iter().all(|scan| summed.contains(scan));
+    Ok(if is_total { DayUse::Chosen } else { DayUse::Mixed })
+}
+
+/// Copying the time of a build does not ask for other builds.
+fn asks_for_days(origin: &Origin) -> bool {
+    days::BUILD_COLUMNS.contains(&origin.column.as_str())
+        && (origin.column == days::COLUMN || origin.role != Role::Identity)
+}
+
+/// Collects the tables in which a second copy of each row could change the query's result.
+/// `matters` is whether that is true of the rows of `plan`.
+fn find_repeated(plan: &LogicalPlan, matters: bool, found: &mut BTreeSet<String>) {
+    let matters = match plan {
+        LogicalPlan::TableScan(scan) if matters => {
+            found.extend(table_of(scan).map(|(_, name)| name));
+            return;
+        }
+        LogicalPlan::Aggregate(aggregate) => aggregate.aggr_expr.iter().any(counts_rows),
+        LogicalPlan::Window(window) => matters || window.window_expr.iter().any(counts_rows),
+        LogicalPlan::Distinct(_) => false,
+        LogicalPlan::Limit(limit) => !is_top_row(limit),
+        _ => matters,
+    };
+    let _ = plan.apply_expressions(|expr| {
+        expr.apply(|expr| {
+            match expr {
+                Expr::ScalarSubquery(query) => find_repeated(&query.subquery, true, found),
+                Expr::InSubquery(e) => find_repeated(&e.subquery.subquery, false, found),
+                Expr::SetComparison(e) => find_repeated(&e.subquery.subquery, false, found),
+                Expr::Exists(e) => find_repeated(&e.subquery.subquery, false, found),
+                _ => {}
+            }
+            Ok(TreeNodeRecursion::Continue)
         })
     });
-    repeats
+    let only_tests_right = matches!(plan, LogicalPlan::Join(join)
+        if matches!(join.join_type, JoinType::LeftSemi | JoinType::LeftAnti));
+    for (at, input) in plan.inputs().into_iter().enumerate() {
+        find_repeated(input, matters && (at == 0 || !only_tests_right), found);
+    }
+}
+
+/// Returns whether an aggregate or window function depends on how often each row occurs.
+fn counts_rows(expr: &Expr) -> bool {
+    match expr {
+        Expr::Alias(alias) => counts_rows(&alias.expr),
+        Expr::AggregateFunction(call) => {
+            let name = call.func.name();
+            let counts = matches!(name, "sum" | "count" | "regr_count" | "bit_xor");
+            (counts || name.ends_with("_agg")) && !call.params.distinct
+        }
+        Expr::WindowFunction(call) => {
+            !matches!(call.fun.name(), "min" | "max" | "avg" | "dense_rank")
+        }
+        _ => true,
+    }
+}
+
+/// Returns whether a limit keeps only the first of sorted rows.
+fn is_top_row(limit: &Limit) -> bool {
+    let mut input = limit.input.as_ref();
+    while let LogicalPlan::Projection(projection) = input {
+        input = projection.input.as_ref();
+    }
+    matches!(input, LogicalPlan::Sort(_))
+        && limit.skip.is_none()
+        && matches!(limit.get_fetch_type(), Ok(FetchType::Literal(Some(1))))
 }
 
 impl Scope {

@@ -15,6 +15,7 @@ use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
 use super::overlay::MartRows;
+use super::same_day::DayUse;
 use super::{days, LoadedPack, Relation, VIEWS};
 use crate::failure::query_error;
 use crate::table::resolve::Scope;
@@ -134,12 +135,18 @@ impl Scope {
             };
             depth = depth.max(self.shape(&pack, &upstream).await?.depth + 1);
             let is_daily = upstream.is(Layer::Gold, name) && upstream.days == Days::All;
-            if is_daily && Box::pin(session.ignores_days(&planned, &upstream)).await? {
-                same_day.push(name.clone());
-            } else if summed.contains(name)
-                && (upstream.days == Days::All || upstream.name != *name)
-            {
-                notices.push(days::notice(name));
+            let day_use = match is_daily {
+                true => Box::pin(session.day_use(mart, &planned, &upstream)).await?,
+                false => DayUse::Chosen,
+            };
+            let has_days = is_daily || upstream.name != *name;
+            match day_use {
+                DayUse::Ignored => same_day.push(name.clone()),
+                DayUse::Mixed => return Err(invalid(days::mixed(&mart.name, name))),
+                _ if has_days && summed.contains(name) => notices.push(days::notice(name)),
+                // The author of the upstream mart may not know that it keeps its days.
+                DayUse::Merged if !upstream.has_level_10_keys => notices.push(days::merged(name)),
+                _ => {}
             }
         }
         if depth > MAX_CHAIN {
