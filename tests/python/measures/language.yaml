@@ -18,6 +18,11 @@ models:
     table: entry
     time: due
     dimensions: [{name: due, expression: current_date + CAST(due_in AS INT)}]
+  - name: schedule
+    table: entry
+    time: due
+    until: today
+    dimensions: [{name: due, expression: current_date + CAST(due_in AS INT)}]
   - {name: history, table: entry, time: booked_on, until: today}
   - {name: converted, table: in_usd, detail: {table: in_usd_by_kind, dimensions: [kind]}}
 metrics:
@@ -34,6 +39,7 @@ metrics:
   - {name: qtd, expression: net, window: quarter_to_date}
   - {name: repeated, model: entries, expression: "SUM(CASE WHEN amount > 0 THEN target END)"}
   - {name: per_entry, model: entries, expression: SUM(plain(target))}
+  - {name: mean_target, model: entries, expression: AVG(target)}
   - {name: eastern, model: entries, expression: SUM(CASE WHEN team = 'east' THEN 1 END)}
   - {name: goal, model: agents, expression: SUM(target)}
   - {name: attainment, expression: sold / agents.goal}
@@ -42,6 +48,7 @@ metrics:
   - {name: lag, expression: closed - sold, window: quarter_to_date}
   - {name: recent, model: plan, expression: SUM(amount), window: 30 days}
   - {name: latest, model: plan, expression: SUM(amount), at: last}
+  - {name: present, model: schedule, expression: SUM(amount), at: last}
   - {name: planned, model: plan, expression: SUM(amount)}
   - {name: this_month, model: history, expression: COUNT(*), window: month_to_date}
   - {name: dollars, model: converted, expression: SUM(usd)}

@@ -88,7 +88,8 @@ def test_periods_to_date(ledger: Node) -> None:
 
 def test_future_rows_do_not_move_the_present(ledger: Node) -> None:
     for where in ("true", "day >= '2020-01-01'"):
-        assert ask(ledger, "plan", "recent latest planned", where=where) == [(499.5, 200, 1735)]
+        assert ask(ledger, "plan", "recent latest planned", where=where) == [(499.5, 10, 1735)]
+        assert ask(ledger, "schedule", "present", where=where) == [(200,)]
     assert ask(ledger, "plan", "recent", where="day <= current_date + 510") == [(10,)]
 
 
@@ -100,7 +101,7 @@ def test_a_joined_row_counts_once(ledger: Node) -> None:
     with pytest.raises(Error, match="joined table agent more than once"):
         ask(ledger, "entries", "repeated")
     assert ask(ledger, "entries", "repeated", where="id IN (1, 3)") == [(1400,)]
-    assert ask(ledger, "entries", "per_entry eastern") == [(2820, 2)]
+    assert ask(ledger, "entries", "per_entry eastern mean_target") == [(2820, 2, 564)]
 
 
 def test_two_models(ledger: Node) -> None:

@@ -136,11 +136,10 @@ impl<'a> Expansion<'a> {
                     self.add_gaps(argument, filter.as_deref(), timing);
                 }
                 let (aggregate, distinct) = (*aggregate, *distinct);
-                // Repeated values do not affect these, and a count is one of the model's rows.
-                let is_safe = distinct
-                    || matches!(aggregate, Aggregate::Min | Aggregate::Max | Aggregate::Count);
+                // Only a sum multiplies a joined value. Other aggregates describe the model's rows.
+                let multiplies = aggregate == Aggregate::Sum && !distinct;
                 let joined = match &argument {
-                    Some(argument) if !is_safe => self.draft.joined(argument)?,
+                    Some(argument) if multiplies => self.draft.joined(argument)?,
                     _ => None,
                 };
                 let (argument, model) = (argument.map(|sql| sql.text), self.other_model());

@@ -244,8 +244,9 @@ impl PartitionEvaluator for Steps {
                 let mut sources = BTreeMap::<i32, i64>::new();
                 for (bit, timing) in self.timings.iter().enumerate() {
                     let undated = (timing.is_plain() && steps[row] == NO_STEP).then_some(NO_STEP);
-                    // A row that is dated in the future must not move the current value there.
-                    let is_current = timing.at == Some(At::Last)
+                    // A row that is dated in the future must not move the current value there. In a
+                    // table that is not always current, such as a forecast, it is the last balance.
+                    let is_current = self.until_today && timing.at == Some(At::Last)
                         || timing.window.is_some_and(|window| window != Window::All);
                     let ranges = if is_current { &to_today } else { &ranges };
                     for step in self.sources(*timing, ranges, &known)?.into_iter().chain(undated) {
