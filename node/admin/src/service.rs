@@ -114,7 +114,7 @@ impl AdminService {
         let options = Options { enabled: publish.enabled, interval: publish.interval };
         let mirror = lakewright_server::options::glue(&parts.config, &services)?;
         Ok(Self {
-            publisher: Publisher::new(Arc::clone(&services), options, mirror),
+            publisher: Publisher::new(Arc::clone(&services), Arc::clone(&engine), options, mirror),
             denials: Arc::new(DenialLog::new(services.catalog.clone())),
             lance: LancePublisher {
                 services: Arc::clone(&services),

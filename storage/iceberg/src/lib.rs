@@ -18,4 +18,4 @@ mod statistics;
 
 pub use cleanup::{delete_all, delete_unused};
 pub use layout::write_hint;
-pub use metadata::{write, Request};
+pub use metadata::{write, Request, NOTICE};

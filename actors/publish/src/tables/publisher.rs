@@ -10,9 +10,12 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, PublishCommand};
 use lakewright_catalog::keyspace::Publications;
 use lakewright_catalog::reads::lake::publish::Publishable;
-use lakewright_catalog::records::{IcebergMetadata, Publication, TableName, SNAPSHOT_GRACE_US};
+use lakewright_catalog::records::{
+    IcebergMetadata, Publication, TableName, NOTICE_LEVEL, SNAPSHOT_GRACE_US,
+};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 use tokio::sync::{Mutex, Semaphore};
 
@@ -44,6 +47,7 @@ type Locks = HashMap<(TenantId, String), Weak<Mutex<()>>>;
 /// Publishes tables as Iceberg. Any node can publish any table.
 pub struct Publisher {
     pub(super) services: Arc<Services>,
+    pub(super) engine: Arc<QueryEngine>,
     pub(super) options: Options,
     pub(super) mirror: Option<Arc<dyn Mirror>>,
     pub(super) writers: Semaphore,
@@ -55,11 +59,13 @@ impl Publisher {
     /// Creates the node's publisher.
     pub fn new(
         services: Arc<Services>,
+        engine: Arc<QueryEngine>,
         options: Options,
         mirror: Option<Arc<dyn Mirror>>,
     ) -> Arc<Self> {
         Arc::new(Self {
             services,
+            engine,
             options,
             mirror,
             writers: Semaphore::new(MAX_WRITERS),
@@ -138,6 +144,16 @@ impl Publisher {
             || self.options.enabled && (target.table.files > 0 || self.mirror.is_some())
     }
 
+    /// Returns the notice for a table's metadata file. A mart that only awaits its next build has
+    /// none, because each build would otherwise be published twice.
+    pub(super) fn lasting_notice(&self, name: &TableName) -> Result<String, Error> {
+        let notices = self.engine.lasting_mart_notices(name)?;
+        if notices.is_empty() || !self.services.catalog.supports_level(NOTICE_LEVEL)? {
+            return Ok(String::new());
+        }
+        Ok(notices.join("\n"))
+    }
+
     /// Returns when a table needs new metadata, either for a change or to expire snapshots.
     pub(super) fn write_due(&self, target: &Publishable, interval: Duration) -> Option<i64> {
         let Some(metadata) = self.usable(target) else { return Some(0) };
@@ -147,7 +163,10 @@ impl Publisher {
         {
             return Some(0);
         }
-        if !metadata.describes(&target.table) {
+        // If the notice cannot be read, the attempt to publish reports why.
+        let has_same_notice =
+            || self.lasting_notice(&target.name).is_ok_and(|notice| notice == metadata.notice);
+        if !metadata.describes(&target.table) || self.options.enabled && !has_same_notice() {
             // The clock may have been set back.
             let is_future = metadata.published_at > after(cluster_us(), interval);
             return Some(if is_future { 0 } else { after(metadata.published_at, interval) });

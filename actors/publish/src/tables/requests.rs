@@ -6,10 +6,11 @@ use std::time::Duration;
 use futures::future::join_all;
 use lakewright_catalog::records::{Table, TableName};
 use lakewright_catalog::View;
-use lakewright_iceberg::{delete_all, delete_unused, write_hint};
+use lakewright_iceberg::{delete_all, delete_unused, write_hint, NOTICE};
 use lakewright_proto::{Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::Result as StorageResult;
+use serde_json::Value;
 
 use super::mirror::Published;
 use super::publisher::{Publisher, LEVEL};
@@ -24,8 +25,19 @@ pub fn names(view: &View<'_>, tenant: TenantId) -> StorageResult<Vec<(TableName,
 }
 
 impl Publisher {
-    /// Returns a table's metadata, publishing it first if that is due.
+    /// Returns a table's metadata with the notices that a query would get now.
     pub async fn current(self: &Arc<Self>, name: &TableName) -> Result<Published, Error> {
+        let mut published = self.publish_and_load(name).await?;
+        let notices = self.engine.mart_notices(name)?;
+        let properties = published.metadata.get_mut("properties").and_then(Value::as_object_mut);
+        if let Some(properties) = properties.filter(|_| !notices.is_empty()) {
+            properties.insert(NOTICE.to_owned(), notices.join("\n").into());
+        }
+        Ok(published)
+    }
+
+    /// Returns a table's metadata, publishing it first if that is due.
+    async fn publish_and_load(self: &Arc<Self>, name: &TableName) -> Result<Published, Error> {
         let read = || -> Result<_, Error> { self.target(name)?.ok_or_else(|| not_found(name)) };
         let (target, interval) = (read()?, self.options.interval);
         if self.usable(&target).is_some() {

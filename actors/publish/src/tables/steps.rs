@@ -115,6 +115,8 @@ impl Publisher {
         }
         let _permit = self.writers.acquire().await;
         let services = &self.services;
+        // Read before the rows, so that the rows of a failed mart never lose their notice.
+        let notice = self.lasting_notice(name)?;
         let (target, snapshot, read, is_newest_day, content) = {
             let view = services.catalog.view();
             let target = view.publishable(name)?.ok_or_else(|| not_found(name))?;
@@ -135,7 +137,8 @@ impl Publisher {
         if is_newest_day {
             snapshot.keep_newest_day();
         }
-        let request = Request { store, target: &target, read, content, incarnation, now, purge };
+        let request =
+            Request { store, target: &target, read, content, notice, incarnation, now, purge };
         let metadata = Box::new(write(&request, snapshot.files).await?);
         crash::point("publish.files.written");
         self.propose(command(&target, PublishStep::Commit { metadata, purge })).await?;

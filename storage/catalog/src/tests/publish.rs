@@ -31,6 +31,7 @@ pub(super) fn commit(w: &World, purge: bool) -> Command {
         published_at: w.now,
         snapshot,
         oldest: snapshot,
+        notice: String::new(),
     });
     step(w, PublishStep::Commit { metadata, purge })
 }

@@ -26,6 +26,9 @@ use crate::schema;
 use history::{History, Snapshot};
 use summary::summary;
 
+/// The table property that warns the readers of a mart.
+pub const NOTICE: &str = "lakewright.notice";
+
 /// A table version to publish.
 pub struct Request<'a> {
     /// The lake.
@@ -36,6 +39,8 @@ pub struct Request<'a> {
     pub read: SnapshotPin,
     /// Changes whenever rows change, but not when their files are compacted.
     pub content: String,
+    /// The value of the property [`NOTICE`], or an empty string.
+    pub notice: String,
     /// The cluster's incarnation.
     pub incarnation: u32,
     /// The current time in microseconds since 1970.
@@ -134,6 +139,7 @@ async fn write_with(
         published_at: request.now,
         snapshot,
         oldest: older.first().map_or(snapshot, Snapshot::pin),
+        notice: request.notice.clone(),
     })
 }
 
@@ -145,6 +151,11 @@ fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) ->
     let identity = if name.name == table.name { table.directory() } else { name.name.as_str() };
     let logged =
         |s: &Snapshot| json!({ "snapshot-id": s.snapshot_id, "timestamp-ms": s.timestamp_ms });
+    // Other engines then refuse to expire snapshots or remove files.
+    let mut properties = json!({ "gc.enabled": "false" });
+    if !request.notice.is_empty() {
+        properties[NOTICE] = request.notice.as_str().into();
+    }
     let metadata = json!({
         "format-version": 2,
         "table-uuid": Uuid::new_v5(&table.id.0, identity.as_bytes()),
@@ -160,8 +171,7 @@ fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) ->
         "last-partition-id": 999,
         "sort-orders": [{ "order-id": 0, "fields": [] }],
         "default-sort-order-id": 0,
-        // Other engines then refuse to expire snapshots or remove files.
-        "properties": { "gc.enabled": "false" },
+        "properties": properties,
         "current-snapshot-id": id,
         "refs": { "main": { "snapshot-id": id, "type": "branch" } },
         "snapshots": history.snapshots,

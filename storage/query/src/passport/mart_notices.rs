@@ -2,13 +2,19 @@
 //!
 //! A notice never quotes a build's error, which can contain values that the reader may not see.
 
+use std::sync::Arc;
+
 use lakewright_catalog::keyspace::Alerts;
-use lakewright_catalog::records::GoldBuild;
-use lakewright_proto::{Error, Layer};
+use lakewright_catalog::records::{Alert, GoldBuild, TableName};
+use lakewright_catalog::Catalog;
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_storage::clock::cluster_us;
+use lakewright_storage::pack::Mart;
 
 use super::{rfc3339, TablePassport};
 use crate::marts::{days, last_build};
 use crate::table::resolve::Scope;
+use crate::{LoadedPack, QueryEngine};
 
 /// The newest alerts that are searched for a failure. Beyond them, a mart is only out of date.
 const SEARCHED_ALERTS: usize = 200;
@@ -16,12 +22,63 @@ const SEARCHED_ALERTS: usize = 200;
 impl Scope {
     /// Returns the notices about the marts among these tables.
     pub(super) fn mart_notices(&self, tables: &[TablePassport]) -> Result<Vec<String>, Error> {
+        if tables.iter().all(|table| table.build.is_none()) {
+            return Ok(Vec::new());
+        }
+        let marts = Marts { catalog: &self.catalog, tenant: self.tenant, packs: self.packs()? };
+        marts.notices(tables, true)
+    }
+}
+
+impl QueryEngine {
+    /// Returns the notices about a table, if it is a mart.
+    pub fn mart_notices(&self, name: &TableName) -> Result<Vec<String>, Error> {
+        self.notices_of(name, true)
+    }
+
+    /// Like [`Self::mart_notices`], but without that of a mart that only awaits its next build.
+    pub fn lasting_mart_notices(&self, name: &TableName) -> Result<Vec<String>, Error> {
+        self.notices_of(name, false)
+    }
+
+    fn notices_of(&self, name: &TableName, with_waiting: bool) -> Result<Vec<String>, Error> {
+        if !matches!(name.layer, Layer::Gold | Layer::Platinum) {
+            return Ok(Vec::new());
+        }
+        let (catalog, tenant) = (self.catalog(), name.tenant_id);
+        let marts = Marts { catalog, tenant, packs: self.packs(tenant)? };
+        let view = catalog.view();
+        let base = days::base(name.layer, &name.name);
+        let Some(table) = view.table_by_name(tenant, name.layer, base)? else {
+            return Ok(Vec::new());
+        };
+        // The publisher asks often, and a passport reads all the inputs of a mart.
+        if !with_waiting && marts.are_sound_since(last_build(&view, table.id)?)? {
+            return Ok(Vec::new());
+        }
+        marts.notices(&[TablePassport::read(&view, &table, cluster_us())?], with_waiting)
+    }
+}
+
+/// A tenant's marts.
+struct Marts<'a> {
+    catalog: &'a Catalog,
+    tenant: TenantId,
+    packs: Arc<[Arc<LoadedPack>]>,
+}
+
+impl Marts<'_> {
+    fn all(&self) -> impl Iterator<Item = &Mart> {
+        self.packs.iter().flat_map(|loaded| loaded.pack.marts())
+    }
+
+    fn notices(&self, tables: &[TablePassport], with_waiting: bool) -> Result<Vec<String>, Error> {
         let (mut notices, mut behind) = (Vec::new(), Vec::new());
         for table in tables {
             let (layer, name) = (table.layer, days::base(table.layer, &table.table));
             let Some(build) = &table.build else { continue };
             // Search indexes and the tables that SQL statements write are not marts.
-            let is_index = layer == Layer::Platinum && self.definition(layer, name)?.is_none();
+            let is_index = layer == Layer::Platinum && !self.all().any(|m| m.is(layer, name));
             if is_index || self.newest_build(layer, name)?.is_some_and(|b| b.is_frozen()) {
                 continue;
             }
@@ -29,15 +86,19 @@ impl Scope {
             let mut marts: Vec<_> = upstream.map(|name| (Layer::Gold, name)).collect();
             marts.push((layer, name));
             if build.stale {
-                let cause = match self.failed_mart(&marts, build.built_at)? {
-                    Some(failed) => format!("the last build of {failed} failed"),
-                    None => "its inputs, its definition or the date have changed".to_owned(),
-                };
-                notices.push(format!(
-                    "{layer}.{name} is out of date, because {cause}; its rows were built at {} \
-                     (see `lakewright mart list`)",
-                    rfc3339(build.built_at)
-                ));
+                let alerts = self.alerts_since(build.built_at)?;
+                let failed = self.failed_mart(&marts, &alerts)?;
+                if with_waiting || failed.is_some() || alerts.len() == SEARCHED_ALERTS {
+                    let cause = match failed {
+                        Some(failed) => format!("the last build of {failed} failed"),
+                        None => "its inputs, its definition or the date have changed".to_owned(),
+                    };
+                    notices.push(format!(
+                        "{layer}.{name} is out of date, because {cause}; its rows were built at {} \
+                         (see `lakewright mart list`)",
+                        rfc3339(build.built_at)
+                    ));
+                }
             }
             behind.extend(marts);
         }
@@ -47,9 +108,18 @@ impl Scope {
         Ok(notices)
     }
 
+    /// Returns whether no mart has failed since a build, and all checks pass.
+    fn are_sound_since(&self, build: Option<GoldBuild>) -> Result<bool, Error> {
+        let alerts = self.alerts_since(build.map_or(i64::MAX, |build| build.built_at))?;
+        let marts: Vec<_> = self.all().map(|mart| (mart.layer, mart.name.as_str())).collect();
+        Ok(alerts.len() < SEARCHED_ALERTS
+            && self.failed_mart(&marts, &alerts)?.is_none()
+            && self.check_notices(&marts)?.is_empty())
+    }
+
     fn check_notices(&self, marts: &[(Layer, &str)]) -> Result<Vec<String>, Error> {
-        let (packs, mut notices) = (self.packs()?, Vec::new());
-        for check in packs.iter().flat_map(|loaded| loaded.pack.marts()) {
+        let mut notices = Vec::new();
+        for check in self.all() {
             let checked =
                 check.checks.iter().find(|name| marts.contains(&(Layer::Gold, name.as_str())));
             let (Some(checked), name) = (checked, check.name.as_str()) else { continue };
@@ -59,7 +129,10 @@ impl Scope {
                 notices.push(format!(
                     "gold.{checked} fails a check; gold.{name} lists the violations"
                 ));
-            } else if self.failed_mart(&[(Layer::Gold, name)], built_at)?.is_some() {
+                continue;
+            }
+            let alerts = self.alerts_since(built_at)?;
+            if self.failed_mart(&[(Layer::Gold, name)], &alerts)?.is_some() {
                 notices.push(format!(
                     "gold.{checked} is unchecked, because the last build of gold.{name} failed"
                 ));
@@ -74,23 +147,33 @@ impl Scope {
         Ok(last_build(&view, table.id)?)
     }
 
-    /// Returns one of these marts that failed after `since` and has not been built since then.
-    fn failed_mart(&self, marts: &[(Layer, &str)], since: i64) -> Result<Option<String>, Error> {
-        let mut to = u64::MAX;
-        for _ in 0..SEARCHED_ALERTS {
+    /// Returns the newest alerts after a time, newest first.
+    fn alerts_since(&self, since: i64) -> Result<Vec<Alert>, Error> {
+        let (mut alerts, mut to) = (Vec::new(), u64::MAX);
+        while alerts.len() < SEARCHED_ALERTS {
             let found = self.catalog.view().previous::<Alerts>(&self.tenant, &(self.tenant, to))?;
             let Some(((_, key), alert)) = found.filter(|(_, alert)| alert.at > since) else {
                 break;
             };
-            let failed = marts
-                .iter()
-                .find(|(_, name)| alert.kind == "mart_failed" && alert.subject == *name);
-            if let Some((layer, name)) = failed {
-                if self.newest_build(*layer, name)?.is_none_or(|build| build.built_at < alert.at) {
-                    return Ok(Some(format!("{layer}.{name}")));
-                }
-            }
+            alerts.push(alert);
             to = key.saturating_sub(1);
+        }
+        Ok(alerts)
+    }
+
+    /// Returns one of these marts that has not been built since an alert reported its failure.
+    fn failed_mart(
+        &self,
+        marts: &[(Layer, &str)],
+        alerts: &[Alert],
+    ) -> Result<Option<String>, Error> {
+        for alert in alerts.iter().filter(|alert| alert.kind == "mart_failed") {
+            let Some((layer, name)) = marts.iter().find(|(_, name)| alert.subject == *name) else {
+                continue;
+            };
+            if self.newest_build(*layer, name)?.is_none_or(|build| build.built_at < alert.at) {
+                return Ok(Some(format!("{layer}.{name}")));
+            }
         }
         Ok(None)
     }

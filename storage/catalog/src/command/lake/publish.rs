@@ -54,6 +54,11 @@ impl PublishCommand {
         Self { name: name.clone(), table: *table, revision: *revision, step }
     }
 
+    /// Returns whether it commits metadata that has a notice.
+    pub fn has_notice(&self) -> bool {
+        matches!(&self.step, PublishStep::Commit { metadata, .. } if !metadata.notice.is_empty())
+    }
+
     /// Returns the affected tenant.
     pub fn tenant(&self) -> Option<TenantId> {
         Some(self.name.tenant_id)
