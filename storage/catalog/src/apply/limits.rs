@@ -72,7 +72,9 @@ pub(super) fn admit(tx: &mut Tx<'_>, command: &Command) -> Result<(), ApplyError
             (token.tenant_id, &TOKENS, prefix_key::<TokenIds>(&token.tenant_id))
         }
         Command::StartRun { tenant, .. } => (*tenant, &RUNS, prefix_key::<Runs>(tenant)),
-        Command::PutPack(pack) | Command::PinViews(PinViews { pack, .. }) => {
+        Command::PutPack(pack)
+        | Command::ReplacePack(_, _, pack, _)
+        | Command::PinViews(PinViews { pack, .. }) => {
             match pack.tenants.first() {
                 // Packs that predate the counter are ignored, as counting would read them all.
                 Some(tenant) if !is_of(tx, pack, *tenant)? => (*tenant, &PACKS, Vec::new()),

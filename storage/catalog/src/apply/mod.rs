@@ -216,6 +216,9 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         }
         Command::PutPack(p) => tables::put_pack(tx, p),
         Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
+        Command::ReplacePack(tenant, old, new, tables) => {
+            tables::replace_pack(tx, *tenant, old, new, tables)
+        }
         Command::Grants(tenant, c) => grants::apply(tx, *tenant, c),
         Command::Clock(c) => clock::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),

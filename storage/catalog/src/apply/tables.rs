@@ -48,6 +48,21 @@ pub(super) fn pin_pack(
     Ok(Reply::Tables(silver))
 }
 
+pub(super) fn replace_pack(
+    tx: &mut Tx<'_>,
+    tenant: TenantId,
+    old: &str,
+    new: &Pack,
+    tables: &[TableSpec],
+) -> Result<Reply, ApplyError> {
+    if tx.get::<PackPins>(&(tenant, new.name.clone()))?.as_deref() != Some(old) {
+        let message = format!("pack {} was changed concurrently; try again", new.name);
+        return refuse(ErrorCode::Conflict, message);
+    }
+    put_pack(tx, new)?;
+    pin_pack(tx, tenant, &new.hash, tables)
+}
+
 /// Lets `known_at` read earlier rates, even after their pack version is deleted.
 fn keep_replaced_rates(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Result<(), ApplyError> {
     let pinned = tx.get::<PackPins>(&(tenant, new.name.clone()))?;

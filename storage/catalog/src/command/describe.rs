@@ -47,6 +47,7 @@ impl fmt::Display for Command {
             }
             Self::PutPack(p) => write!(f, "store pack {} {}", p.name, p.hash),
             Self::PinPack { hash, .. } => write!(f, "use pack {hash}"),
+            Self::ReplacePack(_, _, p, _) => write!(f, "use pack {}", p.hash),
             Self::Grants(_, c) => write!(f, "{c}"),
             Self::Clock(c) => write!(f, "{c}"),
             Self::PinViews(c) => f.write_str(&c.action),
@@ -253,6 +254,7 @@ impl Command {
             | Self::DeleteConnector { tenant, .. }
             | Self::ResetStream { tenant, .. }
             | Self::PinPack { tenant, .. }
+            | Self::ReplacePack(tenant, ..)
             | Self::StartRun { tenant, .. }
             | Self::DeleteWebhook { tenant, .. }
             | Self::CloseMonth(crate::records::Closing { tenant, .. })

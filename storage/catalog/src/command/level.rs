@@ -11,7 +11,8 @@ impl Command {
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
-            Self::SetBookmark(..) => 16,
+            Self::SetBookmark(..) | Self::ReplacePack(..) => 16,
+            Self::Publish(c) if c.has_notice() => crate::records::NOTICE_LEVEL,
             Self::Identity(_) => crate::records::IDENTITY_LEVEL,
             Self::Grants(..) => 16,
             Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => 16,

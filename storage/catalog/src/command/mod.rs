@@ -43,10 +43,8 @@ use super::records::*;
 
 /// A change to the catalog.
 ///
-/// During a rolling upgrade, different builds apply the same log, and a node stops at an unknown
-/// command or field. When you add either:
-/// - Increment [`LEVEL`](super::levels::LEVEL) and require it in [`Command::level`] wherever the
-///   addition is used.
+/// During a rolling upgrade, an older node stops at an unknown command or field. To add either:
+/// - Increment [`LEVEL`](super::levels::LEVEL), and require it for each use in [`Command::level`].
 /// - Omit a field that has its default value: `#[serde(default, skip_serializing_if = "...")]`.
 /// - Change a command's behaviour or stored records only where the addition is used, or guard the
 ///   change with a new level and `all_support_level`.
@@ -497,4 +495,6 @@ pub enum Command {
     Identity(IdentityCommand),
     /// Stores or deletes a bookmark.
     SetBookmark(BookmarkKey, Option<Bookmark>),
+    /// Stores and pins a pack version, if the version with the given hash is still pinned.
+    ReplacePack(TenantId, String, Pack, Vec<TableSpec>),
 }
