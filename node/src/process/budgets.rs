@@ -30,7 +30,7 @@ pub async fn watch(admin: AdminService, log: LogStore, caches: Caches, stop: Can
     let (services, engine) = (admin.services(), admin.engine());
     loop {
         engine.drop_idle(Instant::now());
-        engine.sweep_disk_cache().await;
+        engine.sweep_caches().await;
         admin.new_tokens().forget_old(Instant::now());
         let budgets = engine.budgets().into_iter().chain(ingestion_budgets(services));
         for Budget { name, used, limit } in budgets.chain(catalog_budgets(services, &log, &caches))

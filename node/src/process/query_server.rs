@@ -68,6 +68,7 @@ pub fn engine(
         memory_per_tenant: per_tenant as usize,
         memory: memory as usize,
         disk_cache: if is_remote { flight.disk_cache_bytes.0 } else { 0 },
+        column_cache: flight.column_cache_bytes.map_or(memory / 4, |size| size.0) as usize,
         spill_per_tenant: spill / 4,
         spill,
         delete_cache: caches.deletions.as_usize(),

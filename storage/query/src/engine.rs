@@ -36,6 +36,7 @@ use super::opaque::Opaque;
 use super::options::QueryOptions;
 use super::passport::Passport;
 use super::session::QuerySession;
+use super::table::columns::ColumnCache;
 use super::table::deletes::CachedDeletes;
 use super::table::disk_cache::DiskCache;
 use super::table::footers::Footers;
@@ -126,6 +127,7 @@ struct Node {
     disk: Arc<Disk>,
     footers: Arc<Footers>,
     disk_cache: Arc<DiskCache>,
+    columns: Arc<ColumnCache>,
     deletes: Arc<CachedDeletes>,
 }
 
@@ -170,7 +172,9 @@ impl QueryEngine {
         ));
         let deletes = Arc::new(CachedDeletes::new(deletes, options.delete_cache));
         let cache_dir = options.temp_dir.join("cache");
+        let columns = ColumnCache::new(options.column_cache, options.batch_rows, catalog.clone());
         let node = Node {
+            columns: Arc::new(columns),
             disk_cache: Arc::new(DiskCache::new(cache_dir, options.disk_cache, catalog.clone())),
             memory: Memory::new(options.memory),
             disk: Disk::new(options.spill),
@@ -217,7 +221,7 @@ impl QueryEngine {
     }
 
     /// Returns the usage and limit of each shared resource.
-    pub fn budgets(&self) -> [Budget; 9] {
+    pub fn budgets(&self) -> [Budget; 10] {
         let budget = |name, (used, limit)| Budget { name, used, limit };
         let cached = |used: usize, limit: usize| (used as u64, limit as u64);
         let [search_memory, search_disk] = self.segments.budgets();
@@ -229,6 +233,7 @@ impl QueryEngine {
             budget("query_memory", self.node.memory.used()),
             budget("query_spill", self.node.disk.used()),
             budget("disk_cache", (self.node.disk_cache.used(), self.options.disk_cache)),
+            budget("cache_columns", cached(self.node.columns.bytes(), self.options.column_cache)),
             budget("cache_footers", cached(self.node.footers.bytes(), self.options.footer_cache)),
             budget("cache_deletions", cached(self.node.deletes.bytes(), self.options.delete_cache)),
         ]
@@ -242,11 +247,15 @@ impl QueryEngine {
         tenants.len()
     }
 
-    /// Deletes expired and erased data from the disk cache. Called periodically by the node.
-    pub async fn sweep_disk_cache(&self) {
-        let cache = Arc::clone(&self.node.disk_cache);
-        if let Err(e) = tokio::task::spawn_blocking(move || cache.sweep()).await {
-            tracing::warn!(error = %e, "cannot sweep the disk cache");
+    /// Deletes expired and erased data from the caches of rows. Called periodically by the node.
+    pub async fn sweep_caches(&self) {
+        let (disk, columns) = (Arc::clone(&self.node.disk_cache), Arc::clone(&self.node.columns));
+        let sweep = move || {
+            columns.sweep();
+            disk.sweep();
+        };
+        if let Err(e) = tokio::task::spawn_blocking(sweep).await {
+            tracing::warn!(error = %e, "cannot sweep the caches");
         }
     }
 
@@ -456,6 +465,9 @@ impl QueryEngine {
             .with_batch_size(self.options.batch_rows);
         if self.options.disk_cache > 0 {
             config.set_extension(Arc::clone(&self.node.disk_cache));
+        }
+        if self.options.column_cache > 0 {
+            config.set_extension(Arc::clone(&self.node.columns));
         }
         let options = config.options_mut();
         lakewright_sql::configure(options);

@@ -27,6 +27,8 @@ pub struct QueryOptions {
     pub temp_dir: PathBuf,
     /// Bytes of data files cached in `temp_dir`. 0 disables the cache.
     pub disk_cache: u64,
+    /// Bytes of decoded columns kept in memory, for all tenants. 0 disables the cache.
+    pub column_cache: usize,
     /// How long one query may run.
     pub timeout: Duration,
     /// A dedicated pool for planning and execution, so that CPU-bound queries delay only other
@@ -86,6 +88,7 @@ impl Default for QueryOptions {
             spill: 16 << 30,
             temp_dir: std::env::temp_dir(),
             disk_cache: 0,
+            column_cache: 256 << 20,
             timeout: Duration::from_secs(300),
             threads: None,
             long_threads: None,

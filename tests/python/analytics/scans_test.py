@@ -17,6 +17,8 @@ CACHE_BYTES = 1 << 20
 @pytest.fixture(scope="module")
 def remote(moto: Moto, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     settings = [*moto.settings(prefix="scans"), f"flight.disk_cache_bytes={CACHE_BYTES}"]
+    # Otherwise repeated queries would not reach the disk cache.
+    settings.append("flight.column_cache_bytes=0")
     with Node(tmp_path_factory.mktemp("scans"), settings) as node:
         node.token = node.tenant("acme")
         yield node

@@ -109,11 +109,14 @@ def main():
     parser.add_argument("--shrink", type=float, default=20, help="seconds to look for a smaller query")
     parser.add_argument("--low-memory", action="store_true", help="make queries spill; a memory error is counted, but is not a fault")
     parser.add_argument("--replicated", action="store_true", help="use the PostgreSQL connector and listener, and compare result types")
+    parser.add_argument("--column-cache", default="", help="size of the column cache, such as 0 or 64KiB")
     arguments = parser.parse_args()
+    settings = [LEAST_MEMORY] if arguments.low_memory else []
+    settings += [f"flight.column_cache_bytes={arguments.column_cache}"] if arguments.column_cache else []
     data = with_events(SPILLED_FILES if arguments.low_memory else 1)
     begun = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="lakewright-sql-") as directory, (logical if arguments.replicated else postgres)() as server:
-        node = Node(pathlib.Path(directory), [LEAST_MEMORY] if arguments.low_memory else [])
+        node = Node(pathlib.Path(directory), settings)
         node.start()
         try:
             if arguments.replicated:

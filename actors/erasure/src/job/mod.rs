@@ -202,7 +202,7 @@ impl<H: Host> Eraser<H> {
 
     async fn verify(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
         let (services, tenant, number) = (&self.services, request.tenant, request.number);
-        self.engine.sweep_disk_cache().await;
+        self.engine.sweep_caches().await;
         let sinks = services.catalog.view().scan::<Sinks>(&tenant)?;
         for (_, sink) in sinks {
             Follower::synchronize(services, &self.engine, &sink).boxed().await.map_err(|e| {

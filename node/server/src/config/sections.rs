@@ -125,6 +125,9 @@ sections! {
         /// Query memory limit for all tenants together. One tenant can use at most two thirds, and
         /// less when others are active. 0 means four times flight.query_memory_bytes.
         node_query_memory_bytes: ByteSize = "\"0\"",
+        /// Memory for the decoded columns that queries read repeatedly, shared by all tenants. If
+        /// empty, a quarter of the query memory of all tenants. 0 disables the cache.
+        column_cache_bytes: Option<ByteSize> = "\"\"",
         /// Disk space in node.data_dir for query spill files. One tenant can use at most a quarter.
         spill_bytes: ByteSize = "\"16GiB\"",
         /// Disk space in node.data_dir for data that queries read from S3. 0 disables the cache.

@@ -173,6 +173,12 @@ impl Setting for ByteSize {
     }
 }
 
+impl Setting for Option<ByteSize> {
+    fn from_value(v: &Value) -> Result<Self, String> {
+        (v.as_str() != Some("")).then(|| ByteSize::from_value(v)).transpose()
+    }
+}
+
 impl Setting for Duration {
     fn from_value(v: &Value) -> Result<Self, String> {
         match v {

@@ -16,8 +16,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::physical_plan::metrics::ExecutionPlanMetricsSet;
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_catalog::keyspace::Tenants;
-use lakewright_catalog::{Catalog, Read as _};
+use lakewright_catalog::Catalog;
 use lakewright_proto::TenantId;
 use moka::policy::EvictionPolicy;
 use object_store::path::Path;
@@ -27,15 +26,14 @@ use parquet::errors::{ParquetError, Result as ParquetResult};
 use parquet::file::metadata::ParquetMetaData;
 use uuid::Uuid;
 
+use super::owner::Owner;
+
 /// The unit of caching, in bytes.
 const BLOCK: u64 = 256 << 10;
 /// The least that a block counts against the budget, which bounds the number of entries.
 pub(super) const MIN_WEIGHT: u32 = 64 << 10;
 /// Blocks of deleted files are no longer read, so they expire after this time.
 const IDLE: Duration = Duration::from_secs(24 * 3_600);
-
-/// A tenant and its erasure generation when a block was read.
-type Owner = (TenantId, Option<u64>);
 
 #[derive(Clone)]
 struct Block {
@@ -77,18 +75,11 @@ impl DiskCache {
         blocks_of(&(0..size)).all(|number| self.blocks.contains_key(&(path.clone(), number)))
     }
 
-    fn owner(&self, tenant: TenantId) -> Owner {
-        let view = self.catalog.view();
-        let exists = view.get::<Tenants>(&tenant).is_ok_and(|record| record.is_some());
-        (tenant, view.erasure_generation(&tenant).ok().filter(|_| exists))
-    }
-
     /// Deletes expired blocks, and those read before an erasure or the deletion of their tenant.
     pub fn sweep(&self) {
         let mut current = HashMap::new();
         for (key, Block { owner, .. }) in &self.blocks {
-            let now = *current.entry(owner.0).or_insert_with(|| self.owner(owner.0));
-            if now != owner || now.1.is_none() {
+            if !*current.entry(owner).or_insert_with(|| owner.is_current(&self.catalog)) {
                 self.blocks.invalidate(key.as_ref());
             }
         }
@@ -193,7 +184,7 @@ impl Reader {
     }
 
     async fn fetch(&mut self, numbers: BTreeSet<u64>) -> ParquetResult<HashMap<u64, Bytes>> {
-        let owner = self.cache.owner(self.tenant);
+        let owner = Owner::of(&self.cache.catalog, self.tenant);
         let ranges = numbers.iter().map(|n| n * BLOCK..self.size.min((n + 1) * BLOCK)).collect();
         let blocks = self.inner.get_byte_ranges(ranges).await?;
         let blocks = numbers.into_iter().zip(blocks).collect();

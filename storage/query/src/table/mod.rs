@@ -2,10 +2,12 @@
 
 pub(crate) mod changes;
 pub(crate) mod chunks;
+pub(crate) mod columns;
 pub(crate) mod deletes;
 pub(crate) mod disk_cache;
 pub(crate) mod footers;
 pub(crate) mod keys;
+mod owner;
 pub(crate) mod prune;
 mod public;
 mod read_ahead;

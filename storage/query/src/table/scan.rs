@@ -45,7 +45,7 @@ pub(crate) const FILE_VERSION: &str = "_file_version";
 /// Maximum concurrent footer reads.
 const FOOTERS: usize = 16;
 /// The bytes per row from which it pays to decode only the rows that pass a filter.
-const WIDE_ROW: f64 = 256.0;
+pub(super) const WIDE_ROW: f64 = 256.0;
 /// The fraction of matching rows below which that pays for narrow rows too.
 const RARE: f64 = 0.001;
 

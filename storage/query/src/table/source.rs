@@ -38,6 +38,7 @@ use lakewright_storage::table::DeletionVectorRef;
 use object_store::ObjectStore;
 use parquet::file::metadata::ParquetMetaData;
 
+use super::columns::scan::{CacheUser, CachedScan};
 use super::disk_cache::CachingReaders;
 use super::read_ahead::{Loader, ReadAhead};
 use super::row_selection::{part_of_file, selection_bytes, without_deleted};
@@ -115,6 +116,8 @@ pub(crate) struct LakeSource {
     runtime: Arc<RuntimeEnv>,
     /// Set if the node caches the lake on disk.
     read_ahead: Option<Arc<ReadAhead>>,
+    /// Set if the node caches decoded columns.
+    columns: Option<CacheUser>,
 }
 
 impl LakeSource {
@@ -144,7 +147,8 @@ impl LakeSource {
         }
         let parquet = parquet.with_metadata_size_hint(FOOTER_BYTES);
         let parquet = Arc::new(parquet.with_parquet_file_reader_factory(readers));
-        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime, read_ahead })
+        let columns = state.config().get_extension().map(|cache| CacheUser::new(cache, tenant));
+        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime, read_ahead, columns })
     }
 
     fn with(&self, parquet: Arc<dyn FileSource>) -> Arc<dyn FileSource> {
@@ -152,14 +156,17 @@ impl LakeSource {
     }
 
     /// Selects the rows in the file's byte range that its vector does not delete.
-    async fn live_rows(&self, file: &PartitionedFile) -> DfResult<ParquetAccessPlan> {
+    async fn live_rows(
+        &self,
+        file: &PartitionedFile,
+        footer: &ParquetMetaData,
+    ) -> DfResult<ParquetAccessPlan> {
         let failed = |e: StorageError| DataFusionError::External(Box::new(e));
         let vector = file.extension::<DeletionVectorRef>();
         let deleted = match vector {
             Some(vector) => self.deletes.deleted(vector).await.map_err(failed)?,
             None => Arc::default(),
         };
-        let footer = read_footer(&self.runtime, file).await?;
         let groups: Vec<u64> =
             footer.row_groups().iter().map(|g| g.num_rows().max(0) as u64).collect();
         let rows: u64 = groups.iter().sum();
@@ -204,8 +211,12 @@ impl FileSource for LakeSource {
         if let Some(read_ahead) = &self.read_ahead {
             read_ahead.plan(&config.file_groups);
         }
+        let cached = match (&self.columns, self.parquet.downcast_ref::<ParquetSource>()) {
+            (Some(user), Some(parquet)) => CachedScan::new(user, parquet, config, partition)?,
+            _ => None,
+        };
         let parquet = self.parquet.create_morselizer(store, config, partition)?.into();
-        Ok(Box::new(Opener { source: self.clone(), parquet }))
+        Ok(Box::new(Opener { source: self.clone(), parquet, cached }))
     }
 
     fn table_schema(&self) -> &TableSchema {
@@ -271,14 +282,16 @@ impl FileSource for LakeSource {
 struct Opener {
     source: LakeSource,
     parquet: Arc<dyn Morselizer>,
+    cached: Option<Arc<CachedScan>>,
 }
 
 impl Morselizer for Opener {
     fn plan_file(&self, file: PartitionedFile) -> DfResult<Box<dyn MorselPlanner>> {
-        if self.source.read_ahead.is_none() && selects_all(&file) {
+        let cached = self.cached.clone().filter(|scan| scan.admits(&file));
+        if cached.is_none() && self.source.read_ahead.is_none() && selects_all(&file) {
             return self.parquet.plan_file(file);
         }
-        Ok(Box::new(Unopened { opener: self.clone(), file }))
+        Ok(Box::new(Unopened { opener: Self { cached, ..self.clone() }, file }))
     }
 }
 
@@ -295,21 +308,27 @@ struct Unopened {
 
 impl MorselPlanner for Unopened {
     fn plan(self: Box<Self>) -> DfResult<Option<MorselPlan>> {
-        let Self { opener: Opener { source, parquet }, mut file } = *self;
+        let Self { opener: Opener { source, parquet, cached }, mut file } = *self;
         Ok(Some(MorselPlan::new().with_pending_planner(async move {
             if let Some(window) = source.read_ahead.as_ref().and_then(|ahead| ahead.window(&file)) {
                 window.await;
             }
-            if selects_all(&file) {
+            if cached.is_none() && selects_all(&file) {
                 return parquet.plan_file(file);
             }
-            let live = source.live_rows(&file).await?;
+            let footer = read_footer(&source.runtime, &file).await?;
+            let live = source.live_rows(&file, &footer).await?;
             // The selection replaces the range.
             file.range = None;
             let memory = MemoryConsumer::new("DeletedRows").register(&source.runtime.memory_pool);
             // Sorts and aggregates fill the pool, so they must spill instead of failing the scan.
             memory.grow(selection_bytes(&live));
-            Ok(charged(parquet.plan_file(file.with_extension(live))?, &Arc::new(memory)))
+            let cached = cached.map(|scan| scan.open(&file, footer, &live)).transpose()?;
+            let step = match cached.flatten() {
+                Some(step) => step,
+                None => parquet.plan_file(file.with_extension(live))?,
+            };
+            Ok(charged(step, &Arc::new(memory)))
         })))
     }
 }
