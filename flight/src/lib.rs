@@ -1,6 +1,8 @@
 //! The data plane: Arrow Flight SQL over the tenant sessions of `lakewright_query`.
 //! Tickets and statement handles are signed values, so any node serves what another planned.
 
+#![allow(clippy::redundant_clone, reason = "it proves again that each boxed future is `Send`")]
+
 mod direct;
 pub mod exchange;
 pub mod execution;

@@ -3,6 +3,7 @@
 
 // Proving that the futures of view statements are `Send` descends through the SQL syntax tree.
 #![recursion_limit = "256"]
+#![allow(clippy::redundant_clone, reason = "it proves again that each boxed future is `Send`")]
 
 mod access;
 pub(crate) mod cluster;

@@ -1,6 +1,8 @@
 //! The query engine for Flight SQL and marts: sessions, name resolution and table providers. A
 //! session reads one tenant's tables at one catalog version.
 
+#![allow(clippy::redundant_clone, reason = "it proves again that each boxed future is `Send`")]
+
 pub mod access;
 pub mod activity;
 mod client;
