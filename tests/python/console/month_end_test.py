@@ -3,6 +3,7 @@
 from datetime import UTC, datetime, timedelta
 
 from console_review import review
+from console_setup import press
 from console_site import Site, Visit
 from lake import wait_until
 from playwright.sync_api import Locator, Page, expect
@@ -20,7 +21,14 @@ EVENTS = """id action type amount invoice_id parent payout bank_trace_id
 
 
 def reload_until(page: Page, wanted: Locator) -> None:
-    wait_until(f"the page has {wanted}", lambda: page.reload() and wanted.count(), 600)
+    def has_it() -> bool:
+        page.reload()
+        # Each reload runs queries, which compete with the builds that it waits for.
+        if not (is_there := wanted.count() > 0):
+            page.wait_for_timeout(2_000)
+        return is_there
+
+    wait_until(f"the page has {wanted}", has_it, 600)
 
 
 def test_a_month_is_reconciled_closed_and_restated(site: Site, visit: Visit) -> None:
@@ -47,18 +55,18 @@ def test_a_month_is_reconciled_closed_and_restated(site: Site, visit: Visit) -> 
     expect(page.locator(".stats")).to_contain_text("11,640.00 USD")
     review(page, "close-payout")
     page.get_by_role("link", name="-360.00").click()
-    expect(page.locator("dialog #trace")).to_contain_text("line-2")
+    expect(page.locator("dialog #trace")).to_contain_text("line-2", timeout=300_000)
 
     page.goto("/close")
     page.get_by_role("link", name="From booking to bank").click()
     reload_until(page, page.get_by_role("row", name="Listing fees -360.00"))
     page.go_back()
-    page.get_by_role("button", name="Close the month").click()
+    press(page, "Close the month")
     expect(page.get_by_role("row", name="Payable $11,640.00")).to_be_visible()
 
     write(folder, {"BillingEvent": events})
     page.goto("/connectors/aws-feeds")
-    page.get_by_role("button", name="Start run").click()
+    press(page, "Start run")
     page.get_by_role("link", name="Month end").click()
     restated = page.get_by_role("region", name="Restated")
     reload_until(page, payable := restated.get_by_role("row", name="Payable"))
@@ -71,8 +79,9 @@ def test_a_month_is_reconciled_closed_and_restated(site: Site, visit: Visit) -> 
     expect(page.locator("dialog #trace")).to_contain_text("SELLER_REV_SHARE_REFUND")
 
     page.goto("/close")
-    page.get_by_role("button", name="Accept and close again").click()
+    press(page, "Accept and close again")
     expect(page.get_by_text("revision 2")).to_be_visible()
     expect(restated).to_have_count(0)
-    page.get_by_role("button", name="Reopen").click()
+    expect(page.get_by_role("row", name="Payable $11,140.00")).to_be_visible()
+    press(page, "Reopen")
     expect(page.get_by_role("button", name="Close the month")).to_be_visible()
