@@ -23,6 +23,7 @@ models:
     time: due
     until: today
     dimensions: [{name: due, expression: current_date + CAST(due_in AS INT)}]
+  - {name: january, table: entry, time: booked_on, where: id = 1}
   - {name: history, table: entry, time: booked_on, until: today}
   - {name: converted, table: in_usd, detail: {table: in_usd_by_kind, dimensions: [kind]}}
 metrics:
@@ -46,6 +47,10 @@ metrics:
   - {name: gap, expression: goal - net}
   - {name: closed, model: closings, expression: SUM(amount) WHERE closed_at >= '2025-02-01'}
   - {name: lag, expression: closed - sold, window: quarter_to_date}
+  - {name: early, model: january, expression: SUM(amount)}
+  - {name: early_mtd, expression: early, window: month_to_date}
+  - {name: late_mtd, expression: early - sold, window: month_to_date}
+  - {name: late_all, expression: sold - early, window: all}
   - {name: recent, model: plan, expression: SUM(amount), window: 30 days}
   - {name: latest, model: plan, expression: SUM(amount), at: last}
   - {name: present, model: schedule, expression: SUM(amount), at: last}

@@ -114,6 +114,12 @@ def test_two_models(ledger: Node) -> None:
         ask(ledger, "entries", "attainment", "month")
 
 
+def test_the_windows_of_two_models_end_together(ledger: Node) -> None:
+    expected = [("2025-01-01", 0), ("2025-02-01", 299.5), ("2025-03-01", 509.5)]
+    assert ask(ledger, "entries", "late_all", "month") == expected
+    assert ask(ledger, "january", "late_mtd early_mtd") == [(-210, 1200.5)]
+
+
 def test_why_explains_each_model(ledger: Node) -> None:
     [(created,)] = ledger.sql("SELECT created_at FROM system.tenants")
     change = ledger.json("metric", "why", "attainment", "--since", created.isoformat())

@@ -17,7 +17,7 @@ use super::rows::Rows;
 use crate::session::QuerySession;
 
 /// Returns a plan with the columns `keys`, and the value of each call. `plan` does the same for the
-/// calls of one model.
+/// calls of one model that have the same peers.
 pub(super) fn aggregate(
     session: &QuerySession,
     rows: &Rows,
@@ -26,14 +26,17 @@ pub(super) fn aggregate(
     plan: impl Fn(&Rows, Vec<Call>) -> DfResult<Branch>,
 ) -> DfResult<Branch> {
     let mut models = Vec::new();
-    let owners: Vec<usize> =
-        calls.iter().map(|call| intern(&mut models, call.model.as_deref())).collect();
+    let owners: Vec<usize> = calls
+        .iter()
+        .map(|call| intern(&mut models, (call.model.as_deref(), &call.peers)))
+        .collect();
     if models.len() <= 1 {
-        return plan(rows.of(models.pop().flatten())?, calls.to_vec());
+        return plan(rows.of(models.pop().and_then(|(model, _)| model))?, calls.to_vec());
     }
     let mut branches: Vec<Branch> = Vec::new();
-    for model in models {
-        let own = calls.iter().filter(|call| call.model.as_deref() == model).cloned().collect();
+    for (model, peers) in models {
+        let is_own = |call: &&Call| call.model.as_deref() == model && call.peers == *peers;
+        let own = calls.iter().filter(is_own).cloned().collect();
         branches.push(plan(rows.of(model)?, own)?);
     }
     let mut columns = vec![keys.to_vec(); branches.len()];

@@ -188,7 +188,12 @@ impl<'a> Grouping<'a> {
             let (plan, values) =
                 across::aggregate(session, rows, &names, &calls.list, |own, calls| {
                     across::require_same_types(rows, own)?;
-                    Timeline { session, selection: self.selection, rows: own }
+                    let mut peers = Vec::new();
+                    for name in calls.iter().take(1).flat_map(|call| &call.peers) {
+                        peers.push(rows.of(name.as_deref())?);
+                    }
+                    peers.retain(|p| p.model.name != own.model.name && p.model.time.is_some());
+                    Timeline { session, selection: self.selection, rows: own, peers }
                         .aggregate(&keys, calls)
                 })?;
             Ok((plan, formula::resolve(&results, &values)?))

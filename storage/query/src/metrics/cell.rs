@@ -119,7 +119,7 @@ async fn contributing(
     needs.add(measure.formula());
     let rows = rows::plan(session, &selection, &needs, instant).await?;
 
-    let timeline = Timeline { session, selection: &selection, rows: &rows };
+    let timeline = Timeline { session, selection: &selection, rows: &rows, peers: Vec::new() };
     let is_timed = time::is_timed(measure);
     let (mut timings, mut parts) = (Vec::new(), Vec::new());
     for part in measure.formula().parts() {

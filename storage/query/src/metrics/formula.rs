@@ -107,12 +107,16 @@ pub(super) struct Call {
     pub(super) timing: Timing,
     /// The model whose rows it reads, unless that is the queried one.
     pub(super) model: Option<String>,
+    /// The models of its metric, if there are several and their time must end together.
+    pub(super) peers: Vec<Option<String>>,
 }
 
 /// Collects the distinct aggregate calls of a query.
 pub(super) struct Calls<'a> {
     session: &'a QuerySession,
     rows: &'a Rows,
+    /// The peers of the metric that is being added.
+    peers: Vec<Option<String>>,
     pub(super) list: Vec<Call>,
 }
 
@@ -121,14 +125,15 @@ type Operand = (Expr, bool);
 
 impl<'a> Calls<'a> {
     pub(super) fn new(session: &'a QuerySession, rows: &'a Rows) -> Self {
-        Self { session, rows, list: Vec::new() }
+        Self { session, rows, peers: Vec::new(), list: Vec::new() }
     }
 
     /// Adds a call and returns a reference to its result.
     pub(super) fn add(&mut self, function: AggregateFunction, part: Option<&Part>) -> Expr {
         let (timing, model) =
             part.map(|part| (part.timing, part.model.clone())).unwrap_or_default();
-        ident(format!("{RESULT}{}", intern(&mut self.list, Call { function, timing, model })))
+        let call = Call { function, timing, model, peers: self.peers.clone() };
+        ident(format!("{RESULT}{}", intern(&mut self.list, call)))
     }
 
     /// Adds a metric's calls and returns its value. `filter` further limits the rows.
@@ -137,7 +142,16 @@ impl<'a> Calls<'a> {
         measure: Measure<'_>,
         filter: Option<&Expr>,
     ) -> DfResult<Expr> {
-        Ok(self.formula(measure.formula(), measure.is_missing, filter)?.0)
+        let parts = measure.formula().parts();
+        let mut models: Vec<_> = parts.iter().map(|part| part.model.clone()).collect();
+        models.sort();
+        models.dedup();
+        if models.len() > 1 && parts.iter().any(|part| !part.timing.is_plain()) {
+            self.peers = models;
+        }
+        let value = self.formula(measure.formula(), measure.is_missing, filter)?.0;
+        self.peers.clear();
+        Ok(value)
     }
 
     /// With `or_zero`, an empty sum is zero.

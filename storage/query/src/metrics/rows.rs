@@ -52,6 +52,7 @@ impl Needs {
 
     /// Adds the inputs of a formula.
     pub(super) fn add(&mut self, formula: &Formula) {
+        let is_timed = formula.parts().iter().any(|part| !part.timing.is_plain());
         for part in formula.parts() {
             let needs = match &part.model {
                 Some(name) => self
@@ -63,7 +64,7 @@ impl Needs {
             for sql in [argument(part), condition(part), joined_row(part)].into_iter().flatten() {
                 intern(&mut needs.values, sql);
             }
-            if !part.timing.is_plain() {
+            if is_timed {
                 needs.columns.insert(STEP.to_owned());
             }
         }

@@ -7,7 +7,7 @@ pub(super) mod calendar;
 mod steps;
 
 use arrow_schema::DataType;
-use datafusion::common::{plan_err, Column};
+use datafusion::common::{plan_err, Column, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::functions::expr_fn::greatest;
 use datafusion::logical_expr::expr::AggregateFunction;
@@ -32,6 +32,7 @@ use steps::{Steps, NO_STEP, TIMING_BITS};
 const SOURCE: &str = "__source";
 const CHOSEN: &str = "__chosen";
 const GENERATED: &str = "__generated";
+const NEWEST: &str = "__newest";
 
 /// A grouping key and its position.
 type Key<'a> = (usize, &'a Expr);
@@ -81,6 +82,8 @@ pub(super) struct Timeline<'a> {
     pub(super) session: &'a QuerySession,
     pub(super) selection: &'a Selection,
     pub(super) rows: &'a Rows,
+    /// The metric's other models. Time continues to their newest row.
+    pub(super) peers: Vec<&'a Rows>,
 }
 
 impl Timeline<'_> {
@@ -202,6 +205,25 @@ impl Timeline<'_> {
         self.periods(keys, timings)?.join_on(rows, JoinType::Inner, [on])?.build()
     }
 
+    /// Extends a plan of one row, and returns it with the day on which the peers end, if any.
+    fn with_newest(
+        &self,
+        mut plan: LogicalPlan,
+        today: i32,
+    ) -> DfResult<(LogicalPlan, Option<Expr>)> {
+        let mut ends = Vec::new();
+        for (at, peer) in self.peers.iter().enumerate() {
+            let name = format!("{NEWEST}{at}");
+            let max = function(self.session, "max", self.selection.column(STEP))?;
+            let (newest, values) = aggregate(peer.plan.clone(), Vec::new(), vec![max])?;
+            let newest = project(newest, values.into_iter().map(|v| v.alias(&name)).collect())?;
+            plan = LogicalPlanBuilder::from(plan).cross_join(newest)?.build()?;
+            ends.push(ident(name));
+            ends.extend(peer.model.until_today.then(|| lit(ScalarValue::Date32(Some(today)))));
+        }
+        Ok((plan, ends.into_iter().reduce(|a, b| greatest(vec![a, b]))))
+    }
+
     /// Plans one row for each period and step that it reads.
     fn periods(&self, keys: &[Key<'_>], timings: Vec<Timing>) -> DfResult<LogicalPlanBuilder> {
         let (selection, table) = (self.selection, &self.selection.table);
@@ -215,21 +237,26 @@ impl Timeline<'_> {
             step: self.step(),
             is_regular: model.step.is_some(),
             until_today: model.until_today,
+            has_peers: !self.peers.is_empty(),
             timings,
             today: now.map_or(0, |now| calendar.day_of(now)),
         };
         // The steps come from all rows, so that they are the same for every group and filter.
         let step = selection.column(STEP);
         let (known, _) = aggregate(self.rows.plan.clone(), vec![step.clone()], Vec::new())?;
-        let (known, list) =
+        let (known, mut list) =
             aggregate(known, Vec::new(), vec![function(self.session, "array_agg", step)?])?;
-        let generated =
-            project(known, vec![ScalarUDF::from(steps.clone()).call(list).alias(GENERATED)])?;
+        let (known, newest) = self.with_newest(known, steps.today)?;
+        list.extend(newest.clone());
+        let mut columns = vec![ScalarUDF::from(steps.clone()).call(list).alias(GENERATED)];
+        columns.extend(newest.map(|newest| newest.alias(NEWEST)));
+        let generated = project(known, columns)?;
         let generated =
             LogicalPlanBuilder::from(generated).unnest_column(Column::from_name(GENERATED))?;
 
         let chosen = conjunction(self.conditions(true)).unwrap_or_else(|| lit(true));
         let mut grains = vec![ident(GENERATED)];
+        grains.extend(steps.has_peers.then(|| ident(NEWEST)));
         for name in selection.reads(keys.iter().map(|(_, key)| *key).chain([&chosen])) {
             let grain = grain(table, &name);
             grains
@@ -238,6 +265,7 @@ impl Timeline<'_> {
         let calendar = generated.project(grains)?.alias(selection.alias.clone())?.build()?;
         let mut arguments = vec![selection.column(GENERATED), chosen.alias(CHOSEN)];
         arguments.extend(keys.iter().map(|(at, key)| (*key).clone().alias(key_name(*at))));
+        arguments.extend(steps.has_peers.then(|| selection.column(NEWEST)));
         let calendar = project(calendar, arguments)?;
 
         let sources = WindowUDF::from(steps).call(outputs(&calendar));

@@ -10,7 +10,6 @@ use arrow::row::{RowConverter, SortField};
 use arrow_array::{Array as _, ArrayRef, ListArray};
 use arrow_schema::{DataType, Field, FieldRef};
 use datafusion::common::cast::{as_boolean_array, as_date32_array, as_list_array};
-use datafusion::common::utils::take_function_args;
 use datafusion::common::{exec_err, internal_err};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::function::{PartitionEvaluatorArgs, WindowUDFFieldArgs};
@@ -44,12 +43,20 @@ pub(super) struct Steps {
     pub(super) is_regular: bool,
     /// Whether time continues to today after the newest row.
     pub(super) until_today: bool,
+    /// Whether both functions take, as their last argument, the day on which other models end.
+    pub(super) has_peers: bool,
     pub(super) timings: Vec<Timing>,
     pub(super) today: i32,
 }
 
 impl Steps {
-    fn generate(&self, mut steps: Vec<i32>) -> DfResult<Vec<i32>> {
+    /// Returns the day on which the other models end.
+    fn end_of_peers(&self, arguments: &[ArrayRef]) -> DfResult<Option<i32>> {
+        let Some(days) = arguments.last().filter(|_| self.has_peers) else { return Ok(None) };
+        Ok(as_date32_array(days)?.iter().next().flatten())
+    }
+
+    fn generate(&self, mut steps: Vec<i32>, end_of_peers: Option<i32>) -> DfResult<Vec<i32>> {
         let (Some(&first), Some(&last)) = (steps.iter().min(), steps.iter().max()) else {
             return Ok(steps);
         };
@@ -58,7 +65,8 @@ impl Steps {
             steps.push(current);
         }
         // The margins complete the first and last periods, and reveal an unbounded condition.
-        let margin = after(last.max(self.today), Span::Months(36))?;
+        let margin =
+            after(last.max(self.today).max(end_of_peers.unwrap_or(last)), Span::Months(36))?;
         let mut end = margin;
         for timing in &self.timings {
             let window = match timing.window {
@@ -155,12 +163,15 @@ impl ScalarUDFImpl for Steps {
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
-        let [known] = take_function_args("calendar_steps", args.args)?;
-        let known = known.to_array(args.number_rows)?;
-        let mut lists = Vec::new();
-        for list in as_list_array(&known)?.iter() {
+        let arguments = args.args.iter().map(|value| value.to_array(args.number_rows));
+        let arguments = arguments.collect::<DfResult<Vec<ArrayRef>>>()?;
+        let Some(known) = arguments.first() else { return internal_err!("expected an argument") };
+        let (end, mut lists) = (self.end_of_peers(&arguments)?, Vec::new());
+        for list in as_list_array(known)?.iter() {
             let steps = match list {
-                Some(list) => self.generate(as_date32_array(&list)?.iter().flatten().collect())?,
+                Some(list) => {
+                    self.generate(as_date32_array(&list)?.iter().flatten().collect(), end)?
+                }
                 None => Vec::new(),
             };
             lists.push(Some(steps.into_iter().map(Some).chain([None])));
@@ -211,7 +222,8 @@ impl PartitionEvaluator for Steps {
         // Without an upper bound, time ends with the period of the newest row. If that precedes
         // all chosen steps, time ends today, because windows and offsets still read earlier rows.
         let first = rows.iter().map(|at| steps[*at]).filter(|step| *step != NO_STEP).min();
-        let end = known.last().filter(|_| is_unbounded).map(|&newest| match first {
+        let newest = known.last().copied().max(self.end_of_peers(values)?);
+        let end = newest.filter(|_| is_unbounded).map(|newest| match first {
             Some(first) if first > newest => first.max(self.today),
             _ if self.until_today => newest.max(self.today),
             _ => newest,
