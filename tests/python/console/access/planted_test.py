@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import json
 import urllib.parse
 import zipfile
 from collections.abc import Iterator
@@ -293,6 +294,38 @@ def test_files_need_their_own_grant(planted: Planted) -> None:
     assert [catalog.get(path, bearer).status for path in paths] == [403, 403, 403]
     with planted.granted("FILES ON SCHEMA silver"):
         assert [catalog.get(path, bearer).status for path in paths] == [200, 200, 403]
+
+
+def test_no_file_or_message_leaves_on_a_viewers_request(planted: Planted) -> None:
+    node, folder = planted.node, planted.directory
+    own, out = f"https://{node.addresses()['admin']}", folder / "out"
+    files = json.dumps({"url": str(folder / "person")})
+    for command in (
+        ["table", "publish"],
+        ["lance", "publish"],
+        ["lance", "list"],
+        ["backup", "create", "--to", str(out)],
+        ["connector", "create", "--name=mine", "--kind=files", f"--config={files}"],
+        ["connector", "create", "--name=mine", "--kind=singer", "--config={}"],
+        ["pack", "infer", "--connector=person"],
+        ["sink", "create", "mine", "--index=people", "--kind=opensearch", f"--url={own}"],
+        ["webhook", "create", "mine", own],
+        ["webhook", "create", "mine", own, "--format=openlineage"],
+        ["run", "list"],
+        ["cluster", "token"],
+    ):
+        refused = node.cli(*command, token=planted.restricted, check=False)
+        assert "is not allowed to" in refused.stderr and not shows(refused), command
+    source = folder / "person/0.ndjson"
+    for sql in (
+        f"SELECT * FROM '{source}'",
+        f"SELECT pg_read_file('{source}')",
+        f"CREATE EXTERNAL TABLE mine STORED AS JSON LOCATION '{source}'",
+        f"COPY person TO '{out}'",
+    ):
+        result = outcome(planted.reader, sql)
+        assert isinstance(result, str) and not shows(result), sql
+    assert shows(source.read_text()) and not out.exists()
 
 
 def test_roles_that_cannot_query_see_no_values(planted: Planted) -> None:
