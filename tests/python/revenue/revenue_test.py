@@ -89,6 +89,8 @@ OTHERS = [
     replace(
         signed("x-second", JAN, MAY, 200, product="vault"), customer="x-products", chain="x-second"
     ),
+    *of("x-unknown", replace(QUARTER, product="search")),
+    replace(YEAR, agreement="x-yen", chain="x-yen", customer="x-unknown", currency="JPY"),
     *(
         replace(version, customer="x-two", chain=version.agreement)
         for version in (
@@ -237,6 +239,9 @@ def test_unknown_figures_are_null(node: Node) -> None:
     assert node.sql(f"SELECT {measures} FROM metrics.revenue {where}") == [(None, 1, None)]
     query = f"SELECT MEASURE(bookings_without_term) FROM metrics.booking_entries {where}"
     assert node.sql(query) == [(600,)]
+    # The product that has ended must not turn the unknown one into 0.
+    query = "SELECT MEASURE(mrr), MEASURE(arr) FROM metrics.revenue WHERE customer_id = 'x-unknown'"
+    assert node.sql(query) == [(None, None)]
 
 
 def test_churn_by_product(node: Node) -> None:

@@ -10,7 +10,8 @@ SELECT month, customer_id, sum(opening_usd)::decimal(18, 2), sum(new_usd)::decim
        sum(fx_usd)::decimal(18, 2), sum(mrr_usd)::decimal(18, 2), sum(arr_usd)::decimal(18, 2), sum(usage_usd)::decimal(18, 2),
        sum(mrr_year_ago_usd)::decimal(18, 2), bool_or(was_active), bool_or(is_active), sum(unpriced)::bigint,
        sum(billed_usd)::decimal(18, 2), customer_name, sum(product_churn_usd)::decimal(18, 2),
-       sum(known_mrr_usd)::decimal(18, 2), sum(known_arr_usd)::decimal(18, 2), sum(known_usage_usd)::decimal(18, 2)
+       (CASE WHEN sum(mrr_usd) <> 0 OR sum(unpriced) = 0 THEN sum(mrr_usd) END)::decimal(18, 2),
+       (CASE WHEN sum(mrr_usd) <> 0 OR sum(unpriced) = 0 THEN sum(arr_usd) END)::decimal(18, 2), sum(known_usage_usd)::decimal(18, 2)
 FROM gold.product_revenue_mart
 WHERE products > 1
 GROUP BY month, customer_id, customer_name
