@@ -85,7 +85,8 @@ async fn report(
     let (mut restated, mut listed, begun) = (closing.restated.clone(), Vec::new(), Instant::now());
     for (name, figure) in &changed {
         let (closed, current) = (closed_value(closing, name), figure.value.as_deref());
-        let (old, new) = (closed.unwrap_or("null"), short(current.unwrap_or("null")));
+        let (old, new) = (closed.unwrap_or("null"), current.unwrap_or("null"));
+        let (old, new) = (trimmed(old), short(trimmed(new)));
         if figure.equals(closed) {
             restated.remove(name);
             listed.push(format!("{name} is {old} again"));
@@ -182,7 +183,19 @@ fn by_cause(part: &PartChange) -> String {
 }
 
 fn signed(amount: &BigDecimal) -> String {
-    format!("{}{}", if amount.is_positive() { "+" } else { "" }, amount.to_plain_string())
+    format!("{}{}", if amount.is_positive() { "+" } else { "" }, trimmed(&amount.to_plain_string()))
+}
+
+/// Removes a number's trailing zeros after the second decimal place. A product has many.
+fn trimmed(value: &str) -> &str {
+    let is_digits = |part: &str| part.bytes().all(|b| b.is_ascii_digit());
+    match value.split_once('.') {
+        Some((whole, places)) if is_digits(whole.trim_start_matches('-')) && is_digits(places) => {
+            let kept = value.trim_end_matches('0').len().max(whole.len() + 3);
+            value.get(..kept).unwrap_or(value)
+        }
+        _ => value,
+    }
 }
 
 fn short(text: &str) -> String {

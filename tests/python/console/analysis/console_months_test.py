@@ -9,7 +9,7 @@ HEADER = "id,sold_on,buyer,amount\n"
 SALES = "1,2025-01-10,Ada,300000.00\n2,2025-02-05,Ada,30.00\n3,2025-02-06,Bo,45.00\n"
 METRICS = """
 models: [{name: sales, table: sale, time: sold_on, dimensions: [buyer]}]
-metrics: [{name: revenue, expression: SUM(amount), format: usd}]
+metrics: [{name: revenue, expression: "SUM(CAST(amount AS decimal(28, 10)))", format: usd}]
 """
 
 
@@ -42,6 +42,7 @@ def test_a_restatement_is_accepted(site: Site, token: str) -> None:
     changes = ok(client.get("/close/restated?month=2025-01&metric=sales.revenue"))
     assert find("<dd>.*?</dd>", changes) == ["$300,000.00", "$299,950.00", "-$50.00"]
     wait_until("a restatement", lambda: "Accept" in client.get("/close?month=2025-01").text, 120)
+    assert "<td>source -50.00</td>" in ok(client.get("/close?month=2025-01"))
     page = ok(client.post("/close", month | {"do": "again"}))
     assert "revision 2" in page and "$299,950.00" in page and "Accept" not in page
     assert "Close the month" in ok(client.post("/close", month | {"do": "reopen"}))
