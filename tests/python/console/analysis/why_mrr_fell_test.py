@@ -56,6 +56,8 @@ def test_three_clicks_lead_from_home_to_the_lost_agreement(site: Site, visit: Vi
     expect(rows).to_have_count(11)
     expect(rows.first.locator("td")).to_contain_text(["Zenith Freight", "$4,300.00", "$4,300.00"])
     expect(rows.last.locator("td")).to_contain_text(["Other (3)", "$9,600.00"])
+    page.set_viewport_size({"width": 390, "height": 800})
+    expect(page.locator("#history .axis text").first).to_be_hidden()
     review(page, "compare")
 
     rows.first.get_by_role("link", name="Zenith Freight").click()
