@@ -1,6 +1,7 @@
 """Plans limit their tenants, and usage is reported."""
 
 import json
+from collections.abc import Iterator
 
 import psycopg
 import pytest
@@ -8,9 +9,18 @@ from activity_tenant import ENDLESS, Company
 from lake import Node, run_id
 
 
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    # An open cursor then counts towards the limit, and a query beyond it is refused at once.
+    strict = ["flight.max_queued_queries=0", "flight.max_idle_cursors=0"]
+    settings = ["ingest.silver_commit_interval=200ms", *strict]
+    with Node(tmp_path_factory.mktemp("plans"), settings) as node:
+        yield node
+
+
 @pytest.fixture
-def company(shared_node: Node) -> Company:
-    return Company(shared_node)
+def company(node: Node) -> Company:
+    return Company(node)
 
 
 def limit(company: Company, *limits: str) -> None:

@@ -21,7 +21,8 @@ NEED_TLS_OR_A_CLUSTER = {"Certificate days left", "Replication lag in entries"}
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    settings = ["ingest.silver_commit_interval=200ms", "flight.max_queries=2"]
+    limits = ["flight.max_queries=2", "flight.max_queued_queries=0", "flight.max_idle_cursors=0"]
+    settings = ["ingest.silver_commit_interval=200ms", *limits]
     with Node(tmp_path_factory.mktemp("scrape"), settings) as node:
         yield node
 
@@ -81,17 +82,18 @@ def test_gauges_survive_a_restart_and_end_with_their_objects(node: Node) -> None
     assert not [series for series in scrape(node) if 'tenant="shop"' in series]
 
 
-def test_running_and_refused_queries_are_counted(node: Node) -> None:
+def test_idle_and_refused_queries_are_counted(node: Node) -> None:
     token = node.tenant("busy")
     running, refused = 'queries_running{tenant="busy"}', 'queries_refused_total{tenant="busy"}'
+    idle = 'queries_idle{tenant="busy"}'
     with contextlib.ExitStack() as stack:
         for _ in range(2):
             cursor = stack.enter_context(stack.enter_context(node.connect(token)).cursor())
             cursor.execute("SELECT * FROM generate_series(1, 1000000000000)")
-        expect(node, {running: 2, refused: 0, "queries_limit": 2})
+        expect(node, {running: 0, idle: 2, refused: 0, "queries_limit": 2})
         with pytest.raises(flight.Error, match="concurrent queries"):
             node.sql("SELECT 1", token)
-    expect(node, {running: 0, refused: 1})
+    expect(node, {running: 0, idle: 0, refused: 1})
 
 
 def test_every_dashboard_query_has_data(node: Node, tmp_path: Path) -> None:

@@ -19,6 +19,8 @@ ORDERS = """id,name,amount,day,at
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     limits = [
         "flight.max_queries=3",
+        "flight.max_queued_queries=0",
+        "flight.max_idle_cursors=0",
         "postgres.max_tenant_connections=8",
         "postgres.max_connections=12",
     ]

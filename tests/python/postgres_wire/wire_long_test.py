@@ -29,7 +29,8 @@ def test_large_result_streams_in_constant_memory(node: Node, ours: psycopg.Conne
 
 
 def test_abandoned_queries_expire_and_shutdown_is_reported(tmp_path: Path) -> None:
-    node = Node(tmp_path, ["flight.query_timeout=5s", "flight.max_queries=1"])
+    limits = ["flight.max_queries=1", "flight.max_queued_queries=0", "flight.max_idle_cursors=0"]
+    node = Node(tmp_path, ["flight.query_timeout=5s", *limits])
     endless = "SELECT repeat('x', 500), n FROM generate_series(1, 1000000000000) AS t(n)"
     node.start()
     try:
