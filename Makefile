@@ -16,7 +16,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 PAUSED_TIME := -p lakewright-paused-time --features paused --tests
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -140,6 +140,11 @@ bench-sql: ## Check TPC-H and TPC-DS against DuckDB, and time TPC-H (BENCH_ARGS=
 	@tests/tools/setup.sh sql
 	@cargo build --release -p lakewright-node --bin lakewright
 	@.venv-sql/bin/python tests/bench/sql.py $(BENCH_ARGS)
+
+bench-dashboard: ## Compare dashboard queries and key lookups with DuckDB and PostgreSQL (BENCH_ARGS="--rows 100000")
+	@tests/tools/setup.sh test
+	@cargo build --release -p lakewright-node --bin lakewright
+	@$(VENV)/bin/python tests/bench/dashboard.py $(BENCH_ARGS)
 
 bench-publish: ## Measure the lag of Iceberg publishing and its cost to ingestion
 	@tests/tools/setup.sh python

@@ -1,5 +1,6 @@
 """Lakewright as the benchmarks drive it: every command line and every query stands here."""
-import json, os, pathlib, re, shutil, sys, time, urllib.request
+import contextlib, json, os, pathlib, re, shutil, sys, time, urllib.request
+from collections.abc import Iterator
 
 from measure import cpu_seconds, memory_mib, reset_peak, written_bytes
 
@@ -9,6 +10,18 @@ import lake  # noqa: E402
 
 BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "release" / "lakewright"
 TABLE = "silver.partner_central_opportunity"
+
+
+@contextlib.contextmanager
+def fresh_node(work: pathlib.Path, binary: pathlib.Path) -> Iterator[lake.Node]:
+    node = lake.Node(work / "lakewright", binary=binary.resolve())
+    try:
+        node.start()
+        node.token = node.tenant("bench")
+        yield node
+    finally:
+        node.kill()
+        shutil.rmtree(node.dir)
 
 
 def sealed(out):

@@ -4,6 +4,8 @@ import contextlib, json, math, os, pathlib, statistics, subprocess, sys, time, w
 # The driver says at each connection that there are no transactions.
 warnings.filterwarnings("ignore", message="Cannot disable autocommit")
 
+# A name, its measured value, its limit and whether the limit is met.
+Target = tuple[str, str, str, bool]
 TICK = os.sysconf("SC_CLK_TCK")
 
 
@@ -96,6 +98,15 @@ def quiet(read, seconds=5, limit=120):
         if now != last:
             last, since = now, time.monotonic()
     return last
+
+
+def at_most(name: str, value: float, limit: float) -> Target:
+    return name, f"{value:,.2f}", f"{limit:,}", value <= limit
+
+
+def check(name: str, found: object, expected: object) -> None:
+    if found != expected:
+        sys.exit(f"bench: wrong answer for {name}: {found}, expected {expected}")
 
 
 def hold_to(limits):

@@ -27,9 +27,20 @@ from pathlib import Path
 from statistics import geometric_mean, median
 
 import duckdb
-from lakewright import BINARY, ROOT, lake
+from lakewright import BINARY, ROOT, fresh_node, lake
 from load import generate
-from measure import directory_bytes, hold_to, memory_mib, quiet, say, settle_disk, warm
+from measure import (
+    Target,
+    at_most,
+    check,
+    directory_bytes,
+    hold_to,
+    memory_mib,
+    quiet,
+    say,
+    settle_disk,
+    warm,
+)
 
 # isort: split
 # Importing `lakewright` adds the directory of these modules to the path.
@@ -39,7 +50,6 @@ from servers import logical
 sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
 from tpc_suites import Suite, fetch  # noqa: E402
 
-Target = tuple[str, str, str, bool]
 TIMEOUT = 4 * 3600
 EVENTS = "SELECT 'E-' || i AS event_id, i % 1000 AS account, i % 97 + {} AS units FROM {} t(i)"
 # Each check reads every column in constant memory, and ties values to their keys.
@@ -65,27 +75,6 @@ SAME_WORK = """
     MERGE INTO deals USING changes USING (deal_id)
         WHEN MATCHED THEN UPDATE WHEN NOT MATCHED THEN INSERT;
     COMMIT"""
-
-
-def at_most(name: str, value: float, limit: float) -> Target:
-    return name, f"{value:,.2f}", f"{limit:,}", value <= limit
-
-
-def check(name: str, found: object, expected: object) -> None:
-    if found != expected:
-        sys.exit(f"bench: wrong answer for {name}: {found}, expected {expected}")
-
-
-@contextmanager
-def fresh_node(work: Path, binary: Path) -> Iterator[lake.Node]:
-    node = lake.Node(work / "lakewright", binary=binary.resolve())
-    try:
-        node.start()
-        node.token = node.tenant("bench")
-        yield node
-    finally:
-        node.kill()
-        shutil.rmtree(node.dir)
 
 
 def timed(node: lake.Node, *command: str) -> float:
