@@ -196,6 +196,37 @@ class Loaded(Lifetime):
         self.undo()
         self.log.remove(load)
 
+    def step_correct_rejected(self) -> None:
+        load, row = self.draw(f"new{next(self.numbers)}"), (99, "red", "7")
+        line = "99,red,1,surplus\n" if self.is_text else "99,red,unknown\n"
+        run = self.load(load, "--reject-invalid", extra=f"{HOURS[0]},{line}")["run"]
+        (letter,) = self.node.json("deadletter", "list", "--run", run)
+        self.node.correct(self.name, letter["address"], [HOURS[0], *map(str, row)])
+        self.log.append(correction := Load("correction", [row]))
+        before = self.log[:], self.is_text
+
+        def reload() -> None:
+            self.log.remove(correction)
+            self.load(Load(load.file, [row, *load.rows]))
+
+        def widen() -> None:
+            self.alter("retype-column", self.amount, "text")
+            self.is_text = True
+
+        changes = [reload] if self.is_text else self.rng.sample([reload, widen], 2)
+        for change in changes:
+            self.check()
+            change()
+        self.check()
+        for _ in changes:
+            self.undo()
+        self.log, self.is_text = before
+        self.check()
+        assert "has corrected" in self.node.error("undo", self.name, "--yes", "--run", run)
+        self.undo()
+        self.undo()
+        del self.log[-2:]
+
     def step_rename_column(self) -> None:
         old, self.amount = self.amount, f"net{next(self.numbers)}"
         self.alter("rename-column", old, self.amount)

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Self
 
+from console.console_site import Reply, Site
 from lake import Node, clock, until_noon, wait_until
 
 
@@ -75,6 +76,23 @@ class Server(Node):
         done = self.cli(*command, token=token, check=False)
         assert done.returncode, done.stdout
         return done.stdout + done.stderr
+
+    def correct(self, table: str, address: str, values: list[str]) -> str:
+        """Corrects a rejected CSV record in the console, and returns the last page."""
+        client = Site(self).http(self.token)
+
+        def finish(page: Reply) -> Reply:
+            def is_done() -> bool:
+                return 'id="upload" data-refresh' not in client.get(page.path).text
+
+            wait_until("the upload is processed", is_done, 120)
+            return client.get(page.path)
+
+        page = client.post(f"/dead-letters/record?address={address}", {"value": values})
+        assert page.status == 200, page.text
+        page = finish(page)
+        form = {"do": "load", "name": table, "mode": "reload", "header": "1", "invalid": "reject"}
+        return (finish(client.post(page.path, form)) if 'id="confirm"' in page.text else page).text
 
     def settle(self, table: str) -> None:
         """Waits for a table's recovery, by queueing a transaction that finds nothing to do."""
