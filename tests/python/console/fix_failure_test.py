@@ -1,51 +1,13 @@
-"""A failure appears on Home once, is retried from there, and then disappears."""
+"""A problem leaves Home when its cause is fixed, and a missing chart says why."""
 
 import json
 
-from console_review import review
-from console_setup import pin_builtin, press
-from console_site import Site, Visit
+from console_site import Site
 from lake import INGEST_PACK, wait_until
-from partner import Standin
-from playwright.sync_api import expect
 
 MARTS = """marts:
   - {name: pipeline_mart, description: Sum, sql: sum.sql, grain: [n], columns: {n: Sum}}
 """
-
-
-def test_a_denied_source_is_one_problem_until_a_retry_succeeds(site: Site, visit: Visit) -> None:
-    page = visit(site.tenant("denied"))
-    pin_builtin(page, "aws-partner")
-    with Standin(generate=3, reads_per_second=0) as source:
-        page.goto("/new-connector?kind=partner_central")
-        page.get_by_label("Connector name").fill("aws")
-        page.get_by_text("Use access keys", exact=True).click()
-        for key in ("access_key_id", "secret_access_key"):
-            page.fill(f"[name={key}]", source.told["accounts"][0][key])
-        # Only the mock server needs these settings.
-        mock = dict.fromkeys(["endpoint_url", "sts_endpoint_url"], source.address)
-        page.get_by_text("Advanced", exact=True).click()
-        page.fill("[name=config]", json.dumps(mock | {"streams": ["opportunity", "solution"]}))
-        press(page, "Create connector only")
-        denial = {"kind": "denied", "operation": "*", "rate": 1}
-        source.control("POST", "faults", {"seed": 1, "rules": [denial]})
-        page.goto("/connectors/aws")
-        page.get_by_role("button", name="Start run").click()
-        page.goto("/")
-        expect(page.locator("#latest").get_by_text("Failed")).to_have_count(2)
-        page.goto("/connectors")
-        expect(page.locator("main .badge.bad")).to_have_count(1)
-        page.goto("/")
-        problems = page.locator("#attention li")
-        expect(problems).to_have_count(1)
-        expect(problems).to_contain_text("not authorized")
-        review(page, "failure")
-
-        source.control("POST", "faults", {"seed": 1, "rules": []})
-        page.get_by_role("button", name="Retry").click()
-        expect(page.locator("#latest").get_by_text("Succeeded")).to_have_count(2)
-        expect(problems).to_contain_text("Nothing needs attention")
 
 
 def test_fixed_causes_leave_home_and_a_missing_chart_says_why(site: Site) -> None:

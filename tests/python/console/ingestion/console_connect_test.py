@@ -1,6 +1,7 @@
-"""A source is connected from an empty tenant, in the browser or with one command."""
+"""A source is connected from an empty tenant, in the browser or with one command, and repaired."""
 
 import json
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -9,6 +10,7 @@ from pathlib import Path
 import pytest
 import servers
 from console_review import review
+from console_setup import pin_builtin
 from console_site import Site, Visit, axe
 from ingestion_pages import words
 from lake import ROOT, Node, free_ports
@@ -148,6 +150,40 @@ def test_a_seller_connects_aws(
     press(page, "See your numbers")
     expect(page.get_by_text("open pipeline").first).to_be_visible()
     review(page, "home")
+
+
+def test_a_denied_source_is_one_problem_until_a_retry_succeeds(
+    site: Site, visit: Visit, partner: Standin
+) -> None:
+    page = visit(site.tenant("denied"))
+    pin_builtin(page, "aws-partner")
+    page.goto("/new-connector?kind=partner_central")
+    page.get_by_label("Connector name").fill("aws")
+    page.get_by_text("Use access keys", exact=True).click()
+    for key in ("access_key_id", "secret_access_key"):
+        page.fill(f"[name={key}]", partner.told["accounts"][0][key])
+    press(page, "Create connector only")
+    page.wait_for_url("**/connectors/aws*")
+    partner.control("POST", "faults", {"rules": [{"kind": "denied", "operation": "*", "rate": 1}]})
+    with page.expect_navigation():
+        press(page, "Start run")
+    page.goto("/")
+    latest, problems = page.locator("#latest .badge"), page.locator("#attention li")
+    expect(latest.first).to_be_visible()
+    expect(latest.filter(has_not_text="Failed")).to_have_count(0)
+    page.goto("/connectors")
+    expect(page.locator("main .badge.bad")).to_have_count(1)
+    page.goto("/")
+    expect(problems).to_have_count(1)
+    expect(problems).to_contain_text("not authorized")
+    review(page, "failure")
+
+    partner.control("DELETE", "faults")
+    with page.expect_navigation():
+        press(page, "Retry")
+    expect(latest.filter(has_text=re.compile("Running|Settling"))).to_have_count(0)
+    expect(latest.first).to_have_text("Succeeded")
+    expect(problems).to_contain_text("Nothing needs attention")
 
 
 def test_postgresql_tables_are_picked(site: Site, visit: Visit, database: servers.Database) -> None:
