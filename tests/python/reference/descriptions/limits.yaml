@@ -114,7 +114,7 @@ PostgreSQL protocol:
     Names and values of a session's settings: <MAX_SETTING_BYTES|bytes>
 Flight SQL:
   flight/src/execution/running.rs:
-    Message size: "<message_bytes: ? }|bytes>"
+    Message size: "<message_bytes: ?,|bytes>"
   flight/src/execution/parameters.rs:
     Bound parameters: <MAX_BYTES|bytes>
     Bindings kept per node for clients that ignore the updated handle: <MAX_PENDING>, with <MAX_PENDING_BYTES|bytes> in total, for <PENDING_TTL|seconds>
