@@ -37,6 +37,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v012", 14),
     ("v013", 15),
     ("v014", 16),
+    ("v015", 16),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -352,6 +353,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(super::grants::samples());
     out.extend(super::compat_samples::of_usage());
     out.push(super::compat_samples::of_rates());
+    out.extend(super::compat_samples::of_settings_and_notices());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

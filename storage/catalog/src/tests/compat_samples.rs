@@ -1,4 +1,4 @@
-//! Samples of the records and commands of levels 10 to 15, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 to 16, for the tests in `compat`.
 
 use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, RunId, ShardEpoch, ShardId};
 use lakewright_storage::table::{BucketState, SilverDelta};
@@ -400,4 +400,15 @@ fn of_level_15() -> Vec<(String, Vec<u8>)> {
 
 pub(super) fn of_rates() -> (String, Vec<u8>) {
     space::<PastRates>(&vec![("EUR".to_owned(), 1, Some("2".to_owned()))])
+}
+
+pub(super) fn of_settings_and_notices() -> [(String, Vec<u8>); 2] {
+    let mut publish = super::publish::commit(&World::new(), false);
+    if let Command::Publish(PublishCommand { step: PublishStep::Commit { metadata, .. }, .. }) =
+        &mut publish
+    {
+        metadata.notice = "n".into();
+    }
+    let replace = Command::ReplacePack(tenant(), "p0".into(), pack(), silver_specs());
+    [command("ReplacePack", replace), command("Publish-notice", publish)]
 }
