@@ -90,6 +90,18 @@ def test_a_filter_is_not_evaluated_for_a_replaced_row(own_tenant: Node) -> None:
     assert node.sql(query) == [("first",)]
 
 
+def test_a_sort_key_is_not_computed_for_excluded_rows(own_tenant: Node) -> None:
+    """The scan also filters by the sort key of the best rows so far, once a file has been read."""
+    node = own_tenant
+    codes = """SELECT i AS id, CASE WHEN i % 100 > 0 THEN (i % 2500)::text END AS kind,
+                      CASE WHEN i % 2500 = 7 THEN i::text ELSE 'none' END AS code
+               FROM range({0}, {0} + 5000) t(i)"""
+    for first in range(0, 20_000, 5_000):
+        load(node, "codes", codes.format(first))
+    query = "SELECT code FROM codes WHERE kind = '7' ORDER BY code::int LIMIT 1"
+    assert [node.sql(query) for _ in range(3)] == [[("7",)]] * 3
+
+
 def test_a_large_scan_leaves_the_columns_of_small_ones(own_tenant: Node) -> None:
     node = own_tenant
     load(node, "notes", "SELECT i AS id, repeat(md5(i::text), 60) AS note FROM range(12000) t(i)")

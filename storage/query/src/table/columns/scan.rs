@@ -4,8 +4,8 @@
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use arrow::compute::filter_record_batch;
-use arrow_array::{BooleanArray, RecordBatch, RecordBatchOptions};
+use arrow::compute::{filter_record_batch, prep_null_mask_filter};
+use arrow_array::{Array as _, BooleanArray, RecordBatch, RecordBatchOptions};
 use arrow_buffer::BooleanBufferBuilder;
 use arrow_schema::SchemaRef;
 use datafusion::common::cast::as_boolean_array;
@@ -18,7 +18,7 @@ use datafusion::datasource::physical_plan::{ParquetFileReaderFactory, ParquetSou
 use datafusion::error::Result as DfResult;
 use datafusion::physical_expr::projection::{ProjectionExprs, Projector};
 use datafusion::physical_expr::utils::{collect_columns, reassign_expr_columns};
-use datafusion::physical_expr::{PhysicalExprRef, PhysicalExprSimplifier};
+use datafusion::physical_expr::{split_conjunction, PhysicalExprRef, PhysicalExprSimplifier};
 use datafusion::physical_expr_adapter::{
     DefaultPhysicalExprAdapterFactory, PhysicalExprAdapterFactory,
 };
@@ -247,6 +247,25 @@ impl Part {
         let wanted = mask.true_count();
         (wanted > 0).then(|| Self { batch, mask: (wanted < mask.len()).then_some(mask) })
     }
+
+    /// Applies a predicate. Each of its terms sees only the rows that are still wanted, because it
+    /// could fail on a deleted row, or on one that an earlier term excludes.
+    fn narrow(mut self, predicate: &PhysicalExprRef, rows: &RecordBatch) -> DfResult<Option<Self>> {
+        for term in split_conjunction(predicate) {
+            let matches = match &self.mask {
+                Some(mask) => term.evaluate_selection(rows, mask)?,
+                None => term.evaluate(rows)?,
+            };
+            let matches = matches.into_array(rows.num_rows())?;
+            let mut matches = as_boolean_array(&matches)?.clone();
+            if matches.null_count() > 0 {
+                matches = prep_null_mask_filter(&matches);
+            }
+            let Some(rest) = Self::new(self.batch, matches) else { return Ok(None) };
+            self = rest;
+        }
+        Ok(Some(self))
+    }
 }
 
 /// The scan of one file.
@@ -288,20 +307,14 @@ impl FileScan {
         Batches::open(&self.file, group, columns, &batches)
     }
 
-    /// Returns the rows that pass the filter. It is not evaluated for deleted rows, on which it
-    /// could fail.
+    /// Returns the rows that pass the filter.
     async fn matching(&self, group: usize) -> DfResult<Vec<Part>> {
         let parts = self.parts(group);
         let Some((predicate, columns)) = &self.filter else { return Ok(parts) };
         let (mut batches, mut found) = (self.open(group, columns, &parts)?, Vec::new());
-        for Part { batch, mask } in parts {
-            let rows = batches.read(batch).await?;
-            let matches = match &mask {
-                Some(mask) => predicate.evaluate_selection(&rows, mask)?,
-                None => predicate.evaluate(&rows)?,
-            };
-            let matches = matches.into_array(rows.num_rows())?;
-            found.extend(Part::new(batch, as_boolean_array(&matches)?.clone()));
+        for part in parts {
+            let rows = batches.read(part.batch).await?;
+            found.extend(part.narrow(predicate, &rows)?);
         }
         Ok(found)
     }
