@@ -16,6 +16,7 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::memory_pool::{MemoryConsumer, MemoryReservation};
 use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::execution::runtime_env::RuntimeEnv;
+use datafusion::physical_expr::expressions::{lit, Column, DynamicFilterPhysicalExpr};
 use datafusion::physical_expr::projection::ProjectionExprs;
 use datafusion::physical_expr::{EquivalenceProperties, PhysicalExprRef, PhysicalSortExpr};
 use datafusion::physical_plan::filter_pushdown::FilterPushdownPropagation;
@@ -249,9 +250,15 @@ impl FileSource for LakeSource {
 
     fn try_pushdown_filters(
         &self,
-        filters: Vec<PhysicalExprRef>,
+        mut filters: Vec<PhysicalExprRef>,
         config: &ConfigOptions,
     ) -> DfResult<FilterPushdownPropagation<Arc<dyn FileSource>>> {
+        let parquet = self.parquet.downcast_ref::<ParquetSource>();
+        if parquet.is_some_and(|source| source.table_parquet_options().global.pushdown_filters) {
+            for filter in filters.iter_mut().filter(|filter| computes_key(filter)) {
+                *filter = lit(true);
+            }
+        }
         let mut pushed = self.parquet.try_pushdown_filters(filters, config)?;
         pushed.updated_node = pushed.updated_node.map(|parquet| self.with(parquet));
         Ok(pushed)
@@ -275,6 +282,13 @@ impl FileSource for LakeSource {
     ) -> DfResult<Option<Arc<dyn FileSource>>> {
         Ok(self.parquet.try_pushdown_projection(projection)?.map(|parquet| self.with(parquet)))
     }
+}
+
+/// Returns whether an optional filter of a sort or join computes its key. That can fail on rows
+/// which the query excludes before the sort or join.
+fn computes_key(filter: &PhysicalExprRef) -> bool {
+    filter.is::<DynamicFilterPhysicalExpr>()
+        && !filter.children().iter().all(|key| key.is::<Column>())
 }
 
 /// Opens the files of one partition, one at a time.
