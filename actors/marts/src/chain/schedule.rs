@@ -20,8 +20,9 @@ pub(crate) enum Action {
     Build(Mode),
 }
 
-/// Returns the action for each mart, given each one's scheduling state.
-pub(crate) fn decide(round: &Round, paces: &[Pace]) -> Vec<Action> {
+/// Returns the action for each mart, given each one's scheduling state. The `deferred` marts
+/// cannot be built now, so no upstream mart is built early for them.
+pub(crate) fn decide(round: &Round, paces: &[Pace], deferred: &[usize]) -> Vec<Action> {
     let current = round.current();
     let retry_at = |at: usize| {
         let retry_at = paces[at].failure.as_ref().map(|f| f.retry_at(&round.inputs(at)));
@@ -46,13 +47,15 @@ pub(crate) fn decide(round: &Round, paces: &[Pace]) -> Vec<Action> {
             None if !follows && round.is_idle(at) => Action::Rest,
             None => on_its_own(round, at, &paces[at], follows),
         };
-        if matches!(action, Action::Build(_)) {
+        if matches!(action, Action::Build(_)) && deferred.contains(&at) {
+            action = Action::Wait(round.now);
+        } else if matches!(action, Action::Build(_)) {
             // Under continuous changes, marts with different schedules are never current together.
             // So the faster ones are built again once the slowest has had its turn.
             let mut stale = round.ancestors(at);
             stale.retain(|i| !current[*i] && !is_planned(*i));
             if node.upstream.iter().all(|i| current[*i] || is_ahead(*i) || round.is_idle(*i))
-                && stale.iter().all(|i| retry_at(*i).is_none())
+                && stale.iter().all(|i| retry_at(*i).is_none() && !deferred.contains(i))
             {
                 for i in stale {
                     actions[i] = Action::Build(Mode::Auto);

@@ -85,7 +85,7 @@ fn change(round: &mut Round) {
 }
 
 fn actions(round: &Round) -> Vec<Action> {
-    decide(round, &vec![Pace::default(); round.nodes.len()])
+    decide(round, &vec![Pace::default(); round.nodes.len()], &[])
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn a_mart_waits_for_a_stale_or_failed_upstream_mart() {
     round.now = T + 40 * S;
     let failed =
         Pace { failure: Some(Failure::after(None, round.inputs(0), T)), ..Pace::default() };
-    assert_eq!(decide(&round, &[failed, Pace::default()]), [Wait(T + 60 * S), Rest]);
+    assert_eq!(decide(&round, &[failed, Pace::default()], &[]), [Wait(T + 60 * S), Rest]);
 }
 
 #[test]
@@ -126,6 +126,16 @@ fn continuous_changes_do_not_starve_a_mart_with_two_upstream_schedules() {
 }
 
 #[test]
+fn an_upstream_mart_keeps_its_pause_while_its_reader_is_deferred() {
+    let mut round = round(&[(30, &[]), (0, &[0])]);
+    built(&mut round, 0, 0);
+    change(&mut round);
+    assert_eq!(actions(&round), [Build(Auto); 2]);
+    let paces = [Pace::default(), Pace::default()];
+    assert_eq!(decide(&round, &paces, &[1]), [Wait(T + 30 * S), Wait(T + S)]);
+}
+
+#[test]
 fn a_long_full_build_delays_only_the_next_full_build() {
     let mut round = round(&[(1, &[]), (1, &[0])]);
     round.nodes[0].mart.by = vec!["k".to_owned()];
@@ -134,5 +144,5 @@ fn a_long_full_build_delays_only_the_next_full_build() {
     change(&mut round);
     assert_eq!(actions(&round), [Build(KeyedOnly), Build(Auto)]);
     let refused = Pace { needs_full: Some(1), ..Pace::default() };
-    assert_eq!(decide(&round, &[refused, Pace::default()])[0], Wait(T + 300 * S));
+    assert_eq!(decide(&round, &[refused, Pace::default()], &[])[0], Wait(T + 300 * S));
 }

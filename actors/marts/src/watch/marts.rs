@@ -34,7 +34,7 @@ impl Builder {
             loop {
                 let session = self.engine.session(tenant, None)?;
                 let mut round = Round::open(&self.services, &session, None, (self.clock)()).await?;
-                let modes = plan(&round, jobs, !busy.is_empty());
+                let modes = plan(&round, jobs, busy);
                 let due: Vec<usize> = (0..modes.len())
                     .filter(|at| {
                         modes[*at].is_some() && !visited.contains(&round.nodes[*at].name())
@@ -121,7 +121,8 @@ impl Builder {
 }
 
 /// Updates the state of each mart, and returns how to build those that are due.
-fn plan(round: &Round, jobs: &mut JobStates, is_short_only: bool) -> Vec<Option<Mode>> {
+fn plan(round: &Round, jobs: &mut JobStates, busy: &[String]) -> Vec<Option<Mode>> {
+    let is_short_only = !busy.is_empty();
     let mut before = std::mem::take(jobs);
     let mut paces = Vec::with_capacity(round.nodes.len());
     for ((at, node), is_current) in round.nodes.iter().enumerate().zip(round.current()) {
@@ -134,7 +135,12 @@ fn plan(round: &Round, jobs: &mut JobStates, is_short_only: bool) -> Vec<Option<
         }
         paces.push(pace);
     }
-    let actions = decide(round, &paces);
+    let is_deferred = |at: &usize| {
+        let node = &round.nodes[*at];
+        is_short_only && (busy.contains(&node.name()) || short_mode(node, &paces[*at]).is_none())
+    };
+    let deferred: Vec<usize> = (0..paces.len()).filter(is_deferred).collect();
+    let actions = decide(round, &paces, &deferred);
     let mut modes = Vec::with_capacity(actions.len());
     for ((node, pace), action) in round.nodes.iter().zip(paces).zip(actions) {
         let (next, mode) = match action {
