@@ -143,6 +143,8 @@ def test_a_rolling_upgrade_under_load(tmp_path):
         # Older nodes do not support these keys or the marts.
         entities = shutil.copytree(ROOT / "packs" / "aws-partner", tmp_path / "pack", ignore=shutil.ignore_patterns("marts*", "metrics*")) / "entities.yaml"
         entities.write_text(re.sub(r"reads: .*|settings:(\n .*)+|versions: all|, rekey: true", "", entities.read_text()).replace("round_and_flag", "null_and_flag"))
+        platinum = entities.with_name("platinum.yaml")
+        platinum.write_text(platinum.read_text().partition("  - name: customer_features")[0])
         cluster.setup(pack=entities.parent, shards=3, poll_ms=100)
         one = cluster.nodes[0]
         one.cli("connector", "create", "--tenant", "acme", "--name", "old", "--kind", "files", "--config",
