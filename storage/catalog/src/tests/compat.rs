@@ -349,11 +349,9 @@ fn kind(command: &Command) -> String {
 fn today() -> Vec<(String, Vec<u8>)> {
     let (mut w, mut out) = everything();
     out.extend(super::compat_samples::of_levels());
-    out.extend(super::identity::samples());
-    out.extend(super::grants::samples());
+    out.extend([super::identity::samples(), super::grants::samples()].concat());
     out.extend(super::compat_samples::of_usage());
-    out.push(super::compat_samples::of_rates());
-    out.extend(super::compat_samples::of_settings_and_notices());
+    out.extend(super::compat_samples::of_packs_and_notices());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

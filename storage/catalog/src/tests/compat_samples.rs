@@ -398,11 +398,8 @@ fn of_level_15() -> Vec<(String, Vec<u8>)> {
     ]
 }
 
-pub(super) fn of_rates() -> (String, Vec<u8>) {
-    space::<PastRates>(&vec![("EUR".to_owned(), 1, Some("2".to_owned()))])
-}
-
-pub(super) fn of_settings_and_notices() -> [(String, Vec<u8>); 2] {
+pub(super) fn of_packs_and_notices() -> [(String, Vec<u8>); 3] {
+    let rates = space::<PastRates>(&vec![("EUR".to_owned(), 1, Some("2".to_owned()))]);
     let mut publish = super::publish::commit(&World::new(), false);
     if let Command::Publish(PublishCommand { step: PublishStep::Commit { metadata, .. }, .. }) =
         &mut publish
@@ -410,5 +407,5 @@ pub(super) fn of_settings_and_notices() -> [(String, Vec<u8>); 2] {
         metadata.notice = "n".into();
     }
     let replace = Command::ReplacePack(tenant(), "p0".into(), pack(), silver_specs());
-    [command("ReplacePack", replace), command("Publish-notice", publish)]
+    [rates, command("ReplacePack", replace), command("Publish-notice", publish)]
 }
