@@ -35,6 +35,7 @@ def test_all_caches_share_one_budget_and_every_limit_has_its_use(tmp_path):
         assert turns == {"verify": 2, "erasure": 2, "lance": 2, "lifecycle": 2, "storage_limit": 2, "lineage": 8} | dict.fromkeys(["iceberg", "marts", "indexes", "vectors", "probes", "sinks", "closings", "source_recovery"], 4)
         assert gauges(node, "turns_used").keys() == turns.keys()
         caches = {name: limit for name, limit in gauges(node, "budget_limit_bytes").items() if name.startswith("cache_")}
+        assert caches.pop("cache_columns") == gauges(node, "budget_limit_bytes")["query_memory"] // 4
         assert len(caches) == 10 and 255 << 20 < sum(caches.values()) <= 256 << 20, caches
         used = lambda: gauges(node, "budget_used_bytes")
         wait_until("their use is told", lambda: all(0 < used()[name] <= caches[name] for name in ("cache_packs", "cache_catalog_state")))
