@@ -72,7 +72,7 @@ impl QuerySession {
 }
 
 fn classify(plan: LogicalPlan, name: &str) -> DfResult<DayUse> {
-    // Each scan gets its own name, so that the lineage tells them apart.
+    // Each scan gets its own name, so that the lineage distinguishes them.
     let mut scans: Vec<String> = Vec::new();
     let renamed = plan.rewrite_all_up(|node| {
         let LogicalPlan::TableScan(mut scan) = node else { return Ok(Transformed::no(node)) };
