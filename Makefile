@@ -16,7 +16,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 PAUSED_TIME := -p lakewright-paused-time --features paused --tests
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -109,6 +109,10 @@ bench-gold: ## Measure incremental refresh, metric queries and revenue_mart (BEN
 	@tests/tools/setup.sh python
 	@cargo build --release -p lakewright-node --bin lakewright
 	@$(VENV)/bin/python tests/bench/gold.py $(BENCH_ARGS)
+
+bench-catalog: ## Measure the catalog's size and load time as commits accumulate (BENCH_ARGS=500000 sets the runs)
+	@tests/tools/setup.sh
+	@cargo run --release -p lakewright-tests --bin catalog-growth -- $(BENCH_ARGS)
 
 bench-cluster: ## Measure cluster overhead, batch transfer, commits, failover and placement (BENCH_ARGS="failover" runs one)
 	@tests/tools/setup.sh python

@@ -225,20 +225,21 @@ fn no_file_contains_a_machine_path() {
 }
 
 #[test]
-fn the_readme_names_targets_that_exist() {
+fn the_manual_names_targets_that_exist() {
     let makefile = fs::read_to_string(root().join("Makefile")).unwrap();
-    let readme = fs::read_to_string(root().join("README.md")).unwrap();
     let mut missing = Vec::new();
-    for word in readme.split("make ").skip(1) {
-        let target: String =
-            word.chars().take_while(|c| c.is_ascii_lowercase() || *c == '-').collect();
-        let in_code = readme.contains(&format!("`make {target}"))
-            || readme.contains(&format!("\nmake {target}"));
-        if in_code && !makefile.lines().any(|l| l.starts_with(&format!("{target}:"))) {
-            missing.push(target);
+    for (path, text) in tracked(&[".md"]) {
+        let blocks = text.split("```").skip(1).step_by(2);
+        let commands = blocks.flat_map(|block| block.split("\nmake ").skip(1));
+        for word in text.split("`make ").skip(1).chain(commands) {
+            let target: String =
+                word.chars().take_while(|c| c.is_ascii_lowercase() || *c == '-').collect();
+            if !makefile.lines().any(|l| l.starts_with(&format!("{target}:"))) {
+                missing.push(format!("{path}: {target}"));
+            }
         }
     }
-    assert_none("README names make targets that do not exist", missing);
+    assert_none("these make targets do not exist", missing);
 }
 
 #[test]
