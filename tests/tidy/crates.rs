@@ -80,6 +80,23 @@ fn crates_depend_downwards_only() {
     assert_none("a crate may depend only on lower layers", found);
 }
 
+/// Below level 2, a crate calls the generic instances that its dependencies have compiled.
+#[test]
+fn hot_crates_reuse_no_unoptimised_code_in_a_release() {
+    let workspace = manifest(".");
+    let packages = workspace["profile"]["release"]["package"].as_table().unwrap();
+    let level = |name: &str| packages.get(name)?.get("opt-level").map(ToString::to_string);
+    let mut found = Vec::new();
+    for hot in ["datafusion", "datafusion-distributed", "lance"] {
+        let used = dependencies(hot, "normal").into_iter();
+        found.extend(used.filter(|name| level(name).as_deref() == Some("0")));
+    }
+    let servers = ["node", "server", "raft", "flight", "query", "actors"];
+    let servers = servers.iter().map(|name| format!("lakewright-{name}"));
+    found.extend(servers.filter(|name| level(name).is_some()));
+    assert_none("these crates need a higher opt-level in the release profile", found);
+}
+
 #[test]
 fn heavy_dependencies_stay_in_their_crates() {
     let rules: [(&str, &str, &[&str]); 5] = [
