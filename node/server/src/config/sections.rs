@@ -84,8 +84,9 @@ sections! {
         /// Node labels, such as {query = ""}. The labels `ingest`, `query` and `spot` control work
         /// placement (see docs/operations/cluster.md). Others are informational.
         labels: BTreeMap<String, String> = "{}",
-        /// Memory limit divided among all caches, at least 256MiB (see docs/operations/sizing.md).
-        /// A cache-specific setting overrides that cache's share. Memory is allocated on demand.
+        /// Memory limit divided among all caches but the column cache, at least 256MiB (see
+        /// docs/operations/sizing.md). A cache-specific setting overrides that cache's share.
+        /// Memory is allocated on demand.
         total_cache_bytes: ByteSize = "\"2GiB\"",
         /// Cache size for key indexes, Parquet footers, deletion vectors and manifests. 0 uses a
         /// share of node.total_cache_bytes.
