@@ -198,7 +198,7 @@ def same_answers(ours, theirs, connections, keys):
 # What is measured, how often a run, how (seconds of one), and how many times as fast as Sail it is at least. A statement without
 # a table is what each call costs: here a token and its permissions are checked and a ticket is signed; Sail's server has no users.
 MEASURES = {
-    "fetch": ("fetch {rows:,} rows, ADBC", 1, lambda side, c, keys: seconds(lambda: drain(c, fetch(side))), 1),
+    "fetch": ("fetch {rows:,} rows, ADBC", 1, lambda side, c, keys: seconds(lambda: drain(c, fetch(side))), 1.3),
     "plain": ("the same, pyarrow's plain client", 1, lambda side, c, keys: seconds(lambda: plain(side, fetch(side))), 1),
     "one": ("SELECT 1", 50, lambda side, c, keys: seconds(lambda: drain(c, "SELECT 1")), 0.8),
     "aggregate": ("aggregate over 1M rows", 3, lambda side, c, keys: seconds(lambda: drain(c, aggregate(side))), 1),

@@ -4,7 +4,9 @@
 growth    Equal loads of narrow rows into one table, then scattered updates.
 files     One large CSV file, and the same rows as Parquet, compared with DuckDB.
 postgres  The initial copy of a table, compared with COPY TO alone.
-nodes     Ingestion into one table and TPC-H on two one-core nodes, compared with one such node.
+nodes     One load on two one-core nodes, compared with one such node.
+tenants   The same for eight tenants that load at once.
+queries   The same for TPC-H.
 
 DuckDB's plain import only creates a table. For the same work, it also stores each record as JSON,
 hashes it, logs the changes and merges on a primary key. It keeps no lineage or quality results.
@@ -20,7 +22,8 @@ import sys
 import tempfile
 import time
 import timeit
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
@@ -33,6 +36,7 @@ from measure import (
     Target,
     at_most,
     check,
+    cpu_seconds,
     directory_bytes,
     hold_to,
     memory_mib,
@@ -51,6 +55,7 @@ sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
 from tpc_suites import Suite, fetch  # noqa: E402
 
 TIMEOUT = 4 * 3600
+TENANTS = 8
 EVENTS = "SELECT 'E-' || i AS event_id, i % 1000 AS account, i % 97 + {} AS units FROM {} t(i)"
 # Each check reads every column in constant memory, and ties values to their keys.
 EVENT_TOTALS = """
@@ -179,8 +184,8 @@ def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
 
 
 @contextmanager
-def pinned_cluster(work: Path, size: int, binary: Path) -> Iterator[lake.Node]:
-    """Starts nodes that have one core each, and yields the first."""
+def pinned_cluster(work: Path, size: int, binary: Path) -> Iterator[Cluster]:
+    """Starts nodes that have one core each."""
     cores = sorted(os.sched_getaffinity(0))
     if len(cores) < size:
         sys.exit(f"bench: this part needs {size} cores")
@@ -190,14 +195,16 @@ def pinned_cluster(work: Path, size: int, binary: Path) -> Iterator[lake.Node]:
     try:
         node = cluster.start().nodes[0]
         node.token = node.tenant("bench")
-        yield node
+        yield cluster
     finally:
         cluster.close()
         shutil.rmtree(cluster.dir)
 
 
-def time_queries(node: lake.Node, suite: Suite) -> float:
+def time_queries(suite: Suite, cluster: Cluster) -> float:
     """Returns the geometric mean over the queries of the median of three runs."""
+    node = cluster.nodes[0]
+    suite.load(node)
     quiet(lambda: len(node.objects()), limit=600)
     check("TPC-H", suite.failures(node), {})
     with node.connect() as connection:
@@ -207,44 +214,80 @@ def time_queries(node: lake.Node, suite: Suite) -> float:
         )
 
 
-def time_second_load(node: lake.Node, file: Path, rows: int) -> float:
-    """The first load is not timed, because a table gains buckets only as it grows."""
-    for start in (0, rows):
-        duckdb.execute(f"COPY ({EVENTS.format(0, f'range({start}, {start + rows})')}) TO '{file}'")
-        seconds = timed(node, "load", str(file))
-    expected = EVENT_TOTALS.format(f"({EVENTS.format(0, f'range({2 * rows})')})")
-    check("events", node.sql(EVENT_TOTALS.format("events")), duckdb.execute(expected).fetchall())
+def time_loads(cluster: Cluster, file: Path, tokens: list[str]) -> float:
+    """Loads a file for all tenants at once. Their clients are spread over the nodes."""
+
+    def load(number: int) -> None:
+        node = cluster.nodes[number % len(cluster.nodes)]
+        node.cli("load", str(file), token=tokens[number], timeout=TIMEOUT)
+
+    settle_disk()
+    before = {node.process.pid: cpu_seconds(node.process.pid) for node in cluster.nodes}
+    start = time.perf_counter()
+    with ThreadPoolExecutor(len(tokens)) as pool:
+        list(pool.map(load, range(len(tokens))))
+    seconds = time.perf_counter() - start
+    used = " + ".join(f"{cpu_seconds(pid) - earlier:.1f}" for pid, earlier in before.items())
+    say(f"  loaded in {seconds:.1f} s with {used} s of CPU; transfers so far: {cluster.parcels()}")
     return seconds
 
 
-def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
-    suite = Suite("tpch", args.scale, work)
-    loads, queries = [], []
+def time_last_load(rows: int, count: int, loads: int, cluster: Cluster) -> float:
+    """Gives each of `count` tenants several loads of new rows."""
+    node, file = cluster.nodes[0], cluster.dir.parent / "events.csv"
+    tokens = [node.tenant(f"tenant-{number}") for number in range(count)]
+    for start in range(0, loads * rows, rows):
+        duckdb.execute(f"COPY ({EVENTS.format(0, f'range({start}, {start + rows})')}) TO '{file}'")
+        seconds = time_loads(cluster, file, tokens)
+    totals = EVENT_TOTALS.format(f"({EVENTS.format(0, f'range({loads * rows})')})")
+    expected = duckdb.execute(totals).fetchall()
+    for token in tokens:
+        check("events", node.sql(EVENT_TOTALS.format("events"), token), expected)
+    return seconds
+
+
+def speed_up(
+    name: str, goal: float, work: Path, binary: Path, measure: Callable[[Cluster], float]
+) -> Target:
+    seconds = []
     for size in (1, 2):
-        with pinned_cluster(work, size, args.binary) as node:
-            loads.append(time_second_load(node, work / "events.csv", args.rows))
-            suite.load(node)
-            queries.append(time_queries(node, suite))
-        say(f"nodes: {size}, load: {loads[-1]:.1f} s, TPC-H query: {queries[-1]:.2f} s")
-    for name, (one, two) in [("ingestion", loads), ("TPC-H", queries)]:
-        yield f"{name}, speed of two nodes / one", f"{one / two:.2f}", "1.5", one / two >= 1.5
+        with pinned_cluster(work, size, binary) as cluster:
+            seconds.append(measure(cluster))
+        say(f"{name}, nodes: {size}, {seconds[-1]:.2f} s")
+    ratio = seconds[0] / seconds[1]
+    return f"{name}, speed of two nodes / one", f"{ratio:.2f}", str(goal), ratio >= goal
+
+
+def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    # The second load counts, because a table gains key buckets only as it grows.
+    yield speed_up("one load", 1.5, work, args.binary, partial(time_last_load, args.rows, 1, 2))
+
+
+def tenants(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    measure = partial(time_last_load, max(args.rows // TENANTS, 1), TENANTS, 1)
+    yield speed_up(f"{TENANTS} tenants", 1.7, work, args.binary, measure)
+
+
+def queries(work: Path, args: argparse.Namespace) -> Iterator[Target]:
+    measure = partial(time_queries, Suite("tpch", args.scale, work))
+    yield speed_up("TPC-H", 1.5, work, args.binary, measure)
 
 
 def main() -> None:
-    parts = {"growth": growth, "files": files, "postgres": postgres, "nodes": nodes}
+    parts = {part.__name__: part for part in (growth, files, postgres, nodes, tenants, queries)}
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("parts", nargs="*", help="default: all")
     for flag, default, meaning in [
         ("--loads", 20, "growth: number of loads"),
-        ("--rows", 5_000_000, "growth and nodes: rows per load"),
+        ("--rows", 5_000_000, "growth and nodes: rows per load; tenants: rows in all"),
         ("--updates", 100_000, "growth: rows to update"),
         ("--mib", 1024, "files: size of the CSV file"),
         ("--postgres-rows", 5_000_000, "postgres: rows in the table"),
     ]:
         parser.add_argument(flag, type=int, default=default, help=f"{meaning} (default: {default})")
-    parser.add_argument("--scale", type=float, default=1, help="nodes: TPC-H scale (default: 1)")
+    parser.add_argument("--scale", type=float, default=1, help="queries: TPC-H scale (default: 1)")
     parser.add_argument("--shuffle", action="store_true", help="growth: keys in no order")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()

@@ -2,7 +2,8 @@
 """Checks the TPC-H and TPC-DS queries against DuckDB, then times TPC-H.
 
 Lakewright answers over Flight SQL from tables created by `load`. DuckDB and DataFusion run in
-this process and read the source Parquet files. These are not audited TPC results.
+this process and read the source Parquet files; DuckDB also reads its own tables in memory. A cold
+query is the first after a restart of the node. These are not audited TPC results.
 """
 
 import argparse
@@ -19,18 +20,21 @@ from statistics import geometric_mean, median
 import datafusion
 import pyarrow.fs
 from lakewright import BINARY, ROOT, lake
-from measure import hold_to, quiet, say, table
+from measure import Target, at_most, hold_to, quiet, say, table
 
 sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
 from stores import Seaweed  # noqa: E402
-from tpc_suites import Suite, fetch  # noqa: E402
+from tpc_suites import Suite, fetch, offline_duckdb  # noqa: E402
 
-Target = tuple[str, str, str, bool]
+# Seconds by query and engine.
+Times = dict[int, dict[str, float]]
 # The numerator, the denominator and the goal of each ratio.
 RATIOS = [
-    ("Lakewright", "DataFusion", 0.9),
-    ("Lakewright", "DuckDB", 1.3),
-    ("on S3", "Lakewright", 1.2),
+    ("warm", "DuckDB", 1.0),
+    ("cold", "DuckDB", 1.9),
+    ("warm", "DuckDB's tables", None),
+    ("warm", "DataFusion", 0.9),
+    ("on S3", "warm", 1.2),
 ]
 
 
@@ -63,30 +67,59 @@ def copy_to_s3(node: lake.Node, cleanup: ExitStack) -> lake.Node:
     return copy
 
 
-def timings(
-    suite: Suite, engines: dict[str, Callable[[str], object]], turns: int
-) -> Iterator[Target]:
-    medians = {}
+def timed(run: Callable[[str], object], query: str) -> float:
+    start = time.perf_counter()
+    run(query)
+    return time.perf_counter() - start
+
+
+def warm_times(suite: Suite, engines: dict[str, Callable[[str], object]], turns: int) -> Times:
+    times = {}
     for number, query in suite.queries.items():
-        times: dict[str, list[float]] = {name: [] for name in engines}
-        for _ in range(turns + 1):
-            for name, run in engines.items():
-                start = time.perf_counter()
-                run(query)
-                times[name].append(time.perf_counter() - start)
-        # The first turn fills the caches.
-        medians[number] = {name: median(seconds[1:]) for name, seconds in times.items()}
-    rows = [[n, *(f"{s * 1000:.0f} ms" for s in row.values())] for n, row in medians.items()]
-    table(["query", *engines], rows)
+        # The check has run each query once, so the first turn fills the column cache.
+        _, *later = (
+            {name: timed(run, query) for name, run in engines.items()} for _ in range(turns + 1)
+        )
+        times[number] = {name: median(turn[name] for turn in later) for name in engines}
+    return times
+
+
+def cold_time(node: lake.Node, query: str) -> float:
+    """A restart empties the node's caches, but not the operating system's."""
+    node.stop(60)
+    node.start()
+    with node.connect() as connection:
+        fetch(connection, "SELECT 1")
+        return timed(partial(fetch, connection), query)
+
+
+def ratios(times: Times) -> Iterator[Target]:
+    rows = [[n, *(f"{s * 1000:.0f} ms" for s in row.values())] for n, row in times.items()]
+    table(["query", *times[1]], rows)
     for ours, theirs, goal in RATIOS:
-        ratio = geometric_mean(row[ours] / row[theirs] for row in medians.values())
-        yield f"time, {ours} / {theirs}", f"{ratio:.2f}", str(goal), ratio <= goal
+        if ours in times[1]:
+            name = f"time, {ours} / {theirs}"
+            ratio = geometric_mean(row[ours] / row[theirs] for row in times.values())
+            yield at_most(name, ratio, goal) if goal else (name, f"{ratio:.2f}", "", True)
 
 
-def measure(name: str, scale: float, turns: int, keep: Path | None) -> Iterator[Target]:
+def peers(suite: Suite) -> dict[str, Callable[[str], object]]:
+    context, memory = datafusion.SessionContext(), offline_duckdb()
+    for name, file in suite.files.items():
+        context.register_parquet(name, file)
+        memory.execute(f"CREATE TABLE {name} AS FROM '{file}'")
+    return {
+        "DataFusion": lambda query: context.sql(query).collect(),
+        "DuckDB": lambda query: suite.db.execute(query).to_arrow_table(),
+        "DuckDB's tables": lambda query: memory.execute(query).to_arrow_table(),
+    }
+
+
+def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
     with tempfile.TemporaryDirectory() as folder, ExitStack() as cleanup:
-        node = lake.Node(Path(keep or folder).resolve() / f"{name}-{scale:g}", binary=BINARY)
-        suite = Suite(name, scale, node.source)
+        work = Path(args.keep or folder).resolve() / f"{name}-{args.scale:g}"
+        node = lake.Node(work, binary=BINARY)
+        suite = Suite(name, args.scale, node.source)
         node.start()
         cleanup.callback(node.kill)
         token = node.dir / "token"
@@ -94,25 +127,25 @@ def measure(name: str, scale: float, turns: int, keep: Path | None) -> Iterator[
         if not token.exists():
             suite.load(node)
             token.write_text(node.token)
-        yield (local := check(name, suite, node))
-        if name != "tpch" or not local[-1]:
+        if name != "tpch":
+            yield check(name, suite, node)
             return
         quiet(lambda: len(node.objects()), limit=600)
-        remote = copy_to_s3(node, cleanup)
-        yield (cached := check(f"{name} on S3", suite, remote))
-        if not cached[-1]:
-            return
-        peer = datafusion.SessionContext()
-        for table_name, file in suite.files.items():
-            peer.register_parquet(table_name, file)
-        with node.connect() as near, remote.connect() as far:
+        nodes = {"warm": node} | ({} if args.no_s3 else {"on S3": copy_to_s3(node, cleanup)})
+        for label, each in nodes.items():
+            yield (checked := check(name if each is node else f"{name} {label}", suite, each))
+            if not checked[-1]:
+                return
+        with ExitStack() as connections:
             engines = {
-                "Lakewright": partial(fetch, near),
-                "on S3": partial(fetch, far),
-                "DataFusion": lambda query: peer.sql(query).collect(),
-                "DuckDB": lambda query: suite.db.execute(query).to_arrow_table(),
+                label: partial(fetch, connections.enter_context(each.connect()))
+                for label, each in nodes.items()
             }
-            yield from timings(suite, engines, turns)
+            times = warm_times(suite, engines | peers(suite), args.turns)
+        yield check(f"{name} from the column cache", suite, node)
+        yield from ratios(
+            {n: {"cold": cold_time(node, query), **times[n]} for n, query in suite.queries.items()}
+        )
         node.stop(60)
         node.settings.append("flight.query_memory_bytes=192MiB")
         node.start()
@@ -125,9 +158,10 @@ def main() -> None:
     parser.add_argument("--scale", type=float, default=1)
     parser.add_argument("--turns", type=int, default=3)
     parser.add_argument("--keep", type=Path, help="keep the lakes here, and reuse them next time")
+    parser.add_argument("--no-s3", action="store_true", help="skip the copy on a local S3 server")
     args = parser.parse_args()
     suites = [args.suite] if args.suite else ["tpch", "tpcds"]
-    hold_to([t for name in suites for t in measure(name, args.scale, args.turns, args.keep)])
+    hold_to([t for name in suites for t in measure(name, args)])
 
 
 if __name__ == "__main__":
