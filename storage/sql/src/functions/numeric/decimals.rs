@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arrow::array::AsArray as _;
+use arrow::buffer::NullBuffer;
 use arrow::compute::cast;
 use arrow::compute::kernels::numeric::mul;
 use arrow::datatypes::{i256, Decimal128Type, Decimal256Type, Float64Type, Int64Type};
@@ -154,6 +155,9 @@ fn multiply(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let result = columns[0].data_type();
     match (Numbers::new(&columns[1])?, Numbers::new(&columns[2])?, result) {
         (Numbers::Narrow(a, _), Numbers::Narrow(b, _), DataType::Decimal128(precision, _)) => {
+            if let Some(products) = small_products(&a, &b, *precision) {
+                return Ok(Arc::new(products.with_data_type(result.clone())));
+            }
             let [a, b] = [a, b].map(|all| -> Box<dyn Datum> {
                 match all.len() {
                     1 => Box::new(arrow_array::Scalar::new(all)),
@@ -172,6 +176,28 @@ fn multiply(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
             collect(result, rows, &|row| Ok(a.at(row).zip(b.at(row)).map(|(a, b)| a.multiply(b))))
         }
     }
+}
+
+/// Multiplies two columns whose values fit in 64 bits, as nearly all amounts do. That takes one
+/// instruction per row. Returns `None` if a value is larger or a product exceeds the precision.
+fn small_products(
+    a: &Decimal128Array,
+    b: &Decimal128Array,
+    precision: u8,
+) -> Option<Decimal128Array> {
+    if a.len() != b.len() {
+        return None;
+    }
+    let limit = 10_u128.pow(precision.into());
+    let mut fits = true;
+    let products = a.values().iter().zip(b.values()).map(|(&a, &b)| {
+        let [small_a, small_b] = [a, b].map(|digits| i128::from(digits as i64));
+        let product = small_a * small_b;
+        fits &= (small_a == a) & (small_b == b) & (product.unsigned_abs() < limit);
+        product
+    });
+    let products: Vec<i128> = products.collect();
+    fits.then(|| Decimal128Array::new(products.into(), NullBuffer::union(a.nulls(), b.nulls())))
 }
 
 fn divide(
