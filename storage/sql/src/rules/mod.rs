@@ -45,7 +45,7 @@ pub fn logical() -> Vec<Arc<dyn OptimizerRule + Send + Sync>> {
     rules.insert(keys, Arc::new(NullKeys));
     // Must run after all rules that recognize arithmetic operators.
     rules.push(Arc::new(Checked::default()));
-    rules
+    rules.into_iter().map(upstream::logical::with_own_traversal).collect()
 }
 
 /// Returns the physical optimizer rules.

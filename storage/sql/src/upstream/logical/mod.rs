@@ -23,7 +23,7 @@ use datafusion::optimizer::{
 use super::optional;
 use crate::relations::dependencies;
 use crate::relations::shared::prune_together;
-use crate::walk::RewritePlan as _;
+use crate::walk::{is_flat, RewritePlan as _};
 
 type Rule = Arc<dyn OptimizerRule + Send + Sync>;
 type Rewritten = DfResult<Transformed<LogicalPlan>>;
@@ -48,6 +48,11 @@ pub(crate) fn analyzer_rules() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
 pub(crate) fn optimizer_rules() -> Vec<Rule> {
     let last: Rule = Arc::new(short_circuit::ShortCircuit);
     Optimizer::new().rules.into_iter().map(guarded).chain([last]).collect()
+}
+
+/// Makes a rule traverse the plan with [`apply`], which is faster than the optimizer's traversal.
+pub(crate) fn with_own_traversal(rule: Rule) -> Rule {
+    Arc::new(Guarded { rule, guard: apply, order: None })
 }
 
 fn guarded(rule: Rule) -> Rule {
@@ -191,6 +196,8 @@ fn separate_equal_projections(plan: LogicalPlan) -> Rewritten {
 fn apply(rule: &dyn OptimizerRule, plan: LogicalPlan, config: &dyn OptimizerConfig) -> Rewritten {
     let rewrite = |node| rule.rewrite(node, config);
     match rule.apply_order() {
+        // No rule adds a subquery to a plan that has none.
+        Some(ApplyOrder::TopDown) if is_flat(&plan)? => plan.transform_down(rewrite),
         Some(ApplyOrder::TopDown) => plan.rewrite_all_down(rewrite),
         Some(ApplyOrder::BottomUp) => plan.rewrite_all_up(rewrite),
         None => rewrite(plan),
