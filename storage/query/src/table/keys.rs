@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use lakewright_catalog::keyspace::{Connectors, Packs, SourceShards};
-use lakewright_catalog::{Catalog, Read};
+use lakewright_catalog::{Catalog, Read, ReadCache};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::Result;
@@ -49,23 +49,27 @@ pub(crate) struct TableTraits {
 }
 
 /// Caches parsed packs by version, weighted by the size of the pack's files.
-pub(crate) struct KeyCache(Cache<String, Option<Arc<LoadedPack>>>);
+pub(crate) struct KeyCache {
+    packs: Cache<String, Option<Arc<LoadedPack>>>,
+    /// Every query with `GROUP BY` needs these.
+    business: ReadCache<TenantId, HashMap<String, Vec<String>>>,
+}
 
 impl KeyCache {
     pub(crate) fn new(budget: u64) -> Self {
-        Self(Cache::new(budget))
+        Self { packs: Cache::new(budget), business: ReadCache::default() }
     }
 
     /// Returns the usage and limit in bytes.
     pub(crate) fn budget(&self) -> (u64, u64) {
-        (self.0.used(), self.0.budget())
+        (self.packs.used(), self.packs.budget())
     }
 
     /// Returns a stored pack, or `None` if it is missing or invalid. The code that runs a pack
     /// reports its errors.
     pub(crate) fn pack(&self, catalog: &Catalog, hash: &str) -> Result<Option<Arc<LoadedPack>>> {
         let hash = hash.to_owned();
-        if let Some(known) = self.0.get(&hash) {
+        if let Some(known) = self.packs.get(&hash) {
             return Ok(known);
         }
         let Some(record) = catalog.view().get::<Packs>(&hash)? else { return Ok(None) };
@@ -74,7 +78,7 @@ impl KeyCache {
 
     /// Returns a built-in pack.
     pub(crate) fn builtin(&self, name: &str, files: &[(&str, &str)]) -> Option<Arc<LoadedPack>> {
-        self.0.get(&name.to_owned()).unwrap_or_else(|| {
+        self.packs.get(&name.to_owned()).unwrap_or_else(|| {
             let files =
                 files.iter().map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec()));
             self.parse(name.to_owned(), files.collect())
@@ -84,7 +88,7 @@ impl KeyCache {
     fn parse(&self, key: String, files: Vec<(String, Vec<u8>)>) -> Option<Arc<LoadedPack>> {
         let bytes = files.iter().map(|(_, content)| content.len()).sum();
         let pack = Pack::parse(&files).ok().map(|pack| LoadedPack::new(pack, files));
-        self.0.force_put(key, pack.clone(), bytes);
+        self.packs.force_put(key, pack.clone(), bytes);
         pack
     }
 
@@ -107,6 +111,15 @@ impl KeyCache {
     /// Returns the business keys by Silver table. A table with rows from several key scopes has none,
     /// because each scope can use the same key.
     pub(crate) fn business(
+        &self,
+        catalog: &Catalog,
+        tenant: TenantId,
+    ) -> Result<HashMap<String, Vec<String>>> {
+        let read = || self.read_business(catalog, tenant).map(Some);
+        Ok(self.business.get(catalog.store(), tenant, read)?.unwrap_or_default())
+    }
+
+    fn read_business(
         &self,
         catalog: &Catalog,
         tenant: TenantId,
