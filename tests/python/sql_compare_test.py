@@ -21,7 +21,7 @@ from sql_compare.constructs import CONSTRUCTS, STORAGE
 from sql_compare.constructs.events import with_events
 from sql_compare.each import each, instances
 from sql_compare.postgres import postgres
-from sql_compare.sides import Sides
+from sql_compare.sides import UNOPTIMIZED, Sides
 from sql_compare.tables import TABLES
 
 SEED, COUNT = 2026, 300
@@ -148,7 +148,7 @@ def test_optional_optimizations_change_the_plan(served):
     sql = "EXPLAIN SELECT name FROM customer LEFT JOIN sale USING (customer_id) WHERE qty > 1"
     with contextlib.closing(served(TABLES, both_ways=True)) as sides:
         assert "Left Join" not in str(sides.answered(sql))
-        assert "Left Join" in str(sides.answered(sql, is_optimized=False))
+        assert "Left Join" in str(sides.answered(sql, UNOPTIMIZED))
 
 
 def test_generated_queries(served, sql_node):

@@ -44,8 +44,7 @@ class Fault:
 def told(seed: int, number: int, query: Piece, verdict: Verdict, small: Piece, least: Verdict) -> str:
     """A fault as one reads it."""
     lines = [f"{verdict.kind} --seed {seed} --only {number}", f"  {query}"]
-    if not verdict.is_optimized:
-        lines.append("  only with optional_optimizations = off")
+    lines.append(f"  with {verdict.mode}")
     if str(small) != str(query):
         lines.append(f"  smaller: {small}")
     return "\n".join([*lines, f"  node:       {str(least.got)[:600]}", f"  PostgreSQL: {str(least.want)[:600]}"])

@@ -9,7 +9,7 @@ from lake import Node
 
 from .answers import plain
 from .dataset import Dataset, types
-from .sides import SECONDS, Sides, Verdict
+from .sides import PARALLEL, SECONDS, Sides, Verdict
 
 # Types that only a database declares.
 NATIVE = {
@@ -61,7 +61,8 @@ class ListenerSides(Sides):
         self.postgres = psycopg.connect(replica.url, **options)
         self.node = psycopg.connect(**replica.node.postgres(), **options)
         self.node.execute("SET postgres_compatibility = on; SET select_extra = off")
-        self.unoptimized = None
+        self.node.execute(f"SET {PARALLEL}")
+        self.others = {}
         self.types: dict[psycopg.Connection, list[str]] = {}
 
     def fetch(self, connection: psycopg.Connection, sql: str) -> list[list]:
@@ -74,7 +75,7 @@ class ListenerSides(Sides):
     def expected(self, sql: str) -> list[list]:
         return self.fetch(self.postgres, sql)
 
-    def answered(self, sql: str, is_optimized: bool = True) -> list[list]:
+    def answered(self, sql: str, mode: str = PARALLEL) -> list[list]:
         return self.fetch(self.node, sql)
 
     def compare(self, sql: str, is_ordered: bool = False, other: str | None = None) -> Verdict:

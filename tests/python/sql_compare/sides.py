@@ -15,6 +15,10 @@ from .dataset import Dataset
 from .tree import Piece, smaller
 
 SECONDS = 30  # for one answer
+# The tables are small, so by default no query would get the plan of a large one.
+PARALLEL = "force_parallel_mode = on"
+SERIAL = "force_parallel_mode = off"
+UNOPTIMIZED = "optional_optimizations = off"
 
 
 @dataclasses.dataclass
@@ -24,7 +28,7 @@ class Verdict:
     kind: str  # same, wrong, mistyped, refused (by the node alone), unfailed (failed in PostgreSQL alone), invalid (PostgreSQL does not take it)
     got: object = None
     want: object = None
-    is_optimized: bool = True
+    mode: str = PARALLEL
 
     @property
     def is_fault(self) -> bool:
@@ -35,27 +39,25 @@ class Sides:
     """A connection to each."""
 
     def __init__(self, node, connect, data: Dataset, token: str | None = None, both_ways: bool = False):
-        """With `both_ways`, each query also runs without optional optimisations."""
+        """With `both_ways`, each query also runs on one core, with and without optional optimisations."""
         self.postgres = connect()
         self.postgres.execute(f"SET search_path = {data.name}")
         self.postgres.execute(f"SET statement_timeout = '{SECONDS}s'")
         set_json_loads(lambda text: Json(text.decode() if isinstance(text, bytes) else text), self.postgres)
         self.node = node.connect(token, SECONDS)
-        self.unoptimized = node.connect(token, SECONDS) if both_ways else None
-        if self.unoptimized:
-            self.answered("SET optional_optimizations = off", is_optimized=False)
+        self.others = {mode: node.connect(token, SECONDS) for mode in (SERIAL, UNOPTIMIZED) if both_ways}
+        for mode in (PARALLEL, *self.others):
+            self.answered(f"SET {mode}", mode)
 
     def close(self):
-        self.postgres.close()
-        self.node.close()
-        if self.unoptimized:
-            self.unoptimized.close()
+        for connection in (self.postgres, self.node, *self.others.values()):
+            connection.close()
 
     def expected(self, sql: str) -> list[list]:
         return [[plain(v) for v in row] for row in self.postgres.execute(sql).fetchall()]
 
-    def answered(self, sql: str, is_optimized: bool = True) -> list[list]:
-        connection = self.node if is_optimized else self.unoptimized
+    def answered(self, sql: str, mode: str = PARALLEL) -> list[list]:
+        connection = self.node if mode == PARALLEL else self.others[mode]
         # A cursor would prepare the statement first, which takes two more calls.
         with AdbcStatement(connection.adbc_connection) as statement:
             statement.set_sql_query(sql)
@@ -72,13 +74,13 @@ class Sides:
             if (error.sqlstate or "").startswith("22"):
                 return self.failed(sql, error)
             return Verdict("invalid", want=str(error))
-        for is_optimized in (True, False) if self.unoptimized else (True,):
+        for mode in (PARALLEL, *self.others):
             try:
-                got = self.answered(sql, is_optimized)
+                got = self.answered(sql, mode)
             except Exception as error:  # whatever the driver raises is the answer
-                return Verdict("refused", str(error), want, is_optimized)
+                return Verdict("refused", str(error), want, mode)
             if not same_rows(got, want, is_ordered):
-                return Verdict("wrong", got, want, is_optimized)
+                return Verdict("wrong", got, want, mode)
         return Verdict("same", got, want)
 
     def failed(self, sql: str, error: psycopg.Error) -> Verdict:
