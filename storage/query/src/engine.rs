@@ -29,6 +29,7 @@ use super::access::{Access, Rights};
 use super::activity::Activity;
 use super::client::{self, SessionSettings};
 use super::distributed::Cluster;
+use super::execution::physical_rules;
 use super::failure::query_error;
 use super::marts::{LoadedPack, Overlay, Shapes};
 use super::memory::budget::{Disk, DiskShare, Memory, Share, Shared};
@@ -402,10 +403,7 @@ impl QueryEngine {
             .with_query_planner(Arc::new(lakewright_sql::relations::Planner))
             .with_analyzer_rules(rules::analysis())
             .with_optimizer_rules(rules::logical())
-            .with_physical_optimizer_rules(super::joins::with_rules(
-                rules::physical(),
-                self.options.memory_per_tenant,
-            ))
+            .with_physical_optimizer_rules(physical_rules(self.options.memory_per_tenant))
             .build();
         state.register_udaf(Arc::new(functions::total::sum())).map_err(|e| query_error(&e))?;
         for function in functions::time::microseconds::functions() {
@@ -473,6 +471,8 @@ impl QueryEngine {
         lakewright_sql::configure(options);
         options.execution.parquet.schema_force_view_types = false;
         options.execution.parquet.reorder_filters = true;
+        // Each open file has this cache, which the memory budget does not count.
+        options.execution.parquet.max_predicate_cache_size = Some(16 << 20);
         options.sql_parser.map_string_types_to_utf8view = false;
         options.execution.time_zone = Some("UTC".to_owned());
         // Logical and physical plans infer nullability differently.

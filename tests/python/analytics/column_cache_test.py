@@ -5,6 +5,7 @@ import urllib.request
 from collections.abc import Iterator
 
 import duckdb
+import psycopg
 import pytest
 from lake import Node, wait_until
 
@@ -21,6 +22,9 @@ QUERIES = [
     "SELECT count(*), min(day) FROM deals WHERE id BETWEEN 8000 AND 9000 AND stage = 'won'",
     "SELECT id, amount FROM deals WHERE stage IS NULL ORDER BY day DESC, id LIMIT 7",
     "SELECT sum(a.seats) FROM deals a JOIN deals b ON a.id = b.account WHERE b.id > 19990",
+    "SELECT id, stage FROM deals WHERE seats > 1 ORDER BY amount DESC LIMIT 5 OFFSET 2",
+    "SELECT date_trunc('month', day)::date, count(*) FROM deals GROUP BY 1 ORDER BY 1",
+    "SELECT count(*) FROM deals WHERE stage NOT ILIKE '%O%N%' OR stage <> 'won'",
 ]
 
 
@@ -45,6 +49,12 @@ def is_cached(node: Node, query: str) -> bool:
 
 def warm(node: Node, query: str) -> None:
     wait_until(f"the cache answers {query}", lambda: is_cached(node, query))
+
+
+def scanned_rows(node: Node, query: str, counter: str = "column_cache_hit_rows") -> float:
+    [(_, plan)] = node.sql(f"EXPLAIN ANALYZE {query}")
+    counts = re.findall(rf"DataSourceExec.*?\b{counter}=([\d.]+)( K)?", plan)
+    return sum(float(count) * (1000 if unit else 1) for count, unit in counts)
 
 
 def used_bytes(node: Node) -> int:
@@ -81,13 +91,99 @@ def test_cached_rows_follow_updates_new_columns_and_undo(own_tenant: Node) -> No
     compare(QUERIES[:2])
 
 
+def test_lookups_follow_updates_snapshots_type_changes_and_undo(own_tenant: Node) -> None:
+    node = own_tenant
+    # The keys are shuffled, so statistics exclude no page.
+    rows = """SELECT 2 * i AS id, nullif('C-' || i // 2, 'C-9') AS code, i AS serial
+              FROM range(20000) t(i) ORDER BY hash(i)"""
+    load(node, "parts", rows)
+
+    def check(expected: dict[str, list[int]]) -> None:
+        for condition, ids in expected.items():
+            # The first lookup scans, the second builds the index, and the third reuses it.
+            for _ in range(3):
+                found = node.sql(f"SELECT id FROM parts WHERE {condition}")
+                assert sorted(key for (key,) in found) == ids, condition
+
+    original = {
+        "id = 14": [14],
+        "id = 15": [],
+        "id IN (0, 0, 7, 39998, NULL, 20000)": [0, 20000, 39998],
+        "code = 'C-3'": [12, 14],
+        "code = 'C-3' AND id > 12 LIMIT 1": [14],
+        "code IN ('C-9', '')": [],
+        "id = 2 OR serial = 7": [2, 14],
+        "id NOT IN (0, 2, 4, 6) AND id < 10": [8],
+        "serial = 7": [14],
+    }
+    check(original)
+    assert ".parquet" not in str(node.sql("EXPLAIN SELECT code FROM parts WHERE id = 20001"))
+    query = "SELECT id FROM parts WHERE id = 20000"
+    warm(node, query)
+    assert 0 < scanned_rows(node, query) <= 8192
+
+    with psycopg.connect(**node.postgres()) as earlier:
+        earlier.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
+        query = "SELECT code FROM parts WHERE id = 14"
+        assert earlier.execute(query).fetchall() == [("C-3",)]
+        load(node, "parts", "SELECT i AS id, 'new' AS code, 7 AS serial FROM range(14, 16) t(i)")
+        check({"id = 15": [15], "code = 'C-3'": [12], "serial = 7": [14, 15]})
+        assert node.sql(query) == [("new",)]
+        assert earlier.execute(query).fetchall() == [("C-3",)]
+
+    load(node, "parts", "SELECT 15 AS id, 'new' AS code, 7.5 AS serial")
+    check({"serial = 7": [14], "serial = 7.5": [15], "serial = 8": [16]})
+    node.cli("undo", "parts", "--yes")
+    check({"serial = 7": [14, 15], "serial = 8": [16]})
+
+
+def test_a_lookup_returns_every_row_of_a_frequent_value(own_tenant: Node) -> None:
+    node = own_tenant
+    load(node, "skewed", "SELECT i AS id, if(i % 3 = 0, 0, i) AS parent FROM range(6000) t(i)")
+    query = "SELECT count(*) FROM skewed WHERE parent IN (0, 1)"
+    assert [node.sql(query) for _ in range(3)] == [[(2001,)]] * 3
+
+
+def test_the_top_rows_need_few_rows_of_their_other_columns(own_tenant: Node) -> None:
+    node = own_tenant
+    load(node, "deals", DEALS.format(40_000))
+    for order, first in [("ASC", 1), ("DESC", 39_999)]:
+        query = f"SELECT id, stage FROM deals WHERE seats > 1 ORDER BY amount {order} LIMIT 3"
+        assert [node.sql(query)[0][0] for _ in range(3)] == [first] * 3
+        assert 0 < scanned_rows(node, query, "output_rows") < 20_000
+
+
+def test_a_row_policy_applies_to_what_another_user_has_cached(own_tenant: Node) -> None:
+    node, viewer = own_tenant, "viewer@policy.example"
+    node.token = node.tenant("policy", roles=("admin", "operator", "engineer", "analyst"))
+    load(node, "deals", DEALS.format(3_000))
+    node.cli("user", "create", "--email", viewer, "--role", "viewer")
+    token = node.json("token", "create", "--user", viewer)["secret"]
+    rules = """GRANT USAGE ON SCHEMA silver TO PUBLIC; GRANT SELECT ON silver.deals TO PUBLIC;
+               ALTER TABLE deals ENABLE ROW LEVEL SECURITY;
+               CREATE POLICY won ON deals USING (stage = 'won')"""
+    node.cli("sql", rules)
+    for query, everything, visible in [
+        ("SELECT count(stage) FROM deals", [(2_000,)], [(1_000,)]),
+        (
+            "SELECT stage FROM deals WHERE id IN (3, 4) ORDER BY 1",
+            [("open",), ("won",)],
+            [("won",)],
+        ),
+    ]:
+        warm(node, query)
+        assert [node.sql(query, token) for _ in range(3)] == [visible] * 3
+        assert node.sql(query) == everything
+
+
 def test_a_filter_is_not_evaluated_for_a_replaced_row(own_tenant: Node) -> None:
     node = own_tenant
     load(node, "shares", "SELECT i AS id, i AS parts, 'x' || i AS name FROM range(20000) t(i)")
     load(node, "shares", "SELECT 0 AS id, 4 AS parts, 'first' AS name")
-    query = "SELECT name FROM shares WHERE id = 0 AND 100 / parts = 25"
-    warm(node, query)
-    assert node.sql(query) == [("first",)]
+    for condition in ("id = 0", "id < 1"):
+        query = f"SELECT name FROM shares WHERE {condition} AND 100 / parts = 25"
+        warm(node, query)
+        assert node.sql(query) == [("first",)]
 
 
 def test_a_sort_key_is_not_computed_for_excluded_rows(own_tenant: Node) -> None:
@@ -98,7 +194,7 @@ def test_a_sort_key_is_not_computed_for_excluded_rows(own_tenant: Node) -> None:
                FROM range({0}, {0} + 5000) t(i)"""
     for first in range(0, 20_000, 5_000):
         load(node, "codes", codes.format(first))
-    query = "SELECT code FROM codes WHERE kind = '7' ORDER BY code::int LIMIT 1"
+    query = "SELECT code FROM codes WHERE kind IS NOT DISTINCT FROM '7' ORDER BY code::int LIMIT 1"
     assert [node.sql(query) for _ in range(3)] == [[("7",)]] * 3
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import duckdb
 import pytest
 from lake import Node, wait_until
-from tpc_suites import offline_duckdb
+from tpc_suites import fetch, offline_duckdb
 
 # All tables have the same column names, which a plan must not confuse.
 SIZES = {"facts": 6000, "orders": 1500, "parts": 200, "regions": 7}
@@ -21,11 +21,17 @@ class Engines:
     node: Node
     duck: duckdb.DuckDBPyConnection
 
-    def compare(self, query: str) -> None:
-        assert self.node.sql(query) == self.duck.sql(query).fetchall(), query
+    def rows(self, query: str, parallel: str = "on") -> list[tuple]:
+        with self.node.connect() as connection:
+            fetch(connection, f"SET force_parallel_mode = {parallel}")
+            columns = fetch(connection, query).columns
+        return list(zip(*(column.to_pylist() for column in columns), strict=True))
+
+    def compare(self, query: str, parallel: str = "on") -> None:
+        assert self.rows(query, parallel) == self.duck.sql(query).fetchall(), query
 
     def plan(self, query: str) -> str:
-        return self.node.sql(f"EXPLAIN {query}")[-1][1]
+        return self.rows(f"EXPLAIN {query}")[-1][1]
 
 
 @pytest.fixture(scope="module")
@@ -58,6 +64,14 @@ def random_join(rng: random.Random) -> str:
 def test_reordered_joins_keep_their_results(engines: Engines) -> None:
     for seed in range(40):
         engines.compare(random_join(random.Random(seed)))
+
+
+def test_small_tables_are_joined_on_one_core(engines: Engines) -> None:
+    plan = "EXPLAIN SELECT o.g, count(*) FROM facts f JOIN orders o ON f.k = o.id GROUP BY 1"
+    assert "RepartitionExec" in str(engines.rows(plan))
+    assert "RepartitionExec" not in str(engines.rows(plan, parallel="off"))
+    for seed in range(15):
+        engines.compare(random_join(random.Random(seed)), parallel="off")
 
 
 def test_the_most_selective_join_runs_first(engines: Engines) -> None:

@@ -115,6 +115,7 @@ static SPECIFIC: &[Setting] = &[
         Typed,
         "Values below 1 round float columns in the text format of the PostgreSQL listener.",
     ),
+    one("force_parallel_mode", "off", Typed, "Whether queries of small tables use all cores."),
     one("geqo", "off", Anything, "Has no effect."),
     one(
         "idle_in_transaction_session_timeout",

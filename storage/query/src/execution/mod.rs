@@ -1,12 +1,18 @@
 //! Runs an optimized plan, and runs it again on one core if its joins exhaust the tenant's memory.
 
+pub(crate) mod kernels;
+mod small;
+mod top_rows;
+
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use datafusion::common::tree_node::TreeNode as _;
 use datafusion::error::{DataFusionError, Result as DfResult};
-use datafusion::execution::{SendableRecordBatchStream, SessionState};
+use datafusion::execution::{SendableRecordBatchStream, SessionState, TaskContext};
 use datafusion::logical_expr::LogicalPlan;
+use datafusion::physical_optimizer::PhysicalOptimizerRule;
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::physical_plan::{execute_stream, ExecutionPlan};
 use futures::{stream, FutureExt as _, StreamExt as _, TryFutureExt as _};
@@ -18,8 +24,19 @@ use crate::pausing::pausing;
 use crate::session::QuerySession;
 use crate::stream::spawn_stream;
 
+type Plan = Arc<dyn ExecutionPlan>;
+type Rule = Arc<dyn PhysicalOptimizerRule + Send + Sync>;
+
 /// How often, and how many times, a retry checks that the first attempt has released its memory.
 const RELEASE_CHECKS: (Duration, usize) = (Duration::from_millis(10), 100);
+
+/// Returns the physical optimizer rules for a tenant with `memory` bytes.
+pub(crate) fn physical_rules(memory: usize) -> Vec<Rule> {
+    let mut rules = crate::joins::with_rules(lakewright_sql::rules::physical(), memory);
+    let pushdown = rules.iter().position(|rule| rule.name() == "FilterPushdown").unwrap_or(0);
+    rules.insert(pushdown, Arc::new(top_rows::FilterTopRows));
+    rules.into_iter().map(small::UnlessLookup::wrap).collect()
+}
 
 impl QuerySession {
     /// Starts a plan on this node or on several.
@@ -28,18 +45,35 @@ impl QuerySession {
         plan: LogicalPlan,
         cancel: &CancelToken,
     ) -> DfResult<SendableRecordBatchStream> {
-        let physical = physical_plan(&plan, &self.state).await?;
+        let physical = match self.is_small(&plan)? {
+            true => physical_plan(&plan, &self.on_one_core()).await?,
+            false => physical_plan(&plan, &self.state).await?,
+        };
         match self.may_distribute(&plan, &physical) {
             true => self.distribute(plan, physical, cancel.clone()).boxed().await,
             false => self.start_local(plan, physical),
         }
     }
 
+    /// Returns whether a client would get its result sooner from one core.
+    fn is_small(&self, plan: &LogicalPlan) -> DfResult<bool> {
+        let session = &self.scope.session_settings;
+        Ok(!session.user.is_empty()
+            && session.settings.get("force_parallel_mode").is_none_or(|mode| mode == "off")
+            && small::needs_one_core(plan, self.scope.options.batch_rows)?)
+    }
+
+    fn on_one_core(&self) -> Box<SessionState> {
+        let mut state = Box::new(SessionState::clone(&self.state));
+        state.config_mut().options_mut().execution.target_partitions = 1;
+        state
+    }
+
     /// Starts a plan on this node.
     pub(crate) fn start_local(
         &self,
         plan: LogicalPlan,
-        physical: Arc<dyn ExecutionPlan>,
+        physical: Plan,
     ) -> DfResult<SendableRecordBatchStream> {
         let reserved = self.state.runtime_env().memory_pool.reserved();
         let has_join = physical.exists(|node| Ok(node.name().ends_with("HashJoinExec")))?;
@@ -70,9 +104,8 @@ impl QuerySession {
     ) -> DfResult<SendableRecordBatchStream> {
         tracing::debug!(tenant = %self.tenant(), "retrying a query with joins that can spill");
         self.await_release(reserved).await;
-        let mut state = SessionState::clone(&self.state);
+        let mut state = self.on_one_core();
         let options = &mut state.config_mut().options_mut().execution;
-        options.target_partitions = 1;
         // Each sort reserves this before it reads a row, which must leave room for the joins.
         let reserve = &mut options.sort_spill_reservation_bytes;
         *reserve = (*reserve).min(self.scope.options.memory_per_tenant / 16);
@@ -91,29 +124,40 @@ impl QuerySession {
     }
 
     /// Starts a physical plan on the thread pool for its priority.
-    fn attempt(
-        &self,
-        plan: Arc<dyn ExecutionPlan>,
-        state: &SessionState,
-    ) -> DfResult<SendableRecordBatchStream> {
+    fn attempt(&self, plan: Plan, state: &SessionState) -> DfResult<SendableRecordBatchStream> {
         let share = self.share();
         let is_low_priority = is_long(&plan) || share.is_busy();
+        let plan = match self.scope.session_settings.is_on("optional_optimizations") {
+            true => kernels::with_kernels(plan)?,
+            false => plan,
+        };
         let plan = if is_low_priority { pausing(plan, &share)? } else { plan };
         let Some(threads) = self.scope.options.threads_for(is_low_priority) else {
-            return execute_stream(plan, state.task_ctx());
+            return execute_stream(plan, task_context(state));
         };
         // Operators spawn their tasks on the current runtime.
         let _runtime = threads.enter();
         let effort = CpuMeter::new(&plan, share);
-        let rows = execute_stream(plan, state.task_ctx())?;
+        let rows = execute_stream(plan, task_context(state))?;
         Ok(spawn_stream(rows, threads, Some(effort)))
     }
 }
 
+/// Omits the session's functions, which are slow to copy and needed only to decode a plan.
+fn task_context(state: &SessionState) -> Arc<TaskContext> {
+    Arc::new(TaskContext::new(
+        None,
+        state.session_id().to_owned(),
+        state.config().clone(),
+        HashMap::new(),
+        HashMap::new(),
+        HashMap::new(),
+        HashMap::new(),
+        Arc::clone(state.runtime_env()),
+    ))
+}
+
 /// Creates the physical plan of an optimized logical plan.
-pub(crate) async fn physical_plan(
-    plan: &LogicalPlan,
-    state: &SessionState,
-) -> DfResult<Arc<dyn ExecutionPlan>> {
+pub(crate) async fn physical_plan(plan: &LogicalPlan, state: &SessionState) -> DfResult<Plan> {
     state.query_planner().create_physical_plan(plan, state).await
 }

@@ -27,6 +27,29 @@ pub(crate) fn without_deleted(
     ParquetAccessPlan::new(groups)
 }
 
+/// Like [`without_deleted`], but selects only some rows, which must ascend.
+pub(crate) fn only_rows(
+    row_groups: &[u64],
+    mut wanted: &[u64],
+    deleted: &RoaringTreemap,
+    is_read: impl Fn(usize) -> bool,
+) -> ParquetAccessPlan {
+    let mut plan = ParquetAccessPlan::new_none(row_groups.len());
+    let mut first = 0;
+    for (group, rows) in row_groups.iter().enumerate() {
+        let within;
+        (within, wanted) = wanted.split_at(wanted.partition_point(|row| *row < first + rows));
+        let live = within.iter().filter(|row| !deleted.contains(**row));
+        let ranges = live.map(|row| (row - first) as usize).map(|row| row..row + 1);
+        let selection = RowSelection::from_consecutive_ranges(ranges, *rows as usize);
+        if selection.selects_any() && is_read(group) {
+            plan.set(group, RowGroupAccess::Selection(selection));
+        }
+        first += rows;
+    }
+    plan
+}
+
 /// Builds an access plan for the live rows in the fraction `start / size..end / size` of a file.
 /// Adjacent fractions meet at the same row, which can be inside a row group.
 pub(crate) fn part_of_file(
@@ -134,7 +157,11 @@ mod tests {
             let deleted: RoaringTreemap = gone.iter().copied().filter(|r| *r < total).collect();
             let expected: Vec<u64> = (0..total).filter(|r| !deleted.contains(*r)).collect();
             let plan = without_deleted(&groups, &deleted, |_| true);
-            proptest::prop_assert_eq!(kept(&groups, &plan), expected);
+            proptest::prop_assert_eq!(&kept(&groups, &plan), &expected);
+
+            let wanted: Vec<u64> = (0..total).filter(|row| row % 5 < 2).collect();
+            let read = kept(&groups, &only_rows(&groups, &wanted, &deleted, |_| true));
+            proptest::prop_assert!(read.iter().eq(expected.iter().filter(|row| *row % 5 < 2)));
         }
 
         #[test]

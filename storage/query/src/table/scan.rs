@@ -32,6 +32,7 @@ use lakewright_storage::table::schemas::{added_version, time_of_appended};
 use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parquet::file::metadata::ParquetMetaData;
 
+use super::columns::lookup::Lookup;
 use super::prune::Bounds;
 use super::source::{is_outside, lake_file, read_footer, split_evenly, LakeSource, SplitScans};
 use crate::statistics::{selectivity, TableEstimate};
@@ -48,6 +49,8 @@ const FOOTERS: usize = 16;
 pub(super) const WIDE_ROW: f64 = 256.0;
 /// The fraction of matching rows below which that pays for narrow rows too.
 const RARE: f64 = 0.001;
+/// The rows of a lookup that one core reads alone.
+const FEW_ROWS: usize = 16;
 
 /// A table at a version.
 pub(crate) struct SnapshotTable {
@@ -230,15 +233,26 @@ impl SnapshotTable {
         if let Some(version) = self.versions.get(&f.file.id) {
             file.partition_values.push((*version as i64).into());
         }
-        Ok(file.with_statistics(Arc::new(Self::statistics_of(self.schema.file_schema(), &[f]))))
+        let rows = Precision::Exact(live_rows(f));
+        Ok(file.with_statistics(Arc::new(statistics(self.schema.file_schema(), rows, f.file.size))))
     }
 
-    fn statistics_of(schema: &Schema, files: &[&SilverFile]) -> Statistics {
-        Statistics {
-            num_rows: Precision::Exact(files.iter().copied().map(live_rows).sum()),
-            total_byte_size: Precision::Inexact(files.iter().map(|f| f.file.size as usize).sum()),
-            column_statistics: vec![ColumnStatistics::new_unknown(); schema.fields().len()],
+    /// Returns the first filter that selects rows by a key.
+    fn lookup(&self, state: &dyn Session, filters: &[Expr]) -> Option<Lookup> {
+        // Indexes are built by column name.
+        if !state.config_options().execution.parquet.pruning || self.adapter.is_some() {
+            return None;
         }
+        let schema = self.schema.file_schema();
+        filters.iter().find_map(|filter| Lookup::of(filter, schema, &self.estimate().0))
+    }
+}
+
+fn statistics(schema: &Schema, num_rows: Precision<usize>, bytes: u64) -> Statistics {
+    Statistics {
+        num_rows,
+        total_byte_size: Precision::Inexact(bytes as usize),
+        column_statistics: vec![ColumnStatistics::new_unknown(); schema.fields().len()],
     }
 }
 
@@ -283,33 +297,46 @@ impl TableProvider for SnapshotTable {
         limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
         let wanted = self.prune_files(state, filters).await?;
-        if wanted.is_empty() {
-            let schema = datafusion::physical_plan::project_schema(&self.schema(), projection)?;
-            return Ok(Arc::new(EmptyExec::new(schema)));
-        }
-        let mut files = Vec::with_capacity(wanted.len());
-        for f in &wanted {
-            let file = self.file(f)?;
+        let parquet = ParquetSource::new(self.schema.clone())
+            .with_table_parquet_options(state.default_table_options().parquet)
+            .with_pushdown_filters(self.filters_first(state, projection, filters));
+        let source = LakeSource::new(parquet, state, self.table().tenant_id, &self.deletes)?;
+        let located = source.locate(self.lookup(state, filters), &wanted).await;
+        let mut located = located.unwrap_or_default().into_iter();
+
+        let mut files = Vec::new();
+        let mut rows = Precision::Exact(0);
+        for f in wanted {
+            let (file, count) = match located.next().flatten() {
+                None => (self.file(f)?, Precision::Exact(live_rows(f))),
+                Some(candidates) => match candidates.0.len() {
+                    0 => continue,
+                    count => (self.file(f)?.with_extension(candidates), Precision::Inexact(count)),
+                },
+            };
+            rows = rows.add(&count);
             files.push(if files.is_empty() {
                 file.with_extension(self.estimate().clone())
             } else {
                 file
             });
         }
-        let url = ObjectStoreUrl::parse(STORE_URL)?;
-        let parquet = ParquetSource::new(self.schema.clone())
-            .with_table_parquet_options(state.default_table_options().parquet)
-            .with_pushdown_filters(self.filters_first(state, projection, filters));
-        let source = LakeSource::new(parquet, state, self.table().tenant_id, &self.deletes)?;
+        if files.is_empty() {
+            let schema = datafusion::physical_plan::project_schema(&self.schema(), projection)?;
+            return Ok(Arc::new(EmptyExec::new(schema)));
+        }
+        let bytes = files.iter().map(|file| file.object_meta.size).sum();
         let (files, partitions) = (FileGroup::new(files), state.config().target_partitions());
-        let groups = match state.config().get_extension::<SplitScans>() {
-            Some(_) => split_evenly(&[files], partitions),
-            None => files.split_files(partitions),
+        let groups = match (state.config().get_extension::<SplitScans>(), rows) {
+            (Some(_), _) => split_evenly(&[files], partitions),
+            (None, Precision::Inexact(..=FEW_ROWS)) => vec![files],
+            (None, _) => files.split_files(partitions),
         };
+        let url = ObjectStoreUrl::parse(STORE_URL)?;
         let config = FileScanConfigBuilder::new(url, Arc::new(source))
             .with_file_groups(groups)
             .with_expr_adapter(self.adapter.clone())
-            .with_statistics(Self::statistics_of(self.schema.table_schema(), &wanted))
+            .with_statistics(statistics(self.schema.table_schema(), rows, bytes))
             .with_projection_indices(projection.cloned())?
             .with_limit(if filters.is_empty() { limit } else { None })
             .build();

@@ -32,6 +32,7 @@ use datafusion_datasource::table_schema::TableSchema;
 use datafusion_datasource::PartitionedFile;
 use futures::stream::BoxStream;
 use futures::{StreamExt as _, TryFutureExt as _};
+use lakewright_catalog::SilverFile;
 use lakewright_proto::TenantId;
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::error::StorageError;
@@ -39,10 +40,12 @@ use lakewright_storage::table::DeletionVectorRef;
 use object_store::ObjectStore;
 use parquet::file::metadata::ParquetMetaData;
 
-use super::columns::scan::{CacheUser, CachedScan};
+use super::columns::lookup::{Candidates, Lookup};
+use super::columns::scan::CachedScan;
+use super::columns::CacheUser;
 use super::disk_cache::CachingReaders;
 use super::read_ahead::{Loader, ReadAhead};
-use super::row_selection::{part_of_file, selection_bytes, without_deleted};
+use super::row_selection::{only_rows, part_of_file, selection_bytes, without_deleted};
 use super::scan::STORE_URL;
 
 /// The bytes at the end of a file that usually include its footer and page index.
@@ -54,6 +57,13 @@ pub(crate) struct SplitScans;
 /// A file extension that makes a byte range select the same fraction of the rows. Otherwise a row
 /// group belongs to the range in which it starts. All ranges of a file must agree on this.
 pub(crate) struct SplitRows;
+
+/// Describes the `ORDER BY … LIMIT` that reads a scan.
+#[derive(Clone, Copy)]
+pub(crate) struct TopRows {
+    /// Whether to read the newest rows first, because keys and times tend to grow.
+    pub is_descending: bool,
+}
 
 /// Divides files into `count` groups of byte ranges with equal total size.
 pub(crate) fn split_evenly(groups: &[FileGroup], count: usize) -> Vec<FileGroup> {
@@ -119,6 +129,7 @@ pub(crate) struct LakeSource {
     read_ahead: Option<Arc<ReadAhead>>,
     /// Set if the node caches decoded columns.
     columns: Option<CacheUser>,
+    top: Option<TopRows>,
 }
 
 impl LakeSource {
@@ -149,7 +160,25 @@ impl LakeSource {
         let parquet = parquet.with_metadata_size_hint(FOOTER_BYTES);
         let parquet = Arc::new(parquet.with_parquet_file_reader_factory(readers));
         let columns = state.config().get_extension().map(|cache| CacheUser::new(cache, tenant));
-        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime, read_ahead, columns })
+        Ok(Self { parquet, deletes: Arc::clone(deletes), runtime, read_ahead, columns, top: None })
+    }
+
+    /// Returns a source that applies filters before it reads the other columns.
+    pub fn for_top_rows(&self, top: TopRows) -> Option<Arc<dyn FileSource>> {
+        let parquet = self.parquet.downcast_ref::<ParquetSource>()?.clone();
+        let parquet = Arc::new(parquet.with_pushdown_filters(true));
+        Some(Arc::new(Self { parquet, top: Some(top), ..self.clone() }))
+    }
+
+    /// Calls [`Lookup::locate`], if the node has a column cache.
+    pub async fn locate(
+        &self,
+        lookup: Option<Lookup>,
+        files: &[&SilverFile],
+    ) -> Option<Vec<Option<Candidates>>> {
+        let parquet = self.parquet.downcast_ref::<ParquetSource>()?;
+        let readers = parquet.parquet_file_reader_factory()?.as_ref();
+        Some(lookup?.locate(files, self.columns.as_ref()?, readers, &self.runtime).await)
     }
 
     fn with(&self, parquet: Arc<dyn FileSource>) -> Arc<dyn FileSource> {
@@ -179,11 +208,15 @@ impl LakeSource {
         if file.extension::<SplitRows>().is_some() {
             return Ok(part_of_file(&groups, &deleted, file.range(), file.object_meta.size));
         }
-        Ok(without_deleted(&groups, &deleted, |group| {
+        let is_in_range = |group| {
             let column = footer.row_group(group).column(0);
             let start = column.dictionary_page_offset().unwrap_or(column.data_page_offset());
             file.range.as_ref().is_none_or(|range| range.contains(start))
-        }))
+        };
+        Ok(match file.extension() {
+            Some(Candidates(rows)) => only_rows(&groups, rows, &deleted, is_in_range),
+            None => without_deleted(&groups, &deleted, is_in_range),
+        })
     }
 }
 
@@ -213,7 +246,9 @@ impl FileSource for LakeSource {
             read_ahead.plan(&config.file_groups);
         }
         let cached = match (&self.columns, self.parquet.downcast_ref::<ParquetSource>()) {
-            (Some(user), Some(parquet)) => CachedScan::new(user, parquet, config, partition)?,
+            (Some(user), Some(parquet)) => {
+                CachedScan::new(user, parquet, config, partition, self.top)?
+            }
             _ => None,
         };
         let parquet = self.parquet.create_morselizer(store, config, partition)?.into();
@@ -310,7 +345,9 @@ impl Morselizer for Opener {
 }
 
 fn selects_all(file: &PartitionedFile) -> bool {
-    file.extension::<DeletionVectorRef>().is_none() && file.extension::<SplitRows>().is_none()
+    file.extension::<DeletionVectorRef>().is_none()
+        && file.extension::<SplitRows>().is_none()
+        && file.extension::<Candidates>().is_none()
 }
 
 /// A file whose rows have not been selected yet.

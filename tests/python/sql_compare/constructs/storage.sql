@@ -21,3 +21,10 @@ SELECT weight, count(*) FROM event__changes WHERE _change = 'insert' AND (weight
 SELECT event_id FROM event__changes WHERE _change = 'insert' ORDER BY weight $direction, event_id LIMIT $n;
 SELECT name, count(*) FROM (SELECT weight FROM event__changes WHERE _change = 'insert') e
   JOIN customer ON weight IS NOT DISTINCT FROM rating GROUP BY 1;
+-- Lookups by key, the first rows of a sort, and the kernels for text and dates.
+SELECT event_id, kind, price FROM event WHERE event_id = $event;
+SELECT event_id, price, length(padding) FROM event WHERE event_id IN ($event, $event, 18, 101, 20000) $logic $events;
+SELECT event_id, name FROM event $join customer USING (customer_id) WHERE event_id = $event OR event_id = 202;
+/* ordered */ SELECT event_id, price FROM event WHERE kind = 'b' ORDER BY kind, weight $direction, price $direction, event_id LIMIT $n;
+SELECT to_char(day, 'YYYY-MM'), date_trunc('week', day)::date, count(*) FROM event WHERE $events GROUP BY 1, 2;
+SELECT count(*) FROM event WHERE event_id < 900 AND (padding LIKE '%ab%cd%' $logic padding NOT ILIKE '%xyz%');

@@ -15,7 +15,7 @@ use parquet::arrow::arrow_reader::{ArrowReaderMetadata, RowSelection, RowSelecti
 use parquet::arrow::async_reader::{AsyncFileReader, ParquetRecordBatchStream};
 use parquet::arrow::{ParquetRecordBatchStreamBuilder, ProjectionMask};
 
-use super::chunks::{ChunkId, ScanSize};
+use super::chunks::{ChunkId, Content, ScanSize};
 use super::scan::CachedScan;
 use crate::table::owner::Owner;
 
@@ -100,7 +100,8 @@ impl Batches {
         let has = |arrays: &[Option<ArrayRef>], at: usize| matches!(arrays.get(at), Some(Some(_)));
         let (mut cached, mut missing) = (Vec::new(), Vec::new());
         for (at, column) in columns.positions.iter().copied().enumerate() {
-            let id = ChunkId { file: Arc::clone(&path), group, column };
+            let id =
+                ChunkId { file: Arc::clone(&path), content: Content::Values { group, column } };
             let arrays = file.scan.cache.chunks.lock().get(file.owner, file.size, &id);
             if !batches.iter().all(|batch| has(&arrays, *batch)) {
                 missing.push((at, id));
@@ -109,7 +110,7 @@ impl Batches {
         }
         let mut incomplete = batches.to_vec();
         incomplete.retain(|batch| !cached.iter().all(|arrays| has(arrays, *batch)));
-        let decoded: Vec<usize> = missing.iter().map(|(_, id)| id.column).collect();
+        let decoded: Vec<usize> = missing.iter().map(|(at, _)| columns.positions[*at]).collect();
         let decoder = match decoded.is_empty() {
             true => None,
             false => Some(file.decoder(group, decoded, &incomplete)?),

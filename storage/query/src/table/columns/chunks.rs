@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use arrow_array::{Array as _, ArrayRef};
+use arrow_schema::FieldRef;
 use object_store::path::Path;
 
 /// The bookkeeping that is charged for each array, in bytes.
@@ -16,12 +17,19 @@ const OVERHEAD: usize = 512;
 /// Chunks of replaced files are no longer read, so they expire after this time.
 const IDLE: Duration = Duration::from_secs(15 * 60);
 
-/// One column of one row group.
+/// The unit of eviction.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct ChunkId {
     pub file: Arc<Path>,
-    pub group: usize,
-    pub column: usize,
+    pub content: Content,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum Content {
+    /// One column of one row group.
+    Values { group: usize, column: usize },
+    /// The index of a table's column in the whole file.
+    Index(FieldRef),
 }
 
 /// The size of a scan in relation to the budget.
@@ -179,7 +187,10 @@ mod tests {
     }
 
     fn id(group: usize) -> ChunkId {
-        ChunkId { file: Arc::new(Path::from("file")), group, column: 0 }
+        ChunkId {
+            file: Arc::new(Path::from("file")),
+            content: Content::Values { group, column: 0 },
+        }
     }
 
     fn with_room_for(arrays: usize) -> Chunks<u8> {
@@ -195,9 +206,7 @@ mod tests {
     }
 
     fn held(chunks: &Chunks<u8>, owner: u8) -> Vec<usize> {
-        let mut groups: Vec<_> = chunks.shares[&owner].chunks.keys().map(|id| id.group).collect();
-        groups.sort_unstable();
-        groups
+        (0..100).filter(|group| chunks.shares[&owner].chunks.contains_key(&id(*group))).collect()
     }
 
     #[test]

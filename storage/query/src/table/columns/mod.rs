@@ -6,15 +6,21 @@
 
 mod batches;
 mod chunks;
+mod file_scan;
+pub(crate) mod lookup;
 pub(super) mod scan;
+mod value_index;
 
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Arc;
 use std::time::Instant;
 
 use lakewright_catalog::Catalog;
+use lakewright_proto::TenantId;
 use lakewright_storage::cache::Cache;
 use object_store::path::Path;
 use parking_lot::Mutex;
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::owner::Owner;
 use chunks::Chunks;
@@ -25,6 +31,10 @@ const FILES: u64 = 32_768;
 /// A set of column names, hashed to bits. A collision only admits a column one scan early.
 type Names = u128;
 
+fn name_bit(name: &str) -> Names {
+    1 << (xxh3_64(name.as_bytes()) % u64::from(Names::BITS))
+}
+
 /// The columns that scans have read from a file.
 #[derive(Clone, Copy, Default)]
 struct Seen {
@@ -32,6 +42,20 @@ struct Seen {
     /// The latest scan. It can open a file several times, once for each byte range.
     scan: u64,
     latest: Names,
+}
+
+/// Identifies one scan operator to the cache.
+#[derive(Clone)]
+pub(crate) struct CacheUser {
+    cache: Arc<ColumnCache>,
+    tenant: TenantId,
+    scan: u64,
+}
+
+impl CacheUser {
+    pub fn new(cache: Arc<ColumnCache>, tenant: TenantId) -> Self {
+        Self { scan: cache.next_scan(), cache, tenant }
+    }
 }
 
 /// The node's cache.
@@ -42,12 +66,15 @@ pub(crate) struct ColumnCache {
     scans: AtomicU64,
     seen: Cache<Path, Seen>,
     chunks: Mutex<Chunks<Owner>>,
+    /// Held by the one query that builds indexes. The others scan meanwhile.
+    indexing: tokio::sync::Mutex<()>,
 }
 
 impl ColumnCache {
     pub fn new(budget: usize, batch_rows: usize, catalog: Catalog) -> Self {
         let (seen, chunks) = (Cache::new(FILES), Mutex::new(Chunks::new(budget)));
-        Self { catalog, budget, batch_rows, scans: AtomicU64::new(1), seen, chunks }
+        let indexing = tokio::sync::Mutex::default();
+        Self { catalog, budget, batch_rows, scans: AtomicU64::new(1), seen, chunks, indexing }
     }
 
     /// Returns the bytes in use.
@@ -62,6 +89,11 @@ impl ColumnCache {
             self.chunks.lock().clear(owner);
         }
         self.chunks.lock().expire(Instant::now());
+    }
+
+    /// Returns whether one query must not evict other data to hold this many bytes.
+    fn is_large(&self, bytes: f64) -> bool {
+        bytes > self.budget as f64 / 4.0
     }
 
     fn next_scan(&self) -> u64 {

@@ -4,19 +4,15 @@
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use arrow::compute::{filter_record_batch, prep_null_mask_filter};
-use arrow_array::{Array as _, BooleanArray, RecordBatch, RecordBatchOptions};
-use arrow_buffer::BooleanBufferBuilder;
 use arrow_schema::SchemaRef;
-use datafusion::common::cast::as_boolean_array;
 use datafusion::common::config::ParquetOptions;
 use datafusion::datasource::physical_plan::parquet::{
     apply_file_schema_type_coercions, PagePruningAccessPlanFilter, ParquetAccessPlan,
-    ParquetFileMetrics, RowGroupAccess, RowGroupAccessPlanFilter,
+    ParquetFileMetrics, RowGroupAccessPlanFilter,
 };
 use datafusion::datasource::physical_plan::{ParquetFileReaderFactory, ParquetSource};
 use datafusion::error::Result as DfResult;
-use datafusion::physical_expr::projection::{ProjectionExprs, Projector};
+use datafusion::physical_expr::projection::ProjectionExprs;
 use datafusion::physical_expr::utils::{collect_columns, reassign_expr_columns};
 use datafusion::physical_expr::{split_conjunction, PhysicalExprRef, PhysicalExprSimplifier};
 use datafusion::physical_expr_adapter::{
@@ -26,36 +22,21 @@ use datafusion::physical_optimizer::pruning::build_pruning_predicate;
 use datafusion::physical_plan::metrics::{Count, ExecutionPlanMetricsSet, MetricBuilder};
 use datafusion_datasource::file::FileSource as _;
 use datafusion_datasource::file_scan_config::FileScanConfig;
-use datafusion_datasource::morsel::{Morsel, MorselPlan, MorselPlanner};
+use datafusion_datasource::morsel::MorselPlanner;
 use datafusion_datasource::PartitionedFile;
-use futures::stream::BoxStream;
-use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_proto::TenantId;
 use parquet::arrow::arrow_reader::{ArrowReaderMetadata, ArrowReaderOptions};
 use parquet::file::metadata::ParquetMetaData;
-use xxhash_rust::xxh3::xxh3_64;
 
-use super::batches::{Batches, Columns, OpenFile};
+use super::batches::{Columns, OpenFile};
 use super::chunks::ScanSize;
-use super::{ColumnCache, Names};
+use super::file_scan::FileScan;
+use super::lookup::Candidates;
+use super::{name_bit, CacheUser, ColumnCache, Names};
+use crate::execution::kernels::accelerate;
 use crate::table::owner::Owner;
 use crate::table::scan::WIDE_ROW;
-
-type Rows = BoxStream<'static, DfResult<RecordBatch>>;
-
-/// Identifies one scan operator to the cache.
-#[derive(Clone)]
-pub(crate) struct CacheUser {
-    cache: Arc<ColumnCache>,
-    tenant: TenantId,
-    scan: u64,
-}
-
-impl CacheUser {
-    pub fn new(cache: Arc<ColumnCache>, tenant: TenantId) -> Self {
-        Self { scan: cache.next_scan(), cache, tenant }
-    }
-}
+use crate::table::source::TopRows;
 
 /// One partition of a scan.
 pub(crate) struct CachedScan {
@@ -65,6 +46,8 @@ pub(crate) struct CachedScan {
     pub(super) partition: usize,
     pub(super) hits: Count,
     pub(super) misses: Count,
+    pub(super) output: SchemaRef,
+    pub(super) top: Option<TopRows>,
     id: u64,
     tenant: TenantId,
     owner: OnceLock<Owner>,
@@ -72,7 +55,6 @@ pub(crate) struct CachedScan {
     /// The stored size of the files of all partitions.
     file_bytes: u64,
     table: SchemaRef,
-    output: SchemaRef,
     adapters: Arc<dyn PhysicalExprAdapterFactory>,
     projection: ProjectionExprs,
     predicate: Option<PhysicalExprRef>,
@@ -93,6 +75,7 @@ impl CachedScan {
         parquet: &ParquetSource,
         config: &FileScanConfig,
         partition: usize,
+        top: Option<TopRows>,
     ) -> DfResult<Option<Arc<Self>>> {
         let (Some(projection), Some(readers)) =
             (parquet.projection(), parquet.parquet_file_reader_factory())
@@ -101,9 +84,8 @@ impl CachedScan {
         };
         let (table, predicate) = (parquet.table_schema(), parquet.filter());
         let exprs = projection.expr_iter().chain(predicate.clone());
-        let names = exprs.flat_map(|expr| collect_columns(&expr)).fold(0, |all: Names, column| {
-            all | (1 << (xxh3_64(column.name().as_bytes()) % u64::from(Names::BITS)))
-        });
+        let columns = exprs.flat_map(|expr| collect_columns(&expr));
+        let names = columns.fold(0, |all, column| all | name_bit(column.name()));
         if names == 0 || config.limit.is_some() || !table.table_partition_cols().is_empty() {
             return Ok(None);
         }
@@ -116,6 +98,7 @@ impl CachedScan {
             partition,
             hits: MetricBuilder::new(metrics).counter("column_cache_hit_rows", partition),
             misses: MetricBuilder::new(metrics).counter("column_cache_miss_rows", partition),
+            top,
             id: user.scan,
             tenant: user.tenant,
             owner: OnceLock::new(),
@@ -158,7 +141,9 @@ impl CachedScan {
         let filter = match predicate.clone().filter(|_| self.options.pushdown_filters) {
             Some(predicate) => {
                 let columns = Columns::of(std::iter::once(Arc::clone(&predicate)), &stored)?;
-                Some((reassign_expr_columns(predicate, &columns.schema)?, columns))
+                let terms = split_conjunction(&predicate).into_iter();
+                let terms = terms.map(|term| self.bind(Arc::clone(term), &columns));
+                Some((terms.collect::<DfResult<_>>()?, columns))
             }
             None => None,
         };
@@ -167,24 +152,32 @@ impl CachedScan {
         others.retain(|column| !filtered.contains(column));
         let rows = footer.metadata().file_metadata().num_rows().max(1) as f64;
         let other_bytes = decoded_bytes(&footer, &others);
+        let is_located = file.extension::<Candidates>().is_some();
         // A batch of wide rows spans many pages, of which DataFusion decodes only those that match.
-        if filter.is_some() && other_bytes / rows >= WIDE_ROW {
+        if (filter.is_some() || is_located) && other_bytes / rows >= WIDE_ROW {
             return Ok(None);
         }
         let files = self.file_bytes as f64 / file.object_meta.size.max(1) as f64;
         let scan_bytes = (other_bytes + decoded_bytes(&footer, filtered)) * files;
-        let is_large = scan_bytes > self.cache.budget as f64 / 4.0;
+        let is_large = self.cache.is_large(scan_bytes);
 
-        let access = match &predicate {
+        let access = match predicate.as_ref().filter(|_| !is_located) {
             Some(predicate) => self.prune(file, &footer, predicate, live.clone()),
             None => live.clone(),
         };
-        let projection = projection.try_map_exprs(|e| reassign_expr_columns(e, &columns.schema))?;
+        let projection = projection.try_map_exprs(|expr| self.bind(expr, &columns))?;
         let projector = projection.make_projector(&columns.schema)?;
         let owner = *self.owner.get_or_init(|| Owner::of(&self.cache.catalog, self.tenant));
         let size = if is_large { ScanSize::Large } else { ScanSize::Small };
         let file = Arc::new(OpenFile { scan: self, file: file.clone(), footer, owner, size });
         Ok(Some(Box::new(FileScan { file, access, filter, columns, projector })))
+    }
+
+    /// Prepares an expression for batches that have only these columns.
+    fn bind(&self, expr: PhysicalExprRef, columns: &Columns) -> DfResult<PhysicalExprRef> {
+        let expr = reassign_expr_columns(expr, &columns.schema)?;
+        // Pruning is off exactly when optional optimizations are.
+        Ok(if self.options.pruning { accelerate(expr, &columns.schema)?.data } else { expr })
     }
 
     /// Excludes row groups and pages by their statistics.
@@ -232,134 +225,4 @@ fn decoded_bytes(footer: &ArrowReaderMetadata, columns: &[usize]) -> f64 {
         }
     }
     bytes as f64
-}
-
-/// The wanted rows of a batch.
-struct Part {
-    batch: usize,
-    /// `None` selects all rows.
-    mask: Option<BooleanArray>,
-}
-
-impl Part {
-    /// Returns `None` if the mask selects no row.
-    fn new(batch: usize, mask: BooleanArray) -> Option<Self> {
-        let wanted = mask.true_count();
-        (wanted > 0).then(|| Self { batch, mask: (wanted < mask.len()).then_some(mask) })
-    }
-
-    /// Applies a predicate. Each of its terms sees only the rows that are still wanted, because it
-    /// could fail on a deleted row, or on one that an earlier term excludes.
-    fn narrow(mut self, predicate: &PhysicalExprRef, rows: &RecordBatch) -> DfResult<Option<Self>> {
-        for term in split_conjunction(predicate) {
-            let matches = match &self.mask {
-                Some(mask) => term.evaluate_selection(rows, mask)?,
-                None => term.evaluate(rows)?,
-            };
-            let matches = matches.into_array(rows.num_rows())?;
-            let mut matches = as_boolean_array(&matches)?.clone();
-            if matches.null_count() > 0 {
-                matches = prep_null_mask_filter(&matches);
-            }
-            let Some(rest) = Self::new(self.batch, matches) else { return Ok(None) };
-            self = rest;
-        }
-        Ok(Some(self))
-    }
-}
-
-/// The scan of one file.
-struct FileScan {
-    file: Arc<OpenFile>,
-    access: ParquetAccessPlan,
-    /// The predicate and its columns, if no operator above the scan applies it.
-    filter: Option<(PhysicalExprRef, Columns)>,
-    columns: Columns,
-    projector: Projector,
-}
-
-impl FileScan {
-    fn parts(&self, group: usize) -> Vec<Part> {
-        let rows = self.file.rows(group);
-        let batches = 0..rows.div_ceil(self.file.scan.cache.batch_rows);
-        match &self.access.inner()[group] {
-            RowGroupAccess::Skip => Vec::new(),
-            RowGroupAccess::Scan => batches.map(|batch| Part { batch, mask: None }).collect(),
-            RowGroupAccess::Selection(selection) => {
-                let mut wanted = BooleanBufferBuilder::new(rows);
-                for run in selection.iter() {
-                    wanted.append_n(run.row_count, !run.skip);
-                }
-                // A selection may omit the skipped rows at its end.
-                wanted.resize(rows);
-                let wanted = wanted.finish();
-                let part = |batch: usize| {
-                    let range = self.file.range(group, batch);
-                    Part::new(batch, wanted.slice(range.start, range.len()).into())
-                };
-                batches.filter_map(part).collect()
-            }
-        }
-    }
-
-    fn open(&self, group: usize, columns: &Columns, parts: &[Part]) -> DfResult<Batches> {
-        let batches: Vec<usize> = parts.iter().map(|part| part.batch).collect();
-        Batches::open(&self.file, group, columns, &batches)
-    }
-
-    /// Returns the rows that pass the filter.
-    async fn matching(&self, group: usize) -> DfResult<Vec<Part>> {
-        let parts = self.parts(group);
-        let Some((predicate, columns)) = &self.filter else { return Ok(parts) };
-        let (mut batches, mut found) = (self.open(group, columns, &parts)?, Vec::new());
-        for part in parts {
-            let rows = batches.read(part.batch).await?;
-            found.extend(part.narrow(predicate, &rows)?);
-        }
-        Ok(found)
-    }
-
-    async fn row_group(self: Arc<Self>, group: usize) -> DfResult<Rows> {
-        let parts = self.matching(group).await?;
-        let batches = self.open(group, &self.columns, &parts)?;
-        let start = (self, batches, parts.into_iter());
-        let rows =
-            futures::stream::try_unfold(start, |(scan, mut batches, mut parts)| async move {
-                let Some(Part { batch, mask }) = parts.next() else { return DfResult::Ok(None) };
-                let rows = batches.read(batch).await?;
-                let rows = scan.project(rows, mask)?;
-                Ok(Some((rows, (scan, batches, parts))))
-            });
-        Ok(rows.boxed())
-    }
-
-    fn project(&self, mut rows: RecordBatch, mask: Option<BooleanArray>) -> DfResult<RecordBatch> {
-        if let Some(mask) = mask {
-            rows = filter_record_batch(&rows, &mask)?;
-        }
-        // The file's fields can differ from the table's in nullability and metadata.
-        let (_, arrays, count) = self.projector.project_batch(&rows)?.into_parts();
-        let options = RecordBatchOptions::new().with_row_count(Some(count));
-        Ok(RecordBatch::try_new_with_options(Arc::clone(&self.file.scan.output), arrays, &options)?)
-    }
-}
-
-impl fmt::Debug for FileScan {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("FileScan")
-    }
-}
-
-impl MorselPlanner for FileScan {
-    fn plan(self: Box<Self>) -> DfResult<Option<MorselPlan>> {
-        Ok(Some(MorselPlan::new().with_morsels(vec![self as Box<dyn Morsel>])))
-    }
-}
-
-impl Morsel for FileScan {
-    fn into_stream(self: Box<Self>) -> Rows {
-        let (groups, scan) = (self.access.row_group_indexes(), Arc::<Self>::from(self));
-        let read = move |group| Arc::clone(&scan).row_group(group).boxed();
-        futures::stream::iter(groups).then(read).try_flatten().boxed()
-    }
 }

@@ -1,0 +1,126 @@
+//! Inserts kernels into the filters, projections and grouping keys of a finished plan.
+
+use std::fmt;
+use std::sync::Arc;
+
+use datafusion::common::tree_node::Transformed;
+use datafusion::error::Result as DfResult;
+use datafusion::execution::{SendableRecordBatchStream, TaskContext};
+use datafusion::physical_expr::PhysicalExprRef;
+use datafusion::physical_plan::aggregates::{AggregateExec, PhysicalGroupBy};
+use datafusion::physical_plan::filter::{FilterExec, FilterExecBuilder};
+use datafusion::physical_plan::metrics::MetricsSet;
+use datafusion::physical_plan::projection::ProjectionExec;
+use datafusion::physical_plan::{
+    DisplayAs, DisplayFormatType, ExecutionPlan, InputOrderMode, PlanProperties,
+};
+use lakewright_sql::walk::Rewrite as _;
+
+use super::accelerate;
+use crate::execution::Plan;
+
+/// Returns a plan with the same rows and properties.
+pub(in crate::execution) fn with_kernels(plan: Plan) -> DfResult<Plan> {
+    let rewritten = plan.rewrite_up(|node| {
+        Ok(match rebuilt(&node)?.filter(|operator| operator.schema() == node.schema()) {
+            Some(operator) => {
+                let properties = Arc::clone(node.properties());
+                Transformed::yes(Arc::new(Rebuilt { operator, properties }) as Plan)
+            }
+            None => Transformed::no(node),
+        })
+    });
+    Ok(rewritten?.data)
+}
+
+fn rebuilt(node: &Plan) -> DfResult<Option<Plan>> {
+    let [input] = node.children()[..] else { return Ok(None) };
+    let mut is_changed = false;
+    let mut convert = |expr: PhysicalExprRef| {
+        let expr = accelerate(expr, &input.schema())?;
+        is_changed |= expr.transformed;
+        DfResult::Ok(expr.data)
+    };
+    let input = Arc::clone(input);
+    if let Some(filter) = node.downcast_ref::<FilterExec>() {
+        let predicate = convert(Arc::clone(filter.predicate()))?;
+        if is_changed {
+            let filter = FilterExecBuilder::from(filter).with_predicate(predicate);
+            return Ok(Some(Arc::new(filter.build()?)));
+        }
+    } else if let Some(projection) = node.downcast_ref::<ProjectionExec>() {
+        let columns = projection.projection_expr().clone().try_map_exprs(convert)?;
+        if is_changed {
+            return Ok(Some(Arc::new(ProjectionExec::try_new(columns.iter().cloned(), input)?)));
+        }
+    } else if let Some(aggregate) = node.downcast_ref().filter(|node| is_hashed(node)) {
+        let mut keys = Vec::new();
+        for (key, name) in aggregate.group_expr().expr() {
+            keys.push((convert(Arc::clone(key))?, name.clone()));
+        }
+        if is_changed {
+            return Ok(Some(Arc::new(AggregateExec::try_new(
+                *aggregate.mode(),
+                PhysicalGroupBy::new_single(keys),
+                aggregate.aggr_expr().to_vec(),
+                aggregate.filter_expr().to_vec(),
+                input,
+                aggregate.input_schema(),
+            )?)));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns whether an aggregate relies on no order, which it would derive from its keys.
+fn is_hashed(aggregate: &AggregateExec) -> bool {
+    *aggregate.input_order_mode() == InputOrderMode::Linear
+        && !aggregate.group_expr().has_grouping_set()
+        && aggregate.limit_options().is_none()
+        && aggregate.aggr_expr().iter().all(|call| call.order_bys().is_empty())
+}
+
+/// An operator with the properties of the one that it replaces. Its parents rely on orders and
+/// constants that DataFusion cannot derive from a kernel.
+#[derive(Debug)]
+struct Rebuilt {
+    operator: Plan,
+    properties: Arc<PlanProperties>,
+}
+
+impl DisplayAs for Rebuilt {
+    fn fmt_as(&self, format: DisplayFormatType, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.operator.fmt_as(format, f)
+    }
+}
+
+impl ExecutionPlan for Rebuilt {
+    fn name(&self) -> &str {
+        self.operator.name()
+    }
+
+    fn properties(&self) -> &Arc<PlanProperties> {
+        &self.properties
+    }
+
+    fn children(&self) -> Vec<&Plan> {
+        self.operator.children()
+    }
+
+    fn with_new_children(self: Arc<Self>, children: Vec<Plan>) -> DfResult<Plan> {
+        let operator = Arc::clone(&self.operator).with_new_children(children)?;
+        Ok(Arc::new(Self { operator, properties: Arc::clone(&self.properties) }))
+    }
+
+    fn metrics(&self) -> Option<MetricsSet> {
+        self.operator.metrics()
+    }
+
+    fn execute(
+        &self,
+        partition: usize,
+        context: Arc<TaskContext>,
+    ) -> DfResult<SendableRecordBatchStream> {
+        self.operator.execute(partition, context)
+    }
+}
