@@ -4,13 +4,12 @@ pub(crate) mod kernels;
 mod small;
 mod top_rows;
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use datafusion::common::tree_node::TreeNode as _;
 use datafusion::error::{DataFusionError, Result as DfResult};
-use datafusion::execution::{SendableRecordBatchStream, SessionState, TaskContext};
+use datafusion::execution::{SendableRecordBatchStream, SessionState};
 use datafusion::logical_expr::LogicalPlan;
 use datafusion::physical_optimizer::PhysicalOptimizerRule;
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
@@ -133,28 +132,14 @@ impl QuerySession {
         };
         let plan = if is_low_priority { pausing(plan, &share)? } else { plan };
         let Some(threads) = self.scope.options.threads_for(is_low_priority) else {
-            return execute_stream(plan, task_context(state));
+            return execute_stream(plan, state.task_ctx());
         };
         // Operators spawn their tasks on the current runtime.
         let _runtime = threads.enter();
         let effort = CpuMeter::new(&plan, share);
-        let rows = execute_stream(plan, task_context(state))?;
+        let rows = execute_stream(plan, state.task_ctx())?;
         Ok(spawn_stream(rows, threads, Some(effort)))
     }
-}
-
-/// Omits the session's functions, which are slow to copy and needed only to decode a plan.
-fn task_context(state: &SessionState) -> Arc<TaskContext> {
-    Arc::new(TaskContext::new(
-        None,
-        state.session_id().to_owned(),
-        state.config().clone(),
-        HashMap::new(),
-        HashMap::new(),
-        HashMap::new(),
-        HashMap::new(),
-        Arc::clone(state.runtime_env()),
-    ))
 }
 
 /// Creates the physical plan of an optimized logical plan.
