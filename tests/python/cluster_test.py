@@ -80,8 +80,10 @@ def test_any_node_answers_any_client_and_work_spreads(cluster):
     wait_until("a killed leader causes an election timeout", lambda: election_timeouts(cluster) > before)
 
 
-def test_nothing_is_lost_or_doubled_when_nodes_die_and_their_work_goes_on(cluster):
-    cluster.setup()
+# With one shard, the node that reads also merges.
+@pytest.mark.parametrize("shards", [1, 2])
+def test_nothing_is_lost_or_doubled_when_nodes_die_and_their_work_goes_on(cluster, shards):
+    cluster.setup(shards=shards)
     whole, truth_file = cluster.dir / "all.ndjson", cluster.dir / "truth.ndjson"
     truth = generate(whole, 4_000, seed=5, truth=truth_file, dup=0.05, upd=0.20, bad=0.01, late=0.02, delete=0.03, reinsert=0.015)
     for i, piece in enumerate(cut(whole, cluster.dir, 6)):

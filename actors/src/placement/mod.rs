@@ -1,7 +1,7 @@
 //! Assigns shards and buckets to nodes.
 //!
-//! The leader calls [`solve`] with data from the catalog and heartbeats, and proposes the result.
-//! The solver is pure, deterministic and independent of input order. Its rules, by priority:
+//! The leader calls [`solve_colocated`] with data from the catalog and heartbeats, and proposes the
+//! result. [`solve`] is pure, deterministic and independent of input order. Its rules, by priority:
 //!
 //! 1. Each unit is on an eligible node (`rules.rs`) or is reported as unplaced, with the reason.
 //! 2. Units stay in place unless node loads differ by more than [`TOLERANCE`]. Then the minimum
@@ -11,6 +11,7 @@
 
 mod balance;
 pub mod check;
+mod colocate;
 mod home;
 pub mod load_meter;
 mod place;
@@ -26,6 +27,7 @@ use std::fmt;
 
 use lakewright_proto::{NodeId, ShardId, TableId, TenantId};
 
+pub use colocate::{solve_colocated, Feed};
 pub use home::home;
 pub use rules::{labelled, merging_nodes};
 pub use solve::solve;

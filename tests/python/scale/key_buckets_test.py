@@ -1,5 +1,6 @@
 """A table gains key buckets as it grows, and they merge on several cores and nodes."""
 
+import os
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -79,14 +80,23 @@ def test_three_nodes_merge_updates_and_deletes(tmp_path: Path) -> None:
         cluster.close()
 
 
-def test_a_node_with_one_key_bucket_gets_none_while_it_reads(tmp_path: Path) -> None:
+@pytest.mark.parametrize("cores", [1, 2])
+def test_only_a_reader_with_one_core_leaves_the_merge_to_another_node(
+    tmp_path: Path, cores: int
+) -> None:
     cluster = Cluster(tmp_path, 2, settings=[*SETTINGS, "ingest.key_buckets_per_node=1"])
+    allowed = sorted(os.sched_getaffinity(0))
+    assert len(allowed) >= cores, "this test needs two cores"
+    for node, order in zip(cluster.nodes, (allowed, allowed[::-1]), strict=True):
+        node.wrap = ["taskset", "--cpu-list", ",".join(map(str, order[:cores]))]
     try:
         table = start_cluster(cluster)
         table.load(range(500, 1500))
         table.check()
         ((reader,),) = table.node.sql("SELECT owner FROM system.shards")
         assert table.state()["key_buckets"] == 2
-        assert (merged_key_buckets(table.node)["remote"] > 0) == (reader == table.node.id)
+        assert (reader != table.node.id) == ("taken" in cluster.parcels()) == (cores == 1)
+        # A node that runs one key bucket at a time gets none while it reads for another node.
+        assert (merged_key_buckets(table.node)["remote"] > 0) == (cores == 2)
     finally:
         cluster.close()

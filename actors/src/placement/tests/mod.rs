@@ -1,6 +1,7 @@
 //! Helpers for placement tests.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+mod colocate;
 mod even;
 mod history;
 mod rules;

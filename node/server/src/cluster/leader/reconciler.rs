@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_actors::placement::{
-    solve, PlacementNode, PlacementUnit, Problem, Solution, UnitId,
+    solve, solve_colocated, Feed, PlacementNode, PlacementUnit, Problem, Solution, UnitId,
 };
 use lakewright_actors::services::tenant_cache::ByTenant;
 use lakewright_actors::services::Services;
@@ -152,12 +152,11 @@ async fn oversee_once(
         .work
         .refresh(&services.catalog.view(), |view, id, _| work_of(view, id))
         .map_err(Error::from)?;
-    let work =
-        duties.work.all().iter().flat_map(|(tenant, work)| work.iter().map(|w| (*tenant, w)));
-    let solution = solve(
-        &problem(work, &nodes, &heard.beats, &refusals(&heard.beats)),
-        moves(&nodes, &heard.beats),
-    );
+    let all = duties.work.all();
+    let work = all.iter().flat_map(|(tenant, work)| work.iter().map(|w| (*tenant, w)));
+    let problem = problem(work, &nodes, &heard.beats, &refusals(&heard.beats));
+    let feeds = feeds(all.values().flatten(), &problem);
+    let solution = solve_colocated(problem, &feeds, moves(&nodes, &heard.beats));
     duties.publish_unplaced(&solution);
     for moves in solution.moves.chunks(BATCH) {
         let (mut shards, mut buckets) = (Vec::new(), Vec::new());
@@ -207,6 +206,13 @@ async fn membership(
         }
     }
     Ok(())
+}
+
+/// Lists the buckets that one shard feeds.
+fn feeds<'a>(work: impl Iterator<Item = &'a Work>, problem: &Problem) -> Vec<Feed> {
+    let busy: HashSet<_> = problem.units.iter().filter(|u| u.load > IDLE).map(|u| u.id).collect();
+    let feed = |shard, bucket| Feed { shard, bucket, is_busy: busy.contains(&shard) };
+    work.filter_map(|w| Some(feed(w.reader?, w.unit))).collect()
 }
 
 /// Applies the load floor to a measurement.
@@ -331,6 +337,7 @@ mod tests {
                     unit: UnitId::Shard(ShardId(i)),
                     at: Some(NodeId(if i <= has { 1 } else { 2 })),
                     source: None,
+                    reader: None,
                 })
                 .collect();
             let units = work.iter().map(|w| (TenantId(uuid::Uuid::from_u128(1)), w));

@@ -1,0 +1,68 @@
+//! Tests of when a table is merged on the node that reads it.
+
+use super::*;
+
+/// Gives each tenant a shard that feeds a bucket, both at the given nodes, and returns their nodes
+/// after one round. A second round must move nothing.
+fn placed(nodes: Vec<PlacementNode>, at: &[[Option<u64>; 2]], is_busy: bool) -> Vec<[u64; 2]> {
+    let (mut units, mut feeds) = (Vec::new(), Vec::new());
+    for (n, at) in (1..).zip(at) {
+        let reader = PlacementUnit { at: at[0].map(NodeId), ..shard(n, n, 1.0) };
+        let merger = PlacementUnit { at: at[1].map(NodeId), ..bucket(0, n, 1.0) };
+        feeds.push(Feed { shard: reader.id, bucket: merger.id, is_busy });
+        units.extend([reader, merger]);
+    }
+    let problem = Problem { nodes, units };
+    let solution = solve_colocated(problem.clone(), &feeds, 64);
+    check::is_placed(&problem, &solution).unwrap();
+    let after = check::after(&problem, &solution);
+    assert_eq!(solve_colocated(after.clone(), &feeds, 64).moves, []);
+    let node_of = |id| after.units.iter().find(|unit| unit.id == id).unwrap().at.unwrap().0;
+    feeds.iter().map(|feed| [node_of(feed.shard), node_of(feed.bucket)]).collect()
+}
+
+fn two_nodes(cores: f64) -> Vec<PlacementNode> {
+    nodes(1..3).into_iter().map(|node| PlacementNode { spare: cores, ..node }).collect()
+}
+
+#[test]
+fn rows_are_sent_only_from_a_one_core_node_to_an_idle_one() {
+    assert_eq!(placed(two_nodes(2.0), &[[None; 2]], true), [[1, 1]]);
+    assert_eq!(placed(two_nodes(1.0), &[[None; 2]], true), [[1, 2]]);
+    let mut eight = placed(two_nodes(1.0), &[[None; 2]; 8], true);
+    eight.sort_unstable();
+    assert_eq!(eight, [[[1, 1]; 4], [[2, 2]; 4]].concat());
+}
+
+#[test]
+fn a_merge_moves_only_to_join_a_busy_reader() {
+    let apart = [[Some(1), Some(2)]];
+    assert_eq!(placed(two_nodes(2.0), &apart, true), [[1, 1]]);
+    assert_eq!(placed(two_nodes(2.0), &apart, false), [[1, 2]]);
+    assert_eq!(placed(two_nodes(2.0), &[[None, Some(2)]], false), [[2, 2]]);
+    assert_eq!(placed(two_nodes(1.0), &[[Some(2); 2]], true), [[2, 2]]);
+}
+
+#[test]
+fn both_leave_a_failed_node() {
+    let mut nodes = two_nodes(2.0);
+    nodes[0].takes_work = false;
+    assert_eq!(placed(nodes, &[[Some(1); 2]], false), [[2, 2]]);
+}
+
+#[test]
+fn a_merge_does_not_follow_its_reader_to_a_spot_node() {
+    let mut nodes = two_nodes(2.0);
+    nodes[0].labels = texts(&[("spot", "true")]);
+    assert_eq!(placed(nodes, &[[Some(1), None]], true), [[1, 2]]);
+}
+
+#[test]
+fn the_tables_of_a_shard_join_it_within_the_move_limit() {
+    let reader = PlacementUnit { at: Some(NodeId(1)), ..shard(1, 1, 9.0) };
+    let tables = [0, 1, 2].map(|n| PlacementUnit { at: Some(NodeId(2)), ..bucket(n, 1, 1.0) });
+    let feeds = tables.each_ref().map(|t| Feed { shard: reader.id, bucket: t.id, is_busy: true });
+    let problem = Problem { nodes: two_nodes(2.0), units: [&[reader][..], &tables].concat() };
+    let moved = [0, 2, 64].map(|limit| solve_colocated(problem.clone(), &feeds, limit).moves.len());
+    assert_eq!(moved, [0, 2, 3]);
+}
