@@ -24,8 +24,9 @@ use tonic::{Request, Response, Status, Streaming};
 use super::budget::{row_bytes, Budget};
 use super::{columns, FrameMetadata, TransferHeader, TransferResponse};
 
-/// Timeout for acquiring credit, so that a stalled merge does not block shards on other nodes.
-const CREDIT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a transfer waits for a stalled merge, which must not block shards on other nodes. It
+/// waits longer for a slow one, which would fall further behind by reading from Bronze.
+const STALL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Timeout for receiving the rows and commit number, since the merge may be waiting.
 const RECEIVE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -66,9 +67,8 @@ impl ExchangeService {
             return None;
         }
         let bytes = usize::try_from(header.bytes).unwrap_or(usize::MAX);
-        tokio::time::timeout(CREDIT_TIMEOUT, services.remote_credit.acquire(header.tenant, bytes))
-            .await
-            .ok()
+        let credit = services.remote_credit.acquire(header.tenant, bytes);
+        services.exchange.while_merging(header.table, STALL_TIMEOUT, credit).await
     }
 
     /// Reads the rows and commit number and offers them to the merge.

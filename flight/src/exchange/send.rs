@@ -27,7 +27,7 @@ use tonic::{Request, Status};
 use super::resend::{retry_delay, TransferFailure};
 use super::{columns, FrameMetadata, TransferHeader, TransferResponse};
 
-/// Transfer timeout. By then the merge has read the rows from Bronze.
+/// Transfer timeout, after which the merge reads the rows from Bronze.
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum message size. Larger batches are split.
 const MESSAGE: usize = 8 << 20;

@@ -3,6 +3,7 @@
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
+use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -55,6 +56,8 @@ struct Inner {
     pending: HashMap<PendingKey, usize>,
     /// Each merge's position. Late batches up to this commit are dropped.
     past: HashMap<TableId, CommitSeq>,
+    /// The last commit that each merge took while it had a buffered batch.
+    progress: HashMap<TableId, CommitSeq>,
     /// The first offset and start time of each active remote shard's latest transfer.
     senders: HashMap<(TableId, ShardId), (u64, Instant)>,
 }
@@ -117,6 +120,25 @@ impl HandoverBuffer {
         !inner.is_past(table, seq) && !inner.held.contains_key(&(table, seq))
     }
 
+    /// Awaits `work` for as long as, in every `period`, the table's merge takes a buffered batch or
+    /// gets closer to one, and so will release credit.
+    pub async fn while_merging<T>(
+        &self,
+        table: TableId,
+        period: Duration,
+        work: impl Future<Output = T>,
+    ) -> Option<T> {
+        let position = || self.inner.lock().progress.get(&table).copied();
+        let mut work = std::pin::pin!(work);
+        loop {
+            let before = position();
+            let result = tokio::time::timeout(period, &mut work).await.ok();
+            if result.is_some() || position() <= before {
+                return result;
+            }
+        }
+    }
+
     /// Offers a committed batch. Its size is bounded by the credit that it holds.
     pub fn offer(&self, table: TableId, seq: CommitSeq, batch: CommittedBatch) {
         let mut inner = self.inner.lock();
@@ -137,6 +159,11 @@ impl HandoverBuffer {
             .ok()
             .flatten();
         self.drop_up_to(table, commit.seq);
+        let mut inner = self.inner.lock();
+        let later = (table, commit.seq)..=(table, CommitSeq(u64::MAX));
+        if taken.is_some() || inner.held.range(later).next().is_some() {
+            inner.progress.insert(table, commit.seq);
+        }
         taken
     }
 

@@ -68,6 +68,21 @@ async fn waits_for_the_next_batch_of_a_remote_shard_until_one_is_lost() {
 }
 
 #[tokio::test]
+async fn a_transfer_waits_for_a_slow_merge_that_will_release_credit() {
+    use futures::FutureExt as _;
+    let (exchange, table) = (HandoverBuffer::default(), TableId::generate());
+    let period = Duration::from_millis(50);
+    let mut waiting = Box::pin(exchange.while_merging(table, period, std::future::pending::<()>()));
+    exchange.offer(table, CommitSeq(3), batch());
+    for seq in 1..5 {
+        assert!(waiting.as_mut().now_or_never().is_none(), "refused before commit {seq}");
+        exchange.take(table, &commit(seq, 7, 0)).await;
+        tokio::time::sleep(2 * period).await;
+    }
+    assert_eq!(waiting.now_or_never(), Some(None), "commit 4 released no credit");
+}
+
+#[tokio::test]
 async fn waits_for_an_announced_batch() {
     let exchange = Arc::new(HandoverBuffer::default());
     let table = TableId::generate();
