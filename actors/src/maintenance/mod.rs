@@ -71,7 +71,9 @@ pub async fn repack_and_fold(services: &Arc<Services>) -> Result<(u64, u64), Wor
     let mut repacked = 0;
     for _ in 0..ROUNDS {
         let now = services.catalog.view().store().clock()?.0;
-        match repack_once(services, now).await? {
+        let shared = Arc::clone(services);
+        let round = Box::pin(async move { repack_once(&shared, now).await });
+        match services.compaction_workers().run(round).await? {
             0 => break,
             n => repacked += n,
         }

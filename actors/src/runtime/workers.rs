@@ -23,7 +23,7 @@ const CPU_OVERHEAD_FACTOR: u32 = 2;
 pub struct Lanes {
     /// The normal pool, with lower priority than client requests.
     pub work: Handle,
-    /// The lowest-priority pool, for busy tenants.
+    /// The lowest-priority pool, for busy tenants and for compaction after a load.
     pub behind: Handle,
 }
 
@@ -75,15 +75,39 @@ impl Workers {
             let is_busy = self.charge_cpu(tenant, Duration::ZERO);
             let lane = if is_busy { &lanes.behind } else { &lanes.work };
             let slice = self.clone().slice(tenant, is_busy, work);
-            work = match AbortOnDropHandle::new(self.tracker.spawn_on(slice, lane)).await {
-                Ok(Slice::Done(result)) => return result,
-                Ok(Slice::Moves(work)) => work,
-                Err(e) => match e.try_into_panic() {
-                    Ok(panic) => resume_unwind(panic),
-                    // The runtime is shutting down and will drop this task.
-                    Err(_) => pending().await,
-                },
+            work = match self.run_on(lane, slice).await {
+                Slice::Done(result) => return result,
+                Slice::Moves(work) => work,
             };
+        }
+    }
+
+    /// Returns workers that run everything at the priority of large queries.
+    pub fn at_low_priority(&self) -> Self {
+        let lower = |Lanes { behind, .. }| Lanes { work: behind.clone(), behind };
+        Self { lanes: self.lanes.clone().map(lower), ..self.clone() }
+    }
+
+    /// Runs work that belongs to no tenant.
+    pub async fn run<T: Send + 'static>(&self, work: BoxFuture<'static, T>) -> T {
+        match &self.lanes {
+            Some(lanes) => self.run_on(&lanes.work, work).await,
+            None => work.await,
+        }
+    }
+
+    async fn run_on<T: Send + 'static>(
+        &self,
+        lane: &Handle,
+        work: impl Future<Output = T> + Send + 'static,
+    ) -> T {
+        match AbortOnDropHandle::new(self.tracker.spawn_on(work, lane)).await {
+            Ok(result) => result,
+            Err(e) => match e.try_into_panic() {
+                Ok(panic) => resume_unwind(panic),
+                // The runtime is shutting down and will drop this task.
+                Err(_) => pending().await,
+            },
         }
     }
 
@@ -131,13 +155,24 @@ impl Workers {
 
 #[cfg(test)]
 mod tests {
-    //! Only a busy tenant's work waits for a neighbour.
+    //! Tests of priorities and pauses.
 
     use std::time::Instant;
 
     use futures::FutureExt as _;
 
     use super::*;
+
+    #[tokio::test]
+    async fn low_priority_work_runs_in_the_pool_of_busy_tenants() -> std::io::Result<()> {
+        let pool = tokio::runtime::Builder::new_multi_thread().thread_name("behind").build()?;
+        let lanes = Lanes { work: Handle::current(), behind: pool.handle().clone() };
+        let workers = Workers::new(Some(lanes), Shares::default());
+        let thread = workers.at_low_priority().run(async { std::thread::current() }.boxed()).await;
+        pool.shutdown_background();
+        assert_eq!(thread.name(), Some("behind"));
+        Ok(())
+    }
 
     #[tokio::test]
     async fn busy_tenant_pauses_during_a_neighbours_query() {

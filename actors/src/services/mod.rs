@@ -5,6 +5,7 @@ pub mod jobs;
 pub mod metrics;
 pub mod outages;
 pub mod pack_updates;
+mod priority;
 pub mod rebuilds;
 pub mod tenant_cache;
 

@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use lakewright_catalog::command::{Command, CommitCompaction, Reply};
-use lakewright_catalog::keyspace::FileTiers;
+use lakewright_catalog::keyspace::{FileTiers, OpenRuns, Runs};
+use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{ShardEpoch, TableId};
 use lakewright_storage::clock::cluster_us;
@@ -47,13 +48,32 @@ pub(super) async fn compact_if_due(
         services.outages.check().map_err(WorkError::Lake)?;
         tracing::debug!(table = record.name, inputs = plan.inputs().len(), "compacting");
         let context = silver_context(services, &record, bucket, epoch)?;
-        let (delta, inputs) = compact::execute(context, &state, &plan).await?;
+        let step = Box::pin(async move { compact::execute(context, &state, &plan).await });
+        // The table's next merge waits for this step.
+        let (delta, inputs) = match expects_rows(services, &record)? {
+            true => step.await?,
+            false => services.compaction_workers().of_tenant(record.tenant_id, step).await?,
+        };
         steps += 1;
         rows += delta.added.iter().map(|file| file.rows).sum::<u64>();
         let command = CommitCompaction { table, bucket, epoch, inputs, delta };
         services.catalog.propose("node", Command::CommitCompaction(command)).await?;
     }
     Ok(())
+}
+
+/// Returns whether rows wait to be merged into a table, or a run may add some.
+fn expects_rows(services: &Services, table: &Table) -> Result<bool, WorkError> {
+    let view = services.catalog.view();
+    for (_, run) in view.scan::<OpenRuns>(&table.tenant_id)? {
+        if view
+            .get::<Runs>(&(table.tenant_id, run))?
+            .is_some_and(|r| table.streams.contains(&r.entity))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(view.has_merge_work(table)?)
 }
 
 /// Omits tiered files, unless a quarter of their rows is deleted and no early-deletion fee applies.
