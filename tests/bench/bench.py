@@ -18,7 +18,7 @@ import argparse, json, pathlib, shutil, statistics, subprocess, sys, time
 
 from explain_job import explained
 from flight_job import flight_job, need_sail
-from lakewright import ROOT, TABLE, Lakewright
+from lakewright import ROOT, TABLE, Lakewright, lake
 from measure import child, cpu_seconds, directory_bytes, memory_mib, p99, quiet, say, settle_disk, spread, table, warm, written_bytes
 
 MIX = ["--dup", "0.05", "--upd", "0.20", "--bad", "0.01", "--late", "0.02", "--delete", "0.03", "--reinsert", "0.015"]
@@ -122,6 +122,10 @@ def memory(a, state):
     got = state["million"][3]
     say(f"  {got['seconds']:.1f} s, {a.rows / got['seconds']:,.0f} records/s, {got['cpu'] / a.rows * 1e6:.1f} CPU us/record")
     limit("peak memory", got["peak_mib"], 512, "MiB")
+    node = state["million"][0]
+    built_index = lambda: node.node.sql("SELECT 1 FROM system.files WHERE schema = 'platinum' AND \"table\" = 'opportunity_text'")
+    lake.wait_until("the search index is built", built_index, 900)
+    say(f"  until the search index is built, beside compaction and marts: {memory_mib(node.pid, 'VmHWM'):.0f} MiB")
 
 
 def filled(a, state):

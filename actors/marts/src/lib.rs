@@ -57,6 +57,9 @@ use lakewright_actors::services::Services;
 
 /// The debounce interval for indexes.
 const INDEX_DEBOUNCE: Duration = Duration::from_millis(300);
+/// The same before a load's first index build, which then waits for up to four minutes. It would add
+/// its memory to that of the load, and there are no earlier search results to keep current.
+const FIRST_LOAD_DEBOUNCE: Duration = Duration::from_secs(4);
 /// An index may use this multiple of a mart's share of build time.
 const INDEX_SHARE_FACTOR: i64 = 5;
 

@@ -22,7 +22,7 @@ use lakewright_sinks::Follower;
 use lakewright_storage::clock::cluster_us;
 
 use super::plan::{day, Failure, Pace, DAY};
-use super::{probe, when, Built, Product, When, INDEX_DEBOUNCE};
+use super::{probe, search, when, Built, Product, When, FIRST_LOAD_DEBOUNCE, INDEX_DEBOUNCE};
 
 /// The delay before the first check, and after a failed one.
 const EVERY: Duration = Duration::from_secs(1);
@@ -248,7 +248,10 @@ impl Builder {
         state.waiting_since = *kept.pace.waiting_since.get_or_insert(now);
         kept.next = state.last.is_some().then(|| (i64::from(day(now)) + 1) * DAY);
         let retry_at = kept.pace.failure.as_ref().map(|f| f.retry_at(&state.inputs));
-        match (when(&state, INDEX_DEBOUNCE, now), retry_at.filter(|at| *at > now)) {
+        let is_first_load = state.loading
+            && matches!(search::last(&services.catalog.view(), tenant, &name), Ok(None));
+        let debounce = if is_first_load { FIRST_LOAD_DEBOUNCE } else { INDEX_DEBOUNCE };
+        match (when(&state, debounce, now), retry_at.filter(|at| *at > now)) {
             (When::Never, _) => kept.pace.waiting_since = None,
             (When::At(at), _) | (When::Now, Some(at)) => kept.next = Some(at),
             (When::Now, None) => match product.build(services, engine, tenant, pack).await {
