@@ -28,3 +28,5 @@ SELECT event_id, name FROM event $join customer USING (customer_id) WHERE event_
 /* ordered */ SELECT event_id, price FROM event WHERE kind = 'b' ORDER BY kind, weight $direction, price $direction, event_id LIMIT $n;
 SELECT to_char(day, 'YYYY-MM'), date_trunc('week', day)::date, count(*) FROM event WHERE $events GROUP BY 1, 2;
 SELECT count(*) FROM event WHERE event_id < 900 AND (padding LIKE '%ab%cd%' $logic padding NOT ILIKE '%xyz%');
+-- Products of decimals on both sides of the 64-bit limit.
+SELECT event_id, ((event_id + 9223372036854775800.)::numeric(20, 0) * (event_id - 5)::numeric(6, 0))::text FROM event WHERE event_id < 4 * $n;
