@@ -93,6 +93,22 @@ def cold_time(node: lake.Node, query: str) -> float:
         return timed(partial(fetch, connection), query)
 
 
+def without_cache(suite: Suite, node: lake.Node, turns: int) -> Target:
+    """Times a running node that decodes every column, so startup costs are excluded."""
+    node.stop(60)
+    node.settings.append("flight.column_cache_bytes=0")
+    node.start()
+    node.settings.pop()
+    with node.connect() as connection:
+        engines = {
+            "ours": partial(fetch, connection),
+            "DuckDB": lambda query: suite.db.execute(query).to_arrow_table(),
+        }
+        times = warm_times(suite, engines, turns).values()
+    ratio = geometric_mean(row["ours"] / row["DuckDB"] for row in times)
+    return at_most("time, no column cache / DuckDB", ratio, 1.9)
+
+
 def ratios(times: Times) -> Iterator[Target]:
     rows = [[n, *(f"{s * 1000:.0f} ms" for s in row.values())] for n, row in times.items()]
     table(["query", *times[1]], rows)
@@ -146,6 +162,7 @@ def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
         yield from ratios(
             {n: {"cold": cold_time(node, query), **times[n]} for n, query in suite.queries.items()}
         )
+        yield without_cache(suite, node, args.turns)
         node.stop(60)
         node.settings.append("flight.query_memory_bytes=192MiB")
         node.start()
