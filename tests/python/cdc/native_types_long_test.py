@@ -251,6 +251,20 @@ def test_files_are_validated_and_merged_by_value(node: Node) -> None:
     assert node.sql("SELECT count(*) FROM system.dead_letters") == [(3,)]
 
 
+def test_a_join_key_has_the_wider_type(replicate: Replicate) -> None:
+    db = replicate(
+        """CREATE TABLE size (id int PRIMARY KEY, small int2, big int8, exact numeric(6, 1));
+        INSERT INTO size VALUES (1, 1, 1, 1), (3, 3, 3, 3), (5, 7, 5000000000, 5.5)"""
+    )
+    for other in ("id", "big", "exact"):
+        sides = ["(SELECT small AS k FROM size) a", f"(SELECT s.{other} FROM size s) b(k)"]
+        for join in (" JOIN ", " LEFT JOIN ", " RIGHT JOIN "):
+            for tables in (join.join(sides), join.join(reversed(sides))):
+                values = "(k / 2)::float8, (k * 30000::int2)::int8, count(*)"
+                assert_same(db, f"SELECT {values} FROM {tables} USING (k) GROUP BY k ORDER BY k")
+                assert_same(db, f"SELECT k, count(a.k) FROM {tables} USING (k) GROUP BY k")
+
+
 def test_generated_queries_have_the_same_results_and_types(node: Node, database: Database) -> None:
     with contextlib.closing(replicate_tables(with_events(), node, database.port)) as db:
         done = Comparison(lambda: ListenerSides(db), seed=1, seconds_to_shrink=2).run(range(300))

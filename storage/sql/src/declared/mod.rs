@@ -17,7 +17,7 @@ use lakewright_proto::sql_type::SqlType;
 pub use self::padding::padded;
 pub(crate) use self::rule::DeclaredTypes;
 use crate::functions::numeric::notes;
-use crate::walk::columns::{locate, sources, Source};
+use crate::walk::columns::{declared_type, locate, sources, Source};
 
 /// Aggregate and window functions that return one of the values of their only argument.
 const SELECTORS: [&str; 6] = ["min", "max", "first_value", "last_value", "lag", "lead"];
@@ -41,10 +41,7 @@ pub fn defaults(stored: &Schema) -> HashMap<String, Expr> {
 
 /// Returns the type of a scanned column.
 pub fn of_scan(scan: &TableScan, column: &str) -> Option<SqlType> {
-    let Expr::Literal(_, Some(metadata)) = scan.source.get_column_default(column)? else {
-        return None;
-    };
-    SqlType::parse(metadata.inner().get(SqlType::KEY)?)
+    declared_type(scan.source.get_column_default(column)?)
 }
 
 /// Returns the type of an output column, if all its values come from columns of that type.

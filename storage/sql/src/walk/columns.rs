@@ -4,6 +4,7 @@
 use datafusion::common::Column;
 use datafusion::logical_expr::utils::grouping_set_to_exprlist;
 use datafusion::logical_expr::{Distinct, Expr, JoinType, LogicalPlan};
+use lakewright_proto::sql_type::SqlType;
 
 /// One producer of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,4 +89,10 @@ pub fn sources(plan: &LogicalPlan, at: usize) -> Vec<Source<'_>> {
         | LogicalPlan::TableScan(_) => None,
     };
     Vec::from_iter(only)
+}
+
+/// Returns the type that a column's default reports.
+pub(crate) fn declared_type(default: &Expr) -> Option<SqlType> {
+    let Expr::Literal(_, Some(metadata)) = default else { return None };
+    SqlType::parse(metadata.inner().get(SqlType::KEY)?)
 }

@@ -7,6 +7,7 @@ pub(crate) mod shadowing;
 mod syntax;
 mod tables;
 pub(crate) mod using;
+mod widths;
 
 pub(crate) use syntax::{alias_of, folded, table_alias};
 pub use tables::Tables;

@@ -1,5 +1,7 @@
 //! The names that a FROM clause provides, and how USING and NATURAL joins merge them.
 
+use std::collections::HashMap;
+
 use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
 use datafusion::sql::sqlparser::ast::{
@@ -9,6 +11,7 @@ use datafusion::sql::sqlparser::ast::{
 
 use super::grouping::Reference;
 use super::syntax::{folded, quoted, Side};
+use super::widths::Width;
 use crate::rewrite::names::star::is_extra;
 use crate::rewrite::precedence::call;
 
@@ -21,6 +24,8 @@ pub(super) struct Columns {
     pub(super) hidden: Vec<String>,
     /// Whether there may be other columns, which only the planner knows.
     pub(super) is_partial: bool,
+    /// The types of the numeric columns that come unchanged from a table.
+    pub(super) widths: HashMap<String, Width>,
     /// The primary key of a stored table.
     pub(super) key: Vec<String>,
     /// Whether this is a function's only column, which then stands for the whole row.
@@ -46,7 +51,12 @@ impl Columns {
         let is_short = alias.columns.len() < self.names.len() + self.hidden.len();
         let mut new = alias.columns.iter().map(|column| folded(&column.name));
         let old = self.names.iter_mut().filter(|name| !(is_short && is_extra(name)));
-        old.zip(&mut new).for_each(|(old, new)| *old = new);
+        let mut widths = Vec::new();
+        for (old, new) in old.zip(&mut new) {
+            widths.extend(self.widths.remove(old).map(|width| (new.clone(), width)));
+            *old = new;
+        }
+        self.widths.extend(widths);
         self.names.extend(new);
     }
 
@@ -67,6 +77,7 @@ enum Part {
     Key {
         name: String,
         value: Box<Expr>,
+        width: Option<Width>,
         /// Whether `*` lists the key here, instead of among the columns of its table.
         is_listed: bool,
     },
@@ -125,6 +136,18 @@ impl Namespace {
         match &self.0[at] {
             Part::Key { value, .. } => Some(value),
             Part::Table { .. } => None,
+        }
+    }
+
+    /// Returns the numeric type of a column, if it is known.
+    pub(super) fn width(&self, table: Option<&str>, name: &str) -> Option<Width> {
+        if let Some(table) = table {
+            return self.tables().find(|own| own.0 == table)?.2.widths.get(name).copied();
+        }
+        let [at] = self.providers(name)[..] else { return None };
+        match &self.0[at] {
+            Part::Key { width, .. } => *width,
+            Part::Table { columns, .. } => columns.widths.get(name).copied(),
         }
     }
 
@@ -214,14 +237,20 @@ impl Namespace {
             || self.0.iter().any(|part| matches!(part, Part::Key { is_listed: true, .. }));
         let (mut keys, mut conditions) = (Vec::new(), Vec::new());
         for name in names {
+            let widths = (self.width(None, &name), right.width(None, &name));
+            let width = widths.0.zip(widths.1).map(|(a, b)| a.max(b));
+            let widen = |value, own| match width {
+                Some(wider) if is_strict && own != width => wider.cast(value),
+                _ => value,
+            };
             let (a, b) = (self.take(&name, "left")?, right.take(&name, "right")?);
             conditions.push(binary(a.clone(), BinaryOperator::Eq, b.clone()));
             let value = Box::new(match side {
-                Side::Left => a,
-                Side::Right => b,
+                Side::Left => widen(a, widths.0),
+                Side::Right => widen(b, widths.1),
                 Side::Either => call("coalesce", vec![a, b]),
             });
-            keys.push(Part::Key { name, value, is_listed: false });
+            keys.push(Part::Key { name, value, width, is_listed: false });
         }
         self.0.splice(0..0, keys);
         self.extend(right);
@@ -274,6 +303,8 @@ impl Namespace {
                 }
             }
         }
+        let width = |name: &String| Some((name.clone(), self.width(table, name)?));
+        all.widths = all.names.iter().filter_map(width).collect();
         all
     }
 
@@ -286,7 +317,7 @@ impl Namespace {
         let mut items = Vec::new();
         for (at, part) in self.0.iter().enumerate() {
             match part {
-                Part::Key { name, value, is_listed: true } if !excluded.contains(name) => {
+                Part::Key { name, value, is_listed: true, .. } if !excluded.contains(name) => {
                     let mut replaced = options.opt_replace.iter().flat_map(|list| &list.items);
                     let replaced = replaced.find(|item| folded(&item.column_name) == *name);
                     let expr = replaced.map_or(value.as_ref(), |item| &item.expr).clone();

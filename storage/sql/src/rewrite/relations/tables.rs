@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::ops::ControlFlow;
 
+use datafusion::catalog::TableProvider;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::sql::planner::object_name_to_table_reference;
@@ -13,7 +14,9 @@ use datafusion::sql::sqlparser::ast::{
 use super::grouping::ungrouped;
 use super::namespace::{last_name, Columns, Namespace};
 use super::syntax::{alias_of, folded, joins_by_name, row_arguments};
+use super::widths::Width;
 use crate::rewrite::names::star::Hidden;
+use crate::walk::columns::declared_type;
 use crate::walk::{visit_relations, Walk as _};
 
 /// The columns of the tables and views that a statement reads.
@@ -58,7 +61,8 @@ impl Tables {
             let mut names: Vec<String> =
                 table.schema().fields().iter().map(|f| f.name().clone()).collect();
             names.retain(|name| !hidden.contains(name));
-            tables.insert(name, Columns { names, hidden, ..Columns::default() });
+            let widths = widths(table.as_ref());
+            tables.insert(name, Columns { names, hidden, widths, ..Columns::default() });
         }
         Ok(Self(tables))
     }
@@ -66,6 +70,15 @@ impl Tables {
     pub(super) fn columns(&self, table: &ObjectName) -> Option<&Columns> {
         self.0.get(table)
     }
+}
+
+fn widths(table: &dyn TableProvider) -> HashMap<String, Width> {
+    let schema = table.schema();
+    let widths = schema.fields().iter().filter_map(|field| {
+        let declared = table.get_column_default(field.name()).and_then(declared_type);
+        Some((field.name().clone(), Width::of(field.data_type(), declared)?))
+    });
+    widths.collect()
 }
 
 #[derive(Default)]

@@ -24,10 +24,12 @@ use super::syntax::{
     alias_of, constraint_of, folded, joins_by_name, quoted, row_arguments, table_alias, Side,
 };
 use super::tables::Tables;
+use super::widths::Width;
 use crate::rewrite::precedence::{call, take_expr};
 use crate::walk::Walk;
 
-/// Rewrites a statement. With `is_strict`, `*` always lists the keys of a join first.
+/// Rewrites a statement. With `is_strict`, `*` always lists the keys of a join first, and a
+/// numeric key has the wider type of its columns.
 pub(crate) fn resolve(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
     Resolver {
         tables,
@@ -124,6 +126,7 @@ impl Resolver<'_> {
             SetExpr::SetOperation { left, right, set_quantifier, .. } => {
                 let mut columns = self.body(left, Vec::new())?;
                 self.body(right, Vec::new())?;
+                columns.widths.clear();
                 columns.is_partial |= set_quantifier.to_string().ends_with("BY NAME");
                 Ok(columns)
             }
@@ -295,11 +298,13 @@ fn output_columns(items: &[SelectItem], scope: &Namespace) -> Columns {
                 SelectItemQualifiedWildcardKind::ObjectName(table),
                 options,
             ) => (Some(last_name(table)), options),
-            SelectItem::ExprWithAlias { alias, .. } => {
+            SelectItem::ExprWithAlias { expr, alias } => {
+                all.widths.extend(column_width(expr, scope).map(|width| (folded(alias), width)));
                 all.names.push(folded(alias));
                 continue;
             }
             SelectItem::UnnamedExpr(expr) => {
+                all.widths.extend(column_width(expr, scope).map(|w| (column_name(expr), w)));
                 all.names.push(column_name(expr));
                 continue;
             }
@@ -307,9 +312,23 @@ fn output_columns(items: &[SelectItem], scope: &Namespace) -> Columns {
         };
         let (columns, excluded) = (scope.columns(table.as_deref()), excluded(options));
         all.names.extend(columns.names.into_iter().filter(|name| !excluded.contains(name)));
+        if options.opt_replace.is_none() {
+            all.widths.extend(columns.widths.into_iter().filter(|own| !excluded.contains(&own.0)));
+        }
         all.is_partial |= columns.is_partial;
     }
     all
+}
+
+fn column_width(expr: &Expr, scope: &Namespace) -> Option<Width> {
+    match expr {
+        Expr::Identifier(name) => scope.width(None, &folded(name)),
+        Expr::CompoundIdentifier(parts) => {
+            let [table, name] = parts.last_chunk()?;
+            scope.width(Some(&folded(table)), &folded(name))
+        }
+        _ => None,
+    }
 }
 
 fn column_name(expr: &Expr) -> String {
@@ -382,7 +401,7 @@ impl VisitorMut for References<'_, '_> {
             let name = folded(name);
             let scope = self.resolver.scopes.iter().rfind(|scope| scope.provides(&name));
             if let Some(value) = scope.and_then(|scope| scope.key(&name)) {
-                self.is_computed |= matches!(value, Expr::Function(_));
+                self.is_computed |= matches!(value, Expr::Function(_) | Expr::Cast { .. });
                 *expr = value.clone();
             } else if let Some(row) = self.resolver.row(expr) {
                 self.is_computed = true;
