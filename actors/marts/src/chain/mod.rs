@@ -337,7 +337,7 @@ async fn build_chain(
     name: &str,
     now: i64,
 ) -> Result<Built, Error> {
-    for _ in 0..ATTEMPTS {
+    for attempt in 1..=ATTEMPTS {
         let session = engine.session(tenant, None)?;
         let Some((_, mart)) = session.mart(layer, name)? else {
             return Err(Error::new(ErrorCode::NotFound, format!("mart {name:?} does not exist")));
@@ -345,9 +345,12 @@ async fn build_chain(
         let mut round = Round::open(services, &session, Some(&mart), now).await?;
         for at in 0..round.nodes.len() {
             if round.nodes[at].mart.is(layer, name) {
-                if let Outcome::Built(built) = round.build(services, engine, at, Mode::Full).await?
-                {
-                    return Ok(built);
+                match round.build(services, engine, at, Mode::Full).await {
+                    Ok(Outcome::Built(built)) => return Ok(built),
+                    Ok(_) => {}
+                    // A round that began before the pack changed can have a later snapshot.
+                    Err(e) if e.code == ErrorCode::Conflict && attempt < ATTEMPTS => break,
+                    Err(e) => return Err(e),
                 }
             } else if !round.current()[at] {
                 if let Err(e) = round.build(services, engine, at, Mode::Auto).await {
