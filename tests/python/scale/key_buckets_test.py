@@ -33,6 +33,8 @@ def watch(node: Node, done: threading.Event) -> set[int]:
 
 def test_queries_see_whole_merges_while_the_table_splits(table: GrowingTable) -> None:
     table.load(range(400))
+    # The first query imports the driver, which can take longer than the loads.
+    table.check()
     counts, done = [table.state()["key_buckets"]], threading.Event()
     with ThreadPoolExecutor() as pool:
         sizes = pool.submit(watch, table.node, done)
