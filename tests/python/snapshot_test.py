@@ -1,6 +1,6 @@
 """Nodes that are behind the log of the others take the catalog from a snapshot: one that was down, one that joins, and one that
 dies over it. Then each has what the others have, byte for byte."""
-import re, urllib.request
+import itertools, re, urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -52,13 +52,20 @@ def assert_equal(cluster):
         file.unlink(missing_ok=True)
         return node.json("backup", "create", "--to", str(file), token=cluster.admin())
 
-    def copies():
-        # Each copy is noted in the log once it is made: those that are asked for at once stand at one entry.
-        with ThreadPoolExecutor(len(cluster.nodes)) as pool:
-            made = dict(zip((node.id for node in cluster.nodes), pool.map(copy, cluster.nodes)))
-        return made if len({m["log_index"] for m in made.values()}) == 1 else None
-    made = wait_until("all nodes stand at one entry", copies, 60)
-    assert len({m["sha256"] for m in made.values()}) == 1, made
+    ids = [node.id for node in cluster.nodes]
+    equal = {n: {n} for n in ids}
+
+    def all_compared():
+        # Each export adds an audit entry, so only some of the copies are of the same position.
+        with ThreadPoolExecutor(len(ids)) as pool:
+            made = dict(zip(ids, pool.map(copy, cluster.nodes)))
+        for a, b in itertools.combinations(ids, 2):
+            if made[a]["log_index"] == made[b]["log_index"]:
+                assert made[a]["sha256"] == made[b]["sha256"], made
+                both = equal[a] | equal[b]
+                equal.update(dict.fromkeys(both, both))
+        return equal[ids[0]] == set(ids)
+    wait_until("equal copies link all nodes", all_compared, 60)
 
 
 def test_nodes_that_are_far_behind_go_on_from_a_snapshot(cluster):
