@@ -6,6 +6,7 @@
 //! - [`agreement`] compares catalogs and clocks.
 
 pub mod agreement;
+mod damping;
 pub mod health;
 pub mod plan;
 pub mod reconciler;

@@ -20,6 +20,7 @@ use lakewright_raft::{Members, RaftNode};
 use tokio_util::sync::CancellationToken;
 
 use super::agreement::Agreement;
+use super::damping::Damping;
 use super::{health, plan};
 use crate::cluster::health::avoided;
 use crate::cluster::heartbeat::Beat;
@@ -60,6 +61,7 @@ pub async fn watch(services: Arc<Services>, links: Links, stop: CancellationToke
             duties.seen.follow(leader.zip(Instant::now().checked_sub(links.here.without_leader())));
             duties.unplaced.clear();
             duties.agreement = Agreement::default();
+            duties.damping = Damping::default();
             metrics::gauge!(CLUSTER_UNPLACED).set(0);
             continue;
         }
@@ -94,9 +96,32 @@ struct Duties {
     /// The last logged reasons for unassigned work.
     unplaced: Vec<String>,
     agreement: Agreement,
+    damping: Damping,
 }
 
 impl Duties {
+    /// Computes one round of moves.
+    fn place(
+        &mut self,
+        nodes: &[NodeRecord],
+        heard: &HashMap<u64, Beat>,
+        now: Instant,
+    ) -> Solution {
+        let all = self.work.all();
+        let solve = |limit| {
+            let work = all.iter().flat_map(|(tenant, work)| work.iter().map(|w| (*tenant, w)));
+            let problem = problem(work, nodes, heard, &refusals(heard));
+            let feeds = feeds(all.values().flatten(), &problem);
+            solve_colocated(problem, &feeds, limit)
+        };
+        let balanced = solve(moves(nodes, heard));
+        if heard.values().flat_map(|beat| &beat.loads).all(|(_, load)| *load <= IDLE) {
+            self.damping = Damping::default();
+            return balanced;
+        }
+        self.damping.choose(now, balanced, || solve(0))
+    }
+
     fn publish_unplaced(&mut self, solution: &Solution) {
         metrics::gauge!(CLUSTER_UNPLACED).set(solution.unplaced.len() as f64);
         let now = health::unplaced(solution);
@@ -152,11 +177,7 @@ async fn oversee_once(
         .work
         .refresh(&services.catalog.view(), |view, id, _| work_of(view, id))
         .map_err(Error::from)?;
-    let all = duties.work.all();
-    let work = all.iter().flat_map(|(tenant, work)| work.iter().map(|w| (*tenant, w)));
-    let problem = problem(work, &nodes, &heard.beats, &refusals(&heard.beats));
-    let feeds = feeds(all.values().flatten(), &problem);
-    let solution = solve_colocated(problem, &feeds, moves(&nodes, &heard.beats));
+    let solution = duties.place(&nodes, &heard.beats, now);
     duties.publish_unplaced(&solution);
     for moves in solution.moves.chunks(BATCH) {
         let (mut shards, mut buckets) = (Vec::new(), Vec::new());
