@@ -224,3 +224,21 @@ def test_an_erasure_empties_only_the_tenants_cache(own_tenant: Node) -> None:
     assert not is_cached(node, query)
     node.token = tokens[0]
     assert is_cached(node, query)
+
+
+def test_statistics_do_not_hide_nan(own_tenant: Node) -> None:
+    node, peer = own_tenant, duckdb.connect()
+    rows = """SELECT i AS id, CASE WHEN i = 500 THEN 'NaN'::float8 ELSE i::float8 END AS level,
+              repeat('x', 300) AS wide FROM generate_series(0, 59999) s(i)"""
+    with psycopg.connect(**node.postgres(), autocommit=True) as connection:
+        connection.execute(f"CREATE TABLE gold.readings AS {rows}")
+    peer.execute(f"CREATE TABLE readings AS {rows}")
+    for query in [
+        "SELECT id FROM readings WHERE id = 500 AND level > 2000000",
+        "SELECT id FROM readings WHERE level = 'NaN'",
+        "SELECT count(wide) FROM readings WHERE level < 2000000",
+        "SELECT id FROM readings ORDER BY level DESC LIMIT 2",
+        "SELECT max(level) > 2000000 FROM readings WHERE id > 0",
+        "SELECT b.id FROM readings a JOIN readings b USING (level) WHERE a.id = 500",
+    ]:
+        assert [node.sql(query) for _ in range(3)] == [peer.execute(query).fetchall()] * 3, query

@@ -18,8 +18,9 @@ use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::execution::runtime_env::RuntimeEnv;
 use datafusion::physical_expr::expressions::{lit, Column, DynamicFilterPhysicalExpr};
 use datafusion::physical_expr::projection::ProjectionExprs;
+use datafusion::physical_expr::utils::collect_columns;
 use datafusion::physical_expr::{EquivalenceProperties, PhysicalExprRef, PhysicalSortExpr};
-use datafusion::physical_plan::filter_pushdown::FilterPushdownPropagation;
+use datafusion::physical_plan::filter_pushdown::{FilterPushdownPropagation, PushedDown};
 use datafusion::physical_plan::metrics::ExecutionPlanMetricsSet;
 use datafusion::physical_plan::{DisplayFormatType, ExecutionPlan, SortOrderPushdownResult};
 use datafusion_datasource::file::FileSource;
@@ -289,12 +290,19 @@ impl FileSource for LakeSource {
         config: &ConfigOptions,
     ) -> DfResult<FilterPushdownPropagation<Arc<dyn FileSource>>> {
         let parquet = self.parquet.downcast_ref::<ParquetSource>();
-        if parquet.is_some_and(|source| source.table_parquet_options().global.pushdown_filters) {
-            for filter in filters.iter_mut().filter(|filter| computes_key(filter)) {
+        let evaluates =
+            parquet.is_some_and(|source| source.table_parquet_options().global.pushdown_filters);
+        let mut withheld = Vec::new();
+        for (at, filter) in filters.iter_mut().enumerate() {
+            if evaluates && computes_key(filter) || reads_float(filter, self.table_schema()) {
                 *filter = lit(true);
+                withheld.push(at);
             }
         }
         let mut pushed = self.parquet.try_pushdown_filters(filters, config)?;
+        for at in withheld {
+            pushed.filters[at] = PushedDown::No;
+        }
         pushed.updated_node = pushed.updated_node.map(|parquet| self.with(parquet));
         Ok(pushed)
     }
@@ -324,6 +332,15 @@ impl FileSource for LakeSource {
 fn computes_key(filter: &PhysicalExprRef) -> bool {
     filter.is::<DynamicFilterPhysicalExpr>()
         && !filter.children().iter().all(|key| key.is::<Column>())
+}
+
+/// Returns whether a filter reads a floating-point column. Parquet statistics ignore NaN, so the
+/// reader would skip rows that match, and accept others without testing them.
+fn reads_float(filter: &PhysicalExprRef, table: &TableSchema) -> bool {
+    collect_columns(filter).iter().any(|column| {
+        let field = table.file_schema().field_with_name(column.name());
+        field.is_ok_and(|field| field.data_type().is_floating())
+    })
 }
 
 /// Opens the files of one partition, one at a time.
