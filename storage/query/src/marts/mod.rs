@@ -19,6 +19,7 @@ mod relation;
 mod same_day;
 mod shape;
 mod trace;
+mod trace_entered;
 mod trace_found;
 mod trace_step;
 mod typed_uses;

@@ -16,6 +16,7 @@ use lakewright_catalog::Read as _;
 use lakewright_proto::{quote, Error, ErrorCode, Layer};
 
 use super::columns::origins_of;
+use super::trace_entered::{Entered, Entrance};
 use super::trace_found::{is_silver_rows, Found, TracedRows};
 use super::trace_step::{split, steps, Rows, Search, Step};
 use super::{days, stored_table, table_of, Computed, Largest, Role};
@@ -65,6 +66,7 @@ struct Trace {
     /// Whether it continues beyond the limit, to rank and count the other rows.
     counts: bool,
     pending: VecDeque<(Arc<Query>, Step)>,
+    entered: Entered,
     found: Found,
     notices: BTreeSet<String>,
 }
@@ -436,9 +438,22 @@ impl Trace {
             let mut through = query.through.clone();
             through.push(name.clone());
             // An explain query may read its own mart.
-            let is_explained = rows.num_rows() <= EXPLAINED_ROWS
+            let is_explained = mart.explain.is_some()
+                && rows.num_rows() <= EXPLAINED_ROWS
                 && !query.through.contains(&name)
                 && !scope.overlay.is_in(layer, &table.name);
+            let grain: Option<Vec<usize>> =
+                mart.grain.iter().map(|c| rows.schema().index_of(c).ok()).collect();
+            if let Some(grain) = grain.filter(|grain| !grain.is_empty()) {
+                rows = rows.project(&grain).map_err(failed)?;
+            }
+            let fields = node.plan().schema().fields().iter();
+            let amounts = fields.filter(|field| self.amounts.contains(field.name())).count();
+            let entrance = Entrance { build: key, is_explained, amounts };
+            rows = self.entered.add(entrance, &rows).map_err(|e| query_error(&e))?;
+            if rows.num_rows() == 0 {
+                continue;
+            }
             if let Some(sql) = mart.explain.as_ref().filter(|_| is_explained) {
                 let (planned, all) = (session.plan(sql).await?, named(node, &Rows::new())?);
                 for row in 0..rows.num_rows() {
@@ -450,11 +465,6 @@ impl Trace {
             if mart.clustering.is_some() {
                 self.notices.insert(format!("the rows behind {name} are not listed"));
                 continue;
-            }
-            let grain: Option<Vec<usize>> =
-                mart.grain.iter().map(|c| rows.schema().index_of(c).ok()).collect();
-            if let Some(grain) = grain.filter(|grain| !grain.is_empty()) {
-                rows = rows.project(&grain).map_err(failed)?;
             }
             let planned = session.plan(&mart.sql).await?;
             self.begin(session, &planned, &rows, through)?;

@@ -82,7 +82,7 @@ def test_every_mart_can_be_traced(client: Client) -> None:
         page = ok(client.get(link))
         if rows(page):
             reply, traced = click(client, page, 0, 1), traced + 1
-            if reply.status != 200:
+            if reply.status != 200 or "the trace stopped" in reply.text:
                 failures[link] = find("<main.*</main>", reply.text)
     assert failures == {}
     assert traced >= 4
