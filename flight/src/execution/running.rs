@@ -101,9 +101,13 @@ fn shutting_down() -> Error {
     Error::new(ErrorCode::Unavailable, "the node is shutting down")
 }
 
-fn refused(limit: usize, detail: &str) -> Error {
+fn refused(limit: usize, slots: Option<&Slots>, detail: &str) -> Error {
+    let remedy = match slots.is_some_and(Slots::has_too_many_idle) {
+        true => "close unread results, which count as queries beyond flight.max_idle_cursors",
+        false => "retry later",
+    };
     let message = format!(
-        "the tenant has reached its limit of {limit} concurrent queries, and {detail}; retry later"
+        "the tenant has reached its limit of {limit} concurrent queries, and {detail}; {remedy}"
     );
     Error::new(ErrorCode::ResourceExhausted, message).because(reasons::QUERY_LIMIT, &[])
 }
@@ -147,7 +151,11 @@ impl RunningQueries {
         let is_full = !slots.add(number, limit, queued_per_tenant);
         metrics::counter!("lakewright_queries_refused_total", &labels).increment(is_full.into());
         if is_full {
-            return Err(refused(limit, "its queue is full (flight.max_queued_queries)"));
+            return Err(refused(
+                limit,
+                Some(slots),
+                "its queue is full (flight.max_queued_queries)",
+            ));
         }
         let (cancel, cancelled) = watch::channel(false);
         state.queries.entry(query).or_default().push((number, cancel.clone()));
@@ -246,6 +254,7 @@ impl QueryPermit {
         let seconds = queue_timeout.as_secs_f64();
         Err(refused(
             self.limit,
+            self.running.state.lock().tenants.get(&self.tenant),
             &format!("the query waited for {seconds} s (flight.queue_timeout)"),
         ))
     }

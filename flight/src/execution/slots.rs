@@ -38,6 +38,11 @@ impl Slots {
         self.entries.is_empty()
     }
 
+    /// Returns whether idle queries keep others from starting.
+    pub(super) fn has_too_many_idle(&self) -> bool {
+        self.count(Phase::Idle) > self.max_idle
+    }
+
     fn count(&self, phase: Phase) -> usize {
         self.entries.iter().filter(|entry| entry.phase == phase).count()
     }

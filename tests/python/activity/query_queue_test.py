@@ -215,11 +215,17 @@ def test_a_polled_query_waits_and_is_then_idle(company: Company, pool: ThreadPoo
 
 
 def test_the_wait_is_limited(tmp_path: Path) -> None:
-    with Node(tmp_path, ["flight.max_queries=1", "flight.queue_timeout=200ms"]) as node:
+    settings = ["flight.max_queries=1", "flight.max_idle_cursors=1", "flight.queue_timeout=200ms"]
+    with Node(tmp_path, settings) as node:
         company = Company(node)
         with busy(company), pytest.raises(psycopg.errors.InsufficientResources, match="waited"):
             company.rows("SELECT 1", company.ann)
         expect_queries(company, running=0, queued=0, refused_total=1)
+        with client(node.postgres(company.ann)) as paging:
+            assert fetched(paging, f"BEGIN; DECLARE a CURSOR FOR {SERIES}; FETCH a") == 1
+            assert fetched(paging, f"DECLARE b CURSOR FOR {SERIES}; FETCH b") == 1
+            with pytest.raises(psycopg.errors.InsufficientResources, match="max_idle_cursors"):
+                company.rows("SELECT 1", company.ann)
         assert company.log("outcome") == [("refused",)]
 
 
