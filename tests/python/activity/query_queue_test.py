@@ -221,12 +221,12 @@ def test_the_wait_is_limited(tmp_path: Path) -> None:
         with busy(company), pytest.raises(psycopg.errors.InsufficientResources, match="waited"):
             company.rows("SELECT 1", company.ann)
         expect_queries(company, running=0, queued=0, refused_total=1)
+        assert company.log("outcome") == [("refused",)]
         with client(node.postgres(company.ann)) as paging:
             assert fetched(paging, f"BEGIN; DECLARE a CURSOR FOR {SERIES}; FETCH a") == 1
             assert fetched(paging, f"DECLARE b CURSOR FOR {SERIES}; FETCH b") == 1
             with pytest.raises(psycopg.errors.InsufficientResources, match="max_idle_cursors"):
                 company.rows("SELECT 1", company.ann)
-        assert company.log("outcome") == [("refused",)]
 
 
 def test_a_stopping_node_empties_the_queue(tmp_path: Path, pool: ThreadPoolExecutor) -> None:
