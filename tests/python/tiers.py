@@ -210,6 +210,8 @@ SERIAL = [
     "standin_history::records_change_by_themselves",
     "gold::queries_see_one_build",
     "taps::a_source_of_airbyte",
+    "console/analysis/console_marts_long::every_mart",
+    "metric_history/metric_history_long::mrr",
 ]
 
 # Workers take one file at a time. The slowest files start first, so that workers finish together.
