@@ -1,5 +1,6 @@
 //! Types that every crate shares: validated ids, layers, source positions and error codes.
 
+pub mod compatibility;
 pub mod error_code;
 pub mod format;
 pub mod ids;
@@ -12,6 +13,7 @@ pub mod reasons;
 pub mod sql_type;
 pub mod time;
 
+pub use compatibility::{Behaviour, Release};
 pub use error_code::{invalid, Error, ErrorCode};
 pub use ids::{
     ClusterId, CommandId, CommitSeq, ConnectorId, FileId, NodeId, RecordAddress, RunId, ShardEpoch,

@@ -1,0 +1,89 @@
+//! The releases, and the behaviours in which they conflict.
+//!
+//! A tenant's `compatibility` setting names the release whose side it takes. A behaviour belongs
+//! here only if two releases gave different, valid results for the same program. If one of them
+//! refused the program or gave a wrong result, all tenants get the correct one.
+
+use std::fmt;
+use std::str::FromStr;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Error, ErrorCode};
+
+/// A release that changed a [`Behaviour`], or the last one before any did. Oldest first.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+pub enum Release {
+    /// d1d3a82 and all earlier releases.
+    #[serde(rename = "d1d3a82")]
+    Rd1d3a82,
+    /// 70f37cf.
+    #[default]
+    #[serde(rename = "70f37cf")]
+    R70f37cf,
+}
+
+/// What a release does differently from those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Behaviour {
+    /// `sum(integer) / n` truncates and `extract(...) / n` does not. Before, it was the reverse.
+    PostgresDivision,
+    /// Functions and casts return PostgreSQL's text, round floating-point ties to even and fail
+    /// outside their domain. Before, they returned DataFusion's results.
+    PostgresFunctions,
+    /// The PostgreSQL listener accepts writes by default, and its catalog reports business keys and
+    /// omits system columns. Before, it was read-only and reported the system key.
+    PostgresListener,
+    /// The console's CSV download has a byte order mark, and `_extra` last.
+    SpreadsheetCsv,
+}
+
+impl Behaviour {
+    /// Returns the release that introduced the behaviour.
+    const fn since(self) -> Release {
+        match self {
+            Self::PostgresDivision
+            | Self::PostgresFunctions
+            | Self::PostgresListener
+            | Self::SpreadsheetCsv => Release::R70f37cf,
+        }
+    }
+}
+
+impl Release {
+    /// Returns whether a tenant with this setting has the behaviour.
+    pub fn has(self, behaviour: Behaviour) -> bool {
+        self >= behaviour.since()
+    }
+
+    /// Returns the release's name.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Rd1d3a82 => "d1d3a82",
+            Self::R70f37cf => "70f37cf",
+        }
+    }
+}
+
+impl FromStr for Release {
+    type Err = Error;
+
+    fn from_str(name: &str) -> Result<Self, Error> {
+        match name {
+            "c4870f5" | "46285a4" | "d1d3a82" => Ok(Self::Rd1d3a82),
+            "70f37cf" => Ok(Self::R70f37cf),
+            _ => Err(Error::new(
+                ErrorCode::InvalidArgument,
+                format!("unknown release {name:?}; use c4870f5, 46285a4, d1d3a82 or 70f37cf"),
+            )),
+        }
+    }
+}
+
+impl fmt::Display for Release {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
