@@ -136,6 +136,7 @@ impl World {
             status: Status::Active,
             created_at: 0,
             postgres_compatibility: false,
+            compatibility: Some(Default::default()),
         };
         let system = record(1, "system");
         let admin = User {

@@ -347,6 +347,7 @@ fn tenant_record(slug: &str) -> Tenant {
         status: Status::Active,
         created_at: 0,
         postgres_compatibility: false,
+        compatibility: Some(Default::default()),
     }
 }
 

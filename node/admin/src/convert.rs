@@ -6,10 +6,10 @@ use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, EntityLedger, Role, Run, RunMode, RunScope, RunStatus,
     Shard, Status, Table, Tenant, User,
 };
-use lakewright_proto::Layer;
+use lakewright_proto::{Layer, Release};
 use lakewright_storage::table::OutcomeCounts;
 
-pub(super) fn tenant(t: &Tenant, pack: String) -> pb::Tenant {
+pub(super) fn tenant(t: &Tenant, pack: String, compatibility: Release) -> pb::Tenant {
     pb::Tenant {
         id: t.id.to_string(),
         slug: t.slug.clone(),
@@ -23,6 +23,7 @@ pub(super) fn tenant(t: &Tenant, pack: String) -> pb::Tenant {
         created_at: Some(time(t.created_at)),
         pack,
         postgres_compatibility: t.postgres_compatibility,
+        compatibility: compatibility.to_string(),
     }
 }
 

@@ -70,6 +70,7 @@ fn init(tenant_id: TenantId) -> Command {
             status,
             created_at: 0,
             postgres_compatibility: false,
+            compatibility: None,
         },
         admin: User {
             id: user_id,

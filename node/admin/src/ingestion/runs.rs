@@ -397,6 +397,7 @@ mod tests {
             status,
             created_at: 0,
             postgres_compatibility: false,
+            compatibility: None,
         };
         let (active, suspended) = (tenant(TenantStatus::Active), tenant(TenantStatus::Suspended));
         let code = |t: &Tenant, s, open: Option<&RunId>| {

@@ -4,11 +4,11 @@ use lakewright_actors::runs::system_tables;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Tenants};
-use lakewright_catalog::records::{Role, Status, Tenant};
+use lakewright_catalog::records::{Role, Status, Tenant, COMPATIBILITY_LEVEL};
 use lakewright_catalog::usage::Usage;
 use lakewright_catalog::Read as _;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, Release, TenantId};
 use lakewright_server::auth::{Action, Principal};
 use tonic::Request;
 
@@ -16,6 +16,10 @@ use crate::access::{not_found, principal};
 use crate::convert;
 use crate::pages::page;
 use crate::service::AdminService;
+
+fn changes_name_or_plan(r: &pb::UpdateTenantRequest) -> bool {
+    r.name.is_some() || !r.plan_name.is_empty() || r.plan() != pb::TenantPlan::Unspecified
+}
 
 impl AdminService {
     pub(crate) async fn create_tenant(
@@ -37,6 +41,7 @@ impl AdminService {
             status: Status::Active,
             created_at: 0,
             postgres_compatibility: false,
+            compatibility: self.chosen_compatibility(&r.compatibility)?,
         };
         let created =
             self.make(&by, Command::CreateTenant { tables: system_tables(id)?, tenant }).await?;
@@ -46,12 +51,22 @@ impl AdminService {
             .view()
             .get::<Tenants>(&created.id.parse()?)
             .map_err(Error::from)?;
-        Ok(self.tenant_message(&created.ok_or_else(|| not_found("the new tenant"))?))
+        self.tenant_message(&created.ok_or_else(|| not_found("the new tenant"))?)
     }
 
-    pub(crate) fn tenant_message(&self, tenant: &Tenant) -> pb::Tenant {
-        let pins = self.services().catalog.view().scan::<PackPins>(&tenant.id).unwrap_or_default();
-        convert::tenant(tenant, pins.into_iter().map(|(_, hash)| hash).next().unwrap_or_default())
+    /// During an upgrade, a tenant without a choice gets the behaviour of the oldest node.
+    fn chosen_compatibility(&self, name: &str) -> Result<Option<Release>, Error> {
+        if !name.is_empty() {
+            return name.parse().map(Some);
+        }
+        let can_store = self.services().catalog.view().supports_level(COMPATIBILITY_LEVEL)?;
+        Ok(can_store.then_some(self.default_compatibility))
+    }
+
+    pub(crate) fn tenant_message(&self, tenant: &Tenant) -> Result<pb::Tenant, Error> {
+        let view = self.services().catalog.view();
+        let pack = view.scan::<PackPins>(&tenant.id)?.into_iter().map(|(_, hash)| hash).next();
+        Ok(convert::tenant(tenant, pack.unwrap_or_default(), view.compatibility(tenant.id)?))
     }
 
     pub(crate) async fn get_tenant(
@@ -59,7 +74,7 @@ impl AdminService {
         request: Request<pb::GetTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        Ok(self.tenant_message(&caller.tenant))
+        self.tenant_message(&caller.tenant)
     }
 
     pub(crate) async fn get_tenant_storage(
@@ -103,7 +118,7 @@ impl AdminService {
         all.sort_by(|a, b| a.slug.cmp(&b.slug));
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
         Ok(pb::ListTenantsResponse {
-            tenants: rows.iter().map(|t| self.tenant_message(t)).collect(),
+            tenants: rows.iter().map(|t| self.tenant_message(t)).collect::<Result<_, _>>()?,
             next_page_token,
         })
     }
@@ -112,8 +127,11 @@ impl AdminService {
         &self,
         request: Request<pb::UpdateTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
+        if !request.get_ref().compatibility.is_empty() {
+            return self.set_compatibility(request).await;
+        }
         if let Some(is_on) = request.get_ref().postgres_compatibility {
-            return self.set_compatibility(request, is_on).await;
+            return self.set_postgres_compatibility(request, is_on).await;
         }
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
         let r = request.into_inner();
@@ -132,13 +150,27 @@ impl AdminService {
     async fn set_compatibility(
         &self,
         request: Request<pb::UpdateTenantRequest>,
+    ) -> Result<pb::Tenant, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let (r, id) = (request.into_inner(), caller.tenant.id);
+        if changes_name_or_plan(&r) || r.postgres_compatibility.is_some() {
+            let message = "change compatibility separately from the tenant's other settings";
+            return Err(Error::new(ErrorCode::InvalidArgument, message));
+        }
+        let change = Command::SetCompatibility(id, r.compatibility.parse()?);
+        self.change_tenant(&caller.principal, &r.request_id, change, id).await
+    }
+
+    async fn set_postgres_compatibility(
+        &self,
+        request: Request<pb::UpdateTenantRequest>,
         is_on: bool,
     ) -> Result<pb::Tenant, Error> {
         let is_admin = principal(&request)?.roles.contains(&Role::Admin);
         let action = if is_admin { Action::ManageUsers } else { Action::ManagePacks };
         let caller = self.caller(&request, &request.get_ref().tenant, action)?;
         let (r, id) = (request.into_inner(), caller.tenant.id);
-        if r.name.is_some() || !r.plan_name.is_empty() || r.plan() != pb::TenantPlan::Unspecified {
+        if changes_name_or_plan(&r) {
             let message = "change postgres_compatibility separately from the name and the plan";
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
@@ -174,6 +206,7 @@ impl AdminService {
         let tenant = self.services().catalog.view().get::<Tenants>(&id).map_err(Error::from)?;
         tenant
             .map(|t| self.tenant_message(&t))
+            .transpose()?
             .ok_or_else(|| not_found(format_args!("tenant {id}")))
     }
 }

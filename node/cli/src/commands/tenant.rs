@@ -29,6 +29,10 @@ pub(crate) enum Cmd {
         /// Plan: `standard`, `large` or a name from `plan list`.
         #[arg(long, default_value = "standard")]
         plan: String,
+        /// Release whose behaviour the tenant gets: `d1d3a82` or `70f37cf`. Defaults to
+        /// node.default_compatibility.
+        #[arg(long, value_name = "RELEASE")]
+        compatibility: Option<String>,
     },
     /// List tenants.
     List(LimitArgs),
@@ -44,7 +48,7 @@ pub(crate) enum Cmd {
     },
     /// Show each tenant's size against its plan, and its ingestion and queries in a month.
     Usage(super::plan::UsageArgs),
-    /// Change a tenant's name, plan or SQL default.
+    /// Change a tenant's name, plan, SQL default or compatibility.
     Update {
         /// Tenant slug or ID.
         slug: String,
@@ -58,6 +62,10 @@ pub(crate) enum Cmd {
         #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new())]
         #[arg(hide_possible_values = true, conflicts_with_all = ["name", "plan"])]
         postgres_compatibility: Option<bool>,
+        /// Release whose behaviour the tenant keeps: `d1d3a82` or `70f37cf`.
+        #[arg(long, value_name = "RELEASE")]
+        #[arg(conflicts_with_all = ["name", "plan", "postgres_compatibility"])]
+        compatibility: Option<String>,
     },
     /// Suspend a tenant, disabling its tokens and connectors. Its data is kept.
     Suspend {
@@ -91,7 +99,7 @@ fn plan_fields(name: String) -> (i32, String) {
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let (slug, response) = match cmd {
-        Cmd::Create { slug, name, plan } => {
+        Cmd::Create { slug, name, plan, compatibility } => {
             let (plan, plan_name) = plan_fields(plan);
             let created = admin
                 .create_tenant(CreateTenantRequest {
@@ -99,6 +107,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     name,
                     plan,
                     plan_name,
+                    compatibility: compatibility.unwrap_or_default(),
                     ..Default::default()
                 })
                 .await
@@ -148,7 +157,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let response = admin.get_tenant(GetTenantRequest { tenant: slug.clone() }).await;
             (slug, response)
         }
-        Cmd::Update { slug, name, plan, postgres_compatibility } => {
+        Cmd::Update { slug, name, plan, postgres_compatibility, compatibility } => {
             let (plan, plan_name) = plan_fields(plan.unwrap_or_default());
             let response = admin
                 .update_tenant(UpdateTenantRequest {
@@ -157,6 +166,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     plan,
                     plan_name,
                     postgres_compatibility,
+                    compatibility: compatibility.unwrap_or_default(),
                     ..Default::default()
                 })
                 .await;

@@ -38,6 +38,7 @@ pub(crate) fn tenant(t: &api::Tenant) -> Value {
         "status": word(t.status().as_str_name(), "TENANT_STATUS_"),
         "created_at": time(&t.created_at), "pack": text(&t.pack),
         "postgres_compatibility": t.postgres_compatibility,
+        "compatibility": text(&t.compatibility),
     })
 }
 

@@ -65,6 +65,7 @@ fn record(secret: &TokenSecret, tenant: TenantId, roles: &[Role]) -> TokenRecord
             status: Status::Active,
             created_at: 0,
             postgres_compatibility: false,
+            compatibility: None,
         },
     }
 }

@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use lakewright_proto::Release;
 use lakewright_storage::network::HostRule;
 
 use super::load::Reader;
@@ -94,6 +95,8 @@ sections! {
         /// On machines with up to four cores, pause a tenant that saturates the CPU while other
         /// tenants run queries, for at most 75% of the time.
         pause_busy_tenants: bool = "true",
+        /// The release whose behaviour new tenants get (see docs/operations/compatibility.md).
+        default_compatibility: Release = "\"70f37cf\"",
         /// Time for which a stopping node reports that it is not ready but still accepts queries,
         /// so that a load balancer can remove it first.
         shutdown_delay: Duration = "\"0s\"",

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use figment::value::{Num, Value};
+use lakewright_proto::Release;
 use zeroize::Zeroizing;
 
 use super::units::{parse_duration, ByteSize};
@@ -60,6 +61,12 @@ fn text(v: &Value) -> Result<&str, String> {
 impl Setting for String {
     fn from_value(v: &Value) -> Result<Self, String> {
         text(v).map(str::to_owned)
+    }
+}
+
+impl Setting for Release {
+    fn from_value(v: &Value) -> Result<Self, String> {
+        text(v)?.parse::<Self>().map_err(|e| e.message)
     }
 }
 

@@ -37,6 +37,7 @@ pub async fn cluster(
         status: Status::Active,
         created_at: now,
         postgres_compatibility: false,
+        compatibility: None,
     };
     let admin = User {
         id: UserId::generate(),

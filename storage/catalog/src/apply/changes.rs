@@ -31,7 +31,10 @@ pub(super) fn describe(tx: &Tx<'_>, command: &Command) -> Result<String> {
     }
     let mut all = Changes { tx, found: Vec::new() };
     all.add::<Tenants>(&|_, t| {
-        let fields = json!({"name": t.name, "plan": t.plan, "status": t.status});
+        let mut fields = json!({"name": t.name, "plan": t.plan, "status": t.status});
+        if matches!(command, Command::SetCompatibility(..)) {
+            fields["compatibility"] = json!(t.compatibility);
+        }
         Ok((format!("tenant {}", t.slug), fields))
     })?;
     all.add::<Users>(&|_, u| {

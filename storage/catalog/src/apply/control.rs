@@ -1,11 +1,12 @@
 //! Cluster, tenants, users, tokens, connectors.
 
-use lakewright_proto::{ConnectorId, ErrorCode, RunId, TenantId, TokenId, UserId};
+use lakewright_proto::{ConnectorId, ErrorCode, Release, RunId, TenantId, TokenId, UserId};
 
 use super::tables::ensure_table;
 use crate::command::{Command, Reply, TableSpec};
 use crate::keyspace::*;
 use crate::levels::all_support_level;
+use crate::reads::compatibility::release_of;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
@@ -109,7 +110,26 @@ pub(super) fn update_tenant(
     Ok(Reply::Done)
 }
 
-pub(super) fn set_compatibility(tx: &mut Tx<'_>, id: TenantId, is_on: bool) -> Done {
+pub(super) fn set_compatibility(tx: &mut Tx<'_>, id: TenantId, release: Release) -> Done {
+    let tenant = tx.need::<Tenants>(&id, || format!("tenant {id}"))?;
+    tx.put::<Tenants>(&id, &Tenant { compatibility: Some(release), ..tenant })?;
+    Ok(Reply::Done)
+}
+
+/// Stores the release of older tenants as soon as all nodes can keep it, because its evidence expires.
+pub(super) fn store_compatibility(tx: &mut Tx<'_>) -> Done {
+    if all_support_level(tx, COMPATIBILITY_LEVEL)? {
+        for (id, tenant) in tx.all::<Tenants>()? {
+            if tenant.compatibility.is_none() {
+                let release = release_of(tx, &tenant)?;
+                set_compatibility(tx, id, release)?;
+            }
+        }
+    }
+    Ok(Reply::Done)
+}
+
+pub(super) fn set_postgres_compatibility(tx: &mut Tx<'_>, id: TenantId, is_on: bool) -> Done {
     let mut tenant = tx.need::<Tenants>(&id, || format!("tenant {id}"))?;
     tenant.postgres_compatibility = is_on;
     tx.put::<Tenants>(&id, &tenant)?;

@@ -194,7 +194,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::UpdateUser { tenant, user, display_name, roles, status } => {
             control::update_user(tx, (*tenant, *user), display_name, roles, *status)
         }
-        Command::SetPostgresCompatibility(id, is_on) => control::set_compatibility(tx, *id, *is_on),
+        Command::SetPostgresCompatibility(id, is_on) => {
+            control::set_postgres_compatibility(tx, *id, *is_on)
+        }
+        Command::SetCompatibility(id, release) => control::set_compatibility(tx, *id, *release),
         Command::CreateToken { token, hash } => control::create_token(tx, token, hash),
         Command::RevokeToken { tenant, token } => {
             identity::revoke_with_sessions(tx, (*tenant, *token))

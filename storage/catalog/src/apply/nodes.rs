@@ -49,7 +49,7 @@ pub(super) fn put(tx: &mut Tx<'_>, registration: &NodeRecord) -> Done {
     }
     check_build(registration.level, &members).map_err(ApplyError::Refused)?;
     tx.put::<Nodes>(&registration.id, &node)?;
-    Ok(Reply::Done)
+    super::control::store_compatibility(tx)
 }
 
 pub(super) fn set_state(tx: &mut Tx<'_>, id: NodeId, state: NodeState) -> Done {
@@ -77,7 +77,8 @@ pub(super) fn set_state(tx: &mut Tx<'_>, id: NodeId, state: NodeState) -> Done {
         (node.state, node.since) = (state, tx.now);
         tx.put::<Nodes>(&id, &node)?;
     }
-    Ok(Reply::Done)
+    // Removing the last older node also completes an upgrade.
+    super::control::store_compatibility(tx)
 }
 
 pub(super) fn create_join_token(tx: &mut Tx<'_>, hash: &[u8; 32], token: &JoinToken) -> Done {

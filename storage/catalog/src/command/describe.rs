@@ -17,6 +17,9 @@ impl fmt::Display for Command {
             Self::UpdateTenant { tenant, status, .. } => {
                 write!(f, "update tenant {tenant}{}", status_set(status))
             }
+            Self::SetCompatibility(tenant, release) => {
+                write!(f, "set compatibility of tenant {tenant} to {release}")
+            }
             Self::SetPostgresCompatibility(tenant, is_on) => {
                 write!(f, "set postgres_compatibility of tenant {tenant} to {is_on}")
             }
@@ -249,6 +252,7 @@ impl Command {
             Self::RevokeToken { tenant, .. }
             | Self::UpdateTenant { tenant, .. }
             | Self::SetPostgresCompatibility(tenant, _)
+            | Self::SetCompatibility(tenant, _)
             | Self::UpdateUser { tenant, .. }
             | Self::SetConnectorStatus { tenant, .. }
             | Self::DeleteConnector { tenant, .. }

@@ -4,13 +4,17 @@ use lakewright_proto::Layer;
 use lakewright_storage::table::IndexRun;
 
 use super::{Command, CommitRebuild, Expired, LifecycleCommand, RewriteCommand};
-use crate::records::{Role, User, WebhookFormat, CONDITIONS};
+use crate::records::{Role, User, WebhookFormat, COMPATIBILITY_LEVEL, CONDITIONS};
 
 impl Command {
     /// Returns the level that every node needs for this command, or 0 if it predates levels. A
     /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
     pub fn level(&self) -> u32 {
         match self {
+            Self::SetCompatibility(..) => COMPATIBILITY_LEVEL,
+            Self::CreateTenant { tenant, .. } if tenant.compatibility.is_some() => {
+                COMPATIBILITY_LEVEL
+            }
             Self::SetBookmark(..) | Self::ReplacePack(..) => 16,
             Self::Publish(c) if c.has_notice() => crate::records::NOTICE_LEVEL,
             Self::Identity(_) => crate::records::IDENTITY_LEVEL,

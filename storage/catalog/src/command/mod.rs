@@ -19,11 +19,12 @@ mod usage;
 mod views;
 
 use lakewright_proto::{
-    ClusterId, ConnectorId, FileId, NodeId, RunId, ShardEpoch, ShardId, TableId, TenantId, TokenId,
-    UserId,
+    ClusterId, ConnectorId, FileId, NodeId, Release, RunId, ShardEpoch, ShardId, TableId, TenantId,
+    TokenId, UserId,
 };
 use serde::{Deserialize, Serialize};
 
+use super::records::*;
 pub use crate::records::table_spec::TableSpec;
 pub use clock::ClockCommand;
 pub use commits::*;
@@ -39,10 +40,7 @@ pub use sinks::SettleSink;
 pub use usage::UsageCommand;
 pub use views::{PinViews, TableBuild};
 
-use super::records::*;
-
 /// A change to the catalog.
-///
 /// During a rolling upgrade, an older node stops at an unknown command or field. To add either:
 /// - Increment [`LEVEL`](super::levels::LEVEL), and require it for each use in [`Command::level`].
 /// - Omit a field that has its default value: `#[serde(default, skip_serializing_if = "...")]`.
@@ -94,6 +92,8 @@ pub enum Command {
     },
     /// Sets a tenant's default for the session option `postgres_compatibility`.
     SetPostgresCompatibility(TenantId, bool),
+    /// Sets the release whose behaviour a tenant keeps.
+    SetCompatibility(TenantId, Release),
     /// Creates a user.
     CreateUser(User),
     /// Updates the given fields of a user.

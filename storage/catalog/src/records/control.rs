@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_proto::{ConnectorId, TenantId, TokenId, UserId};
+use lakewright_proto::{ConnectorId, Release, TenantId, TokenId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::cluster::serde_bytes_vec;
@@ -35,7 +35,14 @@ pub struct Tenant {
     /// The default of the session option of this name on the PostgreSQL listener.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub postgres_compatibility: bool,
+    /// The release whose behaviour it keeps. It is unset below [`COMPATIBILITY_LEVEL`], so read it
+    /// with `View::compatibility`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compatibility: Option<Release>,
 }
+
+/// The catalog level from which tenants store their `compatibility`.
+pub const COMPATIBILITY_LEVEL: u32 = 17;
 
 /// A deleted tenant and its cleanup progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

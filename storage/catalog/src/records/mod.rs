@@ -40,7 +40,7 @@ pub use cluster::{
 };
 pub use control::{
     Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, ScramKeys, Status, Tenant, Token,
-    User,
+    User, COMPATIBILITY_LEVEL,
 };
 pub use gold::{GoldBuild, GoldInput, Refresh};
 pub use grants::*;

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use lakewright_proto::*;
 use lakewright_storage::table::*;
 
-use super::world::*;
+use super::{compat_samples, world::*};
 use crate::codec::decode_value;
 use crate::command::*;
 use crate::keyspace::*;
@@ -20,8 +20,7 @@ use crate::reads::manifests;
 use crate::records::*;
 use crate::{decode_command, encode_command, Read};
 
-/// Frozen versions and the levels that their commands require. The current encoding must equal the
-/// newest sample of each value.
+/// Frozen versions and their commands' levels. A value must encode as in its newest sample.
 const VERSIONS: &[(&str, u32)] = &[
     ("v001", 0),
     ("v002", 1),
@@ -38,6 +37,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v013", 15),
     ("v014", 16),
     ("v015", 16),
+    ("v016", 17),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -348,10 +348,10 @@ fn kind(command: &Command) -> String {
 /// Name and bytes of everything that is persisted today.
 fn today() -> Vec<(String, Vec<u8>)> {
     let (mut w, mut out) = everything();
-    out.extend(super::compat_samples::of_levels());
+    out.extend([compat_samples::of_levels(), compat_samples::of_level_17()].concat());
     out.extend([super::identity::samples(), super::grants::samples()].concat());
-    out.extend(super::compat_samples::of_usage());
-    out.extend(super::compat_samples::of_packs_and_notices());
+    out.extend(compat_samples::of_usage());
+    out.extend(compat_samples::of_packs_and_notices());
     for (prefix, name) in ALL {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

@@ -1,6 +1,6 @@
-//! Samples of the records and commands of levels 10 to 16, for the tests in `compat`.
+//! Samples of the records and commands of levels 10 to 17, for the tests in `compat`.
 
-use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, RunId, ShardEpoch, ShardId};
+use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, Release, RunId, ShardEpoch, ShardId};
 use lakewright_storage::table::{BucketState, SilverDelta};
 
 use super::world::*;
@@ -395,6 +395,14 @@ fn of_level_15() -> Vec<(String, Vec<u8>)> {
         command("SetPostgresCompatibility", Command::SetPostgresCompatibility(tenant(), true)),
         command("CreateToken-scram", Command::CreateToken { token, hash: [3; 32] }),
         command("PinViews-tables", Command::PinViews(views)),
+    ]
+}
+
+pub(super) fn of_level_17() -> Vec<(String, Vec<u8>)> {
+    let kept = Tenant { compatibility: Some(Release::Rd1d3a82), ..a_tenant(1, "acme") };
+    vec![
+        ("space-tenants-release".to_owned(), Tenants::encode(&kept).unwrap()),
+        command("SetCompatibility", Command::SetCompatibility(tenant(), Release::R70f37cf)),
     ]
 }
 

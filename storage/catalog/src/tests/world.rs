@@ -333,6 +333,7 @@ pub fn a_tenant(n: u128, slug: &str) -> Tenant {
         status: Status::Active,
         created_at: 0,
         postgres_compatibility: false,
+        compatibility: None,
     }
 }
 pub fn secret() -> SealedSecret {

@@ -147,7 +147,16 @@ impl Lake {
     fn tenant_record(&self, id: TenantId, slug: &str) -> Tenant {
         let (slug, name, plan) = (slug.into(), slug.into(), "standard".into());
         let status = Status::Active;
-        Tenant { id, slug, name, plan, status, created_at: 0, postgres_compatibility: false }
+        Tenant {
+            id,
+            slug,
+            name,
+            plan,
+            status,
+            created_at: 0,
+            postgres_compatibility: false,
+            compatibility: Some(Default::default()),
+        }
     }
 
     pub async fn propose(&self, command: Command) -> Reply {
