@@ -3,6 +3,7 @@
 pub mod compatibility;
 pub mod error_code;
 pub mod format;
+pub mod grpc;
 pub mod ids;
 pub mod interval;
 pub mod layer;
@@ -19,6 +20,7 @@ pub use ids::{
     ClusterId, CommandId, CommitSeq, ConnectorId, FileId, NodeId, RecordAddress, RunId, ShardEpoch,
     ShardId, TableId, TenantId, TokenId, UserId,
 };
+pub use lakewright_macros::{async_impl, boxed};
 pub use layer::Layer;
 pub use operation::RecordOperation;
 pub use position::SourcePosition;

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use super::{assert_none, root};
+use super::{assert_none, root, tracked};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 32] = [
+const LAYERS: [&str; 34] = [
     "packaging/workspace-hack",
+    "proto/macros",
     "proto",
     "proto/api",
     "storage/numeric",
@@ -33,6 +34,7 @@ const LAYERS: [&str; 32] = [
     "node/load",
     "node/raft",
     "node/server",
+    "node/restore",
     "node/oidc",
     "node/admin",
     "node/cli",
@@ -80,6 +82,41 @@ fn crates_depend_downwards_only() {
     assert_none("a crate may depend only on lower layers", found);
 }
 
+/// Returns whether Rust source has a code block that rustdoc would run.
+fn has_doctest(text: &str) -> bool {
+    let comments = text
+        .lines()
+        .map(str::trim_start)
+        .filter_map(|line| line.strip_prefix("///").or_else(|| line.strip_prefix("//!")));
+    let fences = comments.filter_map(|comment| comment.trim().strip_prefix("```"));
+    fences.step_by(2).any(|language| !["text", "sql", "yaml"].contains(&language))
+}
+
+/// An empty test binary compiles its crate again, and a disabled one would skip tests silently.
+#[test]
+fn a_target_is_tested_exactly_if_it_has_tests() {
+    let has_test = |text: &str| text.contains("#[test]") || text.contains("#[tokio::test");
+    let sources = tracked(&[".rs"]);
+    let mut found = Vec::new();
+    for folder in LAYERS.into_iter().filter(|folder| !folder.starts_with("tests")) {
+        let manifest = manifest(folder);
+        let own = sources.iter().filter(|(path, _)| path.starts_with(&format!("{folder}/src/")));
+        let (main, library): (Vec<_>, Vec<_>) =
+            own.partition(|(path, _)| path.ends_with("/src/main.rs"));
+        let mut check = |target: Option<&toml::Value>, key: &str, is_needed: bool| {
+            if target.and_then(|t| t.get(key)?.as_bool()).unwrap_or(true) != is_needed {
+                found.push(format!("{folder}/Cargo.toml needs `{key} = {is_needed}`"));
+            }
+        };
+        check(manifest.get("lib"), "test", library.iter().any(|(_, text)| has_test(text)));
+        check(manifest.get("lib"), "doctest", library.iter().any(|(_, text)| has_doctest(text)));
+        for (_, text) in main {
+            check(manifest.get("bin").and_then(|all| all.get(0)), "test", has_test(text));
+        }
+    }
+    assert_none("test targets must match the tests in the source", found);
+}
+
 /// Below level 2, a crate calls the generic instances that its dependencies have compiled.
 #[test]
 fn hot_crates_reuse_no_unoptimised_code_in_a_release() {
@@ -99,12 +136,14 @@ fn hot_crates_reuse_no_unoptimised_code_in_a_release() {
 
 #[test]
 fn heavy_dependencies_stay_in_their_crates() {
-    let rules: [(&str, &str, &[&str]); 5] = [
+    let rules: [(&str, &str, &[&str]); 7] = [
         ("lakewright-catalog", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-metrics", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-sources", "normal,dev", &["datafusion", "lance", "lakewright-api"]),
         ("lakewright-actors", "normal", &["datafusion", "lance", "lakewright-sources"]),
         ("lakewright-sql", "normal,dev", &["lance", "lakewright-storage"]),
+        ("lakewright-marts", "normal", &["lakewright-sinks"]),
+        ("lakewright-server", "normal", &["lakewright-marts", "lakewright-erasure"]),
     ];
     let mut found = Vec::new();
     for (package, kinds, forbidden) in rules {

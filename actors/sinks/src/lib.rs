@@ -9,6 +9,7 @@
 
 mod follower;
 mod http;
+mod job;
 mod opensearch;
 mod pgvector;
 mod pinecone;
@@ -23,6 +24,7 @@ use lakewright_proto::{invalid, Error, ErrorCode};
 use serde::Serialize;
 
 pub use follower::Follower;
+pub use job::SinkJob;
 
 use lakewright_actors::services::Services;
 use lakewright_connector::access::SourceReach;

@@ -7,7 +7,10 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_proto::{Error, NodeId, TenantId};
+use lakewright_catalog::keyspace::{PackPins, Runs, Tenants};
+use lakewright_catalog::records::Status;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, NodeId, RunId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::jobs::schedule::{self, Entry, Finished, Job};
 pub use lakewright_storage::jobs::schedule::{after, Cadence};
@@ -36,6 +39,14 @@ pub trait TenantJob: Send + Sync + 'static {
         tenant: TenantId,
         state: &mut Self::State,
     ) -> impl Future<Output = Result<Option<i64>, Error>> + Send;
+}
+
+/// Returns whether a tenant is active, has had a run and uses a pack.
+pub fn may_have_rows(services: &Services, tenant: TenantId) -> Result<bool, Error> {
+    let view = services.catalog.view();
+    Ok(view.previous::<Runs>(&tenant, &(tenant, RunId(uuid::Uuid::max())))?.is_some()
+        && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active)
+        && view.next::<PackPins>(&tenant, &(tenant, String::new()))?.is_some())
 }
 
 struct OnNode<J: TenantJob> {

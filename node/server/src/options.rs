@@ -26,7 +26,7 @@ use crate::secrets::KeyRing;
 pub const MANIFEST_ENTRY: u64 = 400;
 
 /// Builds the services shared by actors, without starting any.
-pub(crate) fn services(
+pub fn services(
     config: &Config,
     keys: &Arc<KeyRing>,
     cluster: ClusterRecord,
@@ -57,7 +57,7 @@ pub(crate) fn services(
 }
 
 /// Returns the Raft options. `trusted` means that the state was closed cleanly.
-pub(crate) fn raft_options(config: &Config, trusted: bool) -> RaftOptions {
+pub fn raft_options(config: &Config, trusted: bool) -> RaftOptions {
     let defaults = RaftOptions::default();
     RaftOptions {
         state_is_trusted: trusted,

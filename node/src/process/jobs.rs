@@ -18,6 +18,7 @@ use lakewright_server::config::Config;
 use lakewright_server::options::{glue_options, reach};
 use lakewright_server::startup::loops::spawn_loop;
 use lakewright_server::startup::RunningNode;
+use lakewright_sinks::SinkJob;
 
 fn spawn(services: &Arc<Services>, job: impl TenantJob) {
     services.work.spawn(jobs::run(Arc::clone(services), job));
@@ -47,6 +48,7 @@ pub(super) fn start(
     for kind in JobKind::ALL {
         spawn(services, Builder::new(Arc::clone(services), Arc::clone(engine), kind));
     }
+    spawn(services, SinkJob { services: Arc::clone(services), engine: Arc::clone(engine) });
     spawn(services, admin.lance().clone());
     let lineage = LineageJob {
         services: Arc::clone(services),

@@ -7,18 +7,16 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::join_all;
 use futures::FutureExt as _;
 use lakewright_actors::error::WorkError;
-use lakewright_actors::services::jobs::{Cadence, TenantJob};
+use lakewright_actors::services::jobs::{may_have_rows, Cadence, TenantJob};
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::{PackPins, Runs, Sinks, Tenants};
-use lakewright_catalog::records::{Alert, GoldInput, Status};
+use lakewright_catalog::keyspace::PackPins;
+use lakewright_catalog::records::{Alert, GoldInput};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::QueryEngine;
-use lakewright_sinks::Follower;
 use lakewright_storage::clock::cluster_us;
 
 use super::plan::{day, Failure, Pace, DAY};
@@ -37,8 +35,6 @@ pub struct JobState {
     pace: Pace,
     /// When to check again if nothing changes.
     next: Option<i64>,
-    /// The synchronization state, for sinks only.
-    follower: Option<Box<Follower>>,
     /// The state of the restatement checks, for closed months only.
     closings: crate::closing::Watch,
 }
@@ -65,16 +61,14 @@ pub enum JobKind {
     Vectors,
     /// Recall and freshness of search indexes.
     Probes,
-    /// Export to external vector stores.
-    Sinks,
     /// Checks of closed months for restatements.
     Closings,
 }
 
 impl JobKind {
     /// All job kinds.
-    pub const ALL: [Self; 6] =
-        [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Sinks, Self::Closings];
+    pub const ALL: [Self; 5] =
+        [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Closings];
 
     /// Returns the metrics label.
     fn label(self) -> &'static str {
@@ -83,7 +77,6 @@ impl JobKind {
             Self::Indexes => "indexes",
             Self::Vectors => "vectors",
             Self::Probes => "probes",
-            Self::Sinks => "sinks",
             Self::Closings => "closings",
         }
     }
@@ -108,12 +101,8 @@ impl TenantJob for Builder {
         Cadence { start_after: EVERY, min_interval: Duration::ZERO, max_tenants: MAX_TENANTS }
     }
 
-    /// Returns whether a tenant is active, has had a run and uses a pack.
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        let view = self.services.catalog.view();
-        Ok(view.previous::<Runs>(&tenant, &(tenant, RunId(uuid::Uuid::max())))?.is_some()
-            && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active)
-            && view.next::<PackPins>(&tenant, &(tenant, String::new()))?.is_some())
+        may_have_rows(&self.services, tenant)
     }
 
     async fn run(&self, tenant: TenantId, states: &mut JobStates) -> Result<Option<i64>, Error> {
@@ -135,7 +124,6 @@ impl Builder {
     /// Runs a tenant's due jobs and returns the updated state.
     async fn build_due(&self, tenant: TenantId, mut marts: JobStates) -> JobStates {
         let looked = match self.care {
-            JobKind::Sinks => Box::pin(self.follow_sinks(tenant, &mut marts)).await,
             JobKind::Tables => {
                 self.build_marts(tenant, &mut marts, &[]).await.map_err(WorkError::from)
             }
@@ -154,27 +142,6 @@ impl Builder {
             marts.values_mut().for_each(|kept| kept.next = Some(retry_at));
         }
         marts
-    }
-
-    async fn follow_sinks(
-        &self,
-        tenant: TenantId,
-        states: &mut JobStates,
-    ) -> Result<(), WorkError> {
-        let sinks = self.services.catalog.view().scan::<Sinks>(&tenant)?;
-        let mut before = std::mem::take(states);
-        let each = sinks.into_iter().map(|(_, sink)| {
-            let mut kept = before.remove(&sink.id.to_string()).unwrap_or_default();
-            async move {
-                let follower = kept.follower.get_or_insert_default();
-                kept.next =
-                    Some(follower.follow(&self.services, &self.engine, &sink, self.clock).await);
-                (sink.id.to_string(), kept)
-            }
-        });
-        let each: Vec<_> = each.collect();
-        states.extend(join_all(each).await);
-        Ok(())
     }
 
     async fn build_products(

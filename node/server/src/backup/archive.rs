@@ -129,7 +129,7 @@ pub async fn fetch(store: &Store, backup: &Backup, to: &Path) -> Result<(), Erro
 }
 
 /// Loads a downloaded backup into a new catalog in `directory`.
-pub(super) async fn load(
+pub async fn load(
     copy: PathBuf,
     directory: PathBuf,
     cache_bytes: u64,

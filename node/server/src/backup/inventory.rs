@@ -9,17 +9,38 @@ use lakewright_catalog::keyspace::{
 use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::{FileEntry, RunStatus};
 use lakewright_catalog::{archive, written_at, Catalog, CatalogStore, Read as _};
-use lakewright_proto::{ClusterId, Error, ErrorCode, FileId, TableId};
+use lakewright_proto::{ClusterId, Error, ErrorCode, FileId, ShardId, TableId};
 use lakewright_storage::object::Store;
-use lakewright_storage::parquet::FileReader;
+use lakewright_storage::parquet::{FileReader, Footer, Owner, Span};
 use lakewright_storage::paths::{Key, SilverPart, TABLE_ROOTS};
-
-use super::restore::plan::{shard_of, UnreferencedFile};
 
 /// Number of footers read concurrently.
 const READ_CONCURRENCY: usize = 16;
 /// A commit accepts files up to 12 hours old. The extra hour allows for clock skew.
 const OLDEST_COMMITTED: i64 = 13 * 3_600 * 1_000_000;
+
+/// A stored file that the backup does not reference.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnreferencedFile {
+    /// Its key.
+    pub path: String,
+    /// The size in bytes.
+    pub size: u64,
+    /// The row count.
+    pub rows: u64,
+    /// The upload time in microseconds since the Unix epoch.
+    pub written_at: i64,
+    /// Its footer.
+    pub footer: Footer,
+}
+
+/// Returns the shard of a Bronze file.
+pub fn shard_of(footer: &Footer) -> Option<ShardId> {
+    match (footer.owner, footer.span) {
+        (Owner::Shard(shard), Span::Offsets { .. }) => Some(shard),
+        _ => None,
+    }
+}
 
 /// An object that the catalog references but the store lacks.
 #[derive(Clone, Debug, PartialEq, Eq)]

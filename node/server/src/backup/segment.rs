@@ -22,9 +22,12 @@ const CONCURRENCY: usize = 8;
 
 /// The name of a segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Segment {
+pub struct Segment {
+    /// The incarnation that wrote it.
     pub incarnation: u32,
+    /// The index of its first entry.
     pub first: u64,
+    /// The index of its last entry.
     pub last: u64,
     /// The checksum of the state after the last entry.
     pub sum: u64,
@@ -45,7 +48,7 @@ impl Segment {
 }
 
 /// Lists the segments in order.
-pub(super) async fn list(store: &Store) -> Result<Vec<Segment>, Error> {
+pub async fn list(store: &Store) -> Result<Vec<Segment>, Error> {
     let (mut objects, mut all) = (store.list(ROOT), Vec::new());
     while let Some(object) = objects.try_next().await? {
         all.extend(Segment::parse(object.location.as_ref()));
@@ -78,7 +81,7 @@ pub(super) async fn set_head(store: &Store, segment: Option<Segment>) -> Result<
 
 /// Returns an incarnation and an index that the journal has reached. After a crash or concurrent
 /// writes, it can be longer.
-pub(super) async fn head(store: &Store) -> Result<Option<(u32, u64)>, Error> {
+pub async fn head(store: &Store) -> Result<Option<(u32, u64)>, Error> {
     let name = match store.get(HEAD).await {
         Err(e) if e.code() == ErrorCode::NotFound => return Ok(None),
         name => name?,
@@ -97,7 +100,7 @@ pub(super) async fn prune(store: &Store, backup: &Backup) -> Result<(), Error> {
 
 /// How far the journal has advanced a catalog.
 #[derive(Debug)]
-pub(super) struct Replayed {
+pub struct Replayed {
     /// The index of the last entry in the state.
     pub index: u64,
     /// Why later entries could not be applied.
@@ -105,10 +108,10 @@ pub(super) struct Replayed {
 }
 
 /// Reads the catalog after each entry.
-pub(super) type Observer = Arc<dyn Fn(&CatalogStore) -> Result<(), Error> + Send + Sync>;
+pub type Observer = Arc<dyn Fn(&CatalogStore) -> Result<(), Error> + Send + Sync>;
 
 /// Applies the entries after `index`, up to `until`.
-pub(super) async fn replay(
+pub async fn replay(
     store: &Store,
     state: &Arc<CatalogStore>,
     incarnation: u32,

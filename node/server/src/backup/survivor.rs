@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::archive;
 use super::record::Backup;
-use super::restore::refuse_half_restored;
+use super::unfinished::refuse_half_restored;
 use crate::cluster::catalog_state::CatalogState;
 use crate::config::Config;
 use crate::platform::lock::lock;
@@ -30,9 +30,10 @@ pub struct Saved {
 }
 
 /// A temporary catalog directory, deleted on drop.
-pub(super) struct Scratch(pub PathBuf);
+pub struct Scratch(pub PathBuf);
 
 impl Scratch {
+    /// Creates an empty directory beside `file`.
     pub fn next_to(file: &Path) -> Result<Self, Error> {
         let mut path = file.as_os_str().to_owned();
         path.push(".state");

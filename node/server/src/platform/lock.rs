@@ -6,7 +6,7 @@ use super::own_user::refuse_root;
 use super::startup_error;
 
 /// Acquires an exclusive lock on the data directory.
-pub(crate) fn lock(data: &std::path::Path) -> Result<std::fs::File, Error> {
+pub fn lock(data: &std::path::Path) -> Result<std::fs::File, Error> {
     let path = data.join("LOCK");
     refuse_root(data, &path)?;
     let file = std::fs::File::create(&path)

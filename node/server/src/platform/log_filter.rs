@@ -1,12 +1,14 @@
 //! Keeps `log.filter` targets working for modules that have become crates.
 
 /// Module paths of released builds, and the current location of their code.
-const MOVED: [(&str, &str); 7] = [
+const MOVED: [(&str, &str); 9] = [
     ("lakewright_node", "lakewright_server"),
     ("lakewright_node::admin", "lakewright_admin"),
+    ("lakewright_node::backup::restore", "lakewright_restore"),
     ("lakewright_node::cli", "lakewright_cli"),
     ("lakewright_node::cli::commands::load", "lakewright_load"),
     ("lakewright_node::raft", "lakewright_raft"),
+    ("lakewright_server::backup::restore", "lakewright_restore"),
     ("lakewright_storage::catalog", "lakewright_catalog"),
     ("lakewright_storage::appended", "lakewright_catalog::appended"),
 ];

@@ -16,7 +16,7 @@ pub(crate) fn uid() -> Option<u32> {
 /// # Errors
 ///
 /// Returns `Conflict` with the possible remedies.
-pub(crate) fn refuse_root(data: &Path, of: &Path) -> Result<(), Error> {
+pub fn refuse_root(data: &Path, of: &Path) -> Result<(), Error> {
     match metadata(of) {
         Ok(known) => check(data, known.uid(), uid()),
         // A missing path has no owner to conflict with.

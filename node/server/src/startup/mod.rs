@@ -18,7 +18,7 @@ use lakewright_proto::{Error, NodeId};
 use lakewright_raft::{RaftOptions, RaftRuntime};
 use lakewright_storage::shares::Shares;
 
-use crate::backup::restore::refuse_half_restored;
+use crate::backup::unfinished::refuse_half_restored;
 use crate::cluster::links::{self, Links};
 use crate::cluster::membership::{automatic, join, resync};
 use crate::cluster::peers::ExchangeChannels;

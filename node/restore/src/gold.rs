@@ -10,13 +10,12 @@ use lakewright_catalog::keyspace::{GoldBuilds, TableIds};
 use lakewright_catalog::records::{GoldBuild, Refresh, Table};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{CommitSeq, Error, FileId, Layer, TableId};
+use lakewright_server::backup::inventory::{Inventory, UnreferencedFile};
 use lakewright_storage::parquet::Span;
 use lakewright_storage::paths::Key;
 use lakewright_storage::table::DataFile;
 
 use super::adopt::Failure;
-use super::plan::UnreferencedFile;
-use crate::backup::inventory::Inventory;
 
 /// Returns the newest full build for each table and day. The file of an incremental build has
 /// only some of the rows, and its span starts at the previous build.

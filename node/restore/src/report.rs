@@ -8,10 +8,23 @@ use lakewright_catalog::keyspace::{Connectors, Tenants};
 use lakewright_catalog::records::Run;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, FileId};
+use lakewright_server::backup::inventory::UnreferencedFile;
+use lakewright_server::backup::record::Backup;
 
-use super::plan::{Step, UnreferencedFile};
-use super::repair::Repaired;
-use crate::backup::record::Backup;
+use super::plan::Step;
+
+/// The result of a repair.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Repaired {
+    /// Bronze files recovered from repacked files.
+    pub bronze_files: u64,
+    /// Recovered change, quality result and dead letter files.
+    pub appended_files: u64,
+    /// Rebuilt Silver tables, by tenant and name.
+    pub rebuilt: Vec<String>,
+    /// Unrecoverable objects and the consequences.
+    pub lost: Vec<(String, String)>,
+}
 
 /// A file whose records were not adopted.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -12,11 +12,10 @@ use lakewright_catalog::keyspace::{
 use lakewright_catalog::records::{IdentityProvider, Password, SubjectErasure};
 use lakewright_catalog::{CatalogStore, Read as _, View, CACHE_BYTES};
 use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_server::backup::survivor::Scratch;
+use lakewright_server::backup::{archive, segment, Backup};
 use lakewright_storage::object::Store;
 use parking_lot::Mutex;
-
-use crate::backup::survivor::Scratch;
-use crate::backup::{archive, segment, Backup};
 
 /// Changes that the restored catalog lacks.
 #[derive(Default)]

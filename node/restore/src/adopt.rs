@@ -16,11 +16,12 @@ use lakewright_catalog::keyspace::{Connectors, Packs, Runs, Shards};
 use lakewright_catalog::records::{Run, Shard};
 use lakewright_catalog::{written_at, Read as _};
 use lakewright_proto::{Error, ErrorCode, Layer, ShardEpoch, ShardId};
+use lakewright_server::backup::inventory::{shard_of, UnreferencedFile};
 use lakewright_storage::parquet::{FileReader, Footer, Origin, OriginRun};
 use lakewright_storage::StorageError;
 
 use super::draft::{CommitBuilder, Target};
-use super::plan::{shard_of, Step, UnreferencedFile};
+use super::plan::Step;
 
 /// Why a file was not adopted.
 #[derive(Debug, thiserror::Error)]

@@ -16,6 +16,7 @@ use lakewright_erasure::journal::ErasedRows;
 use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::Pass;
 use lakewright_proto::{Error, FileId, Layer, ShardId, TableId};
+use lakewright_server::backup::inventory::{shard_of, Inventory, Missing, UnreferencedFile};
 use lakewright_storage::parquet::{FileReader, FileWriter, Footer, Owner, Profile, Span};
 use lakewright_storage::paths::Key;
 use lakewright_storage::table::schemas;
@@ -23,21 +24,7 @@ use lakewright_storage::table::schemas;
 use super::adopt::Failure;
 use super::appended;
 use super::draft::bronze_place;
-use super::plan::{shard_of, UnreferencedFile};
-use crate::backup::inventory::{Inventory, Missing};
-
-/// The result of a repair.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Repaired {
-    /// Bronze files recovered from repacked files.
-    pub bronze_files: u64,
-    /// Recovered change, quality result and dead letter files.
-    pub appended_files: u64,
-    /// Rebuilt Silver tables, by tenant and name.
-    pub rebuilt: Vec<String>,
-    /// Unrecoverable objects and the consequences.
-    pub lost: Vec<(String, String)>,
-}
+use super::report::Repaired;
 
 /// Repairs missing objects, starting with Bronze because Silver is rebuilt from it.
 pub async fn repair(

@@ -5,10 +5,9 @@ use std::path::Path;
 
 use lakewright_proto::{Error, ErrorCode, FileId};
 use lakewright_raft::rescue::copy::verify_copy;
+use lakewright_server::backup::{archive, Backup};
+use lakewright_server::platform::startup_error;
 use lakewright_storage::object::{ClusterMarker, Store};
-
-use crate::backup::{archive, Backup};
-use crate::platform::startup_error;
 
 pub(super) async fn from_file(file: &Path, copy: &Path) -> Result<Backup, Error> {
     std::fs::copy(file, copy)

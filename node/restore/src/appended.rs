@@ -12,15 +12,14 @@ use lakewright_catalog::keyspace::Files;
 use lakewright_catalog::records::{FileEntry, FileRange, Table};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, FileId, ShardEpoch};
+use lakewright_server::backup::inventory::{directory, Inventory, UnreferencedFile};
 use lakewright_storage::parquet::{Owner, Span};
 use lakewright_storage::paths::Key;
 use lakewright_storage::table::tiers::MAX_INPUTS;
 use lakewright_storage::table::DataFile;
 
 use super::adopt::Failure;
-use super::plan::UnreferencedFile;
-use super::repair::Repaired;
-use crate::backup::inventory::{directory, Inventory};
+use super::report::Repaired;
 
 /// Adjacent files of one partition to replace together, and the file holding their rows, if any.
 #[derive(Debug)]

@@ -3,24 +3,10 @@
 use std::collections::BTreeMap;
 
 use lakewright_proto::{RunId, ShardId, SourcePosition};
-use lakewright_storage::parquet::{Footer, Owner, Span};
+use lakewright_server::backup::inventory::{shard_of, UnreferencedFile};
+use lakewright_storage::parquet::{Footer, Span};
 
 use super::chain::{chain, Base, FileSpan};
-
-/// A stored file that the backup does not reference.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnreferencedFile {
-    /// Its key.
-    pub path: String,
-    /// The size in bytes.
-    pub size: u64,
-    /// The row count.
-    pub rows: u64,
-    /// The upload time in microseconds since the Unix epoch.
-    pub written_at: i64,
-    /// Its footer.
-    pub footer: Footer,
-}
 
 /// Records of one file to adopt.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,14 +129,6 @@ fn of_shard(
     out
 }
 
-/// Returns the shard of a Bronze file.
-pub fn shard_of(footer: &Footer) -> Option<ShardId> {
-    match (footer.owner, footer.span) {
-        (Owner::Shard(shard), Span::Offsets { .. }) => Some(shard),
-        _ => None,
-    }
-}
-
 fn label(footer: &Footer) -> FileSpan {
     let (first, end) = match footer.span {
         Span::Offsets { first, end } => (first, end),
@@ -169,6 +147,7 @@ mod tests {
     //! Tests of adoption order and rejection reasons.
 
     use lakewright_proto::{ClusterId, FileId, ShardEpoch, TableId, TenantId};
+    use lakewright_storage::parquet::Owner;
     use uuid::Uuid;
 
     use super::*;

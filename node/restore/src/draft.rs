@@ -12,11 +12,10 @@ use lakewright_actors::supervision::shard::open_file::{append, finish, packed_pa
 use lakewright_catalog::command::CommitBronze;
 use lakewright_catalog::records::{EntityCounts, EntityProfile, Shard};
 use lakewright_proto::{Error, FileId, Layer, ShardEpoch, SourcePosition, TableId};
+use lakewright_server::backup::inventory::UnreferencedFile;
 use lakewright_storage::parquet::{Footer, Origin, OriginRun, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key, Month};
 use lakewright_storage::table::{schemas, DataFile, StreamCounts};
-
-use super::plan::UnreferencedFile;
 
 /// Context shared by all commits of one file.
 pub(crate) struct Target<'a> {

@@ -1,5 +1,9 @@
 //! Restores a backup as a single-node cluster with the next incarnation number.
 //!
+//! The newest valid backup and the journal supply the catalog. Later records are revalidated from
+//! their Bronze files and committed, and the node merges them into Silver at startup. The restore
+//! reports anything it cannot recover and suspends deletion for a week.
+//!
 //! - [`chain`] and [`plan`] find Bronze files written after the backup, and [`adopt`] commits them.
 //! - [`repair`] recreates objects deleted since the backup; [`appended`] handles append-only
 //!   tables.
@@ -9,7 +13,7 @@
 pub mod adopt;
 pub mod appended;
 pub mod chain;
-pub(crate) mod draft;
+mod draft;
 pub mod gold;
 mod later;
 pub mod plan;
@@ -32,31 +36,30 @@ use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, FileId, ShardId};
 use lakewright_raft::rescue::copy::bootstrap;
 use lakewright_raft::{RaftNode, RaftRuntime};
+use lakewright_server::backup::inventory::{self, shard_of, Inventory};
+use lakewright_server::backup::record::Backup;
+use lakewright_server::backup::unfinished::UNFINISHED;
+use lakewright_server::backup::{archive, segment, Backups};
+use lakewright_server::cluster::catalog_state::{CatalogState, RaftProposer};
+use lakewright_server::cluster::membership::incarnation::Incarnation;
+use lakewright_server::config::Config;
+use lakewright_server::options::{raft_options, services, store_config};
+use lakewright_server::platform::lock::lock;
+use lakewright_server::platform::own_user::refuse_root;
+use lakewright_server::platform::startup_error;
+use lakewright_server::secrets::{load_key_ring, KeyRing};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::{ClusterMarker, Store};
 use lakewright_storage::parquet::Footer;
 
-use super::inventory::{self, Inventory};
-use super::record::Backup;
-use super::{archive, segment, Backups};
-use crate::cluster::catalog_state::{CatalogState, RaftProposer};
-use crate::cluster::membership::incarnation::Incarnation;
-use crate::config::Config;
-use crate::options::{raft_options, services, store_config};
-use crate::platform::lock::lock;
-use crate::platform::own_user::refuse_root;
-use crate::platform::startup_error;
-use crate::secrets::{load_key_ring, KeyRing};
 use adopt::{Adopter, Failure};
 use chain::Base;
-use plan::{plan, shard_of, Plan};
+use plan::{plan, Plan};
 use report::{Lost, Report};
 use source::{from_file, from_store};
 
 /// The catalog level from which every node writes the journal.
 const JOURNAL_LEVEL: u32 = 14;
-/// Marks a data directory whose restore is incomplete.
-const UNFINISHED: &str = "RESTORING";
 /// The temporary local copy of the backup.
 const COPY: &str = "restore.copy";
 /// How long object deletion is suspended unless released, in microseconds.
@@ -65,18 +68,6 @@ const HOLD: i64 = 7 * 24 * 3_600 * 1_000_000;
 const MAX_COMMANDS_PER_SECOND: u64 = 10_000;
 /// Skips are rounded up to a multiple of this to make restores recognizable.
 const ROUND: u64 = 1_000_000;
-
-/// Fails if the data directory contains an incomplete restore.
-pub fn refuse_half_restored(data: &Path) -> Result<(), Error> {
-    if !data.join(UNFINISHED).exists() {
-        return Ok(());
-    }
-    let why = format!(
-        "the restore into {} did not finish; run `lakewright backup restore` again",
-        data.display()
-    );
-    Err(Error::new(ErrorCode::DataLoss, why))
-}
 
 /// A verified backup that is ready to restore. Nothing has been modified yet.
 pub struct Restore {
@@ -329,7 +320,7 @@ fn begin(data: &Path) -> std::io::Result<()> {
 
 fn end(data: &Path) -> std::io::Result<()> {
     // This node may have tried to join the lost cluster.
-    crate::cluster::membership::join::mark_joined(data);
+    lakewright_server::cluster::membership::join::mark_joined(data);
     std::fs::remove_file(data.join(UNFINISHED))?;
     File::open(data)?.sync_all()
 }
