@@ -17,9 +17,15 @@ use syn::{
 /// body awaits. Use this on functions that other crates call, unless they run for each row.
 ///
 /// The arguments share one lifetime, so an invariant one such as `&mut Reader<'_>` is unsuitable.
+/// `#[boxed(?Send)]` is for a future that stays on one thread.
 #[proc_macro_attribute]
-pub fn boxed(_: TokenStream, item: TokenStream) -> TokenStream {
-    let function = box_function(parse_macro_input!(item as ImplItemFn));
+pub fn boxed(options: TokenStream, item: TokenStream) -> TokenStream {
+    let function = parse_macro_input!(item as ImplItemFn);
+    let function = match options.to_string().replace(' ', "").as_str() {
+        "" => box_function(function, true),
+        "?Send" => box_function(function, false),
+        _ => Err(Error::new(Span::call_site(), "the only option is `?Send`")),
+    };
     function.map_or_else(Error::into_compile_error, |f| quote!(#[inline(never)] #f)).into()
 }
 
@@ -49,7 +55,7 @@ fn split_impl(mut block: ItemImpl) -> syn::Result<proc_macro2::TokenStream> {
     for item in &mut block.items {
         let ImplItem::Fn(method) = item else { continue };
         if method.sig.asyncness.is_some() {
-            let mut body = box_function(method.clone())?;
+            let mut body = box_function(method.clone(), true)?;
             body.sig.ident = format_ident!("__{}", method.sig.ident);
             associated.visit_impl_item_fn_mut(&mut body);
             forward(method, &body.sig.ident);
@@ -69,13 +75,13 @@ fn forward(method: &mut ImplItemFn, target: &Ident) {
     signature.generics = parse_quote!(<#(#borrows,)* 'async_trait>);
     signature.generics.where_clause =
         Some(parse_quote!(where #(#borrows: 'async_trait,)* Self: 'async_trait));
-    return_future(signature, &parse_quote!('async_trait));
+    return_future(signature, &parse_quote!('async_trait), true);
     let receiver = signature.receiver().map(|receiver| receiver.self_token).into_iter();
     method.block = parse_quote!({ Self::#target(#(#receiver,)* #(#names),*) });
     method.attrs.retain(|attribute| attribute.path().is_ident("cfg"));
 }
 
-fn box_function(mut function: ImplItemFn) -> syn::Result<ImplItemFn> {
+fn box_function(mut function: ImplItemFn, is_send: bool) -> syn::Result<ImplItemFn> {
     let signature = &mut function.sig;
     if signature.asyncness.is_none() || !signature.generics.params.is_empty() {
         return Err(Error::new_spanned(signature, "expected an async function without generics"));
@@ -87,7 +93,7 @@ fn box_function(mut function: ImplItemFn) -> syn::Result<ImplItemFn> {
         }
         None => parse_quote!('static),
     };
-    let output = return_future(signature, &lifetime);
+    let output = return_future(signature, &lifetime, is_send);
     // Like an `async fn`, the future owns every argument, even a guard that it never uses.
     let receiver = signature.receiver().map(|receiver| receiver.self_token).into_iter();
     let bindings = name_arguments(signature).into_iter().map(|Argument { name, pattern }| {
@@ -115,15 +121,16 @@ fn box_function(mut function: ImplItemFn) -> syn::Result<ImplItemFn> {
 }
 
 /// Replaces `async` with a boxed future, and returns the future's output type.
-fn return_future(signature: &mut Signature, lifetime: &Lifetime) -> Type {
+fn return_future(signature: &mut Signature, lifetime: &Lifetime, is_send: bool) -> Type {
     let output = match &signature.output {
         ReturnType::Default => parse_quote!(()),
         ReturnType::Type(_, output) => Type::clone(output),
     };
+    let send = is_send.then(|| quote!(+ ::std::marker::Send));
     signature.asyncness = None;
     signature.output = parse_quote! {
         -> ::std::pin::Pin<::std::boxed::Box<
-            dyn ::std::future::Future<Output = #output> + ::std::marker::Send + #lifetime
+            dyn ::std::future::Future<Output = #output> #send + #lifetime
         >>
     };
     output
