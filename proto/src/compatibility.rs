@@ -38,6 +38,17 @@ pub enum Behaviour {
     PostgresListener,
     /// The console's CSV download has a byte order mark, and `_extra` last.
     SpreadsheetCsv,
+    /// A copy of a file is skipped, a rewritten file without a key replaces its rows, and appended
+    /// rows have the declared key. Before, each of them added its records.
+    FilesByContent,
+    /// Ingestion stops at a key that repeats within a file, a column that its source has dropped,
+    /// or text in a column that a view computes with. Before, it continued.
+    GuardedIngestion,
+    /// A run waits through an outage of its source. Before, it failed at the restart limit.
+    EndlessRetries,
+    /// Inference gives PostgreSQL's arrays, times and enums their own types, and a replacement
+    /// takes back a widening to text. Before, such columns were text.
+    PreciseInference,
 }
 
 impl Behaviour {
@@ -47,6 +58,10 @@ impl Behaviour {
             Self::PostgresDivision
             | Self::PostgresFunctions
             | Self::PostgresListener
+            | Self::FilesByContent
+            | Self::GuardedIngestion
+            | Self::EndlessRetries
+            | Self::PreciseInference
             | Self::SpreadsheetCsv => Release::R70f37cf,
         }
     }
