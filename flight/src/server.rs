@@ -3,7 +3,10 @@
 use std::future::Future;
 
 use arrow_flight::flight_service_server::FlightServiceServer;
-use futures::{FutureExt as _, Stream, StreamExt};
+use futures::future::BoxFuture;
+use futures::stream::BoxStream;
+use futures::{FutureExt as _, Stream, StreamExt, TryFutureExt as _};
+use lakewright_proto::grpc::BoxedServer;
 use lakewright_proto::{Error, ErrorCode};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tonic::service::interceptor::InterceptedService;
@@ -17,10 +20,15 @@ use crate::sql::calls::FlightSql;
 use crate::sql::gate::FlightGate;
 use crate::state::SqlService;
 
-fn service(sql: SqlService) -> FlightServiceServer<FlightGate> {
-    FlightServiceServer::new(FlightGate::new(FlightSql::new(sql.state)))
+type Connections = BoxStream<'static, std::io::Result<Conn>>;
+type FlightServer = BoxedServer<FlightServiceServer<FlightGate>>;
+
+#[inline(never)]
+fn service(sql: SqlService) -> FlightServer {
+    let server = FlightServiceServer::new(FlightGate::new(FlightSql::new(sql.state)))
         .max_decoding_message_size(sql.message_bytes)
-        .max_encoding_message_size(sql.message_bytes)
+        .max_encoding_message_size(sql.message_bytes);
+    BoxedServer::new(server)
 }
 
 impl SqlService {
@@ -37,10 +45,7 @@ impl SqlService {
     /// Returns a new Flight SQL connection for the console.
     pub fn in_process(
         &self,
-    ) -> InterceptedService<
-        FlightServiceServer<FlightGate>,
-        impl Interceptor + Clone + Send + Sync + 'static,
-    > {
+    ) -> InterceptedService<FlightServer, impl Interceptor + Clone + Send + Sync + 'static> {
         let connection = Connection::of_console();
         InterceptedService::new(service(self.clone()), move |mut request: Request<()>| {
             request.extensions_mut().insert(connection.clone());
@@ -50,11 +55,22 @@ impl SqlService {
 }
 
 /// Serves connections until `shutdown` resolves, then completes in-flight requests.
-pub async fn serve<S: Connected + AsyncRead + AsyncWrite + Unpin + Send + 'static>(
-    connections: impl Stream<Item = std::io::Result<S>> + Send,
+pub fn serve<S: Connected + AsyncRead + AsyncWrite + Unpin + Send + 'static>(
+    connections: impl Stream<Item = std::io::Result<S>> + Send + 'static,
     sql: SqlService,
-    shutdown: impl Future<Output = ()> + Send,
-) -> Result<(), Error> {
+    shutdown: impl Future<Output = ()> + Send + 'static,
+) -> BoxFuture<'static, Result<(), Error>> {
+    let connections = connections.map(|accepted| accepted.map(Conn::new)).boxed();
+    serve_boxed(connections, sql, shutdown.boxed())
+}
+
+/// Is compiled once for plain and TLS connections.
+#[inline(never)]
+fn serve_boxed(
+    connections: Connections,
+    sql: SqlService,
+    shutdown: BoxFuture<'static, ()>,
+) -> BoxFuture<'static, Result<(), Error>> {
     let fault = |e: tonic::transport::Error| {
         Error::new(ErrorCode::Unavailable, format!("the Flight SQL server failed: {e}"))
     };
@@ -66,7 +82,7 @@ pub async fn serve<S: Connected + AsyncRead + AsyncWrite + Unpin + Send + 'stati
         .initial_connection_window_size(32 << 20)
         .http2_keepalive_interval(Some(std::time::Duration::from_secs(30)))
         .add_service(service)
-        .serve_with_incoming_shutdown(connections.map(|accepted| accepted.map(Conn::new)), shutdown)
-        .await
+        .serve_with_incoming_shutdown(connections, shutdown)
         .map_err(fault)
+        .boxed()
 }

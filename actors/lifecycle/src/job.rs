@@ -8,7 +8,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{ClockJump, LifecyclePolicy};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 
 use crate::pass::{Pass, DAY_US};
@@ -63,6 +63,7 @@ impl TenantJob for LifecycleJob {
             && view.supports_level(11)?)
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, state: &mut Self::State) -> Result<Option<i64>, Error> {
         let jump = self.0.catalog.view().cluster()?.and_then(|cluster| cluster.clock_jump);
         if jump.is_some_and(ClockJump::is_in_doubt) {

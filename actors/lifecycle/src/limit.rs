@@ -11,7 +11,7 @@ use lakewright_catalog::keyspace::OpenRuns;
 use lakewright_catalog::reads::usage::{limits, storage_bytes};
 use lakewright_catalog::records::{RunMode, RunStatus};
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 
 /// Enforces the storage limit after a tenant's tables have changed.
 pub struct StorageLimitJob(pub Arc<Services>);
@@ -59,6 +59,7 @@ impl TenantJob for StorageLimitJob {
         Ok(limits(&self.0.catalog.view(), tenant)?.max_storage_bytes.is_some())
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, _: &mut ()) -> Result<Option<i64>, Error> {
         for command in self.commands(tenant)? {
             self.0.catalog.propose("node", command).await?;

@@ -9,7 +9,7 @@ use lakewright_actors::services::jobs::{may_have_rows, Cadence, TenantJob};
 use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Sinks;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_proto::{boxed, ConnectorId, Error, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 
@@ -42,6 +42,7 @@ impl TenantJob for SinkJob {
         may_have_rows(&self.services, tenant)
     }
 
+    #[boxed]
     async fn run(
         &self,
         tenant: TenantId,

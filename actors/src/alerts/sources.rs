@@ -9,7 +9,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Conditions, Connectors, OpenRuns, Runs};
 use lakewright_catalog::records::{Alert, Run};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, RunId, TenantId};
+use lakewright_proto::{boxed, Error, RunId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::silver::rebuild::samples::shortened;
 
@@ -119,6 +119,7 @@ impl TenantJob for SourceRecovery {
         Ok(!self.0.catalog.view().scan::<Conditions>(&prefix)?.is_empty())
     }
 
+    #[boxed]
     async fn run(
         &self,
         tenant: TenantId,

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards};
 use lakewright_catalog::records::{EntityCounts, Run, RunMode, RunStatus, Shard};
 use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{
-    Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, TenantId,
+    boxed, Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, TenantId,
 };
 use lakewright_storage::clock::now_us;
 use lakewright_storage::parquet::{write_file, Footer, Owner, Profile, Span};
@@ -30,6 +30,17 @@ const MAX_ATTEMPTS: u32 = 60;
 pub async fn replay(
     services: &Arc<Services>,
     by: impl Into<Requester>,
+    tenant: TenantId,
+    of: RunId,
+    addresses: &[RecordAddress],
+) -> Result<RunId, Error> {
+    replay_as(services, by.into(), tenant, of, addresses).await
+}
+
+#[boxed]
+async fn replay_as(
+    services: &Arc<Services>,
+    by: Requester,
     tenant: TenantId,
     of: RunId,
     addresses: &[RecordAddress],
@@ -84,7 +95,7 @@ pub async fn replay(
         shards: Vec::new(),
         scope: first_run.scope,
     };
-    let by = by.into();
+    let by = by;
     let first = services.catalog.make(&by, start).await?.id;
     if first != run.to_string() {
         return first.parse();

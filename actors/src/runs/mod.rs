@@ -18,7 +18,7 @@ use lakewright_catalog::records::{Alert, Connector as Record, Run, RunMode, RunS
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::names::sanitize;
 use lakewright_connector::{ConnectorKind, StreamInfo};
-use lakewright_proto::{Error, ErrorCode, Layer, RunId, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TableId, TenantId};
 use lakewright_storage::paths;
 use lakewright_storage::table::schemas;
 use lakewright_storage::table::stored_schema::encode_schema;
@@ -34,6 +34,19 @@ const RUNS_BEFORE: usize = 100;
 pub async fn start(
     services: &Arc<Services>,
     by: impl Into<Requester>,
+    record: &Record,
+    stream: Option<&str>,
+    mode: RunMode,
+    scope: RunScope,
+    trigger: &str,
+) -> Result<RunId, Error> {
+    start_as(services, by.into(), record, stream, mode, scope, trigger).await
+}
+
+#[boxed]
+async fn start_as(
+    services: &Arc<Services>,
+    by: Requester,
     record: &Record,
     stream: Option<&str>,
     mode: RunMode,
@@ -96,7 +109,7 @@ pub async fn start(
         .shards(record.tenant_id, record.id, &stream)
         .map_err(Error::from)?
         .is_empty();
-    let first = services.catalog.make(&by.into(), command).await?.id;
+    let first = services.catalog.make(&by, command).await?.id;
     if first != run.to_string() {
         return first.parse();
     }

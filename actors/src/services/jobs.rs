@@ -2,7 +2,6 @@
 //! Each job has its own queue, so a slow job does not delay the others.
 
 use std::collections::{BTreeSet, HashMap};
-use std::future::Future;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
@@ -34,11 +33,13 @@ pub trait TenantJob: Send + Sync + 'static {
 
     /// Does the tenant's work. Returns the cluster time, in microseconds since 1970, at which to
     /// run again if nothing changes. A failed run is retried with backoff.
-    fn run(
-        &self,
+    ///
+    /// Implement it as a `#[boxed]` async function.
+    fn run<'a>(
+        &'a self,
         tenant: TenantId,
-        state: &mut Self::State,
-    ) -> impl Future<Output = Result<Option<i64>, Error>> + Send;
+        state: &'a mut Self::State,
+    ) -> BoxFuture<'a, Result<Option<i64>, Error>>;
 }
 
 /// Returns whether a tenant is active, has had a run and uses a pack.

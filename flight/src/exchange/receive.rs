@@ -15,6 +15,7 @@ use futures::{stream, Stream, StreamExt as _, TryStreamExt as _};
 use lakewright_actors::handover::buffer::CommittedBatch;
 use lakewright_actors::handover::credit::Permit;
 use lakewright_actors::services::Services;
+use lakewright_proto::grpc::BoxedServer;
 use lakewright_proto::CommitSeq;
 use lakewright_storage::parquet::{Pages, WirePage};
 use lakewright_storage::silver::MergeBatch;
@@ -53,8 +54,9 @@ impl ExchangeService {
     }
 
     /// Returns the gRPC service for the peer server.
-    pub fn server(self) -> FlightServiceServer<Self> {
-        FlightServiceServer::new(self).max_decoding_message_size(64 << 20)
+    #[inline(never)]
+    pub fn server(self) -> BoxedServer<FlightServiceServer<Self>> {
+        BoxedServer::new(FlightServiceServer::new(self).max_decoding_message_size(64 << 20))
     }
 
     /// Reserves credit. Returns `None` on timeout or if this node does not need the rows.

@@ -52,32 +52,37 @@ impl Connection {
     }
 }
 
+/// A plain or TLS stream.
+pub(crate) trait Socket: AsyncRead + AsyncWrite + Unpin + Send {}
+
+impl<S: AsyncRead + AsyncWrite + Unpin + Send> Socket for S {}
+
 /// An accepted stream with its sessions.
-pub(crate) struct Conn<S> {
-    stream: S,
+pub(crate) struct Conn {
+    stream: Box<dyn Socket>,
     connection: Connection,
 }
 
-impl<S: Connected> Conn<S> {
-    pub(crate) fn new(stream: S) -> Self {
+impl Conn {
+    pub(crate) fn new(stream: impl Socket + Connected + 'static) -> Self {
         // tonic finds the address of both plain and TLS streams.
         let mut probe = tonic::Request::new(());
         probe.extensions_mut().insert(stream.connect_info());
         Self {
-            stream,
+            stream: Box::new(stream),
             connection: Connection { address: probe.remote_addr(), ..Connection::default() },
         }
     }
 }
 
-impl<S> Connected for Conn<S> {
+impl Connected for Conn {
     type ConnectInfo = Connection;
     fn connect_info(&self) -> Connection {
         self.connection.clone()
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Conn<S> {
+impl AsyncRead for Conn {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -87,7 +92,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Conn<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Conn<S> {
+impl AsyncWrite for Conn {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,

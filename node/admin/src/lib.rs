@@ -21,6 +21,7 @@ mod new_tokens;
 mod pages;
 mod push;
 mod run_index;
+mod servers;
 mod service;
 mod sql;
 pub mod tenancy;

@@ -3,8 +3,6 @@
 use std::sync::Arc;
 
 use lakewright_admin::AdminService;
-use lakewright_api::admin::admin_server::AdminServer;
-use lakewright_api::admin::login_server::LoginServer;
 use lakewright_console::{Backend, Grpc};
 use lakewright_flight::SqlService;
 use lakewright_proto::Error;
@@ -13,6 +11,7 @@ use lakewright_server::cluster::fresh::Fresh;
 use lakewright_server::startup::RunningNode;
 use lakewright_server::tls::{handshakes, ClientTls};
 use tokio::net::{TcpListener, TcpStream};
+use tonic::service::interceptor::InterceptedService;
 
 use super::tasks::Tasks;
 
@@ -32,10 +31,10 @@ pub(super) fn start(
         Ok::<_, tonic::Status>(request)
     };
     let login =
-        Grpc::new(Fresh::new(LoginServer::with_interceptor(service.clone(), mark), &parts.links));
+        Grpc::new(Fresh::new(InterceptedService::new(service.login_server(), mark), &parts.links));
     let authenticate =
         LoginLog::new(service.engine()).intercept("console", AuthInterceptor::new(authenticator));
-    let admin = AdminServer::with_interceptor(service, authenticate);
+    let admin = InterceptedService::new(service.admin_server(), authenticate);
     let admin = Grpc::new(Fresh::new(admin, &parts.links));
     let flight = move || Grpc::new(sql.in_process());
     let staging = parts.config.node.data_dir.join("console-uploads");

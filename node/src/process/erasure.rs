@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lakewright_actors::services::Services;
 use lakewright_erasure::job::{Host, KeptBackup};
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_publish::tables::Publisher;
 use lakewright_server::backup::Backups;
 use lakewright_storage::clock::now_us;
@@ -19,15 +19,18 @@ pub(super) struct ErasureHost {
 }
 
 impl Host for ErasureHost {
+    #[boxed]
     async fn republish(&self, tenant: TenantId) -> Result<(), Error> {
         Box::pin(self.publisher.purge(tenant)).await?;
         Box::pin(lakewright_publish::vectors::purge(&self.services, tenant)).await.map(drop)
     }
 
+    #[boxed]
     async fn back_up(&self) -> Result<(), Error> {
         self.backups.create_extra(self.backup_every).await
     }
 
+    #[boxed]
     async fn backups(&self) -> Result<Vec<KeptBackup>, Error> {
         let all = self.backups.list().await?.backups;
         let held = self.services.catalog.view().cluster()?.and_then(|cluster| cluster.held_until);

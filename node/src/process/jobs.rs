@@ -71,7 +71,10 @@ pub(super) fn start(
         backup_every: config.catalog.backup_every,
         backups_kept: config.catalog.backups_kept,
     };
-    spawn(services, Eraser { services: Arc::clone(services), engine: Arc::clone(engine), host });
+    spawn(
+        services,
+        Eraser { services: Arc::clone(services), engine: Arc::clone(engine), host: Box::new(host) },
+    );
     spawn(services, lakewright_lifecycle::StorageLimitJob(Arc::clone(services)));
     spawn(services, SourceRecovery(Arc::clone(services)));
 

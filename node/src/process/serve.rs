@@ -7,7 +7,6 @@ use lakewright_actors::services::outages::watch_lake;
 use lakewright_admin::{AdminService, Logins, NodeInfo, PushEndpoint};
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
-use lakewright_api::admin::login_server::LoginServer;
 use lakewright_flight::SqlService;
 use lakewright_oidc::OidcClient;
 use lakewright_proto::Error;
@@ -31,6 +30,7 @@ use lakewright_storage::clock::now_us;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tonic::codegen::http::{StatusCode, Uri};
+use tonic::service::interceptor::InterceptedService;
 use tonic::service::Routes;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::Server;
@@ -48,8 +48,6 @@ const STOP_WITHIN: Duration = Duration::from_secs(8);
 const CALL_WITHIN: Duration = Duration::from_secs(600);
 /// Interval between checks for a restore of the cluster elsewhere.
 const STORE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
-/// Limits the requests that need no token.
-const MAX_LOGIN_BYTES: usize = 32 << 10;
 /// The ticket key rotation interval.
 const TICKET_KEY_LIFE: Duration = Duration::from_secs(24 * 3_600);
 
@@ -290,11 +288,12 @@ async fn admin_server(
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
         .build_v1alpha()
         .map_err(|e| startup_error("building server reflection", e))?;
-    let login = LoginServer::new(service.clone()).max_decoding_message_size(MAX_LOGIN_BYTES);
+    let login = service.login_server();
     let authenticate =
         LoginLog::new(service.engine()).intercept("admin", AuthInterceptor::new(authenticator));
     // Catch up before authenticating so that tokens just created on other nodes work.
-    let admin = Fresh::new(AdminServer::with_interceptor(service, authenticate), &parts.links);
+    let admin =
+        Fresh::new(InterceptedService::new(service.admin_server(), authenticate), &parts.links);
     let routes = Routes::new(push)
         .add_service(iceberg)
         .add_service(health_service)

@@ -115,8 +115,10 @@ fn box_function(mut function: ImplItemFn, is_send: bool) -> syn::Result<ImplItem
             #result
         })
     });
-    // The body can be an endless loop.
-    function.attrs.push(parse_quote!(#[allow(clippy::diverging_sub_expression)]));
+    // The body can be an endless loop, and the output type is repeated in it.
+    function
+        .attrs
+        .push(parse_quote!(#[allow(clippy::diverging_sub_expression, clippy::type_complexity)]));
     Ok(function)
 }
 

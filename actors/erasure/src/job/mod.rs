@@ -4,10 +4,10 @@ mod report;
 mod rescan;
 
 use std::collections::HashMap;
-use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_actors::pipeline::subject::ErasureKey;
 use lakewright_actors::services::jobs::{Cadence, TenantJob};
@@ -16,7 +16,7 @@ use lakewright_catalog::command::SubjectCommand;
 use lakewright_catalog::keyspace::{ErasureCounters, Sinks, Tenants};
 use lakewright_catalog::records::{ErasureStep, SubjectErasure};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_sinks::Follower;
 use lakewright_storage::clock::cluster_us;
@@ -48,24 +48,24 @@ pub struct KeptBackup {
 /// The parts of a node that an erasure needs.
 pub trait Host: Send + Sync + 'static {
     /// Replaces everything that was published for outside readers with the current rows.
-    fn republish(&self, tenant: TenantId) -> impl Future<Output = Result<(), Error>> + Send;
+    fn republish(&self, tenant: TenantId) -> BoxFuture<'_, Result<(), Error>>;
     /// Backs up the catalog.
-    fn back_up(&self) -> impl Future<Output = Result<(), Error>> + Send;
+    fn back_up(&self) -> BoxFuture<'_, Result<(), Error>>;
     /// Lists the backups.
-    fn backups(&self) -> impl Future<Output = Result<Vec<KeptBackup>, Error>> + Send;
+    fn backups(&self) -> BoxFuture<'_, Result<Vec<KeptBackup>, Error>>;
 }
 
 /// The job.
-pub struct Eraser<H> {
+pub struct Eraser {
     /// The node's shared state.
     pub services: Arc<Services>,
     /// Rebuilds marts and indexes.
     pub engine: Arc<QueryEngine>,
     /// The rest of the node.
-    pub host: H,
+    pub host: Box<dyn Host>,
 }
 
-impl<H: Host> TenantJob for Eraser<H> {
+impl TenantJob for Eraser {
     /// The failures and the time of the next attempt, by request.
     type State = HashMap<u32, (u32, i64)>;
 
@@ -86,6 +86,7 @@ impl<H: Host> TenantJob for Eraser<H> {
             && self.services.catalog.view().get::<Tenants>(&tenant)?.is_some())
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, retries: &mut Self::State) -> Result<Option<i64>, Error> {
         for number in self.open(tenant)? {
             let (failures, due) = retries.get(&number).copied().unwrap_or_default();
@@ -103,7 +104,7 @@ impl<H: Host> TenantJob for Eraser<H> {
     }
 }
 
-impl<H: Host> Eraser<H> {
+impl Eraser {
     fn open(&self, tenant: TenantId) -> Result<Vec<u32>, Error> {
         let counter = self.services.catalog.view().get::<ErasureCounters>(&tenant)?;
         Ok(counter.unwrap_or_default().open.into_keys().collect())

@@ -7,7 +7,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::FutureExt as _;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::jobs::{may_have_rows, Cadence, TenantJob};
 use lakewright_actors::services::Services;
@@ -15,7 +14,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::{Alert, GoldInput};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 
@@ -105,8 +104,9 @@ impl TenantJob for Builder {
         may_have_rows(&self.services, tenant)
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, states: &mut JobStates) -> Result<Option<i64>, Error> {
-        *states = self.build_due(tenant, std::mem::take(states)).boxed().await;
+        *states = self.build_due(tenant, std::mem::take(states)).await;
         let next = states.values().filter_map(|kept| kept.next).min();
         if next.is_none() {
             states.clear();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_catalog::records::TableName;
 use lakewright_catalog::Catalog;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 
 use crate::tables::{names, Mirror, Publisher};
@@ -64,6 +64,7 @@ impl TenantJob for GlueCheck {
         Ok(!self.tables(tenant)?.is_empty())
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, _: &mut ()) -> Result<Option<i64>, Error> {
         for name in self.tables(tenant)? {
             if let Err(e) = Box::pin(self.check(&name)).await {

@@ -23,7 +23,7 @@ use lakewright_catalog::keyspace::{
 };
 use lakewright_catalog::records::{Delivery, LineageEvent, LineageFact, Status, Webhook};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, RunId, TenantId};
+use lakewright_proto::{boxed, Error, RunId, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 use serde_json::Value;
@@ -73,6 +73,7 @@ impl TenantJob for LineageJob {
             && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active))
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, reports: &mut Reports) -> Result<Option<i64>, Error> {
         for fact in self.due_progress(tenant, reports)? {
             self.services.catalog.propose("node", Command::NoteLineage(tenant, fact)).await?;

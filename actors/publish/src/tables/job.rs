@@ -9,7 +9,7 @@ use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_catalog::keyspace::Erasures;
 use lakewright_catalog::records::TableName;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 
 use super::publisher::{Publisher, LEVEL};
@@ -60,6 +60,7 @@ impl TenantJob for PublishJob {
         self.0.services.catalog.supports_level(LEVEL)
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, tried: &mut Self::State) -> Result<Option<i64>, Error> {
         let (now, interval) = (cluster_us(), self.0.options.interval);
         tried.retain(|_, at| (*at..after(*at, interval)).contains(&now));

@@ -18,7 +18,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{DroppedTables, Tables};
 use lakewright_catalog::records::Alert;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_search::export::export;
 use lakewright_search::{index_of, vectors_of};
@@ -263,6 +263,7 @@ impl TenantJob for LancePublisher {
                 .any(|(_, t)| t.tenant_id == tenant && t.layer == Layer::Platinum))
     }
 
+    #[boxed]
     async fn run(&self, tenant: TenantId, state: &mut Progress) -> Result<Option<i64>, Error> {
         let published = self.publish(tenant).boxed().await;
         if let Err(e) = &published {

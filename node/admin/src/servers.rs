@@ -1,0 +1,24 @@
+//! The gRPC servers of the admin service, which the listener and the console share.
+
+use lakewright_api::admin::admin_server::AdminServer;
+use lakewright_api::admin::login_server::LoginServer;
+use lakewright_proto::grpc::BoxedServer;
+
+use crate::service::AdminService;
+
+/// Limits the requests that need no token.
+const MAX_LOGIN_BYTES: usize = 32 << 10;
+
+impl AdminService {
+    /// Returns the server of the admin API. An interceptor must authenticate its requests.
+    #[inline(never)]
+    pub fn admin_server(&self) -> BoxedServer<AdminServer<Self>> {
+        BoxedServer::new(AdminServer::new(self.clone()))
+    }
+
+    /// Returns the server that exchanges credentials for tokens.
+    #[inline(never)]
+    pub fn login_server(&self) -> BoxedServer<LoginServer<Self>> {
+        BoxedServer::new(LoginServer::new(self.clone()).max_decoding_message_size(MAX_LOGIN_BYTES))
+    }
+}
