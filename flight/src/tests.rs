@@ -14,7 +14,7 @@ use arrow_flight::{
 };
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use futures::TryStreamExt;
-use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_proto::{async_impl, Error, ErrorCode, TenantId, UserId};
 use prost::Message;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::Channel;
@@ -56,7 +56,7 @@ impl Authenticate for Users {
 /// A node that is always up to date.
 struct Alone;
 
-#[async_trait::async_trait]
+#[async_impl]
 impl ReadBarrier for Alone {
     async fn catch_up(&self) -> Result<(), Error> {
         Ok(())

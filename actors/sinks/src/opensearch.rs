@@ -1,11 +1,10 @@
 //! Writes to an OpenSearch index with the bulk API.
 
-use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::aws::identity::Identity;
 use lakewright_connector::aws::Access;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{async_impl, Error, ErrorCode};
 use reqwest::Method;
 use serde_json::{json, Value};
 
@@ -107,7 +106,7 @@ impl Index {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl Store for Index {
     async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page, Error> {
         if after.is_none() && !self.refresh().await? {

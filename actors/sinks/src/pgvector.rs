@@ -1,12 +1,11 @@
 //! Writes to a PostgreSQL table with a pgvector column.
 
-use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::aws::identity::Identity;
 use lakewright_connector::aws::{Access, SETTINGS};
 use lakewright_connector::postgres::{connect, describe, parse_url};
-use lakewright_proto::Error;
+use lakewright_proto::{async_impl, Error};
 use tokio_postgres::Client;
 
 use super::{invalid, password_in_url, unavailable, Page, Row, Store};
@@ -55,7 +54,7 @@ impl Table {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl Store for Table {
     async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page, Error> {
         if after.is_none() && !self.exists().await? {

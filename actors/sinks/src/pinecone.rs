@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
 use lakewright_catalog::records::Sink;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::wording::Cause;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{async_impl, Error, ErrorCode};
 use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
 
@@ -100,7 +99,7 @@ impl Api {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl Store for Namespace {
     async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page, Error> {
         let mut query = BTreeMap::from([("prefix", prefix)]);

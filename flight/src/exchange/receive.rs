@@ -16,7 +16,7 @@ use lakewright_actors::handover::buffer::CommittedBatch;
 use lakewright_actors::handover::credit::Permit;
 use lakewright_actors::services::Services;
 use lakewright_proto::grpc::BoxedServer;
-use lakewright_proto::CommitSeq;
+use lakewright_proto::{async_impl, CommitSeq};
 use lakewright_storage::parquet::{Pages, WirePage};
 use lakewright_storage::silver::MergeBatch;
 use parking_lot::Mutex;
@@ -203,7 +203,7 @@ fn unsupported<T>() -> Result<T, Status> {
     ))
 }
 
-#[tonic::async_trait]
+#[async_impl]
 impl FlightService for ExchangeService {
     type HandshakeStream = ResponseStream<HandshakeResponse>;
     type ListFlightsStream = ResponseStream<FlightInfo>;

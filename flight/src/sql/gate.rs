@@ -5,6 +5,7 @@ use arrow_flight::{
     Action, Criteria, Empty, FlightData, FlightDescriptor, FlightInfo, HandshakeRequest, PollInfo,
     SchemaResult, Ticket,
 };
+use lakewright_proto::async_impl;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::actions::{CLOSE_PREPARED_STATEMENT, CLOSE_SESSION};
@@ -25,7 +26,7 @@ impl FlightGate {
     }
 }
 
-#[tonic::async_trait]
+#[async_impl]
 impl FlightService for FlightGate {
     type HandshakeStream = <Inner as FlightService>::HandshakeStream;
     type ListFlightsStream = <Inner as FlightService>::ListFlightsStream;

@@ -11,7 +11,7 @@ use arrow_flight::{
     HandshakeResponse, PutResult, Ticket,
 };
 use futures::{stream, Stream, StreamExt as _};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{async_impl, Error, ErrorCode};
 use prost::Message;
 use tonic::{Request, Response, Status, Streaming};
 
@@ -44,7 +44,7 @@ fn no_savepoints<T>() -> Result<T, Status> {
     Err(Status::unimplemented("savepoints are not supported"))
 }
 
-#[tonic::async_trait]
+#[async_impl]
 impl FlightSqlService for FlightSql {
     type FlightService = FlightSql;
 

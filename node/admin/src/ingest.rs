@@ -3,13 +3,12 @@
 mod load;
 mod staging;
 
-use async_trait::async_trait;
 use futures::TryStreamExt as _;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_catalog::records::{Connector, Role};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
 use lakewright_load::{delete_upload, Bulk, Lake};
-use lakewright_proto::{invalid, Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::views::Seed;
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
@@ -152,7 +151,7 @@ impl Loader {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl BulkIngest for BulkIngestEndpoint {
     fn was_sent(&self, tenant: TenantId, table: &str) -> Result<bool, Error> {
         let catalog = &self.loader.admin.services().catalog;

@@ -8,7 +8,7 @@ use lakewright_actors::runtime::turns::Turns;
 use lakewright_actors::services::Services;
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::SealedSecret;
-use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_proto::{async_impl, ConnectorId, Error, TenantId};
 use lakewright_publish::tables::{Options, Publisher};
 use lakewright_publish::vectors::LancePublisher;
 use lakewright_query::activity::Client;
@@ -269,7 +269,7 @@ macro_rules! calls {
         streams { $($follow:ident($of:ident) -> $stream:ident of $part:ident;)* }
         uploads { $($take:ident($piece:ident) -> $taken:ident;)* }
     ) => {
-        #[tonic::async_trait]
+        #[async_impl]
         impl pb::admin_server::Admin for AdminService {
             $(async fn $call(&self, request: Request<pb::$ask>) -> Result<Response<pb::$answer>, Status> {
                 let by = origin(&request);

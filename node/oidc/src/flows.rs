@@ -1,9 +1,8 @@
 //! Starts and completes the two flows.
 
-use async_trait::async_trait;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use base64::Engine as _;
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{async_impl, invalid, Error};
 use lakewright_server::auth::oidc::{Grant, Progress, Registration, RelyingParty, Started};
 use reqwest::Url;
 use serde::Deserialize;
@@ -35,7 +34,7 @@ struct Tokens {
 /// Signs users in at any standard provider.
 pub struct OidcClient;
 
-#[async_trait]
+#[async_impl]
 impl RelyingParty for OidcClient {
     async fn check(&self, client: &Registration) -> Result<(), Error> {
         let endpoints = Endpoints::discover(client).await?;

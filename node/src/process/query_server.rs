@@ -5,7 +5,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use lakewright_admin::data::packs::views::ViewEndpoint;
 use lakewright_admin::{AdminService, BulkIngestEndpoint};
 use lakewright_catalog::Catalog;
@@ -14,7 +13,7 @@ use lakewright_flight::{
     Authenticate, FlightLimits, FlightParts, ReadBarrier, SqlService, SqlUser,
 };
 use lakewright_postgres::{Limits, Socket, Tls};
-use lakewright_proto::{Error, NodeId};
+use lakewright_proto::{async_impl, Error, NodeId};
 use lakewright_query::activity::{Activity, Client};
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_raft::MetaLog as _;
@@ -150,7 +149,7 @@ pub async fn serve_postgres(
 
 struct PostgresTls(ClientTls);
 
-#[async_trait]
+#[async_impl]
 impl Tls for PostgresTls {
     async fn upgrade(&self, tcp: TcpStream) -> std::io::Result<(Box<dyn Socket>, Option<Vec<u8>>)> {
         let (stream, end_point) = self.0.accept_bound(tcp).await?;
@@ -194,7 +193,7 @@ pub fn service(
 /// A read barrier backed by the cluster log.
 struct ClusterReadBarrier(ClusterLog);
 
-#[async_trait]
+#[async_impl]
 impl ReadBarrier for ClusterReadBarrier {
     async fn catch_up(&self) -> Result<(), Error> {
         if self.0.is_alone() {

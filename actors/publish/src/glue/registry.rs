@@ -5,11 +5,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{Alert, TableName};
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{async_impl, Error, ErrorCode, TenantId};
 use lakewright_query::SEARCH as LAYERS;
 use parking_lot::Mutex;
 use serde_json::{json, Value};
@@ -189,7 +188,7 @@ impl Glue {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl Mirror for Glue {
     fn id(&self) -> String {
         format!("{} {}", self.client.target(), self.prefix)

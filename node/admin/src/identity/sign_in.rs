@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{Tenant, Token, TokenKind, User};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_proto::{async_impl, invalid, Error, ErrorCode};
 use lakewright_query::activity::{Actor, Client};
 use lakewright_server::auth::oidc::Progress;
 use lakewright_server::auth::{
@@ -36,7 +36,7 @@ pub(super) struct Proof {
     pub link: Option<Token>,
 }
 
-#[tonic::async_trait]
+#[async_impl]
 impl pb::login_server::Login for AdminService {
     async fn begin_single_sign_on(
         &self,

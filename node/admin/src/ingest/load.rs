@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use arrow::util::display::array_value_to_string;
-use async_trait::async_trait;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{Connector, ConnectorStatus, Run};
 use lakewright_load::{Host, Lake};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{async_impl, Error, ErrorCode};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{authorize, Action};
 use lakewright_storage::pack::Pack;
@@ -87,7 +86,7 @@ impl CallerHost {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl Host for CallerHost {
     fn may_query(&self) -> bool {
         self.permit(Action::QueryData).is_ok()

@@ -5,9 +5,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use lakewright_catalog::journal::{Entry, Journal};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{async_impl, Error, ErrorCode};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -41,7 +40,7 @@ pub(super) fn checksum_at(entries: &[Arc<Entry>], index: u64) -> Option<u64> {
     })
 }
 
-#[async_trait]
+#[async_impl]
 impl Journal for Backups {
     async fn persist(&self, within: Duration) -> Result<(), Error> {
         let outcome = tokio::time::timeout(within, Box::pin(self.store_entries())).await;

@@ -4,6 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use lakewright_catalog::{CatalogStore, Exported, Outcome, Proposer, APPLIED_KEY, MEMBERSHIP_KEY};
+use lakewright_proto::async_impl;
 use lakewright_raft::{
     Applied, ApplyMark, MetaLog, Outcome as LogOutcome, Proposal, ReplicatedState,
 };
@@ -50,7 +51,7 @@ impl ReplicatedState for CatalogState {
 /// Proposes through Raft.
 pub struct RaftProposer(pub Arc<dyn MetaLog>);
 
-#[async_trait::async_trait]
+#[async_impl]
 impl Proposer for RaftProposer {
     async fn propose(&self, command: Vec<u8>) -> Outcome {
         match self.0.propose(command).await {

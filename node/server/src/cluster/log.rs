@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use async_trait::async_trait;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{async_impl, Error, ErrorCode};
 use lakewright_raft::{Member, MetaLog, Outcome, Proposed, RaftMetaLog};
 use tokio::time::Instant;
 
@@ -51,7 +50,7 @@ impl ClusterLog {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl MetaLog for ClusterLog {
     async fn propose(&self, command: Vec<u8>) -> Outcome {
         let until = Instant::now() + LEADER_WITHIN;

@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use bytes::Bytes;
 use hyper_util::rt::TokioIo;
 use lakewright_api::cluster::peer_client::PeerClient;
 use lakewright_api::cluster::{self as pb, propose_answer, raft_call};
 use lakewright_flight::exchange::PeerChannels;
-use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_proto::{async_impl, Error, ErrorCode, NodeId};
 use lakewright_raft::{Call, Proposed, RaftMetaLog, RaftTransport, TransportError};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -275,7 +274,7 @@ fn connect_for(class: TrafficClass, address: &str, tls: Option<PeerTls>) -> Resu
     })))
 }
 
-#[async_trait]
+#[async_impl]
 impl RaftTransport for Peers {
     async fn call(
         &self,

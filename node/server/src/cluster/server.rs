@@ -7,7 +7,7 @@ use lakewright_api::cluster::peer_server::{Peer, PeerServer};
 use lakewright_api::cluster::{self as pb, propose_answer, raft_call};
 use lakewright_catalog::{decode_command, Catalog};
 use lakewright_flight::exchange::ExchangeService;
-use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_proto::{async_impl, Error, ErrorCode, NodeId};
 use lakewright_raft::{Call, Members, Proposed, RaftMetaLog, RaftNode, RaftPort};
 use lakewright_storage::clock::now_us;
 use subtle::ConstantTimeEq as _;
@@ -136,7 +136,7 @@ impl PeerService {
     }
 }
 
-#[tonic::async_trait]
+#[async_impl]
 impl Peer for PeerService {
     async fn raft(
         &self,

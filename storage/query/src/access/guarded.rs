@@ -10,7 +10,6 @@ use std::sync::Arc;
 use arrow::compute::cast;
 use arrow_array::{new_null_array, RecordBatch, RecordBatchOptions};
 use arrow_schema::{Fields, Schema, SchemaRef};
-use async_trait::async_trait;
 use datafusion::catalog::default_table_source::source_as_provider;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::tree_node::TreeNodeRecursion;
@@ -24,7 +23,7 @@ use datafusion::physical_plan::streaming::{PartitionStream, StreamingTableExec};
 use datafusion::physical_plan::{project_schema, ExecutionPlan};
 use futures::{FutureExt as _, StreamExt as _, TryFutureExt as _};
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{quote, Error, ErrorCode, Layer};
+use lakewright_proto::{async_impl, quote, Error, ErrorCode, Layer};
 
 use super::protection::Protection;
 use super::Rights;
@@ -154,7 +153,7 @@ impl Guarded {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for Guarded {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)

@@ -21,10 +21,10 @@ mod zone;
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use datafusion::catalog::{SchemaProvider, TableProvider};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
+use lakewright_proto::async_impl;
 
 pub(crate) use evaluate::InfoFunction;
 pub(super) use names::{qualify, system_columns};
@@ -103,7 +103,7 @@ struct MetaSchema {
     name: &'static str,
 }
 
-#[async_trait]
+#[async_impl]
 impl SchemaProvider for MetaSchema {
     fn table_names(&self) -> Vec<String> {
         let of_engine =

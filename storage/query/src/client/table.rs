@@ -6,13 +6,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::ScalarValue;
 use datafusion::datasource::memory::MemorySourceConfig;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::{Expr, Operator, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
+use lakewright_proto::async_impl;
 use lakewright_storage::error::Result;
 
 pub(super) use definition::{table, MetaTable, FIRST_VIEW, KEYWORDS, SCHEMAS, TABLES};
@@ -55,7 +55,7 @@ impl fmt::Debug for MetaProvider {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for MetaProvider {
     fn schema(&self) -> SchemaRef {
         self.table.arrow_schema(&self.scope)

@@ -3,7 +3,6 @@
 use std::sync::{Arc, Weak};
 
 use arrow_array::RecordBatch;
-use async_trait::async_trait;
 use datafusion::common::{exec_datafusion_err, internal_datafusion_err, not_impl_err};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::TaskContext;
@@ -17,7 +16,7 @@ use datafusion_distributed::{
 };
 use futures::stream::{self, BoxStream};
 use futures::{FutureExt as _, StreamExt as _, TryFutureExt as _, TryStreamExt as _};
-use lakewright_proto::NodeId;
+use lakewright_proto::{async_impl, NodeId};
 use reqwest::Url;
 use tokio::sync::mpsc;
 use tonic::codegen::http::{HeaderMap, HeaderValue};
@@ -106,7 +105,7 @@ impl Channels {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl ChannelResolver for Channels {
     async fn get_worker_client_for_url(&self, url: &Url) -> DfResult<Box<dyn WorkerChannel>> {
         let node = url.path().parse().map_err(|_| internal_datafusion_err!("no node at {url}"))?;
@@ -147,7 +146,7 @@ impl Connection {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl WorkerChannel for Connection {
     async fn coordinator_channel(&mut self, _: HeaderMap, commands: Commands) -> DfResult<Reports> {
         let (node, failures) = (self.node, self.channels.failures.clone());

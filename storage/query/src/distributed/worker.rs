@@ -3,14 +3,13 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion_distributed::{
     DistributedExt as _, DistributedTaskContext, Worker, WorkerPlanRewriteEvent,
     WorkerPlanRewriteEventResponse, WorkerQueryContext, WorkerSessionBuilder,
 };
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{async_impl, Error, ErrorCode, TenantId};
 use lakewright_sql::cancel::CancelGuard;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -122,7 +121,7 @@ fn check_plan(task: WorkerPlanRewriteEvent<'_>) -> DfResult<WorkerPlanRewriteEve
 /// Gives each task the tenant's session, with its functions and memory pool.
 struct TaskSessions(Opaque<SessionState>);
 
-#[async_trait]
+#[async_impl]
 impl WorkerSessionBuilder for TaskSessions {
     async fn build_session_state(&self, mut context: WorkerQueryContext) -> DfResult<SessionState> {
         let config = context.builder.config().as_ref();

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
-use async_trait::async_trait;
 use datafusion::catalog::default_table_source::source_as_provider;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::datasource::empty::EmptyTable;
@@ -15,7 +14,7 @@ use datafusion::datasource::MemTable;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableScan, TableType};
 use datafusion::physical_plan::ExecutionPlan;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{async_impl, Error, Layer};
 use lakewright_sql::declared;
 
 use crate::access::Guarded;
@@ -104,7 +103,7 @@ impl Named {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for Named {
     fn schema(&self) -> SchemaRef {
         self.rows.schema()
@@ -159,7 +158,7 @@ impl fmt::Debug for Computed {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for Computed {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)

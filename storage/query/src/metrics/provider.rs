@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use arrow_schema::{DataType, Field, Schema, SchemaRef, TimeUnit};
-use async_trait::async_trait;
 use datafusion::catalog::default_table_source::source_as_provider;
 use datafusion::catalog::{SchemaProvider, Session, TableProvider};
 use datafusion::common::plan_err;
@@ -13,7 +12,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, TableScan, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_metrics::{Calendar, Definitions, Metric, Model, KNOWN_AT, MISSING, ORDER, SCHEMA};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{async_impl, Error, ErrorCode, Layer};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::nearest::suggestion;
 use xxhash_rust::xxh3::Xxh3;
@@ -90,7 +89,7 @@ pub(crate) fn model_of(scan: &TableScan) -> Option<Arc<Model>> {
 #[derive(Debug)]
 struct Models(Scope);
 
-#[async_trait]
+#[async_impl]
 impl SchemaProvider for Models {
     fn table_names(&self) -> Vec<String> {
         untyped_models(&self.0).into_iter().map(|(name, _)| name).collect()
@@ -232,7 +231,7 @@ impl ModelTable {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for ModelTable {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
-use async_trait::async_trait;
 use datafusion::catalog::default_table_source::{provider_as_source, source_as_provider};
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::tree_node::{Transformed, TransformedResult as _, TreeNodeRecursion};
@@ -16,7 +15,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, TableType};
 use datafusion::physical_plan::{project_schema, ExecutionPlan};
 use futures::future::{BoxFuture, FutureExt as _};
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{async_impl, Error, Layer};
 use lakewright_sql::rewrite::names::star::is_hidden;
 
 use super::call::{Call, Function};
@@ -141,7 +140,7 @@ pub(crate) fn bind(plan: LogicalPlan, values: &[ScalarValue]) -> DfResult<Logica
     bound.data()
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for SearchTable {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)

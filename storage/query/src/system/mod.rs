@@ -17,12 +17,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::datasource::memory::MemorySourceConfig;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
+use lakewright_proto::async_impl;
 
 use super::table::resolve::Scope;
 pub(crate) use access::access_days_at;
@@ -297,7 +297,7 @@ impl fmt::Debug for SystemProvider {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for SystemProvider {
     fn schema(&self) -> SchemaRef {
         self.schema.clone()

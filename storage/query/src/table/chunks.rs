@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
-use async_trait::async_trait;
 use datafusion::catalog::streaming::StreamingTable;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::error::{DataFusionError, Result as DfResult};
@@ -15,7 +14,7 @@ use datafusion::physical_plan::streaming::PartitionStream;
 use datafusion::physical_plan::ExecutionPlan;
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::TableSnapshot;
-use lakewright_proto::Layer;
+use lakewright_proto::{async_impl, Layer};
 use lakewright_search::index::{cast_to, Index};
 use lakewright_search::segment::blocking;
 use lakewright_search::{index_of, vectors};
@@ -82,7 +81,7 @@ impl PartitionStream for SegmentTable {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for SegmentTable {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
+use lakewright_proto::async_impl;
 use lakewright_storage::cache::Cache;
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::error::{Result, StorageError};
@@ -30,7 +30,7 @@ impl CachedDeletes {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl DeletedRows for CachedDeletes {
     async fn deleted(&self, vector: &DeletionVectorRef) -> Result<Arc<RoaringTreemap>> {
         let key = (vector.path.clone(), vector.offset);

@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use datafusion::catalog::{CatalogProvider, SchemaProvider, TableProvider};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{Catalog, ManifestCache, TableSnapshot};
-use lakewright_proto::{Layer, TenantId};
+use lakewright_proto::{async_impl, Layer, TenantId};
 use lakewright_search::segments::Segments;
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::deletion_vector::DeletedRows;
@@ -333,7 +332,7 @@ struct LayerSchema {
     layers: Vec<Layer>,
 }
 
-#[async_trait]
+#[async_impl]
 impl SchemaProvider for LayerSchema {
     fn table_names(&self) -> Vec<String> {
         self.layers.iter().flat_map(|l| self.scope.names(*l).unwrap_or_default()).collect()

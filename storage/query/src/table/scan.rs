@@ -7,7 +7,6 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
-use async_trait::async_trait;
 use datafusion::catalog::{Session, TableProvider};
 use datafusion::common::stats::Precision;
 use datafusion::common::{ColumnStatistics, DFSchema, Statistics};
@@ -25,7 +24,7 @@ use datafusion::physical_plan::ExecutionPlan;
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{SilverFile, TableSnapshot};
-use lakewright_proto::{Error, ErrorCode, FileId, Layer, TenantId};
+use lakewright_proto::{async_impl, Error, ErrorCode, FileId, Layer, TenantId};
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::schemas::{added_version, time_of_appended};
@@ -268,7 +267,7 @@ async fn footer(state: &dyn Session, f: &SilverFile) -> DfResult<Arc<ParquetMeta
     read_footer(state.runtime_env(), &lake_file(&f.file.path, f.file.size, None)?).await
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for SnapshotTable {
     fn schema(&self) -> SchemaRef {
         self.schema.table_schema().clone()

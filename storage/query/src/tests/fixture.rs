@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_schema::{Schema, SchemaRef};
-use async_trait::async_trait;
 use lakewright_catalog::command::*;
 use lakewright_catalog::records::*;
 use lakewright_catalog::{Catalog, CatalogStore, LocalProposer, ManifestCache};
+use lakewright_proto::async_impl;
 use lakewright_proto::*;
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_storage::deletion_vector::DeletedRows;
@@ -22,7 +22,7 @@ use roaring::RoaringTreemap;
 #[derive(Default)]
 pub struct Vectors(Mutex<HashMap<String, Arc<RoaringTreemap>>>);
 
-#[async_trait]
+#[async_impl]
 impl DeletedRows for Vectors {
     async fn deleted(
         &self,

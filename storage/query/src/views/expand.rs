@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow_schema::{DataType, Field, Schema};
-use async_trait::async_trait;
 use datafusion::catalog::{
     CatalogProvider, CatalogProviderList as _, MemoryCatalogProviderList, MemorySchemaProvider,
     SchemaProvider, TableProvider,
@@ -18,7 +17,7 @@ use datafusion::execution::SessionState;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection};
 use datafusion::sql::parser::Statement;
 use datafusion::sql::sqlparser::ast::ObjectName;
-use lakewright_proto::{reasons, Error, ErrorCode, Layer};
+use lakewright_proto::{async_impl, reasons, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
@@ -309,7 +308,7 @@ impl CatalogProvider for WithViews<Arc<dyn CatalogProvider>, Arc<Providers>> {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl SchemaProvider for WithViews<Arc<dyn SchemaProvider>, BTreeMap<String, Provider>> {
     fn table_names(&self) -> Vec<String> {
         self.inner.table_names().into_iter().chain(self.views.keys().cloned()).collect()

@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::fmt;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
 use datafusion::common::{internal_err, plan_err};
 use datafusion::error::{DataFusionError, Result as DfResult};
@@ -23,6 +22,7 @@ use datafusion::physical_plan::{
 use datafusion::physical_planner::{DefaultPhysicalPlanner, ExtensionPlanner, PhysicalPlanner};
 use futures::future::{self, BoxFuture};
 use futures::{stream, FutureExt as _, StreamExt as _, TryStreamExt as _};
+use lakewright_proto::async_impl;
 use parking_lot::Mutex;
 
 use super::shared::Shared;
@@ -37,7 +37,7 @@ type Execution = Arc<Mutex<Option<future::Shared<BoxFuture<'static, Written>>>>>
 #[derive(Debug)]
 pub struct Planner;
 
-#[async_trait]
+#[async_impl]
 impl QueryPlanner for Planner {
     async fn create_physical_plan(
         &self,
@@ -86,7 +86,7 @@ fn check_placement(plan: &LogicalPlan) -> DfResult<TreeNodeRecursion> {
 #[derive(Default)]
 struct Executions(Mutex<HashMap<usize, Execution>>);
 
-#[async_trait]
+#[async_impl]
 impl ExtensionPlanner for Executions {
     async fn plan_extension(
         &self,

@@ -5,14 +5,13 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_catalog::command::PinViews;
 use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::Read as _;
 use lakewright_flight::{SqlUser, ViewStore};
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId, TokenId};
+use lakewright_proto::{async_impl, Error, ErrorCode, Layer, TenantId, TokenId};
 use lakewright_query::views::{Author, Draft, ViewStatement, Views, WriteStatement};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::{authorize, Action, Principal};
@@ -32,7 +31,7 @@ pub struct ViewEndpoint {
     locks: Mutex<HashMap<TenantId, Weak<tokio::sync::Mutex<()>>>>,
 }
 
-#[async_trait]
+#[async_impl]
 impl ViewStore for ViewEndpoint {
     async fn change(
         &self,

@@ -18,7 +18,6 @@ use arrow::datatypes::{Date32Type, IntervalMonthDayNanoType, TimestampMicrosecon
 use arrow_array::{ArrayRef, ListArray, PrimitiveArray, RecordBatch};
 use arrow_buffer::{IntervalMonthDayNano, NullBufferBuilder, OffsetBuffer};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
-use async_trait::async_trait;
 use datafusion::catalog::{Session, TableFunctionArgs, TableFunctionImpl, TableProvider};
 use datafusion::common::{exec_datafusion_err, plan_err, ScalarValue};
 use datafusion::error::{DataFusionError, Result as DfResult};
@@ -30,6 +29,7 @@ use datafusion::logical_expr::{
 };
 use datafusion::physical_plan::memory::{LazyBatchGenerator, LazyMemoryExec};
 use datafusion::physical_plan::ExecutionPlan;
+use lakewright_proto::async_impl;
 use lakewright_proto::sql_type::SqlType;
 use parking_lot::RwLock;
 
@@ -333,7 +333,7 @@ impl Integers {
     }
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for Integers {
     fn schema(&self) -> SchemaRef {
         self.rows.schema()
@@ -365,7 +365,7 @@ struct TimesTable {
     steps: Option<Steps>,
 }
 
-#[async_trait]
+#[async_impl]
 impl TableProvider for TimesTable {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)
