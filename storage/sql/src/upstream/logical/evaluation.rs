@@ -10,11 +10,12 @@ use std::cell::LazyCell;
 use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::config::ConfigOptions;
 use datafusion::common::tree_node::{Transformed, TransformedResult as _};
-use datafusion::common::DFSchema;
+use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::{AggregateFunction, InList};
 use datafusion::logical_expr::{
-    lit, not, when, Case, Cast, Expr, ExprSchemable as _, LogicalPlan, ScalarUDF, TryCast,
+    lit, not, when, BinaryExpr, Case, Cast, Expr, ExprSchemable as _, LogicalPlan, Operator,
+    ScalarUDF, TryCast,
 };
 use datafusion::optimizer::AnalyzerRule;
 
@@ -56,6 +57,8 @@ fn rewrite(expr: Expr, type_of: &dyn Fn(&Expr) -> DataType) -> DfResult<Transfor
         {
             exactly().call(vec![expr])
         }
+        // Sorts assume that adding a constant preserves the order.
+        Expr::BinaryExpr(ref sum) if reorders_times(sum, type_of) => exactly().call(vec![expr]),
         // #25143: a boolean CASE without an operand becomes AND and OR, which evaluate all branches.
         Expr::Case(case) if protects_boolean_branch(&case, type_of) => {
             Expr::Case(Case { expr: Some(Box::new(lit(true))), ..case })
@@ -87,13 +90,35 @@ fn changes_values(from: &DataType, to: &DataType) -> bool {
         (DataType::Timestamp(from, old_zone), DataType::Timestamp(to, zone)) => {
             // Values have at most six fractional digits, even if they are held as nanoseconds.
             let rounds = from != to && *from.min(to) < TimeUnit::Microsecond;
-            let is_local = zone.as_deref().is_some_and(|zone| !matches!(zone, "UTC" | "+00:00"));
-            rounds || (old_zone.is_none() && is_local)
+            rounds || (old_zone.is_none() && is_local(zone.as_deref()))
         }
         (DataType::Timestamp(..), DataType::Time32(_) | DataType::Time64(_)) => true,
         (_, DataType::Boolean) => from.is_numeric(),
         _ => scale(from).zip(scale(to)).is_some_and(|(from, to)| to < from),
     }
+}
+
+/// Returns whether adding an interval can reorder values. A time of day wraps at midnight, a month
+/// maps several days to its last, and a local day can end in an hour that is skipped or repeated.
+fn reorders_times(sum: &BinaryExpr, type_of: &dyn Fn(&Expr) -> DataType) -> bool {
+    let reorders = |time: &Expr, span: &Expr| {
+        if !matches!(type_of(span), DataType::Interval(_)) || !is_variable(time) {
+            return false;
+        }
+        match (type_of(time), span.as_literal()) {
+            (DataType::Timestamp(_, zone), Some(ScalarValue::IntervalMonthDayNano(Some(span)))) => {
+                span.months != 0 || (span.days != 0 && is_local(zone.as_deref()))
+            }
+            (DataType::Timestamp(..) | DataType::Time32(_) | DataType::Time64(_), _) => true,
+            _ => false,
+        }
+    };
+    matches!(sum.op, Operator::Plus | Operator::Minus)
+        && (reorders(&sum.left, &sum.right) || reorders(&sum.right, &sum.left))
+}
+
+fn is_local(zone: Option<&str>) -> bool {
+    zone.is_some_and(|zone| !matches!(zone, "UTC" | "+00:00"))
 }
 
 fn protects_boolean_branch(case: &Case, type_of: &dyn Fn(&Expr) -> DataType) -> bool {

@@ -3,6 +3,7 @@
 pub(crate) mod barrier;
 mod filters;
 mod final_order;
+mod inferences;
 mod properties;
 mod scans;
 mod top_order;
@@ -30,6 +31,7 @@ fn guarded(rule: Rule) -> Rule {
     let guard: Guard = match rule.name() {
         "aggregate_statistics" => scans::aggregate_from_statistics,
         "OutputRequirements" => final_order::verify,
+        "EnforceDistribution" => inferences::withdraw,
         "LimitPushdown" => scans::push_limits,
         "FilterPushdown" => filters::push_static,
         "FilterPushdown(Post)" => filters::push_dynamic,
