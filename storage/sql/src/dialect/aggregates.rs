@@ -83,6 +83,16 @@ impl AggregateUDFImpl for Varied {
         })
     }
 
+    fn create_sliding_accumulator(
+        &self,
+        args: AccumulatorArgs<'_>,
+    ) -> DfResult<Box<dyn Accumulator>> {
+        match self.variant {
+            Variant::Irreversible => self.inner.create_sliding_accumulator(args),
+            Variant::ConstantFit | Variant::PerGroup => self.accumulator(args),
+        }
+    }
+
     fn groups_accumulator_supported(&self, args: AccumulatorArgs<'_>) -> bool {
         !matches!(self.variant, Variant::PerGroup | Variant::ConstantFit)
             && self.inner.groups_accumulator_supported(args)

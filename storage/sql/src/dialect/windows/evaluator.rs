@@ -98,7 +98,10 @@ impl WindowUDFImpl for Call {
             kind => (kind, None),
         };
         let segments = match kind {
-            Kind::Shift(direction) => return Ok(Box::new(Shift(*direction))),
+            Kind::Shift(direction) => {
+                let ignores_nulls = args.ignore_nulls();
+                return Ok(Box::new(Shift { direction: *direction, ignores_nulls }));
+            }
             Kind::Nth | Kind::Local(..) => None,
             Kind::Aggregate { function, is_distinct, has_filter, .. } => {
                 let fields = args.input_fields();
@@ -191,16 +194,35 @@ fn end_of_peers(keys: &[ArrayRef], first: usize, rows: usize) -> DfResult<usize>
 }
 
 #[derive(Debug)]
-struct Shift(i64);
+struct Shift {
+    direction: i64,
+    ignores_nulls: bool,
+}
+
+/// Returns the row that is `steps` of the ascending rows `counted` away from `row`.
+fn step_among(counted: &[usize], row: usize, steps: isize) -> Option<usize> {
+    let at = match steps {
+        0 => return Some(row),
+        1.. => counted.partition_point(|at| *at <= row).checked_add_signed(steps - 1),
+        _ => counted.partition_point(|at| *at < row).checked_add_signed(steps),
+    };
+    counted.get(at?).copied()
+}
 
 impl PartitionEvaluator for Shift {
     fn evaluate_all(&mut self, values: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         let nulls = new_null_array(values[0].data_type(), rows);
         let sources: [&dyn Array; 3] =
             [values[0].as_ref(), values.get(2).unwrap_or(&nulls).as_ref(), nulls.as_ref()];
+        let skipped = values[0].logical_nulls().filter(|_| self.ignores_nulls);
+        let counted: Option<Vec<usize>> = skipped.map(|nulls| nulls.valid_indices().collect());
         let source = |(row, offset): (usize, Option<i64>)| {
             let Some(offset) = offset else { return (2, row) };
-            let at = row.checked_add_signed(offset.saturating_mul(self.0) as isize);
+            let steps = offset.saturating_mul(self.direction) as isize;
+            let at = match &counted {
+                Some(counted) => step_among(counted, row, steps),
+                None => row.checked_add_signed(steps),
+            };
             at.filter(|at| *at < rows).map_or((1, row), |at| (0, at))
         };
         let offsets = values[1].as_primitive::<Int64Type>().iter();

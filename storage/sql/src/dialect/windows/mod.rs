@@ -3,7 +3,7 @@
 //! DataFusion moves a frame by subtracting the rows that leave it. Many aggregates cannot subtract,
 //! floats lose their precision, `min` keeps a stale value (apache/datafusion#23874), and RANGE frames
 //! that omit the current row lose rows (#24185, #25860). Such calls, frames with EXCLUDE, and offsets
-//! that vary by row use the functions in [`evaluator`].
+//! that vary by row or skip NULL (#25472) use the functions in [`evaluator`].
 //!
 //! ```text
 //! Before: min(x) OVER (ORDER BY a ROWS 2 PRECEDING)
@@ -119,11 +119,12 @@ fn aggregate_kind(
     let may_be_empty = frame.units == WindowFrameUnits::Range
         && (matches!(frame.start_bound, Following(_)) || matches!(frame.end_bound, Preceding(_)));
     let (is_plain, grows) = (!excludes && !may_be_empty, frame.is_ever_expanding());
-    if is_plain && subtracts {
+    if is_plain && subtracts && grows {
         return None;
     }
-    if is_plain && grows {
-        // A reversed frame would shrink instead of growing.
+    if is_plain && (subtracts || grows) {
+        // A reversed frame would shrink instead of growing. The variant also declares no order,
+        // whereas DataFusion assumes that the count of a sliding frame never falls.
         call.fun = WindowFunctionDefinition::AggregateUDF(Variant::Irreversible.of(&function));
         return None;
     }
@@ -148,9 +149,14 @@ fn value_kind(
     };
     let varies = args.iter().skip(1).any(|arg| arg.exists(is_variable).unwrap_or(true))
         || args.get(1).and_then(Expr::as_literal).is_some_and(|offset| offset.is_null());
+    let ignores_nulls = call.params.null_treatment == Some(NullTreatment::IgnoreNulls);
     let kind = match name {
-        "lag" if varies => Kind::Shift(-1),
-        "lead" if varies => Kind::Shift(1),
+        "lag" | "lead" if varies || ignores_nulls => {
+            if args.len() == 1 {
+                args.push(lit(1_i64));
+            }
+            Kind::Shift(if name == "lag" { -1 } else { 1 })
+        }
         "first_value" | "last_value" if excludes => {
             args.push(lit(if name == "first_value" { 1_i64 } else { -1 }));
             Kind::Nth
@@ -161,7 +167,7 @@ fn value_kind(
     if args.len() < 2 {
         return plan_err!("{name} has too few arguments");
     }
-    if call.params.null_treatment == Some(NullTreatment::IgnoreNulls) {
+    if ignores_nulls && matches!(kind, Kind::Nth) {
         return plan_err!("{name} with IGNORE NULLS requires constant arguments and no EXCLUDE");
     }
     for (arg, wanted) in args.iter_mut().zip([result, &DataType::Int64, result]) {
