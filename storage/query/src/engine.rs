@@ -33,6 +33,7 @@ use super::execution::physical_rules;
 use super::failure::query_error;
 use super::marts::{LoadedPack, Overlay, Shapes};
 use super::memory::budget::{Disk, DiskShare, Memory, Share, Shared};
+use super::memory::sorts::SortPool;
 use super::opaque::Opaque;
 use super::options::QueryOptions;
 use super::passport::Passport;
@@ -436,7 +437,7 @@ impl QueryEngine {
         let o = &self.options;
         let top = std::num::NonZeroUsize::MIN.saturating_add(2);
         let own = Shared { own: FairSpillPool::new(o.memory_per_tenant), share: Arc::clone(share) };
-        let pool = TrackConsumersPool::new(own, top);
+        let pool = TrackConsumersPool::new(SortPool::new(own, o.memory_per_tenant), top);
         let disk = DiskManagerBuilder::default()
             .with_mode(DiskManagerMode::Directories(vec![o.temp_dir.clone()]))
             .with_max_temp_directory_size(o.spill_per_tenant);
@@ -484,6 +485,8 @@ impl QueryEngine {
         options.execution.perfect_hash_join_small_build_threshold =
             (self.options.memory_per_tenant / 1_024).min(1 << 20);
         options.execution.perfect_hash_join_min_key_density = 0.02;
+        // `SortPool` grants the memory for a merge when it is needed.
+        options.execution.sort_spill_reservation_bytes = 0;
         // Spill files are written and read once, so use a fast codec.
         options.execution.spill_compression = SpillCompression::Lz4Frame;
         config

@@ -22,9 +22,9 @@ use crate::refresh::schema::spec;
 use crate::task::{Mode, Task};
 use crate::testing::lake::Lake;
 
-/// Each partition's sort reserves 10 MB for its final merge.
-const FOR_ONE: usize = 15 << 20;
-const FOR_NONE: usize = 5 << 20;
+/// Each partition holds a set of 1.2 MB, which cannot spill.
+const FOR_ONE: usize = 2_000_000;
+const FOR_NONE: usize = 500_000;
 
 fn mart(sql: &str) -> Mart {
     Mart { grain: vec!["k".into()], ..Mart::new(Layer::Gold, "ranks", sql) }
@@ -56,16 +56,21 @@ async fn build(
 async fn build_falls_back_to_one_partition_when_out_of_memory() {
     let lake = Lake::new().await;
     let tenant = lake.stream("acme").await.tenant;
-    let sql = "SELECT k, row_number() OVER (PARTITION BY k ORDER BY k) AS n FROM (SELECT unnest(range(0, 1000)) AS k)";
+    let sql = "SELECT count(DISTINCT n % 100003) AS k, count(DISTINCT n % 2) AS signs \
+               FROM generate_series(1, 1000000) AS series (n)";
     let mart = mart(sql);
     let engine = |memory_per_tenant| {
-        lake.engine_with(QueryOptions { memory_per_tenant, ..QueryOptions::default() })
+        lake.engine_with(QueryOptions {
+            memory_per_tenant,
+            partitions: 4,
+            ..QueryOptions::default()
+        })
     };
     let wide = engine(FOR_ONE).session(tenant, None).unwrap().collect(sql).await.unwrap_err();
     assert_eq!(wide.code, ErrorCode::ResourceExhausted, "{wide}");
     assert_eq!(
         build(&lake.services, &engine(FOR_ONE), tenant, &mart, now_us()).await.unwrap().rows,
-        1000
+        1
     );
     let none = build(&lake.services, &engine(FOR_NONE), tenant, &mart, now_us()).await.unwrap_err();
     assert_eq!(none.code, ErrorCode::ResourceExhausted, "{none}");

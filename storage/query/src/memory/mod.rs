@@ -11,6 +11,7 @@ pub(crate) mod budget;
 mod counted;
 mod estimate;
 mod joined;
+pub(crate) mod sorts;
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -30,7 +31,6 @@ use datafusion::execution::memory_pool::{
 };
 use datafusion::execution::{FunctionRegistry, SessionState};
 use datafusion::logical_expr::expr_rewriter::FunctionRewrite;
-use datafusion::logical_expr::sort_properties::{ExprProperties, SortProperties};
 use datafusion::logical_expr::{
     BinaryExpr, ColumnarValue, Expr, LogicalPlan, ReturnFieldArgs, ScalarFunctionArgs, ScalarUDF,
     ScalarUDFImpl, Signature,
@@ -242,6 +242,7 @@ impl Bounded {
     }
 }
 
+/// Declares no order. Only `concat` would, wrongly: it skips NULL, and `a` + `z` follows `ab` + `c`.
 impl ScalarUDFImpl for Bounded {
     fn name(&self) -> &str {
         self.inner.name()
@@ -269,14 +270,6 @@ impl ScalarUDFImpl for Bounded {
 
     fn coerce_types(&self, types: &[DataType]) -> DfResult<Vec<DataType>> {
         self.inner.coerce_types(types)
-    }
-
-    fn output_ordering(&self, inputs: &[ExprProperties]) -> DfResult<SortProperties> {
-        self.inner.output_ordering(inputs)
-    }
-
-    fn preserves_lex_ordering(&self, inputs: &[ExprProperties]) -> DfResult<bool> {
-        self.inner.preserves_lex_ordering(inputs)
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {

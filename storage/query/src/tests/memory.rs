@@ -145,3 +145,26 @@ async fn idle_tenant_runtimes_are_dropped() {
     assert_eq!(lake.engine.drop_idle(now + hour), 0);
     assert_eq!(ints(&lake, &idle, "SELECT 1").await, [1]);
 }
+
+#[tokio::test]
+async fn sorts_finish_whatever_other_operators_hold() {
+    use datafusion::execution::memory_pool::MemoryConsumer;
+
+    const MEMORY: usize = 8 << 20;
+    const ROWS: i64 = 400_000;
+    let (lake, t) = small(MEMORY).await;
+    let half = |odd: i64| {
+        format!(
+            "SELECT value * 7919 % {ROWS} AS n, repeat('x', 20 + value % 2) AS padding \
+             FROM generate_series({odd}, {ROWS} - 1, 2)"
+        )
+    };
+    let sql = format!("{} UNION ALL {} ORDER BY 1, 2", half(0), half(1));
+    let session = lake.engine.session(t.id, None).unwrap();
+    let pool = Arc::clone(&session.state.runtime_env().memory_pool);
+    let other = MemoryConsumer::new("other").register(&pool);
+    for held in [0, MEMORY / 2, MEMORY] {
+        other.resize(held);
+        assert!(ints(&lake, &t, &sql).await.into_iter().eq(0..ROWS), "beside {held} bytes");
+    }
+}
