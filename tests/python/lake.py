@@ -90,7 +90,7 @@ class Node:
         addresses.unlink(missing_ok=True)
         self.disconnect()
         self.starts += 1
-        env = dict(os.environ, **self.env)
+        env = {"LAKEWRIGHT_VERIFY_PLANS": "1", **os.environ, **self.env}
         env.pop("LAKEWRIGHT_CRASH_AT", None)
         if crash_at:
             env["LAKEWRIGHT_CRASH_AT"] = crash_at

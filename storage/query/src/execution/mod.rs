@@ -3,6 +3,7 @@
 pub(crate) mod kernels;
 mod small;
 mod top_rows;
+pub(crate) mod verify;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -103,11 +104,7 @@ impl QuerySession {
     ) -> DfResult<SendableRecordBatchStream> {
         tracing::debug!(tenant = %self.tenant(), "retrying a query with joins that can spill");
         self.await_release(reserved).await;
-        let mut state = self.on_one_core();
-        let options = &mut state.config_mut().options_mut().execution;
-        // Each sort reserves this before it reads a row, which must leave room for the joins.
-        let reserve = &mut options.sort_spill_reservation_bytes;
-        *reserve = (*reserve).min(self.scope.options.memory_per_tenant / 16);
+        let state = self.on_one_core();
         self.attempt(physical_plan(&plan, &state).await?, &state)
     }
 
@@ -126,10 +123,13 @@ impl QuerySession {
     fn attempt(&self, plan: Plan, state: &SessionState) -> DfResult<SendableRecordBatchStream> {
         let share = self.share();
         let is_low_priority = is_long(&plan) || share.is_busy();
+        // A lookup is not optimized, so its properties are neither corrected nor used.
+        let is_optimized = !small::is_lookup(&plan);
         let plan = match self.scope.session_settings.is_on("optional_optimizations") {
             true => kernels::with_kernels(plan)?,
             false => plan,
         };
+        let plan = if is_optimized { verify::verified(plan)? } else { plan };
         let plan = if is_low_priority { pausing(plan, &share)? } else { plan };
         let Some(threads) = self.scope.options.threads_for(is_low_priority) else {
             return execute_stream(plan, state.task_ctx());

@@ -45,7 +45,7 @@ fn stored_rows(scan: &TableScan) -> Option<f64> {
 
 /// Returns whether a plan only filters and projects rows that an index has located. It has one
 /// partition and requires no order, so it can run as it is.
-fn is_lookup(plan: &Plan) -> bool {
+pub(super) fn is_lookup(plan: &Plan) -> bool {
     if plan.is::<ProjectionExec>()
         || plan.is::<FilterExec>()
         || plan.is::<GlobalLimitExec>()

@@ -12,6 +12,7 @@ use datafusion::physical_plan::{DisplayAs, DisplayFormatType, ExecutionPlan, Pla
 use lakewright_storage::shares::TenantShare;
 
 use super::Plan;
+use crate::execution::verify::verified_operator;
 use crate::pausing::pausing_operator;
 
 /// Hides an operator from DataFusion's encoder, which then passes it to our codec.
@@ -67,6 +68,7 @@ impl ExecutionPlan for RemoteExec {
         let Some(share) = &self.share else {
             return internal_err!("{self:?} belongs to another node");
         };
-        pausing_operator(Arc::clone(&self.operator), share).execute(partition, context)
+        let operator = verified_operator(Arc::clone(&self.operator));
+        pausing_operator(operator, share).execute(partition, context)
     }
 }
