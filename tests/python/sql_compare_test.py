@@ -20,6 +20,8 @@ from sql_compare.combinations import combinations
 from sql_compare.constructs import CONSTRUCTS, STORAGE
 from sql_compare.constructs.events import with_events
 from sql_compare.each import each, instances
+from sql_compare.one_column import one_column
+from sql_compare.partitions import compare_parts, partitioned
 from sql_compare.postgres import postgres
 from sql_compare.sides import UNOPTIMIZED, Sides
 from sql_compare.tables import TABLES
@@ -117,6 +119,17 @@ def test_each_expression(served):
 @pytest.mark.parametrize("subject", CONSTRUCTS)
 def test_constructs(served, subject):
     assert not different(lambda: served(TABLES), instances(CONSTRUCTS[subject]))
+
+
+def test_functions_of_one_column(served):
+    queries = [one_column(SEED, number) for number in range(80)]
+    assert not different(lambda: served(TABLES), [(str(sql), is_ordered) for sql, is_ordered in queries])
+
+
+def test_a_query_is_the_union_of_its_parts(served):
+    with contextlib.closing(served(TABLES)) as sides:
+        verdicts = {query: compare_parts(sides, query) for query in (partitioned(SEED, number) for number in range(12))}
+    assert not {query: verdict for query, verdict in verdicts.items() if verdict.kind != "same"}
 
 
 @pytest.mark.parametrize("sql, equivalent", [

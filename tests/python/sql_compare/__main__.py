@@ -19,6 +19,8 @@ from servers import logical
 from .constructs import SPILLING
 from .constructs.events import with_events
 from .generator import Generator, Scope, columns_of, generated
+from .one_column import one_column
+from .partitions import compare_parts, partitioned
 from .postgres import postgres
 from .replicated import ListenerSides, replicate
 from .sides import Sides, Verdict, reason
@@ -78,7 +80,10 @@ class Comparison:
         return self.local.sides
 
     def one(self, number: int) -> tuple[str, Fault | None]:
-        query, is_ordered = (spilling if self.low_memory else generated)(self.seed, number)
+        if number % 10 == 9 and not self.low_memory:
+            return self.by_parts(number)
+        make = spilling if self.low_memory else one_column if number % 10 in (3, 6) else generated
+        query, is_ordered = make(self.seed, number)
         verdict = self.sides().compare(str(query), is_ordered)
         if self.low_memory and verdict.kind == "refused" and "needs more memory" in str(verdict.got):
             return "out of memory", None
@@ -86,6 +91,13 @@ class Comparison:
             return verdict.kind, None
         small, least = self.sides().shrink(query, is_ordered, verdict, self.seconds)
         return verdict.kind, Fault(number, verdict.kind, reason(verdict), told(self.seed, number, query, verdict, small, least))
+
+    def by_parts(self, number: int) -> tuple[str, Fault | None]:
+        query = partitioned(self.seed, number)
+        verdict = compare_parts(self.sides(), query)
+        lines = [f"{verdict.kind} --seed {self.seed} --only {number}", query.whole, f"split by {query.condition}", f"with {verdict.mode}",
+                 f"parts: {str(verdict.got)[:600]}", f"whole: {str(verdict.want)[:600]}"]
+        return verdict.kind, Fault(number, verdict.kind, reason(verdict), "\n  ".join(lines)) if verdict.is_fault else None
 
     def run(self, numbers: Iterable[int], say: Callable[[str], None] = lambda text: None) -> Comparison:
         # Concurrent queries would take each other's memory.
