@@ -6,7 +6,7 @@ mod write;
 use std::sync::Arc;
 
 use arrow_schema::{DataType, SchemaRef};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_query::activity::{Client, Connected, Statement};
 use lakewright_query::{Passport, Planned, QuerySession};
 use tokio_util::task::task_tracker::TaskTrackerToken;
@@ -44,6 +44,7 @@ pub struct BoundQuery {
 
 impl SqlService {
     /// Opens a session. If `user` is given, the token must belong to that user.
+    #[boxed]
     pub async fn connect(
         &self,
         client: Client,
@@ -104,6 +105,7 @@ impl SqlSession {
     }
 
     /// Executes a session statement.
+    #[boxed]
     pub async fn apply(&self, setting: &Setting) -> Result<(), Error> {
         self.service.change_session(&self.current_caller()?, setting).await
     }
@@ -114,11 +116,13 @@ impl SqlSession {
     }
 
     /// Returns the names of a query's parameters and the types that can be inferred.
+    #[boxed]
     pub async fn parameters(&self, sql: &str) -> Result<Vec<(String, Option<DataType>)>, Error> {
         self.plan(sql).await?.1.typed_parameters()
     }
 
     /// Returns the columns of a query, which may have unbound parameters.
+    #[boxed]
     pub async fn describe(&self, sql: &str) -> Result<SchemaRef, Error> {
         let (query, planned) = self.plan(sql).await?;
         query.schema_with_origins(&planned).await
@@ -135,6 +139,7 @@ impl SqlSession {
 
     /// Plans a query. The plan is cached under `handle`, which must identify this text in this
     /// session.
+    #[boxed]
     pub async fn bind(&self, sql: &str, handle: Option<Uuid>) -> Result<BoundQuery, Error> {
         let caller = self.current_caller()?;
         self.service.pin_snapshot(&caller.state).await?;
@@ -148,6 +153,7 @@ impl SqlSession {
     }
 
     /// Starts a query when the tenant has a free slot. The caller enforces `statement_timeout`.
+    #[boxed]
     pub async fn run(&self, query: BoundQuery) -> Result<MeteredStream, Error> {
         let caller = self.current_caller()?;
         let slot = self.service.running.admit(&caller, Uuid::new_v4(), query.statement, None)?;

@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::network::{NetworkPolicy, Outbound};
 use parking_lot::Mutex;
@@ -112,6 +112,7 @@ pub fn client(network: NetworkPolicy) -> Result<Client, Error> {
 }
 
 /// Sends a request and reads the entire response.
+#[boxed]
 pub async fn send(request: RequestBuilder) -> Result<Response, RequestError> {
     // Omit the URL, which may contain a query.
     let failed = |e: reqwest::Error| {

@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock, Weak};
 use bytes::Bytes;
 use futures::future::try_join_all;
 use futures::TryStreamExt as _;
-use lakewright_proto::{ConnectorId, TenantId};
+use lakewright_proto::{boxed, ConnectorId, TenantId};
 use lakewright_storage::object::Store;
 use lakewright_storage::{paths, StorageError};
 use object_store::path::Path;
@@ -130,6 +130,7 @@ impl Inbox {
     ///
     /// # Errors
     /// Returns object store errors. The request may have been stored, and can be retried.
+    #[boxed]
     pub async fn add(&self, key: Option<&str>, body: Bytes) -> Result<bool, StorageError> {
         let Some(key) = key else {
             self.waiting.put(&Uuid::now_v7().to_string(), body).await?;
@@ -149,6 +150,7 @@ impl Inbox {
     ///
     /// # Errors
     /// Returns object store errors.
+    #[boxed]
     pub async fn waiting(&self) -> Result<Vec<Waiting>, StorageError> {
         let mut found: Vec<_> = self.waiting.list("").try_collect().await?;
         found.sort_by(|a, b| (a.last_modified, &a.location).cmp(&(b.last_modified, &b.location)));
@@ -164,6 +166,7 @@ impl Inbox {
     ///
     /// # Errors
     /// Returns object store errors.
+    #[boxed]
     pub async fn ordered(&self) -> Result<Vec<Waiting>, StorageError> {
         // A listing is not atomic and can miss a request yet include a later one. A second listing
         // has all predecessors of the first.
@@ -210,6 +213,7 @@ impl Inbox {
     ///
     /// # Errors
     /// Returns object store errors.
+    #[boxed]
     pub async fn get(&self, id: &str) -> Result<Request, StorageError> {
         self.waiting.get(name(id)).await.map(Request::decode)
     }
@@ -218,6 +222,7 @@ impl Inbox {
     ///
     /// # Errors
     /// Returns object store errors.
+    #[boxed]
     pub async fn forget(&self, ids: &[String]) -> Result<(), StorageError> {
         for some in ids.chunks(CONCURRENCY) {
             let mut acts = Vec::with_capacity(some.len());

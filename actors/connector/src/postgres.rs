@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
+use lakewright_proto::boxed;
 use lakewright_storage::network::NetworkPolicy;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
@@ -103,6 +104,7 @@ fn read_roots(pem: &str) -> Result<Arc<RootCertStore>, String> {
 ///
 /// # Errors
 /// The error is fatal if the host is not allowed or the server rejects the login.
+#[boxed]
 pub async fn connect(
     config: &Config,
     verify: &Verify,

@@ -7,7 +7,7 @@ use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::ErasureKey;
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::SubjectErasure;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use ring::signature::{Ed25519KeyPair, KeyPair as _, UnparsedPublicKey, ED25519};
 use serde_json::{json, Value};
 
@@ -51,6 +51,7 @@ pub(crate) async fn issue(
 }
 
 /// Returns a request's first certificate, or that of its repetition after the latest restore.
+#[boxed]
 pub async fn read(
     services: &Services,
     request: &SubjectErasure,

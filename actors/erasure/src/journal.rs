@@ -9,7 +9,7 @@ use lakewright_catalog::command::SubjectCommand;
 use lakewright_catalog::keyspace::{Secrets, SubjectErasures, Tenants};
 use lakewright_catalog::records::{ErasureStep, SealedSecret, SubjectErasure, SubjectTerm};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 use crate::commands::{add_keys, propose};
@@ -66,6 +66,7 @@ pub(crate) struct Entry {
 
 impl Entry {
     /// Returns the entry of a request, which is empty if it has not been written.
+    #[boxed]
     pub async fn of(services: &Services, request: &SubjectErasure) -> Result<Self, Error> {
         let key =
             services.catalog.view().get::<Secrets>(&SubjectErasure::secret_key(request.tenant))?;
@@ -86,6 +87,7 @@ impl Entry {
     }
 
     /// Replaces the stored entry or, without `replace`, only creates it.
+    #[boxed]
     pub async fn write(&self, services: &Services, replace: bool) -> Result<(), Error> {
         let path = format!("{}/{FILE}", folder(&self.request));
         let bytes = serde_json::to_vec(self)
@@ -100,6 +102,7 @@ impl Entry {
 }
 
 /// Adds the erasures that a restored catalog lacks. The node repeats them when it starts.
+#[boxed(?Send)]
 pub async fn reinstate(services: &Services) -> Result<ErasedRows, Error> {
     let (mut erased, mut objects) = (ErasedRows::new(), services.store.list("system"));
     while let Some(object) = objects.try_next().await? {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use lakewright_catalog::keyspace::{DeletionVectors, IndexRuns, Manifests};
 use lakewright_catalog::records::{StorageClass, Table};
 use lakewright_catalog::Read as _;
+use lakewright_proto::boxed;
 use lakewright_storage::error::Result;
 
 use crate::pass::Pass;
@@ -51,6 +52,7 @@ fn gib(bytes: u64) -> f64 {
 }
 
 /// Compares the current storage with the result of the pass. Changes nothing.
+#[boxed]
 pub async fn report(pass: &Pass, prices: [f64; 3]) -> Result<Report> {
     let mut report = Report::default();
     for table in pass.tables()? {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::TableSnapshot;
-use lakewright_proto::{invalid, Error, Layer, TenantId};
+use lakewright_proto::{boxed, invalid, Error, Layer, TenantId};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
 use lakewright_storage::pack::{Entity, Mart};
@@ -23,6 +23,7 @@ pub struct Checked {
 }
 
 /// Checks that the pack works with its `tables`, and that the marts of other packs keep working.
+#[boxed]
 pub async fn check(
     engine: &QueryEngine,
     tenant: TenantId,

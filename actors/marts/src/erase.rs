@@ -3,7 +3,7 @@
 
 use lakewright_actors::services::erased::pinned_packs;
 use lakewright_actors::services::Services;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_search::vectors_of;
 use lakewright_storage::clock::cluster_us;
@@ -14,6 +14,7 @@ use crate::{search, vectors};
 
 /// Rebuilds a tenant's indexes and the current day of its marts, and returns their tables. A mart
 /// whose query fails is not among them.
+#[boxed]
 pub async fn rebuild(
     services: &Services,
     engine: &QueryEngine,

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::{Alert, Sink};
 use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{boxed, Error, Layer};
 use lakewright_query::{OpenIndex, QueryEngine};
 use lakewright_search::index::{Chunk, Index};
 use lakewright_search::vectors_of;
@@ -56,6 +56,7 @@ pub struct Follower {
 
 impl Follower {
     /// Lists a sink again and returns when it equals its index.
+    #[boxed]
     pub async fn synchronize(
         services: &Services,
         engine: &QueryEngine,

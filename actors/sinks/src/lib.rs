@@ -20,7 +20,7 @@ use async_trait::async_trait;
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::{Sink, SinkKind};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode};
 use serde::Serialize;
 
 pub use follower::Follower;
@@ -124,6 +124,7 @@ fn check_index(services: &Services, sink: &Sink) -> Result<(), Error> {
 ///
 /// # Errors
 /// Returns `NotFound` if the index is missing, or `InvalidArgument` for a setting or store error.
+#[boxed]
 pub async fn check(services: &Services, sink: &Sink, secret: &str) -> Result<(), Error> {
     check_index(services, sink)?;
     let reach = &services.reach_of(sink.tenant_id)?;

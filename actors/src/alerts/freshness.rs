@@ -13,7 +13,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Conditions, PackPins, TableFreshness, Tenants};
 use lakewright_catalog::records::{Alert, Status};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::TenantId;
+use lakewright_proto::{boxed, TenantId};
 
 use crate::error::WorkError;
 use crate::pipeline::pack_cache::PackCache;
@@ -52,6 +52,7 @@ pub struct TableState<'a> {
 pub type Rules = HashMap<String, Arc<Vec<AgeRule>>>;
 
 /// Checks freshness until shutdown. `clock` returns microseconds since 1970.
+#[boxed]
 pub async fn watch(services: Arc<Services>, clock: fn() -> i64) {
     let mut rules = Rules::new();
     loop {

@@ -7,7 +7,7 @@ use futures::FutureExt as _;
 use lakewright_catalog::archive::Archiver;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::ErrorCode;
+use lakewright_proto::{boxed, ErrorCode};
 use lakewright_storage::retry::Backoff;
 
 use crate::services::Services;
@@ -20,6 +20,7 @@ const FULL_INTERVAL: Duration = Duration::from_secs(3_600);
 const ALERT_AFTER: u32 = 4;
 
 /// Archives until shutdown, leaving the newest `keep` records of each kind in the catalog.
+#[boxed]
 pub async fn watch(services: Arc<Services>, keep: usize) {
     services.stop_fetching.run_until_cancelled(archive(&services, keep).boxed()).await;
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_catalog::usage::{of_tenant, DroppedObjects, Usage};
-use lakewright_proto::TenantId;
+use lakewright_proto::{boxed, TenantId};
 
 use crate::error::WorkError;
 use crate::services::Services;
@@ -18,6 +18,7 @@ const REPEAT_EVERY: Duration = Duration::from_secs(300);
 const REPEATS: u32 = 12;
 
 /// Counts until the node stops.
+#[boxed]
 pub async fn watch(services: Arc<Services>) {
     let (mut wait, mut measured) = (INITIAL_DELAY, Vec::new());
     for step in (0..REPEATS).cycle() {
@@ -53,6 +54,7 @@ async fn count_all(services: &Services) -> Result<Vec<(TenantId, Usage)>, WorkEr
 }
 
 /// Measures one tenant's usage and updates its metrics.
+#[boxed]
 pub async fn count_tenant(services: &Services, tenant: TenantId) -> Result<Vec<Usage>, WorkError> {
     count(services, &DroppedObjects::read(&services.catalog).await?, tenant).await
 }

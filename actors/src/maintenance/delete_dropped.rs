@@ -12,7 +12,7 @@ use futures::stream::{self, StreamExt};
 use futures::TryStreamExt as _;
 use lakewright_catalog::command::{Command, PublishCommand, PublishStep};
 use lakewright_catalog::records::{DroppedFile, Publication, MAX_PIN_US};
-use lakewright_proto::{FileId, TableId};
+use lakewright_proto::{boxed, FileId, TableId};
 use lakewright_storage::paths::UPLOAD_ROOT;
 
 use crate::error::WorkError;
@@ -24,6 +24,7 @@ const KEEP_US: i64 = 24 * 3_600 * 1_000_000;
 const INTERVAL: Duration = Duration::from_secs(600);
 
 /// Sweeps until the node stops.
+#[boxed]
 pub async fn sweep(services: Arc<Services>) {
     tokio::join!(sweep_old(&services), Box::pin(super::reclaim_index::reclaim(&services)));
 }

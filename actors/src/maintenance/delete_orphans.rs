@@ -11,7 +11,7 @@ use lakewright_catalog::keyspace::TableIds;
 use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::{Table, ICEBERG_DIRECTORY};
 use lakewright_catalog::{is_orphan, Read as _, ReferencedFiles, ORPHAN_AGE_US};
-use lakewright_proto::{FileId, TableId};
+use lakewright_proto::{boxed, FileId, TableId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::{manifest_root, strip_scratch_prefix, Key};
 
@@ -29,6 +29,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 const BATCH: usize = 4_096;
 
 /// Sweeps until the node stops.
+#[boxed]
 pub async fn sweep(services: Arc<Services>) {
     // No object of a new cluster is old enough to delete, and a sweep lists every table.
     let is_new = (0..ORPHAN_AGE_US).contains(&(cluster_us() - services.cluster.created_at));

@@ -9,7 +9,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{DroppedTables, Erasures};
 use lakewright_catalog::records::{Erasure, Table, ICEBERG_DIRECTORY};
 use lakewright_catalog::{Read as _, LATE_US, ORPHAN_AGE_US};
-use lakewright_proto::TenantId;
+use lakewright_proto::{boxed, TenantId};
 use lakewright_storage::paths::{manifest_root, tenant_roots};
 
 use super::delete_orphans::sweep_table;
@@ -24,6 +24,7 @@ const CONCURRENCY: usize = 8;
 const EARLY_PASSES_US: i64 = 5 * 60 * 1_000_000;
 
 /// Erases deleted data until shutdown.
+#[boxed]
 pub async fn erase(services: Arc<Services>) {
     loop {
         tokio::select! {

@@ -8,7 +8,7 @@ use lakewright_catalog::command::{OperationStep, TableSpec};
 use lakewright_catalog::keyspace::{Shards, SourceShards, TableEvents};
 use lakewright_catalog::records::{OffsetSet, Run, Shard, Table, TableEvent, TableLookups};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::pack::{Entity, EntityChange, FieldSource, Pack};
 use lakewright_storage::paths;
 use lakewright_storage::table::adapt::{preserves, ALTERED};
@@ -269,6 +269,7 @@ fn require_allowed(plans: &[EntityPlan]) -> Result<(), Error> {
 }
 
 /// Pins the pack version `new` in place of `old` as part of a run, so that undoing the run reverts it.
+#[boxed]
 pub async fn pin_for_run(
     services: &Services,
     run: &Run,

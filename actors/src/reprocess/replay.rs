@@ -138,6 +138,7 @@ async fn run_replay(
 }
 
 /// Fails the replays that `node` left open. Called when it dies, and at startup before any replay.
+#[boxed]
 pub async fn end_interrupted(services: &Services, node: NodeId) -> Result<(), Error> {
     for run in interrupted(services, node)? {
         let (tenant, id) = (run.tenant_id, run.id);

@@ -10,7 +10,7 @@ use lakewright_catalog::records::{
     BronzeCommit, Operation, OperationKind, OperationState, RecordSet, Revision, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, RecordAddress, RecordOperation, ShardId};
+use lakewright_proto::{boxed, CommitSeq, RecordAddress, RecordOperation, ShardId};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::silver::MergeBatch;
@@ -71,6 +71,7 @@ pub(crate) async fn texts(
 
 impl Selection {
     /// Returns the selection for building a table with `pack`.
+    #[boxed]
     pub async fn of(
         services: &Services,
         table: &Table,

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::{BronzeCommits, Buckets, SilverCommits};
 use lakewright_catalog::records::{BronzeCommit, SilverCommit, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{CommitSeq, NodeId, ShardEpoch, TableId};
+use lakewright_proto::{boxed, CommitSeq, NodeId, ShardEpoch, TableId};
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::Store;
 use lakewright_storage::silver::rebuild::carry::Carry;
@@ -70,6 +70,7 @@ struct Pinned {
 
 /// Verifies a table, reporting to `progress`. Fails with `Superseded` if the receiver is dropped or
 /// the node shuts down. The scratch table is always deleted.
+#[boxed]
 pub async fn verify_from_bronze(
     services: &Arc<Services>,
     table: TableId,
@@ -118,6 +119,7 @@ pub async fn verify_index(
 }
 
 /// Deletes scratch files, logging any failure.
+#[boxed]
 pub async fn clear_scratch(scratch: &Scratch) {
     if let Err(e) = scratch.clear().await {
         tracing::warn!(error = %e, "failed to delete a scratch table; will retry at the next startup");
@@ -125,6 +127,7 @@ pub async fn clear_scratch(scratch: &Scratch) {
 }
 
 /// Deletes this node's leftover scratch files. Call this at startup, before any verification.
+#[boxed]
 pub async fn clear_left_behind(store: &Store, node: NodeId) {
     match Scratch::left_behind(store, node).clear().await {
         Ok(0) => {}

@@ -12,7 +12,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Conditions;
 use lakewright_catalog::records::{Alert, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, NodeId, TenantId};
 use lakewright_storage::paths;
 use parking_lot::Mutex;
 use uuid::Uuid;
@@ -251,6 +251,7 @@ impl Outages {
 }
 
 /// Raises outage alerts until shutdown.
+#[boxed]
 pub async fn watch(services: Arc<Services>) {
     match services.catalog.view().all::<Conditions>() {
         Ok(all) => {
@@ -308,6 +309,7 @@ fn node_alerts(services: &Services) -> Result<Vec<Alert>, Error> {
 
 /// Periodically checks that the lake is present. Returns only if a later cluster incarnation has
 /// claimed it, in which case this node must exit.
+#[boxed]
 pub async fn watch_lake(services: &Services, every: Duration) -> Error {
     let outages = &services.outages;
     loop {

@@ -2,7 +2,7 @@
 //! and views before it pins them.
 
 use lakewright_catalog::records::Run;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use tokio::sync::{mpsc, oneshot, Mutex};
 
 /// Further readers wait to enqueue their updates.
@@ -37,6 +37,7 @@ impl Default for PackUpdates {
 impl PackUpdates {
     /// Waits until an update is pinned. The error is `Conflict` if the pin has moved, and
     /// `InvalidArgument` if the version is refused.
+    #[boxed]
     pub async fn pin(&self, update: PackUpdate) -> Result<(), Error> {
         let stopped = || Error::new(ErrorCode::Unavailable, "the node is stopping");
         let (done, result) = oneshot::channel();

@@ -9,7 +9,7 @@ use lakewright_catalog::records::{
     LoadedFile, Operation, OperationKind, OperationState, RecordSet, Revision, Table,
 };
 use lakewright_catalog::View;
-use lakewright_proto::{Error, RecordAddress};
+use lakewright_proto::{boxed, Error, RecordAddress};
 
 use super::{conflict, revision};
 use crate::reprocess::selection::{file_of, texts};
@@ -85,6 +85,7 @@ pub struct Displaced {
 
 impl Displaced {
     /// Returns the original of a correction. Fails if it could still count twice.
+    #[boxed]
     pub async fn by_correction(
         services: &Services,
         table: &Table,

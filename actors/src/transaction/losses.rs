@@ -8,7 +8,7 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, ArrayRef, RecordBatch};
 use lakewright_catalog::records::{OffsetSet, RecordSet, Table};
-use lakewright_proto::Error;
+use lakewright_proto::{boxed, Error};
 use lakewright_storage::pack::{FieldDef, Pack};
 
 use super::history::Commits;
@@ -33,6 +33,7 @@ pub struct Loss {
 }
 
 /// Compares two pack versions over the records in effect. Columns that `new` lacks do not count.
+#[boxed]
 pub async fn losses(
     services: &Services,
     table: &Table,
@@ -44,6 +45,7 @@ pub async fn losses(
 }
 
 /// Like [`losses`] for all records but `skipped`, and also counts values that would lose digits.
+#[boxed]
 pub async fn changed_values(
     services: &Services,
     table: &Table,
@@ -58,6 +60,7 @@ pub async fn changed_values(
 
 /// Returns the records in effect that have these source keys. Returns `None` if a key has none, or
 /// if the second pack version would change their values.
+#[boxed]
 pub async fn records_of_keys(
     services: &Services,
     table: &Table,

@@ -24,7 +24,7 @@ use lakewright_catalog::records::{
 };
 pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
 use lakewright_catalog::{ProposeError, Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TenantId};
 use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
@@ -72,6 +72,7 @@ impl Drop for Transaction {
 
 impl Transaction {
     /// Waits for earlier transactions, merges and rebuilds of a table, which need not exist.
+    #[boxed]
     pub async fn begin(
         services: &Arc<Services>,
         principal: &str,
@@ -167,6 +168,7 @@ impl Transaction {
 
     /// Creates or widens the table for a load, and waits for its rebuild. A new table leaves out the
     /// connector's earlier records, which belonged to a dropped table.
+    #[boxed]
     pub async fn pin(&mut self, hash: &str, connector: &Connector) -> Result<(), Error> {
         let (services, tenant) = (&self.services, self.tenant);
         let (tables, hash) = (pinned_tables(services, tenant, hash)?, hash.to_owned());
@@ -183,11 +185,13 @@ impl Transaction {
 
     /// Makes the load a replacement. Its records are validated with this pack version, and take the
     /// place of the connector's earlier records when it commits.
+    #[boxed]
     pub async fn replace(&mut self, hash: &str, connector: &Connector) -> Result<(), Error> {
         Ok(self.step(Step::Stage(hash.to_owned(), connector.id)).await?)
     }
 
     /// Starts a run that reads everything that `config` selects. The previous run must have ended.
+    #[boxed]
     pub async fn start_run(
         &mut self,
         connector: &Connector,
@@ -245,6 +249,7 @@ impl Transaction {
     }
 
     /// Commits a load whose runs have succeeded. Returns the effect of a replacement.
+    #[boxed]
     pub async fn commit(self, files: Vec<LoadedFile>) -> Result<Option<Effect>, Error> {
         if !self.is_logged {
             return Ok(None);
@@ -271,6 +276,7 @@ impl Transaction {
     /// Commits a load together with a rebuild, which applies a pack version that narrows types, or
     /// `supersedes` all earlier rows of its keyless files. If the rebuild is refused, as under a legal
     /// hold, this commits the load alone and returns the reason, unless it must withdraw records.
+    #[boxed]
     pub async fn commit_rebuilt(
         self,
         mut files: Vec<LoadedFile>,
@@ -307,6 +313,7 @@ impl Transaction {
     }
 
     /// Rebuilds the table with a pack version that may change any column or the key, and commits.
+    #[boxed]
     pub async fn alter(self, hash: &str, renames: Vec<(String, String)>) -> Result<Effect, Error> {
         let (table, open) = self.state()?;
         let (services, since) = (Arc::clone(&self.services), open.operation.started_at);
@@ -359,11 +366,13 @@ impl Transaction {
     }
 
     /// Withdraws the load's records and its schema change.
+    #[boxed]
     pub async fn rollback(self) -> Result<(), Error> {
         Box::pin(conclude(&self.services, (self.tenant, &self.table, self.id))).await
     }
 
     /// Ends a transaction that only needed to hold the table.
+    #[boxed]
     pub async fn finish(self) -> Result<(), Error> {
         self.rollback().await
     }

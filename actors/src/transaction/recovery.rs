@@ -9,7 +9,7 @@ use lakewright_catalog::records::{
     Alert, NodeState, OpenOperation, OperationKind, OperationState, Revision, Table,
 };
 use lakewright_catalog::{ProposeError, Read as _, View};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
+use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
 
 use super::revision;
 use crate::services::Services;
@@ -74,6 +74,7 @@ async fn step(services: &Services, key: Key<'_>, step: Step) -> Result<(), Error
 
 /// Deletes the pack version of a failed change, unless it was stored before `since` or is in use.
 /// It would otherwise be the pack's latest version.
+#[boxed]
 pub async fn discard_pack(services: &Services, tenant: TenantId, hash: &str, since: i64) {
     let is_unused = || -> Result<bool, Error> {
         let view = services.catalog.view();
@@ -99,6 +100,7 @@ async fn fail(services: &Services, key: Key<'_>, open: &OpenOperation) -> Result
 }
 
 /// Stops the runs and revisions that this node left open. Call this before it starts any work.
+#[boxed]
 pub async fn fail_interrupted(services: &Services) -> Result<(), Error> {
     let all = services.catalog.view().all::<OpenOperations>()?;
     for ((tenant, table), open) in all {
@@ -113,6 +115,7 @@ pub async fn fail_interrupted(services: &Services) -> Result<(), Error> {
 }
 
 /// Ends abandoned transactions until shutdown.
+#[boxed]
 pub async fn watch(services: Arc<Services>) {
     loop {
         let all = services.catalog.view().all::<OpenOperations>().unwrap_or_default();

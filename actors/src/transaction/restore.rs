@@ -10,7 +10,7 @@ use lakewright_catalog::records::{
     Alert, Operation, OperationKind, OperationState, Pack, RecordSet, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, RunId, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TableId, TenantId};
 use serde::Deserialize;
 
 use super::history::Commits;
@@ -92,6 +92,7 @@ fn parse(path: &str) -> Option<(TenantId, u64)> {
 
 /// Adds the operations after the catalog version of a backup. Call this once Bronze is adopted. The
 /// node rebuilds the affected tables when it starts. Returns the pack versions of the operations.
+#[boxed(?Send)]
 pub async fn reinstate(
     services: &Services,
     backup: u64,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lakewright_catalog::records::Table;
-use lakewright_proto::Error;
+use lakewright_proto::{boxed, Error};
 
 use super::preview;
 use crate::packs::alter::parse;
@@ -18,6 +18,7 @@ async fn rows_with(services: &Arc<Services>, table: &Table, files: &Files) -> Re
 
 /// Makes a pack compare such a key as text. Unless the caller `insists`, this is omitted if it would
 /// separate a row from its earlier versions. Returns any warning.
+#[boxed]
 pub async fn compare_as_text(
     services: &Arc<Services>,
     table: &Table,

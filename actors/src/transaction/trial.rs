@@ -5,7 +5,7 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray as _;
 use futures::TryStreamExt as _;
 use lakewright_catalog::records::{Effect, RecordSet, Revision, Table};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::keyindex::{record_id, BlockCache, Key, KeyIndex};
 use lakewright_storage::pack::{Entity, Pack};
@@ -79,6 +79,7 @@ impl Trial {
     }
 
     /// Starts from the table as it would be with `pack`, and without the `replaced` records.
+    #[boxed]
     pub async fn start(
         services: &Arc<Services>,
         tenant: TenantId,
@@ -191,6 +192,7 @@ impl Trial {
     }
 
     /// Merges rows as if they were the next commit.
+    #[boxed]
     pub async fn apply(&mut self, batches: Vec<MergeBatch>) -> Result<(), Error> {
         self.commits.1 .0 += 1;
         Ok(Box::pin(self.rebuild.apply(self.commits.1, batches)).await?)
@@ -198,6 +200,7 @@ impl Trial {
 
     /// Counts as deleted the rows with these source key prefixes that the trial has not listed.
     /// Call this after the last batch.
+    #[boxed]
     pub async fn remove_unlisted(&mut self, prefixes: &[String]) -> Result<(), Error> {
         let (state, counts) = Box::pin(self.rebuild.checkpoint()).await?;
         self.counts.add(&counts);
@@ -237,6 +240,7 @@ impl Trial {
     }
 
     /// Returns the outcomes of the rows, or for a replacement the differences from the live table.
+    #[boxed]
     pub async fn finish(mut self) -> Result<OutcomeCounts, Error> {
         if self.replaces {
             let Effect { inserted, updated, deleted, unchanged } = Box::pin(self.compare()).await?;
@@ -256,6 +260,7 @@ impl Trial {
 }
 
 /// Returns the effect of altering a table to a pack version, which need not be stored.
+#[boxed]
 pub async fn preview(
     services: &Arc<Services>,
     table: &Table,

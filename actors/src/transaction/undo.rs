@@ -9,7 +9,7 @@ use lakewright_catalog::records::{
     Revision, RunScope, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId};
+use lakewright_proto::{boxed, Error, ErrorCode, RecordAddress, RunId};
 use lakewright_storage::pack::{Entity, FieldType, Pack, PLATINUM};
 
 use super::history::{find, history, Commits};
@@ -35,6 +35,7 @@ pub struct Undo {
 impl Undo {
     /// Plans to undo an operation, by default the last in effect, or to redo one, by default the
     /// last that was undone.
+    #[boxed]
     pub async fn plan(tx: Transaction, id: Option<RunId>, redo: bool) -> Result<Self, Error> {
         let (services, (table, open)) = (&tx.services, tx.state()?);
         let operation = choose(services, &table, id, redo)?;
@@ -72,6 +73,7 @@ impl Undo {
     }
 
     /// Returns the effect without changing anything.
+    #[boxed]
     pub async fn preview(self) -> Result<Effect, Error> {
         let effect =
             Box::pin(Trial::effect_of(&self.tx.services, self.table.id, &self.revision)).await?;
@@ -79,6 +81,7 @@ impl Undo {
     }
 
     /// Changes the table atomically.
+    #[boxed]
     pub async fn apply(self) -> Result<Effect, Error> {
         Box::pin(self.tx.revise(self.revision)).await
     }

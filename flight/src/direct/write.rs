@@ -3,7 +3,7 @@
 use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
-use lakewright_proto::Error;
+use lakewright_proto::{boxed, Error};
 use lakewright_query::activity::Statement;
 use lakewright_query::views::{Draft, WriteStatement};
 
@@ -22,6 +22,7 @@ impl SqlSession {
     }
 
     /// Adds a statement to the uncommitted changes.
+    #[boxed]
     pub async fn write(&self, statement: &WriteStatement) -> Result<(), Error> {
         self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (&self.service, self.current_caller()?);
@@ -39,6 +40,7 @@ impl SqlSession {
     }
 
     /// Commits the changes, or discards them if that fails. Sets `is_final` once they may take effect.
+    #[boxed]
     pub async fn commit(&self, is_final: &AtomicBool) -> Result<(), Error> {
         let draft = std::mem::take(&mut *self.caller.state.draft.lock());
         if draft.is_empty() {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_query::activity::Client;
 use tonic::{Request, Status};
 
@@ -67,11 +67,13 @@ impl SqlService {
     }
 
     /// Returns whether an account logs in with SCRAM.
+    #[boxed]
     pub async fn offers_scram(&self, account: Account) -> Result<bool, Error> {
         self.authenticating(move |auth| auth.offers_scram(&account)).await
     }
 
     /// Checks a client's proof of the SCRAM exchange `message`.
+    #[boxed]
     pub async fn verify_scram(
         &self,
         account: Account,

@@ -10,7 +10,7 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::Read as _;
 use lakewright_connector::names::is_stream_of;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{boxed, Error, Layer};
 use lakewright_storage::pack::{Entity, Pack};
 use serde_json::Value;
 
@@ -180,6 +180,7 @@ impl Destination {
     }
 
     /// Returns the connector. A new one continues the keys of a deleted one.
+    #[boxed]
     pub async fn connect(&self, lake: &Lake, config: &Value) -> Result<Connector, Error> {
         let mut config = config.clone();
         if let Some(settings) = config.as_object_mut() {
@@ -207,6 +208,7 @@ impl Destination {
     }
 
     /// Runs the query of a check. A check that cannot run refuses the load.
+    #[boxed]
     pub async fn check(&self, lake: &Lake, sql: &str) -> Result<Vec<Vec<String>>, Error> {
         lake.host.query(sql).await.map_err(|e| {
             let why = format!("the files cannot be compared with {}: {e}", self.name);

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
+use lakewright_proto::boxed;
 use openraft::raft::AppendEntriesRequest;
 use openraft::{CommittedLeaderId, RaftMetrics};
 use tokio::time::timeout;
@@ -26,12 +27,14 @@ const ELECTED_WITHIN: Duration = Duration::from_secs(2);
 
 impl RaftMetaLog {
     /// Lets a node that keeps running after [`Self::hand_over`] lead again.
+    #[boxed]
     pub async fn resume_candidacy(&self) {
         *self.handed_over.write().await = false;
     }
 
     /// Transfers leadership, if held, to a voter that `may_lead` and returns whether it succeeded.
     /// Afterwards this node accepts no commands and starts no elections.
+    #[boxed]
     pub async fn hand_over(
         &self,
         transport: &dyn RaftTransport,

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use openraft::error::{ClientWriteError, RaftError};
 use openraft::ChangeMembers;
 
@@ -84,6 +84,7 @@ impl Members {
     ///
     /// # Errors
     /// Returns `Unavailable` if this node is not the leader or another change is in progress.
+    #[boxed]
     pub async fn admit(&self, id: u64, node: RaftNode) -> Result<(), Error> {
         self.change(ChangeMembers::AddNodes(BTreeMap::from([(id, node)]))).await
     }
@@ -92,6 +93,7 @@ impl Members {
     ///
     /// # Errors
     /// See [`Self::admit`].
+    #[boxed]
     pub async fn readdress(&self, id: u64, node: RaftNode) -> Result<(), Error> {
         self.change(ChangeMembers::SetNodes(BTreeMap::from([(id, node)]))).await
     }
@@ -100,6 +102,7 @@ impl Members {
     ///
     /// # Errors
     /// See [`Self::admit`].
+    #[boxed]
     pub async fn set_voters(&self, voters: BTreeSet<u64>) -> Result<(), Error> {
         self.change(ChangeMembers::ReplaceAllVoters(voters)).await
     }
@@ -108,6 +111,7 @@ impl Members {
     ///
     /// # Errors
     /// As [`Self::admit`].
+    #[boxed]
     pub async fn remove(&self, id: u64) -> Result<(), Error> {
         self.change(ChangeMembers::RemoveNodes(BTreeSet::from([id]))).await
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use openraft::error::{CheckIsLeaderError, ClientWriteError, RaftError};
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot, RwLock, Semaphore};
@@ -75,6 +75,7 @@ impl RaftMetaLog {
 impl RaftMetaLog {
     /// Proposes to the local Raft instance, which must be the leader. Waits if the queue is full.
     /// Dropping the future leaves the outcome unknown.
+    #[boxed]
     pub async fn propose_local(&self, command: Vec<u8>) -> Proposed {
         if command.len() > MAX_COMMAND_BYTES {
             return Proposed::NotDone(Error::new(
@@ -106,6 +107,7 @@ impl RaftMetaLog {
     ///
     /// # Errors
     /// Returns `Unavailable` if this node is not the leader or has no quorum.
+    #[boxed]
     pub async fn read_position(&self) -> Result<u64, Error> {
         match self.raft.get_read_log_id().await {
             Ok((position, _)) => Ok(position.map_or(0, |p| p.index)),
@@ -118,6 +120,7 @@ impl RaftMetaLog {
     }
 
     /// Waits until `index` is applied locally. Returns `false` on timeout.
+    #[boxed]
     pub async fn applied(&self, index: u64, within: Duration) -> bool {
         let mut metrics = self.raft.data_metrics();
         let applied = metrics.wait_for(|m| m.last_applied.is_some_and(|at| at.index >= index));
@@ -161,6 +164,7 @@ impl RaftMetaLog {
     }
 
     /// Waits for a leader other than `before`. Returns `false` on timeout.
+    #[boxed]
     pub async fn wait_for_new_leader(&self, before: Option<u64>, within: Duration) -> bool {
         self.lead.other(before, within).await
     }

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use openraft::metrics::WaitError;
 use openraft::{ServerState, SnapshotPolicy};
 use tokio::runtime::Runtime;
@@ -96,6 +96,7 @@ impl RaftRuntime {
     ///
     /// # Errors
     /// See [`Self::open`] and [`Self::ready`].
+    #[boxed]
     pub async fn start(
         dir: &Path,
         node_id: u64,
@@ -116,6 +117,7 @@ impl RaftRuntime {
     ///
     /// # Errors
     /// See [`startup::recover`] and [`LogStore::open`].
+    #[boxed]
     pub async fn open(
         dir: &Path,
         node_id: u64,
@@ -231,6 +233,7 @@ impl RaftRuntime {
     ///
     /// # Errors
     /// Fails if Raft has stopped.
+    #[boxed]
     pub async fn is_member(&self) -> Result<bool, Error> {
         let known = self.raft.with_raft_state(|state| {
             state.membership_state.effective().membership().nodes().next().is_some()
@@ -242,6 +245,7 @@ impl RaftRuntime {
     ///
     /// # Errors
     /// Fails if the node already belongs to a cluster.
+    #[boxed]
     pub async fn found(&self, node: RaftNode) -> Result<(), Error> {
         let members = std::collections::BTreeMap::from([(self.id, node)]);
         let founded = self.raft.initialize(members).await;
@@ -253,6 +257,7 @@ impl RaftRuntime {
     ///
     /// # Errors
     /// Returns `Unavailable` on timeout.
+    #[boxed]
     pub async fn ready(&self, within: Duration) -> Result<(), Error> {
         wait_until_ready(&self.raft, self.id, within, &self.restraint)
             .await?
@@ -306,6 +311,7 @@ impl RaftRuntime {
     }
 
     /// Resolves when Raft stops after a storage failure or a panic. The process must then exit.
+    #[boxed]
     pub async fn failed(&self) -> Error {
         let mut metrics = self.raft.metrics();
         let task_ended = async {
@@ -335,6 +341,7 @@ impl RaftRuntime {
     /// # Errors
     /// Fails if Raft or the log did not stop cleanly, in which case the state must not be marked
     /// clean.
+    #[boxed]
     pub async fn shutdown(mut self) -> Result<(), Error> {
         self.meta.close();
         let drained = match self.proposer.take() {

@@ -33,7 +33,7 @@ use lakewright_catalog::command::{Command, Restored};
 use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards, Tenants};
 use lakewright_catalog::records::{Run, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{Error, ErrorCode, FileId, ShardId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, ShardId};
 use lakewright_raft::rescue::copy::bootstrap;
 use lakewright_raft::{RaftNode, RaftRuntime};
 use lakewright_server::backup::inventory::{self, shard_of, Inventory};
@@ -98,6 +98,7 @@ impl Drop for Copy {
 
 impl Restore {
     /// Loads the backup given by ID or file path, or else the newest valid one in the store.
+    #[boxed(?Send)]
     pub async fn prepare(config: Config, from: Option<&str>) -> Result<Self, Error> {
         let data = &config.node.data_dir;
         std::fs::create_dir_all(data).map_err(|e| {
@@ -148,6 +149,7 @@ impl Restore {
     }
 
     /// Runs the restore, reporting progress to the callback. It is safe to retry after a failure.
+    #[boxed(?Send)]
     pub async fn run(self, progress: &(dyn Fn(String) + Sync)) -> Result<Report, Error> {
         let data = self.config.node.data_dir.clone();
         begin(&data).map_err(|e| startup_error(&format!("preparing {}", data.display()), e))?;

@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use lakewright_proto::{CommandId, Error, ErrorCode};
+use lakewright_proto::{boxed, CommandId, Error, ErrorCode};
 use lakewright_storage::retry::Backoff;
 use parking_lot::Mutex;
 
@@ -98,6 +98,7 @@ impl Catalog {
     }
 
     /// Waits until a restore would include every change that this node has applied.
+    #[boxed]
     pub async fn persist(&self) -> Result<(), Error> {
         match self.journal.get().and_then(Weak::upgrade) {
             Some(journal) => journal.persist(REQUIRED_WITHIN).await,
@@ -133,6 +134,7 @@ impl Catalog {
 
     /// Proposes a command. If the response is lost, retries idempotently with the same ID. The
     /// outcome is unknown only if the retries also fail.
+    #[boxed]
     pub async fn propose(
         &self,
         principal: &str,
@@ -143,6 +145,7 @@ impl Catalog {
     }
 
     /// Proposes a command that already has an ID.
+    #[boxed]
     pub async fn propose_envelope(&self, envelope: &Envelope) -> Result<Reply, ProposeError> {
         let durability = envelope.durability();
         let journal = self.journal.get().and_then(Weak::upgrade);
@@ -171,6 +174,7 @@ impl Catalog {
     }
 
     /// Proposes a command for a request and returns the created object, or the original on retry.
+    #[boxed]
     pub async fn make(
         &self,
         by: &Requester,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 
 use crate::command::{Command, GrantCommand};
 use crate::keyspace::TenantRules;
@@ -13,6 +13,7 @@ use crate::state::view::Read as _;
 impl Catalog {
     /// Makes a user a member of the existing groups with these names, and of no others except those
     /// to which an administrator added them.
+    #[boxed]
     pub async fn set_provider_groups(
         &self,
         tenant: TenantId,

@@ -4,7 +4,7 @@
 use std::collections::{HashMap, HashSet};
 
 use futures::TryStreamExt as _;
-use lakewright_proto::{FileId, TableId, TenantId};
+use lakewright_proto::{boxed, FileId, TableId, TenantId};
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::paths::{tenant_roots, Key, MANIFEST_ROOT};
 use object_store::path::Path;
@@ -34,6 +34,7 @@ pub struct Usage {
 ///
 /// # Errors
 /// Fails if the store cannot be listed.
+#[boxed]
 pub async fn of_tenant(
     store: &dyn ObjectStore,
     catalog: &Catalog,
@@ -79,6 +80,7 @@ impl DroppedObjects {
     ///
     /// # Errors
     /// Fails if the catalog cannot be read.
+    #[boxed]
     pub async fn read(catalog: &Catalog) -> Result<Self> {
         let catalog = catalog.clone();
         let read = tokio::task::spawn_blocking(move || Self::read_now(&catalog)).await;

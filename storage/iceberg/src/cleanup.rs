@@ -6,6 +6,7 @@
 use std::collections::HashSet;
 
 use futures::TryStreamExt as _;
+use lakewright_proto::boxed;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 
@@ -15,6 +16,7 @@ use crate::layout::{file_name, hint_key, version_of, MANIFEST_LIST};
 const CONCURRENCY: usize = 8;
 
 /// Deletes the objects that only snapshots before catalog version `oldest` use.
+#[boxed]
 pub async fn delete_unused(store: &Store, directory: &str, oldest: u64) -> Result<()> {
     let (mut used, mut is_found) = (HashSet::new(), false);
     let mut objects = store.list(&format!("{directory}/metadata"));
@@ -40,6 +42,7 @@ pub async fn delete_unused(store: &Store, directory: &str, oldest: u64) -> Resul
 }
 
 /// Deletes the version hint and all objects written before a catalog version.
+#[boxed]
 pub async fn delete_all(store: &Store, directory: &str, before: u64) -> Result<()> {
     store.delete(&hint_key(directory)).await?;
     delete_before(store, directory, before, &HashSet::new()).await

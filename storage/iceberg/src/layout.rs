@@ -9,6 +9,7 @@
 use std::fmt::Write as _;
 
 use lakewright_catalog::SilverFile;
+use lakewright_proto::boxed;
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
@@ -90,6 +91,7 @@ pub(crate) fn hint_key(directory: &str) -> String {
 }
 
 /// Points readers that have no catalog to a metadata file.
+#[boxed]
 pub async fn write_hint(store: &Store, directory: &str, metadata: &str) -> Result<()> {
     let stem = file_name(metadata).trim_end_matches(METADATA).to_owned();
     store.put(&hint_key(directory), stem.into()).await

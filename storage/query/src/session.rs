@@ -10,7 +10,7 @@ use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::{ObjectName, Statement};
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt};
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_sql::cancel::{CancelGuard, CancelToken};
 use lakewright_sql::dialect;
 use lakewright_sql::rewrite::limits;
@@ -307,6 +307,7 @@ impl QuerySession {
     }
 
     /// Returns the result schema of a query without running it.
+    #[boxed]
     pub async fn schema(&self, planned: &Planned) -> Result<SchemaRef, Error> {
         if let Some(known) = planned.cached_schema() {
             return Ok(known);
@@ -355,6 +356,7 @@ impl QuerySession {
 
     /// Runs a query once, or once per parameter row, subject to the memory and time limits.
     /// Dropping the stream cancels it.
+    #[boxed]
     pub async fn run(&self, planned: Planned) -> Result<QueryStream, Error> {
         let (session, stop) = (self.clone(), CancelGuard::default());
         let watch = stop.watch();
@@ -406,6 +408,7 @@ impl QuerySession {
     }
 
     /// Plans and runs a query and collects its result, which must be small.
+    #[boxed]
     pub async fn collect(&self, sql: &str) -> Result<Vec<RecordBatch>, Error> {
         let planned = self.plan(sql).await?;
         self.run(planned).await?.try_collect().await

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use arrow::compute::cast;
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
+use lakewright_proto::boxed;
 use lakewright_storage::error::Result;
 use lance::dataset::scanner::{RowAddrMask, RowAddrTreeMap};
 
@@ -134,6 +135,7 @@ impl Index {
     }
 
     /// Searches by keywords, a vector or both. Returns one hit per row, best first.
+    #[boxed]
     pub async fn find(
         &self,
         words: Option<&Keywords<'_>>,
@@ -313,6 +315,7 @@ impl Index {
 
     /// Reads the given columns of one segment, excluding superseded chunks. `with_tombstones`
     /// includes the chunks without text that mark deleted or empty rows.
+    #[boxed]
     pub async fn chunks(
         &self,
         at: usize,

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use futures::TryStreamExt as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_storage::paths;
 use object_store::path::Path;
 use object_store::{ObjectStore, ObjectStoreExt as _};
@@ -109,6 +109,7 @@ impl Models {
     /// # Errors
     /// Returns `Unavailable` if the object store fails, or `InvalidArgument` if the model is
     /// invalid.
+    #[boxed]
     pub async fn find(
         self: &Arc<Self>,
         tenant: TenantId,
@@ -121,6 +122,7 @@ impl Models {
     }
 
     /// Returns a prefix of the SHA-256 of a model's files, or `None` if it does not exist.
+    #[boxed]
     pub async fn hash(&self, tenant: TenantId, name: &str) -> Result<Option<String>, Error> {
         let Some(Location { folder, tag }) = self.place(tenant, name).await? else {
             return Ok(None);

@@ -8,7 +8,7 @@ use std::sync::{Arc, Weak};
 
 use arrow_array::RecordBatch;
 use bytes::Bytes;
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 use lakewright_storage::error::Result;
 use lakewright_storage::table::DataFile;
 use lance::session::Session;
@@ -79,6 +79,7 @@ impl Segments {
     }
 
     /// Opens an index from its chunk and vector files.
+    #[boxed]
     pub async fn open(
         &self,
         store: &dyn ObjectStore,
@@ -159,6 +160,7 @@ impl Segments {
     }
 
     /// Closes a tenant's indexes, which deletes their local copies once no query uses them.
+    #[boxed]
     pub async fn close(&self, tenant: lakewright_proto::TenantId) -> Result<()> {
         let root = lakewright_storage::paths::platinum_root(tenant, "");
         let is_own = |open: &mut Open| open.folders.iter().any(|f| f.starts_with(&root));
@@ -183,6 +185,7 @@ impl Segments {
     }
 
     /// Encodes chunks or vectors as a segment object.
+    #[boxed]
     pub async fn write(&self, rows: RecordBatch) -> Result<Bytes> {
         Box::pin(segment::write(&self.dir, rows)).await
     }

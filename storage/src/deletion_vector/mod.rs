@@ -6,7 +6,7 @@ mod puffin;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 use roaring::RoaringTreemap;
 
 use crate::error::{Result, StorageError};
@@ -16,6 +16,7 @@ use crate::table::DeletionVectorRef;
 pub use puffin::{decode_blob, encode_blob, encode_file, Encoded};
 
 /// Writes the vector of a data file as a new object.
+#[boxed]
 pub async fn write(
     store: &Store,
     path: String,
@@ -39,6 +40,7 @@ pub async fn write(
 }
 
 /// Reads a vector.
+#[boxed]
 pub async fn read(store: &Store, vector: &DeletionVectorRef) -> Result<RoaringTreemap> {
     let bytes = store.get_range(&vector.path, vector.offset..vector.offset + vector.length).await?;
     let rows = decode_blob(&vector.path, &bytes)?;

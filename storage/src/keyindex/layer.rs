@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::FutureExt as _;
-use lakewright_proto::{FileId, TenantId};
+use lakewright_proto::{boxed, FileId, TenantId};
 
 use super::cache::BlockCache;
 use super::entry::Entry;
@@ -126,6 +126,7 @@ impl LayerWriter {
     }
 
     /// Makes the runs durable and returns them. There are none if no entry was added.
+    #[boxed]
     pub async fn finish(mut self) -> Result<Vec<IndexRun>> {
         self.end_run().boxed().await?;
         Ok(self.runs)

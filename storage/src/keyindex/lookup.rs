@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::future::try_join_all;
 use futures::FutureExt as _;
+use lakewright_proto::boxed;
 
 use super::cache::BlockCache;
 use super::entry::{Entry, Key};
@@ -24,6 +25,7 @@ pub struct KeyIndex {
 
 impl KeyIndex {
     /// Takes the runs, oldest first. They are read when needed, so they must remain in the store.
+    #[boxed]
     pub async fn open(store: &Store, runs: &[IndexRun], cache: &Arc<BlockCache>) -> Result<Self> {
         Ok(Self { runs: runs.iter().rev().map(|run| RunReader::new(store, run, cache)).collect() })
     }

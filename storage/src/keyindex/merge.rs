@@ -1,6 +1,7 @@
 //! Adds the entries of a commit to the index, and executes background merges.
 
 use futures::FutureExt as _;
+use lakewright_proto::boxed;
 
 use super::entry::Entry;
 use super::layer::{IndexTarget, LayerWriter};
@@ -13,6 +14,7 @@ use crate::table::{BucketState, IndexRun, SilverDelta};
 
 /// Writes sorted entries as a layer above `runs`, and merges the small newest layers into it.
 /// `ordinals` must cover the source keys of the entries.
+#[boxed]
 pub async fn add_run(
     target: &IndexTarget,
     runs: &[IndexRun],
@@ -62,6 +64,7 @@ pub(super) async fn add_layer(
 
 /// Executes a plan and returns the runs that replace its inputs. Needs catalog level 12.
 /// `written` receives each path before its upload, so that a cancelled merge can be cleaned up.
+#[boxed]
 pub async fn run_merge(
     target: &IndexTarget,
     plan: &MergePlan,
@@ -80,6 +83,7 @@ pub async fn run_merge(
 }
 
 /// Runs all due merges of a bucket that has no background job. Returns the replaced runs.
+#[boxed]
 pub async fn settle(target: &IndexTarget, state: &mut BucketState) -> Result<Vec<IndexRun>> {
     let mut replaced = Vec::new();
     while let Some(plan) = plan_merge(state).filter(|_| target.is_compact) {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 use tokio::sync::OnceCell;
 
 use super::cache::BlockCache;
@@ -46,6 +46,7 @@ impl RunReader {
 
     /// Describes a stored run that the catalog does not list. Its `level_order` is the time at
     /// which its newest entries were first written, which a background merge preserves.
+    #[boxed]
     pub async fn describe(store: &Store, id: FileId, path: String, size: u64) -> Result<IndexRun> {
         let mut run = IndexRun { id, path, size, entries: 0, level_order: age_of(id), keys: None };
         let cache = BlockCache::new(0);

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use futures::FutureExt as _;
+use lakewright_proto::boxed;
 
 use super::entry::Entry;
 use super::reader::{Position, RunReader};
@@ -33,6 +34,7 @@ pub struct Merged {
 
 impl Merged {
     /// Opens a merge of `runs`, ordered newest first.
+    #[boxed]
     pub async fn open(runs: &[RunReader]) -> Result<Self> {
         Ok(Self::over(Vec::new(), runs))
     }

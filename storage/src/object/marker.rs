@@ -2,7 +2,7 @@
 //! stops if it finds another cluster's marker.
 
 use bytes::Bytes;
-use lakewright_proto::{ClusterId, Error, ErrorCode};
+use lakewright_proto::{boxed, ClusterId, Error, ErrorCode};
 use serde::{Deserialize, Serialize};
 
 use super::{Store, StoreConfig, StoreUrl};
@@ -56,6 +56,7 @@ impl ClusterMarker {
     }
 
     /// The store's marker, if it has one.
+    #[boxed]
     pub async fn read(store: &Store) -> Result<Option<Self>> {
         match store.get(paths::CLUSTER_MARKER).await {
             Ok(bytes) => Self::decode(&bytes).map(Some),
@@ -66,6 +67,7 @@ impl ClusterMarker {
 
     /// Reads the configured store's marker, if any. Creates nothing, because the path may be an
     /// empty mount point.
+    #[boxed]
     pub async fn find(config: &StoreConfig) -> Result<Option<Self>> {
         match StoreUrl::parse(&config.url)? {
             StoreUrl::Local(dir) if !dir.is_dir() => Ok(None),
@@ -74,6 +76,7 @@ impl ClusterMarker {
     }
 
     /// Creates the marker if missing. Fails if it belongs to another cluster or incarnation.
+    #[boxed]
     pub async fn claim(store: &Store, mine: &Self) -> Result<()> {
         store.put_if_absent(paths::CLUSTER_MARKER, mine.encode()?).await?;
         // Always read it back, because the response to the put may have been lost.
@@ -81,6 +84,7 @@ impl ClusterMarker {
     }
 
     /// Checks that this incarnation owns the store. Returns `Fenced` after a restore elsewhere.
+    #[boxed]
     pub async fn check(store: &Store, mine: &Self) -> Result<()> {
         let found = Self::read(store).await?.ok_or_else(|| {
             let message = format!(
@@ -123,6 +127,7 @@ impl ClusterMarker {
     }
 
     /// Replaces the marker with a higher incarnation, as part of a restore. Never lowers it.
+    #[boxed]
     pub async fn raise(store: &Store, to: &Self) -> Result<()> {
         if let Some(found) = Self::read(store).await? {
             if found.cluster_id != to.cluster_id || found.incarnation > to.incarnation {

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
-use lakewright_proto::Error;
 use lakewright_proto::ErrorCode;
+use lakewright_proto::{boxed, Error};
 use object_store::memory::InMemory;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
@@ -39,6 +39,7 @@ pub struct Store {
 impl Store {
     /// Opens the store and checks that it exists, is accessible, does not expire lake files and
     /// supports conditional writes.
+    #[boxed]
     pub async fn open(config: &StoreConfig) -> Result<Self> {
         let store = Self::connect(config).await?;
         probe::enforces_if_none_match(&store).await?;
@@ -94,6 +95,7 @@ impl Store {
     }
 
     /// Checks that a source's bucket exists and can be listed.
+    #[boxed]
     pub async fn check_source(config: &StoreConfig) -> Result<()> {
         match StoreUrl::parse(&config.url)? {
             StoreUrl::Local(_) => Ok(()),
@@ -164,6 +166,7 @@ impl Store {
     }
 
     /// Atomically and durably writes an object, replacing any existing one.
+    #[boxed]
     pub async fn put(&self, key: &str, bytes: Bytes) -> Result<()> {
         self.inner.put(&path(key)?, bytes.into()).await?;
         Ok(())
@@ -171,6 +174,7 @@ impl Store {
 
     /// Writes an object and returns true, unless the key exists. A retry after a lost response also
     /// returns false, so compare the contents if that matters.
+    #[boxed]
     pub async fn put_if_absent(&self, key: &str, bytes: Bytes) -> Result<bool> {
         match self.inner.put_opts(&path(key)?, bytes.into(), PutMode::Create.into()).await {
             Ok(_) => Ok(true),
@@ -197,6 +201,7 @@ impl Store {
     }
 
     /// Removes the partial files that crashes left in a local directory. Listings omit them.
+    #[boxed]
     pub async fn remove_partial_files(&self) -> Result<()> {
         match &self.local {
             Some(local) => Ok(local.remove_abandoned().await?),
@@ -211,6 +216,7 @@ impl Store {
 
     /// Returns whether deleted objects may remain as old versions, as they do even after versioning
     /// is suspended.
+    #[boxed]
     pub async fn keeps_versions(&self) -> Result<bool, Error> {
         let Some(at) = &self.uploads else { return Ok(false) };
         let client = s3::client(&at.config, &at.bucket, &at.s3).await?;
@@ -223,12 +229,14 @@ impl Store {
     }
 
     /// Returns a client that changes storage classes.
+    #[boxed]
     pub async fn classes(&self) -> Result<Classes, Error> {
         let none = || Error::new(ErrorCode::InvalidArgument, "only S3 has storage classes");
         Classes::open(self.uploads.as_deref().ok_or_else(none)?).await
     }
 
     /// Reads a whole object into memory. Use only for small objects.
+    #[boxed]
     pub async fn get(&self, key: &str) -> Result<Bytes> {
         Ok(self.inner.get(&path(key)?).await?.bytes().await?)
     }
@@ -241,6 +249,7 @@ impl Store {
     }
 
     /// Reads a byte range.
+    #[boxed]
     pub async fn get_range(&self, key: &str, range: Range<u64>) -> Result<Bytes> {
         Ok(self.inner.get_range(&path(key)?, range).await?)
     }
@@ -251,11 +260,13 @@ impl Store {
     }
 
     /// Returns an object's size, modification time and ETag.
+    #[boxed]
     pub async fn head(&self, key: &str) -> Result<ObjectMeta> {
         Ok(self.inner.head(&path(key)?).await?)
     }
 
     /// Deletes an object. Succeeds if it does not exist.
+    #[boxed]
     pub async fn delete(&self, key: &str) -> Result<()> {
         match self.inner.delete(&path(key)?).await {
             Ok(()) | Err(object_store::Error::NotFound { .. }) => Ok(()),

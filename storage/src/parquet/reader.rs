@@ -10,6 +10,7 @@ use arrow_schema::SchemaRef;
 use bytes::Bytes;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
+use lakewright_proto::boxed;
 use object_store::path::Path;
 use parquet::arrow::arrow_reader::{
     ArrowReaderMetadata, ArrowReaderOptions, RowSelection, RowSelector,
@@ -45,6 +46,7 @@ pub struct FileReader {
 
 impl FileReader {
     /// Opens a file of known size (the catalog knows it).
+    #[boxed]
     pub async fn open(store: &Store, path: &str, size: u64) -> Result<Self> {
         let store = match store.is_remote() && size <= WHOLE_BYTES {
             true => store.buffered(path).await?,
@@ -97,6 +99,7 @@ impl FileReader {
     }
 
     /// The rows of one row group as one batch. `columns`: only these top-level ones.
+    #[boxed]
     pub async fn group(&self, group: usize, columns: &[&str]) -> Result<RecordBatch> {
         let b = self.builder(Some(columns))?.with_row_groups(vec![group]);
         let batches: Vec<RecordBatch> =
@@ -106,6 +109,7 @@ impl FileReader {
     }
 
     /// Returns encoded column chunks by column index. The schema must not contain structs.
+    #[boxed]
     pub async fn chunks(&self, group: usize, columns: &[usize]) -> Result<Vec<Chunk>> {
         let meta = self.metadata.metadata();
         let missing = || {
@@ -143,6 +147,7 @@ impl FileReader {
     }
 
     /// Reads the rows whose `_offset` is in the range, in file order.
+    #[boxed]
     pub async fn read_range(
         &self,
         offsets: Range<u64>,
@@ -155,6 +160,7 @@ impl FileReader {
 
     /// Reads the rows at the given sorted offsets. Missing offsets are skipped, so check the row
     /// count if all are required.
+    #[boxed]
     pub async fn read_offsets(
         &self,
         offsets: &[u64],

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use arrow_array::{Array, ArrayRef, RecordBatch, TimestampMicrosecondArray};
 use arrow_schema::{FieldRef, Schema, SchemaRef};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use roaring::RoaringTreemap;
 
 use super::footer::Footer;
@@ -92,11 +92,13 @@ impl FileWriter {
     }
 
     /// Adds rows. Columns are matched by position; view columns are written as plain ones.
+    #[boxed]
     pub async fn write(&mut self, batch: RecordBatch) -> Result<()> {
         self.write_packed(batch, Vec::new()).await
     }
 
     /// Adds rows with precompressed columns, given by column index.
+    #[boxed]
     pub async fn write_packed(
         &mut self,
         batch: RecordBatch,
@@ -125,6 +127,7 @@ impl FileWriter {
     }
 
     /// Adds a complete row group, whose columns may be copied from another file.
+    #[boxed]
     pub async fn write_group(&mut self, mut columns: Vec<GroupColumn>, rows: u64) -> Result<()> {
         for column in &mut columns {
             if let GroupColumn::Values(values) = column {
@@ -153,6 +156,7 @@ impl FileWriter {
     }
 
     /// Discards the file and any parts that were uploaded.
+    #[boxed]
     pub async fn abort(mut self) {
         self.parts.abort().await;
     }
@@ -221,6 +225,7 @@ impl FileWriter {
     }
 
     /// Writes the footer and durably publishes the file.
+    #[boxed]
     pub async fn finish(mut self, footer: &Footer) -> Result<DataFile> {
         let mut encoder = match std::mem::replace(&mut self.encoder, Encoder::Busy) {
             Encoder::Idle(groups) => groups,

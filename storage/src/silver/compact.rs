@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 use arrow_array::cast::AsArray;
 use arrow_array::types::TimestampMicrosecondType;
 use futures::TryStreamExt;
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 use roaring::RoaringTreemap;
 
 use super::merge::context::SilverContext;
@@ -110,6 +110,7 @@ fn combine(mut files: Vec<Small>) -> Option<CompactionPlan> {
 
 /// Moves the inputs' live rows to one file, up to the plan's limit. Returns the delta and the
 /// deletion vector version read for each input (0 if it had none).
+#[boxed]
 pub async fn execute(
     context: SilverContext,
     state: &BucketState,

@@ -8,7 +8,7 @@ use arrow::compute::{take, take_record_batch};
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
 use arrow_array::{Array as _, UInt32Array};
-use lakewright_proto::{CommitSeq, FileId};
+use lakewright_proto::{boxed, CommitSeq, FileId};
 use serde::{Deserialize, Serialize};
 
 use super::merge::context::SilverContext;
@@ -68,6 +68,7 @@ pub struct KeyBucketOutput {
 
 impl MergeSession {
     /// Finishes one key bucket of a merge whose last commit is `to`.
+    #[boxed]
     pub async fn finish_key_bucket(mut self, to: CommitSeq) -> Result<KeyBucketOutput> {
         // All change rows of a merge name the same commit.
         self.apply_empty(to)?;
@@ -80,6 +81,7 @@ impl MergeSession {
 }
 
 /// Combines the outputs of all key buckets of a merge, and writes the older files' deletion vectors.
+#[boxed]
 pub async fn combine(
     context: &SilverContext,
     state: &BucketState,

@@ -8,6 +8,7 @@ use arrow_array::RecordBatch;
 use arrow_schema::Schema;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryFutureExt, TryStreamExt};
+use lakewright_proto::boxed;
 use object_store::path::Path;
 use parquet::arrow::arrow_reader::{
     ArrowReaderMetadata, ArrowReaderOptions, RowSelection, RowSelectionPolicy,
@@ -35,6 +36,7 @@ const SELECTION: RowSelectionPolicy = RowSelectionPolicy::Auto { threshold: 6 };
 pub(crate) type RowNumbers = Box<dyn Iterator<Item = u64> + Send>;
 
 /// Streams the live rows in file order. `columns` optionally selects top-level columns.
+#[boxed]
 pub async fn live_rows(
     store: &Store,
     file: &DataFile,
@@ -51,6 +53,7 @@ pub(crate) fn except(rows: Range<u64>, deleted: RoaringTreemap) -> RowNumbers {
 }
 
 /// Streams a range of an append-only table's file in order, skipping hidden rows.
+#[boxed]
 pub async fn rows_between(
     store: &Store,
     file: &DataFile,
@@ -65,6 +68,7 @@ pub async fn rows_between(
 }
 
 /// Streams the given rows in file order, reading only the pages that contain them.
+#[boxed]
 pub async fn rows_at(
     store: &Store,
     file: &DataFile,

@@ -20,7 +20,7 @@ use aws_sdk_sts::config::{
 use aws_sdk_sts::error::{BoxError, ProvideErrorMetadata, SdkError};
 use aws_sdk_sts::operation::assume_role::AssumeRoleError;
 use bytes::Bytes;
-use lakewright_proto::{invalid, Error, TenantId};
+use lakewright_proto::{boxed, invalid, Error, TenantId};
 use lakewright_storage::network::NetworkPolicy;
 use parking_lot::Mutex;
 use reqwest::Url;
@@ -195,6 +195,7 @@ impl Access {
     }
 
     /// Builds an SDK configuration with credentials and without retries.
+    #[boxed]
     pub async fn sdk_config(&self, network: NetworkPolicy) -> SdkConfig {
         let mut loader = self.loader();
         if let Some((id, secret, token)) = &self.keys {
@@ -218,6 +219,7 @@ impl Access {
     }
 
     /// Builds the SDK configuration for service clients, with standard retries.
+    #[boxed]
     pub async fn service_config(&self, network: NetworkPolicy) -> SdkConfig {
         let sdk = self.sdk_config(network).await;
         let config = self.at(self.endpoint_url.as_deref(), &sdk, network).await;
@@ -225,6 +227,7 @@ impl Access {
     }
 
     /// Looks up the account of the credentials with STS.
+    #[boxed]
     pub async fn account_id(
         &self,
         sdk: &SdkConfig,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
-use lakewright_proto::TenantId;
+use lakewright_proto::{boxed, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::network::NetworkPolicy;
 use serde_json::{json, Value};
@@ -64,6 +64,7 @@ pub fn with_values(mut config: Value, values: &Fields) -> Value {
 }
 
 /// Resolves each of a connector's references.
+#[boxed]
 pub async fn resolve_all(
     references: &Fields,
     tenant: TenantId,
@@ -79,6 +80,7 @@ pub async fn resolve_all(
 
 /// Returns the value that a reference names, or any other secret unchanged. Unless `max_age` is
 /// zero, the last value outlives an outage of Secrets Manager.
+#[boxed]
 pub async fn resolve(
     secret: &str,
     tenant: TenantId,

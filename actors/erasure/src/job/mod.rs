@@ -245,6 +245,7 @@ impl Eraser {
 }
 
 /// Deletes this node's unpacked search segments of tenants that erase someone, until it stops.
+#[boxed]
 pub async fn close_local_copies(services: Arc<Services>, engine: Arc<QueryEngine>) {
     let mut seen = 0;
     while tokio::time::timeout(COPY_CHECK, services.stop_fetching.cancelled()).await.is_err() {

@@ -14,7 +14,7 @@ use lakewright_catalog::command::{Command, SubjectCommand};
 use lakewright_catalog::keyspace::{ErasureCounters, Secrets, SubjectErasures};
 use lakewright_catalog::records::{ErasureStep, SubjectErasure, SubjectTerm};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode, TenantId};
 
 pub use self::identifiers::Identifiers;
 use self::identifiers::MAX_BYTES;
@@ -56,6 +56,7 @@ async fn ensure_key(services: &Services, tenant: TenantId) -> Result<ErasureKey,
 }
 
 /// Hashes identifiers with the tenant's key, which is created if necessary.
+#[boxed]
 pub async fn hash_subject(
     services: &Services,
     tenant: TenantId,
@@ -73,6 +74,7 @@ pub fn get(services: &Services, tenant: TenantId, number: u32) -> Result<Subject
 }
 
 /// Scans the tenant's tables without changing anything.
+#[boxed]
 pub async fn plan(
     services: &Arc<Services>,
     tenant: TenantId,
@@ -98,6 +100,7 @@ pub async fn plan(
 }
 
 /// Starts an erasure, or returns the unfinished one with the same identifiers.
+#[boxed]
 pub async fn start(
     services: &Arc<Services>,
     tenant: TenantId,
@@ -149,6 +152,7 @@ pub async fn start(
 }
 
 /// Accepts the person's records again. An erasure that has not removed anything is cancelled.
+#[boxed]
 pub async fn lift(
     services: &Services,
     tenant: TenantId,

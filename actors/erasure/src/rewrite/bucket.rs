@@ -12,7 +12,7 @@ use lakewright_actors::supervision::merge::context::silver_context;
 use lakewright_actors::supervision::merge::PAUSE_TIMEOUT;
 use lakewright_catalog::command::{Reply, RewriteCommand, RewriteReceipt, RewriteSilver};
 use lakewright_catalog::records::Table;
-use lakewright_proto::{Error, ErrorCode, FileId, ShardEpoch, TableId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, ShardEpoch, TableId};
 use lakewright_storage::error::Result;
 use lakewright_storage::keyindex::{Entry, KeyIndex, LayerWriter, Merged, Ordinals, State};
 use lakewright_storage::parquet::Profile;
@@ -88,6 +88,7 @@ impl BucketRewrite {
 
     /// Copies a file without its deleted rows and without `rows`. Returns the copy, if any row
     /// remains.
+    #[boxed]
     pub async fn replace(
         &mut self,
         file: &DataFile,

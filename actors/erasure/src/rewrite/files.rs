@@ -8,7 +8,7 @@ use lakewright_catalog::command::{Command, Reply, RewriteAppended, RewriteComman
 use lakewright_catalog::keyspace::{Files, Manifests};
 use lakewright_catalog::records::{FileDigest, FileEntry, Manifest, RewrittenFile, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, FileId, TableId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, TableId};
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{FileReader, FileWriter, Footer, Profile};
@@ -28,6 +28,7 @@ pub(super) async fn live(services: &Services, table: TableId) -> Result<Vec<File
 }
 
 /// Moves the entries of a manifest back into the catalog.
+#[boxed]
 pub async fn unfold(services: &Services, manifest: &Manifest) -> Result<()> {
     let entries = services.manifests.load(services.store.inner().as_ref(), manifest).await?;
     let (table, manifest, entries) = (manifest.table, manifest.id, entries.to_vec());
@@ -35,6 +36,7 @@ pub async fn unfold(services: &Services, manifest: &Manifest) -> Result<()> {
 }
 
 /// Moves a folded file's entry back into the catalog, where it can be replaced.
+#[boxed]
 pub async fn unfold_entry(services: &Services, table: TableId, entry: &FileEntry) -> Result<()> {
     if services.catalog.view().get::<Files>(&(table, 0, entry.file.id))?.is_some() {
         return Ok(());

@@ -11,7 +11,7 @@ use std::collections::HashSet;
 
 use lakewright_catalog::records::{FileEntry, Table};
 use lakewright_catalog::Rejection;
-use lakewright_proto::{ErrorCode, FileId, Layer};
+use lakewright_proto::{boxed, ErrorCode, FileId, Layer};
 use lakewright_storage::error::Result;
 
 pub use self::due::Due;
@@ -35,6 +35,7 @@ pub enum Mode {
 }
 
 /// Returns the expired data of each table that has any. A failure does not stop other tables.
+#[boxed]
 pub async fn run(pass: &Pass, mode: Mode) -> Result<Vec<(Table, Due)>> {
     let cluster = pass.services.catalog.view().cluster()?;
     if mode != Mode::DryRun && cluster.is_some_and(|cluster| cluster.doubts_clock()) {
@@ -59,6 +60,7 @@ pub async fn run(pass: &Pass, mode: Mode) -> Result<Vec<(Table, Due)>> {
 }
 
 /// Finds and, depending on the mode, removes one table's expired data.
+#[boxed]
 pub async fn of_table(pass: &Pass, table: &Table, mode: Mode) -> Result<Due> {
     let Some(before) = pass.cutoff(table, pass.now) else { return Ok(Due::default()) };
     let (hold, expiry) = {

@@ -11,7 +11,7 @@ use lakewright_catalog::keyspace::{DeletionVectors, FileTiers, GoldBuilds};
 use lakewright_catalog::records::StorageClass::{self, GlacierIr, Standard, StandardIa};
 use lakewright_catalog::records::{FileEntry, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{FileId, Layer};
+use lakewright_proto::{boxed, FileId, Layer};
 use lakewright_storage::crash;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::bucket::classes::Classes;
@@ -98,6 +98,7 @@ fn replaceable(pass: &Pass, table: &Table, files: &[FileEntry]) -> Result<HashSe
 }
 
 /// Moves the files that are due and returns their count and bytes.
+#[boxed]
 pub async fn run(pass: &Pass) -> Result<(u64, u64)> {
     let (mut count, mut bytes, mut failure) = (0, 0, None);
     let is_on = pass.policy.ia_days > 0 || pass.policy.glacier_days > 0;

@@ -16,7 +16,7 @@ use lakewright_catalog::records::{
     Alert, BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
 use lakewright_storage::pack::Mart;
@@ -99,6 +99,7 @@ pub(crate) struct Round {
 
 impl Round {
     /// Reads the state of all marts, or of `target` and the marts that it depends on.
+    #[boxed]
     pub async fn open(
         services: &Services,
         session: &QuerySession,
@@ -208,6 +209,7 @@ impl Round {
     }
 
     /// Builds a mart if its upstream marts are current.
+    #[boxed]
     pub async fn build(
         &mut self,
         services: &Services,
@@ -305,6 +307,7 @@ async fn report_violations(services: &Services, task: &Task, rows: u64) {
 }
 
 /// Builds a mart in full for the day of `now`, after its stale upstream marts and before its checks.
+#[boxed]
 pub async fn build(
     services: &Services,
     engine: &QueryEngine,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::CommitGold;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::{LoadedPack, QueryEngine};
 use lakewright_storage::clock::cluster_us;
 
@@ -28,6 +28,7 @@ pub struct Staging {
 impl Staging {
     /// Writes a mart's rows and returns their commit. Returns `None` if the build was only a trial,
     /// because it cannot record the versions of upstream marts that have yet to commit.
+    #[boxed]
     pub async fn build(
         &self,
         services: &Services,

@@ -4,7 +4,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::GoldBuild;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::pack::Mart;
 
@@ -30,6 +30,7 @@ pub struct Status {
 }
 
 /// Returns the state of a tenant's marts, or only that of `target`.
+#[boxed]
 pub async fn status(
     services: &Services,
     engine: &QueryEngine,

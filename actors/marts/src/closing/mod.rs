@@ -13,7 +13,7 @@ use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::Closing;
 use lakewright_catalog::Read as _;
 use lakewright_metrics::Definitions;
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode, TenantId};
 use lakewright_query::QueryEngine;
 pub use watch::Watch;
 
@@ -32,6 +32,7 @@ pub fn validate_month(month: &str) -> Result<(), Error> {
 
 /// Computes a month's figures as they are known now. Empty `metrics` means all that have months.
 /// The caller sets the revision and the user.
+#[boxed]
 pub async fn compute(
     services: &Services,
     engine: &QueryEngine,

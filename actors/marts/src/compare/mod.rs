@@ -13,7 +13,7 @@ use std::sync::Arc;
 use bigdecimal::{BigDecimal, RoundingMode, Zero as _};
 use futures::TryStreamExt as _;
 use lakewright_metrics::{Definitions, Formula, Grain, Metric, Model, Part, KNOWN_AT, MISSING};
-use lakewright_proto::{invalid, quote, Error};
+use lakewright_proto::{boxed, invalid, quote, Error};
 use lakewright_query::QuerySession;
 use period::Period;
 
@@ -77,6 +77,7 @@ pub struct Comparison {
 }
 
 /// Compares a metric between two periods. Memory grows with the limit, not with the groups.
+#[boxed]
 pub async fn compare(session: &QuerySession, ask: &Question) -> Result<Comparison, Error> {
     let definitions = session.definitions()?;
     let (model, metric) = definitions.metric(&ask.metric)?;

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::Read as _;
-use lakewright_proto::TenantId;
+use lakewright_proto::{boxed, TenantId};
 use lakewright_query::QueryOptions;
 use lakewright_storage::object::Store;
 use lakewright_storage::pack::{Entity, Pack};
@@ -92,6 +92,7 @@ struct Job<'a> {
 
 /// Runs a diff and publishes its progress. Returns `Superseded` if all progress receivers are
 /// dropped or the node stops. Scratch files are always deleted.
+#[boxed]
 pub async fn diff(
     services: &Arc<Services>,
     options: &QueryOptions,

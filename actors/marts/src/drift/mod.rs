@@ -9,7 +9,7 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::TimestampMicrosecondType;
 use arrow_array::Array as _;
 use lakewright_catalog::records::BronzeSource;
-use lakewright_proto::{quote, CommitSeq, Error, TenantId};
+use lakewright_proto::{boxed, quote, CommitSeq, Error, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::pack::{Entity, Pack};
 
@@ -44,6 +44,7 @@ pub struct Drift {
 }
 
 /// Checks a limited number of recent records for each of the tenant's entities, or only `entity`.
+#[boxed]
 pub async fn drift(
     services: &Arc<Services>,
     engine: &QueryEngine,

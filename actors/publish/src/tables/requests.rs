@@ -7,7 +7,7 @@ use futures::future::join_all;
 use lakewright_catalog::records::{Table, TableName};
 use lakewright_catalog::View;
 use lakewright_iceberg::{delete_all, delete_unused, write_hint, NOTICE};
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::Result as StorageResult;
 use serde_json::Value;
@@ -26,6 +26,7 @@ pub fn names(view: &View<'_>, tenant: TenantId) -> StorageResult<Vec<(TableName,
 
 impl Publisher {
     /// Returns a table's metadata with the notices that a query would get now.
+    #[boxed]
     pub async fn current(self: &Arc<Self>, name: &TableName) -> Result<Published, Error> {
         let mut published = self.publish_and_load(name).await?;
         let notices = self.engine.mart_notices(name)?;
@@ -60,11 +61,13 @@ impl Publisher {
     }
 
     /// Publishes the current version of a table without waiting for the interval.
+    #[boxed]
     pub async fn publish_now(self: &Arc<Self>, name: &TableName) -> Result<(), Error> {
         self.request(name, Duration::ZERO).await
     }
 
     /// Publishes all of a tenant's changed tables without waiting for the interval.
+    #[boxed]
     pub async fn publish_all(self: &Arc<Self>, tenant: TenantId) -> Result<(), Error> {
         self.check_enabled()?;
         let (tables, dropped) = self.survey(tenant)?;
@@ -100,6 +103,7 @@ impl Publisher {
 
     /// Publishes a tenant's tables, ends all of their earlier snapshots and deletes the objects of
     /// those. A table that cannot be published is withdrawn.
+    #[boxed]
     pub async fn purge(self: &Arc<Self>, tenant: TenantId) -> Result<(), Error> {
         self.services.check_store().await?;
         let version = self.services.catalog.view().version()?;

@@ -80,6 +80,7 @@ async fn delete_all(services: &Services, tenant: TenantId) -> Result<u64, Error>
 
 /// Deletes all versions of a tenant's datasets and returns the number of objects. The job publishes
 /// the live rows again after the tenant's next change.
+#[boxed]
 pub async fn purge(services: &Services, tenant: TenantId) -> Result<u64, Error> {
     let _held = lock(services, tenant).await;
     services.check_store().await?;
@@ -111,6 +112,7 @@ impl LancePublisher {
     }
 
     /// Lists a tenant's published indexes.
+    #[boxed]
     pub async fn list(&self, tenant: TenantId) -> Result<Vec<Publication>, Error> {
         let _held = lock(&self.services, tenant).await;
         let (all, mut found) = (Dataset::all(&self.services.store, tenant).await?, Vec::new());
@@ -132,6 +134,7 @@ impl LancePublisher {
     }
 
     /// Publishes a tenant's changed indexes, and deletes the datasets of those that are gone.
+    #[boxed]
     pub async fn publish(&self, tenant: TenantId) -> Result<(), Error> {
         let services = &self.services;
         let _held = lock(services, tenant).await;

@@ -16,7 +16,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Tenants, Webhooks};
 use lakewright_catalog::records::{Alert, Delivery, Status, Webhook, WebhookFormat};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 
 pub use lakewright_storage::network::NetworkPolicy;
 pub use plan::{next_attempt, ATTEMPTS, NEVER};
@@ -40,6 +40,7 @@ const TENANT_TIME_BUDGET: Duration = Duration::from_secs(15);
 const MAX_ALERTS_PER_ROUND: usize = 32;
 
 /// Delivers until the node stops.
+#[boxed]
 pub async fn deliver(services: Arc<Services>, sender: Sender) {
     let mut changed = services.catalog.store().subscribe();
     loop {
@@ -186,6 +187,7 @@ pub fn delivery_of(
 
 /// Records an attempt to deliver message `at` with the cursor at `from`. Returns whether the next
 /// message may follow.
+#[boxed]
 pub async fn settle(
     services: &Services,
     webhook: &Webhook,

@@ -6,7 +6,7 @@ use chrono::DateTime;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::Alert;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_storage::network::NetworkPolicy;
 use lakewright_storage::retry::retry_after_at;
 use reqwest::header::RETRY_AFTER;
@@ -96,6 +96,7 @@ impl Sender {
     }
 
     /// Sends one alert. Any 2xx status counts as delivered.
+    #[boxed]
     pub async fn send(
         &self,
         url: &str,
@@ -140,6 +141,7 @@ impl Sender {
     }
 
     /// Posts a JSON document, with a bearer token unless that is empty.
+    #[boxed]
     pub async fn send_json(
         &self,
         url: &str,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use lakewright_catalog::records::RunScope;
 use lakewright_connector::{Connector, Fetch, OpenShard, SourceError};
+use lakewright_proto::boxed;
 use tokio::time::Instant;
 
 use super::names::{distinct, stream_table_name};
@@ -32,6 +33,7 @@ pub struct Sampled {
 ///
 /// # Errors
 /// Fails if the source cannot be read.
+#[boxed]
 pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Sampled, SourceError> {
     let (mut sampled, mut taken) = (Sampled::default(), HashSet::new());
     for stream in streams {

@@ -8,7 +8,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{BronzeCommits, Queue};
 use lakewright_catalog::records::{BronzeCommit, OpenOperation, Revision, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, TableId};
+use lakewright_proto::{boxed, CommitSeq, Error, TableId};
 use lakewright_storage::crash;
 use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::salvage::salvage;
@@ -134,6 +134,7 @@ fn when_merged(view: &View<'_>, table: TableId) -> Result<Option<Start>, Error> 
 
 /// Rebuilds a table whose files are lost, without reading it or writing change rows. Call this only
 /// during a restore, when no merge is running.
+#[boxed]
 pub async fn rebuild_lost_table(
     services: &Arc<Services>,
     table: &Table,

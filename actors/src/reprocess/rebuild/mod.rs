@@ -29,7 +29,7 @@ use lakewright_catalog::command::{Command, OperationStep};
 use lakewright_catalog::keyspace::{OpenOperations, Tables};
 use lakewright_catalog::records::{Alert, OpenOperation, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, Layer, TableId, TenantId};
 use tokio::sync::watch::Receiver;
 use tokio::time::Instant;
 
@@ -49,6 +49,7 @@ const TRANSACTION_INTERVAL: Duration = Duration::from_millis(20);
 const MAX_AWAITED: usize = 4;
 
 /// Runs pending rebuilds until shutdown.
+#[boxed]
 pub async fn watch(services: Arc<Services>) {
     let mut changed = services.catalog.store().subscribe();
     // The time of the next attempt, and the request that failed.

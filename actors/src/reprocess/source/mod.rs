@@ -16,7 +16,7 @@ use futures::TryStreamExt as _;
 use lakewright_catalog::records::{Connector as Record, Run, RunScope, Shard};
 use lakewright_catalog::SilverFile;
 use lakewright_connector::{Connector, Fetch, OpenShard, SourceShard};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_storage::deletion_vector;
 use lakewright_storage::silver::live_rows;
 use roaring::RoaringTreemap;
@@ -47,6 +47,7 @@ pub struct Verification<'a> {
 
 impl Verification<'_> {
     /// Returns the differences of each table that the stream feeds, and how many remain.
+    #[boxed]
     pub async fn run(&self, repairs: bool) -> Result<Vec<(Comparison, u64)>, Error> {
         let found = Box::pin(self.compare_after(Vec::new())).await?;
         let ranges: BTreeSet<u16> = found.iter().flat_map(|table| &table.ranges).copied().collect();

@@ -14,7 +14,7 @@ use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, Fired, RunMode, RunScope, Schedule, Status,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, RunId};
+use lakewright_proto::{boxed, ConnectorId, Error, ErrorCode, RunId};
 use parking_lot::Mutex;
 
 pub use plan::{is_due, start_delay, starts, Rule};
@@ -39,6 +39,7 @@ const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 const MAX_RUNS_SCANNED: usize = 10_000;
 
 /// Starts due runs until shutdown. `clock` returns microseconds since 1970.
+#[boxed]
 pub async fn watch(services: Arc<Services>, clock: fn() -> i64) {
     let waiting = Waiting::default();
     loop {

@@ -7,7 +7,7 @@ use lakewright_catalog::command::{Command, CommitCompaction, Reply};
 use lakewright_catalog::keyspace::{FileTiers, OpenRuns, Runs};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{ShardEpoch, TableId};
+use lakewright_proto::{boxed, ShardEpoch, TableId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::keyindex::is_backlogged;
 use lakewright_storage::silver::compact;
@@ -95,6 +95,7 @@ fn candidates(
 }
 
 /// Claims and compacts a bucket. Any running merge is superseded and restarts on demand.
+#[boxed]
 pub async fn compact_now(
     services: &Arc<Services>,
     table: TableId,

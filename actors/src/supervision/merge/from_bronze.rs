@@ -6,7 +6,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::records::{BronzeCommit, BronzeSource, FileRange, RecordSet, Run, Shard};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{TableId, TenantId};
+use lakewright_proto::{boxed, TableId, TenantId};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::table::DataFile;
@@ -109,6 +109,7 @@ pub fn offsets_of(commit: &BronzeCommit) -> Vec<(u64, u64)> {
 
 /// Returns the distinct Bronze files that cover these ascending ranges, searching manifests too.
 /// Expired records are skipped.
+#[boxed]
 pub async fn bronze_files(
     services: &Services,
     shard: &Shard,

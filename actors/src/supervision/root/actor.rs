@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use lakewright_catalog::keyspace::Queue;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{CommitSeq, TableId, TenantId};
+use lakewright_proto::{boxed, CommitSeq, TableId, TenantId};
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::desired::desired;
@@ -52,6 +52,7 @@ pub struct RootHandle {
 
 impl RootHandle {
     /// Starts the root and its catalog watcher.
+    #[boxed]
     pub async fn start(services: Arc<Services>) -> Result<Self, ractor::SpawnErr> {
         let (actor, _) = RootActor::spawn(None, RootActor, Arc::clone(&services)).await?;
         let (watched, target) = (Arc::clone(&services), actor.clone());
@@ -60,6 +61,7 @@ impl RootHandle {
     }
 
     /// Resolves when the root has stopped. It has no supervisor, so the process must then exit.
+    #[boxed]
     pub async fn stopped(&self) {
         // Only a timeout can fail.
         let _ = self.actor.wait(None).await;
@@ -67,6 +69,7 @@ impl RootHandle {
 
     /// Stops fetching, commits buffered records and merges as much as time allows. Returns true if
     /// all tasks finished before the deadline.
+    #[boxed]
     pub async fn drain(&self, deadline: Duration) -> bool {
         let until = tokio::time::Instant::now() + deadline;
         self.services.stop_fetching.cancel();

@@ -12,7 +12,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Connectors, Packs, Tables, Tenants};
 use lakewright_catalog::records::{Alert, Connector, OperationKind, Table, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{quote, Error, ErrorCode, Layer, TableId};
+use lakewright_proto::{boxed, quote, Error, ErrorCode, Layer, TableId};
 use lakewright_server::auth::{authorize, Action};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyOrigin, KeyRepair, Path};
 use tokio::sync::mpsc;
@@ -121,6 +121,7 @@ impl AdminService {
     }
 
     /// Raises an alert when a table that compares its key as text gains duplicates.
+    #[boxed]
     pub async fn watch_keys(self) {
         let (catalog, mut checked) = (&self.services().catalog, Checked::new());
         let started = catalog.view().all::<Tables>().unwrap_or_default();

@@ -5,7 +5,7 @@ use lakewright_actors::packs::infer::stored::extend_pack;
 use lakewright_actors::packs::infer::Table;
 use lakewright_actors::transaction::Transaction;
 use lakewright_catalog::records::OperationKind;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use serde_json::json;
 
 use super::{abandon, wait};
@@ -30,6 +30,7 @@ impl Bulk<'_> {
     ///
     /// # Errors
     /// Fails if any row is rejected. Only an append then keeps the other rows.
+    #[boxed]
     pub async fn load(
         &self,
         lake: &Lake,

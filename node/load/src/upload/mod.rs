@@ -10,7 +10,7 @@ use futures::future::{BoxFuture, Shared};
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_api::admin::LoadProgress;
 use lakewright_connector::names::sanitize;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_storage::object::Store;
 use lakewright_storage::paths;
 use object_store::{ObjectStoreExt as _, WriteMultipart};
@@ -159,6 +159,7 @@ async fn copy(
 }
 
 /// Deletes the files of an upload. Any that remain expire after a day.
+#[boxed]
 pub async fn delete_upload(lake: &Lake, name: &str) {
     let store = lake.services.store.inner();
     let place = object_store::path::Path::from(paths::uploads(lake.tenant, name));

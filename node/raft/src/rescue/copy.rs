@@ -6,7 +6,7 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::time::Duration;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use openraft::storage::RaftLogStorage as _;
 use tokio::time::Instant;
 
@@ -34,6 +34,7 @@ impl RaftStatus {
     ///
     /// # Errors
     /// Returns `Unavailable` on timeout or if Raft has stopped.
+    #[boxed]
     pub async fn copy_state(&self, within: Duration) -> Result<(File, Position), Error> {
         let raft = self.raft();
         let stopped = |e: &dyn std::fmt::Display| {
@@ -90,6 +91,7 @@ pub fn read_copy(file: File) -> io::Result<impl Read> {
 ///
 /// # Errors
 /// Fails on an empty state or an I/O error, leaving `dir` unusable.
+#[boxed(?Send)]
 pub async fn bootstrap(
     dir: &Path,
     node_id: u64,

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use openraft::storage::{RaftLogStorage as _, RaftStateMachine as _};
 use openraft::RaftLogReader as _;
 
@@ -34,6 +34,7 @@ pub struct Survivor {
 ///
 /// # Errors
 /// Returns `DataLoss` for a corrupt log or snapshot, or `Unavailable` on an I/O error.
+#[boxed(?Send)]
 pub async fn copy_survivor(
     dir: &Path,
     node_id: u64,

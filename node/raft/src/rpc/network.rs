@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use lakewright_proto::boxed;
 use openraft::error::{
     InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, Unreachable,
 };
@@ -164,6 +165,7 @@ impl RaftPort {
     ///
     /// # Errors
     /// Fails if the call is malformed or this node abstains.
+    #[boxed]
     pub async fn handle(&self, call: Call, body: Bytes) -> io::Result<Bytes> {
         if matches!(call, Call::Vote | Call::Elect) && self.2.holds() {
             return Err(io::Error::other(

@@ -5,12 +5,13 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::records::{Role, Status, Token};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TokenId};
+use lakewright_proto::{boxed, Error, ErrorCode, TokenId};
 use lakewright_storage::clock::now_us;
 
 use crate::auth::TokenSecret;
 
 /// Creates and stores an administrator token.
+#[boxed]
 pub async fn issue(services: &Services) -> Result<TokenSecret, Error> {
     let system = services.cluster.system_tenant;
     let admin = {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::RingKey;
 use lakewright_catalog::{Catalog, ReadCache};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_storage::clock::now_us;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
@@ -83,6 +83,7 @@ fn ring(catalog: &Catalog) -> Result<Vec<RingKey>, Error> {
 
 /// Creates a key whenever the newest is older than `life`. The previous key stays valid for another
 /// `life`.
+#[boxed]
 pub async fn rotate(ring: TicketRing, life: Duration, stop: CancellationToken) {
     loop {
         if let Err(e) = rotate_if_due(&ring, life.as_micros() as i64).await {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use lakewright_catalog::command::{Command, IdentityCommand};
 use lakewright_catalog::records::{TokenKey, IDENTITY_LEVEL};
 use lakewright_catalog::Catalog;
+use lakewright_proto::boxed;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -28,6 +29,7 @@ impl TokenUses {
     }
 
     /// Stores the pending uses. After a failure, they remain for the next call.
+    #[boxed]
     pub async fn store(&self, catalog: &Catalog) {
         let pending = Vec::from_iter(self.0.lock().clone());
         if catalog.require_level(IDENTITY_LEVEL).is_err() {
@@ -49,6 +51,7 @@ impl TokenUses {
     }
 
     /// Stores the uses periodically until `stop` is cancelled.
+    #[boxed]
     pub async fn run(self, catalog: Catalog, stop: CancellationToken) {
         while stop.run_until_cancelled(tokio::time::sleep(STORE_INTERVAL)).await.is_some() {
             self.store(&catalog).await;

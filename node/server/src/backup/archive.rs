@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::TryStreamExt as _;
 use lakewright_catalog::{read_head, written_at, CatalogStore};
-use lakewright_proto::{Error, ErrorCode, FileId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId};
 use lakewright_raft::rescue::copy::{read_copy, Position};
 use lakewright_storage::object::Store;
 use lakewright_storage::paths::{Key, BACKUP_ROOT};
@@ -37,6 +37,7 @@ pub(super) async fn blocking<T: Send + 'static>(
 }
 
 /// Reads the header of a catalog snapshot and rewinds the file.
+#[boxed]
 pub async fn describe(
     copy: std::fs::File,
     at: Position,
@@ -54,6 +55,7 @@ pub async fn describe(
 }
 
 /// Uploads a catalog snapshot. Every part is verified before the record commits the backup.
+#[boxed]
 pub async fn write(
     store: &Store,
     mut copy: std::fs::File,
@@ -112,6 +114,7 @@ async fn read_part(
 }
 
 /// Downloads a backup to a new file and verifies all checksums.
+#[boxed]
 pub async fn fetch(store: &Store, backup: &Backup, to: &Path) -> Result<(), Error> {
     let shown = to.display().to_string();
     let mut file =
@@ -129,6 +132,7 @@ pub async fn fetch(store: &Store, backup: &Backup, to: &Path) -> Result<(), Erro
 }
 
 /// Loads a downloaded backup into a new catalog in `directory`.
+#[boxed]
 pub async fn load(
     copy: PathBuf,
     directory: PathBuf,
@@ -155,6 +159,7 @@ pub struct Listing {
 }
 
 /// Lists the backups.
+#[boxed]
 pub async fn list(store: &Store) -> Result<Listing, Error> {
     let mut objects = store.list(BACKUP_ROOT);
     let (mut records, mut parts) =
@@ -209,6 +214,7 @@ pub async fn prune(store: &Store, keep: usize, now_us: i64) -> Result<Vec<FileId
 }
 
 /// Deletes a backup.
+#[boxed]
 pub async fn delete(store: &Store, id: FileId) -> Result<(), Error> {
     // Delete the record first so that an incomplete backup is never listed.
     store.delete(&Key::Backup { backup: id, part: None }.to_string()).await.map_err(Error::from)?;

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::{
 use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::{FileEntry, RunStatus};
 use lakewright_catalog::{archive, written_at, Catalog, CatalogStore, Read as _};
-use lakewright_proto::{ClusterId, Error, ErrorCode, FileId, ShardId, TableId};
+use lakewright_proto::{boxed, ClusterId, Error, ErrorCode, FileId, ShardId, TableId};
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{FileReader, Footer, Owner, Span};
 use lakewright_storage::paths::{Key, SilverPart, TABLE_ROOTS};
@@ -70,6 +70,7 @@ pub struct Inventory {
 }
 
 /// Compares the store with the catalog. `backup_us` is the time of the backup's last command.
+#[boxed(?Send)]
 pub async fn take(
     catalog: &Catalog,
     store: &Store,
@@ -122,6 +123,7 @@ pub async fn take(
 }
 
 /// Returns the objects that a live catalog references but the store lacks.
+#[boxed]
 pub async fn missing(catalog: &Catalog, store: &Store) -> Result<Vec<String>, Error> {
     let (mut named, _) = names(catalog, store, i64::MAX).await?;
     for root in TABLE_ROOTS {
@@ -144,6 +146,7 @@ pub async fn missing(catalog: &Catalog, store: &Store) -> Result<Vec<String>, Er
 }
 
 /// Returns the missing files of a catalog's archive, which nothing can recreate.
+#[boxed]
 pub async fn missing_archives(state: &CatalogStore, store: &Store) -> Result<Vec<String>, Error> {
     let files = state.view().all::<ArchiveFiles>()?;
     let mut paths: HashSet<String> = files.iter().map(|(_, file)| archive::path(file.id)).collect();

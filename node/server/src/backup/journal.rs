@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_catalog::journal::{Entry, Journal};
-use lakewright_proto::{async_impl, Error, ErrorCode};
+use lakewright_proto::{async_impl, boxed, Error, ErrorCode};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -72,6 +72,7 @@ impl Backups {
     }
 
     /// Makes commands wait for the journal, and gives a new cluster its first backup.
+    #[boxed]
     pub async fn open_journal(self: &Arc<Self>) {
         self.services.catalog.attach(Arc::<Self>::downgrade(self));
         if self.raft.leads() {
@@ -80,11 +81,13 @@ impl Backups {
     }
 
     /// Stores the last entries of a stopping node, so that its next start needs no backup.
+    #[boxed]
     pub async fn close_journal(&self) {
         let _ = self.persist(TICK).await;
     }
 
     /// Stores routine changes, and those that an outage delayed, until shutdown.
+    #[boxed]
     pub async fn keep_journal(self: Arc<Self>) {
         let work = async {
             let (mut seen, mut since) = (0, Instant::now());

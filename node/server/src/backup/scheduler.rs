@@ -10,7 +10,7 @@ use lakewright_catalog::command::{Command, IndexCommand};
 use lakewright_catalog::keyspace::{BackupPins, Conditions, Tenants};
 use lakewright_catalog::records::{Alert, BACKUP_NEW, BACKUP_OLD};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, FileId};
+use lakewright_proto::{boxed, Error, FileId};
 use lakewright_raft::RaftStatus;
 use lakewright_storage::clock::now_us;
 use tokio::sync::Mutex;
@@ -63,6 +63,7 @@ impl Backups {
     }
 
     /// Returns a current catalog snapshot and its metadata.
+    #[boxed]
     pub async fn copy(&self) -> Result<(File, Backup), Error> {
         let id = FileId::generate();
         self.pin_index(id, None).await;
@@ -101,6 +102,7 @@ impl Backups {
 
     /// Writes a backup and prunes old ones. Nothing is pruned during a restore's deletion hold,
     /// since an older backup may still be needed.
+    #[boxed]
     pub async fn create(&self) -> Result<Backup, Error> {
         // Ending a segment here lets it be deleted as soon as this backup is the oldest.
         if let Err(e) = self.services.catalog.persist().await {
@@ -140,6 +142,7 @@ impl Backups {
     /// Creates a backup that replaces the previous extra one if the gap stays below `every`, so
     /// that frequent extra backups do not displace the scheduled ones. Deletes the earlier
     /// journal, which can quote erased values.
+    #[boxed]
     pub async fn create_extra(&self, every: Duration) -> Result<(), Error> {
         let mut extra = self.extra.lock().await;
         let before = self.list().await?.backups;
@@ -165,11 +168,13 @@ impl Backups {
     }
 
     /// Lists the backups.
+    #[boxed]
     pub async fn list(&self) -> Result<Listing, Error> {
         archive::list(&self.services.store).await
     }
 
     /// Writes scheduled backups whenever this node is the leader, until shutdown.
+    #[boxed]
     pub async fn keep(self: Arc<Self>, every: Duration) {
         if every.is_zero() {
             return;

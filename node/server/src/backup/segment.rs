@@ -7,7 +7,7 @@ use futures::{stream, StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::codec::{decode_value, encode_value};
 use lakewright_catalog::journal::Entry;
 use lakewright_catalog::CatalogStore;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_storage::object::Store;
 use lakewright_storage::StorageError;
 
@@ -48,6 +48,7 @@ impl Segment {
 }
 
 /// Lists the segments in order.
+#[boxed]
 pub async fn list(store: &Store) -> Result<Vec<Segment>, Error> {
     let (mut objects, mut all) = (store.list(ROOT), Vec::new());
     while let Some(object) = objects.try_next().await? {
@@ -81,6 +82,7 @@ pub(super) async fn set_head(store: &Store, segment: Option<Segment>) -> Result<
 
 /// Returns an incarnation and an index that the journal has reached. After a crash or concurrent
 /// writes, it can be longer.
+#[boxed]
 pub async fn head(store: &Store) -> Result<Option<(u32, u64)>, Error> {
     let name = match store.get(HEAD).await {
         Err(e) if e.code() == ErrorCode::NotFound => return Ok(None),
@@ -111,6 +113,7 @@ pub struct Replayed {
 pub type Observer = Arc<dyn Fn(&CatalogStore) -> Result<(), Error> + Send + Sync>;
 
 /// Applies the entries after `index`, up to `until`.
+#[boxed]
 pub async fn replay(
     store: &Store,
     state: &Arc<CatalogStore>,

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use lakewright_catalog::CatalogStore;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_raft::rescue::survivor::copy_survivor;
 use lakewright_storage::clock::now_us;
 use sha2::{Digest as _, Sha256};
@@ -61,6 +61,7 @@ impl Drop for Scratch {
 ///
 /// # Errors
 /// Fails if the node is running or has no catalog, or on an I/O error.
+#[boxed(?Send)]
 pub async fn save(config: &Config, to: &Path) -> Result<Saved, Error> {
     let (data, id) = (&config.node.data_dir, config.node.id);
     let raft = data.join("raft");

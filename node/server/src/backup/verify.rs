@@ -9,7 +9,7 @@ use lakewright_api::admin::BackupVerification;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
 use lakewright_catalog::CACHE_BYTES;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 
 use super::journal::checksum_at;
 use super::survivor::Scratch;
@@ -23,6 +23,7 @@ const MAX_NAMED: usize = 20;
 impl Backups {
     /// Checks that the lake restores the live catalog, and raises an alert if not. The scratch
     /// directory is created in `data`.
+    #[boxed]
     pub async fn verify(&self, data: &Path) -> Result<BackupVerification, Error> {
         let _one_at_a_time = self.verifying.try_lock().map_err(|_| {
             Error::new(ErrorCode::Conflict, "this node is already verifying its backups")
@@ -93,6 +94,7 @@ impl Backups {
     }
 
     /// Verifies at an interval whenever this node is the leader, until shutdown.
+    #[boxed]
     pub async fn keep_verifying(self: Arc<Self>, every: Duration, data: PathBuf) {
         let work = async {
             let mut wait = FIRST.min(every);

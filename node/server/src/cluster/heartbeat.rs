@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use lakewright_actors::placement::UnitId;
 use lakewright_actors::services::Services;
 use lakewright_api::cluster::{BeatAnswer, BeatRequest, Known, Refusal, UnitLoad};
-use lakewright_proto::{ConnectorId, ShardId};
+use lakewright_proto::{boxed, ConnectorId, ShardId};
 use lakewright_raft::members::MembershipView;
 use lakewright_storage::clock::{self, now_us};
 use parking_lot::Mutex;
@@ -260,6 +260,7 @@ fn beat_request(services: &Services, links: &Links, leaving: bool) -> BeatReques
 }
 
 /// Sends a heartbeat and returns whether the leader received it.
+#[boxed]
 pub async fn send_heartbeat(services: &Services, links: &Links, leaving: bool) -> bool {
     let Some(leader) = links.here.leader_id() else { return false };
     let beat_request = beat_request(services, links, leaving);
@@ -302,6 +303,7 @@ fn take(links: &Links, answer: &BeatAnswer) {
 }
 
 /// Sends heartbeats and logs leader changes until shutdown.
+#[boxed]
 pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken) {
     let (mut known, mut gauges) = (None, Gauges::default());
     let mut version = 0;

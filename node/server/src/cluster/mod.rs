@@ -31,7 +31,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::NodeState;
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_proto::{boxed, Error, ErrorCode, NodeId};
 use lakewright_raft::MetaLog as _;
 
 /// Maximum heartbeat age of a leadership transfer target.
@@ -41,6 +41,7 @@ const MAX_HEARTBEAT_AGE: Duration = Duration::from_millis(1_500);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Transfers leadership, if held, to a live node so that shutdown does not delay commands.
+#[boxed]
 pub async fn hand_over(links: &links::Links) {
     let heard = links.beats.all().beats;
     let lives =
@@ -64,6 +65,7 @@ fn refuse_removed(catalog: &Catalog, node: NodeId) -> Result<(), Error> {
 }
 
 /// Resolves when this node has been removed and is no longer a voter.
+#[boxed]
 pub async fn removed(services: &Services, links: &links::Links) {
     let mut changed = services.catalog.store().subscribe();
     while refuse_removed(&services.catalog, services.node).is_ok() {

@@ -14,7 +14,7 @@ use lakewright_actors::services::Services;
 use lakewright_actors::supervision::root::RootHandle;
 use lakewright_catalog::CatalogStore;
 use lakewright_flight::exchange::FlightHandover;
-use lakewright_proto::{Error, NodeId};
+use lakewright_proto::{boxed, Error, NodeId};
 use lakewright_raft::{RaftOptions, RaftRuntime};
 use lakewright_storage::shares::Shares;
 
@@ -51,6 +51,7 @@ pub struct RunningNode {
 }
 
 /// Starts the node. `flight` is its Flight SQL address, and `threads` runs background work.
+#[boxed(?Send)]
 pub async fn start(
     mut config: Config,
     flight: SocketAddr,

@@ -6,7 +6,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_catalog::{levels, Read as _};
-use lakewright_proto::{Error, NodeId};
+use lakewright_proto::{boxed, Error, NodeId};
 
 use super::RunningNode;
 use crate::cluster::{links, startup_retry};
@@ -15,6 +15,7 @@ use crate::cluster::{links, startup_retry};
 ///
 /// # Errors
 /// Returns `Conflict` if the node was removed or its ID belongs to another node.
+#[boxed(?Send)]
 pub async fn register(
     parts: &RunningNode,
     admin: SocketAddr,

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
+use lakewright_proto::boxed;
 use tokio_util::sync::CancellationToken;
 
 use super::peers::PeerTls;
@@ -36,6 +37,7 @@ pub fn used(clients: Option<ClientTls>, nodes: Option<PeerTls>) -> Vec<Monitored
 }
 
 /// Reports certificate expiry until shutdown.
+#[boxed]
 pub async fn watch(used: Vec<MonitoredCertificate>, stop: CancellationToken) {
     let mut reported = HashMap::new();
     while !used.is_empty() {

@@ -5,6 +5,7 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::proxy::matcher::Matcher;
 pub use lakewright_connector::http::is_tls_mismatch;
 use lakewright_connector::http::SYSTEM_CERTIFICATES;
+use lakewright_proto::boxed;
 use lakewright_storage::network::{is_loopback, Outbound};
 use rustls::RootCertStore;
 use tonic::transport::{Channel, ClientTlsConfig, Endpoint, Error};
@@ -17,6 +18,7 @@ pub fn system_roots() -> ClientTlsConfig {
 }
 
 /// Connects through the proxy, or returns `None` if no proxy applies to the endpoint.
+#[boxed]
 pub async fn connect_by_proxy(endpoint: &Endpoint) -> Option<Result<Channel, Error>> {
     let uri = endpoint.uri();
     if is_loopback(uri.host()?) {

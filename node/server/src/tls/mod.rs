@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use futures::Stream;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{PrivateKeyDer, UnixTime};
 use rustls::server::WebPkiClientVerifier;
@@ -99,6 +99,7 @@ impl ClientTls {
     }
 
     /// Like [`Self::accept`], but also returns the certificate's hash for channel binding.
+    #[boxed]
     pub async fn accept_bound(
         &self,
         tcp: TcpStream,

@@ -8,7 +8,7 @@ use arrow_array::types::Int64Type;
 use arrow_array::{BooleanArray, RecordBatch};
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
-use lakewright_proto::TableId;
+use lakewright_proto::{boxed, TableId};
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::object::Store;
 use lakewright_storage::silver::rows_between;
@@ -19,6 +19,7 @@ use crate::records::FileEntry;
 use crate::Catalog;
 
 /// Returns the files that contain rows added in `versions`, in row order.
+#[boxed]
 pub async fn added_files(
     catalog: &Catalog,
     store: &Store,
@@ -37,6 +38,7 @@ pub async fn added_files(
 }
 
 /// Reads a range of a file's rows in order, keeping those added in `versions`.
+#[boxed]
 pub async fn added_rows(
     store: &Store,
     entry: &FileEntry,

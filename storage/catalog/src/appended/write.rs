@@ -6,7 +6,7 @@ use std::sync::Arc;
 use arrow_array::{ArrayRef, Int64Array, RecordBatch};
 use arrow_schema::{Field, Schema};
 use futures::TryStreamExt;
-use lakewright_proto::{Error, ErrorCode, FileId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId};
 use lakewright_storage::deletion_vector;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::object::Store;
@@ -21,6 +21,7 @@ use super::read::of_versions;
 use super::{RepackGroup, ADDED};
 
 /// Repacks a group into one file in the directory of its first input.
+#[boxed]
 pub async fn write(
     store: &Store,
     stretch: &RepackGroup,
@@ -33,6 +34,7 @@ pub async fn write(
 
 /// Writes the rows added in `versions` to one file, which may be empty. Holds one input and one
 /// output row group in memory.
+#[boxed]
 pub async fn write_rows(
     store: &Store,
     stretch: &RepackGroup,

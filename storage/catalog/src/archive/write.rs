@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::plan::{self, Built};
@@ -36,6 +36,7 @@ impl Archiver {
     }
 
     /// Runs one pass and returns the number of records moved.
+    #[boxed]
     pub async fn pass(&mut self, catalog: &Catalog) -> Result<usize, Error> {
         if !catalog.supports_level(LEVEL)? {
             return Ok(0);
@@ -113,6 +114,7 @@ async fn commit(catalog: &Catalog, (step, contents): Built) -> Result<(), Error>
 }
 
 /// Rewrites the files that hold deleted or changed runs of one tenant.
+#[boxed]
 pub async fn purge_runs(catalog: &Catalog, tenant: TenantId) -> Result<(), Error> {
     purge_under(catalog, prefix_key::<Runs>(&tenant)).await?;
     purge_under(catalog, prefix_key::<PastRuns>(&tenant)).await
@@ -143,6 +145,7 @@ async fn purge_under(catalog: &Catalog, prefix: Vec<u8>) -> Result<(), Error> {
 
 /// Deletes orphans, and the replaced files that no backup from version `oldest_backup` on refers
 /// to. The caller must have checked that the lake still belongs to this cluster.
+#[boxed]
 pub async fn sweep(catalog: &Catalog, oldest_backup: u64) -> Result<(), Error> {
     let (now, current, replaced) = {
         let view = catalog.view();

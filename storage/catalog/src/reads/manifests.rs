@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{FileId, TableId, TenantId};
+use lakewright_proto::{boxed, FileId, TableId, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::{Result, StorageError};
 use object_store::path::Path;
@@ -97,6 +97,7 @@ pub fn decode(what: &str, bytes: &[u8]) -> Result<Vec<FileEntry>> {
 }
 
 /// Writes a manifest to `path` and returns the record for `FoldFiles`.
+#[boxed]
 pub async fn write(
     store: &dyn ObjectStore,
     id: FileId,
@@ -110,6 +111,7 @@ pub async fn write(
 }
 
 /// Reads a manifest and verifies its size and checksum against the catalog.
+#[boxed]
 pub async fn load(store: &dyn ObjectStore, manifest: &Manifest) -> Result<Vec<FileEntry>> {
     let bytes = store.get(&Path::from(manifest.path.as_str())).await?.bytes().await?;
     if bytes.len() as u64 != manifest.size || crc32fast::hash(&bytes) != manifest.crc {
@@ -131,6 +133,7 @@ impl ManifestCache {
     }
 
     /// A manifest's entries, from the cache or the store.
+    #[boxed]
     pub async fn load(
         &self,
         store: &dyn ObjectStore,
@@ -173,6 +176,7 @@ impl TableSnapshot {
 
 impl TableSnapshot {
     /// Loads the files from all manifests into `files`.
+    #[boxed]
     pub async fn with_folded(
         mut self,
         store: &dyn ObjectStore,
@@ -190,6 +194,7 @@ impl TableSnapshot {
 
 impl BronzeLookup {
     /// Returns the files in offset order, searching manifests from newest to oldest.
+    #[boxed]
     pub async fn resolve(
         mut self,
         store: &dyn ObjectStore,

@@ -9,7 +9,7 @@ use iceberg::spec::{Schema, TableMetadata};
 use lakewright_catalog::reads::lake::publish::Publishable;
 use lakewright_catalog::records::{IcebergMetadata, SnapshotPin};
 use lakewright_catalog::SilverFile;
-use lakewright_proto::Layer;
+use lakewright_proto::{boxed, Layer};
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::object::Store;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -50,6 +50,7 @@ pub struct Request<'a> {
 }
 
 /// Writes the metadata of `files`. Readers do not see it until it is committed to the catalog.
+#[boxed]
 pub async fn write(request: &Request<'_>, mut files: Vec<SilverFile>) -> Result<IcebergMetadata> {
     files.retain(|f| f.file.rows > 0);
     if let Some(previous) = request.target.metadata() {

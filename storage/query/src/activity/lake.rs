@@ -15,7 +15,7 @@ use lakewright_catalog::command::{Command, UsageCommand};
 use lakewright_catalog::keyspace::{AccessDays, Holds, LifecyclePolicies, Nodes, Tenants};
 use lakewright_catalog::records::{AccessCounts, NodeState, USAGE_LEVEL};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::paths::access_log_root;
@@ -40,6 +40,7 @@ const CONCURRENCY: usize = 8;
 
 impl Activity {
     /// Uploads and counts entries as they become due. It makes no request without new entries.
+    #[boxed]
     pub async fn maintain(&self) {
         loop {
             tokio::time::sleep(UPLOAD_EVERY).await;
@@ -51,6 +52,7 @@ impl Activity {
     }
 
     /// Uploads all entries, and counts those of each tenant whose oldest has waited `count_after`.
+    #[boxed]
     pub async fn flush_all(&self, count_after: Duration) {
         let tenants: Vec<TenantId> = {
             let mut spools = self.spools.lock();

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use lakewright_catalog::records::AccessCounts;
-use lakewright_proto::{Error, ErrorCode, FileId, NodeId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, NodeId, TenantId};
 use serde::{Deserialize, Serialize};
 use tokio::runtime::{Handle, RuntimeFlavor};
 use uuid::Uuid;
@@ -73,12 +73,14 @@ impl Activity {
     }
 
     /// Handles a message from another node.
+    #[boxed]
     pub async fn answer(self: &Arc<Self>, message: &[u8]) -> Result<Bytes, Error> {
         let (tenant, request) = serde_json::from_slice(message).map_err(internal)?;
         Ok(serde_json::to_vec(&self.handle(tenant, request).await?).map_err(internal)?.into())
     }
 
     /// Sends a request to all nodes and combines their responses. Only this node's failure is an error.
+    #[boxed]
     pub async fn ask(
         self: &Arc<Self>,
         tenant: TenantId,

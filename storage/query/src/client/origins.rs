@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use arrow_schema::{Field, Schema, SchemaRef};
 use datafusion::logical_expr::{Expr, LogicalPlan};
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{boxed, Error, Layer};
 use lakewright_sql::walk::columns::{locate, sources, Source};
 
 use super::relations::{oid_of, visible};
@@ -33,6 +33,7 @@ struct Found<'a> {
 
 impl QuerySession {
     /// Like [`Self::schema`], but records the [`origin`] of each column that has one.
+    #[boxed]
     pub async fn schema_with_origins(&self, planned: &Planned) -> Result<SchemaRef, Error> {
         let (schema, plan) = (self.schema(planned).await?, planned.plan());
         if planned.reads_nothing()? || plan.schema().fields().len() != schema.fields().len() {

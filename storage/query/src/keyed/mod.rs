@@ -22,7 +22,7 @@ use datafusion::datasource::{provider_as_source, MemTable};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::{Expr, LogicalPlan, LogicalPlanBuilder};
 use futures::TryStreamExt as _;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use key_set::KeySet;
@@ -99,6 +99,7 @@ impl KeyedQuery {
 
     /// Adds the keys that a table's changed rows affect. `rows` has the [`Self::key_columns`] of
     /// the rows before and after each change.
+    #[boxed]
     pub async fn add_changed_keys(
         &self,
         table: &(Layer, String),
@@ -126,6 +127,7 @@ impl KeyedQuery {
     }
 
     /// Returns a query that has the same rows for `keys`. Its rows of other keys must be discarded.
+    #[boxed]
     pub async fn restrict(&self, keys: &Arc<KeySet>) -> Result<Planned, Error> {
         let mut filters = vec![Arc::clone(keys); self.trace.sources.len()];
         for (at, filter) in filters.iter_mut().enumerate() {

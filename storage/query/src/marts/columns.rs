@@ -9,7 +9,7 @@ use datafusion::common::{Column, DFSchemaRef};
 use datafusion::error::Result;
 use datafusion::logical_expr::utils::grouping_set_to_exprlist;
 use datafusion::logical_expr::{Distinct, Expr, LogicalPlan, RecursiveQuery, Subquery, TableScan};
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{boxed, Error, Layer};
 use lakewright_sql::walk::columns::{sources, Source};
 
 use super::{table_of, Computed};
@@ -88,6 +88,7 @@ impl QuerySession {
     }
 
     /// Returns the column lineage of a query.
+    #[boxed]
     pub async fn column_lineage(&self, planned: &Planned) -> Result<ColumnLineage, Error> {
         let (schema, planned) = (self.schema(planned).await?, planned.clone());
         self.run_on_query_pool(Box::pin(async move {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::{AccessTallies, Alerts, GoldBuilds, PackPins, ViewVersions};
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::Mart;
 
@@ -208,6 +208,7 @@ impl QuerySession {
     }
 
     /// Returns why a mart has never been built.
+    #[boxed]
     pub async fn why_unbuilt(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<String, Error> {
         self.scope.why_unbuilt(pack, mart).await
     }

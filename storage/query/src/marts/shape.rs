@@ -8,7 +8,7 @@ use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{lit, Expr, LogicalPlan, Projection};
 use futures::future::BoxFuture;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::pack::{Clustering, Days, Mart};
 use lakewright_storage::table::schemas::gold_columns;
@@ -268,6 +268,7 @@ impl Scope {
 
 impl QuerySession {
     /// Returns the columns and inputs of a mart. Fails if its query is invalid or part of a cycle.
+    #[boxed]
     pub async fn mart_shape(
         &self,
         pack: &Arc<LoadedPack>,

@@ -3,7 +3,7 @@
 use arrow_schema::DataType;
 use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::logical_expr::{lit, Expr};
-use lakewright_proto::Error;
+use lakewright_proto::{boxed, Error};
 
 use super::columns::origins_of;
 use super::ColumnLineage;
@@ -12,6 +12,7 @@ use crate::QuerySession;
 
 impl QuerySession {
     /// Returns a query's lineage without the uses that work for any type, such as counting.
+    #[boxed]
     pub async fn typed_uses(&self, sql: &str) -> Result<ColumnLineage, Error> {
         let planned = self.plan(sql).await?;
         self.run_on_query_pool(Box::pin(async move {

@@ -12,7 +12,7 @@ use lakewright_catalog::keyspace::{
 };
 use lakewright_catalog::records::{valid_counts, GoldBuild, Table};
 use lakewright_catalog::{Read, View};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::{BuildPassport, Passport, TablePassport};
@@ -32,6 +32,7 @@ impl QuerySession {
     }
 
     /// Builds a query's passport from the catalog without running it.
+    #[boxed]
     pub async fn passport(&self, planned: &Planned) -> std::result::Result<Passport, Error> {
         let tables = tables_read(planned.plan())?;
         if tables.is_empty() {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{Read as _, TableSnapshot};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_search::index::Index;
 use lakewright_search::{vectors_of, version_of};
 use lakewright_storage::error::Result;
@@ -124,6 +124,7 @@ impl QuerySession {
     ///
     /// # Errors
     /// Returns `NotFound`, listing the available indexes.
+    #[boxed]
     pub async fn search_index(&self, name: &str) -> Result<OpenIndex, Error> {
         if let Some(open) = self.scope.search_index(name).await? {
             return Ok(open);

@@ -12,7 +12,7 @@ use arrow_array::{
 use arrow_schema::{DataType, SchemaRef};
 use datafusion::common::ScalarValue;
 use futures::TryStreamExt as _;
-use lakewright_proto::{quote, Error, ErrorCode};
+use lakewright_proto::{boxed, quote, Error, ErrorCode};
 use lakewright_search::analysis::Keywords;
 use lakewright_search::chunks::chunks;
 use lakewright_search::index::Hit;
@@ -61,6 +61,7 @@ fn column<'a>(batch: &'a RecordBatch, name: &str) -> Result<&'a ArrayRef> {
 
 impl Searcher {
     /// Runs the search and returns the columns in `schema`.
+    #[boxed]
     pub async fn execute(&self, request: &Request, schema: &SchemaRef) -> Result<RecordBatch> {
         let like = match &request.query {
             Query::Like(key) => Some(self.row_like(key).await?),

@@ -7,7 +7,7 @@ use arrow_schema::Schema;
 use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
 use futures::FutureExt as _;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use lakewright_sql::typing::PG_TYPE;
@@ -44,6 +44,7 @@ pub struct ViewChange {
 
 impl QuerySession {
     /// Checks the views that differ from `old`, and their readers. The session must hide no table.
+    #[boxed]
     pub async fn check_views(&self, old: &Views, mut views: Views) -> Result<ViewChange, Error> {
         check_counts(&views)?;
         let names = old.all.keys().chain(views.all.keys());
@@ -139,6 +140,7 @@ impl QuerySession {
     }
 
     /// Plans views against the session's tables and updates their types. Returns those that fail.
+    #[boxed]
     pub async fn recheck_views(
         &self,
         views: &mut Views,
@@ -242,6 +244,7 @@ impl QuerySession {
 
     /// Returns the relations that a query names, as `schema.name`, with `first` leading the search
     /// path. A name without a table is assumed to be a view.
+    #[boxed]
     pub async fn relations_in(
         &self,
         sql: &str,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode, Layer, UserId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, UserId};
 use lakewright_storage::pack::Days;
 
 use super::expand::require_readable;
@@ -40,6 +40,7 @@ impl Author {
 
 impl QuerySession {
     /// Adds or replaces a view. [`Self::check_views`] completes its definition.
+    #[boxed]
     pub async fn create_view(
         &self,
         views: &mut Views,

@@ -4,7 +4,7 @@ mod refusals;
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_storage::pack::Model;
 use object_store::ObjectStore;
 
@@ -66,6 +66,7 @@ impl Embedder {
 
     /// Returns the version under which a model's vectors are stored: its fingerprint and, for a
     /// stored model, the hash of its files. Vectors of different versions are never compared.
+    #[boxed]
     pub async fn version(&self, tenant: TenantId, model: &Model) -> Result<String, Error> {
         match self.models.hash(tenant, &model.name).await? {
             Some(hash) => Ok(format!("{}_{hash}", model.fingerprint())),
@@ -88,6 +89,7 @@ impl Embedder {
     ///
     /// # Errors
     /// Returns `NotFound` if no backend has the model.
+    #[boxed]
     pub async fn embed_query(
         &self,
         tenant: TenantId,
@@ -108,6 +110,7 @@ impl Embedder {
     ///
     /// # Errors
     /// Returns `NotFound` if no backend has the model.
+    #[boxed]
     pub async fn embed_passages(
         &self,
         tenant: TenantId,

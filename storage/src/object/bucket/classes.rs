@@ -4,7 +4,7 @@ use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_s3::operation::head_object::HeadObjectOutput;
 use aws_sdk_s3::types::MetadataDirective;
 use aws_sdk_s3::Client;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 
 use super::lifecycle::{versioning_warning, Lake};
 use super::s3;
@@ -31,6 +31,7 @@ impl Classes {
 
     /// Moves an object to `class` if it is in one of `from`, and returns its resulting class. The
     /// check matters after a crash or a restore, as a second copy incurs an early-deletion fee.
+    #[boxed]
     pub async fn change(&self, key: &str, from: &[&str], class: &str) -> Result<String, Error> {
         let key = format!("{}{key}", self.root);
         let head = self.head(&key).await?;

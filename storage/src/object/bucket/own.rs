@@ -1,7 +1,7 @@
 //! Detects sources that point at the lake itself. A bucket can have many addresses, so this
 //! compares normalized addresses and then looks for the cluster marker.
 
-use lakewright_proto::{ClusterId, ErrorCode};
+use lakewright_proto::{boxed, ClusterId, ErrorCode};
 use object_store::path::Path;
 use reqwest::Url;
 
@@ -44,6 +44,7 @@ impl OwnBucket {
     }
 
     /// Returns whether the settings reach the lake through an alias. Reads one object.
+    #[boxed]
     pub async fn is_aliased_by(&self, config: &StoreConfig) -> Result<bool> {
         let (Some(place), StoreUrl::S3 { bucket, .. }) =
             (Place::of(config), StoreUrl::parse(&config.url)?)

@@ -6,7 +6,7 @@ use std::time::Duration;
 use aws_sdk_s3::config::timeout::TimeoutConfig;
 use aws_sdk_s3::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, Checksum, S3ConditionalPut};
 use object_store::{BackoffConfig, Certificate, ClientOptions, RetryConfig};
 
@@ -160,6 +160,7 @@ pub async fn check_reachable(config: &StoreConfig, store: &AmazonS3, bucket: &st
 }
 
 /// Checks the bucket and its lifecycle rules, and returns any warnings.
+#[boxed]
 pub async fn check_bucket(
     config: &StoreConfig,
     store: &AmazonS3,

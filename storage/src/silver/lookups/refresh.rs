@@ -8,6 +8,7 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::TimestampMicrosecondType;
 use arrow_array::{BooleanArray, FixedSizeBinaryArray, RecordBatch};
 use futures::TryStreamExt;
+use lakewright_proto::boxed;
 use roaring::RoaringTreemap;
 
 use super::{each_tuple, Lookups, Tuples};
@@ -29,6 +30,7 @@ impl MergeSession {
     /// Refreshes the rows affected by changes to `table`. Returns the number of updated rows and
     /// whether the refresh is complete; if not, continue in a new session. The session must not
     /// also apply commits.
+    #[boxed]
     pub async fn refresh(&mut self, table: &str, changed: &[RecordBatch]) -> Result<(u64, bool)> {
         let Some(lookups) = self.context.lookups.clone() else { return Ok((0, true)) };
         let affected_keys = lookups.affected_keys(table, changed).await?;
@@ -39,6 +41,7 @@ impl MergeSession {
     }
 
     /// Like [`Self::refresh`], but examines every row, for a source whose changes are incomplete.
+    #[boxed]
     pub async fn refresh_all(&mut self) -> Result<(u64, bool)> {
         self.refresh_rows(None).await
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use futures::{stream, StreamExt as _, TryStreamExt as _};
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 use roaring::RoaringTreemap;
 
 use super::changes::{write_changes, Cause, ChangedRows};
@@ -36,6 +36,7 @@ pub(crate) enum Ending {
 impl MergeSession {
     /// Writes all data, deletion vector, index and change files durably. Only the returned delta
     /// references them.
+    #[boxed]
     pub async fn finish(self) -> Result<SilverDelta> {
         Box::pin(self.end(Ending::Whole)).await
     }

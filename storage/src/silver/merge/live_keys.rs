@@ -2,6 +2,7 @@
 
 use arrow_array::RecordBatch;
 use futures::stream::BoxStream;
+use lakewright_proto::boxed;
 use roaring::RoaringTreemap;
 
 use crate::deletion_vector;
@@ -13,6 +14,7 @@ use crate::table::{DataFile, DeletionVectorRef};
 const COLUMNS: [&str; 4] = ["_key_scope", "_source_key", "_version", "_address_shard"];
 
 /// Streams `_key_scope`, `_source_key`, `_version` and `_address_shard`.
+#[boxed]
 pub async fn live_keys(
     store: &Store,
     file: &DataFile,

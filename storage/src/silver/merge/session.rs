@@ -10,7 +10,7 @@ use arrow_array::{
     Array as _, ArrayRef, FixedSizeBinaryArray, Int64Array, RecordBatch, StringArray,
     TimestampMicrosecondArray, UInt32Array,
 };
-use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
+use lakewright_proto::{boxed, CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
 use roaring::RoaringTreemap;
 
 use super::changes::SourceKeys;
@@ -71,6 +71,7 @@ pub struct MergeSession {
 
 impl MergeSession {
     /// Starts a merge from a bucket's state.
+    #[boxed]
     pub async fn open(context: SilverContext, state: BucketState) -> Result<Self> {
         let index = KeyIndex::open(&context.store, &state.index, &context.blocks).await?;
         Ok(Self {
@@ -108,6 +109,7 @@ impl MergeSession {
     }
 
     /// Applies a batch. Commits must be applied in order.
+    #[boxed]
     pub async fn apply(&mut self, commit: CommitSeq, batch: MergeBatch) -> Result<()> {
         let batch = self.conform(batch)?;
         let at = self.counts(commit)?;

@@ -4,6 +4,7 @@ use std::future::Future;
 
 use arrow_array::cast::AsArray;
 use arrow_array::RecordBatch;
+use lakewright_proto::boxed;
 use uuid::Uuid;
 
 use super::digest::{row_at, Digests};
@@ -57,6 +58,7 @@ impl Comparison {
 
 /// Compares a live bucket with a rebuilt one, spilling sorted runs to the rebuilt bucket's store.
 /// `read` receives row counts from both sides.
+#[boxed]
 pub async fn compare(
     live: Side<'_>,
     rebuilt: Side<'_>,

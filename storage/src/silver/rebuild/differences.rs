@@ -1,6 +1,6 @@
 //! Computes the change rows for replacing a table with its rebuild.
 
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 
 use super::compare::{Pairs, Side};
 use super::digest::Digests;
@@ -36,6 +36,7 @@ pub type Place = (FileId, u32);
 /// Writes the differences between two tables as change files, sorting in `scratch`. The callback
 /// receives the old and new location of each differing row in key order. Uses the sort buffers plus
 /// a few bits per row.
+#[boxed]
 pub async fn write_differences(
     live: Side<'_>,
     rebuilt: Side<'_>,

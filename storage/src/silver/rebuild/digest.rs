@@ -7,7 +7,7 @@ use arrow_array::cast::AsArray;
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
 use futures::TryStreamExt;
-use lakewright_proto::{CommitSeq, FileId, RecordAddress, ShardId};
+use lakewright_proto::{boxed, CommitSeq, FileId, RecordAddress, ShardId};
 use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -51,6 +51,7 @@ pub(crate) struct Digests {
 
 impl Digests {
     /// Hashes `columns` of every live row and writes sorted runs to `scratch`.
+    #[boxed]
     pub async fn of(
         context: &SilverContext,
         state: &BucketState,
@@ -151,11 +152,13 @@ impl Digests {
     }
 
     /// Reads the digests in key order.
+    #[boxed]
     pub async fn in_order(&self) -> Result<Merged> {
         self.merged(&self.tiers.concat().concat()).await
     }
 
     /// Returns roughly the first 20 pairs of rows with duplicate keys.
+    #[boxed]
     pub async fn duplicates(&self) -> Result<Vec<(State, State)>> {
         let mut found = self.duplicates.clone();
         let mut merged = self.in_order().await?;

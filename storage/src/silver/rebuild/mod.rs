@@ -12,7 +12,7 @@ pub mod verify;
 use std::collections::HashSet;
 
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_proto::{CommitSeq, FileId, NodeId};
+use lakewright_proto::{boxed, CommitSeq, FileId, NodeId};
 use uuid::Uuid;
 
 use super::compact;
@@ -88,6 +88,7 @@ impl Rebuild {
 
     /// Takes over what Bronze can no longer reproduce. Call this before the first commit. The
     /// context's store must be able to read the live table.
+    #[boxed]
     pub async fn carry(&mut self, from: carry::Carry<'_>) -> Result<()> {
         self.borrowed = from.live.files.iter().map(|file| file.id).collect();
         if !self.context.by_content {
@@ -97,6 +98,7 @@ impl Rebuild {
     }
 
     /// Applies all batches of a commit. Commits must be applied in order.
+    #[boxed]
     pub async fn apply(&mut self, commit: CommitSeq, batches: Vec<MergeBatch>) -> Result<()> {
         if let Some(session) = &mut self.session {
             if session.must_finish_before(commit) || !session.prepare(&batches)? {
@@ -160,6 +162,7 @@ impl Rebuild {
     }
 
     /// Finishes the rebuild and returns the bucket and the outcomes of each commit.
+    #[boxed]
     pub async fn finish(mut self) -> Result<(BucketState, Vec<(CommitSeq, OutcomeCounts)>)> {
         self.end_session().await?;
         if !self.borrowed.is_empty() {
@@ -169,6 +172,7 @@ impl Rebuild {
     }
 
     /// Finishes the rebuild and returns the bucket and its change files.
+    #[boxed]
     pub async fn finish_with_changes(mut self) -> Result<(BucketState, Vec<DataFile>)> {
         self.end_session().await?;
         Ok((self.state, self.changes.unwrap_or_default()))
@@ -222,6 +226,7 @@ impl Scratch {
     }
 
     /// Deletes all scratch objects and returns their count.
+    #[boxed]
     pub async fn clear(&self) -> Result<u64> {
         let deleted = self.whole.list(&self.root).map(|found| async move {
             let found = found?;

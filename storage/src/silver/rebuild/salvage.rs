@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, HashSet};
 
 use futures::TryStreamExt as _;
-use lakewright_proto::{CommitSeq, FileId};
+use lakewright_proto::{boxed, CommitSeq, FileId};
 
 use super::carry::{has_expired, layer_writer, Retained};
 use crate::error::{Result, StorageError};
@@ -19,6 +19,7 @@ const RUNS: usize = 128;
 
 /// Returns the latest state of each key as a bucket without deletion vectors, for use in a
 /// [`Carry`](super::carry::Carry). Objects older than `created_at` belong to a deleted table.
+#[boxed]
 pub async fn salvage(
     c: &SilverContext,
     created_at: i64,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use arrow::util::display::{ArrayFormatter, FormatOptions};
 use arrow_array::cast::AsArray;
 use futures::TryStreamExt as _;
-use lakewright_proto::FileId;
+use lakewright_proto::{boxed, FileId};
 use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -78,6 +78,7 @@ impl Samples {
     }
 
     /// Reads the rows. Both sides have the schema of `after`.
+    #[boxed]
     pub async fn read(self, before: Side<'_>, after: Side<'_>) -> Result<Sampled> {
         let (old, new): (Vec<Place>, Vec<Place>) = self.changed.iter().copied().unzip();
         let old = rows_of(before, old.into_iter().chain(self.vanished.iter().copied())).await?;

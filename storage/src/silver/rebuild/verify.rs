@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use arrow_array::{new_null_array, RecordBatch};
 use arrow_schema::SchemaRef;
+use lakewright_proto::boxed;
 
 use super::compare::{name, Pairs};
 use super::digest::{row_at, Digests};
@@ -45,6 +46,7 @@ impl Report {
 }
 
 /// Compares all rows of a bucket with its index, sorting in `scratch`.
+#[boxed]
 pub async fn verify(
     context: &SilverContext,
     scratch: &SilverContext,

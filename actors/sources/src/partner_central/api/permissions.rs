@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use lakewright_catalog::records::QuotaClass;
 use lakewright_connector::SourceError;
+use lakewright_proto::boxed;
 
 use super::list_entries::{get_call, list_call};
 use super::pages::{self, Page};
@@ -15,6 +16,7 @@ use crate::partner_central::streams::Stream;
 const PROBES: usize = 5;
 
 /// Fails with the names of all refused operations. Other failures are left to the runs.
+#[boxed]
 pub async fn check(
     api: &ApiClient,
     streams: &[Stream],

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use lakewright_catalog::records::{QuotaClass, RunScope};
 use lakewright_connector::{RunPlan, SourceError};
+use lakewright_proto::boxed;
 use tokio::time::Instant;
 
 use super::api::list_entries::{drop_expired, get_call, list_call, parts, was_read};
@@ -28,6 +29,7 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 const NO_SCAN: u64 = u64::MAX;
 
 /// Estimates the combined cost of reading each stream from its position.
+#[boxed]
 pub async fn plan(
     source: &Source,
     requested: &[(Stream, Position)],

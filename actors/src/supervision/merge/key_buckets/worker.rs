@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_catalog::keyspace::Buckets;
 use lakewright_catalog::Read as _;
+use lakewright_proto::boxed;
 use lakewright_storage::crash;
 use lakewright_storage::paths::belongs_to;
 use lakewright_storage::silver::key_buckets::KeyBucketOutput;
@@ -39,6 +40,7 @@ pub(super) async fn merge(
 }
 
 /// Accepts a key bucket from a table's owner, which limits the time that this may take.
+#[boxed]
 pub async fn accept(
     services: Arc<Services>,
     request: KeyBucketRequest,

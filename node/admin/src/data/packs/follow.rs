@@ -8,7 +8,7 @@ use lakewright_actors::transaction::changed_values;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::pack::{FieldDef, FieldType, Pack};
 
 use super::new_record;
@@ -17,6 +17,7 @@ use crate::service::AdminService;
 
 impl AdminService {
     /// Serves the node's readers until they stop. Each waits for at most one update.
+    #[boxed]
     pub async fn watch_pack_updates(self) {
         let services = self.services();
         let next = || services.stop_fetching.run_until_cancelled(services.pack_updates.next());

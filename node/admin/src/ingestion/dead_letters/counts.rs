@@ -10,7 +10,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Dismissals, TableQuality, Tenants};
 use lakewright_catalog::records::{OffsetSet, QualitySummary, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{quote, Error, Layer, TableId};
+use lakewright_proto::{boxed, quote, Error, Layer, TableId};
 
 use super::{close_resolved, History, PLAIN, REPLAYED};
 use crate::service::AdminService;
@@ -44,6 +44,7 @@ impl Inputs {
 impl AdminService {
     /// Keeps the catalog's counts of resolved dead letters current until the node stops. Passports
     /// read these counts, because they must not scan tables.
+    #[boxed]
     pub async fn watch_dead_letters(self) {
         let watch = async {
             let mut changed = self.services().catalog.store().subscribe();

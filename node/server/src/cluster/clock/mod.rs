@@ -17,7 +17,7 @@ use lakewright_catalog::keyspace::{Conditions, Schedules};
 use lakewright_catalog::records::{Alert, ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::time::Rewinding;
-use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_proto::{boxed, ConnectorId, Error, TenantId};
 use lakewright_storage::clock::{cluster_us, now_us};
 
 use super::links::Links;
@@ -94,6 +94,7 @@ fn skipped(catalog: &Catalog, to: i64) -> Result<Vec<(TenantId, ConnectorId, i64
 }
 
 /// Sets the catalog to the cluster's clock. Without `operator`, any remaining jump stays in doubt.
+#[boxed]
 pub async fn rewind(catalog: &Catalog, operator: Option<&str>) -> Result<(), Error> {
     let to = cluster_us();
     let schedules = skipped(catalog, to)?;

@@ -15,7 +15,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{ConnectorId, Error, NodeId, TenantId};
+use lakewright_proto::{boxed, ConnectorId, Error, NodeId, TenantId};
 use lakewright_raft::{Members, RaftNode};
 use tokio_util::sync::CancellationToken;
 
@@ -41,6 +41,7 @@ const IDLE: f64 = 262_144.0;
 const BATCH: usize = 2_000;
 
 /// Reconciles the cluster whenever this node is the leader, until shutdown.
+#[boxed]
 pub async fn watch(services: Arc<Services>, links: Links, stop: CancellationToken) {
     let (members, beats) = (&links.members, &links.beats);
     let mut changed = services.catalog.store().subscribe();

@@ -5,7 +5,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_proto::{boxed, Error, ErrorCode, NodeId};
 use lakewright_raft::{HardState, HardStateReader, RaftRuntime};
 use lakewright_storage::object::{ClusterMarker, Store, StoreConfig};
 use lakewright_storage::paths;
@@ -151,6 +151,7 @@ impl Witness {
     ///
     /// # Errors
     /// Fails on a lake or disk error.
+    #[boxed]
     pub async fn begin(
         store: Store,
         node: NodeId,
@@ -183,6 +184,7 @@ impl Witness {
     }
 
     /// Keeps the record current. Resolves if an older process is running with this node ID.
+    #[boxed]
     pub async fn maintain(&mut self) -> Error {
         let mut looked = Instant::now();
         loop {
@@ -216,6 +218,7 @@ impl Witness {
     ///
     /// # Errors
     /// Fails on a lake or disk error.
+    #[boxed]
     pub async fn catch_up(&mut self) -> Result<(), Error> {
         self.update(false).await
     }

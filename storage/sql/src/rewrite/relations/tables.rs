@@ -10,6 +10,7 @@ use datafusion::sql::planner::object_name_to_table_reference;
 use datafusion::sql::sqlparser::ast::{
     Expr, ObjectName, OrderByKind, Query, Select, SetExpr, Statement, TableFactor, VisitorMut,
 };
+use lakewright_proto::boxed;
 
 use super::grouping::ungrouped;
 use super::namespace::{last_name, Columns, Namespace};
@@ -42,6 +43,7 @@ impl Tables {
     }
 
     /// Looks up a statement's tables. Missing ones are left for the planner to report.
+    #[boxed]
     pub async fn of(
         statement: &Statement,
         state: &SessionState,
