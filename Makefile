@@ -5,8 +5,9 @@ VENV := $(CURDIR)/.venv
 
 # The seed selects the sample of long tests and the cases of the property tests.
 export PROPTEST_RNG_SEED ?= $(or $(LAKEWRIGHT_TEST_SEED),1)
-# Tests often wait for a node, so there are more workers than a small machine has cores.
-TEST_JOBS ?= 4
+# Tests often wait for a node, so there are two more workers than cores, and at most one per 1.5 GB.
+TEST_JOBS ?= $(shell awk -v jobs=$$(($$(nproc) + 2)) \
+	'/^MemTotal:/ { fit = int($$2 / 1500000); print (fit < jobs ? fit : jobs) }' /proc/meminfo)
 # Without cached bytecode, every worker and mock server would compile its modules again.
 PYTEST := env -u PYTHONDONTWRITEBYTECODE $(VENV)/bin/python -m pytest -q -ra --durations=15 tests/python
 # Runs one tier of tests/python/tiers.py: the timing-sensitive tests one at a time, then the others
@@ -25,12 +26,13 @@ setup: ## Install the tools and Python environments for `make test`
 	@tests/tools/setup.sh test
 
 demo: ## Ingest from mock Partner Central, Marketplace and CRM servers, then query marts and metrics
+	@tests/tools/before_build.sh
 	@tests/tools/setup.sh demo
-	@echo "demo: building lakewright (the first build also compiles all dependencies)"
 	@cargo build -p lakewright-node --bin lakewright
 	@tests/tools/demo.sh $(DEMO_ARGS)
 
 demo-cluster: ## Run three local nodes, kill one, verify that no record is lost, and query on all three
+	@tests/tools/before_build.sh
 	@tests/tools/setup.sh
 	@cargo build -p lakewright-node --bin lakewright
 	@python3 tests/tools/demo_cluster.py $(DEMO_ARGS)
