@@ -38,6 +38,13 @@ pub enum Behaviour {
     PostgresListener,
     /// The console's CSV download has a byte order mark, and `_extra` last.
     SpreadsheetCsv,
+    /// A mart that ignores `as_of_date` reads one day of a mart with an explicit `days: all`.
+    /// Before, it read every day.
+    MartsReadOneDay,
+    /// A metric fails if it would sum a joined row twice. Before, the row counted for each match.
+    JoinedRowsCountOnce,
+    /// `stage_visits` and `stage_conversion` include the stages that an opportunity skipped.
+    ImpliedStages,
     /// A copy of a file is skipped, a rewritten file without a key replaces its rows, and appended
     /// rows have the declared key. Before, each of them added its records.
     FilesByContent,
@@ -62,6 +69,9 @@ impl Behaviour {
             | Self::GuardedIngestion
             | Self::EndlessRetries
             | Self::PreciseInference
+            | Self::MartsReadOneDay
+            | Self::JoinedRowsCountOnce
+            | Self::ImpliedStages
             | Self::SpreadsheetCsv => Release::R70f37cf,
         }
     }

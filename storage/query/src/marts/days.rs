@@ -46,6 +46,22 @@ pub(super) fn merged(table: &str) -> String {
     )
 }
 
+/// Returns the warning for a mart that reads one day of a table with an explicit `days: all`.
+pub(super) fn one_day(table: &str) -> String {
+    format!(
+        "the query does not use as_of_date, so it reads gold.{table} only on the day of its own \
+         build; gold.{table}{SUFFIX} has all days"
+    )
+}
+
+/// Returns the warning for a mart in which a scan has the rows of every day.
+pub(super) fn repeated(table: &str) -> String {
+    format!(
+        "a scan of gold.{table} does not use as_of_date, and has each row once per day; filter it \
+         by as_of_date, or read gold.{table}{SUFFIX} if it needs all days"
+    )
+}
+
 /// Returns the error for a mart that selects the days of a table in only some of its scans.
 pub(super) fn mixed(mart: &str, table: &str) -> String {
     format!(

@@ -8,7 +8,7 @@ use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{lit, Expr, LogicalPlan, Projection};
 use futures::future::BoxFuture;
-use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Behaviour, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::pack::{Clustering, Days, Mart};
 use lakewright_storage::table::schemas::gold_columns;
@@ -70,6 +70,7 @@ impl Scope {
             for pinned in self.packs()?.iter().filter(|p| !is_builtin || p.pack.name() != VIEWS) {
                 pinned.pack.hash().hash(&mut digest);
             }
+            self.marts_read_one_day()?.hash(&mut digest);
             let key = (self.tenant, digest.finish());
             if let Some(known) = self.engine.shapes.get(&key) {
                 return Ok(known);
@@ -83,6 +84,10 @@ impl Scope {
             self.engine.shapes.force_put(key, Arc::clone(&shape), bytes);
             Ok(shape)
         })
+    }
+
+    fn marts_read_one_day(&self) -> Result<bool, Error> {
+        Ok(self.catalog.view().compatibility(self.tenant)?.has(Behaviour::MartsReadOneDay))
     }
 
     /// Returns the scope of a mart that the SQL being planned reads.
@@ -140,12 +145,21 @@ impl Scope {
                 false => DayUse::Chosen,
             };
             let has_days = is_daily || upstream.name != *name;
+            // With any of these keys, `days` defaults to `latest`.
+            let is_explicit = upstream.has_level_10_keys;
             match day_use {
-                DayUse::Ignored => same_day.push(name.clone()),
-                DayUse::Mixed => return Err(invalid(days::mixed(&mart.name, name))),
+                DayUse::Ignored if !is_explicit => same_day.push(name.clone()),
+                DayUse::Ignored if self.marts_read_one_day()? => {
+                    same_day.push(name.clone());
+                    notices.push(days::one_day(name));
+                }
+                DayUse::Mixed if !is_explicit && self.marts_read_one_day()? => {
+                    return Err(invalid(days::mixed(&mart.name, name)))
+                }
                 _ if has_days && summed.contains(name) => notices.push(days::notice(name)),
+                DayUse::Ignored | DayUse::Mixed => notices.push(days::repeated(name)),
                 // The author of the upstream mart may not know that it keeps its days.
-                DayUse::Merged if !upstream.has_level_10_keys => notices.push(days::merged(name)),
+                DayUse::Merged if !is_explicit => notices.push(days::merged(name)),
                 _ => {}
             }
         }
