@@ -79,6 +79,7 @@ pub async fn check(
         let mut faults = lakewright_metrics::check(&engine.catalog().view(), tenant, &pack.files)?;
         if faults.is_empty() && !is_builtin {
             faults = trial.check_metrics(pack).await?;
+            checked.notices.extend(metric_notices(&trial, pack)?);
         }
         checked.refused.extend(
             faults.into_iter().map(|f| (format!("{}:{}", f.file, f.line), invalid(f.message))),
@@ -88,6 +89,24 @@ pub async fn check(
         checked.refused = Box::pin(retyped::conflicts(&pinned, &pack.pack, builtin)).await?;
     }
     Ok(checked)
+}
+
+/// Returns the warnings about a pack's metrics, including failures that depend on the rows.
+fn metric_notices(trial: &QuerySession, pack: &LoadedPack) -> Result<Vec<String>, Error> {
+    let (definitions, mut notices) = (trial.definitions()?, Vec::new());
+    for (_, metric) in definitions.metrics().filter(|(_, m)| m.origin.pack == pack.pack.name()) {
+        let name = &metric.name;
+        notices.extend(metric.notices.iter().map(|text| format!("metric {name}: {text}")));
+        for part in metric.formula.parts() {
+            let Some(joined) = &part.joined else { continue };
+            notices.push(format!(
+                "metric {name}: {part} fails if a row of the joined table {} has several matches. {}",
+                joined.table,
+                joined.advice()
+            ));
+        }
+    }
+    Ok(notices)
 }
 
 fn reads(reader: &LoadedPack, lender: &LoadedPack) -> bool {

@@ -13,6 +13,9 @@ use crate::calendar::{Calendar, Grain};
 use crate::formula::{Formula, Timing};
 use crate::style::{Order, Style};
 
+/// The built-in packs, whose definitions other packs may replace.
+const BUILTIN: [&str; 4] = ["aws-feeds", "aws-partner", "aws-usage", "crm"];
+
 /// The SQL schema that contains the models.
 pub const SCHEMA: &str = "metrics";
 /// The column that selects an earlier state of the lake.
@@ -21,6 +24,17 @@ pub const KNOWN_AT: &str = "known_at";
 pub const MISSING: &str = "__missing";
 /// The suffix of the column that has the position of a value in its dimension's `order`.
 pub const ORDER: &str = "__order";
+
+pub(crate) fn is_builtin(pack: &str) -> bool {
+    BUILTIN.contains(&pack)
+}
+
+/// Removes the built-in candidates for a name if the tenant has one of its own.
+pub(crate) fn prefer_own<T>(found: &mut Vec<T>, is_own: impl Fn(&T) -> bool) {
+    if found.iter().any(&is_own) {
+        found.retain(is_own);
+    }
+}
 
 /// The definitions in all of a tenant's packs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,14 +58,15 @@ impl Definitions {
         self.models.iter().flat_map(|model| model.metrics.iter().map(move |m| (model, m)))
     }
 
-    /// Finds `METRIC` or `MODEL.METRIC`. An unqualified name must be unique.
+    /// Finds `METRIC` or `MODEL.METRIC`. A tenant's own metric hides a built-in one.
     pub fn metric(&self, name: &str) -> Result<(&Arc<Model>, &Metric), Error> {
         let (qualifier, bare) = name.split_once('.').map_or((None, name), |(q, n)| (Some(q), n));
         let qualified = |(model, m): (&Arc<Model>, &Metric)| format!("{}.{}", model.name, m.name);
-        let found: Vec<_> = self
+        let mut found: Vec<_> = self
             .metrics()
             .filter(|(model, m)| m.name == bare && qualifier.is_none_or(|q| q == model.name))
             .collect();
+        prefer_own(&mut found, |(_, metric)| !is_builtin(&metric.origin.pack));
         match found[..] {
             [only] => Ok(only),
             [] => {
@@ -258,6 +273,8 @@ pub struct Metric {
     pub dimensions: Vec<String>,
     /// The table columns and joined columns of its own model that `formula` and `missing` read.
     pub columns: BTreeSet<String>,
+    /// Warnings for the queries that use it.
+    pub notices: BTreeSet<String>,
     /// The location of the expression.
     pub origin: Origin,
 }

@@ -218,6 +218,17 @@ pub struct Joined {
     pub key: Vec<String>,
 }
 
+impl Joined {
+    /// Returns the ways to state which sum is meant.
+    pub fn advice(&self) -> String {
+        format!(
+            "Define it in a model of {} and use it as MODEL.METRIC, or enclose the argument in \
+             plain(...) to count it for every row",
+            self.table
+        )
+    }
+}
+
 impl fmt::Display for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let distinct = if self.distinct { "DISTINCT " } else { "" };

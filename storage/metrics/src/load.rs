@@ -1,19 +1,21 @@
 //! Loads a tenant's definitions from the catalog.
 //!
-//! Definitions depend only on pack contents, so they are cached by pack hash and shared by all
-//! tenants that pin the same versions.
+//! Definitions depend only on pack contents and the `compatibility` setting, so tenants that
+//! agree in both share them.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::levels::check_command;
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Behaviour, Error, ErrorCode, Release, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::pack::{Pack, PackFault};
 
 use crate::definitions::{Definitions, Fault};
+use crate::formula::Formula;
 use crate::merge::{merge, Source};
 use crate::parse::is_metrics_file;
 
@@ -23,27 +25,31 @@ const CACHE_BYTES: u64 = 32 << 20;
 const ENTRY_BYTES: usize = 2048;
 
 static SOURCES: LazyLock<Cache<String, Arc<Source>>> = LazyLock::new(|| Cache::new(CACHE_BYTES));
-static MERGED: LazyLock<Cache<Vec<String>, Arc<Definitions>>> =
+static MERGED: LazyLock<Cache<MergeKey, Arc<Definitions>>> =
     LazyLock::new(|| Cache::new(CACHE_BYTES));
 
+/// A tenant's compatibility and the hashes of its packs.
+type MergeKey = (Release, Vec<String>);
 type File = (String, Vec<u8>);
 
 /// Returns the definitions in a tenant's pinned packs.
 pub fn for_tenant(view: &View<'_>, tenant: TenantId) -> Result<Arc<Definitions>> {
     let hashes: Vec<String> = view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, h)| h).collect();
-    if let Some(cached) = MERGED.get(&hashes) {
+    let key = (view.compatibility(tenant)?, hashes);
+    if let Some(cached) = MERGED.get(&key) {
         return Ok(cached);
     }
+    let (release, hashes) = key;
     let mut merged = Definitions::default();
     for hash in &hashes {
         if has_metrics(&stored_files(view, hash)?) {
-            merged = merge(&sources(view, &hashes)?);
+            merged = merge_for(release, &sources(view, &hashes)?);
             break;
         }
     }
     let weight = weight(&merged) + hashes.iter().map(String::len).sum::<usize>();
     let merged = Arc::new(merged);
-    MERGED.force_put(hashes, Arc::clone(&merged), weight);
+    MERGED.force_put((release, hashes), Arc::clone(&merged), weight);
     Ok(merged)
 }
 
@@ -94,7 +100,44 @@ fn propose(
     let mut sources = sources(view, &others)?;
     let source = SOURCES.get(&pack.hash().to_owned()).unwrap_or_else(|| parse(&pack, files));
     sources.push(Arc::clone(&source));
-    Ok(Some((source, merge(&sources))))
+    Ok(Some((source, merge_for(view.compatibility(tenant)?, &sources))))
+}
+
+fn merge_for(release: Release, sources: &[Arc<Source>]) -> Definitions {
+    let mut merged = merge(sources);
+    if !release.has(Behaviour::JoinedRowsCountOnce) {
+        for model in &mut merged.models {
+            for metric in &mut Arc::make_mut(model).metrics {
+                allow_repeats(&mut metric.formula, &mut metric.notices);
+            }
+        }
+    }
+    merged
+}
+
+/// Replaces the check that no joined row is summed twice with a notice.
+fn allow_repeats(formula: &mut Formula, notices: &mut BTreeSet<String>) {
+    match formula {
+        Formula::Number(_) => {}
+        Formula::Part(part) => {
+            if let Some(joined) = part.joined.take() {
+                notices.insert(format!(
+                    "{part} counts a row of the joined table {} once for each match. {}",
+                    joined.table,
+                    joined.advice()
+                ));
+            }
+        }
+        Formula::Binary(left, _, right) => {
+            allow_repeats(left, notices);
+            allow_repeats(right, notices);
+        }
+        Formula::Call(_, operands) => {
+            for operand in operands {
+                allow_repeats(operand, notices);
+            }
+        }
+    }
 }
 
 fn has_metrics(files: &[File]) -> bool {

@@ -41,6 +41,8 @@ pub struct Planned {
     each: Option<ParameterRows>,
     /// The plan as written, if its metrics must be expanded again once `known_at` is bound.
     deferred: Option<Opaque<LogicalPlan>>,
+    /// The warnings of the metrics that it uses.
+    pub(crate) metric_notices: Vec<String>,
 }
 
 /// An unbound query and its parameter rows.
@@ -58,6 +60,7 @@ impl Planned {
             result_types: ResultTypes::Stored,
             each: None,
             deferred: None,
+            metric_notices: Vec::new(),
         }
     }
 

@@ -7,9 +7,8 @@ use lakewright_storage::paths::is_identifier;
 use super::missing::{self, Gap, Rows};
 use super::model::Draft;
 use super::place::{cycle_message, find, MAX_DEPTH};
-use super::source::is_builtin;
 use crate::calendar::{Grain, Span};
-use crate::definitions::{Metric, Model, KNOWN_AT};
+use crate::definitions::{is_builtin, Metric, Model, KNOWN_AT};
 use crate::formula::{Aggregate, Formula, Part, Timing, Window};
 use crate::parse::expression::{Term, MAX_OPERANDS};
 use crate::parse::sql::Sql;
@@ -64,6 +63,7 @@ pub(super) fn resolve(
         formula,
         dimensions: expansion.dimensions,
         columns: expansion.columns,
+        notices: BTreeSet::new(),
         origin: raw.origin.at(raw.expression.line),
     })
 }

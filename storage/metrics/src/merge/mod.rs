@@ -11,11 +11,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::calendar::Calendar;
-use crate::definitions::{Definitions, Fault};
+use crate::definitions::{is_builtin, Definitions, Fault};
 use crate::parse::yaml::LineError;
 use crate::parse::{RawMetric, RawModel};
 use model::Draft;
-use source::is_builtin;
 pub(crate) use source::Source;
 
 /// Merges packs. A conflict is attributed to the later pack.

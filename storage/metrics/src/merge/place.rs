@@ -5,13 +5,44 @@ use std::collections::BTreeMap;
 use lakewright_storage::nearest::suggestion;
 
 use super::model::Draft;
-use super::source::is_builtin;
+use crate::definitions::{is_builtin, prefer_own};
 use crate::parse::yaml::LineError;
 use crate::parse::{RawExtension, RawMetric};
 
 /// The built-in models that inference prefers. The first is also preferred to the others.
 const CORE_MODELS: [&str; 6] =
     ["opportunities", "revenue", "contracts", "pipeline", "marketing", "compliance"];
+
+/// The built-in metrics whose names were free in d1d3a82, the first release with metrics.
+const ADDED: [&str; 27] = [
+    "accesses",
+    "awaiting_buyer",
+    "awaiting_payout",
+    "aws_tax",
+    "backlog",
+    "bookings_without_term",
+    "collected",
+    "contract_arr",
+    "failed_payouts",
+    "forgiven",
+    "gross_bookings",
+    "invoiced",
+    "listing_fees",
+    "net_bookings",
+    "outstanding",
+    "paid_out",
+    "payable",
+    "pending_arr",
+    "product_churned_mrr",
+    "received",
+    "refunded",
+    "refused_accesses",
+    "renewing_arr",
+    "resale_cost",
+    "reversed_bookings",
+    "seller_tax",
+    "upcoming_renewals",
+];
 
 /// Adds the metrics to their models and returns those that fit none.
 pub(super) fn place<'a>(
@@ -106,7 +137,7 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
     if !found.iter().any(|(_, draft)| fits(draft)) {
         return Err(metric.expression.error(no_model(&found, metric)));
     }
-    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 11] = [
+    let preferences: [&dyn Fn(&Draft<'_>) -> bool; 12] = [
         &fits,
         &|draft| expression.references.iter().all(|name| draft.has_metric(name)),
         &|draft| {
@@ -116,6 +147,11 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
         &is_same_pack,
         &|draft| is_same_pack(draft) && draft.model.origin.file == metric.origin.file,
         &has_columns,
+        // A new built-in metric must not attract the users of a tenant's metric with its name.
+        &|draft| {
+            let mut own = draft.metrics.iter().filter(|m| !is_builtin(&m.origin.pack));
+            own.any(|m| expression.references.contains(&m.name) && ADDED.contains(&m.name.as_str()))
+        },
         &|draft| !is_same_pack(draft) && draft.has_metric(&metric.name),
         &|draft| is_builtin(&draft.model.origin.pack),
         // Additions to the built-in packs must not make a tenant's metric ambiguous.
@@ -181,7 +217,7 @@ fn unknown_model(name: &str, drafts: &[&Draft<'_>]) -> String {
     format!("model {name} does not exist{}", suggestion(name, &known))
 }
 
-/// Returns a metric and the position of its model. Without `model`, the name must be unique.
+/// Returns a metric and the position of its model. A tenant's own metric hides a built-in one.
 pub(super) fn find<'a>(
     drafts: &[Draft<'a>],
     model: Option<&str>,
@@ -194,6 +230,7 @@ pub(super) fn find<'a>(
             found.extend(draft.metrics.iter().find(|m| m.name == name).map(|m| (at, *m)));
         }
     }
+    prefer_own(&mut found, |(_, metric)| !is_builtin(&metric.origin.pack));
     match (&found[..], model) {
         ([only], _) => Ok(*only),
         ([], Some(model)) if searched.is_empty() => {

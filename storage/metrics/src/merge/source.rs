@@ -10,20 +10,13 @@ use sqlparser::ast::{Expr, SelectItem, SetExpr, Statement};
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
 
-use crate::definitions::Fault;
+use crate::definitions::{is_builtin, Fault};
 use crate::parse::sql::name_of;
 use crate::parse::values::TableName;
 use crate::parse::Parsed;
 
-/// The built-in packs whose definitions other packs may replace.
-const BUILTIN: [&str; 4] = ["aws-feeds", "aws-partner", "aws-usage", "crm"];
-
 /// The column that distinguishes the daily builds of a mart.
 pub(super) const AS_OF_DATE: &str = "as_of_date";
-
-pub(super) fn is_builtin(pack: &str) -> bool {
-    BUILTIN.contains(&pack)
-}
 
 /// A parsed pack version.
 #[derive(Debug)]

@@ -65,7 +65,25 @@ fn a_name_can_be_reused_in_another_model() {
         "models: [{name: deals, table: deal}]\nmetrics: [{name: win_rate, expression: COUNT(*)}]",
     ]);
     assert_eq!(formula(&merged, "opportunities.win_rate"), WIN_RATE);
-    assert!(formula(&merged, "win_rate").contains("use deals.win_rate or opportunities.win_rate"));
+    assert_eq!(formula(&merged, "win_rate"), "COUNT(*)");
+}
+
+#[test]
+fn other_packs_use_an_own_metric_that_has_a_new_builtin_name() {
+    let merged = extended(&[
+        "models: [{name: deals, table: deal}]\nmetrics: [{name: backlog, expression: COUNT(*)}]",
+        "metrics: [{name: doubled, expression: backlog * 2}]",
+    ]);
+    assert_eq!(formula(&merged, "deals.doubled"), "{COUNT(*) * 2}");
+}
+
+#[test]
+fn two_own_metrics_are_ambiguous() {
+    let merged = extended(&[
+        "models: [{name: deals, table: deal}]\nmetrics: [{name: backlog, expression: COUNT(*)}]",
+        "models: [{name: jobs, table: job}]\nmetrics: [{name: backlog, expression: COUNT(*)}]",
+    ]);
+    assert!(formula(&merged, "backlog").ends_with("use deals.backlog or jobs.backlog"));
 }
 
 #[test]

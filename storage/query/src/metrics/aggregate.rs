@@ -109,6 +109,11 @@ impl<'a> Grouping<'a> {
         })
     }
 
+    /// Returns the warnings of the metrics that it uses.
+    pub(super) fn notices(&self) -> Vec<String> {
+        self.measures().flat_map(|(measure, _)| &measure.metric.notices).cloned().collect()
+    }
+
     fn suggestion(&self, measure: Measure<'_>) -> Suggestion<'_> {
         Suggestion {
             table: &self.selection.table,

@@ -255,10 +255,9 @@ impl<'a> Calls<'a> {
             let row = rows.value(&sql)?;
             let repeats = add("count", vec![row.clone()], false)? - add("count", vec![row], true)?;
             let message = format!(
-                "{part} would count a row of the joined table {0} more than once. Define it in a \
-                 model of {0} and use it as MODEL.METRIC, or enclose the argument in plain(...) \
-                 to count it for every row",
-                joined.table
+                "{part} would count a row of the joined table {} more than once. {}",
+                joined.table,
+                joined.advice()
             );
             result = single_match(result, cast(repeats + lit(1_i64), DataType::Int64), message);
         }

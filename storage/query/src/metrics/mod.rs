@@ -25,6 +25,7 @@ mod selection;
 mod time;
 mod top;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use datafusion::common::tree_node::{Transformed, TreeNodeRecursion};
@@ -80,10 +81,11 @@ async fn expand(session: &QuerySession, written: LogicalPlan) -> DfResult<Planne
         guard::check(&plan)?;
     }
     let mut instants = Instants::new(session);
+    let mut notices = BTreeSet::new();
     // A replacement keeps the subqueries of its conditions, so a later round finds their models.
     for number in 0_usize.. {
         let Some(read) = find(&plan, selection::is_read)? else { break };
-        let mut replacement = Some(replace(&read, number, &mut instants).await?);
+        let mut replacement = Some(replace(&read, number, &mut instants, &mut notices).await?);
         let replaced = plan.transform_down_with_subqueries(|node| {
             Ok(match replacement.take_if(|_| selection::is_read(&node)) {
                 Some(new) => Transformed::yes(new),
@@ -94,7 +96,8 @@ async fn expand(session: &QuerySession, written: LogicalPlan) -> DfResult<Planne
     }
     let is_final =
         !instants.is_unbound && plan.get_parameter_names()? == written.get_parameter_names()?;
-    let planned = Planned::new(plan);
+    let mut planned = Planned::new(plan);
+    planned.metric_notices.extend(notices);
     Ok(if is_final { planned } else { planned.defer(written) })
 }
 
@@ -115,6 +118,7 @@ async fn replace(
     read: &LogicalPlan,
     number: usize,
     instants: &mut Instants<'_>,
+    notices: &mut BTreeSet<String>,
 ) -> DfResult<LogicalPlan> {
     let mut selection = Selection::of(read, number)?;
     let chosen = instants.take(&mut selection)?;
@@ -125,6 +129,7 @@ async fn replace(
     if let Some(grouping) = grouping.as_ref().filter(|_| chosen.len() > 1) {
         grouping.require_known_at(&chosen)?;
     }
+    notices.extend(grouping.iter().flat_map(Grouping::notices));
     let mut branches = Vec::new();
     for instant in chosen {
         let session = instants.session(instant)?;

@@ -47,6 +47,7 @@ impl QuerySession {
         let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
         let mut passport = tokio::task::spawn_blocking(read).await.map_err(failed)??;
         passport.notices.extend(self.mask_notice(planned)?);
+        passport.notices.extend_from_slice(&planned.metric_notices);
         for table in passport.tables.iter_mut().filter(|table| table.layer == Layer::Gold) {
             if let Some(build) = table.build.as_mut().filter(|build| !build.stale) {
                 build.stale = Box::pin(self.has_new_input(&table.table)).await?;
