@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard};
-use lakewright_proto::{ConnectorId, ShardId, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Release, ShardId, SourcePosition, TenantId};
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
 
@@ -89,6 +89,10 @@ pub trait SourceHost: Send + Sync + 'static {
     /// Returns whether every node supports a catalog level.
     fn supports_level(&self, _level: u32) -> Result<bool, SourceError> {
         Ok(true)
+    }
+    /// Returns the release whose behaviour the tenant keeps.
+    fn compatibility(&self) -> Result<Release, SourceError> {
+        Ok(Release::default())
     }
     /// Returns the store of the tenant's file ledgers, or `None` if some node cannot read them.
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {

@@ -11,7 +11,7 @@ use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::{Inbox, ARRIVALS_LEVEL};
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
-use lakewright_proto::{ConnectorId, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Release, SourcePosition, TenantId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
@@ -105,6 +105,10 @@ impl SourceHost for NodeHost {
 
     fn supports_level(&self, level: u32) -> Result<bool, SourceError> {
         self.catalog.view().supports_level(level).map_err(read_error)
+    }
+
+    fn compatibility(&self) -> Result<Release, SourceError> {
+        self.catalog.view().compatibility(self.tenant).map_err(read_error)
     }
 
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {

@@ -12,7 +12,7 @@ use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_proto::{Behaviour, Error, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 
@@ -74,11 +74,15 @@ impl ConnectorKind for FilesKind {
         config: &Value,
         host: Arc<dyn SourceHost>,
     ) -> Result<Box<dyn Connector>, Error> {
+        let [sets_read_copies, sets_keep_rewritten] =
+            ["read_copies", "keep_rewritten"].map(|key| config.get(key).is_some());
         let config =
             FilesConfig::parse(config).map_err(|errors| config_error(self.name(), &errors))?;
         Ok(Box::new(FilesConnector {
             store: config.tenant_store(host.reach()),
             config: Arc::new(config),
+            sets_read_copies,
+            sets_keep_rewritten,
             host,
         }))
     }
@@ -104,6 +108,9 @@ impl ShardReader for IdleReader {
 
 struct FilesConnector {
     config: Arc<FilesConfig>,
+    /// Whether these settings are explicit. Otherwise the tenant's compatibility decides.
+    sets_read_copies: bool,
+    sets_keep_rewritten: bool,
     /// Shared by all listings, so that they use one role session.
     store: StoreConfig,
     host: Arc<dyn SourceHost>,
@@ -144,6 +151,10 @@ impl FilesConnector {
             // `load --replace` starts a full run, and keeps the rows of all its files.
             Mode::Replacement => engine.may_repeat_exports = open.scope != RunScope::Full,
         }
+        let is_by_name = !self.host.compatibility()?.has(Behaviour::FilesByContent);
+        if is_by_name && !self.sets_read_copies {
+            Arc::make_mut(&mut engine.config).read_copies = true;
+        }
         let former = match open.position {
             Some(_) => None,
             None => self.host.former_position(&open.stream, &open.shard.key)?,
@@ -152,6 +163,8 @@ impl FilesConnector {
         let former = former.and_then(|position| Position::decode(Some(&position)).ok());
         let store = LedgerStore::new(store, BUDGET / config.shards as usize);
         let mut tracker = Tracker::new(engine, store, former);
+        tracker.merges_versions =
+            is_by_name && !self.sets_keep_rewritten && config.mode == Mode::Changes;
         tracker.keeps_history = self.host.supports_level(HISTORY_LEVEL)?;
         tracker.has_versions = self.host.supports_level(VERSIONS_LEVEL)?;
         if tracker.keeps_history && config.shards > 1 {

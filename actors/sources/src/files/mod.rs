@@ -45,7 +45,7 @@ mod tests;
 pub use config::FilesConfig;
 pub use connector::FilesKind;
 pub use listing::delta_refusal;
-pub use listing::names::{is_month, natural_order};
+pub use listing::names::{is_month, is_other_delivery, natural_order};
 pub use open::inspect::{archive_members, describe_place};
 pub use open::kinds::{has_data_extension, is_workbook};
 pub use partitions::partition_prefix;

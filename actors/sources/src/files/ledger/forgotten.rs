@@ -8,7 +8,7 @@ use super::content::{digest, tag, Content};
 use super::labels::Version;
 use super::siblings::FOREIGN;
 use super::{hash, Ledger, Record, State, Term, Tracker};
-use crate::files::listing::names::is_same_series;
+use crate::files::listing::names::{is_same_series, natural_order};
 use crate::files::listing::FileInfo;
 use crate::files::position::Entry;
 use crate::files::source::{FileError, SourceFile};
@@ -161,11 +161,14 @@ impl Tracker {
         let mut prints = self.ledger.forgotten().filter_map(|files| files.with_content(content));
         let Some((label, ..)) = prints.find(has_rows) else { return Ok(None) };
         let original = Some(Version { label, time: 0, origin: Some(own), is_present: false });
-        // The file is an update of a keyed table if it follows the last one of its series.
-        let mut newest_first = self.ledger.records.values().rev().take_while(|_| !self.is_keyless);
+        // The file is a delivery if it follows the last one of its series.
+        let mut newest_first = self.ledger.records.values().rev();
         let last = newest_first.find(|r| is_same_series(&r.label, &now.name));
-        let label =
-            last.filter(|r| r.version().is_some()).map(|r| r.label.clone()).unwrap_or_default();
+        let is_earlier = |r: &Record| natural_order(&r.label) < natural_order(&now.name);
+        let label = last
+            .filter(|r| r.version().is_some() && is_earlier(r))
+            .map(|r| r.label.clone())
+            .unwrap_or_default();
         let name = "an earlier file".to_owned();
         Ok(Some(Record { id: FOREIGN, name, label, original, ..Record::default() }))
     }

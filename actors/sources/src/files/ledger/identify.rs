@@ -6,7 +6,7 @@ use super::content::{digest, tag, Content};
 use super::siblings::FOREIGN;
 use super::{Record, State, Term, Tracker};
 use crate::files::config::Mode;
-use crate::files::listing::names::{is_log, is_numbered, is_same_series, natural_order};
+use crate::files::listing::names::{is_log, is_numbered};
 use crate::files::listing::FileInfo;
 use crate::files::open::entry_of;
 use crate::files::position::Entry;
@@ -120,8 +120,8 @@ impl Tracker {
         now: &FileInfo,
     ) -> Result<Option<(Record, bool)>, FileError> {
         let twin = match self.find_twin(file, now)? {
-            None => self.find_in_siblings(file, now)?,
-            twin => twin,
+            Some(twin) if !self.is_delivery(&twin, file, now) => Some(twin),
+            other => self.find_in_siblings(file, now)?.or(other),
         };
         let Some(twin) = twin else {
             let original = match self.find_grown(file, now)? {
@@ -148,7 +148,11 @@ impl Tracker {
         // A keyed file that is overwritten, even with known content, is an update.
         let is_update = !self.is_keyless && own.as_ref().is_some_and(|own| own.content.size > 0);
         let mut known = if is_update { None } else { self.find_known(file, now)? };
-        if let Some((twin, _)) = known.take_if(|(twin, _)| self.is_next_delivery(twin, now)) {
+        let delivered = known.take_if(|(twin, _)| {
+            self.is_delivery(twin, file, now) && (own.is_some() || !self.knows_inode(file, now))
+        });
+        // A table without a key has the alert `file_overlaps` instead.
+        if let Some((twin, _)) = delivered.filter(|_| !self.is_keyless) {
             self.note_reverted(&now.name, &twin);
         }
         let equal = known.as_ref().map(|(twin, _)| twin.content).filter(|c| c.size == now.size);
@@ -193,23 +197,7 @@ impl Tracker {
         Ok(self.start(Record { content, is_adopted: false, beginning: None, ..own }, now, true))
     }
 
-    /// Returns whether a newly written file continues its twin's series. In a keyed table, it then
-    /// returns rows to an earlier state.
-    fn is_next_delivery(&self, twin: &Record, now: &FileInfo) -> bool {
-        let is_in_series = |r: &Record| is_same_series(&r.label, &now.name);
-        if self.is_keyless || now.modified <= twin.content.modified || !is_in_series(twin) {
-            return false;
-        }
-        if twin.id == FOREIGN {
-            return natural_order(&twin.label) < natural_order(&now.name);
-        }
-        let mut newest_first = self.ledger.records.values().rev();
-        let latest = newest_first.find(|r| is_in_series(r));
-        latest
-            .is_some_and(|r| r.id != twin.id && natural_order(&r.label) < natural_order(&now.name))
-    }
-
-    /// Finds a record of another name with exactly the file's content.
+    /// Finds a record of another name with exactly the file's content, preferably its original.
     pub(super) fn find_twin(
         &self,
         file: &SourceFile,
@@ -226,14 +214,19 @@ impl Tracker {
         if self.config.read_copies || alike.next().is_none() {
             return Ok(None);
         }
+        let mut other = None;
         for value in [digest(file, now.size)?, tag(now)] {
             for record in self.ledger.find(Term::Content, value ^ scope).filter(is_alike) {
-                if record.is_start_of(file, now)? {
-                    return Ok(Some(record.clone()));
+                let is_original = !self.is_delivery(record, file, now);
+                if (is_original || other.is_none()) && record.is_start_of(file, now)? {
+                    if is_original {
+                        return Ok(Some(record.clone()));
+                    }
+                    other = Some(record.clone());
                 }
             }
         }
-        Ok(None)
+        Ok(other)
     }
 
     /// Continues a record whose content is the start of the file.
@@ -300,7 +293,7 @@ impl Tracker {
     fn decide(&mut self, record: Record, replaces: bool) -> Verdict {
         let verdict = Verdict {
             entry: record.entry.clone(),
-            label: if self.has_file_rows() { &record.label } else { &record.name }.clone(),
+            label: if self.has_labels() { &record.label } else { &record.name }.clone(),
             replaces: self.has_file_rows() && (replaces || record.is_pending),
         };
         self.ledger.put(record);
@@ -318,8 +311,8 @@ impl Tracker {
 
     pub(super) fn note_reverted(&mut self, name: &str, twin: &Record) {
         let text = format!(
-            "{name} equals an earlier file but continues the series of {}, so its rows return to \
-             that state; if it is a stray copy, use `lakewright undo`",
+            "{name} is named as another delivery than {}, so its rows return to an earlier \
+             state; if it is a stray copy, use `lakewright undo`",
             twin.label
         );
         self.note("files_read_again", text);

@@ -5,6 +5,7 @@
 //! name, and keeps the label that the keys of its rows start with.
 
 pub mod content;
+mod deliveries;
 mod forgotten;
 mod history;
 mod identify;

@@ -111,13 +111,18 @@ impl Tracker {
             |(r, is_displaced): &&(Record, bool)| *is_displaced && !moves.contains_key(&r.id);
         let left: Vec<&Record> = lost.iter().filter(is_left).map(|(r, _)| r).collect();
         let sizes: HashSet<u64> = left.iter().map(|r| r.content.size).collect();
-        let mut copies = HashSet::new();
+        let mut copies = HashMap::<(Option<u64>, u64), Vec<&str>>::new();
         for f in others.iter().filter(|_| self.siblings.is_some() && !self.config.read_copies) {
             if sizes.contains(&f.size) && self.is_foreign(&f.name) {
-                copies.extend(self.digest_listed(f)?.map(|own| (Some(own), self.scope(&f.name))));
+                let Some(own) = self.digest_listed(f)? else { continue };
+                copies.entry((Some(own), self.scope(&f.name))).or_default().push(&f.name);
             }
         }
-        for record in left.iter().filter(|r| copies.contains(&(r.content.digest, r.scope))) {
+        let has_copy = |r: &Record| {
+            let mut names = copies.get(&(r.content.digest, r.scope)).into_iter().flatten();
+            names.any(|name| !r.is_other_delivery(name))
+        };
+        for record in left.iter().filter(|r| has_copy(r)) {
             moves.insert(record.id, Move::default());
         }
         // All names are vacated first, because rotation moves a chain of files.
@@ -207,10 +212,13 @@ impl Tracker {
             }
             return Ok(Some(Move { packed: Some(Content::of(&file, &now, None)?), ..found }));
         }
+        // Equal objects have one ETag.
+        let is_delivery =
+            file.is_remote() && (self.config.read_copies || record.is_other_delivery(&f.name));
         let is_renamed = !now.id.is_empty()
             && now.id == record.entry.id
             && [0, file.created()].contains(&record.content.created)
-            && !(file.is_remote() && self.config.read_copies);
+            && !is_delivery;
         let is_found = (is_renamed || is_rotation)
             && !record.is_displaced_by(&file, &now)?
             && record.is_start_of(&file, &now)?;
@@ -220,8 +228,10 @@ impl Tracker {
             return Ok(Some(found));
         }
         // Another shard recognizes only the same inode or the same bytes.
-        let is_recognized =
-            is_renamed || now.size == record.content.size && !self.config.read_copies;
+        let is_recognized = is_renamed
+            || now.size == record.content.size
+                && !self.config.read_copies
+                && !record.is_other_delivery(&f.name);
         Ok(is_found.then_some(Move { is_read_again: is_foreign && !is_recognized, ..found }))
     }
 

@@ -33,7 +33,10 @@ impl Tracker {
             let is_next = |last: &Vec<u8>| natural_order(&f.name) > *last;
             if old.content.is_untouched(f) {
                 known.extend((!is_in_export || !is_part).then_some((f, old, content)));
-            } else if !is_own && last_names.get(&family(&f.name)).is_some_and(is_next) {
+            } else if !is_own
+                && (old.is_other_delivery(&f.name)
+                    || last_names.get(&family(&f.name)).is_some_and(is_next))
+            {
                 if !is_part {
                     self.note_reverted(&f.name, &old);
                 }

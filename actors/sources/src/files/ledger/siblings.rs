@@ -12,6 +12,7 @@ use super::labels::Version;
 use super::moves::usable;
 use super::{hash, Head, LedgerStore, Record, State, Term, Tracker};
 use crate::files::engine::in_shard;
+use crate::files::listing::names::is_other_delivery;
 use crate::files::listing::FileInfo;
 use crate::files::position::{Position, FINGERPRINT_BYTES};
 use crate::files::source::{FileError, SourceFile};
@@ -187,6 +188,11 @@ impl Siblings {
         !self.holders(mark).is_empty()
     }
 
+    /// Returns whether some sibling has had a record of a local file.
+    pub(super) fn have_inode(&self, file: &SourceFile, now: &FileInfo) -> bool {
+        file.created() != 0 && self.has(inode_mark(&now.id, file.created()))
+    }
+
     /// Returns the versions whose sample has a record's hash.
     pub(super) fn sampled(&self, hash: u32) -> impl Iterator<Item = Version> + '_ {
         self.current.iter().flat_map(|of| self.parts(of)).flat_map(move |part| {
@@ -309,6 +315,7 @@ impl Tracker {
         }
         let alike = siblings.outlined.get(&[now.size, scope, outline(file, now)?]);
         let mut alike: Vec<FileInfo> = alike.cloned().unwrap_or_default();
+        alike.retain(|f| !is_other_delivery(&f.name, &now.name));
         alike.sort_unstable_by(|a, b| a.name.cmp(&b.name));
         let mut first = None;
         for f in alike {

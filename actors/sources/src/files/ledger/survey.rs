@@ -84,7 +84,7 @@ impl Tracker {
         let (mut lost, has_changes) = (Vec::new(), self.config.mode == Mode::Changes);
         for record in self.ledger.all().filter(is_missing).cloned().collect::<Vec<_>>() {
             match record.state {
-                State::CopyOf(_) => self.ledger.remove(record.id),
+                State::CopyOf(_) => self.forget_copy(record),
                 _ if has_changes => lost.push((record, false)),
                 _ => self.ledger.put(Record { state: State::Gone, ..record }),
             }

@@ -54,6 +54,8 @@ pub struct Tracker {
     pub(super) former: Option<Position>,
     /// Whether rows are identified by their place in a file.
     pub is_keyless: bool,
+    /// Whether the versions of a keyless file share their keys, and none deletes another's rows.
+    pub merges_versions: bool,
     /// Notices for the engine to report.
     pub notices: Vec<SourceNotice>,
     /// Whether all nodes preserve the history in a record.
@@ -86,6 +88,7 @@ impl Tracker {
             hashed: 0,
             former,
             is_keyless: engine.config.row_keys,
+            merges_versions: false,
             notices: Vec::new(),
             keeps_history: true,
             has_versions: true,
@@ -178,6 +181,11 @@ impl Tracker {
 
     /// Returns whether each file owns its rows.
     pub(super) fn has_file_rows(&self) -> bool {
+        self.has_labels() && !self.merges_versions
+    }
+
+    /// Returns whether the keys of rows start with the label of their file.
+    pub(super) fn has_labels(&self) -> bool {
         self.is_keyless && self.config.mode == Mode::Changes
     }
 

@@ -65,15 +65,48 @@ pub fn family(path: &str) -> String {
     name.split(|c: char| !c.is_alphabetic()).filter(|w| w.len() > 1 && !is_month(w)).collect()
 }
 
-/// Returns whether two paths differ only in their numbers and months.
+/// Returns the lower-case words of a path without its extension.
+fn words(path: &str) -> Vec<String> {
+    let path = kinds::compression(path).0;
+    let is_extension = |end: &str| end.chars().all(char::is_alphabetic);
+    let stem = path.rsplit_once('.').filter(|(_, end)| is_extension(end)).map_or(path, |s| s.0);
+    let words = stem.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    words.map(str::to_lowercase).collect()
+}
+
+/// Returns whether a word is a stamp: a number, a month or an ID with digits.
+fn is_stamp(word: &str) -> bool {
+    word.contains(|c: char| c.is_ascii_digit()) || is_month(word)
+}
+
+/// Returns whether a path has a stamp.
+pub fn is_stamped(path: &str) -> bool {
+    words(path).iter().any(|word| is_stamp(word))
+}
+
+/// Returns whether two paths differ only in their stamps.
 pub fn is_same_series(a: &str, b: &str) -> bool {
-    let pattern = |path: &str| -> String {
-        let chars: Vec<char> = path.to_lowercase().chars().collect();
-        let runs = chars.chunk_by(|a, b| a.is_alphabetic() == b.is_alphabetic());
-        let words: String = runs.map(String::from_iter).filter(|run| !is_month(run)).collect();
-        words.replace(|c: char| c.is_ascii_digit(), "")
-    };
-    pattern(a) == pattern(b)
+    let (a, b) = (words(a), words(b));
+    a.len() == b.len() && a.iter().zip(&b).all(|(a, b)| a == b || is_stamp(a) && is_stamp(b))
+}
+
+/// Returns whether two paths name separate deliveries, whatever their content. The name of a copy
+/// keeps the stamps of its original, or has none.
+pub fn is_other_delivery(a: &str, b: &str) -> bool {
+    // A random suffix need not have a digit, but it has a fixed length.
+    if let ([start @ .., end], [other_start @ .., other_end]) =
+        (words(file_name(a)).as_slice(), words(file_name(b)).as_slice())
+    {
+        let is_alike = !start.is_empty() && start == other_start && end.len() == other_end.len();
+        if is_alike && end != other_end {
+            return true;
+        }
+    }
+    let mut stamps = [a, b].map(words);
+    stamps.iter_mut().for_each(|all| all.retain(|word| is_stamp(word)));
+    stamps.sort_by_key(Vec::len);
+    let [fewer, more] = stamps;
+    !fewer.is_empty() && more.windows(fewer.len()).all(|part| part != fewer.as_slice())
 }
 
 /// Returns the numbers in a file's name.

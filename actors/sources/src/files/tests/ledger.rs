@@ -14,7 +14,7 @@ use crate::files::ledger::{LedgerStore, Tracker, BUDGET};
 use crate::files::listing::{Listing, Root};
 use crate::files::position::Position;
 use crate::files::reader::FilesReader;
-use crate::files::{natural_order, FilesConfig};
+use crate::files::{is_other_delivery, natural_order, FilesConfig};
 
 fn memory() -> Store {
     Store::over(Arc::new(InMemory::new()), "memory")
@@ -73,6 +73,36 @@ impl Shard {
 fn names_are_in_natural_order() {
     let names = ["2", "010", "10", "a_jan_2026", "a_Feb_2026", "a_jan_2027", "B1", "b1.1", "ba"];
     assert!(names.windows(2).all(|pair| natural_order(pair[0]) < natural_order(pair[1])));
+}
+
+#[test]
+fn names_tell_deliveries_from_copies() {
+    for (a, b, expected) in [
+        ("meter_0504.csv", "meter_0505.csv.gz", true),
+        ("jan.csv", "feb.csv", true),
+        ("05/04/meter.csv", "05/05/meter.csv", true),
+        ("0504-9c1e.json", "0505-beef.json", true),
+        ("meter.Qxzr.csv", "meter.k7Lp.csv", true),
+        ("meter_4.csv", "meter_4 (2).csv", false),
+        ("meter_4.csv", "archive/2026/meter_4.csv", false),
+        ("meter_4.csv", "backup_4.csv", false),
+        ("meter_4.csv", "meter_latest.csv", false),
+        ("meter.csv", "meter.csv.1", false),
+    ] {
+        assert_eq!([is_other_delivery(a, b), is_other_delivery(b, a)], [expected; 2], "{a}, {b}");
+    }
+}
+
+#[tokio::test]
+async fn an_equal_object_that_follows_a_removed_one_is_read() {
+    let bucket = memory();
+    let root = Root::Remote(bucket.clone(), Handle::current());
+    let mut shard = Shard { root, is_keyless: true, ..Shard::new() };
+    for name in ["day_1.ndjson", "day_2.ndjson"] {
+        bucket.put(name, Bytes::from("{\"n\":1}\n")).await.unwrap();
+        assert_eq!(shard.run().await.payloads.len(), 1);
+        bucket.delete(name).await.unwrap();
+    }
 }
 
 #[tokio::test]
