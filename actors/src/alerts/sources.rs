@@ -31,6 +31,12 @@ fn subject(view: &View<'_>, run: &Run) -> Result<String, Error> {
     Ok(format!("{}/{}", connector.map(|c| c.name).unwrap_or_default(), run.entity))
 }
 
+/// Returns whether an outage of a run's source has been reported and has not ended.
+pub fn is_unavailable(view: &View<'_>, run: &Run) -> Result<bool, Error> {
+    let condition = (run.tenant_id, SOURCE_UNAVAILABLE.to_owned(), subject(view, run)?);
+    Ok(view.get::<Conditions>(&condition)?.is_some())
+}
+
 /// Raises the alert if the run has waited for long, or if its failures are frequent.
 pub(crate) async fn report_failure(
     services: &Services,
@@ -63,11 +69,10 @@ fn due_alert(
         .waits
         .as_ref()
         .is_some_and(|wait| is_frequent || after(wait.since, MIN_REPORTED) <= cluster_us());
-    let subject = subject(view, &run)?;
-    let condition = (run.tenant_id, SOURCE_UNAVAILABLE.to_owned(), subject.clone());
-    if !is_due || view.get::<Conditions>(&condition)?.is_some() {
+    if !is_due || is_unavailable(view, &run)? {
         return Ok(None);
     }
+    let subject = subject(view, &run)?;
     let why = shortened(why, MAX_CAUSE_CHARS);
     let message =
         format!("{subject} cannot be read: {why}; the run retries until this is resolved");

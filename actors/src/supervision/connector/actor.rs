@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Runs;
 use lakewright_catalog::records::{Connector as Record, Run, RunMode, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::Connector;
-use lakewright_proto::{RunId, ShardId};
+use lakewright_proto::{Behaviour, RunId, ShardId};
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::message::ConnectorMsg;
@@ -190,8 +190,12 @@ impl ConnectorState {
     /// its table.
     fn outlasts_outages(&self, run: RunId) -> bool {
         self.runs.get(&run).is_some_and(|OpenRun { run, .. }| {
-            let is_load = matches!(self.services.catalog.view().transaction_of(run), Ok(Some(_)));
-            !is_load && (run.mode != RunMode::Batch || self.source.classifies_errors())
+            let view = self.services.catalog.view();
+            let is_load = matches!(view.transaction_of(run), Ok(Some(_)));
+            let release = view.compatibility(run.tenant_id).unwrap_or_default();
+            release.has(Behaviour::EndlessRetries)
+                && !is_load
+                && (run.mode != RunMode::Batch || self.source.classifies_errors())
         })
     }
 
