@@ -1,5 +1,7 @@
 //! Reads what the catalog knows about the table that a load changes.
 
+use std::collections::HashMap;
+
 use lakewright_actors::packs::infer::stored::{Files, Stored};
 use lakewright_actors::packs::naming::bind;
 use lakewright_actors::packs::tables::shards;
@@ -11,7 +13,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::Read as _;
 use lakewright_connector::names::is_stream_of;
 use lakewright_proto::{boxed, Error, Layer};
-use lakewright_storage::pack::{Entity, Pack};
+use lakewright_storage::pack::{Entity, FieldType, Pack};
 use serde_json::Value;
 
 use crate::host::Lake;
@@ -62,6 +64,17 @@ pub(crate) fn stream<'a>(entity: &'a Entity, sheet: Option<&str>) -> &'a str {
 
 pub(crate) fn parse(files: &Files) -> Result<Pack, Error> {
     Pack::parse(files).map_err(|e| invalid(format!("the pack has {e}")))
+}
+
+/// Returns the names and types of a table's columns in a version of its pack.
+fn column_types(lake: &Lake, table: &Table, hash: &str) -> Result<Vec<(String, FieldType)>, Error> {
+    // A version that is no longer in use may have been deleted.
+    if lake.services.catalog.view().get::<Packs>(&hash.to_owned())?.is_none() {
+        return Ok(Vec::new());
+    }
+    let pack = lake.pack(hash)?;
+    let own = pack.entities().iter().filter(|entity| entity.name() == table.subject);
+    Ok(own.flat_map(Entity::fields).map(|def| (def.name.clone(), def.kind)).collect())
 }
 
 impl Destination {
@@ -216,18 +229,30 @@ impl Destination {
         })
     }
 
+    /// Returns the last type other than text that each column had before some load.
+    pub fn earlier_types(&self, lake: &Lake) -> Result<HashMap<String, FieldType>, Error> {
+        let (mut hashes, mut types) = (Vec::<String>::new(), HashMap::new());
+        let Some(table) = &self.table else { return Ok(types) };
+        {
+            let view = lake.services.catalog.view();
+            for operation in view.operations(table.id) {
+                let Operation { state, pack_before, pack_after, .. } = operation?;
+                if state == OperationState::Committed && pack_before != pack_after {
+                    hashes.extend(pack_before);
+                }
+            }
+        }
+        for hash in hashes.iter().rev() {
+            let columns = column_types(lake, table, hash)?.into_iter();
+            types.extend(columns.filter(|(_, kind)| *kind != FieldType::Text));
+        }
+        Ok(types)
+    }
+
     /// Returns the columns whose types changed between loads, and therefore by hand.
     pub fn retyped_columns(&self, lake: &Lake) -> Result<Vec<String>, Error> {
         let Some(table) = &self.table else { return Ok(Vec::new()) };
-        let fields = |hash: &String| -> Result<Vec<_>, Error> {
-            // A version that is no longer in use may have been deleted.
-            if lake.services.catalog.view().get::<Packs>(hash)?.is_none() {
-                return Ok(Vec::new());
-            }
-            let pack = lake.pack(hash)?;
-            let own = pack.entities().iter().filter(|entity| entity.name() == table.subject);
-            Ok(own.flat_map(Entity::fields).map(|def| (def.name.clone(), def.kind)).collect())
-        };
+        let fields = |hash: &String| column_types(lake, table, hash);
         let next = self.loads.iter().skip(1).map(|load| &load.pack_before).chain([&table.pack]);
         let current = table.pack.as_ref().map(fields).transpose()?.unwrap_or_default();
         let mut columns = Vec::new();

@@ -9,7 +9,7 @@ use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::Alert;
 use lakewright_catalog::command::OPERATION_LEVEL;
 use lakewright_catalog::records::{Connector, ConnectorStatus, OperationKind, Run};
-use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_proto::{Behaviour, ConnectorId, Error, TenantId};
 use lakewright_storage::pack::Pack;
 use serde_json::Value;
 
@@ -77,6 +77,11 @@ impl Lake {
     /// Returns whether all nodes support replacements, alterations and partition columns.
     pub(crate) fn is_upgraded(&self) -> Result<bool, Error> {
         self.services.catalog.supports_level(OPERATION_LEVEL)
+    }
+
+    /// Returns whether the tenant's compatibility includes a behaviour.
+    pub(crate) fn has(&self, behaviour: Behaviour) -> Result<bool, Error> {
+        Ok(self.services.catalog.view().compatibility(self.tenant)?.has(behaviour))
     }
 
     pub(crate) fn pack(&self, hash: &str) -> Result<Arc<Pack>, Error> {

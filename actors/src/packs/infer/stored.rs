@@ -7,6 +7,7 @@ use std::collections::HashSet;
 use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Pack, Path, Segment};
 
+pub use self::revise::Columns;
 use super::keys::Identity;
 use super::types::{field_of, widen_columns};
 use super::{yaml, Field, Table};

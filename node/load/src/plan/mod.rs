@@ -204,7 +204,14 @@ impl Job<'_> {
             Some(mut stored) if infers => {
                 *is_revised = true;
                 stored.declare_types(&to.retyped_columns(lake)?)?;
-                found.notices.extend(stored.infer_again(&found.table, identity, keeps_key)?);
+                let columns =
+                    Box::pin(self.kept_columns(&to, &stored, &found.table, &strays)).await?;
+                found.notices.extend(stored.infer_again(
+                    &found.table,
+                    identity,
+                    keeps_key,
+                    &columns,
+                )?);
                 stored
             }
             Some(mut stored) => {

@@ -1,12 +1,13 @@
 //! Explains type changes, and avoids those that a few stray values would cause.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
-use lakewright_actors::packs::infer::stored::{Files, Stored};
+use lakewright_actors::packs::infer::stored::{Columns, Files, Stored};
 use lakewright_actors::packs::infer::{Field, Kind, Table};
 use lakewright_actors::transaction::{compare_as_text, losses};
 use lakewright_api::admin::LoadTypeChange;
-use lakewright_proto::Error;
+use lakewright_proto::{Behaviour, Error};
 use lakewright_storage::pack::{FieldDef, FieldType, OnError};
 
 use super::{Examined, Job};
@@ -15,6 +16,8 @@ use crate::invalid;
 
 /// The number of values that explain a change.
 const EXAMPLES: usize = 5;
+/// The number of distinct stored values that show why a column is text.
+const STORED_VALUES: usize = 10_000;
 
 /// The fields that would have a type without some values, by their indexes.
 #[derive(Default)]
@@ -163,6 +166,60 @@ impl Job<'_> {
             "rejecting invalid values would also remove the rows of {table} that are flagged \
              {flag}; correct those first"
         )))
+    }
+
+    /// Decides what a replacement keeps of the columns. Queries depend on them, and one export
+    /// does not show all fields or values, so only a widening to text is taken back.
+    pub(super) async fn kept_columns(
+        self,
+        to: &Destination,
+        stored: &Stored,
+        found: &Table,
+        strays: &Strays,
+    ) -> Result<Columns, Error> {
+        let readers = readers(Some(stored), found);
+        if to.is_blank || readers.iter().all(Option::is_none) {
+            return Ok(Columns::Discarded);
+        }
+        let (texts, mut restored) = (stored.typed_texts(found), HashMap::new());
+        if texts.is_empty() {
+            return Ok(Columns::Kept(restored));
+        }
+        let (earlier, restores) =
+            (to.earlier_types(self.lake)?, self.lake.has(Behaviour::PreciseInference)?);
+        for (at, (field, def)) in found.fields.iter().zip(readers).enumerate() {
+            let is_chosen = strays.rejected.contains(&at);
+            let def = def.filter(|def| texts.contains(&def.name) && (restores || is_chosen));
+            let Some(def) = def else { continue };
+            let kind = match earlier.get(&def.name) {
+                Some(kind) => Some(Kind::from(*kind)),
+                None => self.hidden_type(to, &def.name, field).await?,
+            };
+            restored.extend(kind.or(is_chosen.then_some(field.kind)).map(|kind| (def.name, kind)));
+        }
+        Ok(Columns::Kept(restored))
+    }
+
+    /// Returns the type of a column that has always been text, but only because of placeholders or
+    /// because it never had a value.
+    async fn hidden_type(
+        self,
+        to: &Destination,
+        column: &str,
+        field: &Field,
+    ) -> Result<Option<Kind>, Error> {
+        for table in [to.name.clone(), format!("{}__changes", to.name)] {
+            // Words come first, so that the limit does not hide them.
+            let query = format!(
+                "SELECT v FROM (SELECT DISTINCT \"{column}\" AS v FROM silver.\"{table}\") AS t \
+                 WHERE v <> '' ORDER BY v ~ '[0-9]', v DESC LIMIT {STORED_VALUES}"
+            );
+            let values = to.check(self.lake, &query).await?.concat();
+            if !values.is_empty() {
+                return Ok(field.type_behind_placeholders(&values));
+            }
+        }
+        Ok(Some(field.kind))
     }
 
     /// Gives text columns that never had a value the types of the files. Returns the target's pack

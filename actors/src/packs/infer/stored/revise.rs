@@ -1,5 +1,7 @@
 //! Infers parts of a stored pack again, and keeps what the user has edited.
 
+use std::collections::HashMap;
+
 use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, FieldType};
 
@@ -14,6 +16,27 @@ const VERSION: &str = "    version: {";
 const FIELDS: &str = "    fields:";
 /// Makes the columns that a file lacks null.
 pub(super) const NO_CARRY: &str = "    missing: null # Rows are identified by position.";
+
+/// What a replacement keeps of a table's inferred columns.
+pub enum Columns {
+    /// Nothing, because the table has no records in effect or shares no field with the files.
+    Discarded,
+    /// All of them, and no type narrows. These text columns get a type again, at least this one.
+    Kept(HashMap<String, Kind>),
+}
+
+impl Columns {
+    /// Returns the field whose type replaces a column's. Without one, the column can only widen.
+    fn retyped(&self, def: &FieldDef, field: &Field) -> Option<Field> {
+        match self {
+            Self::Discarded => Some(field.clone()),
+            Self::Kept(restored) if def.kind == FieldType::Text => {
+                restored.get(&def.name).map(|earlier| field.at_least(*earlier))
+            }
+            Self::Kept(_) => field.needs_other_type(def).then(|| field.at_least(def.kind.into())),
+        }
+    }
+}
 
 fn line_of(lines: &[String], column: &str) -> Option<usize> {
     let head = format!("      - {{name: {}, type: ", yaml_name(column));
@@ -107,11 +130,20 @@ impl Stored {
         table: &Table,
         selected: impl Fn(&String) -> bool,
     ) -> Result<(), Error> {
+        self.set_types(table, |def, field| selected(&def.name).then(|| field.clone()))
+    }
+
+    fn set_types(
+        &mut self,
+        table: &Table,
+        retyped: impl Fn(&FieldDef, &Field) -> Option<Field>,
+    ) -> Result<(), Error> {
         let mut lines = self.lines();
-        for def in self.entity.fields().iter().filter(|def| selected(&def.name)) {
+        for def in self.entity.fields() {
             let field = self.field_of(def, table).filter(|(_, field)| field.has_type());
-            if let Some((at, (_, field))) = inferred_line(&lines, def).zip(field) {
-                set_type(&mut lines[at], def, field);
+            let field = field.and_then(|(_, field)| retyped(def, field));
+            if let Some((at, field)) = inferred_line(&lines, def).zip(field) {
+                set_type(&mut lines[at], def, &field);
             }
         }
         self.set_lines(&lines)
@@ -149,13 +181,14 @@ impl Stored {
         self.set_lines(&lines)
     }
 
-    /// Infers the columns, types and version from records that replace all rows, and the key unless
+    /// Fits the `columns` and the version to records that replace all rows, and the key unless
     /// it `keeps_key`. Returns notices.
     pub fn infer_again(
         &mut self,
         table: &Table,
         identity: Identity,
         keeps_key: bool,
+        columns: &Columns,
     ) -> Result<Vec<String>, Error> {
         let (mut lines, mut added) = (self.lines(), Vec::new());
         if !keeps_key {
@@ -165,7 +198,7 @@ impl Stored {
         }
         if !identity.is_keyed() || !self.has_version_in(table) {
             lines.retain(|line| !line.starts_with(VERSION));
-            let path = table.version.and_then(|at| self.path_to(table, at));
+            let path = table.version.and_then(|at| self.version_path(table, at, columns));
             let line =
                 |path: String| format!("{VERSION}path: {}, type: timestamp}}", yaml::quoted(&path));
             added.extend(path.map(line));
@@ -177,10 +210,13 @@ impl Stored {
         if !keeps_key {
             self.identity = identity;
         }
-        self.infer_types(table, |_| true)?;
+        self.set_types(table, |def, field| columns.retyped(def, field))?;
         let mut merged = extend_pack(table, self.files.clone(), true)?;
         merged.files.map(|files| self.update(files)).transpose()?;
-        let dropped = self.drop_absent_columns(table);
+        let dropped = match columns {
+            Columns::Discarded => self.drop_absent_columns(table),
+            Columns::Kept(_) => Vec::new(),
+        };
         if !dropped.is_empty() {
             merged.remarks.push(format!("dropped columns: {}", dropped.join(", ")));
         }
@@ -196,11 +232,13 @@ impl Stored {
         })
     }
 
-    /// Returns the path that will read a field, unless its column was dropped.
-    fn path_to(&self, table: &Table, at: usize) -> Option<String> {
+    /// Returns the path that will read a field, unless its column was dropped or stays text.
+    fn version_path(&self, table: &Table, at: usize, columns: &Columns) -> Option<String> {
         let reads = |def: &&FieldDef| self.field_of(def, table).is_some_and(|found| found.0 == at);
         if let Some(def) = self.entity.fields().iter().find(reads) {
-            return path_of(def).map(written);
+            let is_typed =
+                def.kind != FieldType::Text || columns.retyped(def, &table.fields[at]).is_some();
+            return path_of(def).filter(|_| is_typed).map(written);
         }
         let from = &table.fields[at].from;
         table.new_fields(&self.entity).iter().any(|f| f.from == *from).then(|| yaml::path(&[from]))

@@ -30,6 +30,24 @@ pub enum Kind {
     Native(FieldType),
 }
 
+impl From<FieldType> for Kind {
+    fn from(stored: FieldType) -> Self {
+        match stored {
+            FieldType::Text => Self::Text,
+            FieldType::Int => Self::Int,
+            FieldType::Decimal { precision, scale } => {
+                Self::Decimal(scale.unsigned_abs(), precision)
+            }
+            FieldType::Float => Self::Float,
+            FieldType::Bool => Self::Bool,
+            FieldType::Date => Self::Date,
+            FieldType::Timestamp => Self::Timestamp,
+            FieldType::Json => Self::Json,
+            native => Self::Native(native),
+        }
+    }
+}
+
 impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -156,6 +156,32 @@ impl Field {
         needs(self).map(|_| texts.filter_map(of).collect()).unwrap_or_default()
     }
 
+    /// Returns whether a typed column could hold the values only as text, or would misread them.
+    pub fn needs_other_type(&self, def: &FieldDef) -> bool {
+        let FieldSource::Path(_, transform) = &def.source else { return false };
+        let widening = wider(def, transform.format.as_ref(), self);
+        matches!(widening, Err(_) | Ok(Some(Kind::Text | Kind::Json)))
+    }
+
+    /// Returns the field with an `earlier` type if its own may be a narrower form of that.
+    pub fn at_least(&self, earlier: Kind) -> Self {
+        let kind = match (earlier, self.kind) {
+            (Kind::Decimal(..) | Kind::Float, Kind::Int | Kind::Decimal(..)) => earlier,
+            (Kind::Timestamp, Kind::Date) if self.format.is_none() => earlier,
+            _ => self.kind,
+        };
+        Self { kind, ..self.clone() }
+    }
+
+    /// Returns the type of a text column's `stored` values, if only placeholders keep it from them.
+    pub fn type_behind_placeholders(&self, stored: &[String]) -> Option<Kind> {
+        let mut column = Column::new(&self.column.name);
+        stored.iter().for_each(|text| column.take(Origin::Untyped, text));
+        let all = Self { column: Arc::new(column), ..self.clone() }.restricted(|_| true);
+        let words = all.placeholders();
+        (!words.is_empty()).then(|| all.restricted(|text| !words.contains(text)).kind)
+    }
+
     /// Returns the few words, such as `TBD`, that alone keep numbers or dates from having a type.
     pub fn placeholders(&self) -> Vec<String> {
         let is_word = |text: &String| !text.contains(|c: char| c.is_ascii_digit());
