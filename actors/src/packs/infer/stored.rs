@@ -8,7 +8,9 @@ use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Pack, Path, Segment};
 
 pub use self::revise::Columns;
+use super::keys::naming::is_plausible;
 use super::keys::Identity;
+use super::names::column_name;
 use super::types::{field_of, widen_columns};
 use super::{yaml, Field, Table};
 use crate::pipeline::scan::names::fold_name;
@@ -252,6 +254,20 @@ impl Stored {
             sources(path).find_map(|source| names().position(|name| name == fold_name(source)))
         };
         self.key_paths().map(find).collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// Returns whether the fields that the key reads plausibly identify rows. The entity and the
+    /// key's paths keep their first names, so renaming the table or a column casts no doubt on it.
+    pub fn has_plausible_key(&self, key: &[&Field]) -> bool {
+        let as_guessed = |(path, field): (&Path, &&Field)| {
+            let mut first = Field::clone(field);
+            first.name = column_name(sources(path).next().unwrap_or(&field.from));
+            first
+        };
+        let first: Vec<Field> = self.key_paths().zip(key).map(as_guessed).collect();
+        let first: Vec<&Field> = first.iter().collect();
+        let names = [self.entity.table(), self.entity.name()];
+        names.iter().any(|table| is_plausible(table, key) || is_plausible(table, &first))
     }
 
     /// Returns the columns of `key` that may be empty, because their path falls back to another.

@@ -3,7 +3,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use lakewright_actors::packs::infer::keys::naming::{is_identifier, is_period, is_plausible};
+use lakewright_actors::packs::infer::keys::naming::{is_identifier, is_period};
 use lakewright_actors::packs::infer::keys::{FirstRows, Identity, Overlap, Period};
 use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::packs::infer::Field;
@@ -41,7 +41,7 @@ pub(super) async fn check(
     let table = format!("silver.\"{}\"", group.name);
     let comparison = Comparison { lake, to, group, table, columns: columns.collect() };
     let key: Vec<&Field> = found.table.key.iter().map(|at| &found.table.fields[*at]).collect();
-    let is_doubtful = found.identity == Identity::Guessed && !is_plausible(&group.name, &key);
+    let is_doubtful = found.identity == Identity::Guessed && !stored.has_plausible_key(&key);
     let Some(difference) = Box::pin(comparison.difference(found, is_doubtful)).await? else {
         return Box::pin(comparison.duplicates(found)).await;
     };

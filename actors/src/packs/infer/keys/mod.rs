@@ -206,13 +206,17 @@ impl Load<'_> {
             || identical * if is_row_number { 3 } else { 10 } >= shared;
         // The caller compares such a key of an earlier release with the rows, using `Overlap`.
         let is_compared = !self.replaces && key.len() == 1 && naming::may_identify(key[0]);
+        let is_plausible = match self.stored {
+            Some(stored) => stored.has_plausible_key(key),
+            None => naming::is_plausible(&table.name, key),
+        };
         if key.is_empty() {
             Some("these files do not have it".to_owned())
         } else if repeated > 0 {
             Some(format!("it is not unique: {repeated} records repeat it within a file"))
         } else if are_unrelated || !are_exports {
             Some(format!("it repeats across the files in {} different records", shared - identical))
-        } else if !is_compared && !naming::is_plausible(&table.name, key) {
+        } else if !is_compared && !is_plausible {
             Some("it may be unique only by chance and could overwrite unrelated rows".to_owned())
         } else if self.stored.is_none() && complete < table.records {
             Some(format!("{} records have no value for it", table.records - complete))
