@@ -226,9 +226,10 @@ impl Job<'_> {
         let has_data = !groups.is_empty();
         for group in groups {
             let to = Destination::find(self.lake, &group.name, self.options.name == group.name)?;
-            let plan = Box::pin(self.plan(group, to)).await?;
-            self.check_append(&plan).await?;
-            plans.push(plan);
+            plans.push(match self.options.append {
+                true => Box::pin(self.plan_append(group, to)).await?,
+                false => Box::pin(self.plan(group, to)).await?,
+            });
         }
         for collection in &collections {
             let plan = Box::pin(self.plan_documents(collection, spool)).await?;

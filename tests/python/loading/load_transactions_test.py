@@ -127,8 +127,10 @@ def test_a_file_without_a_key_owns_exactly_its_rows(loader: Loader) -> None:
 def test_a_declared_key_covers_appended_rows(loader: Loader) -> None:
     loader.load("vans.csv", "id,n / a,1", "--key", "id")
     loader.load("vans.csv", "id,n / b,2", "--append")
-    assert "repeat its key id" in loader.refusal("vans.csv", "id,n / b,3 / c,4", "--append")
-    assert loader.values("vans") == [1, 2]
+    assert loader.load("vans.csv", "id,n / b,3")["updated"] == 1
+    loader.node.cli("load", "--name", "vans", "--key", "n")
+    assert "repeat its key n" in loader.refusal("vans.csv", "id,n / c,3 / d,4", "--append")
+    assert loader.values("vans") == [1, 2, 3]
 
 
 def test_directories_become_columns(loader: Loader) -> None:

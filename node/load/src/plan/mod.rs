@@ -1,5 +1,6 @@
 //! Reads a group's files in full and plans its table, before anything is changed.
 
+mod append;
 mod copies;
 mod corrections;
 mod describe;

@@ -24,8 +24,8 @@ use crate::client::stage;
 use crate::destination::parse;
 use crate::files::input::{Batches, Input};
 use crate::host::Lake;
+use crate::internal;
 use crate::plan::{Job, Plan};
-use crate::{internal, invalid};
 
 /// Orders the records after all stored ones.
 const SHARD: ShardId = ShardId(i64::MAX as u64);
@@ -143,23 +143,5 @@ impl Job<'_> {
             summary.table.deleted += plan.displaced.records.count();
         }
         Ok(summary)
-    }
-
-    /// Fails if appended records have the declared key of another row, which they would change.
-    pub async fn check_append(self, plan: &Plan) -> Result<(), Error> {
-        if !self.options.append || plan.summary.key.is_empty() {
-            return Ok(());
-        }
-        let LoadedTable { table, key, updated, deleted, stale, .. } =
-            Box::pin(self.rehearse(plan)).await?;
-        match updated + deleted + stale {
-            0 => Ok(()),
-            count => Err(invalid(format!(
-                "cannot append to {table} because {count} records repeat its key {}; omit --append \
-                 to update those rows, or remove the key with `lakewright load --name {table} --key \
-                 none`",
-                key.join(",")
-            ))),
-        }
     }
 }
