@@ -23,7 +23,7 @@ use crate::destination::Destination;
 use crate::examine::Sample;
 use crate::files::input::Input;
 use crate::host::Lake;
-use crate::upload::ledger::{rows_of, tag};
+use crate::upload::ledger::{is_copy, plain, rows_of, tag};
 
 /// The keys that are read at a time to find where files end.
 const WINDOW: u64 = 8_192;
@@ -178,11 +178,6 @@ impl Content {
     }
 }
 
-/// Returns a file's name without the tag of its upload.
-fn plain(name: &str) -> &str {
-    name.split_once('-').map_or(name, |(_, own)| own)
-}
-
 /// An older client replaced a table by deleting its rows, without withdrawing their records.
 async fn has_rows(lake: &Lake, to: &Destination, file: &StoredFile) -> Result<bool, Error> {
     let rows = rows_of([&file.name].into_iter()).filter(|_| hex::decode(tag(&file.name)).is_ok());
@@ -231,7 +226,8 @@ pub(super) async fn find(
         let sum = Content::of_input(&inputs[at], count).await?.sum;
         for file in alike {
             repeats[at] = repeats[at]
-                || Content::of_stored(lake, file, count).await?.sum == sum
+                || is_copy(&inputs[at].name, &file.name)
+                    && Content::of_stored(lake, file, count).await?.sum == sum
                     && has_rows(lake, to, file).await?;
         }
     }

@@ -15,7 +15,7 @@ use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stored};
 use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Behaviour, Error, ErrorCode};
 use lakewright_storage::pack::KeyScope;
 use serde_json::Value;
 
@@ -322,9 +322,12 @@ impl Job<'_> {
         }
         let mut ledger = Ledger::new(to, found.identity);
         ledger.name(self.lake, &mut group.inputs).await?;
-        let mut repeats = ledger.repeats(&group.inputs, self.options, found.is_ordered());
-        let LoadOptions { reload, replace, .. } = *self.options;
-        if is_keyless && to.rows() > 0 && !reload && !replace {
+        let reload = self.options.reload || !self.lake.has(Behaviour::FilesByContent)?;
+        let mut repeats = match reload {
+            true => vec![false; group.inputs.len()],
+            false => ledger.repeats(&group.inputs, self.options, found.is_ordered()),
+        };
+        if is_keyless && to.rows() > 0 && !reload && !self.options.replace {
             let compare = copies::find(self.lake, to, &group.inputs, found, &mut repeats);
             let notice = Box::pin(compare).await.map_err(|e| {
                 let why = format!("cannot compare the files with those loaded before: {e}");

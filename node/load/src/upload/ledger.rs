@@ -12,7 +12,7 @@ use lakewright_actors::transaction;
 use lakewright_api::admin::LoadOptions;
 use lakewright_catalog::records::LoadedFile;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_sources::files::{is_month, natural_order};
+use lakewright_sources::files::{is_month, is_other_delivery, natural_order};
 use lakewright_storage::paths;
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
@@ -37,6 +37,16 @@ const ENTRY_BYTES: usize = 96;
 
 pub(crate) fn tag(name: &str) -> &str {
     name.split_once('-').map_or(name, |(tag, _)| tag)
+}
+
+/// Returns a file's name without the tag of its upload.
+pub(crate) fn plain(name: &str) -> &str {
+    name.split_once('-').map_or(name, |(_, own)| own)
+}
+
+/// Returns whether two uploaded files with equal content are one delivery.
+pub(crate) fn is_copy(name: &str, other: &str) -> bool {
+    !is_other_delivery(plain(name), plain(other))
 }
 
 fn name_of(path: &str, checksum: Option<u32>) -> String {
@@ -246,7 +256,7 @@ impl<'a> Ledger<'a> {
         let now = entries(inputs);
         // Repeating the last load cannot undo a later one, and may admit rejected records.
         let is_retry = self.to.loads.last().is_some_and(|last| last.files == now);
-        if options.reload || options.append || is_retry {
+        if options.append || is_retry {
             return vec![false; inputs.len()];
         }
         let is_keyed = self.identity.is_keyed();
@@ -262,7 +272,10 @@ impl<'a> Ledger<'a> {
         let rewritten: HashSet<_> = now.iter().map(|f| &f.name).filter(|n| is_own(n)).collect();
         let kept = files().filter(|file| !rewritten.contains(&file.name));
         let all = kept.chain(now.iter().filter(|file| is_own(&file.name)));
-        let mut contents: HashSet<_> = all.map(|file| &file.digest).collect();
+        let mut contents = HashMap::<&String, Vec<&String>>::new();
+        for file in all {
+            contents.entry(&file.digest).or_default().push(&file.name);
+        }
         let (mut repeats, mut has_changes) = (HashSet::new(), false);
         for file in &now {
             // After a changed file, the later files of a series must override it again.
@@ -271,14 +284,15 @@ impl<'a> Ledger<'a> {
                 None if is_keyed => self.files.last().is_some_and(|last| follows(file, last)),
                 None => is_own(&file.name),
             };
-            if !is_needed && contents.contains(&file.digest) {
+            let equal = contents.entry(&file.digest).or_default();
+            if !is_needed && equal.iter().any(|other| is_copy(&file.name, other)) {
                 repeats.insert(&file.name);
                 continue;
             }
             has_changes = true;
             // Within one keyed load, the order of the files decides.
             if !is_keyed {
-                contents.insert(&file.digest);
+                equal.push(&file.name);
             }
         }
         inputs.iter().map(|input| repeats.contains(&input.name)).collect()
