@@ -1,8 +1,8 @@
 //! Finds the uses of stored columns whose result would differ if the columns were text.
 
 use arrow_schema::DataType;
-use datafusion::common::tree_node::{Transformed, TreeNode as _};
-use datafusion::logical_expr::{lit, Expr};
+use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
+use datafusion::logical_expr::{lit, Expr, LogicalPlan};
 use lakewright_proto::{boxed, Error};
 
 use super::columns::origins_of;
@@ -16,8 +16,22 @@ impl QuerySession {
     pub async fn typed_uses(&self, sql: &str) -> Result<ColumnLineage, Error> {
         let planned = self.plan(sql).await?;
         self.run_on_query_pool(Box::pin(async move {
+            // A sort decides which rows there are only under a limit.
+            let mut is_limited = false;
+            let searched = planned.plan().apply_with_subqueries(|node| {
+                is_limited |= match node {
+                    LogicalPlan::Sort(sort) => sort.fetch.is_some(),
+                    other => matches!(other, LogicalPlan::Limit(_)),
+                };
+                Ok(TreeNodeRecursion::Continue)
+            });
+            searched.map_err(|e| query_error(&e))?;
             let plan = planned.plan().clone().transform_up_with_subqueries(|node| {
+                let only_orders = !is_limited && matches!(node, LogicalPlan::Sort(_));
                 node.map_expressions(|expr| {
+                    if only_orders && matches!(expr, Expr::Column(_)) {
+                        return Ok(Transformed::yes(lit(true)));
+                    }
                     expr.transform_down(|expr| {
                         Ok(match is_untyped(&expr) {
                             true => Transformed::yes(lit(true)),
