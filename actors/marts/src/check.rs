@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::TableSnapshot;
-use lakewright_proto::{boxed, invalid, Error, Layer, TenantId};
+use lakewright_proto::{boxed, invalid, Behaviour, Error, Layer, TenantId};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
 use lakewright_storage::pack::{Entity, Mart};
@@ -85,7 +85,8 @@ pub async fn check(
             faults.into_iter().map(|f| (format!("{}:{}", f.file, f.line), invalid(f.message))),
         );
     }
-    if checked.refused.is_empty() {
+    let release = engine.catalog().view().compatibility(tenant)?;
+    if checked.refused.is_empty() && release.has(Behaviour::GuardedIngestion) {
         checked.refused = Box::pin(retyped::conflicts(&pinned, &pack.pack, builtin)).await?;
     }
     Ok(checked)

@@ -292,7 +292,7 @@ impl Repeats {
     ) -> Result<(), WorkError> {
         let key = by.unique_entity(table).map(key_names).unwrap_or_default();
         let message = match rule {
-            Rule::Guessed if by.is_inferred(table) => {
+            Rule::Guessed if by.is_inferred(table) && by.is_guarded()? => {
                 self.needs.get_or_insert(Needs::Pack(format!(
                     "the guessed key of {table} repeats within a file at {place}, so the table \
                      needs `key: {{per_record: true, rekey: true}}`, a unique key with `rekey: \
@@ -301,14 +301,14 @@ impl Repeats {
                 )));
                 return Ok(());
             }
-            Rule::File => {
+            Rule::File if by.is_guarded()? => {
                 self.needs.get_or_insert(Needs::File(format!(
                     "the key {key} repeats within a file at {place}, and {table} has one row per \
                      key; {COMBINE}"
                 )));
                 return Ok(());
             }
-            Rule::Message => format!(
+            Rule::File | Rule::Message => format!(
                 "the key {key} repeats at {place}, so {table} has only the last of those records; \
                  {COMBINE}"
             ),

@@ -14,7 +14,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::Read as _;
 use lakewright_connector::schema::{NativeType, SourceColumn};
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Behaviour, Error, ErrorCode, Layer};
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::rebuild::samples::shortened;
@@ -128,6 +128,12 @@ impl Validator {
     /// Returns whether a table's entity is inferred and has not been edited.
     pub fn is_inferred(&self, table: &str) -> bool {
         marker::is_inferred(&self.text, table)
+    }
+
+    /// Returns whether a repeated key or a dropped column stops the stream, or only raises an alert.
+    pub fn is_guarded(&self) -> Result<bool, WorkError> {
+        let release = self.services.catalog.view().compatibility(self.shard.tenant_id)?;
+        Ok(release.has(Behaviour::GuardedIngestion))
     }
 
     /// Returns a table's entity if its key is `unique`.
@@ -255,6 +261,7 @@ impl SchemaGuard {
             let state = by.state()?;
             // The position may already have the new columns when a stopped stream tries again.
             evidence.was_altered = checked.fetched.was_altered || state.mismatch.is_some();
+            evidence.may_drop_columns = !by.is_guarded()?;
             let found =
                 review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema);
             if found.text.is_none() && found.mismatches.is_empty() {

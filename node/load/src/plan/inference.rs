@@ -129,7 +129,7 @@ pub async fn infer(
     let Some(first) = groups.first() else { return Err(no_records(files, &skipped)) };
     let (choice, mut notices, mut tables) = (options::choice(options), skipped, Vec::new());
     for group in &groups {
-        let load = Load { choice: &choice, stored: None, replaces: false };
+        let load = Load { choice: &choice, stored: None, replaces: false, is_guarded: true };
         let mut found = examine(&client, group, options, load).await?;
         notices.extend(ambiguity_messages(&found.table));
         notices.extend(found.notices);

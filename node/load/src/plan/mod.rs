@@ -174,7 +174,8 @@ impl Job<'_> {
         let replaces = stored.is_some() && (options.replace || revises && to.is_blank);
         let infers = revises && replaces;
         let basis = stored.as_ref().filter(|old| !(infers && self.starts_over(&group, &to, old)));
-        let load = Load { choice: &choice, stored: basis, replaces: options.replace };
+        let is_guarded = lake.has(Behaviour::GuardedIngestion)?;
+        let load = Load { choice: &choice, stored: basis, replaces: options.replace, is_guarded };
         Box::pin(self.upload_early(&group, &to, load)).await?;
         let mut found = Box::pin(examine(client, &group, options, load)).await?;
         if !found.table.ambiguities.is_empty() {

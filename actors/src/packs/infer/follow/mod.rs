@@ -43,6 +43,8 @@ pub struct Evidence {
     has_accepted: bool,
     /// Whether the columns are known to have changed, even if the earlier ones were not stored.
     pub was_altered: bool,
+    /// Whether the source may drop a column that a hand-written entity reads.
+    pub may_drop_columns: bool,
 }
 
 /// The result of a comparison.

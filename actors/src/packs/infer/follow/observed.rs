@@ -77,6 +77,7 @@ impl Evidence {
             failures,
             has_accepted,
             was_altered: false,
+            may_drop_columns: false,
         }
     }
 

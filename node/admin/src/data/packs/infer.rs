@@ -9,7 +9,7 @@ use lakewright_actors::runs::source::build_source;
 use lakewright_actors::runs::stream_names;
 use lakewright_api::admin as pb;
 use lakewright_connector::schema::NativeType;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Behaviour, Error, ErrorCode, Layer, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::table::evolve::widens;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -84,12 +84,13 @@ impl AdminService {
     fn keep_stored_types(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
         let has_native_types = self.services().catalog.supports_level(NativeType::LEVEL)?;
         let view = self.services().catalog.view();
+        let is_precise = view.compatibility(tenant)?.has(Behaviour::PreciseInference);
         let stored = view.table_by_name(tenant, Layer::Silver, &table.name)?;
         let has_files = stored.as_ref().is_some_and(|stored| stored.files > 0);
         let schema = stored.map(|of| decode_schema(&of.name, &of.schema_ipc)).transpose()?;
         for field in &mut table.fields {
             let old = schema.as_ref().and_then(|schema| schema.field_with_name(&field.name).ok());
-            if has_native_types {
+            if has_native_types && (is_precise || old.is_some()) {
                 field.use_native_type(old);
             }
             let Some(old) = old.filter(|_| has_files).map(|old| old.data_type()) else { continue };
