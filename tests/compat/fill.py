@@ -189,11 +189,12 @@ def logins(node, admin):
 
 
 def grants(node, admin):
-    """Stores a viewer with a group, grants and a row policy."""
+    """Stores a viewer with a group, grants and row policies."""
     node.cli("user", "create", "--tenant", "acme", "--email", "viewer@acme.example", "--role", "viewer", token=admin)
     rules = """CREATE GROUP sales WITH USER "viewer@acme.example"; GRANT USAGE ON SCHEMA silver TO sales;
         GRANT SELECT ON partner_central_opportunity TO sales; ALTER TABLE partner_central_opportunity ENABLE ROW LEVEL SECURITY;
-        CREATE POLICY won ON partner_central_opportunity TO sales USING (outcome = 'won')"""
+        CREATE POLICY won ON partner_central_opportunity TO sales USING (outcome = 'won');
+        CREATE POLICY rated ON partner_central_opportunity AS RESTRICTIVE USING (EXISTS (SELECT valid_from FROM rates))"""
     node.cli("sql", "--tenant", "acme", rules, token=admin)
 
 

@@ -23,6 +23,7 @@ pub mod drift;
 pub mod erase;
 mod grain;
 mod plan;
+mod policies;
 mod probe;
 mod refresh;
 mod retyped;
@@ -51,6 +52,7 @@ use lakewright_storage::pack::{Mart, SearchIndex};
 pub use build::Built;
 pub use chain::{build, status, Staging, Status};
 pub use plan::{when, State, When};
+pub use policies::PolicyJob;
 pub use watch::{Builder, JobKind};
 
 use lakewright_actors::services::Services;

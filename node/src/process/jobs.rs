@@ -8,7 +8,7 @@ use lakewright_actors::services::jobs::{self, TenantJob};
 use lakewright_actors::services::Services;
 use lakewright_admin::AdminService;
 use lakewright_erasure::job::{close_local_copies, Eraser};
-use lakewright_marts::{Builder, JobKind};
+use lakewright_marts::{Builder, JobKind, PolicyJob};
 use lakewright_proto::{Error, Layer};
 use lakewright_publish::glue::{names, GlueCheck};
 use lakewright_publish::lineage::{GlueName, LineageJob};
@@ -77,6 +77,7 @@ pub(super) fn start(
     );
     spawn(services, lakewright_lifecycle::StorageLimitJob(Arc::clone(services)));
     spawn(services, SourceRecovery(Arc::clone(services)));
+    spawn(services, PolicyJob(Arc::clone(engine)));
 
     let engine = Arc::clone(engine);
     spawn_loop(services, "local_copies", move |services| {

@@ -2,9 +2,11 @@
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Deletion;
+use lakewright_catalog::keyspace::TenantRules;
 use lakewright_catalog::records::Table;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
-use lakewright_query::views::Views;
+use lakewright_query::views::{base, Views};
 use lakewright_search::index_of;
 
 use crate::access::Caller;
@@ -31,6 +33,14 @@ impl AdminService {
         let readers = views.readers(|read| read == shown);
         if !readers.is_empty() {
             let message = format!("views read {shown}; drop {} first", Views::list(&readers));
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        let rules = self.services().catalog.view().get::<TenantRules>(&caller.tenant.id)?;
+        let policies = rules.unwrap_or_default().policies_where(|of, names| {
+            of != shown && names.reads.keys().any(|read| base(read) == shown)
+        });
+        if let Some(policy) = policies.first() {
+            let message = format!("{policy} reads {shown}; alter the policy first");
             return Err(Error::new(ErrorCode::Conflict, message));
         }
         let pins =

@@ -3,8 +3,10 @@
 use lakewright_proto::Layer;
 use lakewright_storage::table::IndexRun;
 
-use super::{Command, CommitRebuild, Expired, LifecycleCommand, RewriteCommand};
-use crate::records::{Role, User, WebhookFormat, COMPATIBILITY_LEVEL, CONDITIONS};
+use super::{Command, CommitRebuild, Expired, GrantCommand, LifecycleCommand, RewriteCommand};
+use crate::records::{
+    Role, User, WebhookFormat, COMPATIBILITY_LEVEL, CONDITIONS, POLICY_BROKEN, POLICY_RESTORED,
+};
 
 impl Command {
     /// Returns the level that every node needs for this command, or 0 if it predates levels. A
@@ -18,6 +20,8 @@ impl Command {
             Self::SetBookmark(..) | Self::ReplacePack(..) => 16,
             Self::Publish(c) if c.has_notice() => crate::records::NOTICE_LEVEL,
             Self::Identity(_) => crate::records::IDENTITY_LEVEL,
+            Self::RaiseAlert(a) if [POLICY_BROKEN, POLICY_RESTORED].contains(&&*a.kind) => 17,
+            Self::Grants(_, GrantCommand::Replace { rules, .. }) => rules.level(),
             Self::Grants(..) => 16,
             Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => 16,
             Self::CreateUser(User { roles, .. }) | Self::UpdateUser { roles: Some(roles), .. }

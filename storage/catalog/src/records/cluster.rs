@@ -175,6 +175,7 @@ pub const CONDITIONS: &[(&str, &str)] = &[
     (BACKUP_OLD, BACKUP_NEW),
     ("source_unavailable", "source_restored"),
     (super::CLOCK_JUMPED, super::CLOCK_SETTLED),
+    (super::POLICY_BROKEN, super::POLICY_RESTORED),
 ];
 
 /// An event that needs attention.

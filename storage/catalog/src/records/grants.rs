@@ -78,6 +78,78 @@ pub struct RowPolicy {
     pub is_restrictive: bool,
     /// The SQL condition.
     pub condition: String,
+    /// `None` until a policy from before [`PolicyBinding::LEVEL`] has been bound.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub binding: Option<PolicyBinding>,
+}
+
+impl RowPolicy {
+    /// Returns what the condition's names are bound to.
+    pub fn bound(&self) -> Option<&BoundNames> {
+        let Some(PolicyBinding::Bound(names)) = &self.binding else { return None };
+        Some(names)
+    }
+}
+
+/// Alert kind: a row policy admits no row.
+pub const POLICY_BROKEN: &str = "policy_broken";
+/// Alert kind: that policy has been repaired or dropped.
+pub const POLICY_RESTORED: &str = "policy_restored";
+
+/// Names a policy of `schema.table` in messages and alerts.
+pub fn policy_title(table: &str, name: &str) -> String {
+    format!("policy {name} of {table}")
+}
+
+/// The outcome of resolving the names in a policy's condition.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PolicyBinding {
+    /// The policy applies while its names keep this meaning.
+    Bound(BoundNames),
+    /// The cause. The policy admits no row until its condition is set again.
+    Failed(String),
+}
+
+impl PolicyBinding {
+    /// The catalog level that supports bindings and their alerts.
+    pub const LEVEL: u32 = 17;
+}
+
+/// What a condition reads. Relations are named, because dbt replaces them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BoundNames {
+    /// The protected table.
+    pub own: BoundRelation,
+    /// Whether the condition uses that table's name.
+    pub names_table: bool,
+    /// The relations of its subqueries, by `schema.name`.
+    pub reads: BTreeMap<String, BoundRelation>,
+}
+
+/// What a condition needs of one relation.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BoundRelation {
+    /// The columns that it names, with their types where those matter.
+    pub columns: BTreeMap<String, Option<TypeClass>>,
+    /// All columns in order, if it uses some without naming them.
+    pub listed: Vec<(String, Option<TypeClass>)>,
+    /// The owner, if the relation is a view that its owner can change.
+    pub owner: Option<UserId>,
+}
+
+/// Types whose values compare alike.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TypeClass {
+    /// Booleans.
+    Boolean,
+    /// Integers, decimals and floats.
+    Number,
+    /// Strings.
+    Text,
+    /// Dates and timestamps.
+    Time,
 }
 
 /// The row policies of a table.
@@ -105,6 +177,28 @@ pub struct AccessRules {
 impl AccessRules {
     /// The catalog level that supports the rules and the role `viewer`.
     pub const LEVEL: u32 = 16;
+
+    /// Returns the catalog level that these rules need.
+    pub fn level(&self) -> u32 {
+        let mut policies = self.row_security.values().flat_map(|own| own.policies.values());
+        match policies.any(|policy| policy.binding.is_some()) {
+            true => PolicyBinding::LEVEL,
+            false => Self::LEVEL,
+        }
+    }
+
+    /// Returns the titles of the bound policies that match, given their table and their names.
+    pub fn policies_where(&self, matches: impl Fn(&str, &BoundNames) -> bool) -> Vec<String> {
+        let mut titles = Vec::new();
+        for (table, own) in &self.row_security {
+            for (name, policy) in &own.policies {
+                if policy.bound().is_some_and(|names| matches(table, names)) {
+                    titles.push(policy_title(table, name));
+                }
+            }
+        }
+        titles
+    }
 
     fn position(&self, to: &Grantee, on: &Securable) -> Result<usize, usize> {
         self.grants.binary_search_by(|grant| (&grant.to, &grant.on).cmp(&(to, on)))

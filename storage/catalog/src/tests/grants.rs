@@ -23,9 +23,29 @@ fn rules() -> AccessRules {
     rules
         .entry(&sales, &Securable::Table("gold".into(), "t".into()))
         .extend([Privilege::Unmask, Privilege::BypassRls]);
-    let policy = RowPolicy { to: [ann].into(), is_restrictive: false, condition: "a".into() };
+    let policy =
+        RowPolicy { to: [ann].into(), is_restrictive: false, condition: "a".into(), binding: None };
     let security = RowSecurity { is_enabled: true, policies: [("p".into(), policy)].into() };
     rules.row_security.insert("gold.t".into(), security);
+    rules
+}
+
+fn bound_rules() -> AccessRules {
+    use TypeClass::{Boolean, Number, Text, Time};
+    let read = BoundRelation {
+        columns: [("a".into(), Some(Text)), ("b".into(), None)].into(),
+        listed: [Boolean, Number, Time].map(|class| ("c".into(), Some(class))).into(),
+        owner: Some(UserId(id(7))),
+    };
+    let names = BoundNames { reads: [("gold.u".into(), read)].into(), ..BoundNames::default() };
+    let mut rules = AccessRules::default();
+    for (name, binding) in
+        [("p", PolicyBinding::Bound(names)), ("q", PolicyBinding::Failed("a".into()))]
+    {
+        let (to, binding) = ([Grantee::Public].into(), Some(binding));
+        let policy = RowPolicy { to, is_restrictive: false, condition: "a".into(), binding };
+        rules.row_security.entry("gold.t".into()).or_default().policies.insert(name.into(), policy);
+    }
     rules
 }
 
@@ -57,7 +77,9 @@ fn stored(w: &World) -> AccessRules {
 
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     let slack = Webhook { format: WebhookFormat::Slack, ..a_webhook("slack") };
+    let bind = GrantCommand::Replace { rules: bound_rules(), action: "a".into() };
     vec![
+        command("Grants-bound", Command::Grants(tenant(), bind)),
         ("space-access_rules".to_owned(), TenantRules::encode(&rules()).unwrap()),
         command("Grants-replace", replace()),
         command("Grants-provide", provide()),

@@ -5,12 +5,14 @@ use std::collections::BTreeSet;
 use futures::future::BoxFuture;
 use lakewright_catalog::keyspace::{KeySpace as _, TenantRules, Users};
 use lakewright_catalog::records::{
-    AccessRules, Grantee, Privilege, Role, RowPolicy, RowSecurity, Securable, User,
+    policy_title, AccessRules, Grantee, PolicyBinding, Privilege, Role, RowPolicy, RowSecurity,
+    Securable, User,
 };
 use lakewright_catalog::Read as _;
 use lakewright_metrics::SCHEMA as METRICS;
 use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Layer};
 
+use super::binding::unknown_groups;
 use super::report::keywords;
 use super::statement::{PolicyEdit, Step, Target};
 use super::{is_open, is_raw, AccessStatement, Address};
@@ -52,6 +54,35 @@ fn exists(what: &str, name: &str) -> Error {
     Error::new(ErrorCode::AlreadyExists, format!("{what} {name} already exists"))
 }
 
+fn is_reserved(name: &str) -> bool {
+    name.contains('@') || OTHER_ROLES.contains(&name) || EVERYONE.contains(&name)
+}
+
+/// Returns whether a name is that of a group, or can be that of a role or user.
+pub(super) fn is_role(rules: &AccessRules, name: &str) -> bool {
+    is_reserved(name) || rules.groups.contains_key(name)
+}
+
+/// Fails if a change leaves a condition with an unknown group that it did not have before.
+fn require_groups(old: &AccessRules, new: &AccessRules) -> Result<(), Error> {
+    for (table, own) in &new.row_security {
+        let stored = old.row_security.get(table);
+        for (name, RowPolicy { condition, .. }) in &own.policies {
+            let is_old =
+                stored.is_some_and(|own| own.policies.values().any(|p| p.condition == *condition));
+            let mut unknown = unknown_groups(new, condition).into_iter();
+            if let Some(group) = unknown.find(|group| !is_old || is_role(old, group)) {
+                let title = policy_title(table, name);
+                return Err(match is_old {
+                    true => invalid(format!("{title} names group {group}; change it first")),
+                    false => missing("group", &group),
+                });
+            }
+        }
+    }
+    Ok(())
+}
+
 impl QuerySession {
     /// Returns the addresses of all relations, including the marts that are not built yet.
     pub(super) fn addresses(&self) -> Result<BTreeSet<Address>, Error> {
@@ -74,13 +105,13 @@ impl QuerySession {
     ) -> BoxFuture<'a, Result<RuleChange, Error>> {
         Box::pin(async move {
             let (catalog, tenant) = (&self.scope.catalog, self.tenant());
-            let rules = catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
+            let stored = self.stored_rules()?;
             let users = catalog.view().scan::<Users>(&tenant)?.into_iter().map(|u| u.1).collect();
             let mut editor = Editor {
                 session: self,
                 tables: self.addresses()?,
                 users,
-                rules,
+                rules: stored.clone(),
                 notices: BTreeSet::new(),
             };
             for statement in statements {
@@ -88,6 +119,7 @@ impl QuerySession {
             }
             let Editor { mut rules, mut notices, .. } = editor;
             remove_empty(&mut rules);
+            require_groups(&stored, &rules)?;
             if TenantRules::encode(&rules)?.len() > MAX_RULES_BYTES {
                 let message = format!("a tenant's access rules are limited to {MAX_RULES_BYTES} bytes; grant to groups");
                 return Err(Error::new(ErrorCode::ResourceExhausted, message));
@@ -151,10 +183,7 @@ impl Editor<'_> {
     async fn run(&mut self, step: &Step) -> Result<(), Error> {
         match step {
             Step::CreateGroup { name, members } => {
-                if name.is_empty()
-                    || name.contains('@')
-                    || OTHER_ROLES.iter().chain(&EVERYONE).any(|own| *own == name.as_str())
-                {
+                if name.is_empty() || is_reserved(name) {
                     return Err(invalid(format!(
                         "the name {name:?} is reserved for a role or user"
                     )));
@@ -372,11 +401,11 @@ impl Editor<'_> {
         edit: &PolicyEdit,
     ) -> Result<(), Error> {
         let table = self.stored_table(table)?;
-        let (name, policy) = match (edit, self.security(&table).policies.remove(name)) {
+        let (name, mut policy) = match (edit, self.security(&table).policies.remove(name)) {
             (PolicyEdit::Create { .. }, Some(_)) => return Err(exists("policy", name)),
             (PolicyEdit::Create { is_restrictive, to, condition }, None) => {
                 let (to, condition) = (self.grantees(to)?, condition.clone());
-                (name, RowPolicy { to, is_restrictive: *is_restrictive, condition })
+                (name, RowPolicy { to, is_restrictive: *is_restrictive, condition, binding: None })
             }
             (PolicyEdit::Drop { .. }, Some(_)) | (PolicyEdit::Drop { if_exists: true }, None) => {
                 return Ok(())
@@ -386,15 +415,17 @@ impl Editor<'_> {
             (PolicyEdit::Alter { to, condition }, Some(old)) => {
                 let to = to.as_ref().map_or(Ok(old.to), |to| self.grantees(to))?;
                 let condition = condition.clone().unwrap_or(old.condition);
-                (name, RowPolicy { to, condition, is_restrictive: old.is_restrictive })
+                (name, RowPolicy { to, condition, ..old })
             }
         };
-        let (schema, own) = (quote::identifier(&table.0), quote::identifier(&table.1));
-        let sql =
-            format!("SELECT 1 FROM {schema}.{own} AS {own} WHERE false OR ({})", policy.condition);
-        let session = self.session.with_empty_marts()?;
-        let planned = session.plan(&sql).await?.bind(Vec::new())?;
-        session.schema(&planned).await?;
+        // Other edits keep the binding, because the names may have another meaning by now.
+        if matches!(edit, PolicyEdit::Create { .. } | PolicyEdit::Alter { condition: Some(_), .. })
+        {
+            policy = self.session.bind_policy(&table, policy).await?;
+            if !self.session.scope.catalog.supports_level(PolicyBinding::LEVEL)? {
+                policy.binding = None;
+            }
+        }
         match self.security(&table).policies.insert(name.to_owned(), policy) {
             Some(_) => Err(exists("policy", name)),
             None => Ok(()),

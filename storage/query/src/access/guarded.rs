@@ -25,6 +25,7 @@ use futures::{FutureExt as _, StreamExt as _, TryFutureExt as _};
 use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{async_impl, quote, Error, ErrorCode, Layer};
 
+use super::binding::fault;
 use super::protection::Protection;
 use super::Rights;
 use crate::failure::{external, query_error};
@@ -106,8 +107,20 @@ impl Guarded {
         }
     }
 
+    /// Returns the names of the policies that have lost their meaning, and so admit no row.
+    async fn broken_policies(&self, session: &QuerySession) -> Result<Vec<String>, Error> {
+        let (table, mut broken) = (&self.protection.address.1, Vec::new());
+        for (name, policy) in self.protection.policies.as_deref().unwrap_or_default() {
+            let checked = session.require_bound(&self.rights.rules, policy, table, &self.schema);
+            if fault(checked.await)?.is_err() {
+                broken.push(name.clone());
+            }
+        }
+        Ok(broken)
+    }
+
     /// Returns the query of the visible rows, with the unmasked columns of `schema`.
-    fn statement(&self, schema: &Schema) -> String {
+    fn statement(&self, schema: &Schema, broken: &[String]) -> String {
         let names = schema.fields().iter().map(|f| f.name()).filter(|name| !self.is_masked(name));
         let items = names.map(|name| match (quote::identifier(name), self.is_padded(name)) {
             (name, true) => format!("CAST({name} AS text) AS {name}"),
@@ -119,8 +132,11 @@ impl Guarded {
         let Some(policies) = &self.protection.policies else { return sql };
         let terms = |is_restrictive: bool, operator: &str| -> String {
             let own = policies.iter().filter(|(_, p)| p.is_restrictive == is_restrictive);
-            own.map(|(_, policy)| [operator, "(", policy.condition.as_str(), ")"].concat())
-                .collect()
+            own.map(|(name, policy)| match broken.contains(name) {
+                true => [operator, "false"].concat(),
+                false => [operator, "(", policy.condition.as_str(), ")"].concat(),
+            })
+            .collect()
         };
         format!("{sql} WHERE (false{}){}", terms(false, " OR "), terms(true, " AND "))
     }
@@ -141,7 +157,16 @@ impl Guarded {
         Arc::make_mut(&mut scope.session_settings).user = user;
         scope.access.subject = Some((Arc::clone(&self.rows), Arc::clone(&self.rights)));
         let session = scope.session()?;
-        let plan = session.logical_plan(&self.statement(schema)).await?;
+        let broken = self.broken_policies(&session).await?;
+        let plan = session.logical_plan(&self.statement(schema, &broken)).await?;
+        // Columns are not part of the snapshot, so they can change between the check and the plan.
+        let has_changed = scope.engine.version()? != scope.version;
+        if has_changed && self.broken_policies(&session).await? != broken {
+            return Err(Error::new(
+                ErrorCode::Conflict,
+                "a table that it reads changed; try again",
+            ));
+        }
         let read = Arc::clone(plan.schema().inner());
         let plan = filters
             .iter()

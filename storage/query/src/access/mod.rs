@@ -3,7 +3,9 @@
 //! Every table that a restricted session resolves becomes a [`guarded`] table, which applies the
 //! [`protection`] that follows from the user's rights, the [`masks`] of stored columns and a mart's
 //! [`derivation`]. A [`statement`] makes a [`change`] to the rules, and [`report`] explains them.
+//! A [`binding`] keeps the meaning of each policy.
 
+mod binding;
 mod change;
 mod derivation;
 mod guarded;
@@ -23,6 +25,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::Read as _;
 use lakewright_proto::{invalid, Error, ErrorCode, Layer, TenantId, UserId};
 
+pub use binding::{BrokenPolicy, PolicyReview};
 pub use change::RuleChange;
 pub use derivation::Derivation;
 pub(crate) use guarded::{Guarded, SUBJECT};
@@ -176,6 +179,13 @@ impl Access {
         }
         self.inherited.extend(rights.on_table(schema, name));
         Ok(())
+    }
+
+    /// Returns whether a policy asks about an unknown group. Neither the answer nor its negation
+    /// may then admit a row, and an error would depend on hidden rows.
+    pub(crate) fn is_undecidable(&self, role: Option<&str>) -> bool {
+        let asked = self.subject.as_ref().zip(role);
+        asked.is_some_and(|((_, rights), role)| !change::is_role(&rights.rules, role))
     }
 
     /// Returns whether the user is restricted and belongs to a group.

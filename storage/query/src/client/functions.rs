@@ -144,6 +144,11 @@ pub(super) fn session_functions() -> Vec<Function> {
         one("pg_has_role", 2..=3, Boolean, |a, args| {
             let (role, user) = (from_end(args, 2), &a.scope.session_settings.user);
             let is_self = args.len() == 2 || as_string(from_end(args, 3)).as_ref() == Some(user);
+            if a.scope.access.is_undecidable(as_string(role).as_deref())
+                && as_integer(role).is_none()
+            {
+                return flag(None);
+            }
             flag(Some(
                 as_integer(role) == Some(pg_catalog::OWNER)
                     || as_string(role).as_ref() == Some(user)

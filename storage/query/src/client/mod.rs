@@ -27,7 +27,7 @@ use datafusion::execution::{FunctionRegistry as _, SessionState};
 use lakewright_proto::async_impl;
 
 pub(crate) use evaluate::InfoFunction;
-pub(super) use names::{qualify, system_columns};
+pub(super) use names::{qualify, system_columns, visit_tables};
 pub(super) use rewrite::result::ResultColumns;
 pub(super) use rewrite::rewrite;
 pub use session_settings::SessionSettings;

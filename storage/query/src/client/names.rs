@@ -86,7 +86,7 @@ fn is_searched(schema: &str) -> bool {
 }
 
 /// Visits the table names that do not refer to WITH queries.
-fn visit_tables(statement: &mut Statement, visit: &mut dyn FnMut(&mut ObjectName)) {
+pub(crate) fn visit_tables(statement: &mut Statement, visit: &mut dyn FnMut(&mut ObjectName)) {
     let _ = statement.walk_mut(&mut TableNames { visit, queries: Vec::new() });
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use arrow_schema::Schema;
 use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
+use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
@@ -19,6 +20,7 @@ use super::expand::{check_size, check_text, positions, system_source};
 use super::invalid;
 use super::names::{base, key};
 use super::saved::{SavedView, Views, DAY_COLUMN};
+use crate::access::BrokenPolicy;
 use crate::client::ResultColumns;
 use crate::engine::SessionRequest;
 use crate::failure::query_error;
@@ -75,6 +77,30 @@ impl QuerySession {
         let mut builds = affected;
         builds.retain(|name| views.all.get(name).is_some_and(|view| view.is_mart()));
         Ok(ViewChange { views, drops, builds })
+    }
+
+    /// Fails if `views` would break a row policy, unless `CASCADE` has dropped a relation that it
+    /// reads. dbt creates such a relation again, and until then the policy admits no row.
+    pub fn check_policies<'a>(
+        &'a self,
+        views: &'a Views,
+        cascaded: &'a BTreeSet<String>,
+    ) -> BoxFuture<'a, Result<(), Error>> {
+        Box::pin(async move {
+            let mut after = self.among(views.clone());
+            after.scope.views.is_checking = true;
+            let broken = self.policies_broken_in(&after, &BTreeSet::new()).await?;
+            for BrokenPolicy { title, cause, reads } in broken {
+                let names = reads.iter().filter_map(|read| read.split_once('.'));
+                let mut keys = names.map(|(schema, name)| key(Some(schema), base(name)));
+                if !keys.any(|key| cascaded.contains(&key) && !views.all.contains_key(&key)) {
+                    return Err(invalid(format!(
+                        "the change would break {title}: {cause}; alter the policy first"
+                    )));
+                }
+            }
+            Ok(())
+        })
     }
 
     /// Returns the relations that metrics read, as the name of a pack and a key.

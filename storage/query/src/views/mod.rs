@@ -18,6 +18,7 @@ use lakewright_proto::{Error, ErrorCode};
 pub use check::ViewChange;
 pub use edit::Author;
 pub use names::base;
+pub(crate) use saved::DAY_COLUMN;
 pub use saved::{Project, SavedView, Views};
 pub use statement::{CreateView, DropViews, ViewName, ViewStatement};
 pub use write::{Draft, Seed, TableEdit, WriteStatement, IN_PLACE_HINT};

@@ -17,7 +17,7 @@ use super::invalid;
 /// The pack file that holds the definitions.
 const VIEWS_FILE: &str = "views.json";
 /// The column in which a mart stores the day of its build.
-pub(super) const DAY_COLUMN: &str = "as_of_date";
+pub(crate) const DAY_COLUMN: &str = "as_of_date";
 /// Maximum size of the pack, which must fit in one catalog command.
 const MAX_PACK_BYTES: usize = 3 << 20;
 

@@ -58,7 +58,8 @@ pub struct DropViews {
     pub(super) names: Vec<ViewName>,
     pub(super) materialized: bool,
     pub(super) if_exists: bool,
-    pub(super) cascade: bool,
+    /// Whether the statement has `CASCADE`.
+    pub cascade: bool,
 }
 
 /// A statement that changes a view or the access rules.

@@ -157,7 +157,7 @@ fn is_keyword(token: Option<&TokenWithSpan>, keyword: &str) -> bool {
 }
 
 /// Converts a line and a column, both counted from 1, to a byte offset.
-fn offset(sql: &str, at: Location) -> usize {
+pub(crate) fn offset(sql: &str, at: Location) -> usize {
     let before = |n: u64| usize::try_from(n.saturating_sub(1)).unwrap_or(usize::MAX);
     let line: usize = sql.split_inclusive('\n').take(before(at.line)).map(str::len).sum();
     line + sql[line..].chars().take(before(at.column)).map(char::len_utf8).sum::<usize>()

@@ -1,10 +1,10 @@
-//! Finds the views, marts and metrics that read a table, and those that a new pack would break.
+//! Finds the views, marts, metrics and policies that read a table, and those that a pack breaks.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lakewright_actors::packs::tables::plan_for;
-use lakewright_catalog::records::Table;
+use lakewright_catalog::records::{BoundNames, Table};
 use lakewright_marts::check;
 use lakewright_proto::Error;
 use lakewright_query::marts::VIEWS;
@@ -20,13 +20,17 @@ pub(super) struct Readers {
     views: BTreeSet<String>,
     marts: Vec<(Arc<LoadedPack>, Mart)>,
     metrics: Vec<String>,
+    /// The policies of other tables.
+    policies: Vec<String>,
+    /// The table's own policies that use its name.
+    pub own_policies: Vec<String>,
 }
 
 impl Readers {
     pub fn names(&self) -> Vec<String> {
         let views = self.views.iter().map(|name| format!("view {name}"));
         let marts = self.marts.iter().map(|(_, mart)| format!("mart {}", mart.name));
-        views.chain(marts).chain(self.metrics.iter().cloned()).collect()
+        views.chain(marts).chain(self.metrics.iter().chain(&self.policies).cloned()).collect()
     }
 }
 
@@ -88,7 +92,16 @@ impl AdminService {
                 metrics.push(format!("metrics.{} ({})", model.name, names.join(", ")));
             }
         }
-        Ok(Readers { views: session.views()?.readers(|name| read.contains(name)), marts, metrics })
+        let (rules, own) = (session.stored_rules()?, format!("silver.{}", table.name));
+        let is_reader = |names: &BoundNames| names.reads.keys().any(|r| read.contains(base(r)));
+        Ok(Readers {
+            views: session.views()?.readers(|name| read.contains(name)),
+            marts,
+            metrics,
+            policies: rules.policies_where(|of, names| of != own && is_reader(names)),
+            own_policies: rules
+                .policies_where(|of, names| of == own && (names.names_table || is_reader(names))),
+        })
     }
 
     /// Plans the readers against a new pack version, and returns those that fail, with the cause.
@@ -104,6 +117,11 @@ impl AdminService {
         let mut views = Views::clone(&*self.views(tenant)?);
         for (name, e) in after.recheck_views(&mut views, readers.views.clone()).await {
             broken.push(format!("view {name}: {}", e.message));
+        }
+        let changed = BTreeSet::from([format!("silver.{}", table.name)]);
+        let before = self.engine().session_without(tenant, None, &[])?;
+        for policy in before.policies_broken_in(&after, &changed).await? {
+            broken.push(format!("{}: {}", policy.title, policy.cause));
         }
         for (pack, mart) in &readers.marts {
             let pack = if pack.pack.name() == new.pack.name() { new } else { pack };

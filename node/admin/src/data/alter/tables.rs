@@ -178,7 +178,8 @@ impl AdminService {
             return taken("table");
         }
         let change = format!("rename table {old}");
-        refuse_broken(&change, &Box::pin(self.readers_of(&target)).await?.names())?;
+        let readers = Box::pin(self.readers_of(&target)).await?;
+        refuse_broken(&change, &[readers.names(), readers.own_policies].concat())?;
         let files = alter::rename_table(&target.pack.files, &table.subject, new)?;
         let (current, _) = plan_for(self.services(), tenant, &target.pack.pack)?;
         let renames_pack = target.pack.pack.name() == old;

@@ -1,4 +1,4 @@
-//! Pins the pack of views, and protects views from changes to other packs.
+//! Pins the pack of views, and protects views and row policies from changes to other packs.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -8,9 +8,11 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::{
     Command, CommitGold, PinViews, Requester, TableBuild, TableSpec,
 };
+use lakewright_catalog::keyspace::TenantRules;
+use lakewright_catalog::Read as _;
 use lakewright_marts::{check, Staging};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
-use lakewright_query::views::{Draft, ViewChange, Views};
+use lakewright_query::views::{base, Draft, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_storage::pack::Pack;
 
@@ -220,10 +222,13 @@ impl AdminService {
             self.services().catalog.require_level(PinViews::TABLES_LEVEL)?;
             views = Draft::default().apply(&views)?;
         }
-        self.view_session(tenant)?.check_views(&current, views).await.map(Some)
+        let session = self.view_session(tenant)?;
+        let change = session.check_views(&current, views).await?;
+        session.check_policies(&change.views, &BTreeSet::new()).await?;
+        Ok(Some(change))
     }
 
-    /// Returns a refusal for each view that pinning a pack would break or collide with.
+    /// Returns a refusal for each view or policy that pinning a pack would break or collide with.
     pub(super) async fn view_conflicts(
         &self,
         tenant: TenantId,
@@ -231,7 +236,8 @@ impl AdminService {
         specs: &[TableSpec],
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
         let views = self.views(tenant)?;
-        if views.all.is_empty() {
+        let rules = self.services().catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
+        if views.all.is_empty() && rules.row_security.is_empty() {
             return Ok(Vec::new());
         }
         let pinned = self.engine().packs(tenant)?;
@@ -270,6 +276,17 @@ impl AdminService {
             refusal(format!("view {name}"), format!("{why}; replace or drop the view first"))
         };
         let mut entries: Vec<_> = broken.into_iter().map(entry).collect();
+        for table in old.difference(&new) {
+            let titles = rules.policies_where(|of, names| {
+                of != table && names.reads.keys().any(|read| base(read) == table)
+            });
+            let why = format!("it reads {table}, which the pack no longer defines");
+            entries.extend(titles.into_iter().map(|title| refusal(title, why.clone())));
+        }
+        for policy in before.policies_broken_in(&after, &new).await? {
+            entries
+                .push(refusal(policy.title, format!("{}; alter the policy first", policy.cause)));
+        }
         let own = after.for_pack(pack)?;
         for mart in pack.pack.marts() {
             let reads = own.relations_in(&mart.sql, None).await.unwrap_or_default();

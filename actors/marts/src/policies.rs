@@ -1,0 +1,106 @@
+//! Binds the row policies of earlier releases, and reports the policies that admit no row.
+
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::Arc;
+use std::time::Duration;
+
+use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
+use lakewright_catalog::command::{Command, GrantCommand};
+use lakewright_catalog::keyspace::{Conditions, PackPins, TenantRules, Tenants};
+use lakewright_catalog::records::{Alert, PolicyBinding, Status, POLICY_BROKEN, POLICY_RESTORED};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{boxed, Error, TenantId};
+use lakewright_query::access::{BrokenPolicy, PolicyReview};
+use lakewright_query::QueryEngine;
+use lakewright_storage::clock::cluster_us;
+
+/// A scheduled run keeps the job's state.
+const IDLE_PERIOD: Duration = Duration::from_secs(3_600);
+
+/// Checks a tenant's policies after its rules, packs or columns have changed.
+pub struct PolicyJob(pub Arc<QueryEngine>);
+
+impl PolicyJob {
+    /// Returns the policies that have an open alert.
+    fn reported(&self, tenant: TenantId) -> Result<BTreeSet<String>, Error> {
+        let open =
+            self.0.catalog().view().scan::<Conditions>(&(tenant, POLICY_BROKEN.to_owned()))?;
+        Ok(open.into_iter().map(|((.., subject), _)| subject).collect())
+    }
+
+    /// Hashes what the policies depend on, so that new rows cause no planning.
+    fn fingerprint(&self, tenant: TenantId) -> Result<u64, Error> {
+        let (view, mut hasher) = (self.0.catalog().view(), DefaultHasher::new());
+        view.get::<TenantRules>(&tenant)?.map(|rules| rules.revision).hash(&mut hasher);
+        view.scan::<PackPins>(&tenant)?.hash(&mut hasher);
+        for table in view.tables(tenant)? {
+            (table.name, table.schema_ipc).hash(&mut hasher);
+        }
+        Ok(hasher.finish())
+    }
+
+    async fn review(&self, tenant: TenantId) -> Result<(), Error> {
+        let (catalog, session) = (self.0.catalog(), self.0.session(tenant, None)?);
+        let stored = session.stored_rules()?;
+        let PolicyReview { rules, broken } = session.review_policies().await?;
+        if rules.revision == stored.revision && rules != stored {
+            let change = GrantCommand::Replace { rules, action: "bind row policies".to_owned() };
+            catalog.propose("node", Command::Grants(tenant, change)).await?;
+        }
+        let (mut reported, mut alerts) = (self.reported(tenant)?, Vec::new());
+        for BrokenPolicy { title, cause, .. } in broken {
+            if !reported.remove(&title) {
+                let message =
+                    format!("{title} admits no row: {cause}; use ALTER POLICY to bind it again");
+                alerts.push(Alert::new(tenant, POLICY_BROKEN, title, message));
+            }
+        }
+        for title in reported {
+            let message = format!("{title} has been repaired or dropped");
+            alerts.push(Alert::new(tenant, POLICY_RESTORED, title, message));
+        }
+        for alert in alerts {
+            catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        }
+        Ok(())
+    }
+}
+
+impl TenantJob for PolicyJob {
+    /// The fingerprint at the last review.
+    type State = Option<u64>;
+
+    fn name(&self) -> &'static str {
+        "policies"
+    }
+
+    fn cadence(&self) -> Cadence {
+        Cadence {
+            start_after: Duration::ZERO,
+            min_interval: Duration::from_secs(2),
+            max_tenants: 2,
+        }
+    }
+
+    fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
+        let rules = self.0.catalog().view().get::<TenantRules>(&tenant)?.unwrap_or_default();
+        let has_work = !rules.row_security.is_empty() || !self.reported(tenant)?.is_empty();
+        let record = self.0.catalog().view().get::<Tenants>(&tenant)?;
+        Ok(has_work && record.is_some_and(|record| record.status == Status::Active))
+    }
+
+    #[boxed]
+    async fn run(&self, tenant: TenantId, seen: &mut Self::State) -> Result<Option<i64>, Error> {
+        // The end of a rolling upgrade is no change of the tenant, so it is polled.
+        if !self.0.catalog().supports_level(PolicyBinding::LEVEL)? {
+            return Ok(Some(cluster_us()));
+        }
+        let current = Some(self.fingerprint(tenant)?);
+        if *seen != current {
+            self.review(tenant).await?;
+            *seen = current;
+        }
+        Ok(Some(after(cluster_us(), IDLE_PERIOD)))
+    }
+}

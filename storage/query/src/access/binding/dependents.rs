@@ -1,0 +1,137 @@
+//! Checks all policies of a tenant, as they are and against a proposed change.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use lakewright_catalog::keyspace::TenantRules;
+use lakewright_catalog::records::{policy_title, AccessRules, PolicyBinding, RowPolicy};
+use lakewright_catalog::Read as _;
+use lakewright_proto::Error;
+
+use super::{fault, sql_name};
+use crate::access::Address;
+use crate::views::{base, Views};
+use crate::{QuerySession, SEARCH};
+
+/// A policy that admits no row, or would after a change.
+pub struct BrokenPolicy {
+    /// For example, `policy own of silver.deal`.
+    pub title: String,
+    /// What it lacks.
+    pub cause: String,
+    /// The relations of its subqueries, as `schema.name`.
+    pub(crate) reads: Vec<String>,
+}
+
+/// The state of a tenant's policies.
+pub struct PolicyReview {
+    /// The rules, with a binding for each policy whose table exists.
+    pub rules: AccessRules,
+    /// The policies that admit no row.
+    pub broken: Vec<BrokenPolicy>,
+}
+
+fn reads(policy: &RowPolicy) -> Vec<String> {
+    policy.bound().map(|bound| bound.reads.keys().cloned().collect()).unwrap_or_default()
+}
+
+impl QuerySession {
+    /// Returns the tenant's access rules as they are stored.
+    pub fn stored_rules(&self) -> Result<AccessRules, Error> {
+        Ok(self.scope.catalog.view().get::<TenantRules>(&self.tenant())?.unwrap_or_default())
+    }
+
+    /// Returns the address of `schema.name`, unless its rules have outlived it.
+    fn protected_table(&self, table: &str) -> Result<Option<Address>, Error> {
+        let (schema, name) = table.split_once('.').unwrap_or_default();
+        let layer = SEARCH.into_iter().find(|layer| layer.as_str() == schema);
+        // The table of a dropped view exists until the commit.
+        let was_view = schema == "gold" && Views::of(&self.packs()?).all.contains_key(name);
+        let exists = self.scope.view_named(Some(schema), name)?.is_some()
+            || !was_view && self.scope.locate(layer.as_slice(), name)?.is_some();
+        Ok(exists.then(|| (schema.to_owned(), name.to_owned())))
+    }
+
+    /// Returns the rules after binding the policies that an earlier release stored.
+    async fn bound_rules(&self) -> Result<AccessRules, Error> {
+        let mut rules = self.stored_rules()?;
+        for (table, own) in &mut rules.row_security {
+            let Some(table) = self.protected_table(table)? else { continue };
+            for policy in own.policies.values_mut() {
+                if policy.binding.is_none() {
+                    match fault(self.bind_policy(&table, policy.clone()).await)? {
+                        Ok(bound) => *policy = bound,
+                        Err(cause) => policy.binding = Some(PolicyBinding::Failed(cause)),
+                    }
+                }
+            }
+        }
+        Ok(rules)
+    }
+
+    /// Returns the reason why a policy admits no row, if there is one.
+    async fn policy_fault(
+        &self,
+        rules: &Arc<AccessRules>,
+        table: &str,
+        policy: &RowPolicy,
+    ) -> Result<Option<String>, Error> {
+        let Some(table) = self.protected_table(table)? else { return Ok(None) };
+        let (session, rules, policy) = (self.for_policies()?, Arc::clone(rules), policy.clone());
+        let checked = self.run_on_query_pool(Box::pin(async move {
+            let own = session.relation_columns(&sql_name(&table)).await?;
+            session.require_bound(&rules, &policy, &table.1, &own).await?;
+            session.plan_condition(&table, &policy.condition).await
+        }));
+        Ok(fault(checked.await)?.err())
+    }
+
+    /// Binds the policies that have no binding, and checks all.
+    pub fn review_policies(&self) -> BoxFuture<'_, Result<PolicyReview, Error>> {
+        Box::pin(async move {
+            let (rules, mut broken) = (Arc::new(self.bound_rules().await?), Vec::new());
+            for (table, own) in &rules.row_security {
+                for (name, policy) in &own.policies {
+                    if let Some(cause) = self.policy_fault(&rules, table, policy).await? {
+                        let title = policy_title(table, name);
+                        broken.push(BrokenPolicy { title, cause, reads: reads(policy) });
+                    }
+                }
+            }
+            Ok(PolicyReview { rules: Arc::unwrap_or_clone(rules), broken })
+        })
+    }
+
+    /// Returns the policies that work in this session but not in `after`, where derived relations
+    /// and the Silver tables in `changed` may differ.
+    pub fn policies_broken_in<'a>(
+        &'a self,
+        after: &'a Self,
+        changed: &'a BTreeSet<String>,
+    ) -> BoxFuture<'a, Result<Vec<BrokenPolicy>, Error>> {
+        Box::pin(async move {
+            let (rules, mut broken) = (Arc::new(self.bound_rules().await?), Vec::new());
+            let is_kept = |name: &str| name.starts_with("silver.") && !changed.contains(base(name));
+            for (table, own) in &rules.row_security {
+                for (name, policy) in &own.policies {
+                    let reads = reads(policy);
+                    if is_kept(table) && reads.iter().all(|read| is_kept(read)) {
+                        continue;
+                    }
+                    let Some(cause) = after.policy_fault(&rules, table, policy).await? else {
+                        continue;
+                    };
+                    // A policy that is broken already must not block its repair.
+                    if self.protected_table(table)?.is_some()
+                        && self.policy_fault(&rules, table, policy).await?.is_none()
+                    {
+                        let title = policy_title(table, name);
+                        broken.push(BrokenPolicy { title, cause, reads });
+                    }
+                }
+            }
+            Ok(broken)
+        })
+    }
+}

@@ -1,0 +1,225 @@
+//! Fixes what the names in a row policy mean.
+//!
+//! SQL looks for a missing column in the enclosing query, so a condition can still plan after a
+//! change, and admit other rows. Its meaning depends only on which relations have the columns that
+//! it [`names`], and on their types. A binding records that, and both changes and queries compare
+//! it with the present.
+
+mod dependents;
+mod names;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use arrow_schema::{DataType, Schema, SchemaRef};
+use datafusion::logical_expr::LogicalPlan;
+use lakewright_catalog::records::{
+    AccessRules, BoundNames, BoundRelation, PolicyBinding, RowPolicy, TypeClass,
+};
+use lakewright_proto::{invalid, quote, Error, ErrorCode};
+
+pub use dependents::{BrokenPolicy, PolicyReview};
+use names::Names;
+
+use super::change::is_role;
+use super::Address;
+use crate::table::resolve::search;
+use crate::views::DAY_COLUMN;
+use crate::QuerySession;
+
+/// Returns the groups that a condition names and that do not exist.
+pub(super) fn unknown_groups(rules: &AccessRules, condition: &str) -> Vec<String> {
+    let mut roles = names::roles(condition);
+    roles.retain(|name| !is_role(rules, name));
+    roles
+}
+
+/// Separates a fault of a policy from an error that a retry may not repeat.
+pub(super) fn fault<T>(result: Result<T, Error>) -> Result<Result<T, String>, Error> {
+    match result {
+        Err(e) if matches!(e.code, ErrorCode::InvalidArgument | ErrorCode::NotFound) => {
+            Ok(Err(e.message))
+        }
+        other => other.map(Ok),
+    }
+}
+
+fn class_of(kind: &DataType) -> Option<TypeClass> {
+    match kind {
+        DataType::Dictionary(_, values) => class_of(values),
+        DataType::Boolean => Some(TypeClass::Boolean),
+        DataType::Date32 | DataType::Date64 | DataType::Timestamp(..) => Some(TypeClass::Time),
+        _ if kind.is_numeric() => Some(TypeClass::Number),
+        _ => kind.is_string().then_some(TypeClass::Text),
+    }
+}
+
+/// Returns the columns that do not depend on how a relation is stored.
+fn listed(columns: &Schema) -> impl Iterator<Item = &String> {
+    let names = columns.fields().iter().map(|field| field.name());
+    names.filter(|name| !name.starts_with('_') && *name != DAY_COLUMN)
+}
+
+/// Records the use of a column, if the relation has it.
+fn add(bound: &mut BoundRelation, columns: &Schema, name: &str, is_untyped: bool) {
+    if let Ok(field) = columns.field_with_name(name) {
+        let class = bound.columns.entry(name.to_owned()).or_default();
+        *class = class.or(class_of(field.data_type()).filter(|_| !is_untyped));
+    }
+}
+
+/// Fails unless a relation still supplies what it was bound to.
+fn require_kept(name: &str, was: &BoundRelation, now: &BoundRelation) -> Result<(), Error> {
+    for (column, class) in &was.columns {
+        match now.columns.get(column) {
+            None => return Err(invalid(format!("it reads column {column} of {name}"))),
+            Some(other) if class.is_some() && other != class => {
+                return Err(invalid(format!("it depends on the type of {name}.{column}")));
+            }
+            Some(_) => {}
+        }
+    }
+    if !now.listed.starts_with(&was.listed) {
+        return Err(invalid(format!("it depends on all columns of {name}, in their order")));
+    } else if now.owner.is_some() && now.owner != was.owner {
+        return Err(invalid(format!("{name} is now a view of another user")));
+    }
+    Ok(())
+}
+
+fn sql_name((schema, name): &Address) -> String {
+    format!("{}.{}", quote::identifier(schema), quote::identifier(name))
+}
+
+impl QuerySession {
+    /// Returns a session that resolves names as the evaluation of a policy does.
+    fn for_policies(&self) -> Result<Self, Error> {
+        let mut scope = self.scope.clone();
+        (scope.search, scope.session_settings) = (search(None), Arc::default());
+        scope.session()?.with_empty_marts()
+    }
+
+    /// Returns all columns of a relation, including those that `*` omits.
+    async fn relation_columns(&self, relation: &str) -> Result<SchemaRef, Error> {
+        let plan = self.logical_plan(&format!("SELECT 1 FROM {relation} AS t")).await?;
+        let mut node = &plan;
+        while let LogicalPlan::Projection(projection) = node {
+            node = projection.input.as_ref();
+        }
+        Ok(Arc::clone(node.schema().inner()))
+    }
+
+    /// Finds what the names of a condition on `table`, which has the columns `own`, mean now.
+    async fn bind_names(
+        &self,
+        names: &Names,
+        table: &str,
+        own: &Schema,
+    ) -> Result<BoundNames, Error> {
+        let (mut bound, mut schemas) = (BoundNames::default(), BTreeMap::new());
+        for (key, written) in &names.relations {
+            schemas.insert(key.clone(), self.relation_columns(written).await?);
+            let (schema, name) = key.split_once('.').unwrap_or_default();
+            let view = self.scope.view_named(Some(schema), name)?;
+            let owner = view.filter(|(_, view)| !view.is_model()).map(|(_, view)| view.owner);
+            bound.reads.insert(key.clone(), BoundRelation { owner, ..BoundRelation::default() });
+        }
+        let mut lists_columns = names.lists_columns;
+        for reference in &names.references {
+            let (column, qualifier) = (reference.column.as_str(), reference.qualifier.as_deref());
+            let holders = schemas.iter().filter(|(_, all)| all.index_of(column).is_ok());
+            let holders: BTreeSet<String> = holders.map(|(key, _)| key.clone()).collect();
+            let found = reference.suppliers(&holders);
+            if found.relations.is_empty() && reference.needs_supplier() {
+                return Err(invalid(format!(
+                    "no table of its subquery has a column {column}, so {table}.{column} would be \
+                     compared with itself"
+                )));
+            }
+            // `deal.id` names the table, even if a relation has a column `deal`.
+            if reference.has_fields && column == table && own.index_of(column).is_err() {
+                continue;
+            }
+            for (key, read) in &mut bound.reads {
+                if found.relations.contains(key) {
+                    add(read, &schemas[key], column, reference.is_untyped);
+                }
+            }
+            lists_columns |= found.relations.is_empty() && reference.names_source();
+            if found.reaches_table && qualifier.is_none_or(|name| name == table) {
+                add(&mut bound.own, own, column, reference.is_untyped);
+                let is_row = column == table && own.index_of(column).is_err();
+                for name in listed(own).filter(|_| is_row) {
+                    add(&mut bound.own, own, name, false);
+                }
+                bound.names_table |= is_row || qualifier.is_some();
+            }
+        }
+        for (key, read) in bound.reads.iter_mut().filter(|_| lists_columns) {
+            let columns = &schemas[key];
+            for name in listed(columns) {
+                let class =
+                    columns.field_with_name(name).ok().and_then(|f| class_of(f.data_type()));
+                read.listed.push((name.clone(), class));
+            }
+        }
+        Ok(bound)
+    }
+
+    /// Fails unless a policy means what it meant when it was bound. `own` has the table's columns.
+    pub(super) async fn require_bound(
+        &self,
+        rules: &AccessRules,
+        policy: &RowPolicy,
+        table: &str,
+        own: &Schema,
+    ) -> Result<(), Error> {
+        if let Some(PolicyBinding::Failed(cause)) = &policy.binding {
+            return Err(invalid(cause.clone()));
+        } else if let Some(group) = unknown_groups(rules, &policy.condition).first() {
+            return Err(invalid(format!("group {group} does not exist")));
+        }
+        let names = Names::of(&policy.condition)?;
+        let now = self.bind_names(&names, table, own).await?;
+        let Some(was) = policy.bound() else { return Ok(()) };
+        // The same text names the same relations.
+        for ((name, was), now) in was.reads.iter().zip(now.reads.values()) {
+            require_kept(name, was, now)?;
+            if let Some(new) = now.columns.keys().find(|new| !was.columns.contains_key(*new)) {
+                return Err(invalid(format!(
+                    "column {new} of {name} would hide the column that it means; qualify that \
+                     name in the condition"
+                )));
+            } else if names.has_natural_join && now.listed != was.listed {
+                return Err(invalid(format!("its natural join depends on all columns of {name}")));
+            }
+        }
+        // The table is searched last, so its new columns hide nothing.
+        require_kept(table, &was.own, &now.own)
+    }
+
+    async fn plan_condition(&self, table: &Address, condition: &str) -> Result<(), Error> {
+        let (from, alias) = (sql_name(table), quote::identifier(&table.1));
+        let sql = format!("SELECT 1 FROM {from} AS {alias} WHERE false OR ({condition})");
+        let planned = self.plan(&sql).await?.bind(Vec::new())?;
+        self.schema(&planned).await.map(drop)
+    }
+
+    /// Checks a policy's condition, qualifies its relations and binds its columns.
+    pub(super) async fn bind_policy(
+        &self,
+        table: &Address,
+        policy: RowPolicy,
+    ) -> Result<RowPolicy, Error> {
+        let (session, table) = (self.for_policies()?, table.clone());
+        self.run_on_query_pool(Box::pin(async move {
+            session.plan_condition(&table, &policy.condition).await?;
+            let condition = names::qualified(&session.scope, &policy.condition)?;
+            let (names, from) = (Names::of(&condition)?, sql_name(&table));
+            let own = session.relation_columns(&from).await?;
+            let bound = session.bind_names(&names, &table.1, &own).await?;
+            Ok(RowPolicy { condition, binding: Some(PolicyBinding::Bound(bound)), ..policy })
+        }))
+        .await
+    }
+}
